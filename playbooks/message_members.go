@@ -37,7 +37,12 @@ func memberDetail(members []diagnose.MemberLine, limit int) []Detail {
 	}
 
 	if more := len(members) - limit; more > 0 {
-		lines = append(lines, T(say.Plural(more, "other consumer", "other consumers")+" dropped out too"))
+		others := say.Plural(more, "other consumer", "other consumers")
+		if len(members) >= diagnose.MaxMembers { // the list may have been cut
+			others = "At least " + others
+		}
+
+		lines = append(lines, T(others+" dropped out too"))
 	}
 
 	return []Detail{{Title: "Consumers", Lines: lines, Table: table}}

@@ -25,7 +25,7 @@ func partitionDetail(diagnosis diagnose.Diagnosis) []Detail {
 	}
 
 	lines := PartitionLines(first(maxPartitions, partitions))
-	if more := len(partitions) - maxPartitions; more > 0 {
+	if more := len(partitions) + diagnosis.MoreStandingOut - len(lines); more > 0 {
 		lines = append(lines, T(say.Plural(more, "other partition lags", "other partitions lag")+" too"))
 	}
 

@@ -140,7 +140,7 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	isCurrent := func(sign diagnose.Sign) bool { return sign.Kind != diagnose.SignMembersLost }
 	if i := slices.IndexFunc(health.Signs, isCurrent); i >= 0 {
 		s.Sign = health.Signs[i]
-		s.Whole = 2*s.Sign.Count > len(diagnosis.Partitions)
+		s.Whole = 2*s.Sign.Count > len(diagnosis.Partitions)+diagnosis.MorePartitions
 	}
 
 	if stall, found := health.Sign(diagnose.SignStalled); found {

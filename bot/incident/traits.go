@@ -85,10 +85,13 @@ type Offset struct {
 
 // sumOffsets adds up the offsets of some partitions under the name of the first, and counts those that were read.
 func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
-	wanted := append([]diagnose.TopicPartition{first}, others...)
+	isWanted := map[diagnose.TopicPartition]bool{first: true}
+	for _, partition := range others {
+		isWanted[partition] = true
+	}
 
 	for _, offset := range t.Offsets {
-		if slices.Contains(wanted, offset.TopicPartition) {
+		if isWanted[offset.TopicPartition] {
 			sum.TopicPartition = first
 			sum.Committed += offset.Committed
 			sum.End += offset.End

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -191,7 +190,7 @@ func (c *collection) memory() diagnose.Watcher {
 		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.watcher.MaxGroups()))}
 	}
 
-	return c.r.watcher.Memory(c.q.Window, c.q.At)
+	return c.r.watcher.Memory(c.q.Window, c.q.At, c.q.Target.Group)
 }
 
 // readTopology may take a third of the budget. If Kafka does not answer, the
@@ -509,90 +508,46 @@ func (c *collection) addLocks(l diagnose.ShareLocks) {
 	}
 }
 
-// maxClientIDs bounds the client metrics of one collection.
-const maxClientIDs = 50
-
 func (c *collection) beginClients(ctx context.Context) section[clientsResult] {
 	p := c.r.metrics
-	ids := c.clientIDs()
+	ids := c.pickClientIDs()
 	switch {
 	case p == nil:
 		return never(clientsResult{reading: outcome.Skipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
 		return never(clientsResult{reading: outcome.Skipped("only read for a question about groups")})
-	case len(ids) == 0:
+	case ids.all == 0:
 		return never(clientsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no client id to look for"}})
 	}
 
 	fail := func(f outcome.Failure) clientsResult { return clientsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "client metrics", fail, func() clientsResult {
-		r, clients := p.Clients(ctx, c.q.At, c.q.metricsRange, ids)
-		return clientsResult{r, clients}
+		r, clients := p.Clients(ctx, c.q.At, c.q.metricsRange, ids.picked)
+		return clientsResult{ids.noteCut(r, "client ids"), clients}
 	})
 }
 
 // beginPods looks for the pods behind the members' addresses and names.
 func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 	p := c.r.metrics
-	hosts := c.ofMembers(func(m aMember) string { return m.host })
-	names := diagnose.PodNames(append(c.ofMembers(func(m aMember) string { return m.instance }), c.clientIDs()...)...)
+	hosts := c.pickNames(func(m diagnose.RecordMember) string { return m.Host })
+	instances := c.pickNames(func(m diagnose.RecordMember) string { return m.InstanceID })
+	names := diagnose.PodNames(append(instances.picked, c.pickClientIDs().picked...)...)
 
 	switch {
 	case p == nil:
 		return never(podsResult{reading: outcome.Skipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
 		return never(podsResult{reading: outcome.Skipped("only read for a question about groups")})
-	case len(hosts) == 0:
+	case hosts.all == 0:
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no address to look for"}})
 	}
 
 	fail := func(f outcome.Failure) podsResult { return podsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "pods", fail, func() podsResult {
-		r, pods := p.Pods(ctx, c.q.At, c.q.metricsRange, hosts, names)
-		return podsResult{r, pods}
+		r, pods := p.Pods(ctx, c.q.At, c.q.metricsRange, hosts.picked, names)
+		return podsResult{hosts.noteCut(r, "addresses"), pods}
 	})
-}
-
-// clientIDs are those of the groups' members, present and past.
-func (c *collection) clientIDs() []string {
-	return c.ofMembers(func(m aMember) string { return m.client })
-}
-
-// aMember is what says who a member is.
-type aMember struct{ client, host, instance string }
-
-// ofMembers collects something of the groups' members, present and past: sorted,
-// each once, bounded.
-func (c *collection) ofMembers(what func(m aMember) string) []string {
-	seen := map[string]bool{}
-	for _, g := range c.groups {
-		for _, s := range g.Snapshots {
-			for _, m := range s.Members {
-				seen[what(aMember{m.ClientID, m.Host, m.InstanceID})] = true
-			}
-		}
-
-		for _, rec := range g.History.Records {
-			for _, m := range rec.Members {
-				seen[what(aMember{m.ClientID, m.Host, m.InstanceID})] = true
-			}
-		}
-
-		for _, l := range c.watcher.Losses {
-			if l.Group == g.ID {
-				seen[what(aMember{l.ClientID, l.Host, ""})] = true
-			}
-		}
-	}
-
-	delete(seen, "")
-	out := make([]string, 0, len(seen))
-	for id := range seen {
-		out = append(out, id)
-	}
-
-	sort.Strings(out)
-	return out[:min(maxClientIDs, len(out))]
 }

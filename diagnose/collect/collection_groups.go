@@ -18,6 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // choice is which groups go into the evidence.
@@ -306,7 +307,6 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 
 	swept := c.sweep.Groups[g.ID]
 	g.Progress = c.ends.Progress(c.topo, swept, log)
-	markCommitGaps(g.Progress.Partitions, log)
 
 	if w := c.r.watcher; w != nil {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
@@ -324,6 +324,9 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 	}
 
 	g.Lag = append(before, g.Lag...)
+
+	timeline.FoldPartitions(g, g.Progress.AsOf)
+	markCommitGaps(g.Progress.Partitions, log)
 }
 
 // withOffsets leaves out share groups: they have no offset in a partition that would move.

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // arrivalRounds bounds the requests to a leader that look for records which came after members' last commits.
@@ -19,9 +20,11 @@ const arrivalRounds = 8
 func (c *collection) addArrivals(ctx context.Context, groups []diagnose.Group) []diagnose.Group {
 	open := map[diagnose.TopicPartition][]nextRecord{}
 	for _, g := range groups {
+		past := timeline.Build(&g, g.Progress.AsOf)
+
 		for i := range g.Progress.Partitions {
 			p := &g.Progress.Partitions[i]
-			for _, after := range listCommitsBeforeDepartures(g, *p) {
+			for _, after := range past.ListCommitsBeforeDepartures(*p) {
 				open[p.TopicPartition] = append(open[p.TopicPartition], nextRecord{after, func(m cluster.Mark) {
 					a := diagnose.Arrival{After: after, Offset: p.End}
 					if m.Offset >= 0 {
@@ -61,45 +64,4 @@ func (c *collection) findNextRecords(ctx context.Context, open map[diagnose.Topi
 
 		maps.DeleteFunc(open, func(_ diagnose.TopicPartition, all []nextRecord) bool { return len(all) <= round+1 })
 	}
-}
-
-// listCommitsBeforeDepartures returns, newest first, a partition's last commit before each of its owners went. Where
-// none was read, the start of the read stands for it.
-func listCommitsBeforeDepartures(g diagnose.Group, p diagnose.PartitionProgress) (moments []time.Time) {
-	if p.Misdated || p.End < 0 || g.Progress.Since.IsZero() {
-		return nil
-	}
-
-	records := g.History.Records
-	commits := g.History.Commits
-	for i, r := range slices.Backward(records) {
-		owner := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return slices.Contains(m.Partitions, p.TopicPartition) })
-		if owner < 0 {
-			continue
-		}
-
-		id := r.Members[owner].ID
-		gone := g.Progress.AsOf
-		stays := p.Owner == id
-
-		if i+1 < len(records) {
-			gone, stays = records[i+1].At, slices.ContainsFunc(records[i+1].Members, func(m diagnose.RecordMember) bool { return m.ID == id })
-		}
-		if stays || gone.Before(g.Progress.Since) {
-			continue
-		}
-
-		for n := len(commits); n > 0 && (commits[n-1].At.After(gone) || commits[n-1].TopicPartition != p.TopicPartition); n-- {
-			commits = commits[:n-1]
-		}
-
-		after := g.Progress.Since
-		if len(commits) > 0 {
-			after = commits[len(commits)-1].At
-		}
-
-		moments = append(moments, after)
-	}
-
-	return slices.CompactFunc(moments, time.Time.Equal)
 }

@@ -123,6 +123,8 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = addCompany(f, findings)
 	findings = nameReaders(f.Facts, findings)
 
+	partitions := cutPartitionLines(f.Facts, progress.Lines(f.Facts, findings[0]))
+
 	return diagnose.Diagnosis{
 		Schema:          diagnose.SchemaVersion,
 		At:              e.At,
@@ -137,7 +139,9 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		BlindSpots:      answers.listBlindSpots(f, findings),
 		NotJudged:       []diagnose.Class{},
 		Blast:           measureBlast(f, findings[0]),
-		Partitions:      progress.Lines(f.Facts, findings[0]),
+		Partitions:      partitions.shown,
+		MorePartitions:  partitions.more,
+		MoreStandingOut: partitions.moreStandingOut,
 		Observations:    observations,
 		Topic:           summariseTopic(f.Facts),
 		NextLookSeconds: cmp.Or(nextLook, secondsToNextLook(findings, answers)),
@@ -577,6 +581,8 @@ func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []
 			out = addBlindSpot(out, diagnose.NeedOffsets, group.History.Reading, nil)
 		}
 	}
+
+	out = addCutPartitions(out, f.Facts, found)
 
 	for i := range out {
 		slices.SortFunc(out[i].LeavesOpen, diagnose.ByCatalogue)

@@ -127,9 +127,15 @@ func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 			lag = "lag " + measured
 		}
 
-		hasOffset := func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }
-		if uncommitted := slices.DeleteFunc(slices.Clone(g.Progress.Partitions), hasOffset); len(uncommitted) > 0 {
-			lag += "; " + say.Plural(len(uncommitted), "partition has", "partitions have") + " no committed offset"
+		uncommitted := 0
+		for _, partition := range g.Progress.Partitions {
+			if partition.Committed < 0 {
+				uncommitted += 1 + partition.Alike.Partitions
+			}
+		}
+
+		if uncommitted > 0 {
+			lag += "; " + say.Plural(uncommitted, "partition has", "partitions have") + " no committed offset"
 		}
 
 		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))

@@ -92,11 +92,11 @@ func (t *Timeline) findBatchStart(partition diagnose.PartitionProgress) time.Tim
 	records := t.group.History.Records
 	next := slices.IndexFunc(records, func(record diagnose.GroupRecord) bool { return !record.At.Before(partition.Still) })
 
-	for _, holding := range t.index.holdings[partition.TopicPartition] {
-		if holding.Record != next-1 {
+	for _, held := range t.index.holdings[partition.TopicPartition] {
+		if held.record != next-1 {
 			continue
 		}
-		if at := t.findLastCommit(holding.Member.Partitions, beforeLastMove); !at.IsZero() {
+		if at := t.findLastCommit(held.member.Partitions, beforeLastMove); !at.IsZero() {
 			return at
 		}
 	}
@@ -138,8 +138,8 @@ func markLongBatches(partitions []Partition, now time.Time) {
 	usualByOwner := map[string]float64{}
 	for _, partition := range partitions {
 		if !partition.RestingSince.IsZero() && partition.Owner != "" {
-			waitingByOwner[partition.Owner] += float64(partition.Lag)
-			usualByOwner[partition.Owner] += partition.estimateUsualReads(now)
+			waitingByOwner[partition.Owner] += partition.Scale(float64(partition.Lag))
+			usualByOwner[partition.Owner] += partition.Scale(partition.estimateUsualReads(now))
 		}
 	}
 
@@ -252,8 +252,8 @@ func (t *Timeline) RatesSinceRebalance() (written, read float64, ok bool) {
 			return 0, 0, false
 		}
 
-		written += partition.In.PerMinute / 60
-		read += partition.Out.PerMinute / 60
+		written += partition.Scale(partition.In.PerMinute) / 60
+		read += partition.Scale(partition.Out.PerMinute) / 60
 	}
 
 	return written, read, read > 0

@@ -60,8 +60,8 @@ func (t *Timeline) measurePaces() map[string]flow {
 		var pace flow
 		for _, partition := range AlignRates(owned, t.now) {
 			if !partition.Dropped && partition.Out.Known() {
-				pace.in += partition.RecentArrival(t.now).PerMinute
-				pace.out += partition.Out.PerMinute
+				pace.in += partition.Scale(partition.RecentArrival(t.now).PerMinute)
+				pace.out += partition.Scale(partition.Out.PerMinute)
 			}
 		}
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A group may have thousands of members and partitions, so no question about one of them walks through all others.
@@ -20,7 +21,7 @@ type index struct {
 
 	// commitsTo and holdings are oldest first. Only listed partitions have holdings.
 	commitsTo map[diagnose.TopicPartition][]diagnose.Commit
-	holdings  map[diagnose.TopicPartition][]Holding
+	holdings  map[diagnose.TopicPartition][]holding
 	// commitTimes are those of each member's present partitions, oldest first.
 	commitTimes map[string][]time.Time
 	// firstRecord is the index of the oldest record that lists a member.
@@ -36,16 +37,16 @@ type topicUse struct {
 	hasOwner, hasOffset bool
 }
 
-// Holding says that a record gives a partition to a member.
-type Holding struct {
-	// Record is the index into the evidence's records.
-	Record int
-	Member *diagnose.RecordMember
+// holding says that a record gives a partition to a member.
+type holding struct {
+	// record is the index into the evidence's records.
+	record int
+	member *diagnose.RecordMember
 }
 
-// ListHoldings returns who held each of a group's listed partitions in each record, oldest first.
-func ListHoldings(group *diagnose.Group) map[diagnose.TopicPartition][]Holding {
-	holdings := make(map[diagnose.TopicPartition][]Holding, len(group.Progress.Partitions))
+// listHoldings returns who held each of a group's listed partitions in each record, oldest first.
+func listHoldings(group *diagnose.Group) map[diagnose.TopicPartition][]holding {
+	holdings := make(map[diagnose.TopicPartition][]holding, len(group.Progress.Partitions))
 	for _, partition := range group.Progress.Partitions {
 		holdings[partition.TopicPartition] = nil
 	}
@@ -54,7 +55,7 @@ func ListHoldings(group *diagnose.Group) map[diagnose.TopicPartition][]Holding {
 		for k, member := range record.Members {
 			for _, partition := range member.Partitions {
 				if earlier, isListed := holdings[partition]; isListed {
-					holdings[partition] = append(earlier, Holding{Record: i, Member: &record.Members[k]})
+					holdings[partition] = append(earlier, holding{record: i, member: &record.Members[k]})
 				}
 			}
 		}
@@ -71,7 +72,7 @@ func (t *Timeline) indexEvidence(assigned []diagnose.PartitionProgress) index {
 		topics:      map[string]topicUse{},
 		hasOffset:   map[string]bool{},
 		commitsTo:   map[diagnose.TopicPartition][]diagnose.Commit{},
-		holdings:    ListHoldings(group),
+		holdings:    listHoldings(group),
 		commitTimes: map[string][]time.Time{},
 		firstRecord: map[string]int{},
 	}
@@ -168,4 +169,41 @@ func (p Partition) listOwnersMoves(after time.Duration) []*Partition {
 	moved := sort.Search(len(owned), func(i int) bool { return owned[i].Still.Sub(p.RestingSince) <= after })
 
 	return owned[:moved]
+}
+
+// FindAssignment returns when a listed partition got its owner, zero if that is unknown.
+func (t *Timeline) FindAssignment(partition diagnose.TopicPartition, owner string) (assigned time.Time) {
+	group := t.group
+	records := group.History.Records
+
+	// With KIP-848, consumers keep their partitions through a rebalance and read on.
+	if group.Protocol == "consumer" && len(records) > 0 {
+		assignees := make([]string, len(records))
+		for _, held := range slices.Backward(t.index.holdings[partition]) {
+			assignees[held.record] = held.member.ID
+		}
+
+		for i, record := range slices.Backward(records) {
+			if assignees[i] != owner {
+				break
+			}
+			assigned = record.At
+		}
+		return assigned
+	}
+
+	// Each rebalance of a classic group hands out all partitions again, so the last change counts. A single snapshot
+	// shows none, as it says nothing of the time before it.
+	if len(group.Snapshots) > 1 {
+		state, _ := history.State(group)
+		assigned = state.At
+	}
+
+	for _, record := range records {
+		if record.At.After(assigned) {
+			assigned = record.At
+		}
+	}
+
+	return assigned
 }

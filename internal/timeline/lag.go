@@ -21,10 +21,10 @@ func (t *Timeline) CountLag() (records int64, known bool) {
 	}
 
 	for _, partition := range t.Partitions {
-		records += partition.Lag
+		records += partition.SumAlikeLag()
 	}
 
-	return records + t.group.Progress.Rest.Waiting, len(t.Partitions) > 0
+	return records + t.SumUnrepresented().Waiting, len(t.Partitions) > 0
 }
 
 // MeasureWait returns the age of the oldest unread record, or else how long the lag took to arrive. It is 0 without
@@ -34,14 +34,14 @@ func (t *Timeline) MeasureWait() (age time.Duration) {
 
 	var writtenPerMinute float64
 	for _, partition := range t.Partitions {
-		writtenPerMinute += partition.measureWritesSinceStart(t.now)
+		writtenPerMinute += partition.Scale(partition.measureWritesSinceStart(t.now))
 		if partition.hasDatedLag() {
 			age = max(age, t.now.Sub(partition.Arrived))
 		}
 	}
 
 	if age < time.Second && writtenPerMinute > 0 {
-		measuredLag := lag - t.group.Progress.Rest.Waiting
+		measuredLag := lag - t.SumUnrepresented().Waiting
 		age = max(time.Second, Minutes(float64(measuredLag)/writtenPerMinute))
 	}
 
@@ -123,7 +123,7 @@ func (t *Timeline) HasRestedThrough(run Run) bool {
 		return false
 	}
 
-	markers := int64(max(1, len(t.Partitions))) // each partition may have one
+	markers := int64(max(1, t.CountPartitions())) // each partition may have one
 	return slices.ContainsFunc(t.group.Lag, func(sample diagnose.LagPoint) bool {
 		return sample.At.Before(run.From) && sample.Total > markers && sample.CommittedTotal == last.CommittedTotal
 	})

@@ -222,7 +222,7 @@ func (t *Timeline) HasDoubtfulQueue() bool {
 	var queuedLag int64
 	for _, partition := range t.Partitions {
 		if partition.isLongQueued(t.now) {
-			queuedLag += partition.Lag
+			queuedLag += partition.SumAlikeLag()
 		}
 	}
 

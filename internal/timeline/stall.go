@@ -179,15 +179,15 @@ func (p Partition) findHandover() time.Time {
 	var lastHandover time.Time
 	handovers := 0
 
-	for _, holding := range p.timeline.index.holdings[p.TopicPartition] {
-		at := p.timeline.group.History.Records[holding.Record].At
-		changesHands := previousOwner != "" && holding.Member.ID != previousOwner
+	for _, held := range p.timeline.index.holdings[p.TopicPartition] {
+		at := p.timeline.group.History.Records[held.record].At
+		changesHands := previousOwner != "" && held.member.ID != previousOwner
 
 		if changesHands && at.After(since) {
 			lastHandover = at
 			handovers++
 		}
-		previousOwner = holding.Member.ID
+		previousOwner = held.member.ID
 	}
 
 	if handovers != 1 {

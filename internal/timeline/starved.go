@@ -133,8 +133,8 @@ func (t *Timeline) measureFlows() (flows []flow, sum flow) {
 		measured := partition.measureFlow(t.now)
 		flows = append(flows, measured)
 
-		sum.in += measured.in
-		sum.out += measured.out
+		sum.in += partition.Scale(measured.in)
+		sum.out += partition.Scale(measured.out)
 		sum.known = true
 	}
 

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -85,4 +86,39 @@ func (p Partition) hadEndedBy(offset int64, at time.Time) bool {
 
 	showsIt := func(end diagnose.Sample) bool { return !end.T.Before(at) && int64(end.V) <= offset }
 	return !p.isMisdated() && slices.ContainsFunc(p.Ends, showsIt)
+}
+
+// ListCommitsBeforeDepartures returns, newest first, the last commit of each of a partition's owners that went. Where
+// none was read, the start of the read stands for it.
+func (t *Timeline) ListCommitsBeforeDepartures(partition diagnose.PartitionProgress) (moments []time.Time) {
+	progress := t.group.Progress
+	if partition.Misdated || partition.End < 0 || progress.Since.IsZero() {
+		return nil
+	}
+
+	records := t.Membership.records
+
+	for _, held := range slices.Backward(t.index.holdings[partition.TopicPartition]) {
+		gone := progress.AsOf
+		stays := partition.Owner == held.member.ID
+
+		if next := held.record + 1; next < len(records) {
+			gone = records[next].At()
+			stays = records[next].Has(held.member.ID)
+		}
+		if stays || gone.Before(progress.Since) {
+			continue
+		}
+
+		// Of a big group, the evidence has each member's last commit, but not each partition's.
+		committedTo := []diagnose.TopicPartition{partition.TopicPartition}
+		if progress.Rest.Partitions > 0 {
+			committedTo = held.member.Partitions
+		}
+
+		lastCommit := t.findLastCommit(committedTo, gone.Add(time.Nanosecond))
+		moments = append(moments, cmp.Or(lastCommit, progress.Since))
+	}
+
+	return slices.CompactFunc(moments, time.Time.Equal)
 }

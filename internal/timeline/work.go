@@ -70,7 +70,7 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	}
 
 	// The group's lag shows one if it was more, early in the span, than was committed from then on.
-	markers := MarkerLag * int64(len(t.Partitions))
+	markers := MarkerLag * int64(t.CountPartitions())
 	for _, sample := range t.group.Lag {
 		if !firstHalf.Holds(sample.At) {
 			continue

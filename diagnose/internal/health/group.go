@@ -87,8 +87,8 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 func (g *group) fallBackOnTotal(total timeline.Partition) []timeline.Partition {
 	for _, p := range g.parts {
 		if p.Dropped && p.Committed >= 0 {
-			total.Lag = max(0, total.Lag-p.Waiting())
-			total.In.PerMinute = max(0, total.In.PerMinute-p.In.PerMinute)
+			total.Lag = max(0, total.Lag-p.Waiting()-p.Alike.Waiting)
+			total.In.PerMinute = max(0, total.In.PerMinute-p.Scale(p.In.PerMinute))
 		}
 	}
 
@@ -233,7 +233,6 @@ func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts 
 
 	sign := diagnose.Sign{
 		Kind:         kind,
-		Count:        len(parts),
 		Partition:    worst.TopicPartition,
 		Since:        worst.RestingSince,
 		HabitSeconds: int(worst.Pause.Seconds()),
@@ -241,8 +240,9 @@ func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts 
 
 	for _, p := range parts {
 		wholeRecords := int64(p.RecentArrival(g.now).PerMinute)
-		sign.PerMinute += float64(wholeRecords)
-		sign.Records += p.Lag
+		sign.PerMinute += p.Scale(float64(wholeRecords))
+		sign.Records += p.SumAlikeLag()
+		sign.Count += p.CountAlike()
 	}
 
 	if !sign.Since.IsZero() {

@@ -35,8 +35,8 @@ func (g *group) findJumps() []diagnose.Sign {
 			sign = &skipped
 		}
 
-		sign.Count++
-		sign.Records += records
+		sign.Count += p.CountAlike()
+		sign.Records += records * int64(p.CountAlike())
 
 		if jump.At.After(sign.Since) {
 			sign.Since = jump.At

@@ -96,15 +96,15 @@ func (g *group) measureBacklog(parts []timeline.Partition) backlog {
 	}
 
 	for _, p := range timeline.AlignRates(parts, g.now) {
-		waiting.records += p.Lag
-		waiting.in += p.In.PerMinute
-		waiting.out += p.Out.PerMinute
+		waiting.records += p.SumAlikeLag()
+		waiting.in += p.Scale(p.In.PerMinute)
+		waiting.out += p.Scale(p.Out.PerMinute)
 
 		if p.Lag <= 0 {
 			continue
 		}
 
-		waiting.partitions++
+		waiting.partitions += p.CountAlike()
 
 		hasRates := p.In.Known() && (p.Out.Known() || p.Committed < 0)
 		if !hasRates {

@@ -25,7 +25,7 @@ func (g *group) findChurn() []diagnose.Sign {
 
 	sign := diagnose.Sign{Kind: diagnose.SignChurn, Since: departures[0], Count: len(departures)}
 	for _, p := range g.parts {
-		sign.Records += p.Lag
+		sign.Records += p.SumAlikeLag()
 	}
 
 	return []diagnose.Sign{withUrgency(sign, diagnose.Today)}

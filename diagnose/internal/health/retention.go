@@ -39,7 +39,7 @@ func (g *group) newDeletedSign(parts []timeline.Partition) diagnose.Sign {
 
 	sign.Records = 0
 	for _, p := range parts {
-		sign.Records += p.Start - p.Committed
+		sign.Records += (p.Start - p.Committed) * int64(p.CountAlike())
 	}
 
 	return sign

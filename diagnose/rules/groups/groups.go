@@ -104,7 +104,7 @@ func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 
 	s.findLosses()
 	s.addWatcherLosses()
-	s.earlier = s.earlier[max(0, len(s.earlier)-maxEarlier):]
+	s.earlier = s.earlier[max(0, len(s.earlier)-max(maxEarlier, s.countMembers())):]
 	s.findRejoins()
 	slices.SortStableFunc(s.losses, compareLossesByDroppedBy)
 

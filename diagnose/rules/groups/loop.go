@@ -16,7 +16,7 @@ import (
 // those are its phases, and get no findings of their own.
 
 const (
-	// maxEarlier bounds the losses from before the window that are weighed.
+	// maxEarlier bounds the losses from before the window that are weighed, unless the group has more members.
 	maxEarlier = 50
 	// minDeaths is how many processes must die in a row to make a loop. A deploy and its rollback may kill two.
 	minDeaths = 3

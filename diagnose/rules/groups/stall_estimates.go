@@ -19,7 +19,7 @@ func (l *loss) estimateStallFromLag() time.Duration {
 
 	dropped := l.droppedAfter.Add(2 * clockSkew)
 	unreadShare, span := timeline.Of(l.history.facts, group).MeasureUnreadShare(dropped, time.Minute+clockSkew)
-	heldShare := float64(held) / float64(max(held, len(group.Progress.Partitions)))
+	heldShare := float64(held) / float64(max(held, timeline.Of(l.history.facts, group).CountPartitions()))
 
 	return time.Duration(min(1, unreadShare/heldShare) * float64(span))
 }

@@ -3,7 +3,9 @@ package progress
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -44,23 +46,25 @@ func judgeHot(t *table) diagnose.Outcome {
 	}
 
 	var hot []row
+	loads := map[topicSpan]topicLoad{}
+
 	for _, r := range t.rows {
 		rests := !r.Still.IsZero() && t.f.At().Sub(r.Still) >= r.measured.StallTimeout()
 		if r.Owner == "" || r.out == 0 || rests || !r.isFallingBehind(t.lagThreshold()) {
 			continue
 		}
 
-		peers := t.filterRows(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })
-		late := 0
-		reads := t.sumReads(r.Owner)
-
-		for _, x := range peers {
-			if x.isFallingBehind(t.lagThreshold()) {
-				late++
-			}
+		key := topicSpan{r.Topic, r.measured.In.Span}
+		if _, known := loads[key]; !known {
+			loads[key] = t.measureLoad(r)
 		}
 
-		if len(peers) > 0 && r.in >= hotter*median(t.measureWritesBeside(r, peers)) && (2*late < len(peers) || r.in > reads) {
+		load := loads[key]
+		peers := load.rated - 1
+		latePeers := load.late - 1
+
+		isSkewed := peers > 0 && r.in >= hotter*load.usual
+		if isSkewed && (2*latePeers < peers || r.in > t.sumReads(r.Owner)) {
 			hot = append(hot, r)
 		}
 	}
@@ -77,7 +81,6 @@ func judgeHot(t *table) diagnose.Outcome {
 
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
 	r := hot[0]
-	all := 0.0
 
 	bestRead, known := r.measured.MeasureBestRead()
 	if known && bestRead >= timeline.ShiftFactor*t.sumReads(r.Owner) {
@@ -88,12 +91,8 @@ func judgeHot(t *table) diagnose.Outcome {
 		return diagnose.Excluded("%s was read as fast as it is written now, so its load is not too much for one consumer", r.Name())
 	}
 
-	for _, in := range t.measureWritesBeside(r, t.filterRows(func(x row) bool { return x.Topic == r.Topic })) {
-		all += in
-	}
-
 	o := t.newOutcome(hot, describeRates)
-	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.Name(), say.Percent(r.in/all))
+	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.Name(), say.Percent(r.in/t.measureLoad(r).written))
 	o.Past = fmt.Sprintf("Group %s lagged on hot partition %s", t.g.ID, r.Name())
 	o.Summary = t.describeLag() + health.DescribeGrowth(t.g, t.health)
 	o.Facts = append(o.Facts, diagnose.FactCount("written", float64(int64(r.in))), diagnose.FactCount("read", float64(int64(r.out))))
@@ -109,17 +108,57 @@ func describeRates(r row) string {
 	return fmt.Sprintf("%s records a minute written, %s read", say.Count(r.in), say.Count(r.out))
 }
 
-// measureWritesBeside returns the records a minute that partitions got over the span of r's own rate. Over another
-// span, a surge of the whole topic would pass for one partition's.
-func (t *table) measureWritesBeside(r row, rows []row) []float64 {
-	in := make([]float64, len(rows))
-	for i, x := range rows {
-		in[i] = x.measured.ArrivalOver(r.measured.In.Span, t.f.At()).PerMinute
-	}
-	return in
+// topicSpan is a topic, and the span over which its writes are measured.
+type topicSpan struct {
+	topic string
+	span  time.Duration
 }
 
-func median(rates []float64) float64 { return slices.Sorted(slices.Values(rates))[len(rates)/2] }
+// topicLoad is how a topic's writes are spread.
+type topicLoad struct {
+	// written are the records a minute in all. usual is the median of the rated partitions, without the busiest.
+	written, usual float64
+	// rated and late count the partitions with known rates, and those that fall behind.
+	rated, late int
+}
+
+// measureLoad measures the topic of a partition.
+func (t *table) measureLoad(r row) (load topicLoad) {
+	partitionsByRate := map[float64]int{}
+
+	for _, peer := range t.rows {
+		if peer.Topic != r.Topic {
+			continue
+		}
+
+		rate := t.measureWritesBeside(r, peer)
+		load.written += peer.measured.Scale(rate)
+
+		if peer.rated {
+			partitionsByRate[rate] += peer.measured.CountAlike()
+			load.rated += peer.measured.CountAlike()
+		}
+		if peer.isFallingBehind(t.lagThreshold()) {
+			load.late += peer.measured.CountAlike()
+		}
+	}
+
+	quieter := 0
+	for _, rate := range slices.Sorted(maps.Keys(partitionsByRate)) {
+		if quieter <= (load.rated-1)/2 {
+			load.usual = rate
+		}
+		quieter += partitionsByRate[rate]
+	}
+
+	return load
+}
+
+// measureWritesBeside returns the records a minute that a peer got over the span of r's own rate. Over another
+// span, a surge of the whole topic would pass for one partition's.
+func (t *table) measureWritesBeside(r, peer row) float64 {
+	return peer.measured.ArrivalOver(r.measured.In.Span, t.f.At()).PerMinute
+}
 
 // keptUpWithSkew reports whether a change of rates explains the lag: reads fell, or writes rose and the partition got
 // nearly as large a share of them before.
@@ -133,8 +172,8 @@ func (t *table) keptUpWithSkew(hot row) bool {
 
 	var before, now float64
 	for _, peer := range t.filterRows(func(x row) bool { return x.Topic == hot.Topic }) {
-		before += peer.measured.CountWrittenUntil(shift.Began)
-		now += peer.measured.ArrivalOver(hot.measured.In.Span, t.f.At()).PerMinute
+		before += peer.measured.Scale(peer.measured.CountWrittenUntil(shift.Began))
+		now += peer.measured.Scale(t.measureWritesBeside(hot, peer))
 	}
 
 	if before == 0 { // an incident keeps the rates only if the checks that still saw that time found no new skew

@@ -28,6 +28,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	ofPartitions := about.Family == diagnose.FamilyStandstill || about.Class == diagnose.OffsetRewound
 	memberless := len(t.st.Members) == 0 && readers.KindOf(g).NeverJoins
 	var out []diagnose.PartitionLine
+	owners := map[string]string{}
 
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
@@ -36,12 +37,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		}
 
 		l.StandsOut = l.StandsOut || (ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition))
-		if r.Owner != "" {
-			m := t.findMember(r.Owner)
-			if l.Consumer = m.ClientID; t.nameMember(m) != m.ClientID {
-				l.Member = t.nameMember(m)
-			}
-		}
+		owners[l.Partition] = r.Owner
 
 		if at := r.measured.Arrived; !at.IsZero() {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())
@@ -65,10 +61,16 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		out = append(out, l)
 	}
 
+	scope := about.Scope.Partitions
+	places := map[string]int{}
+
+	for i, partition := range slices.Backward(scope) {
+		places[partition.Name()] = i
+	}
+
 	place := func(l diagnose.PartitionLine) int {
-		scope := about.Scope.Partitions
-		switch i := slices.IndexFunc(scope, func(p diagnose.TopicPartition) bool { return p.Name() == l.Partition }); {
-		case i >= 0:
+		switch i, isInScope := places[l.Partition]; {
+		case isInScope:
 			return i
 		case l.StandsOut:
 			return len(scope)
@@ -80,6 +82,16 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	slices.SortStableFunc(out, func(a, b diagnose.PartitionLine) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(b.BehindSeconds, a.BehindSeconds))
 	})
+
+	// Naming a member compares it with all others, so only the lines that an answer shows get such a name.
+	for i, line := range out {
+		member := t.findMember(owners[line.Partition])
+		out[i].Consumer = member.ClientID
+
+		if i < diagnose.MaxProgress && member.ID != "" && t.nameMember(member) != member.ClientID {
+			out[i].Member = t.nameMember(member)
+		}
+	}
 
 	return out
 }

@@ -53,17 +53,15 @@ func (t *table) listStuckReaders() []reader {
 		by[r.Owner].stands = append(by[r.Owner].stands, r)
 	}
 
+	lastProven := t.findLastProvenJoin()
+
 	var out []reader
 	for _, c := range by {
 		since := sortByStall(c.stands)[0].stands
-		for _, r := range t.rows {
-			if r.Owner != c.ID {
-				continue
-			}
-
+		for _, r := range t.rowsOf[c.ID] {
 			c.committed = facts.Latest(c.committed, r.CommitAt)
 			if r.stands.IsZero() && r.Still.Sub(since) > together {
-				c.moves = append(c.moves, r)
+				c.moves = append(c.moves, *r)
 			}
 
 			c.repeats = c.repeats || (!r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.StallTimeout())
@@ -71,11 +69,12 @@ func (t *table) listStuckReaders() []reader {
 
 		c.limit, c.library = t.findPollLimit(c.Member)
 		c.lingers = t.findLingering(c)
-		if at, isExact := history.FindJoin(t.g, c.ID); isExact {
+		if at, isExact := timeline.Of(t.f, t.g).FindFirstListed(c.ID); isExact {
 			c.joined = at
 		}
 
-		c.isUntried = !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0 && !t.hasInheritedStall(*c) && !t.hasCommittingPeer(*c)
+		hasCommittingPeer := c.joined.Sub(lastProven) < together
+		c.isUntried = !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0 && !t.hasInheritedStall(*c) && !hasCommittingPeer
 		c.polled = facts.Latest(c.committed, c.joined)
 		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
@@ -108,15 +107,18 @@ func (t *table) hasInheritedStall(c reader) bool {
 	return !since.IsZero() && held >= timeline.MinStallTimeout
 }
 
-// hasCommittingPeer reports whether a member that joined with a consumer, or after it, has moved an offset since.
-func (t *table) hasCommittingPeer(c reader) bool {
-	return slices.ContainsFunc(t.rows, func(r row) bool {
-		if r.Owner == "" || r.Owner == c.ID || r.StillLonger {
-			return false
+// findLastProvenJoin returns when the newest member joined that has moved an offset since, zero without one.
+func (t *table) findLastProvenJoin() (last time.Time) {
+	past := timeline.Of(t.f, t.g)
+
+	for _, r := range t.rows {
+		joined, isExact := past.FindFirstListed(r.Owner)
+		if isExact && !r.StillLonger && r.Still.Sub(joined) > together {
+			last = facts.Latest(last, joined)
 		}
-		joined, isExact := history.FindJoin(t.g, r.Owner)
-		return isExact && c.joined.Sub(joined) < together && r.Still.Sub(joined) > together
-	})
+	}
+
+	return last
 }
 
 // listStuck returns the consumers' stuck partitions: first the worst of each, so that citations reach each consumer.

@@ -25,14 +25,17 @@ type stop struct {
 // listStops lists the consumers by their last sign of progress, the earliest first.
 func (t *table) listStops() []stop {
 	var out []stop
+	places := map[string]int{}
+
 	for _, r := range t.rows {
-		i := slices.IndexFunc(out, func(s stop) bool { return s.id == r.Owner })
 		if r.Owner == "" || r.Still.IsZero() {
 			continue
 		}
 
-		if i < 0 {
+		i, isListed := places[r.Owner]
+		if !isListed {
 			i = len(out)
+			places[r.Owner] = i
 			out = append(out, stop{id: r.Owner})
 		}
 

@@ -41,7 +41,7 @@ func (t *table) newOutcome(rows []row, describe func(row) string) diagnose.Outco
 	o := diagnose.Outcome{Answer: diagnose.Yes, Scope: t.newScope(rows), Facts: []diagnose.Fact{
 		diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", worst.Name()), diagnose.FactText("topic", worst.Topic),
 		diagnose.FactCount("number", float64(worst.Partition)), diagnose.FactCount("offset", float64(worst.Committed)),
-		diagnose.FactCount("partitions", float64(len(rows))),
+		diagnose.FactCount("partitions", float64(countPartitions(rows))),
 	}}
 
 	if worst.Owner != "" {
@@ -62,6 +62,10 @@ func (t *table) newOutcome(rows []row, describe func(row) string) diagnose.Outco
 // newScope lists the partitions, and their consumers in the same order.
 func (t *table) newScope(rows []row) (s diagnose.Scope) {
 	for _, r := range rows {
+		if len(s.Members) >= diagnose.MaxMembers { // a finding keeps no more
+			break
+		}
+
 		if !slices.Contains(s.Partitions, r.TopicPartition) {
 			s.Partitions = append(s.Partitions, r.TopicPartition)
 		}
@@ -86,15 +90,15 @@ func namePartitions(rows []row) string {
 		out = append(out, r.Name())
 	}
 
-	return say.Some(out, len(out))
+	return say.Some(out, countPartitions(rows))
 }
 
 // nameBriefly writes "3 partitions of pay" where namePartitions would be longer.
 func nameBriefly(rows []row) string {
-	if len(rows) < 3 || slices.ContainsFunc(rows, func(r row) bool { return r.Topic != rows[0].Topic }) {
+	if countPartitions(rows) < 3 || slices.ContainsFunc(rows, func(r row) bool { return r.Topic != rows[0].Topic || r.Alike.Mixed }) {
 		return namePartitions(rows)
 	}
-	return say.Count(len(rows)) + " partitions of " + rows[0].Topic
+	return say.Count(countPartitions(rows)) + " partitions of " + rows[0].Topic
 }
 
 // sortByStall puts the row that has been stuck longest first.
@@ -132,7 +136,7 @@ func describeLogStart(r row) string {
 // countDeleted is how many unread records lie below the log start offsets.
 func countDeleted(rows []row) (n int64) {
 	for _, r := range rows {
-		n += r.Start - r.Committed
+		n += (r.Start - r.Committed) * int64(r.measured.CountAlike())
 	}
 	return n
 }

@@ -96,10 +96,8 @@ func (s siblings) outgrowTheirConsumers() bool {
 
 // sumReads is the records a minute that a member reads in all its partitions.
 func (t *table) sumReads(owner string) (reads float64) {
-	for _, r := range t.rows {
-		if r.Owner == owner {
-			reads += r.out
-		}
+	for _, r := range t.rowsOf[owner] {
+		reads += r.measured.Scale(r.out)
 	}
 	return reads
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // SiblingFacts declares what [CompareSiblings] adds to a finding.
@@ -67,7 +68,7 @@ func (s siblings) tellStopped(c *diagnose.Finding) {
 
 // countSuffering writes "2 of 6 partitions".
 func (s siblings) countSuffering() string {
-	return fmt.Sprintf("%d of %d partitions", len(s.suffering), len(s.rows)+s.g.Progress.Rest.Partitions)
+	return fmt.Sprintf("%s of %s partitions", say.Count(countPartitions(s.suffering)), say.Count(timeline.Of(s.f, s.g).CountPartitions()))
 }
 
 // describeShared says what sets the suffering partitions apart.

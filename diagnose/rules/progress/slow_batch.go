@@ -60,6 +60,9 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 
 	for _, b := range busy {
 		lastStop = facts.Latest(lastStop, t.findStop(b))
+	}
+
+	for _, b := range busy[:min(len(busy), diagnose.MaxMembers)] {
 		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: hostOf(b.Member), State: "no commit for " + say.Ago(now.Sub(t.findStop(b)))})
 	}
 

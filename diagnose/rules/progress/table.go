@@ -1,7 +1,6 @@
 package progress
 
 import (
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
@@ -35,6 +33,9 @@ type table struct {
 	health diagnose.Health
 	// rows are in the order of the evidence.
 	rows []row
+	// rowsOf has each member's rows, and members the described members, both by member id.
+	rowsOf  map[string][]*row
+	members map[string]diagnose.Member
 	// settled says that the group has members and isn't rebalancing; waits that it has members and is.
 	settled, waits bool
 }
@@ -73,8 +74,19 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		t.waits = !t.settled
 	}
 
+	t.rows = make([]row, 0, len(g.Progress.Partitions))
 	for i, partition := range timeline.Of(f, g).Partitions {
 		t.rows = append(t.rows, t.newRow(i, partition))
+	}
+
+	t.rowsOf = map[string][]*row{}
+	for i, r := range t.rows {
+		t.rowsOf[r.Owner] = append(t.rowsOf[r.Owner], &t.rows[i])
+	}
+
+	t.members = make(map[string]diagnose.Member, len(state.Members))
+	for _, member := range state.Members {
+		t.members[member.ID] = member
 	}
 
 	return t
@@ -126,7 +138,7 @@ func (t *table) findStallStart(r row) time.Time {
 }
 
 func (t *table) assignedAt(r row) time.Time {
-	return history.FindAssignment(t.g, r.TopicPartition, r.Owner)
+	return timeline.Of(t.f, t.g).FindAssignment(r.TopicPartition, r.Owner)
 }
 
 // isFallingBehind reports whether the partition is written faster than it is read, and its lag is at least limit and twice what
@@ -158,11 +170,18 @@ func (t *table) filterRows(fits func(row) bool) []row {
 
 // findMember returns the member with an id; one that has left has nothing but the id.
 func (t *table) findMember(id string) diagnose.Member {
-	i := slices.IndexFunc(t.st.Members, func(m diagnose.Member) bool { return m.ID == id })
-	if i < 0 {
-		return diagnose.Member{ID: id}
+	member := t.members[id]
+	member.ID = id
+
+	return member
+}
+
+// countPartitions counts the partitions that some rows stand for.
+func countPartitions(rows []row) (n int) {
+	for _, r := range rows {
+		n += r.measured.CountAlike()
 	}
-	return t.st.Members[i]
+	return n
 }
 
 func hostOf(m diagnose.Member) string { return strings.TrimPrefix(m.Host, "/") }

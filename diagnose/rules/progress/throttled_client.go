@@ -62,6 +62,8 @@ func judgeThrottled(t *table) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedAdmin, "whether a quota holds its consumers back can't be seen")
 	case len(t.g.Progress.Quotas) == 0:
 		return diagnose.Excluded("no quota holds for its consumers")
+	case t.g.Progress.Rest.Mixed:
+		return diagnose.Blind(diagnose.NeedLag, "it has too many partitions to tell what each consumer reads from each broker")
 	}
 
 	reads, writes := t.measureTraffic()
@@ -116,7 +118,7 @@ func (t *table) isStarvedByQuota(client string) bool {
 		return r.stands.IsZero() && r.isFallingBehind(t.lagThreshold()) && t.findMember(r.Owner).ClientID == client
 	}
 
-	if len(t.g.Progress.Quotas) == 0 || !slices.ContainsFunc(t.rows, isThrottled) {
+	if len(t.g.Progress.Quotas) == 0 || t.g.Progress.Rest.Mixed || !slices.ContainsFunc(t.rows, isThrottled) {
 		return false
 	}
 
@@ -160,8 +162,8 @@ func (t *table) measureTraffic() (reads, writes traffic) {
 	for client, parts := range byClient {
 		reads[client], writes[client] = map[int32]float64{}, map[int32]float64{}
 		for _, p := range timeline.AlignRates(parts, t.f.At()) {
-			reads[client][p.Leader] += p.Out.PerMinute / 60 * sizes[p.Topic]
-			writes[client][p.Leader] += p.In.PerMinute / 60 * sizes[p.Topic]
+			reads[client][p.Leader] += p.Scale(p.Out.PerMinute) / 60 * sizes[p.Topic]
+			writes[client][p.Leader] += p.Scale(p.In.PerMinute) / 60 * sizes[p.Topic]
 		}
 	}
 

@@ -110,7 +110,8 @@ func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
 	var unread int64
 
 	for _, r := range t.filterRows(func(r row) bool { return r.Topic == topic }) {
-		if unread += r.Waiting(); r.Committed >= 0 {
+		unread += r.Waiting() + r.Alike.Waiting
+		if r.Committed >= 0 {
 			offsets = append(offsets, fmt.Sprintf("%d=%d", r.Partition, r.Committed))
 		}
 	}

@@ -71,17 +71,6 @@ func FindMember(group *diagnose.Group, id string) (_ diagnose.RecordMember, foun
 	return diagnose.RecordMember{}, false
 }
 
-// FindJoin returns when the records first list a member, zero if they never do. One that the oldest record lists
-// may have joined earlier.
-func FindJoin(group *diagnose.Group, id string) (at time.Time, isExact bool) {
-	for i, record := range group.History.Records {
-		if slices.ContainsFunc(record.Members, func(member diagnose.RecordMember) bool { return member.ID == id }) {
-			return record.At, i > 0
-		}
-	}
-	return time.Time{}, false
-}
-
 // HadMembersAfter reports whether a record from after a moment lists a member.
 func HadMembersAfter(group *diagnose.Group, at time.Time) bool {
 	return slices.ContainsFunc(group.History.Records, func(record diagnose.GroupRecord) bool {
@@ -113,47 +102,6 @@ func FindLeader(group *diagnose.Group, at time.Time, except int) (id string, fou
 		}
 	}
 	return "", false
-}
-
-// FindAssignment returns when a partition got its owner, zero if that is unknown.
-func FindAssignment(group *diagnose.Group, partition diagnose.TopicPartition, owner string) (assigned time.Time) {
-	records := group.History.Records
-
-	// With KIP-848, consumers keep their partitions through a rebalance and read on.
-	if group.Protocol == "consumer" && len(records) > 0 {
-		for _, record := range slices.Backward(records) {
-			if findAssignee(record, partition) != owner {
-				break
-			}
-			assigned = record.At
-		}
-		return assigned
-	}
-
-	// Each rebalance of a classic group hands out all partitions again, so the last change counts. A single snapshot
-	// shows none, as it says nothing of the time before it.
-	if len(group.Snapshots) > 1 {
-		state, _ := State(group)
-		assigned = state.At
-	}
-
-	for _, record := range records {
-		if record.At.After(assigned) {
-			assigned = record.At
-		}
-	}
-
-	return assigned
-}
-
-// findAssignee returns the member that holds a partition in a record, "" if none does.
-func findAssignee(record diagnose.GroupRecord, partition diagnose.TopicPartition) (id string) {
-	for _, member := range record.Members {
-		if slices.Contains(member.Partitions, partition) {
-			return member.ID
-		}
-	}
-	return ""
 }
 
 // FindLossOfPartitions returns the rebalance since which no member has had a partition, if it left members, and the

@@ -22,7 +22,7 @@ const RetiredAfter = 24 * time.Hour
 // ages are the moments at which the logs of groups without members are looked up.
 var ages = []time.Duration{10 * time.Minute, 2 * time.Hour, RetiredAfter}
 
-// maxDated bounds the partitions whose oldest waiting record is dated.
+// maxDated bounds the partitions whose oldest waiting record is dated. Beyond it, each group still gets one.
 const maxDated = 5000
 
 // datingRounds bounds the requests to a leader that date a group's oldest unread records, and
@@ -152,7 +152,8 @@ func (pr *Prober) DateWaiting(ctx context.Context, topo *cluster.Topology, group
 	var all []diagnose.TopicPartition
 	for _, g := range groups {
 		for _, c := range g.Commits {
-			if c.End > c.Offset && len(all) < maxDated {
+			hasRoom := len(all) < maxDated || len(out[g.ID]) == 0
+			if c.End > c.Offset && hasRoom {
 				out[g.ID] = append(out[g.ID], &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition}, offset: c.Offset, to: cluster.Mark{Offset: c.End, At: now}})
 				all = append(all, c.TopicPartition)
 			}

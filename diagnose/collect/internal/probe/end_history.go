@@ -48,6 +48,7 @@ func (h EndHistory) Samples(tp diagnose.TopicPartition, now time.Time) []diagnos
 	var out []diagnose.Sample
 	for _, s := range h {
 		if end := s.end(tp); end >= 0 && s.at.Before(now) {
+			out = slices.Grow(out, len(h)-len(out))
 			out = append(out, diagnose.Sample{T: s.at, V: float64(end)})
 		}
 	}

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -294,6 +293,7 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 	owners := FindOwners(g.Snapshot)
 	committed := g.CommittedOffsets()
 	all := g.Partitions(topo)
+	p.Partitions = slices.Grow(p.Partitions, len(all))
 	unknown := 0
 
 	for _, tp := range all {
@@ -342,7 +342,6 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 		}
 	}
 
-	p.Partitions, p.Rest = KeepStandingOut(p.Partitions)
 	return p
 }
 
@@ -415,41 +414,11 @@ func (e *LogEnds) walk(x *diagnose.PartitionProgress, log history.Log) {
 	x.StillLonger = still.Equal(steps[0].At)
 }
 
-// KeepStandingOut orders the partitions by what is wrong with them, and sums up those beyond
-// the bound.
-func KeepStandingOut(ps []diagnose.PartitionProgress) ([]diagnose.PartitionProgress, diagnose.ProgressRest) {
-	var rest diagnose.ProgressRest
-	if len(ps) <= diagnose.MaxProgress {
-		return ps, rest
-	}
-
-	still := func(p diagnose.PartitionProgress) time.Time {
-		if p.Waiting() == 0 || p.Still.IsZero() {
-			return time.Unix(1<<40, 0)
-		}
-		return p.Still
-	}
-
-	slices.SortStableFunc(ps, func(a, b diagnose.PartitionProgress) int {
-		return cmp.Or(
-			source.TrueFirst(a.Leader < 0, b.Leader < 0),
-			source.TrueFirst(a.Owner == "" && a.Waiting() > 0, b.Owner == "" && b.Waiting() > 0),
-			still(a).Compare(still(b)), cmp.Compare(b.Waiting(), a.Waiting()))
-	})
-
-	for _, p := range ps[diagnose.MaxProgress:] {
-		rest.Partitions++
-		rest.Waiting += p.Waiting()
-	}
-
-	return ps[:diagnose.MaxProgress], rest
-}
-
 // LagBefore works out the group's lag at the moments before it was read. A moment is left out
 // where a partition's past is not known, or where a log seems to end before what was read
 // of it: then a producer's clock is wrong.
 func LagBefore(p diagnose.Progress) []diagnose.LagPoint {
-	if !p.OK() || p.Rest.Partitions > 0 {
+	if !p.OK() {
 		return nil
 	}
 

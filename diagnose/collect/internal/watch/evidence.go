@@ -9,14 +9,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// maxEvidenceLosses bounds the losses in one Evidence, newest kept.
+// maxEvidenceLosses is how many of the newest losses each Evidence has, see [thinLosses].
 const maxEvidenceLosses = 500
 
 // memory is the watcher's evidence for a window that ends at a moment.
-func (gs *watchedGroups) memory(window time.Duration, at time.Time) diagnose.Watcher {
+func (gs *watchedGroups) memory(window time.Duration, at time.Time, asked []string) diagnose.Watcher {
 	evidence := diagnose.Watcher{Reading: gs.reading(at), Since: gs.brokers.watchedSince}
 	if gs.brokers.watchedSince.IsZero() {
 		return evidence
@@ -41,13 +42,47 @@ func (gs *watchedGroups) memory(window time.Duration, at time.Time) diagnose.Wat
 	}
 
 	slices.SortStableFunc(evidence.Losses, func(a, b diagnose.Loss) int { return a.By.Compare(b.By) })
-	if surplus := len(evidence.Losses) - maxEvidenceLosses; surplus > 0 {
-		evidence.Losses = evidence.Losses[surplus:]
-	}
-
+	evidence.Losses = thinLosses(evidence.Losses, from, asked)
 	evidence.StableGroups = gs.countStable(lostInWindow)
 
+	// Who left before the oldest loss that is remembered is as unknown as before the watch.
+	if gs.lossesCutAt.After(from) {
+		evidence.Since = facts.Latest(evidence.Since, gs.lossesCutAt)
+		noteShortMemory(&evidence.Reading, gs.lossesCutAt)
+	}
+
+	for _, id := range asked {
+		if group := gs.byID[id]; group != nil && group.wasCut && group.snapshots[0].At.After(from) {
+			noteShortMemory(&evidence.Reading, group.snapshots[0].At)
+		}
+	}
+
 	return evidence
+}
+
+// thinLosses keeps the newest losses. Of the window's others, it keeps all of the groups that are asked about, and
+// one for each time that another group lost members, so that a big group's storm hides nobody's.
+func thinLosses(losses []diagnose.Loss, from time.Time, asked []string) (kept []diagnose.Loss) {
+	older := losses[:max(0, len(losses)-maxEvidenceLosses)]
+	lastKept := map[string]time.Time{}
+
+	for _, loss := range older {
+		isNeeded := slices.Contains(asked, loss.Group) || loss.By.After(lastKept[loss.Group])
+		if isNeeded && loss.By.After(from) {
+			kept = append(kept, loss)
+			lastKept[loss.Group] = loss.By
+		}
+	}
+
+	return append(kept, losses[len(older):]...)
+}
+
+// noteShortMemory makes a reading partial that has no other fault.
+func noteShortMemory(reading *diagnose.Reading, reachesTo time.Time) {
+	if reading.OK() {
+		reading.Status = diagnose.StatusPartial
+		reading.Error = "many changes: the memory reaches back only to " + reachesTo.UTC().Format(time.RFC3339)
+	}
 }
 
 // countStable counts, by coordinator, the groups that lost a member in the window, and those with members that did not.
@@ -118,8 +153,7 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 		reading.Error = fmt.Sprintf("%s beyond the limit of %d not watched", groups, gs.cfg.MaxGroups)
 
 	case !gs.shortenedTo.IsZero():
-		reading.Status = diagnose.StatusPartial
-		reading.Error = "many changes: the memory reaches back only to " + gs.shortenedTo.UTC().Format(time.RFC3339)
+		noteShortMemory(&reading, gs.shortenedTo)
 	}
 
 	return reading
@@ -202,7 +236,7 @@ func (gs *watchedGroups) rankByLosses(broker *int32, span history.Span) (ranked 
 
 	history.Rank(ranked)
 
-	since := gs.brokers.watchedSince
+	since := facts.Latest(gs.brokers.watchedSince, gs.lossesCutAt)
 	covered = !since.IsZero() && !since.After(span.From) && gs.reading(span.To).OK()
 
 	return ranked, covered

@@ -15,7 +15,7 @@ import (
 )
 
 // newIdleWatcher returns a watcher without a cluster, whose memory a test fills.
-func newIdleWatcher(t *testing.T, cfg Config) *Watcher {
+func newIdleWatcher(t testing.TB, cfg Config) *Watcher {
 	t.Helper()
 	w, err := New(cfg, Readers{}, kafkatest.Quiet())
 	if err != nil {

@@ -9,8 +9,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// maxSnapshots bounds the memory of one group: the oldest changes go first.
-const maxSnapshots = 64
+// These bound the memory of one group, so that a big one doesn't shorten that of all. The oldest changes go first.
+const (
+	maxSnapshots    = 64
+	maxGroupEntries = maxEntries * 2 / 3
+)
 
 // watchedGroup is what the watcher remembers of one group. It keeps a snapshot for each change, not for each sample,
 // and snapshots share the members that did not change.
@@ -24,6 +27,8 @@ type watchedGroup struct {
 	coordinator int32
 	// isSuccessor says that the group took over from the group of another pod.
 	isSuccessor bool
+	// wasCut says that it has lost snapshots to maxSnapshots or maxGroupEntries.
+	wasCut bool
 	// unlisted says that the group exists although no broker lists it.
 	unlisted bool
 	// hasHiddenTopics says that an ACL hides a part of its lag.
@@ -138,8 +143,9 @@ func (g *watchedGroup) addSnapshot(snapshot diagnose.GroupSnapshot) []diagnose.L
 	snapshot.Members = members
 	g.snapshots = append(g.snapshots, storedSnapshot{GroupSnapshot: snapshot, newEntries: newEntries})
 
-	if len(g.snapshots) > maxSnapshots {
-		g.snapshots = slices.Delete(g.snapshots, 0, len(g.snapshots)-maxSnapshots)
+	for len(g.snapshots) > maxSnapshots || g.countEntries() > maxGroupEntries {
+		g.snapshots = slices.Delete(g.snapshots, 0, 1)
+		g.wasCut = true
 	}
 
 	return losses

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // Groups are judged outside the watcher's lock, so that a big one holds up neither a scrape nor a diagnosis. Until
@@ -35,6 +36,7 @@ func (w *Watcher) measureHealth(due judgement) *diagnose.Health {
 	}
 
 	group := samples.assemble()
+	timeline.FoldPartitions(&group, samples.at)
 
 	evidence := diagnose.Evidence{At: samples.at, WindowSeconds: int(history.DefaultWindow.Seconds())}
 	evidence.Basics.Unread = []diagnose.UnreadGroup{{Group: group.ID, LastCommit: samples.unread.LastCommit}}

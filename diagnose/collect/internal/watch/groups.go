@@ -21,7 +21,7 @@ const (
 	// maxEntries bounds the memory, in entries of about 150 B, see [countMemberEntries].
 	maxEntries = 150_000
 	// maxLosses is the number of losses that are remembered at least; twice as many at most.
-	maxLosses = 2000
+	maxLosses = 5000
 	// maxZeroSeries is the number of groups that have a series of lost members before they lose any.
 	maxZeroSeries = 2000
 	// maxDenseGroups is the largest cluster whose commits are sampled at every interval.
@@ -58,6 +58,8 @@ type watchedGroups struct {
 	overflow int
 	// shortenedTo is the moment to which the memory was cut, zero while it has its full length.
 	shortenedTo time.Time
+	// lossesCutAt is the time of the newest loss that was dropped to make room.
+	lossesCutAt time.Time
 }
 
 func newWatchedGroups(
@@ -252,6 +254,8 @@ func (gs *watchedGroups) addLosses(losses []diagnose.Loss) {
 
 	// The list grows to twice the limit before it is cut: a copy for each loss would be quadratic.
 	if len(gs.losses) > 2*maxLosses {
+		gs.lossesCutAt = gs.losses[len(gs.losses)-maxLosses-1].By
+
 		newest := gs.losses[len(gs.losses)-maxLosses:]
 		gs.losses = append([]diagnose.Loss(nil), newest...)
 	}

@@ -22,12 +22,13 @@ func (w *Watcher) FullInterval() time.Duration { return w.cfg.FullInterval }
 // Follower keeps the ends of the offsets topic, which a diagnosis shares.
 func (w *Watcher) Follower() *history.Follower { return w.follower }
 
-// Memory is the evidence of the watcher for a window that ends at a moment.
-func (w *Watcher) Memory(window time.Duration, at time.Time) diagnose.Watcher {
+// Memory is the evidence of the watcher for a window that ends at a moment. It has all losses of the groups
+// that are asked about.
+func (w *Watcher) Memory(window time.Duration, at time.Time, asked ...string) diagnose.Watcher {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.groups.memory(window, at)
+	return w.groups.memory(window, at, asked)
 }
 
 // Topology is the last topology that was read, nil before the first sample.

@@ -19,6 +19,7 @@ type BigGroup struct {
 	replay     *Replay
 	log        *largeLog
 	commitKeys []string
+	script     BigScript
 }
 
 // NewBigGroup returns a broker that advertises 127.0.0.1 and port, and whose script began at start.
@@ -28,7 +29,7 @@ func NewBigGroup(script BigScript, port int, start time.Time) *BigGroup {
 	replay := NewReplay(&trace.Cluster{Brokers: 1, Groups: []trace.Group{played.group}}, start)
 	replay.port = int32(port)
 
-	return &BigGroup{replay: replay, log: played.log, commitKeys: encodeCommitKeys(&played.group)}
+	return &BigGroup{replay: replay, log: played.log, commitKeys: encodeCommitKeys(&played.group), script: script}
 }
 
 // Dial connects in memory, so that it works in testing/synctest.
@@ -58,6 +59,9 @@ func (g *BigGroup) answer(req kmsg.Request) kmsg.Response {
 
 	switch req := req.(type) {
 	case *kmsg.FetchRequest:
+		if g.script.DeniesOffsets {
+			return answerFetch(req, nil)
+		}
 		return answerFetch(req, g.readLog)
 	case *kmsg.ListOffsetsRequest:
 		return answerOffsets(req, func(topic string, partition int32, timestamp int64) (offset, millis int64) {

@@ -37,6 +37,8 @@ type BigScript struct {
 	Rounds                  int
 	// The group is healthy for so long before its first round, and after its last. Then all writes and commits end.
 	CalmBefore, CalmAfter time.Duration
+	// SameVictims has each round take the same seats. DeniesOffsets refuses to fetch __consumer_offsets.
+	SameVictims, DeniesOffsets bool
 }
 
 // FindLoss returns the time from the start to the losses of a round. Rounds count from 0.
@@ -57,7 +59,7 @@ func (s BigScript) listVictims(round int) []int {
 	if s.Trigger == Deploy {
 		oneIn = 5
 	}
-	if s.Trigger == JoinSyncRace {
+	if s.Trigger == JoinSyncRace || s.SameVictims {
 		round = 1 // the first seat is the leader's, whose SyncGroup writes the generation
 	}
 

@@ -331,7 +331,7 @@ func answerFetch(req *kmsg.FetchRequest, read func(kmsg.FetchRequestTopicPartiti
 		for _, p := range t.Partitions {
 			got := kmsg.NewFetchResponseTopicPartition()
 			got.Partition = p.Partition
-			if t.Topic == offsetsTopic {
+			if t.Topic == offsetsTopic && read != nil {
 				got.RecordBatches, got.HighWatermark = read(p)
 				got.LastStableOffset, got.LogStartOffset = got.HighWatermark, 0
 			} else {
