@@ -16,6 +16,15 @@ func classifyRecording(t *testing.T, name string, change func(*diagnose.Evidence
 	return Classify(e, diagnose.DefaultLimits())
 }
 
+// Seven processes with 200 Java consumers were replaced, and each new one joined before the old one closed.
+func TestADeploysSurgeIsNotMissing(t *testing.T) {
+	deploy := classifyRecording(t, "deploy-with-surge", func(*diagnose.Evidence) {}).Primary()
+
+	if want := "Group checkout was redeployed; all 200 consumers are back"; deploy.Headline != want {
+		t.Errorf("%q, want %q", deploy.Headline, want)
+	}
+}
+
 // One librdkafka process exceeds a poll limit of 45 s, its session timeout too, again and again.
 func TestRepeatedPollTimeoutsAreNoCrashes(t *testing.T) {
 	for _, name := range []string{"poll-limit-equals-session-first", "poll-limit-equals-session"} {

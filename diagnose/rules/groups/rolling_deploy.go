@@ -113,7 +113,7 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	last := decided[len(decided)-1]
 	past := last.history
 
-	missing := max(0, past.countMembersBefore()-past.countMembers())
+	missing := max(0, past.countMembersBeforeDeploy()-past.countMembers())
 	wasScaled := past.hasItsFormerMembers() // a deploy replaces members; scaling only adds some for a while
 	if wasScaled {
 		missing = 0
@@ -202,7 +202,7 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 // markDeployUnfinished rewrites the card of a deploy whose members aren't all back, and still have time.
 func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace time.Duration) {
 	present := s.countMembers()
-	before := s.countMembersBefore()
+	before := s.countMembersBeforeDeploy()
 
 	if present == 0 {
 		outcome.Headline = s.title() + " is being redeployed; it has no members yet"
@@ -217,6 +217,42 @@ func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace tim
 	outcome.Provisional = true
 	outcome.NextLookSeconds = 60
 	outcome.Decides = "Whether the member count is back at " + say.Count(before) + " within " + say.Span(grace) + "."
+}
+
+// countMembersBeforeDeploy leaves out the surge of a deploy that starts new members before it closes old ones. Such a
+// deploy ends at a size that the group had before, and with none of the members that it had then.
+func (s *groupHistory) countMembersBeforeDeploy() int {
+	withSurge := s.countMembersBefore()
+
+	closed := s.lossesDecidedFor(diagnose.RollingDeploy)
+	if len(closed) == 0 || closed[len(closed)-1].dropListing < 0 {
+		return withSurge
+	}
+
+	after := s.listings[closed[len(closed)-1].dropListing]
+	size := len(after.IDs)
+	if len(closed) > size { // the group had really grown, and some have no successor
+		return withSurge
+	}
+
+	for i, before := range s.listings[:closed[0].lastListing+1] {
+		wasReplaced := len(before.IDs) == size && !slices.ContainsFunc(before.IDs, after.Has)
+		if wasReplaced && s.keptSizeFrom(i) {
+			return min(size, withSurge)
+		}
+	}
+
+	return withSurge
+}
+
+// keptSizeFrom reports whether the size of a listing lasted for longer than one that a starting group passes through.
+func (s *groupHistory) keptSizeFrom(index int) bool {
+	const betweenStarts = 30 * time.Second
+	first := s.listings[index]
+
+	return !slices.ContainsFunc(s.listings[index:], func(later listing) bool {
+		return len(later.IDs) != len(first.IDs) && later.From.Sub(first.From) < betweenStarts
+	})
 }
 
 // hasItsFormerMembers reports whether the group has exactly the members that it had before the window.

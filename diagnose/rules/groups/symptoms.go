@@ -130,7 +130,7 @@ func (s *groupHistory) findMissingMembers() []facts.Symptom {
 
 	last := decided[len(decided)-1]
 	present := say.Count(s.countMembers())
-	before := say.Count(s.countMembersBefore())
+	before := say.Count(s.countMembersBeforeDeploy())
 	closed := say.Fitting(len(decided), "One", say.Count(len(decided)))
 
 	return []facts.Symptom{{
