@@ -53,6 +53,10 @@ func (m *move) showsRestart(standing Standing, course Course) bool {
 		return false
 	}
 
+	if course.Stopped.IsZero() { // the card takes minutes to confirm that nothing hangs any more
+		recovered = cmp.Or(findLastingReturn(state.cause()), recovered)
+	}
+
 	isDeploy := standing.LostInDeploy || standing.Class == diagnose.RollingDeploy
 	followsStep := slices.ContainsFunc(state.Done, func(step Done) bool {
 		return state.isOfOccurrence(step) && step.Wait > 0 && standing.Lost.Sub(step.At).Abs() <= doneWithin
@@ -74,6 +78,18 @@ func (s Standing) wasLostInDeploy(diagnosis diagnose.Diagnosis) bool {
 	return slices.ContainsFunc(changes, func(change diagnose.Change) bool {
 		return change.Of == journal.Group(s.Subject.Name) && journal.IsDeploy(change)
 	})
+}
+
+// findLastingReturn returns when the last of a finding's lost members came back. It is zero while one is away, and in a
+// loop.
+func findLastingReturn(finding diagnose.Finding) time.Time {
+	dropout := finding.Dropout()
+	absence, isBack := finding.Fact("return_seconds")
+	if !isBack || dropout.Period > 0 {
+		return time.Time{}
+	}
+
+	return dropout.At.Add(time.Duration(absence.Number) * time.Second)
 }
 
 // accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a

@@ -90,6 +90,24 @@ func TestWhichLossIsTheRemedy(t *testing.T) {
 	})
 }
 
+func TestNobodyHasToKillAConsumerThatIsBack(t *testing.T) {
+	back := diagnose.Fact{Name: "return_seconds", Number: 10}
+	loops := diagnose.Fact{Name: "loop_seconds", Number: 120}
+
+	laterLoss := func(facts ...diagnose.Fact) *verdictScene {
+		c := groupVerdict(diagnose.PollInterval, diagnose.SessionTimeout).killed(3 * m)
+		c.state.Diagnosis.Findings[0].Facts = append(facts, diagnose.FactTime("dropped_at", c.lead().Course.Began))
+		return c
+	}
+
+	checkVerdictRows(t, func(c *verdictScene) any { return c.isRemedy(c.x, c.lead().Course) }, []verdictRow{
+		{"the slow consumer is back", laterLoss(back), false},
+		{"it is still away", laterLoss(), true},
+		{"it keeps being evicted", laterLoss(back, loops), true},
+		{"a deploy follows", laterLoss(back).with(func(c *verdictScene) { c.x.LostInDeploy = true }), true},
+	})
+}
+
 func TestOutageAndItsRemedyAreNoLoop(t *testing.T) {
 	b := func() *verdictScene {
 		c := groupVerdict(diagnose.PollInterval, diagnose.PollInterval).loops().evicted(m)
