@@ -46,7 +46,7 @@ func TestBigGroup(t *testing.T) {
 }
 
 func startBigGroup(t *testing.T) *bigGroup {
-	book := startTextbook(t, ampleSlots)
+	book := startTextbook(t, ampleSlots, "")
 	preload, err := book.BuildHostPreload(t.Context())
 	must(t, err)
 
@@ -59,7 +59,7 @@ func startBigGroup(t *testing.T) *bigGroup {
 	}
 
 	g.awaitMembers(t, bigGroupID, bigMembers)
-	time.Sleep(30 * time.Second)
+	time.Sleep(45 * time.Second)
 	return g
 }
 
@@ -96,8 +96,8 @@ func (g *bigGroup) playDeploy(t *testing.T) {
 	}
 
 	deploy := fault{group: bigGroupID, class: diagnose.RollingDeploy, at: time.Now()}
-	g.wantAnswersToCount(t, deploy, bigMembers)
 	g.wantCalm(t, began, g.pods...)
+	g.wantAnswersToCount(t, deploy, bigMembers)
 
 	for _, desk := range g.desks() {
 		said := desk.readCards(bigGroupID)

@@ -69,7 +69,8 @@ type desk struct {
 	sources []string
 }
 
-func startTextbook(t *testing.T, slots int) *textbook {
+// startTextbook gives Prometheus moreRules beside the shipped ones.
+func startTextbook(t *testing.T, slots int, moreRules string) *textbook {
 	b := &textbook{artifacts: t.ArtifactDir(), targets: t.TempDir(), slots: slots, triggers: map[string]diagnose.Class{}}
 	options := lab.Options{
 		Version: textbookVersion, Name: "prod", Dir: b.artifacts, Cache: labCache(), Slots: b.slots, OffsetsPartitions: 50,
@@ -91,11 +92,11 @@ func startTextbook(t *testing.T, slots int) *textbook {
 	b.java, err = b.BuildJava(t.Context(), []byte(pom), []byte(source))
 	must(t, err)
 
-	b.startDesks(t)
+	b.startDesks(t, moreRules)
 	return b
 }
 
-func (b *textbook) startDesks(t *testing.T) {
+func (b *textbook) startDesks(t *testing.T, moreRules string) {
 	info := b.Info()
 	alerted := b.newWatcher(t, "prometheus", nil)
 
@@ -103,7 +104,7 @@ func (b *textbook) startDesks(t *testing.T) {
 	prometheus, _, err := b.StartAlerting(t.Context(), lab.Alerting{
 		Name: "alerting", Deploy: "../deploy", Server: alerted.addr,
 		MoreScrapes: fmt.Sprintf(textbookScrapes, info.Brokers[0].Metrics, b.targets),
-		MoreRules:   readFile(t, "testdata/textbook/rules.yaml"),
+		MoreRules:   moreRules,
 	})
 	must(t, err)
 

@@ -25,7 +25,7 @@ var impatient = []string{"max.poll.interval.ms=10000", "max.poll.records=1", "ap
 // TestTextbook plays the recipes by which tutorials reproduce FETCH_SESSION_ID_NOT_FOUND and UNKNOWN_MEMBER_ID, on one
 // new broker. Three of them cause no error, so race, burst and thrashing add what it takes. Each can be run alone.
 func TestTextbook(t *testing.T) {
-	book := startTextbook(t, oneSlot)
+	book := startTextbook(t, oneSlot, readFile(t, "testdata/textbook/rules.yaml"))
 
 	book.play(t, "one-slot", oneSlot, book.playOneSlot)
 	book.play(t, "sleep", ampleSlots, func(t *testing.T) { book.playSleep(t, "orders", readersPause) })
