@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // rewriteCard replaces the card of a single loss with that of the loop, if there is one.
@@ -175,6 +176,16 @@ func (p loop) addProgress(outcome *diagnose.Outcome) {
 	outcome.Citations = append(outcome.Citations, past.citePartition(named)...)
 }
 
+// hasSampledCommitsAfter reports whether the sum of the group's offsets has just risen, and after a moment.
+func (s *groupHistory) hasSampledCommitsAfter(at time.Time) bool {
+	now := s.facts.At()
+	earlier := history.FindLag(s.group, now.Add(-firstCommitDelay))
+	last, isKnown := history.LastLag(s.group)
+	isRecent := earlier.At.After(at) && now.Sub(earlier.At) < timeline.MinStallTimeout
+
+	return isKnown && isRecent && last.CommittedTotal > earlier.CommittedTotal
+}
+
 // describeCommits says where commits have stopped, and returns the partition if it names one.
 func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	last := p.lastLoss()
@@ -188,6 +199,11 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 		if partition.Still.After(lastMove) {
 			lastMove = partition.Still
 		}
+	}
+
+	// Without __consumer_offsets only the partitions that rest are dated, and the others show in the sum.
+	if past.group.Progress.Since.IsZero() && past.hasSampledCommitsAfter(lastMove) {
+		lastMove = now
 	}
 
 	sinceLastMove := now.Sub(lastMove)
