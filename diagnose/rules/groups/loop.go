@@ -272,6 +272,23 @@ func (l *loss) rewoundPastLoss() bool {
 	return timeline.Of(l.history.facts, l.history.group).WasRewoundPast(l.droppedAfter)
 }
 
+// isHandingOver reports whether the stuck partitions may only await their next owners' first commit: the group reads
+// on, and each of them got past the earlier evictions. The more members a group loses at once, the more likely a check
+// is to find such a partition.
+func (p loop) isHandingOver() bool {
+	last := p.lastLoss()
+	stall, _ := last.history.findSign(diagnose.SignStalled)
+	if last.timeSinceDrop() >= firstCommitDelay || !stall.Partial {
+		return false
+	}
+
+	restsSince := slices.MinFunc(p.stuck, compareLastMove).Still
+
+	return !slices.ContainsFunc(p.losses, func(l *loss) bool {
+		return l.timeSinceDrop() >= firstCommitDelay && l.droppedBy.After(restsSince)
+	})
+}
+
 // restartsBatch reports whether the same slow batch stops its next owner too: that one was evicted as well, or
 // has had it for a while without a commit.
 func (p loop) restartsBatch() bool {
@@ -279,7 +296,7 @@ func (p loop) restartsBatch() bool {
 		return false
 	}
 	if p.period > 0 {
-		return true
+		return !p.isHandingOver()
 	}
 
 	last := p.lastLoss()
