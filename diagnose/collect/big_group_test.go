@@ -53,6 +53,43 @@ func TestSameAnswerAtAnySize(t *testing.T) {
 	}
 }
 
+// Members that go one by one make far more records than those that go together.
+func TestSameAnswerWhenLossesAreSpread(t *testing.T) {
+	stories := []struct {
+		protocol scriptedkafka.Protocol
+		trigger  scriptedkafka.Trigger
+		spread   time.Duration
+		want     diagnose.Class
+	}{
+		{scriptedkafka.Classic, scriptedkafka.PollTimeout, 5 * time.Second, diagnose.PollInterval},
+		{scriptedkafka.Classic, scriptedkafka.Freeze, 5 * time.Second, diagnose.SessionTimeout},
+		{scriptedkafka.Classic, scriptedkafka.Deploy, 90 * time.Second, diagnose.RollingDeploy},
+		{scriptedkafka.Consumer, scriptedkafka.PollTimeout, 15 * time.Second, diagnose.PollInterval},
+		{scriptedkafka.Consumer, scriptedkafka.Freeze, time.Minute, diagnose.SessionTimeout},
+		{scriptedkafka.Consumer, scriptedkafka.Deploy, 90 * time.Second, diagnose.RollingDeploy},
+	}
+
+	sizes := []int{100}
+	if sample.IsWhole() {
+		sizes = append(sizes, 500, hugeGroup)
+	}
+
+	for _, members := range sizes {
+		for _, story := range stories {
+			script := scriptedkafka.BigScript{
+				Protocol: story.protocol, Members: members, PartitionsEach: 2, Trigger: story.trigger, Spread: story.spread,
+				Rounds: 5, CalmBefore: 2 * time.Minute, CalmAfter: time.Minute,
+			}
+
+			t.Run(fmt.Sprintf("%d/%s/%s", members, story.protocol, story.trigger), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					wantLossesNamed(t, diagnoseBigGroup(t, script), script, story.want)
+				})
+			})
+		}
+	}
+}
+
 // diagnoseBigGroup asks as the terminal does, 20 s after the last loss.
 func diagnoseBigGroup(t *testing.T, script scriptedkafka.BigScript) diagnose.Diagnosis {
 	t.Helper()

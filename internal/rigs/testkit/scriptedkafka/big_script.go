@@ -35,6 +35,8 @@ type BigScript struct {
 	Members, PartitionsEach int
 	Trigger                 Trigger
 	Rounds                  int
+	// Spread is the time over which a round's losses lie, up to [BigScript.FindLoss]. [JoinSyncRace] takes none.
+	Spread time.Duration
 	// The group is healthy for so long before its first round, and after its last. Then all writes and commits end.
 	CalmBefore, CalmAfter time.Duration
 	// SameVictims has each round take the same seats. DeniesOffsets refuses to fetch __consumer_offsets.
@@ -79,7 +81,11 @@ func playBigScript(script BigScript, start time.Time) *bigPlay {
 	p.finishRebalance()
 
 	for round := range script.Rounds {
-		p.playRound(round)
+		if script.Spread > 0 {
+			p.playSpreadRound(round)
+		} else {
+			p.playRound(round)
+		}
 	}
 	p.workUntil(script.measureLength())
 
@@ -129,14 +135,7 @@ func (p *bigPlay) stopBy(at time.Duration, seats []int) {
 
 func (p *bigPlay) join(seats []int, state seatState) {
 	for _, seat := range seats {
-		member := &p.seats[seat].member
-
-		switch fresh := p.newMember(); {
-		case p.script.Trigger == Deploy:
-			*member = fresh
-		case p.script.Protocol == Classic: // under KIP-848 a process keeps its member id
-			member.ID = fresh.ID
-		}
+		p.renewMember(seat)
 	}
 
 	p.setStates(seats, state)
@@ -146,5 +145,16 @@ func (p *bigPlay) join(seats []int, state seatState) {
 func (p *bigPlay) setStates(seats []int, state seatState) {
 	for _, seat := range seats {
 		p.seats[seat].state = state
+	}
+}
+
+func (p *bigPlay) renewMember(seat int) {
+	member := &p.seats[seat].member
+
+	switch fresh := p.newMember(); {
+	case p.script.Trigger == Deploy:
+		*member = fresh
+	case p.script.Protocol == Classic: // under KIP-848 a process keeps its member id
+		member.ID = fresh.ID
 	}
 }
