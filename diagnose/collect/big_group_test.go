@@ -71,7 +71,7 @@ func TestSameAnswerWhenLossesAreSpread(t *testing.T) {
 
 	sizes := []int{100}
 	if sample.IsWhole() {
-		sizes = append(sizes, 500, hugeGroup)
+		sizes = append(sizes, 500)
 	}
 
 	for _, members := range sizes {

@@ -341,8 +341,8 @@ func TestEpochsAreBounded(t *testing.T) {
 	if len(h.Records) > maxRecords || members*memberBytes > maxRecordBytes || last.Generation != 3999 || len(last.Members) < 1000 {
 		t.Errorf("%d records with %d members, the last of epoch %d with %d", len(h.Records), members, last.Generation, len(last.Members))
 	}
-	if h.Baseline {
-		t.Error("a baseline is claimed though the records before the window were thrown away")
+	if h.Baseline || !h.RecordsCut {
+		t.Error("a baseline is claimed, or no cut, though the records before the window were thrown away")
 	}
 	if l := w.d.groups["g"].consumer; len(l.changes) > 2*maxChanges || len(l.members) > maxKnownMembers {
 		t.Errorf("%d changes and %d members in memory", len(l.changes), len(l.members))

@@ -139,8 +139,8 @@ func TestRecordsAreBounded(t *testing.T) {
 	if len(h.Records) != maxRecords || h.Records[len(h.Records)-1].Generation != 3004 {
 		t.Errorf("%d records kept, last generation %d; want the newest %d", len(h.Records), h.Records[len(h.Records)-1].Generation, maxRecords)
 	}
-	if h.Baseline {
-		t.Error("a baseline is claimed though the records before the window were thrown away")
+	if h.Baseline || !h.RecordsCut {
+		t.Error("a baseline is claimed, or no cut, though the records before the window were thrown away")
 	}
 }
 

@@ -104,14 +104,19 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	citation := lost[0].citeDrop()
 	names := lost.nameMembers()
 
+	total := "in all"
+	if past := lost[0].history; past.group.History.RecordsCut {
+		total = "since " + say.Clock(past.firstRecordAt())
+	}
+
 	if len(names) > 1 {
-		citation.Value += fmt.Sprintf("; %d in all, also %s", len(lost), say.List(names[1:]))
+		citation.Value += fmt.Sprintf("; %d %s, also %s", len(lost), total, say.List(names[1:]))
 		return citation
 	}
 
 	// One name can stand for several consumers, or for one that was lost again and again.
 	if consumers := len(lost.keepLatest()); consumers > 1 {
-		citation.Value += fmt.Sprintf("; %d consumers in all", consumers)
+		citation.Value += fmt.Sprintf("; %d consumers %s", consumers, total)
 	} else if len(lost) > 1 {
 		citation.Value += fmt.Sprintf("; that client id %s %d times", lost[0].describeExit(), len(lost))
 	}
@@ -177,7 +182,7 @@ func (lost lossScope) countRejoined() int {
 	return n
 }
 
-// formatCount is "a consumer" or "3 consumers".
+// formatCount is "a consumer" or "3 consumers", with "at least" where the oldest records were cut.
 func (lost lossScope) formatCount() string {
 	n := len(lost.keepLatest())
 	if n > 0 && lost[0].history.group.History.RecordsCut {
