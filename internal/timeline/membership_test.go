@@ -130,16 +130,16 @@ func TestACommitBelongsToWhoeverHeldItsPartition(t *testing.T) {
 
 	commits := Build(g, askedAt).Commits()
 
-	if got := commits.ListRequests("a", ago(100), askedAt); !slices.Equal(got, []int{0, 1, 2}) {
+	if got := commits.listRequests("a", ago(100), askedAt); !slices.Equal(got, []int{0, 1, 2}) {
 		t.Errorf("the first owner's commits are %v", got)
 	}
-	if got := commits.ListRequests("b", ago(100), askedAt); !slices.Equal(got, []int{3}) {
+	if got := commits.listRequests("b", ago(100), askedAt); !slices.Equal(got, []int{3}) {
 		t.Errorf("the next owner's commits are %v", got)
 	}
 	if got := commits.FindLastMove("a", askedAt); !got.Equal(ago(80)) {
 		t.Errorf("the first owner's last new offset is of %s", got)
 	}
-	if got := commits.CountRecords("a", ago(90), askedAt); got != 15 {
+	if got := commits.countRecords("a", ago(90), askedAt); got != 15 {
 		t.Errorf("the first owner committed %d records, want 15", got)
 	}
 	if !commits.NextOwnersReadNothing("a", ago(60)) {

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/cputime"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // historyOf works out the membership history of the only group of some evidence.
@@ -496,7 +497,8 @@ func TestPaceNeedsABacklogBefore(t *testing.T) {
 	} {
 		e := synthetic.Overslept().Evidence()
 		e.Groups[0].LagReading, e.Groups[0].Lag = synthetic.Ok("kafka: lag"), c.lag
-		if got := historyOf(e).hadBacklogIn(synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(480)), 5*time.Second); got != c.want {
+		span := timeline.Span{From: synthetic.Ago(synthetic.Lasting(500)), To: synthetic.Ago(synthetic.Lasting(480))}
+		if got := historyOf(e).hadBacklogIn(timeline.LastWork{Span: span, Requests: 5, GroupRecords: 1000}); got != c.want {
 			t.Errorf("%s: backlog %v, want %v", name, got, c.want)
 		}
 	}
