@@ -50,15 +50,19 @@ func (m *move) startCheck() {
 	}
 
 	isFirst := state.awaitsVerdict() || state.Waking
+	trigger := state.pickTriggerAlert()
+
+	// A new alert, or new trouble of the brokers, may rest on the very last scrape.
+	needsFreshMetrics := isFirst && (trigger != nil || target.Group == "")
 
 	m.addEffect(Look{
 		Seq: state.LookSeq,
 		Request: diagnose.Request{
 			Target:     target,
-			Trigger:    state.pickTriggerAlert(),
+			Trigger:    trigger,
 			Scan:       scan,
 			Unresolved: state.findUnresolvedInstance(),
-			Routine:    !isFirst && !m.personAsks,
+			Routine:    !m.personAsks && !needsFreshMetrics,
 		},
 		First: isFirst,
 	})

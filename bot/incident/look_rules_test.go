@@ -96,3 +96,24 @@ func TestDiagnosisIsToldWhatItsAlertNames(t *testing.T) {
 		t.Errorf("%+v, led by %v", r, c.Lead)
 	}
 }
+
+func TestWhichChecksAreRoutine(t *testing.T) {
+	for name, want := range map[string]struct {
+		askedBy            string
+		isFirst, isRoutine bool
+	}{
+		"the bot's own":    {isRoutine: true},
+		"check again":      {askedBy: "ana"},
+		"an alert's first": {isFirst: true},
+	} {
+		c := newSketch()
+		c.Waking = want.isFirst
+
+		LookAsked{By: want.askedBy}.apply(c.move)
+		c.startCheck()
+
+		if got := c.effects[0].(Look).Request.Routine; got != want.isRoutine {
+			t.Errorf("%s: routine is %t", name, got)
+		}
+	}
+}

@@ -44,7 +44,7 @@ func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
 // read them.
 func (c *collection) readUnread(ctx context.Context) unreadResult {
 	out := unreadResult{reading: c.listsReading()}
-	k, now := c.r.cfg.Kafka, c.now()
+	now := c.now()
 	waiting := c.sweep.ListUnread()
 
 	if g := c.q.Target.Group; g != "" { // others have nothing to do with it
@@ -67,7 +67,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 		return out
 	}
 
-	dated := k.prober.DateWaiting(ctx, c.topo, waiting, now)
+	dated := c.prober().DateWaiting(ctx, c.topo, waiting, now)
 	all := make([]unreadGroup, 0, len(waiting))
 	for _, g := range waiting {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
@@ -98,8 +98,10 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 		open = append(open, dated[u.Group]...)
 	}
 
-	wg.Go(func() { k.prober.CloseIn(ctx, c.topo, open, now) })
+	wg.Go(func() { c.prober().CloseIn(ctx, c.topo, open, now) })
 	wg.Wait()
+	c.prober().KeepDates(open, now)
+
 	for _, u := range all[:n] {
 		u.Oldest = probe.FindOldest(dated[u.Group], now)
 		if told(u) {

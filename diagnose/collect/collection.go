@@ -22,6 +22,8 @@ type collection struct {
 	r   *Runner
 	q   question
 	now func() time.Time
+	// sharingProber is nil unless the collection shares offsets with other diagnoses.
+	sharingProber *probe.Prober
 
 	topo *cluster.Topology
 	// topoRead is how reading the topology went; topo may be an older one.

@@ -358,7 +358,7 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*p
 
 	none := func(outcome.Failure) *probe.LogEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
-		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now(), withLosses...)
+		return c.prober().ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now(), withLosses...)
 	})
 }
 
@@ -393,6 +393,9 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	want := sweep.Everything()
 	if c.hasOffsetsTopic() {
 		want.Subject = g.ID
+	}
+	if c.heard.OK() && !c.q.past {
+		want.AskEnds = c.shareOffsets
 	}
 
 	s := c.r.cfg.Kafka.sweeper.SweepOne(ctx, c.topo, g, want, c.heard, c.now)

@@ -66,6 +66,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 
 	c.topo, c.topoRead, c.sweep = shared.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now()), sweepResult{Sweep: s}
 	c.sample = c.r.findBrokerSample(c.topo, start)
+	c.sharingProber = shared.sharingProber
 }
 
 // keepBrokerSample keeps what this collection has read of all brokers, unless one of them failed.

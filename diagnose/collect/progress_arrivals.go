@@ -54,9 +54,12 @@ func (c *collection) findNextRecords(ctx context.Context, open map[diagnose.Topi
 	defer cancel()
 
 	for round := 0; round < arrivalRounds && len(open) > 0 && ctx.Err() == nil; round++ {
-		next := c.r.cfg.Kafka.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
-		marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(c.topo.Without(c.deaf()), slices.Collect(maps.Keys(open))), next, cluster.PickMark)
-		for tp, m := range marks {
+		after := map[diagnose.TopicPartition]time.Time{}
+		for tp, questions := range open {
+			after[tp] = questions[round].after
+		}
+
+		for tp, m := range c.prober().FindNextRecords(ctx, c.topo.Without(c.deaf()), after) {
 			if round < len(open[tp]) {
 				open[tp][round].answer(m)
 			}

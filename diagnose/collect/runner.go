@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
@@ -60,10 +61,11 @@ const (
 // Runner fills an Evidence from all sources within one time budget. It is safe
 // for concurrent use.
 type Runner struct {
-	cfg     RunnerConfig
-	log     *slog.Logger
-	metrics metricsReader  // nil = none configured
-	watcher *watch.Watcher // nil = none runs
+	cfg       RunnerConfig
+	log       *slog.Logger
+	metrics   metricsReader  // nil = none configured
+	watcher   *watch.Watcher // nil = none runs
+	logMemory *probe.LogMemory
 
 	mu       sync.Mutex
 	policies watch.GroupPolicies
@@ -99,10 +101,11 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	cfg.Now = source.Clock(cfg.Now)
 
 	r := &Runner{
-		cfg:      cfg,
-		log:      log.With("component", "collect"),
-		watcher:  cfg.Watcher.unwrap(),
-		policies: cfg.Groups.convert(),
+		cfg:       cfg,
+		log:       log.With("component", "collect"),
+		watcher:   cfg.Watcher.unwrap(),
+		logMemory: probe.NewLogMemory(),
+		policies:  cfg.Groups.convert(),
 	}
 
 	if r.watcher != nil {

@@ -58,7 +58,10 @@ func (s *Scheduler) measureOther(ctx context.Context, job Job, other incident.Ot
 	defer cancel()
 
 	request := makeRequestFor(job.Request.Target.Cluster, other)
-	request.Routine = job.Request.Routine
+
+	// Groups that fail together alert together, and only the lead's first diagnosis has to read everything anew.
+	followsNewLead := job.Purpose == purposeFirst && other.Subject.Kind == incident.SubjectGroup
+	request.Routine = job.Request.Routine || followsNewLead
 
 	evidence, diagnosis, err := s.Diagnose(ctx, Job{Incident: job.Incident, Request: request})
 

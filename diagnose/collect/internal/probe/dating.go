@@ -150,11 +150,22 @@ func pickFirst(open []*WaitingRecord, wanted func(*WaitingRecord) bool) map[diag
 func (pr *Prober) DateWaiting(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, now time.Time) map[string][]*WaitingRecord {
 	out := map[string][]*WaitingRecord{}
 	var all []diagnose.TopicPartition
+
 	for _, g := range groups {
 		for _, c := range g.Commits {
 			hasRoom := len(all) < maxDated || len(out[g.ID]) == 0
-			if c.End > c.Offset && hasRoom {
-				out[g.ID] = append(out[g.ID], &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition}, offset: c.Offset, to: cluster.Mark{Offset: c.End, At: now}})
+			if c.End <= c.Offset || !hasRoom {
+				continue
+			}
+
+			record := &WaitingRecord{
+				GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition},
+				offset:         c.Offset,
+				to:             cluster.Mark{Offset: c.End, At: now},
+			}
+			out[g.ID] = append(out[g.ID], record)
+
+			if !pr.shared.recallDate(record) {
 				all = append(all, c.TopicPartition)
 			}
 		}

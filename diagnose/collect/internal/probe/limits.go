@@ -221,7 +221,7 @@ func (pr *Prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups
 		}
 	}
 
-	quotas, err := pr.client.Quotas(ctx)
+	quotas, err := pr.listQuotas(ctx, now)
 	if err != nil {
 		return nil, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(SrcQuotas, now)
 	}

@@ -2,7 +2,6 @@ package probe
 
 import (
 	"context"
-	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
@@ -13,11 +12,16 @@ import (
 const maxMarkers = 64
 
 // listSmallLags returns the partitions where a group's lag may be markers only.
-func (e *LogEnds) listSmallLags(groups []*sweep.Group) []diagnose.TopicPartition {
+func (pr *Prober) listSmallLags(e *LogEnds, groups []*sweep.Group) []diagnose.TopicPartition {
 	var out []diagnose.TopicPartition
 	for _, g := range groups {
 		for _, c := range g.Commits {
-			if lag := known(e.end, c.TopicPartition) - c.Offset; lag > 0 && lag <= maxMarkers && !slices.Contains(out, c.TopicPartition) {
+			lag := known(e.end, c.TopicPartition) - c.Offset
+			if lag <= 0 || lag > maxMarkers {
+				continue
+			}
+
+			if !pr.shared.mayReuse() || !e.keepsUp(c.TopicPartition, c.Offset) {
 				out = append(out, c.TopicPartition)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 // Prober asks the brokers of one cluster what a sweep doesn't tell. It keeps nothing between two
-// questions, and is safe for concurrent use.
+// questions itself, and is safe for concurrent use.
 type Prober struct {
 	client *cluster.Client
 	// version and flavour are what the configuration states, "" where it leaves them to be found out.
@@ -16,6 +16,8 @@ type Prober struct {
 	flavour string
 	// seeds are the bootstrap servers, host:port.
 	seeds []string
+	// shared is nil unless the prober comes from [Prober.Share].
+	shared *sharedLogs
 }
 
 // NewProber sends no request.

@@ -11,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
@@ -97,15 +96,15 @@ func (pr *Prober) ReadEnds(
 	var ends map[diagnose.TopicPartition]int64
 	var failed [3]map[int32]outcome.Failure
 	wg.Go(func() {
-		e.starts, failed[0] = cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtStart), cluster.PickOffset)
+		e.starts, failed[0] = cluster.AskLeaders(ctx, parts, pr.askStarts(), cluster.PickOffset)
 	})
-	wg.Go(func() { e.misdated = topicsWithRecord(pr.client.MarksAt(ctx, parts, now.Add(clockSlack))) })
-	wg.Go(func() { e.stable, failed[1] = cluster.AskLeaders(ctx, parts, pr.client.StableEnds, cluster.PickOffset) })
+	wg.Go(func() { e.misdated = pr.findPostdatedTopics(ctx, parts, now) })
+	wg.Go(func() { e.stable, failed[1] = cluster.AskLeaders(ctx, parts, pr.askStableEnds(e), cluster.PickOffset) })
 	wg.Go(func() {
 		pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched)))
 	})
 	wg.Go(func() {
-		ends, failed[2] = cluster.AskLeaders(ctx, cluster.ByLeader(topo, unknown), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+		ends, failed[2] = cluster.AskLeaders(ctx, cluster.ByLeader(topo, unknown), pr.AskEnds(), cluster.PickOffset)
 	})
 	wg.Wait()
 	maps.Copy(e.end, ends)
@@ -189,6 +188,21 @@ func (e *LogEnds) isLate(topo *cluster.Topology, g *sweep.Group) bool {
 	})
 }
 
+// keepsUp reports whether a group has read all that a partition held at a recent sample, and lacks only what is
+// written in a few seconds. A routine diagnosis asks no more about it than about a group that isn't late.
+func (e *LogEnds) keepsUp(tp diagnose.TopicPartition, committed int64) bool {
+	const recently = 75 * time.Second
+
+	lag := known(e.end, tp) - committed
+	if lag > e.countArrivals(tp)/4 {
+		return false
+	}
+
+	return slices.ContainsFunc(e.watched.Samples(tp, e.at), func(end diagnose.Sample) bool {
+		return e.at.Sub(end.T) < recently && float64(committed) > end.V
+	})
+}
+
 // mayHaveLoneRecord reports whether a group has a lag of one somewhere, whose age tells a record from a marker. Among
 // many groups, that is asked only of those that have lost members.
 func (e *LogEnds) mayHaveLoneRecord(g *sweep.Group, withLosses []string) bool {
@@ -202,10 +216,12 @@ func (e *LogEnds) mayHaveLoneRecord(g *sweep.Group, withLosses []string) bool {
 // readReasons finds out how late a group is, and what may hold it.
 func (pr *Prober) readReasons(ctx context.Context, topo *cluster.Topology, e *LogEnds, groups []*sweep.Group, parts map[int32]map[string][]int32) {
 	var wg source.Group
-	wg.Go(func() { pr.dateUnread(ctx, topo, e, groups, parts) })
+	wg.Go(func() { pr.dateUnread(ctx, topo, e, groups) })
 	wg.Go(func() { pr.recheckEnds(ctx, topo, e, groups) })
 	wg.Go(func() { pr.readTransactions(ctx, topo, e) })
-	wg.Go(func() { e.markerWriters = pr.countMarkerWriters(ctx, cluster.ByLeader(topo, e.listSmallLags(groups))) })
+	wg.Go(func() {
+		e.markerWriters = pr.countMarkerWriters(ctx, cluster.ByLeader(topo, pr.listSmallLags(e, groups)))
+	})
 	wg.Go(func() { e.topics = pr.readRetention(ctx, topo, parts) })
 	wg.Go(func() { e.quotas, e.quotaReading = pr.readQuotas(ctx, topo, groups, e.at) })
 	wg.Wait()
@@ -215,9 +231,12 @@ func (pr *Prober) readReasons(ctx context.Context, topo *cluster.Topology, e *Lo
 		sized = sized || t.RetentionBytes > 0
 	}
 
-	if sized {
+	if sized && !pr.shared.recallRecordSizes(e) {
 		pr.readRecordSizes(ctx, parts, e)
+		pr.shared.keepRecordSizes(e)
 	}
+
+	pr.shared.noteNearRetention(e)
 }
 
 // start is the first offset of a partition's log, -1 when unknown.
@@ -240,47 +259,82 @@ func (e *LogEnds) endAt(i int, tp diagnose.TopicPartition) int64 {
 }
 
 // dateUnread dates the oldest unread record of each partition of the groups.
-func (pr *Prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *LogEnds, groups []*sweep.Group, parts map[int32]map[string][]int32) {
+func (pr *Prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *LogEnds, groups []*sweep.Group) {
 	// Old records may lie in remote storage, and the answer can do without their age.
 	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
 
-	var watched []diagnose.TopicPartition
+	var dated, undated []*WaitingRecord
+
+	for _, record := range e.listWaiting(topo, groups) {
+		switch {
+		case pr.shared.recallDate(record):
+			dated = append(dated, record)
+		case !pr.shared.mayReuse() || !e.keepsUp(record.TopicPartition, record.offset):
+			undated = append(undated, record)
+		}
+	}
+
+	dated = append(dated, pr.boundDates(ctx, topo, e, undated)...)
+	pr.CloseIn(ctx, topo, dated, e.at)
+
+	for _, record := range dated {
+		e.oldest[record.GroupPartition] = record.to.At
+
+		if !e.keepsUp(record.TopicPartition, record.offset) {
+			pr.shared.keepWaiting(record, e.at)
+		}
+	}
+}
+
+// listWaiting returns the groups' oldest unread records, undated.
+func (e *LogEnds) listWaiting(topo *cluster.Topology, groups []*sweep.Group) (waiting []*WaitingRecord) {
 	for _, g := range groups {
-		watched = append(watched, slices.DeleteFunc(g.Partitions(topo), func(tp diagnose.TopicPartition) bool { return !e.isWatched(tp) })...)
+		committed := g.CommittedOffsets()
+
+		for _, tp := range g.Partitions(topo) {
+			end := known(e.end, tp)
+			offset := max(e.start(tp), committed(tp))
+
+			if end > offset {
+				waiting = append(waiting, &WaitingRecord{
+					GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: tp},
+					offset:         offset,
+					to:             cluster.Mark{Offset: end, At: e.at},
+				})
+			}
+		}
+	}
+
+	return waiting
+}
+
+// boundDates finds first bounds for the times of some records. It returns those whose logs have timestamps.
+func (pr *Prober) boundDates(ctx context.Context, topo *cluster.Topology, e *LogEnds, records []*WaitingRecord) []*WaitingRecord {
+	var all, watched []diagnose.TopicPartition
+	for _, record := range records {
+		all = append(all, record.TopicPartition)
+		if e.isWatched(record.TopicPartition) {
+			watched = append(watched, record.TopicPartition)
+		}
 	}
 
 	var wg source.Group
 	wg.Go(func() { pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, watched)) })
 
 	// The first record since 1970 is the first of the log, and comes with its time.
-	first := pr.client.MarksAt(ctx, parts, time.UnixMilli(0))
+	first := pr.client.MarksAt(ctx, cluster.ByLeader(topo, all), time.UnixMilli(0))
 	wg.Wait()
-	var open []*WaitingRecord
 
-	for _, g := range groups {
-		at := g.CommittedOffsets()
-		for _, tp := range g.Partitions(topo) {
-			end, known := e.end[tp]
-			offset := max(e.start(tp), at(tp))
-			if undated := first[tp].Offset < 0; !known || end <= offset || undated {
-				continue
-			}
-
-			u := &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: tp}, offset: offset, to: cluster.Mark{Offset: end, At: e.at}}
-			u.learn(first[tp], time.Time{})
-			for i, age := range moments {
-				u.learn(e.before[i][tp], e.at.Add(-age))
-			}
-
-			open = append(open, u)
+	records = slices.DeleteFunc(records, func(record *WaitingRecord) bool { return first[record.TopicPartition].Offset < 0 })
+	for _, record := range records {
+		record.learn(first[record.TopicPartition], time.Time{})
+		for i, age := range moments {
+			record.learn(e.before[i][record.TopicPartition], e.at.Add(-age))
 		}
 	}
 
-	pr.CloseIn(ctx, topo, open, e.at)
-	for _, u := range open {
-		e.oldest[u.GroupPartition] = u.to.At
-	}
+	return records
 }
 
 // Progress joins what the leaders say with the group's commits.

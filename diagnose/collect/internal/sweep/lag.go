@@ -15,7 +15,7 @@ import (
 
 // readLag asks each leader once for the ends of the partitions that some group
 // committed to, and works out the lag of every group.
-func (sw *Sweeper) readLag(ctx context.Context, s *Sweep, now func() time.Time) {
+func (sw *Sweeper) readLag(ctx context.Context, s *Sweep, want Want, now func() time.Time) {
 	wanted := map[diagnose.TopicPartition]bool{}
 	for _, g := range s.Groups {
 		for _, c := range g.Commits {
@@ -34,8 +34,13 @@ func (sw *Sweeper) readLag(ctx context.Context, s *Sweep, now func() time.Time) 
 		delete(parts, leader)
 	}
 
+	askEnds := sw.client.AtTimestamp(readkafka.AtEnd)
+	if subject := s.Groups[want.Subject]; subject != nil && want.AskEnds != nil {
+		askEnds = want.AskEnds(subject)
+	}
+
 	s.Requests += len(parts)
-	ends, failed := cluster.AskLeaders(ctx, parts, sw.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	ends, failed := cluster.AskLeaders(ctx, parts, askEnds, cluster.PickOffset)
 	maps.Copy(failed, silent)
 	s.Ends, s.EndsAt = ends, now()
 

@@ -68,6 +68,6 @@ func (sw *Sweeper) SweepOne(ctx context.Context, topo *cluster.Topology, g Listi
 		return nil
 	}
 
-	sw.readLag(ctx, s, now)
+	sw.readLag(ctx, s, want, now)
 	return s
 }

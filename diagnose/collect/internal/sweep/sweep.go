@@ -24,6 +24,8 @@ type Want struct {
 	Expected []Listing
 	// Subject is the group that a diagnosis is about. Where a broker lists it, it is read through kadm.
 	Subject string
+	// AskEnds may be nil. It is given the subject with its commits, and returns how to ask for the logs' ends.
+	AskEnds func(subject *Group) cluster.LeaderQuestion
 }
 
 // Everything describes all groups and reads their lag.

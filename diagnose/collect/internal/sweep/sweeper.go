@@ -102,7 +102,7 @@ func (sw *Sweeper) finish(ctx context.Context, s *Sweep, want Want, now func() t
 
 	sw.findUnlisted(ctx, s, want.Expected, now)
 	if want.Offsets != nil {
-		sw.readLag(ctx, s, now)
+		sw.readLag(ctx, s, want, now)
 		return
 	}
 
