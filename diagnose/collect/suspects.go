@@ -18,6 +18,9 @@ type Suspect struct {
 	Stopped bool
 	// Changed is when its members last changed, or its offsets went back.
 	Changed time.Time
+	// CalmUntil is set where only a lost member stands out. Until then its members had been the same for all of a
+	// diagnosis's window.
+	CalmUntil time.Time
 }
 
 // Suspicion is what the watcher finds worth a diagnosis.

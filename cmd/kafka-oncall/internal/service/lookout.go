@@ -33,6 +33,8 @@ const (
 	slowDiagnosis = 5 * time.Second
 	// A suspect is diagnosed again after a tenth of the time for which it has not changed, within these bounds.
 	soonestAgain, latestAgain = 20 * time.Second, 15 * time.Minute
+	// stoppedAgain is the least for a group that is known to have stopped. Any change in its samples ends that wait.
+	stoppedAgain = time.Minute
 	// evictionShown outlasts a scrape, an evaluation and Alertmanager's group_interval.
 	evictionShown = 3 * time.Minute
 	// successorWait is how long after an expired session a successor may show that it was a deploy.
@@ -112,6 +114,8 @@ type suspectCase struct {
 	// membersChanged is the suspect's Changed, and outlasts the suspicion.
 	membersChanged time.Time
 	symptom        symptomState
+	// isNoDeploy says that a diagnosis has found something else, so that the next ones read the whole window.
+	isNoDeploy bool
 }
 
 // assessment is what one diagnosis says of a suspect.
@@ -215,6 +219,7 @@ func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident
 			continue
 		}
 
+		c.suspect.CalmUntil = s.CalmUntil // that alone is no news
 		if s != c.suspect {
 			if suspected {
 				c.owed = cmp.Or(c.owed, now)
@@ -259,8 +264,12 @@ func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
 	}()
 
 	start := l.now()
-	e := l.collect(ctx, l.request(sub))
-	x = l.assess(e, sub)
+	if deploy, isDeploy := l.diagnoseDeploy(ctx, sub); isDeploy {
+		x = deploy
+	} else {
+		x = l.assess(l.collect(ctx, l.request(sub)), sub)
+	}
+
 	l.pace.Observe(start, l.now())
 	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
 }
@@ -315,6 +324,7 @@ func (l *lookout) keep(x assessment) {
 		c.changed = now
 	}
 
+	c.isNoDeploy = c.isNoDeploy || !x.isHarmlessDeploy()
 	c.noteBlindness(x.blind, now)
 	c.noteTurn(x.blind == "" && !x.mayMissEviction, now)
 	c.noteFullDiagnosis(x, now)
@@ -324,7 +334,12 @@ func (l *lookout) keep(x assessment) {
 		latest = time.Minute
 	}
 
-	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonestAgain), latest))
+	soonest := soonestAgain
+	if x.blind == "" && x.Subject != wholeCluster && x.HasStopped() {
+		soonest = stoppedAgain
+	}
+
+	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonest), latest))
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}

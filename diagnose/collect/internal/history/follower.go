@@ -100,9 +100,12 @@ func (f *Follower) Share(r *Reader, recall func(group string, since time.Time) S
 	r.commitsOf = nil
 }
 
+// Window is the longest that a diagnosis judges by default.
+func (f *Follower) Window() time.Duration { return max(DefaultWindow, time.Duration(f.window.Load())) }
+
 // Retention is for how long commits are kept.
 func (f *Follower) Retention() time.Duration {
-	return max(DefaultWindow, time.Duration(f.window.Load())) + Margin + 2*PastAfter
+	return f.Window() + Margin + 2*PastAfter
 }
 
 // IsClosed says that the offsets topic is hidden, or that an ACL denies reading it.

@@ -16,7 +16,7 @@ func (w *Watcher) Suspects() Suspicion {
 
 	return Suspicion{
 		Since:          w.groups.began,
-		Groups:         w.groups.listSuspects(w.connectors.sinks, w.diversions.groups, now),
+		Groups:         w.groups.listSuspects(w.connectors.sinks, w.diversions.groups, w.follower.Window(), now),
 		Cluster:        w.brokers.suspectsCluster(now),
 		ClusterChanged: w.brokers.basicsChanged,
 	}

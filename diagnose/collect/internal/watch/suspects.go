@@ -25,6 +25,9 @@ type Suspect struct {
 	Stopped bool
 	// Changed is when its members last changed, or its offsets went back.
 	Changed time.Time
+	// CalmUntil is set where only a lost member stands out. Until then its members had been the same for all of a
+	// diagnosis's window.
+	CalmUntil time.Time
 }
 
 // Suspicion is what the watcher finds worth a diagnosis.
@@ -49,14 +52,17 @@ const (
 )
 
 // listSuspects returns the suspects by name. failedSinks has, by group, when its connector failed, and diverted the
-// groups whose records go to a retry or dead-letter topic.
-func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted map[string]bool, now time.Time) []Suspect {
+// groups whose records go to a retry or dead-letter topic. window is how far a diagnosis looks back.
+func (gs *watchedGroups) listSuspects(
+	failedSinks map[string]time.Time, diverted map[string]bool, window time.Duration, now time.Time,
+) []Suspect {
 	var suspects []Suspect
 
 	for id, group := range gs.byID {
 		failedAt, hasFailed := failedSinks[id]
 
-		standsOut := hasFailed || diverted[id] || gs.showsTrouble(group, now)
+		hasOtherTrouble := hasFailed || diverted[id] || gs.showsTrouble(group, now)
+		standsOut := hasOtherTrouble || group.hasJustLostMember(now)
 		if !standsOut || !gs.canDiagnose(id, group, now) {
 			continue
 		}
@@ -74,6 +80,10 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 			suspect.Stopped = gs.showsStopped(group, now)
 		}
 
+		if !hasOtherTrouble {
+			suspect.CalmUntil = group.findEndOfCalm(now.Add(-window))
+		}
+
 		suspects = append(suspects, suspect)
 	}
 
@@ -82,7 +92,7 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 	return suspects
 }
 
-// showsTrouble reports whether a group's own samples are worth a diagnosis.
+// showsTrouble reports whether a group's own samples are worth a diagnosis, lost members aside.
 func (gs *watchedGroups) showsTrouble(group *watchedGroup, now time.Time) bool {
 	return group.showsLagSign() ||
 		group.catchesUpSlowly() ||
@@ -90,7 +100,6 @@ func (gs *watchedGroups) showsTrouble(group *watchedGroup, now time.Time) bool {
 		gs.hasLoneRecord(group, now) ||
 		group.fellBehind ||
 		group.unevenLag ||
-		group.hasJustLostMember(now) ||
 		group.hasNewlyUnowned(now)
 }
 
@@ -120,6 +129,17 @@ func (g *watchedGroup) showsLagSign() bool {
 
 func (g *watchedGroup) hasJustLostMember(now time.Time) bool {
 	return now.Sub(g.disruptedAt) < suspectFor
+}
+
+// findEndOfCalm returns until when the group was seen as it was at a moment. It is zero if the group wasn't seen
+// stable then, or if no sample shows a change since.
+func (g *watchedGroup) findEndOfCalm(since time.Time) time.Time {
+	changed := slices.IndexFunc(g.snapshots, func(snapshot storedSnapshot) bool { return snapshot.At.After(since) })
+	if changed <= 0 || groupstate.Of(g.snapshots[changed-1].GroupSnapshot) != groupstate.Stable {
+		return time.Time{}
+	}
+
+	return g.snapshots[changed-1].Until
 }
 
 // noteUnowned counts the partitions of a group's topics that no member holds and no commit names. The samples of the
