@@ -15,19 +15,43 @@ import (
 	"time"
 )
 
-// MaxEvidenceBytes bounds what [Decode] reads. A scan of 2,000 groups stays
-// far below.
-const MaxEvidenceBytes = 32 << 20
+const (
+	// MaxEvidenceBytes is the size of evidence that every release can read. This one reads [MaxEncodedBytes].
+	MaxEvidenceBytes = 32 << 20
+	// MaxEncodedBytes bounds what [Encode] writes and what [Decode] reads. An hour of 100 brokers' metrics takes a tenth.
+	MaxEncodedBytes = 256 << 20
 
-// Encode writes evidence as indented JSON, sorted, in the present schema.
-func Encode(e Evidence) ([]byte, error) {
+	// maxIndentedBytes is the size beyond which nobody reads evidence by eye. Indenting would double it.
+	maxIndentedBytes = 4 << 20
+)
+
+// Encode writes evidence as JSON, sorted, in the present schema. It indents all but large evidence, and refuses
+// what is too large for [Decode].
+func Encode(e Evidence) ([]byte, error) { return encodeWithin(e, MaxEncodedBytes) }
+
+func encodeWithin(e Evidence, limit int) ([]byte, error) {
 	e = e.Sorted()
 	e.Schema = SchemaVersion
-	b, err := json.MarshalIndent(e, "", " ")
+
+	compact, err := json.Marshal(e.Packed())
 	if err != nil {
 		return nil, fmt.Errorf("encoding evidence: %w", err)
 	}
-	return append(compactPairs(b), '\n'), nil
+
+	compact = append(compact, '\n')
+	if len(compact) > limit {
+		return nil, fmt.Errorf("evidence takes more than the limit of %d MB: ask about a shorter time, or about one group", limit>>20)
+	}
+	if len(compact) > maxIndentedBytes {
+		return compact, nil
+	}
+
+	var indented bytes.Buffer
+	if err := json.Indent(&indented, compact, "", " "); err != nil {
+		return nil, fmt.Errorf("encoding evidence: %w", err)
+	}
+
+	return compactPairs(indented.Bytes()), nil
 }
 
 // compactPairs puts each sample on one line: indented, a file of samples would
@@ -66,12 +90,16 @@ func isScalar(b []byte) bool {
 // refused, since its meaning is not known here. Errors say which line and
 // field is wrong.
 func Decode(b []byte) (Evidence, error) {
-	if len(b) > MaxEvidenceBytes {
-		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEvidenceBytes)
+	if len(b) > MaxEncodedBytes {
+		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEncodedBytes)
 	}
 
 	e, err := parseEvidence(b)
 	if err != nil {
+		return Evidence{}, err
+	}
+
+	if err := unpackRecords(e.Groups); err != nil {
 		return Evidence{}, err
 	}
 
@@ -394,15 +422,11 @@ func sortedGroup(g Group) Group {
 	g.History.Records = mapped(Ordered(g.History.Records, func(a, b GroupRecord) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Generation, b.Generation), a.StateAt.Compare(b.StateAt), cmp.Compare(a.Leader, b.Leader))
 	}), func(r GroupRecord) GroupRecord {
-		r.Members = mapped(Ordered(r.Members, func(a, b RecordMember) int { return cmp.Compare(a.ID, b.ID) }), func(m RecordMember) RecordMember {
-			m.Partitions = Ordered(m.Partitions, comparePartitions)
-			m.Revoking = Ordered(m.Revoking, comparePartitions)
-			return m
-		})
-
+		r.Members = sortedMembers(r.Members)
 		return r
 	})
 
+	g.History.Summary = sortedCommitSummary(g.History.Summary)
 	g.History.Elections = Ordered(g.History.Elections, func(a, b CoordinatorElection) int { return a.After.Compare(b.After) })
 	g.History.Commits = Ordered(g.History.Commits, func(a, b Commit) int {
 		if d := a.At.Compare(b.At); d != 0 {

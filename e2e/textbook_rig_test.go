@@ -69,8 +69,9 @@ type desk struct {
 	sources []string
 }
 
-func startTextbook(t *testing.T) *textbook {
-	b := &textbook{artifacts: t.ArtifactDir(), targets: t.TempDir(), slots: oneSlot, triggers: map[string]diagnose.Class{}}
+// startTextbook gives Prometheus moreRules beside the shipped ones.
+func startTextbook(t *testing.T, slots int, moreRules string) *textbook {
+	b := &textbook{artifacts: t.ArtifactDir(), targets: t.TempDir(), slots: slots, triggers: map[string]diagnose.Class{}}
 	options := lab.Options{
 		Version: textbookVersion, Name: "prod", Dir: b.artifacts, Cache: labCache(), Slots: b.slots, OffsetsPartitions: 50,
 		ScrapeInterval: time.Hour, NoOwnScrapes: true, // startDesks starts the Prometheus that is used
@@ -91,11 +92,11 @@ func startTextbook(t *testing.T) *textbook {
 	b.java, err = b.BuildJava(t.Context(), []byte(pom), []byte(source))
 	must(t, err)
 
-	b.startDesks(t)
+	b.startDesks(t, moreRules)
 	return b
 }
 
-func (b *textbook) startDesks(t *testing.T) {
+func (b *textbook) startDesks(t *testing.T, moreRules string) {
 	info := b.Info()
 	alerted := b.newWatcher(t, "prometheus", nil)
 
@@ -103,7 +104,7 @@ func (b *textbook) startDesks(t *testing.T) {
 	prometheus, _, err := b.StartAlerting(t.Context(), lab.Alerting{
 		Name: "alerting", Deploy: "../deploy", Server: alerted.addr,
 		MoreScrapes: fmt.Sprintf(textbookScrapes, info.Brokers[0].Metrics, b.targets),
-		MoreRules:   readFile(t, "testdata/textbook/rules.yaml"),
+		MoreRules:   moreRules,
 	})
 	must(t, err)
 
@@ -152,13 +153,17 @@ func (b *textbook) produce(t *testing.T, topic string, records int) {
 }
 
 // trickle writes a record a second until the recipe ends.
-func (b *textbook) trickle(t *testing.T, topic string) {
+func (b *textbook) trickle(t *testing.T, topic string) { b.keepWriting(t, topic, 1) }
+
+func (b *textbook) keepWriting(t *testing.T, topic string, perSecond int) {
 	var writer sync.WaitGroup
 	t.Cleanup(writer.Wait)
 
 	writer.Go(func() {
 		for t.Context().Err() == nil {
-			b.client.Produce(context.WithoutCancel(t.Context()), &kgo.Record{Topic: topic, Value: []byte("record")}, nil)
+			for range perSecond {
+				b.client.Produce(context.WithoutCancel(t.Context()), &kgo.Record{Topic: topic, Value: []byte("record")}, nil)
+			}
 			time.Sleep(time.Second)
 		}
 	})

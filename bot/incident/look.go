@@ -9,9 +9,10 @@ import (
 
 // When the next check is made. Exported names and the configuration call a check a look.
 
-func (LookAsked) apply(m *move) {
+func (e LookAsked) apply(m *move) {
 	m.state.Edited = time.Time{} // so that the result edits the card, even if only figures change
 	m.checkNow = !m.state.Looking
+	m.personAsks = e.By != ""
 }
 
 // checkWithin asks for the next check to come no later than this.
@@ -48,15 +49,22 @@ func (m *move) startCheck() {
 		state.Lead = Subject{}
 	}
 
+	isFirst := state.awaitsVerdict() || state.Waking
+	trigger := state.pickTriggerAlert()
+
+	// A new alert, or new trouble of the brokers, may rest on the very last scrape.
+	needsFreshMetrics := isFirst && (trigger != nil || target.Group == "")
+
 	m.addEffect(Look{
 		Seq: state.LookSeq,
 		Request: diagnose.Request{
 			Target:     target,
-			Trigger:    state.pickTriggerAlert(),
+			Trigger:    trigger,
 			Scan:       scan,
 			Unresolved: state.findUnresolvedInstance(),
+			Routine:    !m.personAsks && !needsFreshMetrics,
 		},
-		First: state.awaitsVerdict() || state.Waking,
+		First: isFirst,
 	})
 }
 

@@ -70,7 +70,7 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	}
 
 	// The group's lag shows one if it was more, early in the span, than was committed from then on.
-	markers := MarkerLag * int64(len(t.Partitions))
+	markers := MarkerLag * int64(t.CountPartitions())
 	for _, sample := range t.group.Lag {
 		if !firstHalf.Holds(sample.At) {
 			continue
@@ -122,8 +122,8 @@ func (t *Timeline) countCommittedWithin(partitions []diagnose.TopicPartition, sp
 // selectPartitions yields those of the timeline's partitions that are wanted.
 func (t *Timeline) selectPartitions(wanted []diagnose.TopicPartition) iter.Seq[*Partition] {
 	return func(yield func(*Partition) bool) {
-		for i := range t.Partitions {
-			if slices.Contains(wanted, t.Partitions[i].TopicPartition) && !yield(&t.Partitions[i]) {
+		for _, partition := range wanted {
+			if i, isListed := t.index.places[partition]; isListed && !yield(&t.Partitions[i]) {
 				return
 			}
 		}

@@ -22,7 +22,7 @@ const RetiredAfter = 24 * time.Hour
 // ages are the moments at which the logs of groups without members are looked up.
 var ages = []time.Duration{10 * time.Minute, 2 * time.Hour, RetiredAfter}
 
-// maxDated bounds the partitions whose oldest waiting record is dated.
+// maxDated bounds the partitions whose oldest waiting record is dated. Beyond it, each group still gets one.
 const maxDated = 5000
 
 // datingRounds bounds the requests to a leader that date a group's oldest unread records, and
@@ -150,10 +150,22 @@ func pickFirst(open []*WaitingRecord, wanted func(*WaitingRecord) bool) map[diag
 func (pr *Prober) DateWaiting(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, now time.Time) map[string][]*WaitingRecord {
 	out := map[string][]*WaitingRecord{}
 	var all []diagnose.TopicPartition
+
 	for _, g := range groups {
 		for _, c := range g.Commits {
-			if c.End > c.Offset && len(all) < maxDated {
-				out[g.ID] = append(out[g.ID], &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition}, offset: c.Offset, to: cluster.Mark{Offset: c.End, At: now}})
+			hasRoom := len(all) < maxDated || len(out[g.ID]) == 0
+			if c.End <= c.Offset || !hasRoom {
+				continue
+			}
+
+			record := &WaitingRecord{
+				GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition},
+				offset:         c.Offset,
+				to:             cluster.Mark{Offset: c.End, At: now},
+			}
+			out[g.ID] = append(out[g.ID], record)
+
+			if !pr.shared.recallDate(record) {
 				all = append(all, c.TopicPartition)
 			}
 		}

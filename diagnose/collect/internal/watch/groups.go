@@ -21,7 +21,7 @@ const (
 	// maxEntries bounds the memory, in entries of about 150 B, see [countMemberEntries].
 	maxEntries = 150_000
 	// maxLosses is the number of losses that are remembered at least; twice as many at most.
-	maxLosses = 2000
+	maxLosses = 5000
 	// maxZeroSeries is the number of groups that have a series of lost members before they lose any.
 	maxZeroSeries = 2000
 	// maxDenseGroups is the largest cluster whose commits are sampled at every interval.
@@ -58,6 +58,8 @@ type watchedGroups struct {
 	overflow int
 	// shortenedTo is the moment to which the memory was cut, zero while it has its full length.
 	shortenedTo time.Time
+	// lossesCutAt is the time of the newest loss that was dropped to make room.
+	lossesCutAt time.Time
 }
 
 func newWatchedGroups(
@@ -90,8 +92,8 @@ func (gs *watchedGroups) hasChanged(listed sweep.Listing) bool {
 }
 
 // noteSweep takes in a sweep after the brokers have. complete says that every broker listed its groups.
-// It reports whether a group is missing for the first time.
-func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.Time) (missesGroup bool) {
+// It returns the samples that are still to be judged, and reports whether a group is missing for the first time.
+func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.Time) (due []judgement, missesGroup bool) {
 	gs.ends = gs.ends.Add(swept.Ends, now)
 
 	ids := slices.AppendSeq(make([]string, 0, len(swept.Groups)), maps.Keys(swept.Groups))
@@ -107,7 +109,12 @@ func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.T
 			continue
 		}
 
+		previous := group.lag.last
 		gs.applySample(group, sample)
+
+		if sample.LagReading.Usable() {
+			due = append(due, judgement{group: group, sample: sample, previous: previous, oldHealth: group.health})
+		}
 	}
 
 	if complete {
@@ -132,7 +139,7 @@ func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.T
 
 	gs.metrics.groups.Set(float64(len(gs.byID)))
 
-	return missesGroup
+	return due, missesGroup
 }
 
 // findOrAdd returns a group's memory. It returns nil for a new group when MaxGroups are kept already.
@@ -186,7 +193,7 @@ func (gs *watchedGroups) applySample(group *watchedGroup, sample *sweep.Group) {
 	}
 }
 
-// applyLag takes in a sample of a group's lag, and judges the group by it.
+// applyLag takes in a sample of a group's lag.
 func (gs *watchedGroups) applyLag(group *watchedGroup, sample *sweep.Group) {
 	at := sample.Lag.At
 	previous := group.lag.last
@@ -207,16 +214,15 @@ func (gs *watchedGroups) applyLag(group *watchedGroup, sample *sweep.Group) {
 	group.noteUnowned(sample, gs.brokers.lastTopo)
 
 	interval := gs.cfg.lagSampleInterval()
-	group.health = gs.measureHealth(group, sample, previous)
 	group.fellBehind = group.hasMembers() && fellBehindInGap(sample, previous, interval)
 
 	mayBeUneven := group.unevenLag || group.lag.last.total() >= timeline.FewRecords
 	group.unevenLag = mayBeUneven && group.showsRepeatedStalls()
 
-	group.noteSteadiness(sample, previous, interval)
-
-	partition, rest := group.findLongestRest(at)
-	gs.episodes.noteStandstill(gs.newEpisode(group), partition, rest, at)
+	// Until this sample is judged, a group that had stopped may be recalled. Its commits must fit its lag then.
+	if group.steady.commits != nil {
+		group.steady.commits = new(sample.Commits)
+	}
 }
 
 // addSnapshot takes a new description of a group, and remembers whom the group has lost.
@@ -248,6 +254,8 @@ func (gs *watchedGroups) addLosses(losses []diagnose.Loss) {
 
 	// The list grows to twice the limit before it is cut: a copy for each loss would be quadratic.
 	if len(gs.losses) > 2*maxLosses {
+		gs.lossesCutAt = gs.losses[len(gs.losses)-maxLosses-1].By
+
 		newest := gs.losses[len(gs.losses)-maxLosses:]
 		gs.losses = append([]diagnose.Loss(nil), newest...)
 	}

@@ -22,12 +22,13 @@ func (w *Watcher) FullInterval() time.Duration { return w.cfg.FullInterval }
 // Follower keeps the ends of the offsets topic, which a diagnosis shares.
 func (w *Watcher) Follower() *history.Follower { return w.follower }
 
-// Memory is the evidence of the watcher for a window that ends at a moment.
-func (w *Watcher) Memory(window time.Duration, at time.Time) diagnose.Watcher {
+// Memory is the evidence of the watcher for a window that ends at a moment. It has all losses of the groups
+// that are asked about.
+func (w *Watcher) Memory(window time.Duration, at time.Time, asked ...string) diagnose.Watcher {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.groups.memory(window, at)
+	return w.groups.memory(window, at, asked)
 }
 
 // Topology is the last topology that was read, nil before the first sample.
@@ -185,7 +186,7 @@ func (w *Watcher) StillSince(group string, partition diagnose.TopicPartition, of
 		return time.Time{}, false
 	}
 
-	return known.restsSince(partition, offset)
+	return known.rests.findStart(partition, offset)
 }
 
 // IsEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
@@ -259,6 +260,15 @@ func (w *Watcher) RecallReading(id string) (_ LastSample, shown bool) {
 
 // recallIf returns the last sample of a group that isn't ignored, if its samples show something.
 func (w *Watcher) recallIf(id string, shows func(*watchedGroup, time.Time) bool) (_ LastSample, shown bool) {
+	samples, shown := w.copySamplesIf(id, shows)
+	if !shown {
+		return LastSample{}, false
+	}
+
+	return LastSample{Group: samples.assemble(), Unread: samples.unread}, true
+}
+
+func (w *Watcher) copySamplesIf(id string, shows func(*watchedGroup, time.Time) bool) (_ groupSamples, shown bool) {
 	now := w.cfg.Now()
 
 	w.mu.Lock()
@@ -266,10 +276,10 @@ func (w *Watcher) recallIf(id string, shows func(*watchedGroup, time.Time) bool)
 
 	group := w.groups.byID[id]
 	if group == nil || !shows(group, now) || w.overrides.isIgnored(id, now) {
-		return LastSample{}, false
+		return groupSamples{}, false
 	}
 
-	return w.groups.recallLastSample(group), true
+	return w.groups.copyLastSamples(group), true
 }
 
 // MarkMovedTopics names the new group of each topic that a group has stopped reading, while it goes on with others.
