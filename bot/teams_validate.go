@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/internal/glob"
@@ -16,7 +17,8 @@ import (
 )
 
 var (
-	teamName = regexp.MustCompile(`^[\pL\d][\pL\d ._-]{0,59}$`)
+	// teamName is compiled on first use, because each repeat copies the table of all letters.
+	teamName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d ._-]{0,59}$`) })
 	// A link's name becomes that of an annotation.
 	linkName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,29}$`)
 )
@@ -38,7 +40,7 @@ func (c Config) validateTeam(key string, team Team, earlier []Team) (errs []erro
 
 	hasSameName := func(other Team) bool { return other.Name == team.Name }
 	switch {
-	case !teamName.MatchString(team.Name):
+	case !teamName().MatchString(team.Name):
 		fail(".name", "wants 1 to 60 letters, digits, spaces and . _ -, for example payments")
 	case slices.ContainsFunc(earlier, hasSameName):
 		fail(".name", strconv.Quote(team.Name)+" is used twice: give all of its patterns in one entry")

@@ -116,7 +116,7 @@ func listExcludedQuestions(set *Set, v View) []string {
 	finding := v.Diagnosis.Primary()
 
 	open := []diagnose.Class{causesAskedAbout[v.Step.ID]}
-	for _, def := range set.byClass[v.Step.Playbook].Steps {
+	for _, def := range set.byClass.get(v.Step.Playbook).Steps {
 		if def.ID == v.Step.ID && def.Asks != nil {
 			open = append(open, causesAskedAbout[def.Asks.Name])
 		}

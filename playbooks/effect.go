@@ -25,7 +25,7 @@ func mayPassByItself(c diagnose.Class) bool {
 // setting. The step was carried out between from and done.
 func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis, from, done time.Time) bool {
 	var st step
-	if b, ok := s.byClass[c]; ok {
+	if b := s.byClass.get(c); b != nil {
 		st, _ = b.findStep(id)
 	}
 	if st.def == nil {

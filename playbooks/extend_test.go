@@ -175,7 +175,7 @@ func TestMergingKeepsAUsersText(t *testing.T) {
 			t.Fatalf("%q: %v", text, err)
 		}
 
-		if added, _ := set.byClass[diagnose.Quiet].findStep("ours"); added.def.Command != text {
+		if added, _ := set.byClass.get(diagnose.Quiet).findStep("ours"); added.def.Command != text {
 			t.Errorf("%q became %q", text, added.def.Command)
 		}
 	}

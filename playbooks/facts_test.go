@@ -60,7 +60,7 @@ func readOwnCode(t *testing.T) string {
 func TestFactsAreRead(t *testing.T) {
 	set, provided, read := defaultSet(t), map[string]string{}, map[string]bool{}
 	for _, r := range rules.Rules() {
-		own := set.byClass[r.Class].names()
+		own := set.byClass.get(r.Class).names()
 		for _, f := range r.Provides {
 			provided[f.Name] = string(r.Class)
 			read[f.Name] = read[f.Name] || own[f.Name] || readElsewhere[f.Name] != ""

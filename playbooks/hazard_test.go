@@ -166,7 +166,7 @@ steps:
 		if err != nil {
 			t.Fatal(err)
 		}
-		set.byClass[diagnose.PollInterval].steps[0].isOwn = c.overlay
+		set.byClass.get(diagnose.PollInterval).steps[0].isOwn = c.overlay
 		var facts []diagnose.Fact
 		if c.present > 0 {
 			facts = append(facts, diagnose.Fact{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Number: c.present})

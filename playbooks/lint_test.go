@@ -120,8 +120,8 @@ func lintOne(t *testing.T, text string) []Problem {
 		t.Fatal(err)
 	}
 	// Each playbook is linted by itself, and the built-in ones have their own test.
-	maps.DeleteFunc(set.byClass, func(_ diagnose.Class, b *playbook) bool { return !b.overlay })
-	return Lint(set, slices.DeleteFunc(rules.Rules(), func(r diagnose.Rule) bool { return set.byClass[r.Class] == nil }))
+	maps.DeleteFunc(set.byClass, func(_ diagnose.Class, load func() *playbook) bool { return !load().overlay })
+	return Lint(set, slices.DeleteFunc(rules.Rules(), func(r diagnose.Rule) bool { return set.byClass.get(r.Class) == nil }))
 }
 
 func TestLintWantsAPlaybookForEachJudgedClass(t *testing.T) {

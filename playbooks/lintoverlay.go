@@ -16,11 +16,11 @@ import (
 // listAllPlaybooks returns the common playbooks, and those that teams have in their place.
 func (s *Set) listAllPlaybooks() (books []*playbook) {
 	for _, listed := range s.List() {
-		common := s.byClass[listed.Class]
+		common := s.byClass.get(listed.Class)
 		books = append(books, common)
 
 		for _, team := range slices.Sorted(maps.Keys(s.byTeam)) {
-			if own := s.byTeam[team].byClass[listed.Class]; own != common {
+			if own := s.byTeam[team].byClass.get(listed.Class); own != common {
 				books = append(books, own)
 			}
 		}

@@ -30,7 +30,7 @@ type extension struct {
 type loader struct {
 	set *Set
 	// builtIn has the playbooks that a user's folder is put over. It is nil while they are read themselves.
-	builtIn map[diagnose.Class]*playbook
+	builtIn playbooksByClass
 	// fileOf names the file that has given each class its playbook.
 	fileOf map[diagnose.Class]string
 	// derivations make one class's playbook from another's, and extensions change a class's own.
@@ -38,19 +38,15 @@ type loader struct {
 	problems                Problems
 }
 
-// add reads every .yaml and .yml file at the top of fsys. Whole playbooks apply first, then the extensions for
+// addOverlay reads every .yaml and .yml file at the top of fsys. Whole playbooks apply first, then the extensions for
 // everybody, and then those for teams, each in the order of their files' names.
-func (s *Set) add(fsys fs.FS, overlay bool) Problems {
+func (s *Set) addOverlay(fsys fs.FS) Problems {
 	entries, err := fs.ReadDir(fsys, ".")
 	if err != nil {
 		return Problems{{Message: "the folder of playbooks cannot be read: " + say.FileError(err)}}
 	}
 
-	l := loader{set: s, fileOf: map[diagnose.Class]string{}}
-	if overlay {
-		l.builtIn = maps.Clone(s.byClass)
-	}
-
+	l := loader{set: s, builtIn: maps.Clone(s.byClass), fileOf: map[diagnose.Class]string{}}
 	for _, entry := range entries {
 		if ext := path.Ext(entry.Name()); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
 			l.readFile(fsys, entry.Name())
@@ -146,11 +142,11 @@ func (l *loader) putWhole(book *playbook) {
 
 	if l.builtIn != nil {
 		book.replaces = true
-		book.compareWith(l.builtIn[book.Class])
+		book.compareWith(l.builtIn.get(book.Class))
 	}
 
 	l.fileOf[book.Class] = book.doc.At("$.class", "").File
-	l.set.byClass[book.Class] = book
+	l.set.byClass.put(book)
 }
 
 // deriveClasses makes the playbooks that extend another class's, each after its base.
@@ -167,7 +163,7 @@ func (l *loader) deriveClasses() {
 			return
 		}
 
-		if book, ok := l.extend(l.set.byClass[pending[i].base], pending[i], nil); ok {
+		if book, ok := l.extend(l.set.byClass.get(pending[i].base), pending[i], nil); ok {
 			l.putWhole(book)
 		}
 
@@ -195,23 +191,23 @@ func (l *loader) applyExtensions() {
 }
 
 // applyExtension changes a playbook among books. A change to the poll timeout's also holds for static members.
-func (l *loader) applyExtension(file extension, books map[diagnose.Class]*playbook) {
-	original := books[file.class]
+func (l *loader) applyExtension(file extension, books playbooksByClass) {
+	original := books.get(file.class)
 
 	apply := func(base, writtenFor *playbook) bool {
 		book, ok := l.extend(base, file, writtenFor)
 		if ok {
 			book.replaces = base.replaces
-			book.compareWith(l.builtIn[book.Class])
+			book.compareWith(l.builtIn.get(book.Class))
 			book.markAddedCommands(base)
-			books[book.Class] = book
+			books.put(book)
 		}
 
 		return ok
 	}
 
 	if apply(original, nil) && file.class == diagnose.PollInterval {
-		if twin := books[diagnose.PollIntervalStatic]; twin.replaces == original.replaces {
+		if twin := books.get(diagnose.PollIntervalStatic); twin.replaces == original.replaces {
 			apply(twin, original)
 		}
 	}

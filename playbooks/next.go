@@ -51,7 +51,7 @@ func (s *Set) Fill(v View, done []string) View {
 		v.Step.outcomes = s.listOutcomes(*v.Step, v, done)
 	}
 
-	if book, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {
+	if book := s.byClass.get(v.Diagnosis.Primary().Class); book != nil {
 		v.Impact = book.Impact
 		v.prevent = book.Runbook.Prevent
 		if facts := factsOf(*v.Diagnosis); facts.isSpring() && facts.mayBeSpring() {
@@ -76,8 +76,8 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 		return []Step{step}
 	}
 
-	book, ok := s.byClass[finding.Class]
-	if !ok {
+	book := s.byClass.get(finding.Class)
+	if book == nil {
 		return nil
 	}
 
@@ -88,7 +88,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 	}
 
 	if len(steps) == 0 && finding.Basis == diagnose.BasisLogs {
-		if undecided, ok := s.byClass[diagnose.Undecided]; ok {
+		if undecided := s.byClass.get(diagnose.Undecided); undecided != nil {
 			steps = undecided.fillSteps(diagnosis, situation)
 		}
 	}

@@ -83,9 +83,9 @@ func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situa
 	finding := diagnosis.Primary()
 	isStatic := func(other diagnose.Alternative) bool { return other.Class == diagnose.PollIntervalStatic }
 
-	book := s.byClass[diagnose.PollInterval]
+	book := s.byClass.get(diagnose.PollInterval)
 	if slices.ContainsFunc(finding.Alternatives, isStatic) {
-		book = s.byClass[diagnose.PollIntervalStatic]
+		book = s.byClass.get(diagnose.PollIntervalStatic)
 	}
 
 	// The answer has settled the cause, so no warning depends on it any more.
@@ -103,7 +103,7 @@ func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situa
 // findPollTimeoutStep returns a step that another class may have offered after a Yes.
 func (s *Set) findPollTimeoutStep(id string) (step, bool) {
 	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
-		if book, ok := s.byClass[class]; ok {
+		if book := s.byClass.get(class); book != nil {
 			if found, exists := book.findStep(id); exists {
 				return found, true
 			}

@@ -41,8 +41,8 @@ var exampleTexts = map[string]string{
 // Preview returns cards of a rule's class with example values. The first is the one that an incident begins with. Each
 // other shows a step that the user's files or commands have changed, as if its conditions held.
 func (s *Set) Preview(rule diagnose.Rule, now time.Time) []View {
-	book, ok := s.byClass[rule.Class]
-	if !ok {
+	book := s.byClass.get(rule.Class)
+	if book == nil {
 		return nil
 	}
 

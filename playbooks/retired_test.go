@@ -30,8 +30,8 @@ func TestOlderOverlaysKeepTheirSteps(t *testing.T) {
 		{diagnose.PollInterval, `text: "{basis}", compute: [{name: basis, expr: "3", show: "{basis}"}]`, "3", "hides"},
 	} {
 		file := fmt.Sprintf("class: %s\nmeaning: m\nimpact: i\nsteps: [{id: one, title: T, safety: look, verify: {read: r, shows: s, wait: 1m}, %s}]", c.class, c.step)
-		set := &Set{byClass: map[diagnose.Class]*playbook{}}
-		if ps := set.add(fstest.MapFS{"p.yaml": {Data: []byte(file)}}, true); len(ps) > 0 {
+		set := &Set{byClass: playbooksByClass{}}
+		if ps := set.addOverlay(fstest.MapFS{"p.yaml": {Data: []byte(file)}}); len(ps) > 0 {
 			t.Fatal(ps)
 		}
 		var rule []diagnose.Rule
@@ -51,7 +51,7 @@ func TestOlderOverlaysKeepTheirSteps(t *testing.T) {
 		if text != c.text {
 			t.Errorf("%s: says %q, want %q", c.step, text, c.text)
 		}
-		set.byClass[c.class].overlay = false
+		set.byClass.get(c.class).overlay = false
 		if problems, _ := Review(set, rule); c.warning != "" && len(problems) == 0 {
 			t.Errorf("%s: passes in a built-in playbook", c.step)
 		}

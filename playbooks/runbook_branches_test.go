@@ -28,7 +28,8 @@ func TestTheShortRunbookSaysWhereEachAnswerLeads(t *testing.T) {
 }
 
 func TestExamplesFillEveryDiffForEveryLibrary(t *testing.T) {
-	for class, book := range defaultSet(t).byClass {
+	for class, load := range defaultSet(t).byClass {
+		book := load()
 		for _, library := range diagnose.Libraries() {
 			client := book.newExampleClient(library)
 
@@ -44,7 +45,8 @@ func TestExamplesFillEveryDiffForEveryLibrary(t *testing.T) {
 func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 	set := defaultSet(t)
 
-	for class, book := range set.byClass {
+	for class, load := range set.byClass {
+		book := load()
 		runbook, _ := set.Runbook(class)
 
 		var lines []Rich

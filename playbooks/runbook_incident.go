@@ -18,8 +18,8 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 		return Runbook{}, false
 	}
 
-	b, ok := s.byClass[v.Steps[0].Playbook]
-	if !ok {
+	b := s.byClass.get(v.Steps[0].Playbook)
+	if b == nil {
 		return Runbook{}, false
 	}
 

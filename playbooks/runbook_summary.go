@@ -9,8 +9,8 @@ import (
 // Summarise says in a few lines how to tell a cause from others with the same error, and its main fix. ok is false
 // unless its playbook has `runbook.sign` and `runbook.fix`. library may be empty.
 func (s *Set) Summarise(c diagnose.Class, library diagnose.Library) (summary Detail, ok bool) {
-	book, exists := s.byClass[c]
-	if !exists || book.Runbook.Sign == "" || book.Runbook.Fix == "" {
+	book := s.byClass.get(c)
+	if book == nil || book.Runbook.Sign == "" || book.Runbook.Fix == "" {
 		return Detail{}, false
 	}
 

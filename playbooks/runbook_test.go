@@ -31,7 +31,7 @@ func TestEveryStepStandsUnderItsCondition(t *testing.T) {
 		if got := r.Sections[0].Heading.String(); got != headingFirst {
 			t.Errorf("%s begins with %q", p.Class, got)
 		}
-		book := set.byClass[p.Class]
+		book := set.byClass.get(p.Class)
 		for _, st := range book.steps {
 			def, _ := book.newExampleClient("").wordStep(st)
 			if def.When != "" && def.If == "" {
@@ -57,7 +57,7 @@ func TestBuiltInRunbooksLeaveNoSentenceOut(t *testing.T) {
 	set := defaultSet(t)
 	for _, p := range set.List() {
 		r, _ := set.Runbook(p.Class)
-		book := set.byClass[p.Class]
+		book := set.byClass.get(p.Class)
 
 		for _, st := range book.steps {
 			def, _ := book.newExampleClient("").wordStep(st)

@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,7 +8,6 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"sync"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
@@ -19,13 +17,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
-//go:embed data/*.yaml
-var embedded embed.FS
-
 // Set is a collection of playbooks, at most one a class. It does not change
 // after loading and may be used from several goroutines.
 type Set struct {
-	byClass map[diagnose.Class]*playbook
+	byClass playbooksByClass
 	// byTeam has the teams that some file names.
 	byTeam map[string]teamPlaybooks
 	// site is nil without a configuration.
@@ -38,7 +33,7 @@ type Set struct {
 
 // teamPlaybooks are all playbooks as one team gets them.
 type teamPlaybooks struct {
-	byClass map[diagnose.Class]*playbook
+	byClass playbooksByClass
 	// namedAt is where a file first names the team.
 	namedAt *strictyaml.Node
 }
@@ -57,34 +52,12 @@ func (p Problems) Error() string {
 
 // Default returns the playbooks that are built in.
 func Default() (*Set, error) {
-	s, err := builtIn()
+	books, err := listBuiltIn()
 	if err != nil {
 		return nil, err
 	}
-	own := *s
-	own.byClass = maps.Clone(s.byClass) // Load writes an overlay into it
-	return &own, nil
-}
 
-// builtIn is compiled once a process. All sets share its playbooks, which are read-only.
-var builtIn = sync.OnceValues(compileBuiltIn)
-
-func compileBuiltIn() (*Set, error) {
-	sub, err := fs.Sub(embedded, "data")
-	if err != nil {
-		return nil, fmt.Errorf("open the built-in playbooks: %w", err)
-	}
-
-	if problems := loadInsertedSteps().problems; len(problems) > 0 {
-		return nil, problems
-	}
-
-	s := &Set{byClass: map[diagnose.Class]*playbook{}}
-	if ps := s.add(sub, false); len(ps) > 0 {
-		return nil, ps
-	}
-
-	return s, nil
+	return &Set{byClass: maps.Clone(books)}, nil // Load writes an overlay into the copy
 }
 
 // Load returns the built-in playbooks with the files of overlay put over them. A file
@@ -96,7 +69,7 @@ func Load(overlay fs.FS) (*Set, error) {
 		return s, err
 	}
 
-	if ps := s.add(overlay, true); len(ps) > 0 {
+	if ps := s.addOverlay(overlay); len(ps) > 0 {
 		return nil, ps
 	}
 
@@ -146,8 +119,8 @@ func readPlaybook(doc *strictyaml.Document, source []byte) (*playbook, Problems)
 // Show returns the playbook of a class as its file says it. Its steps and conditions
 // belong to the set: copy them to change them.
 func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
-	b, ok := s.byClass[c]
-	if !ok {
+	b := s.byClass.get(c)
+	if b == nil {
 		return Playbook{}, false
 	}
 	return b.Playbook, true
@@ -155,7 +128,7 @@ func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
 
 // Source returns a class's playbook as one whole file, with its extensions merged.
 func (s *Set) Source(c diagnose.Class) []byte {
-	if b, ok := s.byClass[c]; ok {
+	if b := s.byClass.get(c); b != nil {
 		return slices.Clone(b.source)
 	}
 	return nil
@@ -169,8 +142,8 @@ func (s *Set) List() []Playbook {
 	}
 
 	out := make([]Playbook, 0, len(s.byClass))
-	for _, b := range s.byClass {
-		out = append(out, b.Playbook)
+	for class := range s.byClass {
+		out = append(out, s.byClass.get(class).Playbook)
 	}
 
 	sort.Slice(out, func(i, j int) bool { return rank[out[i].Class] < rank[out[j].Class] })

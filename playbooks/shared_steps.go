@@ -16,8 +16,6 @@ type insertedSteps struct {
 	pollCheck, loggedError step
 	byReader               map[diagnose.ReaderKind]step
 	byChange               map[string]step
-	// problems keep the built-in playbooks from loading.
-	problems Problems
 }
 
 var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
@@ -50,7 +48,10 @@ var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 		steps.byChange[name] = compile("changes."+name, def)
 	}
 
-	steps.problems = problems
+	if len(problems) > 0 {
+		panic(Problems(problems)) // the file is part of the program
+	}
+
 	return steps
 })
 

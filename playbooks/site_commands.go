@@ -122,8 +122,8 @@ func (s *Step) appendNote(note Rich) {
 
 // findForRunbook returns a playbook in which the steps that restart have the configured commands.
 func (s *Set) findForRunbook(class diagnose.Class) (*playbook, bool) {
-	book, ok := s.byClass[class]
-	if !ok {
+	book := s.byClass.get(class)
+	if book == nil {
 		return nil, false
 	}
 

@@ -50,7 +50,7 @@ func TestATeamGetsItsOwnStepsAndCommands(t *testing.T) {
 func TestAChangeToThePollTimeoutReachesStaticMembers(t *testing.T) {
 	set := loadFolder(t, folderOf("extends: poll-interval\nsteps: [{"+newStep+", before: cap-the-batch}]"))
 
-	if _, found := set.byClass[diagnose.PollIntervalStatic].findStep("ours"); !found {
+	if _, found := set.byClass.get(diagnose.PollIntervalStatic).findStep("ours"); !found {
 		t.Error("static members lack the step")
 	}
 }

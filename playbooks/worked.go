@@ -10,8 +10,8 @@ import (
 // Worked says whether a step has worked, by a diagnosis made after it was done: its
 // class is ruled out, or its verify condition holds already.
 func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (bool, error) {
-	book, ok := s.byClass[c]
-	if !ok {
+	book := s.byClass.get(c)
+	if book == nil {
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
 

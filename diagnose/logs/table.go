@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -44,7 +45,8 @@ var (
 	}
 
 	timeColumn = regexp.MustCompile(`^(?:ts(?:ns|ms)?|(?:date|time).*|.*(?:time|timestamp))$`)
-	columnName = regexp.MustCompile(`^[\pL@_][\pL\d @_.:/()\[\]-]{0,100}$`)
+	// columnName is compiled on first use, because each repeat copies the table of all letters.
+	columnName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL@_][\pL\d @_.:/()\[\]-]{0,100}$`) })
 	// columnPrefix is where log stores keep a field, such as kubernetes.pod_name or resource.labels.pod_name.
 	columnPrefix = regexp.MustCompile(`^(?:(?:_source|fields|attributes|resource|labels|kubernetes|k8s|kube)[._])+`)
 )
@@ -97,7 +99,7 @@ func parseHeader(line []byte) csvTable {
 		return csvTable{}
 	}
 
-	isNoName := func(cell string) bool { return cell != "" && !columnName.MatchString(cell) }
+	isNoName := func(cell string) bool { return cell != "" && !columnName().MatchString(cell) }
 	isMessage := func(column string) bool { return slices.Contains(messageColumns, column) }
 
 	for _, separator := range []byte(separators) {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -75,11 +76,14 @@ const (
 	length = `(?P<time>(?:for (?:the next )?)?` + span + `)`
 )
 
-func whole(pattern string) *regexp.Regexp { return regexp.MustCompile(`(?i)^(?:` + pattern + `)$`) }
+// whole compiles a pattern for a whole clause when it is first used: most runs of the program read no order.
+func whole(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?i)^(?:` + pattern + `)$`) })
+}
 
 var patterns = []struct {
-	kind Kind
-	*regexp.Regexp
+	kind   Kind
+	clause func() *regexp.Regexp
 }{
 	{Acknowledge, whole(`(?:ack|acknowledge)` + object + `|acked|acknowledged|(?:i'?m |i am )?on it`)},
 	{Release, whole(`(?:release|unack(?:nowledge)?)` + object)},
@@ -194,7 +198,7 @@ var (
 
 // readIgnoredList reads "ignore a, b and c for 10 minutes", which has one time for all.
 func readIgnoredList(sentence string) (Order, bool) {
-	found := ignoredList.FindStringSubmatch(sentence)
+	found := ignoredList().FindStringSubmatch(sentence)
 	if found == nil {
 		return Order{}, false
 	}
@@ -209,13 +213,13 @@ func readIgnoredList(sentence string) (Order, bool) {
 
 func readClause(clause string) (Order, bool) {
 	for _, p := range patterns {
-		found := p.FindStringSubmatch(clause)
+		found := p.clause().FindStringSubmatch(clause)
 		if found == nil {
 			continue
 		}
 
 		parts := map[string]string{}
-		for i, key := range p.SubexpNames() {
+		for i, key := range p.clause().SubexpNames() {
 			parts[key] += found[i]
 		}
 
