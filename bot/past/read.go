@@ -141,6 +141,18 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 
 // Read returns one incident; ok is false when there is none.
 func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Record, ok bool, err error) {
+	return readRecord(ctx, s, id, now, s.EvidenceOf)
+}
+
+// ReadWithoutEvidence is [Read] with [Look.Evidence] left empty. A large group's takes hundreds of megabytes in all.
+func ReadWithoutEvidence(ctx context.Context, s *store.Store, id string, now time.Time) (r Record, ok bool, err error) {
+	return readRecord(ctx, s, id, now, s.DiagnosesOf)
+}
+
+// looksReader returns what is kept of an incident's diagnoses, oldest first.
+type looksReader func(ctx context.Context, incident string) ([]store.Evidence, error)
+
+func readRecord(ctx context.Context, s *store.Store, id string, now time.Time, readLooks looksReader) (r Record, ok bool, err error) {
 	row, ok, err := s.Incident(ctx, id)
 	if err != nil || !ok {
 		return r, false, err
@@ -160,7 +172,7 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 		return r, false, err
 	}
 
-	kept, err := s.EvidenceOf(ctx, id)
+	kept, err := readLooks(ctx, id)
 	if err != nil {
 		return r, false, err
 	}

@@ -72,15 +72,18 @@ func (s *Store) EvidenceOf(ctx context.Context, incident string) ([]Evidence, er
 		"SELECT id, incident, taken, diagnosis, body FROM evidence WHERE incident = ? ORDER BY taken, id", incident)
 }
 
+// DiagnosesOf is [Store.EvidenceOf] without the bodies, each of which may unpack to tens of megabytes.
+func (s *Store) DiagnosesOf(ctx context.Context, incident string) ([]Evidence, error) {
+	return all(ctx, s, "reading diagnoses", scanDiagnosis,
+		"SELECT id, incident, taken, diagnosis FROM evidence WHERE incident = ? ORDER BY taken, id", incident)
+}
+
 // EachDiagnosis hands over what was diagnosed since a moment, by incident and the oldest
 // first, without the evidence. do must not ask the store.
 func (s *Store) EachDiagnosis(ctx context.Context, since time.Time, do func(Evidence) error) error {
 	_, err := all(ctx, s, "reading diagnoses", func(scan func(...any) error) (struct{}, error) {
-		var e Evidence
-		var at int64
-		err := scan(&e.ID, &e.Incident, &at, &e.Diagnosis)
-
-		if e.Taken = fromMilli(at); err == nil {
+		e, err := scanDiagnosis(scan)
+		if err == nil {
 			err = do(e)
 		}
 
@@ -93,6 +96,16 @@ func (s *Store) EachDiagnosis(ctx context.Context, since time.Time, do func(Evid
 // Evidence returns one piece by its id; ok is false when it was removed.
 func (s *Store) Evidence(ctx context.Context, id string) (Evidence, bool, error) {
 	return first(ctx, s, "reading evidence", scanEvidence, "SELECT id, incident, taken, diagnosis, body FROM evidence WHERE id = ?", id)
+}
+
+func scanDiagnosis(scan func(...any) error) (Evidence, error) {
+	var e Evidence
+	var at int64
+
+	err := scan(&e.ID, &e.Incident, &at, &e.Diagnosis)
+	e.Taken = fromMilli(at)
+
+	return e, err
 }
 
 func scanEvidence(scan func(...any) error) (Evidence, error) {

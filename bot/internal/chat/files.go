@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -114,7 +116,7 @@ func explainFailedUpload(err error, workaround string) string {
 
 // buildFiles returns an incident's lists as text, and its newest evidence in the form that replay reads.
 func (ch *Chat) buildFiles(ctx context.Context, state incident.State) ([]slack.Upload, error) {
-	kept, err := ch.Store.EvidenceOf(ctx, state.ID)
+	kept, err := ch.Store.DiagnosesOf(ctx, state.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -127,15 +129,38 @@ func (ch *Chat) buildFiles(ctx context.Context, state incident.State) ([]slack.U
 	full := playbooks.Full(ch.Cards.View(state))
 	text := formatLists(full, diagnosis.Partitions)
 	files := []slack.Upload{{Name: "incident-" + state.ID + ".txt", Body: []byte(text)}}
-	if len(kept) > 0 {
-		last := kept[len(kept)-1]
-		if !json.Valid(last.Body) {
-			return nil, fmt.Errorf("reading the evidence of %s: it is damaged", state.ID)
-		}
-		files = append(files, slack.Upload{Name: "evidence-" + state.ID + ".json", Body: last.Body})
+	if len(kept) == 0 {
+		return files, nil
 	}
 
-	return files, nil
+	newest, isKept, err := ch.Store.Evidence(ctx, kept[len(kept)-1].ID)
+	if err != nil || !isKept {
+		return files, err
+	}
+
+	evidence, err := buildEvidenceFile(state.ID, newest.Body)
+	if err != nil {
+		return nil, err
+	}
+
+	return append(files, evidence), nil
+}
+
+// maxPlainUpload is the size beyond which evidence is gzipped, so that its upload ends in time on a slow link.
+const maxPlainUpload = 8 << 20
+
+func buildEvidenceFile(incidentID string, body []byte) (slack.Upload, error) {
+	if !json.Valid(body) {
+		return slack.Upload{}, fmt.Errorf("reading the evidence of %s: it is damaged", incidentID)
+	}
+
+	name := "evidence-" + incidentID + ".json"
+	if len(body) <= maxPlainUpload {
+		return slack.Upload{Name: name, Body: body}, nil
+	}
+
+	packed, err := evidencefile.Pack(body, gzip.DefaultCompression)
+	return slack.Upload{Name: name + ".gz", Body: packed}, err
 }
 
 // formatLists returns a message's lists as plain text, followed by a table of all partitions.

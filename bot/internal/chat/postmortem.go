@@ -158,7 +158,7 @@ func (ch *Chat) uploadPostmortem(ctx context.Context, cmd slack.Command, request
 
 // draftPostmortem returns the same draft as the export's postmortem.md, with times in the user's time zone.
 func (ch *Chat) draftPostmortem(ctx context.Context, id, user string) ([]slack.Upload, error) {
-	record, ok, err := past.Read(ctx, ch.Store, id, ch.Now())
+	record, ok, err := past.ReadWithoutEvidence(ctx, ch.Store, id, ch.Now())
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ type apiIncident struct {
 // showIncident answers GET /api/v1/incidents/{id}.
 func (a *api) showIncident(_ http.ResponseWriter, r *http.Request) (any, error) {
 	id := r.PathValue("id")
-	record, found, err := past.Read(r.Context(), a.server.Store, id, a.server.Now())
+	record, found, err := past.ReadWithoutEvidence(r.Context(), a.server.Store, id, a.server.Now())
 
 	switch {
 	case err != nil:
