@@ -61,7 +61,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	unasked := outcome.Skipped("not needed for this question")
 	known := diagnose.Activity{
 		TrafficReading: unasked, Writes: diagnose.TopicWrites{Reading: unasked, MetersReading: unasked},
-		Unclean: diagnose.UncleanElections{Counter: c.prom.UncleanElections, TopicsReading: unasked},
+		Unclean: diagnose.UncleanElections{Counter: cloneMetric(c.prom.UncleanElections), TopicsReading: unasked},
 	}
 
 	if known.Unclean.Counter.Status == "" {

@@ -253,7 +253,13 @@ func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResu
 	}
 
 	return begin(c.r, "prometheus", fail, func() PrometheusResult {
-		return p.Brokers(ctx, c.q.At, c.q.metricsRange, known)
+		// No other collection has a use for a past moment or an unusually long window.
+		if c.q.past || c.q.Window > max(c.r.cfg.Window, maxAlertWindow) {
+			return p.Brokers(ctx, c.q.At, c.q.metricsRange, known)
+		}
+
+		request := metricsRequest{at: c.q.At, reach: c.q.metricsRange, brokers: known, isRoutine: c.q.Routine}
+		return c.r.brokerMetrics.read(ctx, p, request)
 	})
 }
 

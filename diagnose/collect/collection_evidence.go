@@ -100,7 +100,7 @@ func (c *collection) brokers() []diagnose.Broker {
 
 		b.Slots, b.Settings = c.settings(id)
 		b.Demand = demands(id)
-		out = append(out, *b)
+		out = append(out, cloneBrokerMetrics(*b))
 	}
 
 	sort.Slice(out, func(i, j int) bool { return out[i].ID < out[j].ID })

@@ -67,6 +67,8 @@ type Runner struct {
 	watcher   *watch.Watcher // nil = none runs
 	logMemory *probe.LogMemory
 
+	brokerMetrics *sharedMetrics
+
 	mu       sync.Mutex
 	policies watch.GroupPolicies
 	topo     *cluster.Topology // the last one read: groups share it, and it stands in when Kafka does not answer
@@ -106,6 +108,8 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 		watcher:   cfg.Watcher.unwrap(),
 		logMemory: probe.NewLogMemory(),
 		policies:  cfg.Groups.convert(),
+
+		brokerMetrics: newSharedMetrics(cfg.Now, cfg.Budget),
 	}
 
 	if r.watcher != nil {

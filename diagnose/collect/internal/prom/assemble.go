@@ -69,7 +69,8 @@ func (p *Client) assemble(r raw, l queryScope) Result {
 	}
 
 	r.targets = onceEach(r.targets)
-	source.ScrapeSeconds = scrapeSeconds(r.targets)
+	r.scrapeSeconds = scrapeSeconds(r.targets)
+	source.ScrapeSeconds = r.scrapeSeconds
 	res := Result{Source: source, Connections: map[int32]int{}, UncleanElections: p.collectElections(r, l), naming: r.dialect.naming}
 
 	for _, b := range r.infos(l.known) {
@@ -246,7 +247,7 @@ func (r raw) silence(ts []*target, l queryScope) time.Duration {
 		}
 	}
 
-	usual := time.Duration(missedScrapes * scrapeSeconds(r.targets) * float64(time.Second))
+	usual := time.Duration(missedScrapes * r.scrapeSeconds * float64(time.Second))
 	if gap := l.at.Sub(newest); !newest.IsZero() && gap > max(usual, minSilence) {
 		return gap
 	}

@@ -65,8 +65,12 @@ type Result struct {
 	// UncleanElections has a series for each controller.
 	UncleanElections diagnose.Metric
 
-	naming naming
+	naming         naming
+	hasFailedQuery bool
 }
+
+// HasFailure reports whether some query failed, so that another try may read more.
+func (r Result) HasFailure() bool { return r.hasFailedQuery || !r.Source.Usable() }
 
 // Client reads broker and client series of one cluster through the
 // Prometheus HTTP API: at most eight queries for the brokers (seven once the
@@ -158,7 +162,10 @@ func (p *Client) brokers(ctx context.Context, l queryScope) Result {
 		r = p.read(ctx, d, l)
 	}
 
-	return p.assemble(r, l)
+	result := p.assemble(r, l)
+	result.hasFailedQuery = r.hasFailedQuery()
+
+	return result
 }
 
 // resolveDialect returns the cluster's dialect, from memory if it was found
@@ -311,11 +318,24 @@ type raw struct {
 	targets []*target
 	// controllers are the targets that count elections, brokers or not.
 	controllers []*target
+	// scrapeSeconds is set once each broker's targets are known.
+	scrapeSeconds float64
 }
 
 // silent reports that Prometheus answered everything and had no broker.
 func (r raw) silent() bool {
 	return len(r.targets) == 0 && !slices.ContainsFunc(r.answers, func(a answer) bool { return !a.reading.Usable() })
+}
+
+func (r raw) hasFailedQuery() bool {
+	readings := []diagnose.Reading{r.census.reading, r.census.past}
+	for _, a := range r.answers {
+		readings = append(readings, a.reading)
+	}
+
+	return slices.ContainsFunc(readings, func(reading diagnose.Reading) bool {
+		return !reading.Usable() && reading.Status != diagnose.StatusNotExported
+	})
 }
 
 // parallel bounds the queries that run side by side: Prometheus runs 20 for all
