@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -288,7 +289,7 @@ func (b *Broker) Gauge(s diagnose.Signal) Chain {
 // Now returns the latest value of a gauge, if it is fresh.
 func (b *Broker) Now(s diagnose.Signal) (float64, bool) {
 	ch := b.Gauge(s)
-	if len(ch) == 0 || b.Facts.At().Sub(ch[len(ch)-1].T) > b.tolerance() {
+	if len(ch) == 0 || b.ageAtQuery(ch[len(ch)-1].T) > b.tolerance() {
 		return 0, false
 	}
 	return ch[len(ch)-1].V, true
@@ -308,6 +309,13 @@ func (b *Broker) Peak(s diagnose.Signal, from time.Time) (float64, bool) {
 	return best, ok
 }
 
+// ageAtQuery is how old a scrape was when Prometheus was asked. The other sources may have taken a minute more.
+func (b *Broker) ageAtQuery(scraped time.Time) time.Duration {
+	queried := cmp.Or(b.Facts.Evidence.Metrics.AsOf, b.Facts.At())
+
+	return queried.Sub(scraped)
+}
+
 // tolerance is how old the last scrape may be: three scrapes, at least a
 // minute.
 func (b *Broker) tolerance() time.Duration { return max(3*b.Scrapes.Every, time.Minute) }
@@ -315,7 +323,7 @@ func (b *Broker) tolerance() time.Duration { return max(3*b.Scrapes.Every, time.
 // Fresh says that the broker was scraped just now. A broker that is no longer
 // scraped is not healthy, it is not visible.
 func (b *Broker) Fresh() bool {
-	return len(b.Scrapes.Times) > 0 && b.Facts.At().Sub(b.Scrapes.Last()) <= b.tolerance()
+	return len(b.Scrapes.Times) > 0 && b.ageAtQuery(b.Scrapes.Last()) <= b.tolerance()
 }
 
 // Age is how long the present process has run; ok is false when unknown.
@@ -365,7 +373,7 @@ func (b *Broker) metricsReading() diagnose.Reading {
 	}
 
 	if !b.Fresh() {
-		return diagnose.Reading{Status: diagnose.StatusPartial, Source: b.Facts.Evidence.Metrics.Source, Error: "the last scrape of " + b.Subject() + " is " + say.Span(b.Facts.At().Sub(b.Scrapes.Last())) + " old"}
+		return diagnose.Reading{Status: diagnose.StatusPartial, Source: b.Facts.Evidence.Metrics.Source, Error: "the last scrape of " + b.Subject() + " is " + say.Span(b.ageAtQuery(b.Scrapes.Last())) + " old"}
 	}
 
 	return b.Facts.Evidence.Metrics.Reading
@@ -400,7 +408,7 @@ func (b *Broker) unreadable(hasSeries bool) (diagnose.Outcome, bool) {
 	case !hasSeries:
 		blind.Because = "error counters of this broker are not visible"
 	case !b.Fresh():
-		blind.Because = "the last scrape of this broker is " + say.Span(b.Facts.At().Sub(b.Scrapes.Last())) + " old"
+		blind.Because = "the last scrape of this broker is " + say.Span(b.ageAtQuery(b.Scrapes.Last())) + " old"
 	default:
 		return diagnose.Outcome{}, false
 	}

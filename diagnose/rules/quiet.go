@@ -251,10 +251,26 @@ func describeGroup(f *groups.Membership) string {
 }
 
 func describeBasics(f *groups.Membership) string {
-	if looked := listCheckedBasics(f); len(looked) > 0 {
-		return say.List(looked) + " look normal"
+	normal := listCheckedBasics(f)
+	if lacksBrokerMetrics(f) {
+		normal = slices.DeleteFunc(normal, func(name string) bool { return name == "brokers" })
 	}
-	return ""
+
+	if len(normal) == 0 {
+		return ""
+	}
+
+	return say.List(normal) + " look normal"
+}
+
+// lacksBrokerMetrics reports whether a broker should have metrics, and they are stale or weren't read.
+func lacksBrokerMetrics(f *groups.Membership) bool {
+	if f.Evidence.RunsWithoutBrokerMetrics() {
+		return false
+	}
+
+	isUnseen := func(broker *facts.Broker) bool { return !broker.Fresh() }
+	return !f.Evidence.Metrics.Usable() || slices.ContainsFunc(f.Brokers, isUnseen)
 }
 
 // citeGroups cites the state, membership and lag of the groups that were asked about.

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -94,7 +95,8 @@ func (x *exportedFacts) countMembers() memberCount {
 
 	slack := 3 * facts.MedianGap(sampleTimes(samples))
 	coversStart := first.T.Sub(x.facts.From()) <= slack
-	coversEnd := x.facts.At().Sub(last.T) <= max(slack, timeline.FreshLag)
+	queried := cmp.Or(x.facts.Evidence.Exported.AsOf, x.facts.At())
+	coversEnd := queried.Sub(last.T) <= max(slack, timeline.FreshLag)
 	count.coversWindow = coversStart && coversEnd
 
 	return count
