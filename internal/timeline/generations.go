@@ -126,15 +126,40 @@ type Tenure struct {
 	From, Until time.Time
 }
 
-// ListTenures returns the tenures of a partition that the records show up to a moment, oldest first.
+// indexOwners returns, for each partition whose progress is listed, its owner's index in each record, or -1.
+func indexOwners(records []Listing, progress diagnose.Progress) map[diagnose.TopicPartition][]int32 {
+	owners := make(map[diagnose.TopicPartition][]int32, len(progress.Partitions))
+	for _, partition := range progress.Partitions {
+		owners[partition.TopicPartition] = slices.Repeat([]int32{-1}, len(records))
+	}
+
+	for i := range records {
+		for place, member := range records[i].Members {
+			for _, partition := range member.Partitions {
+				if byRecord := owners[partition]; byRecord != nil && byRecord[i] < 0 {
+					byRecord[i] = int32(place)
+				}
+			}
+		}
+	}
+
+	return owners
+}
+
+// ListTenures returns the tenures of a partition that the records show up to a moment, oldest first. It knows only
+// the partitions whose progress is listed.
 func (m Membership) ListTenures(partition diagnose.TopicPartition, until time.Time) (tenures []Tenure) {
-	holdsIt := func(member diagnose.RecordMember) bool { return slices.Contains(member.Partitions, partition) }
+	if len(m.records) == 0 {
+		return nil
+	}
 
 	previous := ""
-	for _, record := range m.records {
+	for i, member := range m.owners()[partition] {
+		record := &m.records[i]
+
 		owner := ""
-		if i := slices.IndexFunc(record.Members, holdsIt); i >= 0 {
-			owner = record.IDs[i]
+		if member >= 0 {
+			owner = record.IDs[member]
 		}
 
 		if owner == previous || !record.At().Before(until) {

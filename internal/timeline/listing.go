@@ -140,11 +140,6 @@ func (l Listing) Member(id string) diagnose.RecordMember {
 	return member
 }
 
-// HasHost reports whether it lists a member on a host.
-func (l Listing) HasHost(host string) bool {
-	return slices.ContainsFunc(l.Members, func(m diagnose.RecordMember) bool { return m.Host == host })
-}
-
 // HasAssignment reports whether it shows the partitions of any member.
 func (l Listing) HasAssignment() bool {
 	return slices.ContainsFunc(l.Members, func(m diagnose.RecordMember) bool { return len(m.Partitions) > 0 })

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -17,6 +18,8 @@ type Membership struct {
 
 	// records and snapshots are the listings of each source, in the order of the evidence.
 	records, snapshots []Listing
+	// owners calls indexOwners once.
+	owners func() map[diagnose.TopicPartition][]int32
 }
 
 // readMembership merges a group's records and snapshots.
@@ -45,6 +48,7 @@ func readMembership(group *diagnose.Group) Membership {
 		unlisted = append(unlisted, dead)
 	}
 
+	m.owners = sync.OnceValue(func() map[diagnose.TopicPartition][]int32 { return indexOwners(m.records, group.Progress) })
 	m.Listings = mergeListings(m.records, m.snapshots, unlisted)
 	return m
 }

@@ -144,7 +144,7 @@ func (l *loss) addLatePollFacts(values *facts.Values) {
 	isBackSoon := l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) <= l.pollLimit()
 	returnedAsIt := func(earlier *loss) bool { return earlier.rejoin != nil && earlier.rejoinedAs(l) }
 
-	if isBackSoon && slices.ContainsFunc(l.history.losses, returnedAsIt) {
+	if isBackSoon && slices.ContainsFunc(l.listAdjacentLosses(), returnedAsIt) {
 		values.Text("keeps_returning", "yes")
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -42,17 +41,17 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	medianPause := facts.MedianGap(l.listCommitTimes())
 	usualPause := min(l.silence.commitInterval, medianPause)
 	if usualPause == 0 {
-		usualPause = readers.KindOf(l.history.group).CommitInterval
+		usualPause = l.history.readerKind().CommitInterval
 	}
 
 	usualUnread := float64(smallBatch)
 	measuredPartitions := 0
 	datedPartitions := 0
 
-	for _, partition := range l.history.group.Progress.Partitions {
+	for _, partition := range l.listHeldProgress() {
 		committed, known := l.history.findOffsetAt(partition, l.droppedBy)
 		lacksReliableTimes := partition.Misdated && !partition.EndsObserved
-		if !l.heldPartition(partition.TopicPartition) || !known || lacksReliableTimes {
+		if !known || lacksReliableTimes {
 			continue
 		}
 
@@ -150,9 +149,9 @@ func listEndOffsetsUpToNow(partition diagnose.PartitionProgress, now time.Time) 
 
 // inheritedHang reports whether the member got records on which an earlier owner had hung in the middle of its work.
 func (l *loss) inheritedHang() bool {
-	for _, partition := range l.history.group.Progress.Partitions {
+	for _, partition := range l.listHeldProgress() {
 		committed, known := l.history.findOffsetAt(partition, l.droppedBy)
-		if known && l.heldPartition(partition.TopicPartition) && l.findStop(partition, committed).midway {
+		if known && l.findStop(partition, committed).midway {
 			return true
 		}
 	}

@@ -19,8 +19,9 @@ import (
 // findCoordinatorOutage finds an outage that cut the member off for long enough to end its session.
 func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 	group := l.history.group
+	outages := l.history.cache.outages.get(timeline.Of(l.history.facts.Facts, group).ListOutages)
 
-	for _, outage := range timeline.Of(l.history.facts.Facts, group).ListOutages() {
+	for _, outage := range outages {
 		if outage.Of == diagnose.OutageOfLeader || !l.fellSilentWithOutage(outage) {
 			continue
 		}
@@ -76,11 +77,11 @@ func (l *loss) reconnectedAfter(at time.Time) bool {
 		return false
 	}
 
-	isItsNewID := func(m diagnose.RecordMember) bool {
-		return sameClient(l.member, m) && m.Host == l.member.Host && !l.history.listedBy(m.ID, at)
+	isItsNewID := func(id string) bool {
+		return l.history.listings[l.dropListing].Member(id).Host == l.member.Host && !l.history.listedBy(id, at)
 	}
 
-	if slices.ContainsFunc(l.history.listings[l.dropListing].Members, isItsNewID) {
+	if slices.ContainsFunc(l.history.listMembersOf(keyOfClient(l.member), l.dropListing), isItsNewID) {
 		return true
 	}
 

@@ -273,9 +273,9 @@ func (s *groupHistory) findNewHolder(l *loss) (diagnose.RecordMember, bool) {
 		return diagnose.RecordMember{}, false
 	}
 
-	for _, m := range s.listings[l.dropListing].Members {
-		if m.InstanceID == l.member.InstanceID && m.ID != l.member.ID {
-			return m, true
+	for _, id := range s.listMembersOf(keyOfClient(l.member), l.dropListing) {
+		if id != l.member.ID {
+			return s.listings[l.dropListing].Find(id)
 		}
 	}
 

@@ -27,6 +27,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	m.lossMoments = m.listLossMoments()
 
 	for _, past := range m.histories {
+		past.lossCache = lossCache{}
 		past.Rebirth = past.findStateLoss()
 		past.measureBackground()
 
@@ -59,6 +60,7 @@ func (s *groupHistory) dateAllLosses() {
 
 // decideAllLosses weighs the clues of each loss, and then corrects the decisions by what the losses show together.
 func (s *groupHistory) decideAllLosses() {
+	s.lossCache = lossCache{}
 	for _, l := range s.losses {
 		if l.wasTakenOver() && !l.sharesClientID() && !l.leftRightAfterCommit() {
 			s.takenOver = append(s.takenOver, l)
@@ -73,10 +75,13 @@ func (s *groupHistory) decideAllLosses() {
 
 	s.dropContradictedLogLines()
 	s.dropTransientMembers()
+	s.lossCache = lossCache{}
+
 	s.weighEarlierLosses()
 	s.alignRepeatedLosses()
 	s.decideSilentRestart()
 	s.dropReturnsOfReplaced()
+	s.lossCache = lossCache{}
 }
 
 // newHistory works out from records, snapshots and the watcher who left a group and who came back.

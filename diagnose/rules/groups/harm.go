@@ -91,19 +91,15 @@ func (l *loss) wasReplacedElsewhere() bool {
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
 	from := l.droppedAfter.Add(-session - deployStartUp)
 	to := l.droppedBy.Add(deployStartUp)
-	knownHosts := map[string]bool{l.member.Host: true}
+	isElsewhere := func(host string) bool { return host != l.member.Host }
 
 	for i, listed := range l.history.listings {
 		if listed.From.After(to) {
 			break
 		}
 
-		for _, member := range listed.Members {
-			if i > 0 && listed.From.After(from) && !knownHosts[member.Host] {
-				return true
-			}
-
-			knownHosts[member.Host] = true
+		if i > 0 && listed.From.After(from) && slices.ContainsFunc(l.history.indexHosts().newIn[i], isElsewhere) {
+			return true
 		}
 	}
 
@@ -118,18 +114,20 @@ func (l *loss) wentInDeploy() bool {
 // undidScaleUp reports whether the loss only undid a scale-up: the member had joined from a new host, and without it the
 // group is no smaller than before that scale-up.
 func (l *loss) undidScaleUp() bool {
-	listings := l.history.listings
+	past := l.history
 	first := l.findFirstListing()
-	if first <= 0 || l.dropListing < 0 {
+	if first <= 0 || l.dropListing < 0 || past.hadHostBy(l.member.Host, first) {
 		return false
 	}
 
-	hasItsHost := func(listed listing) bool { return listed.HasHost(l.member.Host) }
-	if slices.ContainsFunc(listings[:first], hasItsHost) {
-		return false
-	}
+	sizeBefore := past.cache.sizeBeforeScaleUp.get(first, func() int { return findSizeBeforeScaleUp(past.listings, first) })
 
-	// The scale-up reaches back for as long as members only joined.
+	return sizeBefore > 0 && len(past.listings[l.dropListing].IDs) >= sizeBefore
+}
+
+// findSizeBeforeScaleUp goes back from a member's first listing for as long as members only joined. It returns 0 if
+// one went just before.
+func findSizeBeforeScaleUp(listings []listing, first int) int {
 	wasGoneAtJoin := func(id string) bool { return !listings[first].Has(id) }
 	sizeBefore := 0
 
@@ -141,7 +139,7 @@ func (l *loss) undidScaleUp() bool {
 		sizeBefore = len(listed.IDs)
 	}
 
-	return sizeBefore > 0 && len(listings[l.dropListing].IDs) >= sizeBefore
+	return sizeBefore
 }
 
 // keepsFailing reports whether the member's process goes and comes back by a timer, or again and again while others stay.
@@ -157,7 +155,7 @@ func (l *loss) keepsFailing() bool {
 		}
 	}
 
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+	return slices.ContainsFunc(l.listAdjacentLosses(), func(other *loss) bool {
 		return l.failedAgainAs(other) || other.failedAgainAs(l)
 	})
 }
@@ -174,10 +172,7 @@ func (l *loss) failedAgainAs(later *loss) bool {
 		return false
 	}
 
-	before := l.history.listings[l.lastListing]
-	after := l.history.listings[later.dropListing]
-
-	return slices.ContainsFunc(before.IDs, after.Has)
+	return l.history.countSurvivorsBetween(l.lastListing, later.dropListing) > 0
 }
 
 // heldUpOthers reports whether a rebalance waited for the member while records waited anywhere in the group.
@@ -186,23 +181,27 @@ func (l *loss) heldUpOthers() bool {
 		return false
 	}
 
-	groupTimeline := timeline.Of(l.history.facts, l.history.group)
+	return l.history.cache.waitedAt.get(l.droppedBy, func() bool {
+		groupTimeline := timeline.Of(l.history.facts, l.history.group)
 
-	var partitions []diagnose.TopicPartition
-	for _, partition := range groupTimeline.Partitions {
-		partitions = append(partitions, partition.TopicPartition)
-	}
+		var partitions []diagnose.TopicPartition
+		for _, partition := range groupTimeline.Partitions {
+			partitions = append(partitions, partition.TopicPartition)
+		}
 
-	waited, _ := groupTimeline.FindWaiting(partitions, l.droppedBy)
+		waited, _ := groupTimeline.FindWaiting(partitions, l.droppedBy)
 
-	return waited == diagnose.Yes
+		return waited == diagnose.Yes
+	})
 }
 
 // findRole tells whether the group is a job.
 func (s *groupHistory) findRole() timeline.Role {
-	unread := timeline.FindUnread(s.facts.Evidence, s.group.ID)
+	return s.cache.role.get(func() timeline.Role {
+		unread := timeline.FindUnread(s.facts.Evidence, s.group.ID)
 
-	return timeline.Of(s.facts, s.group).FindRole(unread)
+		return timeline.Of(s.facts, s.group).FindRole(unread)
+	})
 }
 
 // endedWithJobRun reports whether the member went with the end of one of a job's runs.
@@ -215,8 +214,10 @@ func (l *loss) endedWithJobRun() bool {
 		return false
 	}
 
-	unread := timeline.FindUnread(past.facts.Evidence, past.group.ID)
-	runs := timeline.Of(past.facts, past.group).CompleteRuns(unread)
+	runs := past.cache.runs.get(func() []timeline.Run {
+		unread := timeline.FindUnread(past.facts.Evidence, past.group.ID)
+		return timeline.Of(past.facts, past.group).CompleteRuns(unread)
+	})
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
 
 	return slices.ContainsFunc(runs, func(run timeline.Run) bool { return run.To.Sub(l.droppedBy).Abs() <= session })

@@ -100,6 +100,9 @@ type groupHistory struct {
 	// survivorCounts caches, for a pair of listings, how many members both have.
 	survivorCounts map[[2]int]int
 
+	cache     groupCache
+	lossCache lossCache
+
 	// takenOver are the losses for which wasTakenOver holds.
 	takenOver []*loss
 	// restartedSilently says that its losses are one deploy of software that sends no LeaveGroup.

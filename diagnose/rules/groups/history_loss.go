@@ -122,15 +122,26 @@ func (l *loss) rejoinedAs(next *loss) bool {
 	if l.loggedNext != nil {
 		return l.loggedNext == next
 	}
-	if l.wasReplaced() {
-		return l.successor == next.member.ID
+
+	id, isBack := l.findNextID()
+	return isBack && id == next.member.ID
+}
+
+// findNextID returns the id under which the member's client went on.
+func (l *loss) findNextID() (id string, found bool) {
+	switch {
+	case l.wasReplaced():
+		return l.successor, true
+	case l.rejoin != nil:
+		return l.rejoin.id, true
+	default:
+		return "", false
 	}
-	return l.rejoin != nil && l.rejoin.id == next.member.ID
 }
 
 // findPreviousLoss is the loss after which this member joined as the same client, nil without one.
 func (l *loss) findPreviousLoss() *loss {
-	for _, previous := range l.history.losses {
+	for _, previous := range l.listAdjacentLosses() {
 		if previous != l && previous.rejoinedAs(l) {
 			return previous
 		}

@@ -157,7 +157,7 @@ func (l *loss) keepsRejoining() bool {
 		return true
 	}
 
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+	return slices.ContainsFunc(l.listAdjacentLosses(), func(other *loss) bool {
 		isSameClient := other.rejoinedAs(l) || l.rejoinedAs(other)
 
 		return isSameClient && other.sentNoHeartbeat()
@@ -181,8 +181,12 @@ func (l *loss) hungLikeAnother() bool {
 		return false
 	}
 
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
-		return other != l && other.syncedAsLeader() && other.sentNoHeartbeat() == l.sentNoHeartbeat()
+	leaders := l.history.lossCache.syncedAsLeader.get(func() []*loss {
+		return slices.DeleteFunc(slices.Clone(l.history.losses), func(other *loss) bool { return !other.syncedAsLeader() })
+	})
+
+	return slices.ContainsFunc(leaders, func(other *loss) bool {
+		return other != l && other.sentNoHeartbeat() == l.sentNoHeartbeat()
 	})
 }
 
@@ -255,11 +259,9 @@ func (l *loss) commitsVisible() bool {
 	completeFrom := group.History.CompleteFrom
 
 	isCompleteSinceJoin := !completeFrom.IsZero() && !completeFrom.After(l.joined)
-	isOwnWithOffset := func(p diagnose.PartitionProgress) bool {
-		return p.Committed >= 0 && l.heldPartition(p.TopicPartition)
-	}
+	hasOffset := func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }
 
-	if isCompleteSinceJoin && slices.ContainsFunc(group.Progress.Partitions, isOwnWithOffset) {
+	if isCompleteSinceJoin && slices.ContainsFunc(l.listHeldProgress(), hasOffset) {
 		return true
 	}
 

@@ -21,11 +21,20 @@ const simultaneousFenceSpan = 100 * time.Millisecond
 // mergeSimultaneousLosses recounts together and survivors for a KIP-848 group, which writes one record for each
 // member that it fences at the same moment.
 func (s *groupHistory) mergeSimultaneousLosses() {
+	var counted *loss
+
 	for _, l := range s.losses {
 		if !l.dropRecord().KIP848 {
 			continue
 		}
 
+		if counted != nil && counted.lastListing == l.lastListing && counted.droppedBy.Equal(l.droppedBy) {
+			l.together = counted.together
+			l.survivors = counted.survivors
+			continue
+		}
+
+		counted = l
 		gone := map[string]bool{}
 		for _, other := range s.losses {
 			if other.record >= 0 && other.droppedBy.Sub(l.droppedBy).Abs() <= simultaneousFenceSpan {

@@ -102,8 +102,9 @@ func (l *loss) mayHaveQueuedBehindCommits() bool {
 	}
 
 	logsHeldBack := func(other *loss) bool { return other.anyLogLine(isHeldBack) }
+	anyLogsHeldBack := func() bool { return slices.ContainsFunc(l.history.losses, logsHeldBack) }
 
-	return logsHeldBack(l) || slices.ContainsFunc(l.history.losses, logsHeldBack)
+	return logsHeldBack(l) || l.history.lossCache.logsHeldBack.get(anyLogsHeldBack)
 }
 
 // evictionLines are what a client writes when it learns of its eviction.

@@ -67,25 +67,11 @@ func (s *groupHistory) findLoop(cause *lossCause) loop {
 		return s.findRestartLoop(cause)
 	}
 
-	found := loop{cause: cause, losses: decided}
-	for _, earlier := range slices.Backward(s.earlier) {
-		if !earlier.decision.is(cause.Class) || earlier.didNoHarm() {
-			continue
-		}
-
-		if earlier.findRepetition(found.losses) >= 0 {
-			found.losses = slices.Insert(found.losses, 0, earlier)
-		}
-	}
-
-	for i, l := range found.losses {
-		if k := l.findRepetition(found.losses[i:]); k > 0 {
-			found.period = max(found.period, found.losses[i+k].droppedBy.Sub(l.droppedBy))
-		}
-	}
+	found := s.traceRepetitions(cause, decided)
+	holders := indexByPartition(found.losses)
 
 	for _, partition := range timeline.Of(s.facts, s.group).Partitions {
-		if found.isStuck(partition) {
+		if found.isStuck(partition, holders[partition.TopicPartition]) {
 			found.stuck = append(found.stuck, partition.PartitionProgress)
 		}
 	}
@@ -96,14 +82,12 @@ func (s *groupHistory) findLoop(cause *lossCause) loop {
 }
 
 // isStuck reports whether an evicted member held the partition, which hasn't moved since before that eviction.
-func (p loop) isStuck(partition timeline.Partition) bool {
+func (p loop) isStuck(partition timeline.Partition, holders []int) bool {
 	if partition.RestingSince.IsZero() || p.isQueued(partition) {
 		return false
 	}
 
-	return slices.ContainsFunc(p.losses, func(l *loss) bool {
-		return l.heldPartition(partition.TopicPartition) && partition.RestingSince.Before(l.droppedBy)
-	})
+	return slices.ContainsFunc(holders, func(i int) bool { return partition.RestingSince.Before(p.losses[i].droppedBy) })
 }
 
 // findRestartLoop returns the deaths of processes that followed each other. The loop is empty unless a chain of
@@ -118,6 +102,7 @@ func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 	hungFirst := func(i int) bool { return deaths[i].outlivedSession() }
 
 	found := loop{cause: cause}
+	index := newLossIndex(deaths)
 	inLoop := make([]bool, len(deaths))
 
 	for last, death := range slices.Backward(deaths) {
@@ -128,7 +113,7 @@ func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 			continue
 		}
 
-		chain := traceRestartChain(deaths, last)
+		chain := traceRestartChain(index, last)
 		sudden := slices.DeleteFunc(slices.Clone(chain), hungFirst)
 		if len(sudden) < minDeaths {
 			continue
@@ -158,16 +143,15 @@ func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 }
 
 // traceRestartChain returns the indexes of deaths[last] and of its client's earlier processes, newest first.
-func traceRestartChain(deaths []*loss, last int) []int {
-	chain := []int{last}
-	for i := last - 1; i >= 0; i-- {
-		oldest := deaths[chain[len(chain)-1]]
-		if deaths[i].rejoinedAs(oldest) {
-			chain = append(chain, i)
+func traceRestartChain(deaths lossIndex, last int) []int {
+	death := deaths.losses[last]
+	for _, i := range slices.Backward(deaths.byNextID[death.member.ID]) {
+		if i < last && deaths.losses[i].rejoinedAs(death) {
+			return append([]int{last}, traceRestartChain(deaths, i)...)
 		}
 	}
 
-	return chain
+	return []int{last}
 }
 
 // isWithinPeriod reports whether the next eviction isn't overdue.
@@ -185,8 +169,9 @@ func (p loop) isQueued(partition timeline.Partition) bool {
 	last := p.lastLoss()
 	batchesFinish := partition.Queued && partition.Pause > firstCommitDelay
 
-	return slices.ContainsFunc(last.history.group.Progress.Partitions, func(other diagnose.PartitionProgress) bool {
-		isWorkedOn := other.Owner == partition.Owner && other.Still.After(last.droppedBy)
+	return slices.ContainsFunc(last.history.indexProgress().byOwner[partition.Owner], func(i int) bool {
+		other := last.history.group.Progress.Partitions[i]
+		isWorkedOn := other.Still.After(last.droppedBy)
 		hasMoreLag := other.End-other.Committed > partition.End-partition.Committed
 
 		return isWorkedOn && (hasMoreLag || batchesFinish)

@@ -93,9 +93,47 @@ func (l *loss) repeatsLoss(before *loss) bool {
 	return !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
 }
 
-// findRepetition returns the index of the first of the losses that repeats this one, -1 without one.
-func (l *loss) findRepetition(losses []*loss) int {
-	return slices.IndexFunc(losses, func(later *loss) bool { return later.repeatsLoss(l) })
+// traceRepetitions returns the loop of the window's evictions, with the earlier ones that led to them, and its period.
+func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loop {
+	all := slices.Concat(s.earlier, evictions)
+	byID := newLossIndex(all).byID
+	holders := indexByPartition(all)
+
+	found := loop{cause: cause}
+	inLoop := make([]bool, len(all))
+
+	for i, l := range slices.Backward(all) {
+		isEarlier := i < len(s.earlier)
+		if isEarlier && (!l.decision.is(cause.Class) || l.didNoHarm()) {
+			continue
+		}
+
+		// Only its own return, or a later owner of its partitions, can repeat it.
+		var heirs []int
+		for _, partition := range l.member.Partitions {
+			heirs = append(heirs, holders[partition]...)
+		}
+		if l.rejoin != nil {
+			heirs = append(heirs, byID[l.rejoin.id]...)
+		}
+
+		slices.Sort(heirs)
+		heirs = slices.Compact(heirs)
+
+		first := slices.IndexFunc(heirs, func(later int) bool { return inLoop[later] && all[later].repeatsLoss(l) })
+		if first >= 0 {
+			found.period = max(found.period, all[heirs[first]].droppedBy.Sub(l.droppedBy))
+		}
+
+		if first >= 0 || !isEarlier {
+			inLoop[i] = true
+			found.losses = append(found.losses, l)
+		}
+	}
+
+	slices.Reverse(found.losses)
+
+	return found
 }
 
 // passesOnTo reports whether the cause of this loss can be what stopped the member next: next is the same client,

@@ -3,6 +3,7 @@ package groups
 import (
 	"maps"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -84,31 +85,67 @@ func (f *Membership) losesMembersOften(group string) bool {
 // countCoordinatorLosses counts the losses at the group's coordinator that can lie in a span: all, and those of
 // other groups.
 func (s *groupHistory) countCoordinatorLosses(from, to time.Time) (all, neighbours int) {
-	canLieInSpan := func(lost diagnose.Loss) bool { return lost.By.After(from) && lost.After.Before(to) }
+	losses := s.lossCache.atCoordinator.get(s.sortCoordinatorLosses)
 
+	// The offsets topic lists the same members as the watcher, so the two counts aren't added up.
+	neighbours = max(losses.neighbours.countWithin(from, to), losses.recorded.countWithin(from, to))
+
+	return losses.own.countWithin(from, to) + neighbours, neighbours
+}
+
+// coordinatorLosses are the losses at a group's coordinator.
+type coordinatorLosses struct {
+	// recorded are the neighbours' losses as the offsets topic has them.
+	own, neighbours, recorded lossTimes
+	// ofCalmNeighbours leaves out the groups that lose members often.
+	ofCalmNeighbours []diagnose.Loss
+}
+
+func (s *groupHistory) sortCoordinatorLosses() coordinatorLosses {
+	var own, neighbours, recorded []diagnose.Loss
 	for _, lost := range s.facts.losses[s.group.Coordinator] {
-		if !canLieInSpan(lost) {
-			continue
-		}
-
-		all++
-		if lost.Group != s.group.ID {
-			neighbours++
+		if lost.Group == s.group.ID {
+			own = append(own, lost)
+		} else {
+			neighbours = append(neighbours, lost)
 		}
 	}
 
-	recorded := 0
 	if departures := s.facts.Evidence.Departures; departures.Usable() {
 		for _, lost := range departures.Losses {
-			isNeighbour := lost.Coordinator == s.group.Coordinator && lost.Group != s.group.ID
-			if isNeighbour && canLieInSpan(lost) {
-				recorded++
+			if lost.Coordinator == s.group.Coordinator && lost.Group != s.group.ID {
+				recorded = append(recorded, lost)
 			}
 		}
 	}
 
-	// The offsets topic lists the same members as the watcher, so the two counts aren't added up.
-	return all + max(0, recorded-neighbours), max(neighbours, recorded)
+	sorted := coordinatorLosses{own: newLossTimes(own), neighbours: newLossTimes(neighbours), recorded: newLossTimes(recorded)}
+	sorted.ofCalmNeighbours = slices.DeleteFunc(neighbours, func(lost diagnose.Loss) bool { return s.facts.losesMembersOften(lost.Group) })
+
+	return sorted
+}
+
+// lossTimes are the earliest and the latest moments of some losses, each list in its own order of time.
+type lossTimes struct{ after, by []time.Time }
+
+func newLossTimes(losses []diagnose.Loss) (times lossTimes) {
+	for _, lost := range losses {
+		times.after = append(times.after, facts.Earliest(lost.After, lost.By))
+		times.by = append(times.by, lost.By)
+	}
+
+	slices.SortFunc(times.after, time.Time.Compare)
+	slices.SortFunc(times.by, time.Time.Compare)
+
+	return times
+}
+
+// countWithin counts the losses that can lie between two moments.
+func (t lossTimes) countWithin(from, to time.Time) int {
+	begun := sort.Search(len(t.after), func(i int) bool { return !t.after[i].Before(to) })
+	over := sort.Search(len(t.by), func(i int) bool { return t.by[i].After(from) })
+
+	return max(0, begun-over)
 }
 
 // hasBackground reports whether a counter of the coordinator keeps rising by more than this group's losses
@@ -168,11 +205,7 @@ func (l *loss) findPeers() peers {
 	var found peers
 	lostAtAnyTime := map[string]bool{}
 
-	for _, other := range past.facts.losses[past.group.Coordinator] {
-		if other.Group == past.group.ID || past.facts.losesMembersOften(other.Group) {
-			continue
-		}
-
+	for _, other := range past.lossCache.atCoordinator.get(past.sortCoordinatorLosses).ofCalmNeighbours {
 		lostAtAnyTime[other.Group] = true
 
 		isLater := other.After.After(l.droppedBy.Add(sameMoment))

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
@@ -67,12 +66,10 @@ func (l *loss) findLastJoin() time.Time {
 		return joined
 	}
 
-	for _, losses := range [...][]*loss{l.history.earlier, l.history.losses} {
-		for _, before := range losses {
-			isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
-			if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
-				joined = facts.Latest(joined, before.rejoin.at)
-			}
+	for _, before := range slices.Concat(l.listAdjacentEarlier(), l.listAdjacentLosses()) {
+		isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
+		if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
+			joined = facts.Latest(joined, before.rejoin.at)
 		}
 	}
 
@@ -134,7 +131,7 @@ func (l *loss) leftInFirstBatch() bool {
 	}
 
 	// A tool that commits nothing may well be run for just the default limit. It sets no short one, and doesn't return.
-	cameBack := l.isBackOnItsHost() && l.profile().IsKnown() && !readers.KindOf(l.history.group).ByHand
+	cameBack := l.isBackOnItsHost() && l.profile().IsKnown() && !l.history.readerKind().ByHand
 	if !l.wentWithinSession() && !cameBack {
 		return false
 	}
@@ -219,7 +216,7 @@ func (l *loss) keepsLeavingInBatch() bool {
 		return false
 	}
 
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+	return slices.ContainsFunc(l.listAdjacentLosses(), func(other *loss) bool {
 		isSameClient := other.member.Host == l.member.Host && (other.rejoinedAs(l) || l.rejoinedAs(other))
 
 		return isSameClient && other.mayHaveCommittedInBatch()

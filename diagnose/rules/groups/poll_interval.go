@@ -240,7 +240,7 @@ func (l *loss) stalledEquallyTwice() bool {
 		return first.rejoin != nil && first.rejoinedAs(next) && first.rejoin.at.Sub(first.droppedBy) < stall
 	}
 
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+	return slices.ContainsFunc(l.listAdjacentLosses(), func(other *loss) bool {
 		areInARow := rejoinedQuicklyAs(l, other) || rejoinedQuicklyAs(other, l)
 
 		return areInARow && (other.timeWithoutProgress()-stall).Abs() <= l.silence.commitInterval+clockSkew

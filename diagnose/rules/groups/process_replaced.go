@@ -116,12 +116,14 @@ func (l *loss) findWaitingSuccessor() {
 	}
 
 	for i, listed := range l.history.listings[:l.lastListing+1] {
-		for _, id := range l.history.newMembers[i] {
-			if listed.From.After(l.silence.lastCommit) && sameClient(l.member, listed.Member(id)) && id != l.member.ID {
-				l.successor = id
-				l.successorWaited = true
-				return
-			}
+		if !listed.From.After(l.silence.lastCommit) {
+			continue
+		}
+
+		if id := l.history.findNewcomerLike(l, i); id != "" {
+			l.successor = id
+			l.successorWaited = true
+			return
 		}
 	}
 
@@ -193,14 +195,10 @@ func (l *loss) sharesClientID() bool {
 		return false
 	}
 
-	for _, other := range l.history.listings[l.lastListing].Members {
-		isThirdMember := other.ID != l.member.ID && other.ID != l.successor
-		if isThirdMember && other.ClientID == l.member.ClientID && other.InstanceID == "" {
-			return true
-		}
-	}
+	namesakes := l.history.listMembersOf(clientKey{clientID: l.member.ClientID}, l.lastListing)
+	isThirdMember := func(id string) bool { return id != l.member.ID && id != l.successor }
 
-	return false
+	return slices.ContainsFunc(namesakes, isThirdMember)
 }
 
 // returnedBesideSuccessor reports whether the member's client came back on its host, although a successor from another

@@ -10,7 +10,11 @@ import (
 
 // findRejoins sets each lost member's rejoin and successor.
 func (s *groupHistory) findRejoins() {
-	taken := map[string]bool{} // new member ids that are somebody's return already
+	if len(s.losses)+len(s.earlier) == 0 {
+		return
+	}
+
+	newcomers := s.queueNewcomers()
 
 	for _, l := range slices.Concat(s.losses, s.earlier) {
 		if l.successor == "" {
@@ -20,9 +24,9 @@ func (s *groupHistory) findRejoins() {
 			continue
 		}
 
-		l.rejoin = s.findRejoin(l, taken)
+		l.rejoin = s.findRejoin(l, newcomers)
 		if l.rejoin != nil {
-			taken[l.rejoin.id] = true
+			newcomers.taken[l.rejoin.id] = true
 		}
 	}
 }
@@ -30,7 +34,7 @@ func (s *groupHistory) findRejoins() {
 // findRejoin finds the first new member after the drop that is the same client:
 // the same instance id, or else the same client id. Where all members share a client
 // id, each new one counts once.
-func (s *groupHistory) findRejoin(l *loss, taken map[string]bool) *rejoin {
+func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 	first := l.dropListing
 	if first < 0 { // only the watcher saw the loss, so its time gives the listing
 		first = slices.IndexFunc(s.listings, func(listed listing) bool { return !listed.From.Before(l.droppedAfter) })
@@ -40,49 +44,94 @@ func (s *groupHistory) findRejoin(l *loss, taken map[string]bool) *rejoin {
 	}
 
 	for i := first; i < len(s.listings); i++ {
+		id, found := newcomers.findFirst(l.member, i)
+		if !found {
+			continue
+		}
+
 		listed := s.listings[i]
 
-		for _, id := range s.newMembers[i] {
-			if taken[id] || id == l.member.ID {
-				continue
-			}
-
-			newcomer := listed.Member(id)
-			if !sameClient(l.member, newcomer) {
-				continue
-			}
-
-			// Pods may share a client id. A newcomer on a host that the group had before is that pod's return.
-			isElsewhere := newcomer.Host != l.member.Host
-			if !l.isStatic() && isElsewhere && s.hadHostBy(newcomer.Host, i) {
-				continue
-			}
-
-			return &rejoin{
-				at:         facts.Latest(listed.From, l.droppedBy),
-				id:         id,
-				path:       listed.Path,
-				reading:    listed.Reading,
-				elsewhere:  isElsewhere,
-				sameRecord: listed.Record >= 0 && listed.Record == l.record,
-			}
+		return &rejoin{
+			at:         facts.Latest(listed.From, l.droppedBy),
+			id:         id,
+			path:       listed.Path,
+			reading:    listed.Reading,
+			elsewhere:  listed.Member(id).Host != l.member.Host,
+			sameRecord: listed.Record >= 0 && listed.Record == l.record,
 		}
 	}
 
 	return nil
 }
 
+// newcomerQueues holds the new members' ids in order, by whose return each can be.
+type newcomerQueues struct {
+	ids map[newcomerKey][]string
+	// taken are those that are somebody's return already.
+	taken map[string]bool
+}
+
+type newcomerKey struct {
+	listing     int
+	client      clientKey
+	fromAnyHost bool
+}
+
+func (s *groupHistory) queueNewcomers() newcomerQueues {
+	queues := newcomerQueues{ids: map[newcomerKey][]string{}, taken: map[string]bool{}}
+
+	for i, ids := range s.newMembers {
+		for _, id := range ids {
+			newcomer := s.listings[i].Member(id)
+			key := newcomerKey{listing: i, client: keyOfClient(newcomer), fromAnyHost: true}
+
+			// Pods may share a client id. A newcomer on a host that the group had before is that pod's return.
+			if newcomer.InstanceID == "" && s.hadHostBy(newcomer.Host, i) {
+				key = newcomerKey{listing: i, client: keyOfClientOnHost(newcomer)}
+			}
+
+			queues.ids[key] = append(queues.ids[key], id)
+		}
+	}
+
+	return queues
+}
+
+// findFirst returns the lowest id in listing i that can still be a lost member's return.
+func (q newcomerQueues) findFirst(lost diagnose.RecordMember, i int) (first string, found bool) {
+	isFree := func(id string) bool { return !q.taken[id] && id != lost.ID }
+	keys := []newcomerKey{
+		{listing: i, client: keyOfClient(lost), fromAnyHost: true},
+		{listing: i, client: keyOfClientOnHost(lost)},
+	}
+
+	for _, key := range keys {
+		queue := q.ids[key]
+		for len(queue) > 0 && q.taken[queue[0]] {
+			queue = queue[1:]
+			q.ids[key] = queue
+		}
+
+		free := slices.IndexFunc(queue, isFree)
+		if free >= 0 && (!found || queue[free] < first) {
+			first = queue[free]
+			found = true
+		}
+	}
+
+	return first, found
+}
+
 // hadHostBy reports whether a listing before the one with index end had a member on the host.
 func (s *groupHistory) hadHostBy(host string, end int) bool {
-	return slices.ContainsFunc(s.listings[:end], func(listed listing) bool { return listed.HasHost(host) })
+	first, isKnown := s.indexHosts().firstListing[host]
+
+	return isKnown && first < end
 }
 
 // sameClient reports whether two members have the same instance id or, without one, the same client id.
 func sameClient(a, b diagnose.RecordMember) bool {
-	if a.InstanceID != "" || b.InstanceID != "" {
-		return a.InstanceID == b.InstanceID
-	}
-	return a.ClientID == b.ClientID
+	return keyOfClient(a) == keyOfClient(b)
 }
 
 // findSuccessor returns the id of a new member of the same client that was listed together with this one shortly
@@ -98,10 +147,8 @@ func (s *groupHistory) findSuccessor(l *loss) string {
 			continue
 		}
 
-		for _, id := range s.newMembers[i] {
-			if id != l.member.ID && sameClient(l.member, listed.Member(id)) {
-				return id
-			}
+		if id := s.findNewcomerLike(l, i); id != "" {
+			return id
 		}
 	}
 

@@ -24,28 +24,54 @@ func (l *loss) isRepeatedEviction() bool {
 		return false
 	}
 
-	var returned []*loss
-	for _, other := range slices.Concat(past.earlier, past.losses) {
-		if other.timeSinceDrop() <= repeatedWithin && other.isBackOnItsHost() && other.looksEvicted() {
-			returned = append(returned, other)
-		}
-	}
-
-	if len(returned) < minRepeatedEvictions || !l.isOfClientIn(returned) || past.findRole().IsJob() {
-		return false
+	repeated := past.lossCache.repeated.get(past.findRepeatedEvictions)
+	if repeated.returned[l] {
+		return true
 	}
 
 	// A deploy also stops the client that kept being evicted, along with those that never were.
-	wentWithOthers := !slices.Contains(returned, l) && slices.ContainsFunc(past.losses, func(other *loss) bool {
-		return other.droppedBy.Sub(l.droppedBy).Abs() <= stoppedTogether && !other.isOfClientIn(returned)
-	})
+	wentWithIt := func(dropped time.Time) bool { return dropped.Sub(l.droppedBy).Abs() <= stoppedTogether }
 
-	return !wentWithOthers && !mayBeRestartsOnPurpose(returned)
+	return repeated.nextIDs[l.member.ID] && !slices.ContainsFunc(repeated.otherDrops, wentWithIt)
 }
 
-// isOfClientIn reports whether the loss is one of some losses, or the next of a client that came back from one.
-func (l *loss) isOfClientIn(losses []*loss) bool {
-	return slices.ContainsFunc(losses, func(other *loss) bool { return other == l || other.rejoinedAs(l) })
+// repeatedEvictions are a group's recent evictions of clients that came back. It is zero unless they are trouble.
+type repeatedEvictions struct {
+	returned map[*loss]bool
+	// nextIDs are the ids under which they came back.
+	nextIDs map[string]bool
+	// otherDrops are the moments at which any other client was lost.
+	otherDrops []time.Time
+}
+
+func (s *groupHistory) findRepeatedEvictions() repeatedEvictions {
+	var returned []*loss
+	for _, l := range slices.Concat(s.earlier, s.losses) {
+		if l.timeSinceDrop() <= repeatedWithin && l.isBackOnItsHost() && l.looksEvicted() {
+			returned = append(returned, l)
+		}
+	}
+
+	if len(returned) < minRepeatedEvictions || s.findRole().IsJob() || mayBeRestartsOnPurpose(returned) {
+		return repeatedEvictions{}
+	}
+
+	repeated := repeatedEvictions{returned: map[*loss]bool{}, nextIDs: map[string]bool{}}
+	for _, l := range returned {
+		next, _ := l.findNextID()
+		repeated.nextIDs[next] = true
+		repeated.returned[l] = true
+	}
+
+	for _, l := range s.losses {
+		if !repeated.returned[l] && !repeated.nextIDs[l.member.ID] {
+			repeated.otherDrops = append(repeated.otherDrops, l.droppedBy)
+		}
+	}
+
+	repeated.otherDrops = slices.CompactFunc(repeated.otherDrops, time.Time.Equal)
+
+	return repeated
 }
 
 // looksEvicted reports whether a timer ended the membership, or at least nothing points to a normal close.

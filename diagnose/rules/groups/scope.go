@@ -81,13 +81,16 @@ const maxCitedMembers = 12
 func (lost lossScope) nameMembers() []string {
 	hostsDiffer := slices.ContainsFunc(lost, func(l *loss) bool { return l.member.Host != lost[0].member.Host })
 	var names []string
+	isNamed := map[string]bool{}
+
 	for _, l := range lost {
 		name := l.shortName()
 		if host := hostOf(l.member); host != "" && hostsDiffer {
 			name += " on " + host
 		}
 
-		if name != "" && !slices.Contains(names, name) {
+		if name != "" && !isNamed[name] {
+			isNamed[name] = true
 			names = append(names, name)
 		}
 	}
@@ -194,8 +197,15 @@ func (lost lossScope) formatCount() string {
 
 // keepLatest leaves one loss of each consumer: one that rejoined may have been lost again.
 func (lost lossScope) keepLatest() lossScope {
+	index := newLossIndex(lost)
+
 	return slices.DeleteFunc(slices.Clone(lost), func(l *loss) bool {
-		return slices.ContainsFunc(lost, func(later *loss) bool {
+		candidates := lost
+		if l.loggedNext == nil {
+			candidates = index.listAdjacent(l)
+		}
+
+		return slices.ContainsFunc(candidates, func(later *loss) bool {
 			return l.rejoinedAs(later) && later.droppedBy.After(l.droppedBy)
 		})
 	})
@@ -257,7 +267,7 @@ func (l *loss) findLaterAbsence() *loss {
 		return nil
 	}
 
-	for _, later := range l.history.losses {
+	for _, later := range l.listAdjacentLosses() {
 		isStillGone := later.rejoin == nil && later.successor == ""
 		if later.member.ID == l.rejoin.id && isStillGone && !later.decision.is(diagnose.RollingDeploy) {
 			return later

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -71,9 +70,7 @@ func (l *loss) rejoinedOnExpiry() bool {
 	silentFor := drop.After.At().Sub(sessionRenewed)
 	sessionRanOut := (silentFor - l.sessionTimeout()).Abs() <= rejoinWithin
 
-	isBack := slices.ContainsFunc(next.ListJoined(), func(joined diagnose.RecordMember) bool {
-		return sameClient(joined, l.member) && joined.Host == l.member.Host
-	})
+	isBack := l.history.hasJoinedIn(l.record+1, l.member)
 	isBackAtOnce := isBack && next.After.At().Sub(drop.After.At()) <= rejoinWithin
 
 	rejectedSyncs, _ := l.countRejectedSyncs()

@@ -211,7 +211,7 @@ func (l *loss) wasLostInEndlessRebalance() bool {
 		return false
 	}
 
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+	return slices.ContainsFunc(l.listAdjacentLosses(), func(other *loss) bool {
 		return other.wasNeverAssigned() && (other.rejoinedAs(l) || l.rejoinedAs(other))
 	})
 }

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Some software closes without a LeaveGroup, so that each of its deploys ends in session timeouts.
@@ -12,7 +11,7 @@ import (
 func (s *groupHistory) decideSilentRestart() {
 	before := s.countMembersBefore()
 	fitsOneDeploy := len(s.losses) > 0 && len(s.losses) <= before && s.countMembers() >= before
-	if !fitsOneDeploy || !readers.KindOf(s.group).LeavesSilently {
+	if !fitsOneDeploy || !s.readerKind().LeavesSilently {
 		return
 	}
 

@@ -213,16 +213,20 @@ func (s *groupHistory) addWatcherLosses() {
 	}
 
 	recordsCoverWindow := s.group.History.OK() && s.group.History.Baseline
+	byID := newLossIndex(s.losses).byID
+	replacedByID := newLossIndex(s.replaced).byID
 
 	for i, seen := range watcher.Losses {
 		if seen.Group != s.group.ID || seen.By.Before(s.facts.From()) || seen.After.After(s.facts.At()) {
 			continue
 		}
-		if s.isReplacedStatic(seen.MemberID) || (s.isClassic() && s.listedAfter(seen.MemberID, seen.By)) {
+
+		wasReplaced := len(replacedByID[seen.MemberID]) > 0
+		if wasReplaced || (s.isClassic() && s.listedAfter(seen.MemberID, seen.By)) {
 			continue
 		}
 
-		if known := s.findLossOf(seen); known != nil {
+		if known := s.findLossOf(seen, byID[seen.MemberID]); known != nil {
 			known.narrowByWatcher(i, seen)
 			continue
 		}
@@ -237,6 +241,7 @@ func (s *groupHistory) addWatcherLosses() {
 			member.Host = seen.Host
 		}
 
+		byID[member.ID] = append(byID[member.ID], len(s.losses))
 		s.losses = append(s.losses, &loss{
 			history:      s,
 			member:       member,
@@ -267,14 +272,12 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 
 // findLossOf returns the known loss that the watcher saw too, nil without one. A KIP-848 member may be lost twice under
 // one id, so there it is the nearest to the watcher's interval, which is as long as the watcher was cut off.
-func (s *groupHistory) findLossOf(seen diagnose.Loss) *loss {
+func (s *groupHistory) findLossOf(seen diagnose.Loss, withItsID []int) *loss {
 	var nearest *loss
 	shortest := time.Minute
 
-	for _, l := range s.losses {
-		if l.member.ID != seen.MemberID {
-			continue
-		}
+	for _, i := range withItsID {
+		l := s.losses[i]
 		if s.isClassic() {
 			return l
 		}
@@ -292,11 +295,6 @@ func (s *groupHistory) findLossOf(seen diagnose.Loss) *loss {
 // listedAfter reports whether a listing after a moment has the member.
 func (s *groupHistory) listedAfter(id string, t time.Time) bool {
 	return slices.ContainsFunc(s.listings, func(listed listing) bool { return listed.From.After(t) && listed.Has(id) })
-}
-
-// isReplacedStatic reports whether the id is that of a static member that was replaced in place.
-func (s *groupHistory) isReplacedStatic(id string) bool {
-	return slices.ContainsFunc(s.replaced, func(l *loss) bool { return l.member.ID == id })
 }
 
 // firstRecordAt is the time of the oldest record that was read, or the start of the window without one.

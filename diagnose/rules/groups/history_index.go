@@ -1,0 +1,259 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+)
+
+// A group may lose thousands of members. So a question about one loss never goes through all members, partitions or
+// losses: it looks them up in an index, which is made on first use.
+
+// lazy is a value that is worked out once.
+type lazy[V any] struct{ value *V }
+
+func (l *lazy[V]) get(compute func() V) V {
+	if l.value == nil {
+		l.value = new(compute())
+	}
+
+	return *l.value
+}
+
+// lazyMap has values that are worked out once for each key.
+type lazyMap[K comparable, V any] map[K]V
+
+func (m *lazyMap[K, V]) get(key K, compute func() V) V {
+	if *m == nil {
+		*m = lazyMap[K, V]{}
+	}
+
+	value, known := (*m)[key]
+	if !known {
+		value = compute()
+		(*m)[key] = value
+	}
+
+	return value
+}
+
+// groupCache holds what follows from a group's evidence alone.
+type groupCache struct {
+	hosts    lazy[hostIndex]
+	progress lazy[progressIndex]
+	role     lazy[timeline.Role]
+	runs     lazy[[]timeline.Run]
+	kind     lazy[readers.Kind]
+	outages  lazy[[]diagnose.GroupOutage]
+
+	// These are by listing.
+	members, newcomers lazyMap[int, map[clientKey][]string]
+	sizeBeforeScaleUp  lazyMap[int, int]
+
+	joinedByRecord lazyMap[int, map[clientKey]bool]
+	waitedAt       lazyMap[time.Time, bool]
+}
+
+// clientKey is what stays when a member gets a new id: its instance id or, without one, its client id.
+type clientKey struct{ instance, clientID, host string }
+
+func keyOfClient(member diagnose.RecordMember) clientKey {
+	if member.InstanceID != "" {
+		return clientKey{instance: member.InstanceID}
+	}
+
+	return clientKey{clientID: member.ClientID}
+}
+
+func keyOfClientOnHost(member diagnose.RecordMember) clientKey {
+	key := keyOfClient(member)
+	key.host = member.Host
+
+	return key
+}
+
+func groupByClient(listed listing, ids []string) map[clientKey][]string {
+	byClient := map[clientKey][]string{}
+	for _, id := range ids {
+		key := keyOfClient(listed.Member(id))
+		byClient[key] = append(byClient[key], id)
+	}
+
+	return byClient
+}
+
+// listMembersOf returns the ids that a client has in listing i.
+func (s *groupHistory) listMembersOf(client clientKey, i int) []string {
+	index := func() map[clientKey][]string { return groupByClient(s.listings[i], s.listings[i].IDs) }
+
+	return s.cache.members.get(i, index)[client]
+}
+
+// findNewcomerLike returns another id of the lost member's client that is new in listing i, "" without one.
+func (s *groupHistory) findNewcomerLike(l *loss, i int) string {
+	index := func() map[clientKey][]string { return groupByClient(s.listings[i], s.newMembers[i]) }
+
+	for _, id := range s.cache.newcomers.get(i, index)[keyOfClient(l.member)] {
+		if id != l.member.ID {
+			return id
+		}
+	}
+
+	return ""
+}
+
+// hasJoinedIn reports whether a member's client joined from the same host in a record.
+func (s *groupHistory) hasJoinedIn(record int, member diagnose.RecordMember) bool {
+	joined := s.cache.joinedByRecord.get(record, func() map[clientKey]bool {
+		clients := map[clientKey]bool{}
+		for _, newcomer := range s.compareRecords(record).joined {
+			clients[keyOfClientOnHost(newcomer)] = true
+		}
+
+		return clients
+	})
+
+	return joined[keyOfClientOnHost(member)]
+}
+
+// hostIndex says in which listing each host first appears, and the reverse.
+type hostIndex struct {
+	firstListing map[string]int
+	newIn        map[int][]string
+}
+
+func (s *groupHistory) indexHosts() hostIndex {
+	return s.cache.hosts.get(func() hostIndex {
+		hosts := hostIndex{firstListing: map[string]int{}, newIn: map[int][]string{}}
+
+		for i, listed := range s.listings {
+			for _, member := range listed.Members {
+				if _, isKnown := hosts.firstListing[member.Host]; !isKnown {
+					hosts.firstListing[member.Host] = i
+					hosts.newIn[i] = append(hosts.newIn[i], member.Host)
+				}
+			}
+		}
+
+		return hosts
+	})
+}
+
+// progressIndex holds indexes into Progress.Partitions.
+type progressIndex struct {
+	byPartition map[diagnose.TopicPartition]int
+	byOwner     map[string][]int
+}
+
+func (s *groupHistory) indexProgress() progressIndex {
+	return s.cache.progress.get(func() progressIndex {
+		index := progressIndex{byPartition: map[diagnose.TopicPartition]int{}, byOwner: map[string][]int{}}
+		for i, partition := range s.group.Progress.Partitions {
+			index.byPartition[partition.TopicPartition] = i
+			index.byOwner[partition.Owner] = append(index.byOwner[partition.Owner], i)
+		}
+
+		return index
+	})
+}
+
+// listHeldProgress returns the progress of the member's partitions, as far as the evidence lists them.
+func (l *loss) listHeldProgress() (held []diagnose.PartitionProgress) {
+	for _, partition := range l.member.Partitions {
+		if i, isListed := l.history.indexProgress().byPartition[partition]; isListed {
+			held = append(held, l.history.group.Progress.Partitions[i])
+		}
+	}
+
+	return held
+}
+
+// readerKind describes the software behind the group.
+func (s *groupHistory) readerKind() readers.Kind {
+	return s.cache.kind.get(func() readers.Kind { return readers.KindOf(s.group) })
+}
+
+// lossCache holds what follows from a group's losses. It is emptied after each stage that changes them.
+type lossCache struct {
+	window, earlier lazy[lossIndex]
+	atCoordinator   lazy[coordinatorLosses]
+	repeated        lazy[repeatedEvictions]
+	syncedAsLeader  lazy[[]*loss]
+	logsHeldBack    lazy[bool]
+}
+
+// lossIndex holds ascending indexes into a list of losses. Those that only a log shows have no ids to go by.
+type lossIndex struct {
+	losses []*loss
+	// byNextID goes by the ids of a member's return and of its successor.
+	byID, byNextID map[string][]int
+}
+
+func newLossIndex(losses []*loss) lossIndex {
+	index := lossIndex{losses: losses, byID: map[string][]int{}, byNextID: map[string][]int{}}
+
+	for i, l := range losses {
+		index.byID[l.member.ID] = append(index.byID[l.member.ID], i)
+		for _, id := range l.listNextIDs() {
+			index.byNextID[id] = append(index.byNextID[id], i)
+		}
+	}
+
+	return index
+}
+
+// listNextIDs returns the ids under which the member's client may have gone on.
+func (l *loss) listNextIDs() (ids []string) {
+	if l.rejoin != nil {
+		ids = append(ids, l.rejoin.id)
+	}
+	if l.successor != "" {
+		ids = append(ids, l.successor)
+	}
+
+	return slices.Compact(ids)
+}
+
+// listAdjacent returns, oldest first, the losses that may be the one before or after l of the same client.
+func (x lossIndex) listAdjacent(l *loss) (adjacent []*loss) {
+	found := slices.Clone(x.byNextID[l.member.ID])
+	for _, id := range l.listNextIDs() {
+		found = append(found, x.byID[id]...)
+	}
+
+	slices.Sort(found)
+	for _, i := range slices.Compact(found) {
+		adjacent = append(adjacent, x.losses[i])
+	}
+
+	return adjacent
+}
+
+// listAdjacentLosses returns the candidates for [loss.rejoinedAs] in the window, in either direction.
+func (l *loss) listAdjacentLosses() []*loss {
+	past := l.history
+
+	return past.lossCache.window.get(func() lossIndex { return newLossIndex(past.losses) }).listAdjacent(l)
+}
+
+// listAdjacentEarlier is [loss.listAdjacentLosses] for the time before the window.
+func (l *loss) listAdjacentEarlier() []*loss {
+	past := l.history
+
+	return past.lossCache.earlier.get(func() lossIndex { return newLossIndex(past.earlier) }).listAdjacent(l)
+}
+
+// indexByPartition returns the ascending indexes of the losses whose member held each partition.
+func indexByPartition(losses []*loss) map[diagnose.TopicPartition][]int {
+	holders := map[diagnose.TopicPartition][]int{}
+	for i, l := range losses {
+		for _, partition := range l.member.Partitions {
+			holders[partition] = append(holders[partition], i)
+		}
+	}
+
+	return holders
+}
