@@ -76,3 +76,16 @@ func TestNoOrders(t *testing.T) {
 		}
 	}
 }
+
+// A mistake in one of these patterns panics when it is first used.
+func TestEveryPatternCompiles(t *testing.T) {
+	for _, p := range patterns {
+		if p.clause().MatchString("") {
+			t.Errorf("an empty clause is the order %v", p.kind)
+		}
+	}
+
+	if !ignoredList().MatchString("ignore a, b and c") {
+		t.Error("a list of groups isn't recognised")
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A consumer commits none of its partitions before its batch is done, and Kafka can't tell a long batch from a hang.
@@ -214,7 +213,7 @@ func (p *Partition) measureRatesSinceRebalance() {
 		return
 	}
 
-	atRebalance, _ := history.FindCommit(group, p.TopicPartition, rebalance.At)
+	atRebalance, _ := t.FindCommit(p.TopicPartition, rebalance.At)
 	knowsProgress := atRebalance.Offset >= 0 && atRebalance.Offset <= p.Committed
 	untilLastCommit := t.findOwnersLastCommit(p.Owner, now).Sub(rebalance.At)
 	hasGrown := len(previous.Members) > 0 && len(rebalance.Members) > len(previous.Members)

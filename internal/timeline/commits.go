@@ -219,7 +219,8 @@ func (c *Commits) NextOwnersReadNothing(member string, left time.Time) bool {
 	lastOffsets := map[diagnose.TopicPartition]int64{}
 	takenOver := map[diagnose.TopicPartition]bool{}
 
-	for i, commit := range c.all {
+	for _, i := range c.listCommitsToPartitionsOf(member) {
+		commit := c.all[i]
 		if c.owners[i] == member {
 			lastOffsets[commit.TopicPartition] = commit.Offset
 			continue
@@ -240,6 +241,19 @@ func (c *Commits) NextOwnersReadNothing(member string, left time.Time) bool {
 	return len(takenOver) > 0
 }
 
+// listCommitsToPartitionsOf returns anybody's commits to the partitions that a member committed, partition by partition.
+func (c *Commits) listCommitsToPartitionsOf(member string) (commits []int) {
+	isListed := map[diagnose.TopicPartition]bool{}
+	for _, i := range c.byOwner[member] {
+		if partition := c.all[i].TopicPartition; !isListed[partition] {
+			isListed[partition] = true
+			commits = append(commits, c.byPartition[partition]...)
+		}
+	}
+
+	return commits
+}
+
 // BeginAtZero reports whether there are commits, and the first of every partition is offset 0.
 func (c *Commits) BeginAtZero() bool {
 	begun := map[diagnose.TopicPartition]bool{}
@@ -251,6 +265,24 @@ func (c *Commits) BeginAtZero() bool {
 	}
 
 	return len(begun) > 0
+}
+
+// FindCommit is [history.FindCommit] for those who ask about many partitions.
+func (t *Timeline) FindCommit(partition diagnose.TopicPartition, at time.Time) (_ diagnose.Commit, found bool) {
+	for _, commit := range slices.Backward(t.index.commitsTo[partition]) {
+		if !commit.At.After(at) {
+			return commit, true
+		}
+	}
+
+	return diagnose.Commit{Offset: -1}, false
+}
+
+// ListMoves returns a partition's commits, without those that repeat an offset.
+func (t *Timeline) ListMoves(partition diagnose.TopicPartition) []diagnose.Commit {
+	haveSameOffset := func(a, b diagnose.Commit) bool { return a.Offset == b.Offset }
+
+	return slices.CompactFunc(slices.Clone(t.index.commitsTo[partition]), haveSameOffset)
 }
 
 // WasRewoundPast reports whether an offset went below where it stood at a moment, by a later commit or jump.

@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -126,40 +125,19 @@ type Tenure struct {
 	From, Until time.Time
 }
 
-// indexOwners returns, for each partition whose progress is listed, its owner's index in each record, or -1.
-func indexOwners(records []Listing, progress diagnose.Progress) map[diagnose.TopicPartition][]int32 {
-	owners := make(map[diagnose.TopicPartition][]int32, len(progress.Partitions))
-	for _, partition := range progress.Partitions {
-		owners[partition.TopicPartition] = slices.Repeat([]int32{-1}, len(records))
-	}
-
-	for i := range records {
-		for place, member := range records[i].Members {
-			for _, partition := range member.Partitions {
-				if byRecord := owners[partition]; byRecord != nil && byRecord[i] < 0 {
-					byRecord[i] = int32(place)
-				}
-			}
-		}
-	}
-
-	return owners
-}
-
-// ListTenures returns the tenures of a partition that the records show up to a moment, oldest first. It knows only
-// the partitions whose progress is listed.
-func (m Membership) ListTenures(partition diagnose.TopicPartition, until time.Time) (tenures []Tenure) {
-	if len(m.records) == 0 {
-		return nil
-	}
-
+// ListTenures returns the tenures of a listed partition that the records show up to a moment, oldest first.
+func (t *Timeline) ListTenures(partition diagnose.TopicPartition, until time.Time) (tenures []Tenure) {
+	holdings := t.index.holdings[partition]
 	previous := ""
-	for i, member := range m.owners()[partition] {
-		record := &m.records[i]
+
+	for i, record := range t.Membership.records {
+		for len(holdings) > 0 && holdings[0].Record < i {
+			holdings = holdings[1:]
+		}
 
 		owner := ""
-		if member >= 0 {
-			owner = record.IDs[member]
+		if len(holdings) > 0 && holdings[0].Record == i {
+			owner = holdings[0].Member.ID
 		}
 
 		if owner == previous || !record.At().Before(until) {

@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -18,8 +17,6 @@ type Membership struct {
 
 	// records and snapshots are the listings of each source, in the order of the evidence.
 	records, snapshots []Listing
-	// owners calls indexOwners once.
-	owners func() map[diagnose.TopicPartition][]int32
 }
 
 // readMembership merges a group's records and snapshots.
@@ -48,7 +45,6 @@ func readMembership(group *diagnose.Group) Membership {
 		unlisted = append(unlisted, dead)
 	}
 
-	m.owners = sync.OnceValue(func() map[diagnose.TopicPartition][]int32 { return indexOwners(m.records, group.Progress) })
 	m.Listings = mergeListings(m.records, m.snapshots, unlisted)
 	return m
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A consumer's silence is evidence only where it had something to commit. This file tells when it had.
@@ -46,7 +45,7 @@ func (t *Timeline) findWaitingIn(wanted diagnose.TopicPartition, at time.Time) (
 	partition := t.Partitions[i]
 
 	// An offset that hasn't moved since the moment is the present one.
-	lastCommit, hasCommitted := history.FindCommit(t.group, wanted, at)
+	lastCommit, hasCommitted := t.FindCommit(wanted, at)
 	if !partition.Still.IsZero() && !partition.Still.After(at) {
 		lastCommit.Offset = partition.Committed
 		hasCommitted = true

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // This file compares a consumer's commits with the ends of its partitions: did it read new records, or work on old ones?
@@ -14,7 +13,7 @@ import (
 // ReadNewRecords reports whether records that were written within a span were also committed within it.
 func (t *Timeline) ReadNewRecords(partitions []diagnose.TopicPartition, span Span) bool {
 	for partition := range t.selectPartitions(partitions) {
-		lastCommit, found := history.FindCommit(t.group, partition.TopicPartition, span.To)
+		lastCommit, found := t.FindCommit(partition.TopicPartition, span.To)
 		if !found || partition.isMisdated() {
 			continue
 		}
@@ -54,7 +53,7 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	overdueBefore := latest(firstHalf.To, span.To.Add(-usualCommitDelay))
 
 	for partition := range t.selectPartitions(partitions) {
-		lastCommit, found := history.FindCommit(t.group, partition.TopicPartition, span.To)
+		lastCommit, found := t.FindCommit(partition.TopicPartition, span.To)
 		if !found {
 			continue
 		}
@@ -102,18 +101,13 @@ func (t *Timeline) ListLastMoves(partitions []diagnose.TopicPartition, before ti
 // countCommittedWithin is how far the offsets of some partitions moved in a span, at least. It counts from each
 // partition's first commit in the span, since older commits may have been thinned out.
 func (t *Timeline) countCommittedWithin(partitions []diagnose.TopicPartition, span Span) (records int64) {
-	previous := make(map[diagnose.TopicPartition]int64, len(partitions))
-
-	for _, commit := range t.group.History.Commits {
-		if !span.Holds(commit.At) || !slices.Contains(partitions, commit.TopicPartition) {
-			continue
+	for _, partition := range partitions {
+		commits := t.index.commitsTo[partition]
+		for i := 1; i < len(commits); i++ {
+			if span.Holds(commits[i-1].At) && span.Holds(commits[i].At) {
+				records += commits[i].Offset - commits[i-1].Offset
+			}
 		}
-
-		if offset, seen := previous[commit.TopicPartition]; seen {
-			records += commit.Offset - offset
-		}
-
-		previous[commit.TopicPartition] = commit.Offset
 	}
 
 	return max(0, records)

@@ -124,7 +124,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 		return partitionStop{at: waitingSince, unseen: true}
 	}
 
-	tenures := l.history.membership.ListTenures(partition.TopicPartition, l.droppedBy)
+	tenures := timeline.Of(l.history.facts, l.history.group).ListTenures(partition.TopicPartition, l.droppedBy)
 	if lastMove.After(completeFrom) { // whoever committed before the first record stayed until then
 		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: completeFrom, Until: firstRecordAt})
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -37,7 +38,7 @@ func (t *table) findLeaps() (out []leap) {
 			continue
 		}
 
-		c := history.ListMoves(t.g, r.TopicPartition) // a consumer may repeat its offset while it works
+		c := timeline.Of(t.f, t.g).ListMoves(r.TopicPartition) // a consumer may repeat its offset while it works
 		for i := 2; i+1 < len(c); i++ {
 			before := c[i-1].Offset - c[i-2].Offset
 			size := c[i].Offset - c[i-1].Offset

@@ -24,20 +24,6 @@ func FindCommit(group *diagnose.Group, partition diagnose.TopicPartition, at tim
 	return diagnose.Commit{Offset: -1}, false
 }
 
-// ListMoves returns a partition's commits, without those that repeat an offset.
-func ListMoves(group *diagnose.Group, partition diagnose.TopicPartition) (moves []diagnose.Commit) {
-	for _, commit := range group.History.Commits {
-		if commit.TopicPartition != partition {
-			continue
-		}
-		if len(moves) == 0 || moves[len(moves)-1].Offset != commit.Offset {
-			moves = append(moves, commit)
-		}
-	}
-
-	return moves
-}
-
 // CountMostCommitsAfter returns the most commits that any one partition got after a moment.
 func CountMostCommitsAfter(group *diagnose.Group, at time.Time) (most int) {
 	counts := map[diagnose.TopicPartition]int{}
