@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -92,10 +93,13 @@ func (c *Commits) TimeOf(commit int) time.Time { return c.all[commit].At }
 
 // listRequests returns a member's commit requests in (from, to], each by its last commit.
 func (c *Commits) listRequests(member string, from, to time.Time) (requests []int) {
-	for _, i := range c.byOwner[member] {
+	own := c.byOwner[member]
+	first := sort.Search(len(own), func(k int) bool { return c.TimeOf(own[k]).After(from) })
+
+	for _, i := range own[first:] {
 		at := c.all[i].At
-		if !at.After(from) || at.After(to) {
-			continue
+		if at.After(to) {
+			break
 		}
 
 		if n := len(requests); n > 0 && inOneRequest(c.TimeOf(requests[n-1]), at) {

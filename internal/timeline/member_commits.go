@@ -185,6 +185,12 @@ func (c *Commits) FindSteadyCommit(silent string, members []string, silence Span
 		return last, isAnothers && isSteady(c.listGroupRequests(silence.From, until))
 	}
 
+	// Where nobody committed in time, no member needs to be asked.
+	first := c.countUntil(silence.From)
+	if first >= c.countUntil(until) || c.TimeOf(first).Sub(silence.From) >= limit {
+		return -1, false
+	}
+
 	for _, id := range members {
 		if times := c.listTimes(id, silence.From, until); id != silent && isSteady(times) {
 			return c.FindCommitAt(id, times[len(times)-1]), true

@@ -46,7 +46,7 @@ func (g *group) wasCutShort(p timeline.Partition) bool {
 		return false
 	}
 
-	lastRead, found := history.FindCommit(g.Group, p.TopicPartition, p.CommitAt)
+	lastRead, found := g.FindCommit(p.TopicPartition, p.CommitAt)
 	missesNewestCommit := found && lastRead.Offset < p.Committed && p.Resting()
 	isUndated := len(p.Ends) == 0 && p.Oldest.IsZero()
 
