@@ -16,14 +16,12 @@ func TestBrokersLookNormalOnlyByFreshMetrics(t *testing.T) {
 		wantClass          diagnose.Class
 		wantWords          string
 	}{
-		"the other sources were slow": {0, diagnose.StatusOK, diagnose.Quiet, "Brokers and partitions look normal"},
-		"the scrapes have stopped":    {90 * time.Second, diagnose.StatusOK, diagnose.Undecided, "Partitions look normal"},
-		"Prometheus didn't answer":    {0, diagnose.StatusTimeout, diagnose.Undecided, "Partitions look normal"},
+		"the other sources were slow": {0, diagnose.StatusOK, diagnose.Quiet, "Brokers, partitions and disks look normal"},
+		"the scrapes have stopped":    {90 * time.Second, diagnose.StatusOK, diagnose.Undecided, "Partitions and disks look normal"},
+		"Prometheus didn't answer":    {0, diagnose.StatusTimeout, diagnose.Undecided, "Partitions and disks look normal"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			evidence := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Stable(3)).Evidence()
-			evidence.Basics.Partitions.Reading = synthetic.Ok("kafka: Metadata")
-			evidence.Basics.Partitions.Total = 12
 			evidence.Metrics.Status = tc.status
 			evidence.Metrics.AsOf = synthetic.T0.Add(tc.queriedAfterScrape)
 			evidence.At = synthetic.T0.Add(90 * time.Second)
