@@ -131,13 +131,13 @@ func (t *Timeline) ListTenures(partition diagnose.TopicPartition, until time.Tim
 	previous := ""
 
 	for i, record := range t.Membership.records {
-		for len(holdings) > 0 && holdings[0].Record < i {
+		for len(holdings) > 0 && holdings[0].record < i {
 			holdings = holdings[1:]
 		}
 
 		owner := ""
-		if len(holdings) > 0 && holdings[0].Record == i {
-			owner = holdings[0].Member.ID
+		if len(holdings) > 0 && holdings[0].record == i {
+			owner = holdings[0].member.ID
 		}
 
 		if owner == previous || !record.At().Before(until) {
