@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -126,15 +125,19 @@ type Tenure struct {
 	From, Until time.Time
 }
 
-// ListTenures returns the tenures of a partition that the records show up to a moment, oldest first.
-func (m Membership) ListTenures(partition diagnose.TopicPartition, until time.Time) (tenures []Tenure) {
-	holdsIt := func(member diagnose.RecordMember) bool { return slices.Contains(member.Partitions, partition) }
-
+// ListTenures returns the tenures of a listed partition that the records show up to a moment, oldest first.
+func (t *Timeline) ListTenures(partition diagnose.TopicPartition, until time.Time) (tenures []Tenure) {
+	holdings := t.index.holdings[partition]
 	previous := ""
-	for _, record := range m.records {
+
+	for i, record := range t.Membership.records {
+		for len(holdings) > 0 && holdings[0].record < i {
+			holdings = holdings[1:]
+		}
+
 		owner := ""
-		if i := slices.IndexFunc(record.Members, holdsIt); i >= 0 {
-			owner = record.IDs[i]
+		if len(holdings) > 0 && holdings[0].record == i {
+			owner = holdings[0].member.ID
 		}
 
 		if owner == previous || !record.At().Before(until) {
