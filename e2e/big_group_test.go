@@ -166,13 +166,8 @@ func (g *bigGroup) wantAnswersToCount(t *testing.T, f fault, members int) {
 	}
 }
 
-// isCountedBy accepts the freeze in second place, because the poll timeout before it is still within the window.
 func (f fault) isCountedBy(a answer, members int) bool {
 	count := regexp.MustCompile(fmt.Sprintf(`\b%d consumers`, members))
-
-	if f.class == diagnose.SessionTimeout && a.class == diagnose.PollInterval {
-		return triggersInHeadlines[f.class].MatchString(a.also) && count.MatchString(a.also)
-	}
 	return f.isNamedBy(a) && count.MatchString(a.title)
 }
 
@@ -184,5 +179,5 @@ func (g *bigGroup) judgeCount(t *testing.T, f fault, members int, desk *desk, pl
 	}
 
 	after := fmt.Sprintf("%.0f s", said.at.Sub(f.at).Seconds())
-	g.addRow(t, desk.name, place, result, after, string(said.class), said.title, said.also)
+	g.addRow(t, desk.name, place, result, after, string(said.class), said.title)
 }

@@ -26,8 +26,6 @@ type answer struct {
 	// class is empty if it names no cause for that subject.
 	class diagnose.Class
 	title string
-	// also is the headline of a second finding.
-	also string
 }
 
 // keepsRestarting is true of the broker by the time of the burst, and may stand beside the cause of its errors.
@@ -76,15 +74,10 @@ func (d *desk) askTerminal(t *testing.T, f fault, group string) answer {
 	asked := time.Now()
 	findings := d.runDiagnose(t, group)
 
-	var also string
-	if len(findings) > 1 {
-		also = findings[1].Headline
-	}
-
 	for _, finding := range findings {
 		isOnSubject := namesSubject(finding.Subject, f.group) && finding.Class != keepsRestarting
 		if group != "" || isOnSubject {
-			return answer{asked, finding.Class, fmt.Sprintf("%s (%s)", finding.Headline, finding.Urgency), also}
+			return answer{asked, finding.Class, fmt.Sprintf("%s (%s)", finding.Headline, finding.Urgency)}
 		}
 	}
 
@@ -176,14 +169,11 @@ func (d *desk) readCards(group string) []answer {
 	return answers
 }
 
-var (
-	playbookInFooter = regexp.MustCompile(`playbook: ([a-z ]+) · `)
-	alsoLine         = regexp.MustCompile(`(?m)^Also: .*`)
-)
+var playbookInFooter = regexp.MustCompile(`playbook: ([a-z ]+) · `)
 
 func parseMessage(at time.Time, text, group string) answer {
 	title, _, _ := strings.Cut(text, "\n")
-	parsed := answer{at: at, title: title, also: alsoLine.FindString(text)}
+	parsed := answer{at: at, title: title}
 
 	if footer := playbookInFooter.FindStringSubmatch(text); footer != nil && namesSubject(cutHeading(text), group) {
 		parsed.class = diagnose.Class(strings.ReplaceAll(footer[1], " ", "-"))
