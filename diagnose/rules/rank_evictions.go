@@ -48,3 +48,27 @@ func rankEvictedGroups(all []diagnose.Finding) {
 		all[place] = evictions[i]
 	}
 }
+
+// pausedAfterEviction reports whether a finding's member fell silent only after an equally urgent eviction was over,
+// and wasn't restarted to fix that: it lived through its silence, or it came back on a host that the eviction spared.
+func pausedAfterEviction(f, eviction diagnose.Finding) bool {
+	end, isOver := findEvictionEnd(eviction)
+	if !isOver || f.Family != diagnose.FamilyEvictionTrigger || f.Urgency != eviction.Urgency {
+		return false
+	}
+
+	silence, isMeasured := f.Fact("delta_seconds")
+	fellSilent := f.Dropout().At.Add(-time.Duration(silence.Number) * time.Second)
+
+	sameProcess, _ := f.Fact("same_process")
+	_, isBack := findEvictionEnd(f)
+	isNoFix := sameProcess.Text == "yes" || (isBack && !shareHost(f.Scope, eviction.Scope))
+
+	return isMeasured && fellSilent.After(end) && isNoFix
+}
+
+func shareHost(a, b diagnose.Scope) bool {
+	return slices.ContainsFunc(a.Members, func(member diagnose.ScopeMember) bool {
+		return slices.ContainsFunc(b.Members, func(other diagnose.ScopeMember) bool { return other.Host == member.Host })
+	})
+}

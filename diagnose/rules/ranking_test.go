@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -149,6 +150,30 @@ func TestAGroupThatHasRecoveredYieldsToOtherEvictedGroups(t *testing.T) {
 	for i, want := range []string{"group missing", "group late", "group early"} {
 		if ranked[i].Subject != want {
 			t.Errorf("place %d has %s, want %s", i+1, ranked[i].Subject, want)
+		}
+	}
+}
+
+func TestANewPauseOutranksAnEvictionThatIsOver(t *testing.T) {
+	evicted := time.Date(2026, 1, 1, 3, 0, 0, 0, time.UTC)
+	pollTimeout := finding(diagnose.PollInterval, "group a", diagnose.Today,
+		diagnose.FactTime("dropped_at", evicted), diagnose.FactCount("return_seconds", 10), diagnose.FactCount("lost_members", 3))
+
+	for name, tc := range map[string]struct {
+		after time.Duration
+		lived bool
+		want  diagnose.Class
+	}{
+		"it paused afterwards":       {100 * time.Second, true, diagnose.SessionTimeout},
+		"it was silent by then":      {50 * time.Second, true, diagnose.PollInterval},
+		"it may have been restarted": {100 * time.Second, false, diagnose.PollInterval},
+	} {
+		pause := finding(diagnose.SessionTimeout, "group a", diagnose.Today,
+			diagnose.FactTime("dropped_at", evicted.Add(tc.after)), diagnose.FactCount("delta_seconds", 48),
+			diagnose.FactYes("same_process", tc.lived), diagnose.FactCount("lost_members", 1))
+
+		if got := rankFindings([]diagnose.Finding{pollTimeout, pause})[0].Class; got != tc.want {
+			t.Errorf("%s: %s leads", name, got)
 		}
 	}
 }

@@ -25,6 +25,18 @@ func TestADeploysSurgeIsNotMissing(t *testing.T) {
 	}
 }
 
+// After that deploy, three consumers exceeded their poll limit and came back. Then a process with two others was stopped.
+func TestAFreezeLeadsAfterAPollTimeoutElsewhere(t *testing.T) {
+	freeze := classifyRecording(t, "freeze-after-poll-timeout", func(*diagnose.Evidence) {}).Primary()
+
+	if want := "Group checkout lost 2 consumers: probably a session timeout (45 s)"; freeze.Headline != want {
+		t.Errorf("%q, want %q", freeze.Headline, want)
+	}
+	if before, _ := freeze.Fact("baseline_members"); before.Number != 200 {
+		t.Errorf("it had %v members before, want 200", before.Number)
+	}
+}
+
 // One librdkafka process exceeds a poll limit of 45 s, its session timeout too, again and again.
 func TestRepeatedPollTimeoutsAreNoCrashes(t *testing.T) {
 	for _, name := range []string{"poll-limit-equals-session-first", "poll-limit-equals-session"} {

@@ -39,7 +39,7 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	}
 
 	values.Count("members", max(0, l.history.countMembers()))
-	values.Count("baseline_members", max(0, l.history.countMembersBefore()))
+	values.Count("baseline_members", max(0, l.history.countMembersBeforeDeploy()))
 
 	return values
 }
