@@ -220,7 +220,12 @@ func (h *hearing) findFalse(m Message, c card, now truth.Span) (found []falsehoo
 	for _, line := range m.Lines {
 		about := groups
 		for _, sentence := range sentenceEnd.Split(line, -1) {
-			if named := findGroups([]string{sentence}, names); len(named) == 1 && !strings.HasPrefix(sentence, "Next:") {
+			named := findGroups([]string{sentence}, names)
+			if len(named) > 1 && strings.HasPrefix(sentence, "Also found:") { // it isn't about the card's group
+				continue
+			}
+
+			if len(named) == 1 && !strings.HasPrefix(sentence, "Next:") {
 				about = named
 			}
 			if len(about) != 1 || isOfThePast.MatchString(sentence) || strings.HasPrefix(sentence, "Expected: ") {

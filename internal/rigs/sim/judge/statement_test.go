@@ -50,6 +50,28 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 	}
 }
 
+func TestOtherGroupsFindingsAreNotHeldAgainstTheCardsGroup(t *testing.T) {
+	var run truth.Run
+	for _, name := range []string{"orders01", "orders02", "orders03"} {
+		run.Groups = append(run.Groups, newGroup(name, draw.OneHung, stopped))
+	}
+
+	opening := post(2*minute, "🔴 Group orders01", "slow batch")
+	reply := Message{At: opening.At + minute, Thread: opening.Thread}
+
+	for line, want := range map[string]bool{
+		"Also found: group orders02 has a lag of 99,999 · group orders03 is stuck": false,
+		"Also found: group orders01 has a lag of 99,999":                           true,
+	} {
+		reply.Lines = []string{"More", line}
+		verdict := Judge(run, []Message{opening, reply})
+
+		if got := slices.Contains(listFailedBars(verdict), FalseStatements); got != want {
+			t.Errorf("%q is false: %t", line, got)
+		}
+	}
+}
+
 func TestAFigureThatStaysOnACardBecomesFalse(t *testing.T) {
 	for stays, want := range map[time.Duration]bool{2 * minute: false, 6 * minute: true} {
 		first := post(2*minute, "🔴 Group orders01", "slow batch")
