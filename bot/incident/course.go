@@ -26,6 +26,10 @@ type Course struct {
 	Began time.Time `json:"began,omitzero"`
 	// Onset is when the trouble began with which it was first seen, be that lag or a loss.
 	Onset time.Time `json:"onset,omitzero"`
+	// WellBefore is when a check last found it healthy before any trouble, as under an alert without a reason.
+	WellBefore time.Time `json:"well_before,omitzero"`
+	// CaughtUp says that the backlog with which its card ended is gone. A later one is no part of this incident.
+	CaughtUp bool `json:"caught_up,omitempty"`
 	// Halt is set from the start of an outage until progress is measured. Resumed is when that progress was measured.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
@@ -92,6 +96,13 @@ func (m *move) recordStanding(standing Standing) Standing {
 	}
 	if standing.Course.Ailed && !before.Course.Ailed {
 		standing.Course.Onset = standing.findOnsetAfter(state.EndedBefore)
+	}
+
+	if !standing.Course.Ailed && standing.State == diagnose.Well && standing.Traits.Measured {
+		standing.Course.WellBefore = m.now
+	}
+	if before.Course.Ailed && state.hasRecovered() && before.Sign.State != diagnose.Recovering {
+		standing.Course.CaughtUp = true
 	}
 
 	hasChanged := standing.State != before.State || standing.Sign.Kind != before.Sign.Kind

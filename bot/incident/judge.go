@@ -95,6 +95,7 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 // judgeDiagnosis decides what the card shows after a check.
 func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.adoptGroup(diagnosis.Primary())
+	diagnosis = m.state.leadWithUnwellGroup(diagnosis, traits)
 
 	switch {
 	case m.state.Diagnosis == nil:

@@ -25,6 +25,10 @@ func (s State) Span() (from, to time.Time) {
 		}
 	}
 
+	if well := s.findWellBefore(); well.Sub(from) >= alertLeadsBy {
+		from = well
+	}
+
 	for _, x := range s.Standings {
 		from = earliest(from, x.Course.Stopped, x.Course.Onset, s.CarriedBy(x.Subject).Stopped)
 	}
@@ -39,6 +43,18 @@ func (s State) Span() (from, to time.Time) {
 	}
 
 	return from, to
+}
+
+// alertLeadsBy is how much sooner than a check an alert may notice the same trouble.
+const alertLeadsBy = 2 * time.Minute
+
+// findWellBefore returns when the card's only group was last found healthy before its trouble, or zero. An alert that
+// had long been firing by then doesn't date that trouble.
+func (s *State) findWellBefore() time.Time {
+	if len(s.Standings) != 1 || !s.Ailed() {
+		return time.Time{}
+	}
+	return s.LeadStanding().Course.WellBefore
 }
 
 // PeakLag is the highest lag that a check of this occurrence found in a group of the card. That includes what the lead

@@ -3,6 +3,7 @@ package card
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
@@ -106,7 +107,7 @@ func fillRecovery(course *playbooks.Course, state incident.State, lead incident.
 		course.Missing = max(0, lead.Course.HungWith-members)
 	}
 
-	if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering {
+	if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering && !lead.Course.CaughtUp {
 		course.Backlog = lead.Sign.Records
 	}
 }
@@ -160,6 +161,11 @@ func fillPresent(course *playbooks.Course, state incident.State, lead incident.S
 // describeFix returns what has fixed an incident's trouble, and since when. A shared card names no setting.
 func describeFix(state incident.State) playbooks.Fix {
 	fix := playbooks.Fix{Mended: state.Fix.Mended, Confirmed: !state.Fix.At.IsZero()}
+
+	// A deploy after the end may be any deploy, so the card stays as it is until that has proved to be a fix.
+	if !fix.Confirmed && !state.Gone.IsZero() && fix.Mended.After(state.Gone) {
+		fix.Mended = time.Time{}
+	}
 
 	if state.Fix.ChangesSetting() && len(state.Common()) == 0 {
 		fix.Setting = state.Fix.Setting

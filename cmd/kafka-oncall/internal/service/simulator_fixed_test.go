@@ -178,13 +178,16 @@ func TestSimulatorKeepsStatementsTrue(t *testing.T) {
 
 func TestSimulatorKeepsWhatMishapsTaught(t *testing.T) {
 	for name, c := range map[string]pastMiss{
-		"a deploy as a backlog ends":      {9924, "audit39", judge.GreenIsMeasured},
-		"a deploy during a partial stall": {9924, "shipping13", judge.FalseStatements},
-		"evictions of all are no fix":     {9924, "fraud04", judge.FalseStatements},
-		"a deploy of an idle group":       {9923, "fraud20", judge.FalseStatements},
-		"a hang after an idle time":       {9923, "search01", judge.FalseStatements},
-		"an ignored group lags again":     {9923, "shipping13", judge.FalseStatements},
-		"a roll of static members":        {9924, "shipping05", judge.FalseStatements},
+		"a deploy as a backlog ends":       {9924, "audit39", judge.GreenIsMeasured},
+		"a deploy during a partial stall":  {9924, "shipping13", judge.FalseStatements},
+		"evictions of all are no fix":      {9924, "fraud04", judge.FalseStatements},
+		"a deploy of an idle group":        {9923, "fraud20", judge.FalseStatements},
+		"a hang after an idle time":        {9923, "search01", judge.FalseStatements},
+		"an ignored group lags again":      {9923, "shipping13", judge.FalseStatements},
+		"a new backlog after the end":      {9925, "mailer02", judge.EndedCardsRest},
+		"crashes beside an offline broker": {9925, "ledger27", judge.TroubleOnOneCard},
+		"an alert long before the fault":   {9922, "mailer10", judge.FalseStatements},
+		"a roll of static members":         {9924, "shipping05", judge.FalseStatements},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantBarMet(t, draw.New(c.seed).WithResponders().WithMishaps(), c.group, c.bar)
@@ -195,6 +198,10 @@ func TestSimulatorKeepsWhatMishapsTaught(t *testing.T) {
 func TestSimulatorReopensACardOnlyForItsTrouble(t *testing.T) {
 	t.Run("a deploy after repeated evictions", func(t *testing.T) {
 		wantBarMet(t, draw.New(9801).WithResponders(), "search33", judge.FalseThreads)
+	})
+
+	t.Run("a deploy after the end", func(t *testing.T) {
+		wantBarMet(t, draw.New(9915).WithResponders(), "ledger03", judge.EndedCardsRest)
 	})
 
 	t.Run("a hang after a static member was replaced", func(t *testing.T) {
