@@ -119,6 +119,11 @@ func (r responder) attempt(ctx context.Context, act draw.Act) (_ truth.Action, o
 	default:
 		action.Answer, ok = r.answerOpenCard(ctx, act, card)
 	}
+
+	if ok && (act.Kind == draw.PressDone || act.Kind == draw.PressSkip) {
+		sleep(ctx, time.Second) // a refusal of the press is no answer to the next command
+	}
+
 	return action, ok
 }
 
