@@ -71,7 +71,7 @@ func (t *Timeline) indexEvidence(assigned []diagnose.PartitionProgress) index {
 		places:      make(map[diagnose.TopicPartition]int, len(assigned)),
 		topics:      map[string]topicUse{},
 		hasOffset:   map[string]bool{},
-		commitsTo:   map[diagnose.TopicPartition][]diagnose.Commit{},
+		commitsTo:   groupCommitsByPartition(group.History.Commits),
 		holdings:    listHoldings(group),
 		commitTimes: map[string][]time.Time{},
 		firstRecord: map[string]int{},
@@ -81,7 +81,8 @@ func (t *Timeline) indexEvidence(assigned []diagnose.PartitionProgress) index {
 		built.topics[topic.Topic] = topicUse{TopicProgress: topic}
 	}
 
-	for i, partition := range group.Progress.Partitions {
+	for i := range assigned {
+		partition := group.Progress.Partitions[i]
 		built.places[partition.TopicPartition] = i
 
 		topic := built.findTopic(partition.Topic)
@@ -95,8 +96,6 @@ func (t *Timeline) indexEvidence(assigned []diagnose.PartitionProgress) index {
 	}
 
 	for _, commit := range group.History.Commits {
-		built.commitsTo[commit.TopicPartition] = append(built.commitsTo[commit.TopicPartition], commit)
-
 		owner, isKnown := t.owners[commit.TopicPartition]
 		place, isListed := built.places[commit.TopicPartition]
 		if isListed {
@@ -115,6 +114,25 @@ func (t *Timeline) indexEvidence(assigned []diagnose.PartitionProgress) index {
 	}
 
 	return built
+}
+
+// groupCommitsByPartition counts first, because growing the lists would take twice their size.
+func groupCommitsByPartition(commits []diagnose.Commit) map[diagnose.TopicPartition][]diagnose.Commit {
+	counts := map[diagnose.TopicPartition]int{}
+	for _, commit := range commits {
+		counts[commit.TopicPartition]++
+	}
+
+	grouped := make(map[diagnose.TopicPartition][]diagnose.Commit, len(counts))
+	for partition, count := range counts {
+		grouped[partition] = make([]diagnose.Commit, 0, count)
+	}
+
+	for _, commit := range commits {
+		grouped[commit.TopicPartition] = append(grouped[commit.TopicPartition], commit)
+	}
+
+	return grouped
 }
 
 func indexByOwner(partitions []Partition) map[string][]*Partition {

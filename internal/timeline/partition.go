@@ -85,6 +85,7 @@ type Partition struct {
 func (t *Timeline) measurePartitions() []Partition {
 	group := t.group
 	if !group.Progress.Usable() {
+		t.index = t.indexEvidence(nil) // the history can still be asked about
 		return nil
 	}
 

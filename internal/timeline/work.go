@@ -68,6 +68,12 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 		}
 	}
 
+	// What many others have yet to commit says nothing about this owner.
+	const mostOwners = 10
+	if t.CountPartitions() > mostOwners*len(partitions) {
+		return work
+	}
+
 	// The group's lag shows one if it was more, early in the span, than was committed from then on.
 	markers := MarkerLag * int64(t.CountPartitions())
 	for _, sample := range t.group.Lag {
