@@ -96,7 +96,11 @@ func leadWithCauses(f *facts.Facts, causes, others []diagnose.Finding) (_ []diag
 
 	lead := others[i]
 	lead.Unrelated = false
-	note = fmt.Sprintf("About %s: %s %s", f.Evidence.ErrorName, say.Sentence(cause.Headline), describeTie(f, cause))
+
+	note = fmt.Sprintf("About %s: %s", f.Evidence.ErrorName, say.Sentence(cause.Headline))
+	if tie := describeTie(f, cause); tie != describeTie(f, lead) {
+		note += " " + tie
+	}
 
 	return slices.Concat([]diagnose.Finding{lead}, causes, others[:i], others[i+1:]), strings.TrimSpace(note)
 }

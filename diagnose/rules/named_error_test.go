@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -119,6 +120,19 @@ func TestAnOutageComesBeforeTheCauseOfAnError(t *testing.T) {
 	}
 	if !strings.Contains(card, "About FETCH_SESSION_ID_NOT_FOUND: ") || strings.Count(card, "thrashing") != 1 {
 		t.Error("the card must name the error's cause, once")
+	}
+}
+
+func TestAGroupsTieToABrokerIsToldOnce(t *testing.T) {
+	e := askAboutGroupOn(t, "restart-burst/during")
+	e.ErrorName = diagnose.FetchSessionIDNotFound
+
+	burst := Classify(e, diagnose.DefaultLimits()).Primary()
+	full := diagnose.Finding{Class: diagnose.CacheSaturated, Subject: burst.Subject, Urgency: diagnose.CanWait}
+
+	_, note := leadWithCauses(facts.New(&e, diagnose.DefaultLimits()), []diagnose.Finding{burst}, []diagnose.Finding{full})
+	if !strings.Contains(note, burst.Headline) || strings.Contains(note, "Group orders fetches") {
+		t.Errorf("the note is %q, want the restart without what the full cache's summary says", note)
 	}
 }
 
