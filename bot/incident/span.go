@@ -51,10 +51,13 @@ const alertLeadsBy = 2 * time.Minute
 // findWellBefore returns when the card's only group was last found healthy before its trouble, or zero. An alert that
 // had long been firing by then doesn't date that trouble.
 func (s *State) findWellBefore() time.Time {
-	if len(s.Standings) != 1 || !s.Ailed() {
+	lead := s.LeadStanding()
+	showsTrouble := s.Ailed() || (lead.Pending && isOfGroup(s.cause()) && namesCause(s.cause()))
+	if len(s.Standings) != 1 || !showsTrouble {
 		return time.Time{}
 	}
-	return s.LeadStanding().Course.WellBefore
+
+	return lead.Course.WellBefore
 }
 
 // PeakLag is the highest lag that a check of this occurrence found in a group of the card. That includes what the lead

@@ -32,13 +32,20 @@ type Occurrence struct {
 	Started  time.Time
 	Ended    time.Time
 	Class    string
+	// ReplacesStart says that Started holds even if an earlier start was saved. It isn't stored.
+	ReplacesStart bool
 }
 
-// SaveOccurrence inserts or replaces. Its start only moves back, as a diagnosis dates the trouble before its alert.
+// SaveOccurrence inserts or replaces. Without ReplacesStart its start only moves back, as a diagnosis dates the trouble
+// before its alert.
 func (t *Tx) SaveOccurrence(ctx context.Context, o Occurrence) error {
+	started := `CASE WHEN excluded.started < occurrence.started THEN excluded.started ELSE occurrence.started END`
+	if o.ReplacesStart {
+		started = `excluded.started`
+	}
+
 	_, err := t.exec(ctx, `INSERT INTO occurrence (incident, number, started, ended, class) VALUES (?, ?, ?, ?, ?)
-ON CONFLICT (incident, number) DO UPDATE SET ended = excluded.ended, class = excluded.class,
-started = CASE WHEN excluded.started < occurrence.started THEN excluded.started ELSE occurrence.started END`,
+ON CONFLICT (incident, number) DO UPDATE SET ended = excluded.ended, class = excluded.class, started = `+started,
 		o.Incident, o.Number, toMilli(o.Started), toMilli(o.Ended), o.Class)
 	return err
 }

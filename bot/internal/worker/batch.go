@@ -241,6 +241,10 @@ func (b *Batch) saveIncident(ctx context.Context, tx *store.Tx, touched *touched
 func makeOccurrence(state incident.State) store.Occurrence {
 	occurrence := store.Occurrence{Incident: state.ID, Number: state.Occurrence}
 	occurrence.Started, occurrence.Ended = state.Span()
+
+	// An alert that fired while its group was healthy doesn't date the trouble that came later.
+	occurrence.ReplacesStart = state.Ailed() && !state.LeadStanding().Course.WellBefore.IsZero()
+
 	if state.Diagnosis != nil {
 		occurrence.Class = string(state.Diagnosis.Primary().Class)
 	}

@@ -139,3 +139,22 @@ func TestABrokersRestartIsNoChangeBeforeItsThrashing(t *testing.T) {
 		t.Errorf("want thrashing without a change before it:\n%.600v", messages)
 	}
 }
+
+func TestAStrayAlertDoesNotDateALaterTrouble(t *testing.T) {
+	sample.NeedsAll(t)
+
+	for name, scenario := range map[string]draw.Scenario{
+		"in the postmortem":             draw.New(9926),
+		"while it is too early to tell": draw.New(9922),
+	} {
+		t.Run(name, func(t *testing.T) {
+			run, messages := simulate(t, scenario.WithResponders().WithMishaps().Keep("mailer10"), byAlerts)
+
+			for _, failure := range judge.Judge(run, messages).ListFailures() {
+				if failure.Bar == judge.FalseStatements {
+					t.Error(failure)
+				}
+			}
+		})
+	}
+}
