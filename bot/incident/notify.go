@@ -85,7 +85,7 @@ func (a ailing) is(cluster string, sub Subject) bool {
 func (m *move) decideOutages() {
 	var outages []Outage
 	for _, a := range m.state.listAiling() {
-		if a.isOutage || a.standing.ByBroker {
+		if a.isOutage || a.standing.ByBroker || m.isUnseenUnderAlert(a) {
 			outages = append(outages, Outage{Cluster: a.standing.Cluster, Subject: a.subject, Hold: m.findHold(a)})
 		}
 	}
@@ -96,6 +96,19 @@ func (m *move) decideOutages() {
 	if m.state.isHeldByFiringAlert() && !wasHeldByAlert && m.policy.Ask > 0 {
 		m.askSender()
 	}
+}
+
+// isUnseenUnderAlert reports whether the bot has lost sight of a group's own trouble, for which an alert of the
+// user's has paged. That trouble may be an outage by now, and the brokers don't explain it.
+func (m *move) isUnseenUnderAlert(troubled ailing) bool {
+	standing := troubled.standing
+	isUnseen := standing.State == diagnose.HealthUnknown && !standing.Traits.Measured && !standing.Traits.Partial
+	if !troubled.subject.isGroup() || !standing.Course.Ailed || !isUnseen {
+		return false
+	}
+
+	alert, covers := m.findPagingAlert(troubled)
+	return covers && alert.Firing && !alert.isMereWarning()
 }
 
 // isHeldByFiringAlert reports whether a page waits for the end of an alert of the user's own.
@@ -119,7 +132,7 @@ func (s *State) listDecidingChecks() (moments []time.Time) {
 func (m *move) findHold(troubled ailing) Hold {
 	state := &m.state
 
-	if troubled.standing.ByBroker && !troubled.isOutage {
+	if troubled.standing.ByBroker && !troubled.isOutage && !m.isUnseenUnderAlert(troubled) {
 		return Hold{Reason: HoldBrokers}
 	}
 	if d := state.Dismissal; d != nil {

@@ -72,7 +72,7 @@ func describeHold(hold incident.Hold) playbooks.Rich {
 	case incident.HoldMayBeJob:
 		words = " it may be a job"
 	case incident.HoldBrokers:
-		words = " an outage of the brokers explains it"
+		words = " an outage of the brokers explains it, or I can't reach them to check it"
 	case incident.HoldPagingOff:
 		words = " paging is off"
 	case incident.HoldOwnAlert:

@@ -109,3 +109,18 @@ func TestKeysOnlyTheSameBrokersOutageIsARelapse(t *testing.T) {
 		threads[1].wantCard(47*minute, 48*minute, "Broker 2 is offline", "happened 2 times")
 	})
 }
+
+// The group's lag becomes an outage just as the bot loses the brokers.
+func TestKeysAnUnseenOutageHasATrueReasonForNoPage(t *testing.T) {
+	sample.NeedsAll(t)
+
+	for _, groups := range [][]string{{"shipping05"}, {"shipping05", "billing00"}} {
+		run, messages := simulate(t, draw.New(9922).WithMishaps().Keep(groups...), byAlerts)
+
+		for _, failure := range judge.Judge(run, messages).ListFailures() {
+			if failure.Bar == judge.PagedOutages {
+				t.Error(groups, failure)
+			}
+		}
+	}
+}
