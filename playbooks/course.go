@@ -73,6 +73,8 @@ type Course struct {
 
 	// BehindBrokers says that an outage of brokers, which has its own thread, hides how the group is doing.
 	BehindBrokers bool
+	// BrokerElsewhere says that the card is Lead's, and that its offline broker has a card with the brokers' owner.
+	BrokerElsewhere bool
 	// BrokersReturned says that this outage is over, and that the group has time to reconnect.
 	BrokersReturned bool
 	// BrokersBack of Brokers have been restarted in a rolling restart, and BrokersOffline are away now.

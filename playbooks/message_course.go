@@ -53,6 +53,25 @@ func tellStage(card *Message, view View, finding diagnose.Finding) {
 		tellRecovery(card, view, urgency, who)
 	case course.Kept:
 		tellKeptCause(card, view, urgency, who)
+	case course.BrokerElsewhere && !view.hasEnded():
+		tellBrokerElsewhere(card, view, urgency)
+	}
+}
+
+// tellBrokerElsewhere keeps a team's card about its group, and leaves the offline broker's steps to its owner.
+func tellBrokerElsewhere(card *Message, view View, urgency mark) {
+	finding := view.Diagnosis.Primary()
+
+	effect := " is affected by an outage of the brokers"
+	if !view.Course.Partial || finding.Urgency != diagnose.ActNow {
+		effect = " runs on a cluster with broker trouble"
+	}
+
+	card.Title = makeTitle(urgency, "Group "+view.Course.Lead+effect)
+	card.Summary = joinSentences(T(asSentence(Clean(finding.Headline, maxLine))), card.Summary)
+
+	if !view.isPlanned() {
+		card.Next = T("check that the team that runs this cluster is on it. Their card has the steps for the brokers.")
 	}
 }
 

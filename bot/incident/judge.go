@@ -54,6 +54,7 @@ func (e Examined) apply(m *move) {
 	m.noteLatest(diagnosis)
 
 	m.followHealth(e)
+	m.noteBrokerElsewhere()
 	m.dropEndedOutages()
 	m.adoptJoined()
 	m.noteAlongside(e.Beginnings)
@@ -96,6 +97,7 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.adoptGroup(diagnosis.Primary())
 	diagnosis = m.state.leadWithUnwellGroup(diagnosis, traits)
+	diagnosis = m.leadWithSparedGroup(diagnosis, traits)
 
 	switch {
 	case m.state.Diagnosis == nil:

@@ -146,6 +146,8 @@ type State struct {
 	BrokerFindings []diagnose.Finding `json:"broker_findings,omitempty" life:"occurrence"`
 	// CacheElsewhere says that a check has found a full cache to be on another card.
 	CacheElsewhere bool `json:"cache_elsewhere,omitempty" life:"occurrence"`
+	// BrokerElsewhere says that a group's card shows an offline broker whose owner has a card for it.
+	BrokerElsewhere bool `json:"broker_elsewhere,omitempty" life:"occurrence"`
 	// Displaced is the diagnosis of a full cache, while worse trouble of the same card has the headline.
 	Displaced *diagnose.Diagnosis `json:"displaced,omitempty" life:"occurrence"`
 	// RetiredBy is who silenced it until its group has members again.

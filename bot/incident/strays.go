@@ -14,6 +14,8 @@ import (
 type Elsewhere struct {
 	// Keys are the troubles that those cards hold.
 	Keys []Key
+	// ofOtherOwners are those of them on other owners' cards of brokers, which this card can never join.
+	ofOtherOwners []Key
 	// HasEarlier says that trouble of brokers is listed as older than the watch. Only the watcher can tell which.
 	HasEarlier bool
 	// OpensThreads says that trouble may get a card without an alert. The caller sets it.
@@ -34,8 +36,13 @@ func (b *Index) FindElsewhere(of State) (elsewhere Elsewhere) {
 		}
 
 		if other.Cluster == of.Cluster && other.Ailed() {
+			isOfOtherOwner := !other.Lead.isGroup() && !other.Hidden && !other.sharesChannel(of.firstAlert())
+
 			for _, trouble := range other.listHeld() {
 				elsewhere.Keys = append(elsewhere.Keys, trouble.Key)
+				if isOfOtherOwner {
+					elsewhere.ofOtherOwners = append(elsewhere.ofOtherOwners, trouble.Key)
+				}
 			}
 		}
 

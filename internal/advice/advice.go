@@ -17,7 +17,7 @@ func Fill(v playbooks.View, st incident.State, set *playbooks.Set) playbooks.Vie
 	v.Diagnosis = shown
 
 	lacksEvidence := v.Step != nil && v.Step.Safety != playbooks.Look && !st.HasEvidenceForChanges()
-	if lacksEvidence || st.IsCatchingUp() {
+	if lacksEvidence || st.IsCatchingUp() || st.BrokerElsewhere {
 		v.Step = nil
 	}
 

@@ -32,6 +32,12 @@ func describeCourse(state incident.State) playbooks.Course {
 		course.Stopped = inspect.Earlier(carried.Stopped, cmp.Or(course.Stopped, carried.Stopped))
 	}
 
+	if state.BrokerElsewhere {
+		course.BrokerElsewhere = true
+		course.Lead = state.Lead.Name
+		course.Partial = lead.Traits.Partial
+	}
+
 	course.Empty = lead.Sign.Kind == diagnose.SignUnread
 	course.MayBeJob = course.Empty && state.Mention.Reason == incident.QuietMayBeJob
 

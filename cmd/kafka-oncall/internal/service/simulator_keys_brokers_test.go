@@ -3,8 +3,6 @@
 package service
 
 import (
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -208,16 +206,32 @@ func TestKeysARollStaysCalmBesideACachesCard(t *testing.T) {
 
 // The group reads a topic with one replica. Its alert comes before its stop can be measured.
 func TestKeysAGroupBehindADeadBrokerGetsOneMention(t *testing.T) {
-	_, messages := simulate(t, draw.New(9914).WithResponders().Keep("billing32"), byAlerts)
+	threads := playThreads(t, draw.New(9914).WithResponders().Keep("billing32"), byAlerts)
+	findOnlyThread(t, threads, "Broker 2 is offline").wantMention(true)
 
-	threads := sortIntoThreads(t, messages, troubleAt)
-	isTeamsCard := func(th playedThread) bool { return strings.Contains(th.readCard(forGood), "team shop") }
-	threads = slices.DeleteFunc(threads, func(th playedThread) bool { return !isTeamsCard(th) })
-	outage := findOnlyThread(t, threads, "Broker 2 is offline")
-
+	outage := findOnlyThread(t, threads, "Group billing32 is affected")
+	outage.wantCard(27*minute, 34*minute, "🔴 Group billing32", "Broker 2 is offline", "Next: check that the team")
 	outage.wantMention(true)
 	outage.wantNever(outage.messages[0].At+10*time.Second, "Act now:", "Broker 2 is reading again")
 	outage.wantCard(forGood, forGood, "🟢 Broker 2 was offline")
+}
+
+func TestKeysAHealthyGroupsCardLeavesADeadBrokerToItsOwner(t *testing.T) {
+	threads := playThreads(t, draw.New(9922).WithMishaps().Keep("shipping37", "search17"), byAlerts)
+
+	findOnlyThread(t, threads, "Broker 2 is offline").wantMention(true)
+	findOnlyThread(t, threads, "no problem in group shipping37").wantMention(false)
+}
+
+// The broker holds up only shipping37, while the consumers of ledger27 crash.
+func TestKeysADeadBrokerDoesNotHideAnotherTeamsOutage(t *testing.T) {
+	threads := playThreads(t, draw.New(9925).WithMishaps().Keep("shipping37", "ledger27"), byWatcher)
+
+	findOnlyThread(t, threads, "Broker 2 is offline").wantMention(true)
+
+	crashes := findOnlyThread(t, threads, "ledger27: consumers crash")
+	crashes.wantMention(true)
+	crashes.wantNever(0, "broker trouble", "outage of the brokers")
 }
 
 func TestKeysAnOpenRollDoesNotWarnAgainstTheFixOfACache(t *testing.T) {

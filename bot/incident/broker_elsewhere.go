@@ -1,0 +1,62 @@
+package incident
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// A team's card stays about its group while an offline broker is on the card of the brokers' owner.
+
+// isBrokerElsewhere reports whether a group's check has found an offline broker that another owner's card holds.
+func (m *move) isBrokerElsewhere(finding diagnose.Finding) bool {
+	return m.state.Lead.isGroup() && finding.Class == diagnose.BrokerDown && hasKey(finding, m.elsewhere.ofOtherOwners...)
+}
+
+// noteBrokerElsewhere sets [State.BrokerElsewhere]. It changes the card's words, and no mention or page.
+func (m *move) noteBrokerElsewhere() {
+	state := &m.state
+	isCurrent := !state.Kept && state.Gone.IsZero() && !state.hasEnded()
+	isElsewhere := isCurrent && m.isBrokerElsewhere(state.cause())
+
+	m.requestEditIf(isElsewhere != state.BrokerElsewhere)
+	state.BrokerElsewhere = isElsewhere
+}
+
+// leadWithSparedGroup puts the group first, if such a broker leads although it doesn't touch the group.
+func (m *move) leadWithSparedGroup(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
+	state := &m.state
+	leading := diagnosis.Primary()
+	if !sparesGroup(leading, traits) || !m.isBrokerElsewhere(leading) || state.cause().Class == diagnose.BrokerDown {
+		return diagnosis
+	}
+
+	group := state.Lead.String()
+	if i := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == group }); i >= 0 {
+		return withLead(diagnosis, i)
+	}
+
+	if state.Ailed() || Assess(diagnosis, state.Lead, traits).State != diagnose.Well {
+		return diagnosis
+	}
+
+	// A diagnosis has a finding for a healthy group only if it has no other.
+	healthy := diagnose.Outcome{
+		Answer:   diagnose.Yes,
+		Subject:  group,
+		Headline: "I found no problem in " + group,
+		Summary:  "The trouble with the brokers has a card of its own.",
+	}
+	diagnosis.Findings = append([]diagnose.Finding{diagnose.NewFinding(diagnose.Quiet, healthy, nil)}, diagnosis.Findings...)
+
+	return diagnosis
+}
+
+// sparesGroup reports whether the brokers were seen to serve all of a group's partitions in spite of an outage. Rejected
+// writes may be its commits.
+func sparesGroup(outage diagnose.Finding, traits Traits) bool {
+	isServed := traits.Measured && !traits.Partial && !traits.ServedSince.IsZero()
+	rejectsWrites := outage.Impact != nil && outage.Impact.UnderMinISR > 0
+
+	return isServed && !rejectsWrites
+}
