@@ -4,12 +4,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // in words a template for a library, with 45000 and 45 s as values.
@@ -78,8 +80,13 @@ var javaNames = regexp.MustCompile(`(^|[^.\w])(session\.timeout\.ms|heartbeat\.i
 // does not have, unless the text says that it is Java's.
 func TestStepsSpeakTheLibrarysWords(t *testing.T) {
 	set, seen := defaultSet(t), map[string]bool{}
-	for name, d := range corpus(t) {
+	diagnoses := corpus(t)
+	for _, name := range slices.Sorted(maps.Keys(diagnoses)) {
+		d := diagnoses[name]
 		c := d.Primary().Class
+		if reader := findReader(d.Primary()); reader.Sure && readers.Of(reader.Kind).Library != "" {
+			continue // Connect and its like have only one library
+		}
 		if !providesLibrary(c) || seen[string(c)+factNames(d)] {
 			continue
 		}
