@@ -28,6 +28,8 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	var late bytes.Buffer
 	d := rules.Classify(evidence(t, "quiet/broker"), diagnose.DefaultLimits())
 	d.Partitions = []diagnose.PartitionLine{{Partition: "pay-0", LevelAt: now}}
+	d.MorePartitions = 300
+	d.MoreStandingOut = 20
 	d.Survey = diagnose.Survey{Groups: 3}
 	d.ErrorName = diagnose.FetchSessionIDNotFound
 	d.ErrorNote = "No FETCH_SESSION_ID_NOT_FOUND on broker 3 in the last 10 min."
