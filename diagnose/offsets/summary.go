@@ -13,6 +13,10 @@ import (
 // A commit names no member, and the record that says whose it is may be read after it. So commits stay packed, and one
 // pass in the order of the log sums them up for each member and partition.
 
+// firstFetchSpan is how long after its first commit a next owner may show that records had waited, because it may commit
+// a new partition before it fetches it. That covers one default auto-commit interval.
+const firstFetchSpan = 6 * time.Second
+
 // tally is the state of that pass.
 type tally struct {
 	names map[[16]byte]string
@@ -43,9 +47,11 @@ type partitionTally struct {
 	commits          ring[commit]
 	// move is the first commit of its present offset, and beforeMove the one before that.
 	move, beforeMove commit
-	// leftBy is the departure of its committer, until a next owner has committed. leftAt is its offset then.
-	leftBy *departure
-	leftAt int64
+	// leftBy is the departure of its committer, until a next owner has had time to read. leftAt is its offset then, and
+	// takenOver is that owner's first commit.
+	leftBy    *departure
+	leftAt    int64
+	takenOver time.Time
 }
 
 type memberTally struct {
@@ -70,7 +76,7 @@ type request struct {
 
 type departure struct {
 	diagnose.MemberCommits
-	// wasReadOn says that a next owner first committed a higher offset.
+	// wasReadOn says that a next owner soon committed a higher offset.
 	wasReadOn bool
 	// last has the last commit to each of its partitions, and earlier a few before those.
 	last, earlier []commit
@@ -229,6 +235,7 @@ func (t *tally) drop(member *memberTally, at time.Time, offset int64) {
 		if partition := &t.partitions[i]; partition.committer == member {
 			partition.leftBy = gone
 			partition.leftAt = partition.move.offset
+			partition.takenOver = time.Time{}
 		}
 	}
 
@@ -279,9 +286,11 @@ func (p *partitionTally) addCommit(c commit, member string) (moved int64) {
 	p.commits.add(c)
 
 	if gone := p.leftBy; gone != nil && c.at().Sub(gone.Left) > rhythm.HandoverSlack {
-		p.leftBy = nil
+		p.takenOver = cmp.Or(p.takenOver, c.at())
 
-		if member != gone.ID {
+		if member == gone.ID || c.at().Sub(p.takenOver) > firstFetchSpan {
+			p.leftBy = nil
+		} else {
 			gone.wasReadOn = gone.wasReadOn || c.offset > p.leftAt
 			gone.LeftNothing = !gone.wasReadOn
 		}

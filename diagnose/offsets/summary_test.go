@@ -99,3 +99,21 @@ func TestMergedRecordsShowEveryDeparture(t *testing.T) {
 		t.Errorf("%d departures in %d records, baseline %v", gone, len(h.Records), h.Baseline)
 	}
 }
+
+func TestANextOwnerMayCommitBeforeItFetches(t *testing.T) {
+	for movesAt, want := range map[float64]bool{206: false, 260: true} {
+		w := &groupWriter{d: NewDecoder("g")}
+		w.group(second(0), 2, span(0, 1), span(1, 2))
+		w.commit(second(170), 1, 7)
+
+		w.group(second(202), 3, span(0, 2))
+		w.commit(second(205), 1, 7)
+		for i := range int64(2000) {
+			w.commit(second(movesAt+float64(i)), 1, 8+i)
+		}
+
+		if lost := w.d.History("g", second(0)).Summary.Members[1]; lost.LeftNothing != want {
+			t.Errorf("with a new offset at second %v: %+v", movesAt, lost)
+		}
+	}
+}
