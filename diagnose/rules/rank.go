@@ -122,10 +122,13 @@ func countCitedPaths(f diagnose.Finding) int {
 	return len(seen)
 }
 
-// leadsOnSubject reports whether a goes before b on the same subject: a new pause before an eviction that is over,
-// then several members lost alike before a single one, then what came later or lasts before an eviction that is over,
-// then a confirmed finding, then a cause before the losses that its rule Precedes.
+// leadsOnSubject reports whether a goes before b on the same subject: a new undecided loss or pause before an eviction
+// that is over, then several members lost alike before a single one, then what came later or lasts before an eviction
+// that is over, then a confirmed finding, then a cause before the losses that its rule Precedes.
 func leadsOnSubject(a, b diagnose.Finding) bool {
+	if lostAfterEviction(a, b) || lostAfterEviction(b, a) {
+		return lostAfterEviction(a, b)
+	}
 	if relevanceOf(a) != relevanceOf(b) {
 		return false
 	}

@@ -49,6 +49,14 @@ func rankEvictedGroups(all []diagnose.Finding) {
 	}
 }
 
+// lostAfterEviction reports whether an undecided loss came after an eviction that is over, and is at least as urgent.
+func lostAfterEviction(f, eviction diagnose.Finding) bool {
+	_, isOver := findEvictionEnd(eviction)
+	_, cameLater := f.Fact("after_recovery")
+
+	return isOver && cameLater && !eviction.Urgency.Exceeds(f.Urgency)
+}
+
 // pausedAfterEviction reports whether a finding's member fell silent only after an equally urgent eviction was over,
 // and wasn't restarted to fix that: it lived through its silence, or it came back on a host that the eviction spared.
 func pausedAfterEviction(f, eviction diagnose.Finding) bool {

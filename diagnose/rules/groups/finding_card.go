@@ -59,7 +59,7 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 	case l.missedHeartbeats():
 		outcome.Past += ": " + l.describeExpiry()
 		outcome.Headline = outcome.Past
-	case len(lost) == 1 && returnedLater && l.findLaterAbsence() == nil:
+	case len(lost) == 1 && returnedLater && l.findLaterAbsence() == nil && l.history.countMissing() == 0:
 		outcome.Headline += "; it " + l.nameReturn() + " " + say.Ago(l.rejoin.at.Sub(l.droppedBy)) + " later"
 
 		// The headline tells of the return, so the summary needn't.
@@ -190,6 +190,10 @@ func (s *groupHistory) describeState(outcome *diagnose.Outcome, lost lossScope, 
 	switch {
 	case len(lost) == 1 && laterAbsence != nil:
 		return opening + ", but has been gone again since " + say.Clock(laterAbsence.droppedBy) + "."
+	case lost.countRejoined() == len(lost) && s.countMissing() > 0:
+		missing := say.Plural(s.countMissing(), "consumer is", "consumers are")
+
+		return say.Fitting(len(lost), opening, "They came back") + ", but " + missing + " missing now."
 	case lost.countRejoined() == len(lost):
 		return s.describeStateAfterReturn(whereabouts)
 	case membersNow == 0:

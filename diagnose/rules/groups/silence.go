@@ -35,8 +35,10 @@ func (l *loss) measureSilence() {
 		l.silence.longest = max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
 
-	l.silence.idle = l.hadNoRecordsToCommit() && !l.commitsRegardless()
 	l.discountIdleTime()
+	if l.hadNoRecordsToCommit() && !l.commitsRegardless() {
+		l.silence.idle = true
+	}
 
 	l.findSurvivorCommits()
 	l.standstill = l.measureStandstill()
@@ -210,9 +212,9 @@ func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 }
 
 // hadNoRecordsToCommit reports whether the next owners of its partitions first committed the same offsets as the
-// member had.
+// member had. Records that were seen to wait outweigh that: an owner may commit a new partition before it fetches it.
 func (l *loss) hadNoRecordsToCommit() bool {
-	return l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy)
+	return l.silence.waited != diagnose.Yes && l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy)
 }
 
 // silentSince is the last sign of life of the member: its last commit, or its

@@ -74,8 +74,13 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		text = fmt.Sprintf("%s, %s, dropped out at %s. %s", which, described.name(), say.Clock(described.droppedBy), text)
 	}
 
-	// Without a cause, a scale-down can't be told from a loss, so the headline gives no count.
-	whom := say.Fitting(len(lost.keepLatest()), "a consumer", "consumers")
+	// A harmless loss may be a scale-down, so the headline gives no count that would include one.
+	consumers := lost.keepLatest()
+	whom := consumers.formatCount()
+	if slices.ContainsFunc(lost, (*loss).didNoHarm) {
+		whom = say.Fitting(len(consumers), "a consumer", "consumers")
+	}
+
 	oldest := lost[len(lost)-1]
 
 	headline := s.title() + " lost " + whom + "; I can't tell why"
@@ -96,6 +101,9 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 
 	symptom.Facts = append(symptom.Facts, lost.listRepetitionFacts()...)
+	if lost.followRecovery() {
+		symptom.Facts = append(symptom.Facts, diagnose.FactYes("after_recovery", true))
+	}
 
 	// That the group is empty now doesn't explain an eviction, so its candidates keep a finding of their own.
 	evicted, wasEvicted := s.findSign(diagnose.SignMembersLost)
