@@ -255,7 +255,7 @@ func (a answerer) answerWhere() reply {
 
 	answer := reply{
 		lead:    withPeriod(line.spans),
-		details: slices.Concat(memberDetail(a.finding.Members, maxMembers), partitionDetail(diagnosis)),
+		details: slices.Concat(memberDetail(a.finding, maxMembers), partitionDetail(diagnosis)),
 	}
 	if topics := diagnosis.Blast.Topics; len(topics) > 0 {
 		answer.details.addLine("Topics:", T(joinCleanNames(topics)))

@@ -177,6 +177,9 @@ func describeAftermath(view View, happened string) Rich {
 		missing := "It has " + Count(course.Missing, "consumer") + " fewer than before"
 		summary = joinSentences(summary, T(missing+": in working hours, restart any that still hangs."))
 	}
+	if away := course.Losses.AwayAtEnd; away > 0 {
+		summary = joinSentences(summary, T("It recovered with "+Count(away, "consumer")+" fewer than before."))
+	}
 
 	if !needsFollowUp(view) && harm.Lost == "" {
 		summary = joinSentences(summary, T("Nothing to do now."))

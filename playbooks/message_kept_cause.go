@@ -121,6 +121,9 @@ func describePresent(view View) Rich {
 	case course.restsSinceHalt() && state == "":
 		notResumed := "I haven't seen it resume reading since it stopped at " + say.Clock(course.Halted) + "."
 		return joinSentences(T(notResumed), course.describeMeasured())
+	case course.StillHangs && course.Losses.Away.isOneOfSeveral():
+		return T("The others read on, but the lost consumers aren't back, so they may still hang. " +
+			"This card stays open until they are back or replaced.")
 	case course.StillHangs:
 		return T("The others read on, but the evicted consumer isn't back, so it may still hang. " +
 			"This card stays open until it is back or replaced.")
@@ -144,7 +147,12 @@ func describePresent(view View) Rich {
 func describeWell(course Course, finding diagnose.Finding) string {
 	isBehind := course.Sign.Kind == diagnose.SignBehind
 	if !isBehind && wentOnWithoutMember(finding) {
-		return "The group keeps up, but the lost consumer may still be down or hung. " +
+		lost := "consumer"
+		if course.Losses.Away.isOneOfSeveral() {
+			lost = "consumers"
+		}
+
+		return "The group keeps up, but the lost " + lost + " may still be down or hung. " +
 			"I'm checking that the group stays healthy."
 	}
 

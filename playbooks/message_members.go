@@ -10,7 +10,8 @@ const maxMembers = 3
 
 // memberDetail says what became of each consumer that the verdict is about: as a table, and in up to limit lines for
 // renderers without tables. A limit above [maxMembers] also lifts the bound on the table's rows.
-func memberDetail(members []diagnose.MemberLine, limit int) []Detail {
+func memberDetail(finding diagnose.Finding, limit int) []Detail {
+	members := finding.Members
 	if len(members) == 0 {
 		return nil
 	}
@@ -36,14 +37,36 @@ func memberDetail(members []diagnose.MemberLine, limit int) []Detail {
 		}
 	}
 
-	if more := len(members) - limit; more > 0 {
+	total, isExact := countConsumers(finding)
+	if more := total - len(lines); more > 0 {
 		others := say.Plural(more, "other consumer", "other consumers")
-		if len(members) >= diagnose.MaxMembers { // the list may have been cut
+		if !isExact {
 			others = "At least " + others
 		}
 
-		lines = append(lines, T(others+" dropped out too"))
+		fate := " dropped out too"
+		if finding.Class == diagnose.SlowBatch { // they are still members
+			fate = " committed nothing either"
+		}
+
+		lines = append(lines, T(others+fate))
 	}
 
 	return []Detail{{Title: "Consumers", Lines: lines, Table: table}}
+}
+
+// countConsumers returns how many consumers a finding is about. Its list of them may have been cut.
+func countConsumers(finding diagnose.Finding) (total int, isExact bool) {
+	listed := len(finding.Members)
+	if listed < diagnose.MaxMembers {
+		return listed, true
+	}
+
+	for _, name := range []string{"lost_consumers", "lost_members", "consumers"} {
+		if count, _ := finding.Fact(name); int(count.Number) >= listed {
+			return int(count.Number), true
+		}
+	}
+
+	return listed, false
 }

@@ -100,7 +100,7 @@ func listAllDetails(view View) []Detail {
 	sections.addList(decidesLabel(finding), sentenceLines(listIfSet(finding.Decides)))
 	sections.addList("Also affected", blastLines(diagnosis.Blast))
 
-	sections = append(sections, memberDetail(finding.Members, len(finding.Members))...)
+	sections = append(sections, memberDetail(finding, len(finding.Members))...)
 	if len(diagnosis.Partitions) > 0 {
 		sections = append(sections, Detail{
 			Title: TitlePartitions,

@@ -13,6 +13,8 @@ type Losses struct {
 	Last time.Time
 	// Away is zero unless a lost consumer is neither back nor replaced.
 	Away AwayConsumer
+	// AwayAtEnd counts the lost consumers that the group was still short of when it recovered.
+	AwayAtEnd int
 }
 
 // AwayConsumer is a lost consumer that its group is still short of.
@@ -41,6 +43,10 @@ func describeSecondTrouble(view View, finding diagnose.Finding) Rich {
 	losses := course.Losses
 	switch {
 	case !losses.Away.Since.IsZero() && !cardTellsWhoIsAway:
+		if cardTellsLosses && losses.Away.Since.Equal(finding.Dropout().At) { // the card's own loss is no second trouble
+			return T(losses.Away.describeGroupSize())
+		}
+
 		return describeAway(losses.Away)
 	case !losses.Last.IsZero() && !cardTellsLosses:
 		return T("Also: a consumer left the group at " + say.Clock(losses.Last) + ".")
@@ -60,8 +66,13 @@ func describeAway(away AwayConsumer) Rich {
 		words = " on " + Clean(away.Host, maxName)
 	}
 
-	words += " at " + say.Clock(away.Since) + ", which isn't back. It has " + Count(away.Members, "consumer") +
-		" now, and had " + say.Count(away.MembersBefore) + "."
+	words += " at " + say.Clock(away.Since) + ", which isn't back. " + away.describeGroupSize()
 
 	return append(line, Span{Text: words})
 }
+
+func (a AwayConsumer) describeGroupSize() string {
+	return "It has " + Count(a.Members, "consumer") + " now, and had " + say.Count(a.MembersBefore) + "."
+}
+
+func (a AwayConsumer) isOneOfSeveral() bool { return a.MembersBefore-a.Members > 1 }

@@ -123,7 +123,7 @@ func explainVerdict(view View) []Detail {
 	var partitions []Detail
 	if view.Latest == nil {
 		partitions = partitionDetail(diagnosis)
-		sections = slices.Concat(chartDetail(diagnosis), memberDetail(finding.Members, maxMembers), partitions)
+		sections = slices.Concat(chartDetail(diagnosis), memberDetail(finding, maxMembers), partitions)
 	}
 
 	exclusions := first(maxWhyNot, ruleOutSuspects(diagnosis, finding))

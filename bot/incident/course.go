@@ -43,7 +43,10 @@ type Course struct {
 	// BeganWith is the class with which it was first seen stopped.
 	BeganWith diagnose.Class `json:"began_with,omitempty"`
 	// HungWith counts its members when it was first seen to hang. Beside other trouble the count may include dead ones.
+	// It is 0 once the group has recovered with as many.
 	HungWith int `json:"hung_with,omitempty"`
+	// MissingAtEnd counts the lost consumers that were still away at the recovery, unless HungWith tells of them.
+	MissingAtEnd int `json:"missing_at_end,omitempty"`
 	// StoppedBy is the class with which it was last seen stopped. Rested is when that stop began.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	Rested    time.Time      `json:"rested,omitzero"`

@@ -73,6 +73,7 @@ func (m *move) followHealth(e Examined) {
 	if recovers {
 		state.Gone = m.now
 		state.Flapping = false
+		state.noteMissingAtEnd()
 		m.endWatcherAlerts()
 		m.requestEdit()
 	}

@@ -65,6 +65,19 @@ func (s *Standing) followMissing(before Standing) {
 	}
 }
 
+// noteMissingAtEnd records how many consumers each group lacks at the recovery. What it loses later isn't for this card.
+func (s *State) noteMissingAtEnd() {
+	for i, standing := range s.Standings {
+		course := &s.Standings[i].Course
+		course.MissingAtEnd = 0
+
+		if members := standing.Traits.Members; members > 0 && members >= course.HungWith {
+			course.HungWith = 0
+			course.MissingAtEnd = max(0, standing.Missing.MembersBefore-members)
+		}
+	}
+}
+
 // missesMemberOf reports whether a finding is about the missing consumer, and a restart would have brought that back by
 // now.
 func (s Standing) missesMemberOf(finding diagnose.Finding) bool {

@@ -91,7 +91,7 @@ func TestFoldedPartitionsGiveTheAnswerOfAll(t *testing.T) {
 		fault    func(*diagnose.PartitionProgress)
 		headline string
 	}{
-		{"a quarter of the members hang", func(n int) bool { return n >= 750 }, stall, "25 consumers have committed nothing"},
+		{"a quarter of the members hang", func(n int) bool { return n >= 750 }, stall, "25 of 100 consumers have committed nothing"},
 		{"all hang", func(int) bool { return true }, stall, "no consumer has committed"},
 		{"each member is stuck on some", func(n int) bool { return n%10 < 3 }, stall, "and 298 more"},
 		{"some have no owner", func(n int) bool { return n%10 < 3 }, unassign, "and 298 more"},

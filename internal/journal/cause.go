@@ -69,6 +69,24 @@ func isStart(change diagnose.Change) bool {
 	return change.Kind == diagnose.ChangeMembers && change.Before == "0"
 }
 
+// isHarmlessFirstStart reports whether a change brought the subject's first known consumers, and these worked for a
+// while. They replaced no version, so their start only says how young the group is.
+func isHarmlessFirstStart(change diagnose.Change, report diagnose.ChangeReport, finding diagnose.Finding) bool {
+	if !isStart(change) || change.Of != report.Around.Subject {
+		return false
+	}
+
+	_, isRelease := FindRelease(change, report)
+	hadMembers := slices.ContainsFunc(report.List, func(other diagnose.Change) bool {
+		return other.Kind == diagnose.ChangeMembers && other.Of == change.Of && other.To.Before(change.To)
+	})
+
+	_, neverCommitted := finding.Fact("started")
+	hasWorked := !neverCommitted && report.Onset.Sub(change.End()) > firstStartLasts
+
+	return hasWorked && !hadMembers && !isRelease
+}
+
 // isUsualRun reports whether a change is only a job's members coming or going. Each run may bring new hosts.
 func isUsualRun(change diagnose.Change, report diagnose.ChangeReport) bool {
 	return report.IsJob && (change.Kind == diagnose.ChangeMembers || isNewcomers(change))

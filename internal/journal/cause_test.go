@@ -81,3 +81,26 @@ func TestABoundedReportKeepsNoBrokerAwayThatIsBack(t *testing.T) {
 		t.Errorf("just before: %+v", got)
 	}
 }
+
+func TestAFirstStartComesJustBeforeOnlyTroubleThatBeganWithIt(t *testing.T) {
+	resize := func(minute int, before, after string, joined int) diagnose.Change {
+		return diagnose.Change{
+			Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers,
+			Before: before, After: after, Joined: joined, From: minutes(minute), To: minutes(minute),
+		}
+	}
+	hang := diagnose.Finding{Class: diagnose.SlowBatch, Subject: "group g"}
+
+	for name, c := range map[string]struct {
+		report diagnose.ChangeReport
+		want   int
+	}{
+		"it worked at first":   {newReportOnGroup(resize(-2, "0", "90", 90)), 0},
+		"it failed at once":    {newReportOnGroup(resize(-1, "0", "90", 90)), 1},
+		"a start after a stop": {newReportOnGroup(resize(-9, "90", "0", 0), resize(-2, "0", "90", 90)), 1},
+	} {
+		if got := PickJustBefore(c.report, hang); len(got) != c.want {
+			t.Errorf("%s: %d changes, want %d", name, len(got), c.want)
+		}
+	}
+}

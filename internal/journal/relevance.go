@@ -283,7 +283,7 @@ func PickJustBefore(r diagnose.ChangeReport, f diagnose.Finding) (picked []diagn
 	}
 
 	picked = addReleases(picked, r, f)
-	picked = slices.DeleteFunc(picked, func(c diagnose.Change) bool { return isUsualRun(c, r) })
+	picked = slices.DeleteFunc(picked, func(c diagnose.Change) bool { return isUsualRun(c, r) || isHarmlessFirstStart(c, r, f) })
 
 	// The farther end of its span counts, so one that is dated only to the bot's downtime comes last.
 	distance := func(c diagnose.Change) time.Duration {

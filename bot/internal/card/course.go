@@ -113,6 +113,8 @@ func fillRecovery(course *playbooks.Course, state incident.State, lead incident.
 		course.Missing = max(0, lead.Course.HungWith-members)
 	}
 
+	course.Losses.AwayAtEnd = lead.Course.MissingAtEnd
+
 	if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering && !lead.Course.CaughtUp {
 		course.Backlog = lead.Sign.Records
 	}

@@ -224,3 +224,34 @@ func TestAResetSkipsNothingByEitherClock(t *testing.T) {
 		}
 	}
 }
+
+func TestSomeHungConsumersAreNotTakenForAll(t *testing.T) {
+	hung := func(n int32, owner string) diagnose.PartitionProgress {
+		return part(n, owner, 5000, 4000, 3*time.Minute, 3*time.Minute)
+	}
+	addStandby := func(g *diagnose.Group) {
+		g.Snapshots[0].Members = append(g.Snapshots[0].Members, diagnose.Member{ID: "standby"})
+	}
+
+	rules := progress.Rules()
+	rule := rules[slices.IndexFunc(rules, func(r facts.Rule) bool { return r.Class == diagnose.SlowBatch })]
+
+	for name, c := range map[string]struct {
+		third      diagnose.PartitionProgress
+		changes    []change
+		words, all string
+	}{
+		"keeps up without lag":   {part(2, "c", 5000, 5000, time.Second, 0), nil, "2 of 3 consumers have committed nothing", "no"},
+		"has nothing to read":    {part(2, "c", 5000, 5000, time.Hour, 0), nil, "2 of 3 consumers have committed nothing", "yes"},
+		"hangs too":              {hung(2, "c"), nil, "no consumer has committed for 3 minutes. All 3 consumers", "yes"},
+		"hangs beside a standby": {hung(2, "c"), []change{addStandby}, "no consumer has committed for 3 minutes. Its consumers", "yes"},
+	} {
+		evidence := group([]diagnose.PartitionProgress{hung(0, "a"), hung(1, "b"), c.third}, c.changes...)
+		outcome := rule.Judge(facts.New(&evidence, diagnose.DefaultLimits()))[0]
+
+		all, _ := diagnose.Finding{Facts: outcome.Facts}.Fact("all")
+		if got := outcome.Headline + ". " + outcome.Summary; !strings.Contains(got, c.words) || all.Text != c.all {
+			t.Errorf("the third consumer %s: all is %q in %q", name, all.Text, got)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -48,7 +49,13 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 
 	c, now, rows := busy[0], t.f.At(), listStuck(busy)
 	since := t.findStop(c)
-	all := len(busy) > 1 && len(t.filterRows(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
+
+	lastStop := since // what is said of several holds only since the last of them stopped
+	for _, b := range busy {
+		lastStop = facts.Latest(lastStop, t.findStop(b))
+	}
+
+	all := len(busy) > 1 && !t.readsOnAfter(lastStop)
 	o := t.newOutcome(rows, t.describeStall)
 	o.Headline = fmt.Sprintf("Group %s: a consumer has committed nothing for %s", t.g.ID, say.Ago(now.Sub(since)))
 	o.Past = fmt.Sprintf("Group %s had a consumer that committed nothing", t.g.ID)
@@ -56,30 +63,34 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
-	lastStop := since // what is said of several holds only since the last of them stopped
-
-	for _, b := range busy {
-		lastStop = facts.Latest(lastStop, t.findStop(b))
-	}
 
 	for _, b := range busy[:min(len(busy), diagnose.MaxMembers)] {
 		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: hostOf(b.Member), State: "no commit for " + say.Ago(now.Sub(t.findStop(b)))})
 	}
 
 	if len(busy) > 1 {
-		o.Headline = fmt.Sprintf("Group %s: %d consumers have committed nothing for %s", t.g.ID, len(busy), say.Ago(now.Sub(lastStop)))
+		count := say.Count(len(busy))
+		if len(busy) < len(t.st.Members) {
+			count += " of " + say.Count(len(t.st.Members))
+		}
+
+		o.Headline = fmt.Sprintf("Group %s: %s consumers have committed nothing for %s", t.g.ID, count, say.Ago(now.Sub(lastStop)))
 		o.Past = fmt.Sprintf("Group %s had %d consumers that committed nothing", t.g.ID, len(busy))
 		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
 	}
 
 	rival := " I can't tell whether " + say.Fitting(len(busy), "it is", "they are") + " slow, hung or retrying."
-	if all {
+	if all && len(busy) == t.countOwners() {
 		for _, r := range rows {
 			lastStop = facts.Latest(lastStop, r.Still)
 		}
 
 		o.Headline = fmt.Sprintf("Group %s: no consumer has committed for %s", t.g.ID, say.Ago(now.Sub(lastStop)))
 		who := say.Fitting(len(busy)-1, "Both", "All "+say.Count(len(busy)))
+		if len(busy) < len(t.st.Members) {
+			who = "Its"
+		}
+
 		o.Summary = who + " consumers still heartbeat, so they may wait for a database or service. " + t.describeLag()
 	}
 
@@ -109,6 +120,22 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	}
 
 	return o
+}
+
+// readsOnAfter reports whether a partition is still read after others have stopped. One that keeps up may have no lag.
+func (t *table) readsOnAfter(stop time.Time) bool {
+	return slices.ContainsFunc(t.rows, func(r row) bool {
+		hasMoved := !r.StillLonger && r.Still.Sub(stop) > together
+		return r.stands.IsZero() && (r.waiting > 0 || hasMoved)
+	})
+}
+
+// countOwners counts the consumers that have a partition.
+func (t *table) countOwners() int {
+	if _, hasUnowned := t.rowsOf[""]; hasUnowned {
+		return len(t.rowsOf) - 1
+	}
+	return len(t.rowsOf)
 }
 
 // defaultPollLimit is max.poll.interval.ms in every library that has it.
