@@ -124,3 +124,11 @@ func TestKeysAnUnseenOutageHasATrueReasonForNoPage(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysAGreenCardSaysThatAPodIsStillAway(t *testing.T) {
+	threads := playThreads(t, newTroubledGroup(draw.Event{Kind: draw.OneDead, Member: 1, Lasts: 30 * minute}), byWatcher)
+
+	wantThreads(t, threads, 1)
+	threads[0].wantCard(20*minute, 40*minute, "🟢", "It recovered with 1 consumer fewer than before")
+	threads[0].wantUntouched(20 * minute)
+}
