@@ -91,3 +91,12 @@ func TestLeadersThatTradePlacesAreNoSharedAddress(t *testing.T) {
 		}
 	}
 }
+
+// 152 clients share 128 slots. Thirty of them are in groups that are moving back to a restarted coordinator.
+func TestAFullCacheIsNotSaidToHaveRoomInARoll(t *testing.T) {
+	cache := classifyRecording(t, "groups-move-in-a-roll", func(*diagnose.Evidence) {}).Primary()
+
+	if want := "All fetch session slots of broker 3 are taken"; cache.Headline != want {
+		t.Errorf("%q, want %q", cache.Headline, want)
+	}
+}

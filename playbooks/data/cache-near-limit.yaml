@@ -48,7 +48,7 @@ branches:
           + max.incremental.fetch.session.cache.slots={slots_needed}
         safety: change-broker
         remedy: raise max.incremental.fetch.session.cache.slots
-        avoid: {remedy: "restart-broker, restart-other-brokers", text: Don't restart brokers just for this., why: No client is affected yet.}
+        avoid: {remedy: "restart-broker, restart-other-brokers", text: Don't restart brokers just for this., why: The next planned restart is soon enough.}
 
   - id: unknown
     if: the cache is full, but you don't know how many sessions are in use

@@ -2,6 +2,7 @@ package sessions
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -33,7 +34,7 @@ func cacheNearLimitRule() facts.Rule {
 // describeNearLimit words a cache that is nearly or just full and has evicted nothing yet.
 func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome {
 	// The clients that were counted either account for the cache's fill, or only its sessions show it.
-	demandExplainsFill := cache.isDemandNearCapacity(broker.Facts.Limits)
+	demandExplainsFill := cache.isDemandNearCapacity(broker.Facts.Limits) && !mayMissMovingGroups(broker, cache)
 	used := cache.sessions
 	if demandExplainsFill {
 		used = float64(cache.demand.low)
@@ -90,4 +91,11 @@ func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 	}
 
 	return outcome
+}
+
+// mayMissMovingGroups reports whether every slot is taken by fewer clients than fit, just after a broker's restart.
+// No broker lists a group while its new coordinator loads it, so the count may be too low.
+func mayMissMovingGroups(broker *facts.Broker, cache cacheState) bool {
+	hasUncountedSessions := cache.sessions >= cache.capacity && float64(cache.demand.low) < cache.sessions
+	return hasUncountedSessions && slices.ContainsFunc(broker.Facts.Brokers, (*facts.Broker).Young)
 }
