@@ -47,6 +47,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		NextStep: r.NextStep, NextLook: r.NextLookSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
+		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut,
 	}
 
 	for _, f := range r.Findings {
@@ -62,22 +63,24 @@ func (r Report) MarshalJSON() ([]byte, error) {
 }
 
 type reportJSON struct {
-	Schema      int                      `json:"schema"`
-	At          time.Time                `json:"at"`
-	Target      targetJSON               `json:"target"`
-	Findings    []findingJSON            `json:"findings"`
-	RuledOut    []diagnose.RuledOut      `json:"ruled_out"`
-	BlindSpots  []blindJSON              `json:"blind_spots"`
-	NextStep    *Step                    `json:"next_step"`
-	NextLook    int                      `json:"next_look_seconds"`
-	NotJudged   []diagnose.Class         `json:"not_judged"`
-	Blast       diagnose.Blast           `json:"blast_radius"`
-	Partitions  []diagnose.PartitionLine `json:"partitions,omitempty"`
-	Health      []diagnose.Health        `json:"health,omitempty"`
-	HistoryFrom time.Time                `json:"history_from,omitzero"`
-	Survey      diagnose.Survey          `json:"survey,omitzero"`
-	Changes     *diagnose.ChangeReport   `json:"changes,omitempty"`
-	Bearing     []diagnose.Citation      `json:"bearing,omitempty"`
+	Schema          int                      `json:"schema"`
+	At              time.Time                `json:"at"`
+	Target          targetJSON               `json:"target"`
+	Findings        []findingJSON            `json:"findings"`
+	RuledOut        []diagnose.RuledOut      `json:"ruled_out"`
+	BlindSpots      []blindJSON              `json:"blind_spots"`
+	NextStep        *Step                    `json:"next_step"`
+	NextLook        int                      `json:"next_look_seconds"`
+	NotJudged       []diagnose.Class         `json:"not_judged"`
+	Blast           diagnose.Blast           `json:"blast_radius"`
+	Partitions      []diagnose.PartitionLine `json:"partitions,omitempty"`
+	MorePartitions  int                      `json:"more_partitions,omitempty"`
+	MoreStandingOut int                      `json:"more_standing_out,omitempty"`
+	Health          []diagnose.Health        `json:"health,omitempty"`
+	HistoryFrom     time.Time                `json:"history_from,omitzero"`
+	Survey          diagnose.Survey          `json:"survey,omitzero"`
+	Changes         *diagnose.ChangeReport   `json:"changes,omitempty"`
+	Bearing         []diagnose.Citation      `json:"bearing,omitempty"`
 
 	Observations []diagnose.Observation `json:"observations,omitempty"`
 	Topic        *diagnose.TopicSummary `json:"topic,omitempty"`
