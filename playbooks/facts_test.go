@@ -19,6 +19,7 @@ var readElsewhere = map[string]string{
 	"offsets":                   "its way back",
 	"first_joined_at":           "the trouble's onset",
 	"certain":                   "the order of findings",
+	"after_recovery":            "the same",
 	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])",
 	"consume_before_per_second": "the same",
 

@@ -99,7 +99,8 @@ func TestNobodyHasToKillAConsumerThatIsBack(t *testing.T) {
 
 	laterLoss := func(facts ...diagnose.Fact) *verdictScene {
 		c := groupVerdict(diagnose.PollInterval, diagnose.SessionTimeout).killed(3 * m)
-		c.state.Diagnosis.Findings[0].Facts = append(facts, diagnose.FactTime("dropped_at", c.lead().Course.Began))
+		facts = append(facts, diagnose.FactTime("dropped_at", c.lead().Course.Began))
+		c.state.Diagnosis.Findings[0].Facts = facts
 		return c
 	}
 
