@@ -74,7 +74,9 @@ func (t *table) listStuckReaders() []reader {
 		}
 
 		hasCommittingPeer := c.joined.Sub(lastProven) < together
-		c.isUntried = !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0 && !t.hasInheritedStall(*c) && !hasCommittingPeer
+		awaitsFirstCommit := !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0
+		c.isUntried = awaitsFirstCommit && !t.hasInheritedStall(*c) && !hasCommittingPeer
+
 		c.polled = facts.Latest(c.committed, c.joined)
 		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })

@@ -89,7 +89,8 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 			}
 
 			h.Elections = c.epochs.listElections(facts.Latest(from, c.compacted))
-			h.Baseline = h.Baseline || (err == nil && c.compacted.IsZero() && !h.RecordsCut && beginsGroup(h.Records))
+			hasAllRecords := err == nil && c.compacted.IsZero() && !h.RecordsCut
+			h.Baseline = h.Baseline || (hasAllRecords && beginsGroup(h.Records))
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
 
 			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer
