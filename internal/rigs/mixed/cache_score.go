@@ -8,6 +8,10 @@ import (
 	"strings"
 )
 
+// This file holds what Slack showed against the brokers' counters and the consumers' logs. Each Demand below is one
+// check. They read only colours, the word "Fixed" and the step that enlarges the cache, so any other false
+// sentence passes.
+
 const (
 	// wave is the age from which a session can be evicted.
 	wave Seconds = 120

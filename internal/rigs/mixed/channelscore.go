@@ -6,6 +6,10 @@ import (
 	"slices"
 )
 
+// This file scores a channel. Precision is the share of threads whose card names a group after its fault began.
+// Recall is the share of outages that get a card and a mention while they last. Detection counts from when a fault
+// is due, at its eviction or the end of its stall timeout, so it is negative for a card that came sooner.
+
 const (
 	watcherBar, alertBar, resetBar Seconds = 60, 180, 180
 	mostMessages                           = 4

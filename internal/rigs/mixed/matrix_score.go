@@ -11,6 +11,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
 )
 
+// This file scores the matrix. The truth is the injected fault, and a pair counts only if the client's and the
+// coordinator's logs confirm it. Only the leading finding is judged: it names the true trigger, lists it among its
+// alternatives, or is wrong. Where Kafka shows two triggers alike, listing the true one is the right answer.
+// TestMatrixReplay has the targets.
+
 var triggerOfClass = map[diagnose.Class]Trigger{
 	diagnose.SessionTimeout:     sessionTimeout,
 	diagnose.ClientUnreachable:  sessionTimeout,
@@ -43,6 +48,7 @@ type Verdict struct {
 	Diagnosis diagnose.Diagnosis
 }
 
+// statesCrash counts a process that is gone or replaced, even if its card lists other reasons.
 func statesCrash(f diagnose.Finding) bool {
 	if f.Class == diagnose.CrashLoop {
 		_, isCrashOrBlock := f.Fact("undecided_end")

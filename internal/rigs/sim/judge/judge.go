@@ -1,5 +1,3 @@
-// Package judge scores a Slack channel against the truth of a run, simulated or real. It imports nothing of the bot,
-// and reads a message as its reader would: its colour, its playbook's name, the groups that it names, and its figures and claims.
 package judge
 
 import (

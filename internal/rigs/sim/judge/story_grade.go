@@ -11,7 +11,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
 )
 
-// This file grades one answer about a cache. docs/maintainers/simulator.md has the definitions in words.
+// This file grades one answer about a cache. A right answer names the cause that matters, and for too small a cache
+// its step sets enough slots, unless the groups alone would fit. A wrong one states an untrue cause, is green during
+// a trouble, or has the wrong tense. Any other counts as "can't tell", also if it takes a full cache for thrashing.
 
 const (
 	classQuiet     class = "quiet"

@@ -1,5 +1,10 @@
 // Package live plays a drawn scenario in real time, with real brokers, consumers and kafka-oncall servers. It leaves
 // a folder of logs, from which it reads the truth for the simulator's judge. All times count from the draw's start.
+//
+// The truth comes from the consumers' reports, __consumer_offsets, and the libraries' and brokers' logs. Unlike in
+// production, work is a sleep, records are tiny, and a transaction has only offsets. The member that sends no
+// SyncGroup is made of raw requests. Neither library takes its partitions in turn, so a consumer that should do so
+// polls ahead and builds its own batches. As in the simulator, there are no broker metrics.
 package live
 
 import (
