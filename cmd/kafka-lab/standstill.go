@@ -91,7 +91,7 @@ the evidence is kept as cases that 'kafka-oncall replay --score' judges.`,
 	f.StringVar(&record, "record", "", "folder for the evidence of each group, as cases")
 	f.Uint64Var(&seed, "seed", 1, "draws rates, partitions, members, commit intervals and clients")
 	f.IntVar(&groups, "groups", lab.StandForms(), "number of groups; the default plays each form once")
-	f.StringVar(&form, "form", "", "play this form only, for example poison (all are in docs/maintainers/lab.md)")
+	f.StringVar(&form, "form", "", "play this form only, for example poison (all are in lab/standstill.go)")
 	f.BoolVar(&consumer, "consumer-protocol", true, "let half of the groups use the consumer protocol (Kafka 4)")
 	f.DurationVar(&healthy, "healthy", 90*time.Second, "time before the fault")
 	f.DurationVar(&after, "after", 4*time.Minute, "time from the fault to the first question")

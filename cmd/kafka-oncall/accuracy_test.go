@@ -339,7 +339,7 @@ The lab draws timeouts, clients, members, neighbours, scrape intervals and missi
 A batch is scored as a whole, and counts as unseen until a single run of it is inspected.
 
 %s
-The recordings are too large to keep. Their totals, also by class, are in [draws](draws); [lab.md](../../../docs/maintainers/lab.md#draws) says how to play a batch.
+The recordings are too large to keep. Their totals, also by class, are in [draws](draws); [testing.md](../../../docs/maintainers/testing.md#random-settings) says how to play a batch.
 
 ## The corpus
 

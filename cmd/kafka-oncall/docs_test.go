@@ -20,7 +20,8 @@ func pages(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	out := map[string]string{}
-	for _, f := range append(files, readme, "../../CONTRIBUTING.md", "../../docs/maintainers/specification.md") {
+	files = append(files, readme, "../../CONTRIBUTING.md", "../../docs/maintainers/changing.md", "../../docs/maintainers/specification.md")
+	for _, f := range files {
 		data, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)

@@ -24,7 +24,7 @@ var (
 // testedSeeds is how many drawn stories are played without -stories.
 const testedSeeds = 3
 
-// docs/maintainers/simulator.md says how to use it.
+// docs/maintainers/testing.md says how to use it.
 func TestSimulatorStories(t *testing.T) {
 	if *storiesFlag != "" {
 		scoreStories(t, chooseStories(t, *storiesFlag))

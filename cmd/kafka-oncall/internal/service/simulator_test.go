@@ -32,7 +32,7 @@ type seedResult struct {
 	bot, plain judge.Verdict
 }
 
-// docs/maintainers/simulator.md says how to use it.
+// docs/maintainers/testing.md says how to use it.
 func TestSimulator(t *testing.T) {
 	if *seedsFlag == "" {
 		playFixedSet(t)

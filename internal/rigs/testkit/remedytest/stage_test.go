@@ -1,6 +1,6 @@
 //go:build lab
 
-// Package remedytest carries out the playbooks' changing steps on a real broker; see docs/maintainers/lab.md.
+// Package remedytest carries out the playbooks' changing steps on a real broker; see docs/maintainers/testing.md.
 package remedytest
 
 import (
