@@ -147,7 +147,8 @@ func (m Mapping) findConflict(alert parsedAlert, cluster candidate) string {
 }
 
 // rulesOutCluster reports whether a label, whose value the cluster isn't known to have, shows that an alert is about
-// another cluster.
+// another cluster. An alert on `up` for an unknown job, such as kafka-metrics, may seem to be another cluster's
+// until labels.clusters maps that job.
 func (m Mapping) rulesOutCluster(alert parsedAlert, label string, cluster candidate) bool {
 	isInSelector := cluster.brokerSelector()[label] != nil
 	hasOtherValue := isInSelector || len(cluster.Labels[label]) > 0

@@ -173,5 +173,6 @@ func (p *People) Zone(ctx context.Context, user string) (*time.Location, error) 
 	}
 
 	// By its offset, since the program may run where no names of zones are installed.
+	// A span before a change of daylight saving time is therefore an hour off.
 	return time.FixedZone("", u.TZOffset), nil
 }

@@ -26,6 +26,7 @@ type Spell struct {
 
 // maxEpisodes bounds the table to 200 MB at the very most, see TestALedgerIsSmall. The newest
 // are kept.
+// 2,000 groups take about 15 MB if 280 deploy daily and 20 keep rebalancing, and 150 MB if all keep rebalancing.
 const maxEpisodes = 200_000
 
 const episodeColumns = "SELECT cluster, group_id, began, ended, broker, topic, body FROM spell WHERE "

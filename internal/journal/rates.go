@@ -194,6 +194,7 @@ func (m *meter) keepLast(n int) {
 }
 
 // findStep returns the change if each of the last minutes is far above or below those before.
+// So neither a burst nor a slow climb is a change, and a step is recorded only some minutes after it.
 func (m *meter) findStep(a diagnose.Aspect, of diagnose.Entity) []diagnose.Change {
 	mixed := len(m.Rates) - minutesAfter - 1
 	if mixed < minutesBefore {

@@ -132,6 +132,7 @@ func hasMembers(g *diagnose.Group) bool {
 
 // outlivesItsMembers says that commits have gone on since the last member left, as when a job has taken over a
 // service's group, or a standby is synced again after a drill.
+// A few commits may be resets by a tool, so until there are more, such a reader is mistaken for a plain consumer.
 func outlivesItsMembers(g *diagnose.Group) bool {
 	const moreThanResets = 5
 	last, recorded := history.LastRecord(g)

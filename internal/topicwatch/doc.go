@@ -13,4 +13,7 @@
 //  8. A fall is reported once writes have been under a quarter for 10 minutes, if yesterday is known and neither it nor last week had the like.
 //     Kafka is asked about no fall before that.
 //  9. The report ends when writes are back at half their old level, or after [NewLevelAfter].
+//
+// It knows no holidays, so a holiday's silence is reported. A restart forgets last week's pauses: with under a week
+// of retention, a weekly pause is then reported again.
 package topicwatch

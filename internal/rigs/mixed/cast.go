@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Both are defaults: the least patience of docs/maintainers/specification.md, and session.timeout.ms.
+// Both are defaults: the shortest stall timeout of docs/maintainers/specification.md, and session.timeout.ms.
 const leastPatience, defaultSession Seconds = 120, 45
 
 // databaseGroups hang at once.
