@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -34,6 +33,24 @@ func rankFindings(all []diagnose.Finding) []diagnose.Finding {
 
 	rankCaches(all)
 	return all
+}
+
+// sortAmong lets the findings that take part trade places, while all others keep theirs.
+func sortAmong(all []diagnose.Finding, takesPart func(diagnose.Finding) bool, compare func(a, b diagnose.Finding) int) {
+	var places []int
+	var picked []diagnose.Finding
+	for i, f := range all {
+		if takesPart(f) {
+			places = append(places, i)
+			picked = append(picked, f)
+		}
+	}
+
+	slices.SortStableFunc(picked, compare)
+
+	for i, place := range places {
+		all[place] = picked[i]
+	}
 }
 
 // relevance is the first key of the order.
@@ -122,24 +139,18 @@ func countCitedPaths(f diagnose.Finding) int {
 	return len(seen)
 }
 
-// leadsOnSubject reports whether a goes before b on the same subject: a new undecided loss or pause before an eviction
-// that is over, then several members lost alike before a single one, then what came later or lasts before an eviction
-// that is over, then a confirmed finding, then a cause before the losses that its rule Precedes.
+// leadsOnSubject reports whether a goes before b on the same subject: later trouble before an eviction that is over,
+// then several members lost alike before a single one, then a confirmed finding, then a cause before the losses that
+// its rule Precedes.
 func leadsOnSubject(a, b diagnose.Finding) bool {
-	if lostAfterEviction(a, b) || lostAfterEviction(b, a) {
-		return lostAfterEviction(a, b)
+	if supersedesEviction(a, b) || supersedesEviction(b, a) {
+		return supersedesEviction(a, b)
 	}
 	if relevanceOf(a) != relevanceOf(b) {
 		return false
 	}
-	if pausedAfterEviction(a, b) || pausedAfterEviction(b, a) {
-		return pausedAfterEviction(a, b)
-	}
-	if a, b := countEvicted(a), countEvicted(b); min(a, b) == 1 && a != b {
-		return a > b
-	}
-	if outlastsEviction(a, b) || outlastsEviction(b, a) {
-		return outlastsEviction(a, b)
+	if outnumbersSingleLoss(a, b) || outnumbersSingleLoss(b, a) {
+		return outnumbersSingleLoss(a, b)
 	}
 
 	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
@@ -148,35 +159,4 @@ func leadsOnSubject(a, b diagnose.Finding) bool {
 
 	effects := findRule(a.Class).Precedes
 	return effects != "" && b.Family == effects && b.Class != a.Class
-}
-
-// outlastsEviction reports whether a finding is as urgent as an eviction that is over, and holds the group back or
-// is a later loss. It is a cause of its own, as the eviction's effects were dropped before.
-func outlastsEviction(f, eviction diagnose.Finding) bool {
-	end, over := findEvictionEnd(eviction)
-	holdsBack := f.Family == diagnose.FamilyStandstill || f.Class == diagnose.LagStableGroup
-	cameLater := f.Family == diagnose.FamilyEvictionTrigger && f.Dropout().At.Sub(end) > separateLosses
-	return over && (holdsBack || cameLater) && f.Urgency == eviction.Urgency
-}
-
-const (
-	// separateLosses is how long after a member's return another loss is no part of its eviction.
-	separateLosses = 2 * time.Minute
-	// evictionInRates is how long the pause of an eviction shows in a group's rates.
-	evictionInRates = 5 * time.Minute
-)
-
-// findEvictionEnd returns when an evicted member came back, and whether it is back for good.
-func findEvictionEnd(f diagnose.Finding) (end time.Time, over bool) {
-	away, isBack := f.Fact("return_seconds")
-	loss := f.Dropout()
-	return loss.At.Add(time.Duration(away.Number) * time.Second), f.Family == diagnose.FamilyEvictionTrigger && isBack && loss.Period == 0
-}
-
-// countEvicted is the number of members that an eviction trigger took out, 0 for other findings.
-func countEvicted(f diagnose.Finding) float64 {
-	if n, ok := f.Fact("lost_members"); ok && f.Family == diagnose.FamilyEvictionTrigger {
-		return n.Number
-	}
-	return 0
 }

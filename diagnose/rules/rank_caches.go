@@ -12,16 +12,7 @@ import (
 // rankCaches lets the findings on fetch sessions trade places, while all others keep theirs. What goes on comes first,
 // then the surer, then the larger.
 func rankCaches(all []diagnose.Finding) {
-	var places []int
-	var caches []diagnose.Finding
-	for i, f := range all {
-		if isAboutFetchSessions(f) {
-			places = append(places, i)
-			caches = append(caches, f)
-		}
-	}
-
-	slices.SortStableFunc(caches, func(a, b diagnose.Finding) int {
+	sortAmong(all, isAboutFetchSessions, func(a, b diagnose.Finding) int {
 		order := cmp.Or(
 			cmp.Compare(relevanceOf(a), relevanceOf(b)),
 			cmp.Compare(tierOf(a), tierOf(b)),
@@ -34,10 +25,6 @@ func rankCaches(all []diagnose.Finding) {
 
 		return cmp.Or(cmp.Compare(doubtOf(a), doubtOf(b)), cmp.Compare(sizeOf(b), sizeOf(a)))
 	})
-
-	for i, place := range places {
-		all[place] = caches[i]
-	}
 }
 
 func isAboutFetchSessions(f diagnose.Finding) bool {

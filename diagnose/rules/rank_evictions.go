@@ -7,21 +7,23 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+const (
+	// separateLosses is how long after a member's return another loss is no part of its eviction.
+	separateLosses = 2 * time.Minute
+	// evictionInRates is how long the pause of an eviction shows in a group's rates.
+	evictionInRates = 5 * time.Minute
+)
+
 // rankEvictedGroups lets the evictions that can wait for working hours trade places across groups, while all other
 // findings keep theirs. A group whose members are back goes behind the others, and behind one that recovered later.
 func rankEvictedGroups(all []diagnose.Finding) {
-	var places []int
-	var evictions []diagnose.Finding
 	goesOn := map[string]bool{}
 	recovered := map[string]time.Time{}
 
-	for i, f := range all {
-		if f.Family != diagnose.FamilyEvictionTrigger || f.Urgency != diagnose.Today || relevanceOf(f) != answersQuestion {
+	for _, f := range all {
+		if !isEvictionForToday(f) {
 			continue
 		}
-
-		places = append(places, i)
-		evictions = append(evictions, f)
 
 		switch end, isOver := findEvictionEnd(f); {
 		case !isOver:
@@ -31,7 +33,7 @@ func rankEvictedGroups(all []diagnose.Finding) {
 		}
 	}
 
-	slices.SortStableFunc(evictions, func(a, b diagnose.Finding) int {
+	sortAmong(all, isEvictionForToday, func(a, b diagnose.Finding) int {
 		switch {
 		case goesOn[a.Subject] && goesOn[b.Subject]:
 			return 0
@@ -43,40 +45,78 @@ func rankEvictedGroups(all []diagnose.Finding) {
 
 		return recovered[b.Subject].Compare(recovered[a.Subject])
 	})
-
-	for i, place := range places {
-		all[place] = evictions[i]
-	}
 }
 
-// lostAfterEviction reports whether an undecided loss came after an eviction that is over, and is at least as urgent.
-func lostAfterEviction(f, eviction diagnose.Finding) bool {
-	_, isOver := findEvictionEnd(eviction)
-	_, cameLater := f.Fact("after_recovery")
-
-	return isOver && cameLater && !eviction.Urgency.Exceeds(f.Urgency)
+func isEvictionForToday(f diagnose.Finding) bool {
+	return f.Family == diagnose.FamilyEvictionTrigger && f.Urgency == diagnose.Today && relevanceOf(f) == answersQuestion
 }
 
-// pausedAfterEviction reports whether a finding's member fell silent only after an equally urgent eviction was over,
-// and wasn't restarted to fix that: it lived through its silence, or it came back on a host that the eviction spared.
-func pausedAfterEviction(f, eviction diagnose.Finding) bool {
+// supersedesEviction reports whether a finding is later trouble than an eviction that is over, and so leads. It is a
+// cause of its own, as the eviction's effects were dropped before.
+func supersedesEviction(f, eviction diagnose.Finding) bool {
 	end, isOver := findEvictionEnd(eviction)
-	if !isOver || f.Family != diagnose.FamilyEvictionTrigger || f.Urgency != eviction.Urgency {
+	if !isOver {
 		return false
 	}
 
-	silence, isMeasured := f.Fact("delta_seconds")
-	fellSilent := f.Dropout().At.Add(-time.Duration(silence.Number) * time.Second)
+	_, isLaterUndecidedLoss := f.Fact("after_recovery")
 
-	sameProcess, _ := f.Fact("same_process")
-	_, isBack := findEvictionEnd(f)
-	isNoFix := sameProcess.Text == "yes" || (isBack && !shareHost(f.Scope, eviction.Scope))
+	switch {
+	case isLaterUndecidedLoss:
+		return !eviction.Urgency.Exceeds(f.Urgency)
+	case f.Urgency != eviction.Urgency, relevanceOf(f) != relevanceOf(eviction):
+		return false
+	case f.Family == diagnose.FamilyStandstill, f.Class == diagnose.LagStableGroup: // it still holds the group back
+		return true
+	case f.Family != diagnose.FamilyEvictionTrigger:
+		return false
+	case fellSilentAfter(f, end) && !mayBeRestartToFix(f, eviction):
+		return true
+	default:
+		return f.Dropout().At.Sub(end) > separateLosses && !outnumbersSingleLoss(eviction, f)
+	}
+}
 
-	return isMeasured && fellSilent.After(end) && isNoFix
+// fellSilentAfter reports whether a lost member is known to have committed after a moment.
+func fellSilentAfter(loss diagnose.Finding, moment time.Time) bool {
+	silence, isMeasured := loss.Fact("delta_seconds")
+	fellSilent := loss.Dropout().At.Add(-time.Duration(silence.Number) * time.Second)
+
+	return isMeasured && fellSilent.After(moment)
+}
+
+// mayBeRestartToFix reports whether a lost member may have been restarted to fix an eviction. It wasn't if it lived
+// through its silence, or came back on a host that the eviction spared.
+func mayBeRestartToFix(loss, eviction diagnose.Finding) bool {
+	sameProcess, _ := loss.Fact("same_process")
+	_, isBack := findEvictionEnd(loss)
+	isBackOnSparedHost := isBack && !shareHost(loss.Scope, eviction.Scope)
+
+	return sameProcess.Text != "yes" && !isBackOnSparedHost
 }
 
 func shareHost(a, b diagnose.Scope) bool {
 	return slices.ContainsFunc(a.Members, func(member diagnose.ScopeMember) bool {
 		return slices.ContainsFunc(b.Members, func(other diagnose.ScopeMember) bool { return other.Host == member.Host })
 	})
+}
+
+// findEvictionEnd returns when an evicted member came back, and whether it is back for good.
+func findEvictionEnd(f diagnose.Finding) (end time.Time, over bool) {
+	away, isBack := f.Fact("return_seconds")
+	loss := f.Dropout()
+	return loss.At.Add(time.Duration(away.Number) * time.Second), f.Family == diagnose.FamilyEvictionTrigger && isBack && loss.Period == 0
+}
+
+// countEvicted is the number of members that an eviction trigger took out, 0 for other findings.
+func countEvicted(f diagnose.Finding) float64 {
+	if n, ok := f.Fact("lost_members"); ok && f.Family == diagnose.FamilyEvictionTrigger {
+		return n.Number
+	}
+	return 0
+}
+
+// outnumbersSingleLoss reports whether a took out several members, and b only one.
+func outnumbersSingleLoss(a, b diagnose.Finding) bool {
+	return countEvicted(a) > 1 && countEvicted(b) == 1
 }
