@@ -34,6 +34,15 @@ func TestABadReleaseIsRolledBackFirst(t *testing.T) {
 	}
 }
 
+// The new consumers came at 11:34, and slowed down at 11:38.
+func TestARollbackDatesTheReleaseAndNotTheTrouble(t *testing.T) {
+	first := defaultSet(t).Steps(diagnoseRecording(t, "slow-minutes-after-deploy"))[0]
+
+	if want := "The trouble began after the new consumers came at about 11:34"; !strings.Contains(first.Text, want) {
+		t.Errorf("got %q, want %q", first.Text, want)
+	}
+}
+
 // A new pod came as these began, and an older one is evicted just as often.
 func TestOneNewPodAmongOthersThatFailIsNoRelease(t *testing.T) {
 	for _, name := range []string{"slow-restore", "late-rejoin"} {

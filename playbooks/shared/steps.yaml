@@ -78,7 +78,7 @@ readers:
 changes:
   release:
     title: If this was a release, roll it back
-    tells: The trouble began as the new consumers came, at about {time}.
+    tells: The trouble began after the new consumers came at about {time}.
     text: I can't tell a release from a restart that brings the same version.
   lost-topic:
     title: Find out whether topic {item} was deleted

@@ -253,7 +253,7 @@ var (
 	// way the lag goes, and whether a step has helped. The size of a figure and a date choose none.
 	picksStep = regexp.MustCompile(`(?i)consumers?\b|members?\b|commit|stuck|timeout|poll|is catching up|falling behind|keeps? up|^That |Fixed: `)
 	// tellsChange is a change that came before the trouble. It picks the step only where that step takes the change back.
-	tellsChange  = regexp.MustCompile(`Just before|^(?:At|From) about |^Between |began as the new consumers came`)
+	tellsChange  = regexp.MustCompile(`Just before|^(?:At|From) about |^Between |began (?:as|after) the new consumers came`)
 	undoesChange = regexp.MustCompile(`(?i)roll(ing)? (it |that |the deploy )?back|undo`)
 )
 

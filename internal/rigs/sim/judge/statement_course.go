@@ -29,7 +29,7 @@ var changeClaims = []claim{
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?(?:[Aa]t about) {T} broker {N} (left|joined)`, statement.isChangeOfBroker),
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?[Bb]etween {T} and {T} topic \S+ went from {N} to {N} writes`, statement.isChangeOfWrites),
 	newClaim(`Just before.* (?:appeared|was created|first seen)`, func(statement) bool { return false }), // all groups and topics are older than the bot
-	newClaim(`began as the new consumers came, at about {T}`, statement.isChangeOfMembers),
+	newClaim(`began (?:as|after) the new consumers came,? at about {T}`, statement.isChangeOfMembers),
 }
 
 var postmortemClaims = []claim{
