@@ -50,6 +50,31 @@ func TestRepeatedPollTimeoutsAreNoCrashes(t *testing.T) {
 	}
 }
 
+// A consumer had nothing to read for 13 minutes. It was killed, and dropped 72 s after records came. Its limit is 300 s.
+func TestIdleTimeIsNoSignOfAPollTimeout(t *testing.T) {
+	for name, want := range map[string]diagnose.Class{
+		"killed-after-idling":       diagnose.Undecided,
+		"killed-after-idling-later": diagnose.ProcessGone,
+	} {
+		lead := classifyRecording(t, name, func(*diagnose.Evidence) {}).Primary()
+		if pollCheck, _ := lead.Fact("poll_timeout_open"); lead.Class != want || pollCheck.Text != "yes" {
+			t.Errorf("%s: got %s (%s), want %s with a check of the log", name, lead.Class, lead.Headline, want)
+		}
+	}
+}
+
+// KIP-848 consumers exceeded a poll limit of 40 s, beside the broker's session timeout of 45 s.
+func TestASilenceThatFitsBothTimersNamesNeither(t *testing.T) {
+	lead := classifyRecording(t, "poll-limit-near-session", func(*diagnose.Evidence) {}).Primary()
+
+	if want := "Group search lost 90 consumers; I can't tell which timeout expired"; lead.Headline != want {
+		t.Errorf("got %q, want %q", lead.Headline, want)
+	}
+	if pollCheck, _ := lead.Fact("poll_timeout_open"); pollCheck.Text != "yes" {
+		t.Error("no step checks the log for a poll timeout")
+	}
+}
+
 func TestATopicIsNotQuietWhileItsReaderRests(t *testing.T) {
 	if f := classifyRecording(t, "topic-of-stalled-group", func(*diagnose.Evidence) {}).Primary(); f.Class != diagnose.Undecided || f.Subject != "group hung" {
 		t.Errorf("%s of %s: %s", f.Class, f.Subject, f.Headline)

@@ -100,7 +100,11 @@ var timingClues = []clue{
 	},
 	{
 		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on",
-		seen: func(l *loss) bool { return l.outlivedSession() && (!l.history.noisyLeaves || !l.blockedRebalance()) },
+		seen: func(l *loss) bool {
+			mayBeRebalanceTimeout := l.history.noisyLeaves && l.blockedRebalance()
+
+			return l.outlivedSession() && !mayBeRebalanceTimeout && !l.passedPollLimitOnlyByIdling()
+		},
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{

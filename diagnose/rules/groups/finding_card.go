@@ -56,6 +56,8 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 	returnedLater := l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second
 
 	switch {
+	case l.fitsBothTimers():
+		outcome.Headline += "; I can't tell which timeout expired"
 	case l.missedHeartbeats():
 		outcome.Past += ": " + l.describeExpiry()
 		outcome.Headline = outcome.Past

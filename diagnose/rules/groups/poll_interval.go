@@ -104,6 +104,14 @@ func (l *loss) gotRecordsTooLateForPollLimit() bool {
 	return l.droppedBy.Sub(l.silence.waitedSince) < l.rebalanceTimeout()-exactWithin
 }
 
+// passedPollLimitOnlyByIdling reports whether no batch can have taken the member a max.poll.interval.ms: its new records
+// came too late for that, and one that began with its last commit would have put it out sooner.
+func (l *loss) passedPollLimitOnlyByIdling() bool {
+	outlastedLastBatch := l.silence.known && l.droppedAfter.Sub(l.silence.lastCommit) > l.longestSilenceAtPollLimit()
+
+	return outlastedLastBatch && l.gotRecordsTooLateForPollLimit()
+}
+
 // leavesAtPollLimit reports whether the member may have a max.poll.interval.ms, and would leave when that runs out.
 // A static member only stops its heartbeats.
 func (l *loss) leavesAtPollLimit() bool { return !l.lacksPollLimit() && !l.isStatic() }
@@ -272,7 +280,7 @@ func (l *loss) mayHaveLeftAtPollLimit() bool {
 // mayStillBeInBatch reports whether the member may have left at its poll limit. It then stays away until its batch
 // ends, however long that takes, so its absence is no sign that it died.
 func (l *loss) mayStillBeInBatch() bool {
-	if !l.hasBusySilence() {
+	if !l.hasBusySilence() || l.passedPollLimitOnlyByIdling() {
 		return false
 	}
 

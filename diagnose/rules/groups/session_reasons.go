@@ -127,6 +127,19 @@ func (l *loss) missedHeartbeats() bool {
 	return best.timer == sessionTimer && !l.mayHaveOtherTimer(best.fit)
 }
 
+// fitsBothTimers reports whether the member is taken for dead, although its silence fits a poll timeout too. That it
+// stays away or is restarted doesn't part the two, as the same goes for a consumer that hangs.
+func (l *loss) fitsBothTimers() bool {
+	isPollTimeoutOpen := l.declaredPollLimit() > 0 && l.decision.assessmentOf(diagnose.PollInterval).fit >= possible
+	if !l.decision.is(diagnose.ProcessGone) || !isPollTimeoutOpen || !l.hasBusySilence() {
+		return false
+	}
+
+	isLongEnough := !l.tooSoonAfterCommitForPollLimit() && !l.gotRecordsTooLateForPollLimit()
+
+	return isLongEnough && l.silence.shortest <= l.longestSilenceAtPollLimit()
+}
+
 // describeExpiry ends a headline about a session that ran out for an unknown reason.
 func (l *loss) describeExpiry() string {
 	if l.mayHaveOtherTimer(unlikely) {
