@@ -38,7 +38,7 @@ func TestABadReleaseIsRolledBackFirst(t *testing.T) {
 func TestARollbackDatesTheReleaseAndNotTheTrouble(t *testing.T) {
 	first := defaultSet(t).Steps(diagnoseRecording(t, "slow-minutes-after-deploy"))[0]
 
-	if want := "The trouble began after the new consumers came at about 11:34"; !strings.Contains(first.Text, want) {
+	if want := "The trouble began after the new consumers came at about 2027-01-02T11:34:50Z."; !strings.Contains(first.Text, want) {
 		t.Errorf("got %q, want %q", first.Text, want)
 	}
 }
