@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -97,9 +98,7 @@ func hasRegainedMembers(diagnosis diagnose.Diagnosis, group string) bool {
 	})
 
 	hasLastingTrouble := slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
-		_, isBack := f.Fact("return_seconds")
-		isOver := f.Family == diagnose.FamilyEvictionTrigger && isBack && f.Dropout().Period == 0
-		return f.Subject == group && needsAttention(f.Urgency) && !isOver
+		return f.Subject == group && needsAttention(f.Urgency) && !eviction.IsOver(f)
 	})
 
 	return isWell && !hasLastingTrouble

@@ -1,0 +1,23 @@
+// Package eviction says when a lost member is back for good, so that all who read a finding agree on it.
+package eviction
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// FindReturn returns when the last of a finding's lost members came back, and whether that is for good. It isn't while
+// one is away, or in a loop.
+func FindReturn(finding diagnose.Finding) (at time.Time, isLasting bool) {
+	dropout := finding.Dropout()
+	absence, isBack := finding.Fact("return_seconds")
+
+	return dropout.At.Add(time.Duration(absence.Number) * time.Second), isBack && dropout.Period == 0
+}
+
+// IsOver reports whether a finding is an eviction whose members are back for good.
+func IsOver(finding diagnose.Finding) bool {
+	_, isLasting := FindReturn(finding)
+	return isLasting && finding.Family == diagnose.FamilyEvictionTrigger
+}
