@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
@@ -53,8 +54,9 @@ func (m *move) showsRestart(standing Standing, course Course) bool {
 		return false
 	}
 
-	if course.Stopped.IsZero() { // the card takes minutes to confirm that nothing hangs any more
-		recovered = cmp.Or(findLastingReturn(state.cause()), recovered)
+	returned, isLasting := eviction.FindReturn(state.cause())
+	if isLasting && course.Stopped.IsZero() { // the card takes minutes to confirm that nothing hangs any more
+		recovered = returned
 	}
 
 	isDeploy := standing.LostInDeploy || standing.Class == diagnose.RollingDeploy
@@ -85,18 +87,6 @@ func (s Standing) wasLostInDeploy(diagnosis diagnose.Diagnosis) bool {
 	return slices.ContainsFunc(changes, func(change diagnose.Change) bool {
 		return change.Of == journal.Group(s.Subject.Name) && journal.IsDeploy(change)
 	})
-}
-
-// findLastingReturn returns when the last of a finding's lost members came back. It is zero while one is away, and in a
-// loop.
-func findLastingReturn(finding diagnose.Finding) time.Time {
-	dropout := finding.Dropout()
-	absence, isBack := finding.Fact("return_seconds")
-	if !isBack || dropout.Period > 0 {
-		return time.Time{}
-	}
-
-	return dropout.At.Add(time.Duration(absence.Number) * time.Second)
 }
 
 // accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a
@@ -301,7 +291,11 @@ func (s Standing) CatchUpBy() time.Time {
 
 // needsOwnSteps reports whether a consequence has become trouble that the steps of the card's cause don't fix.
 func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
+	staysEmpty := finding.Class == diagnose.GroupWithoutMembers && finding.Confidence == diagnose.Confirmed
+
 	switch {
+	case staysEmpty && standing.wasEmptiedAfter(cause):
+		return true
 	case standing.State != diagnose.Unwell, standing.isLooping():
 		return false
 	case !finding.Class.Decides(), cause.Class.IsSameCause(finding.Class):

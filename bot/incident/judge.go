@@ -222,6 +222,8 @@ func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing)
 // judgeOpen puts the latest diagnosis on an open card, unless it shows only a consequence of the card's cause, its
 // remedy, its recovery or a gap in the evidence. The urgency is always that of the lead's standing.
 func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
+	diagnosis = leadWithLastDeath(diagnosis, standing)
+
 	state := &m.state
 	cause := state.cause()
 	finding := diagnosis.Primary()

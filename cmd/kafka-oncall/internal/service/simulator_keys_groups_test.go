@@ -132,3 +132,13 @@ func TestKeysAGreenCardSaysThatAPodIsStillAway(t *testing.T) {
 	threads[0].wantCard(20*minute, 40*minute, "🟢", "It recovered with 1 consumer fewer than before")
 	threads[0].wantUntouched(20 * minute)
 }
+
+func TestKeysConsumersThatDieAfterEvictionsGetTheirOwnSteps(t *testing.T) {
+	// The diagnosis sees only an empty group.
+	threads := playThreads(t, draw.New(9915).WithResponders().Keep("search17"), byWatcher)
+	findOnlyThread(t, threads, "has no consumers").wantCard(80*minute-troubleAt, 90*minute-troubleAt, "🔴", "group without members")
+
+	// It sees the deaths, and ranks the earlier loop above them.
+	threads = playThreads(t, draw.New(9916).WithResponders().Keep("search01"), byAlerts)
+	threads[0].wantCard(107*minute-troubleAt, 110*minute-troubleAt, "🔴", "process gone")
+}
