@@ -60,6 +60,14 @@ func TestFirstReasonThatFitsDecidesAMention(t *testing.T) {
 	}
 	row("its next run begins", "may_be_a_job", func(c sketch) { runs(c); c.Mention.Reason = QuietMayBeJob })
 	row("that run stops", fresh, func(c sketch) { runs(c); c.Mention.Reason, c.g().Course.Halt.Moves = QuietMayBeJob, 0 })
+	catchesUp := func(c sketch) {
+		c.Mention.Reason = QuietMayBeJob
+		c.g().Traits = Traits{Members: 2}
+		c.g().Sign.Kind = diagnose.SignBehind
+	}
+	row("that run has yet to commit", "may_be_a_job", func(c sketch) { catchesUp(c); c.g().Course.Halt.Kind = diagnose.SignUnread })
+	row("it has read half at once", "may_be_a_job", func(c sketch) { catchesUp(c); c.g().Course.Resumed = c.g().At })
+	row("it doesn't catch up", fresh, func(c sketch) { catchesUp(c); c.g().Course.Resumed = at(-6 * m) })
 	row("a job beside mild trouble", "may_be_a_job", func(c sketch) { c.addGroup("b").Urgency = diagnose.Today })
 	row("a job beside an outage", fresh, func(c sketch) { c.addGroup("b") })
 	row("nothing was measured", fresh, func(c sketch) { c.Standings = nil })

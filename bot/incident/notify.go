@@ -186,7 +186,18 @@ func (m *move) mayBeJob(troubled ailing) bool {
 	wasEmptyAtStart := standing.Sign.Kind == diagnose.SignUnread && standing.Sign.Since.Before(m.policy.FirstStart)
 	isAlerted := state.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && state.isAlertOn(alert, troubled) })
 
-	return hasClosedNormally && wasEmptyAtStart && !isAlerted
+	looksLikeJob := (hasClosedNormally && wasEmptyAtStart) || (wasSuspected && standing.isStartingUp())
+
+	return looksLikeJob && !isAlerted
+}
+
+// isStartingUp reports whether a group that was empty has consumers again, which have neither failed nor had the time
+// to catch up.
+func (s Standing) isStartingUp() bool {
+	isRunning := s.Traits.Members > 0 && !s.HasStopped() && !s.isLooping()
+	isEarly := s.Course.Halt.isActive() || s.At.Sub(s.Course.Resumed) < catchUpWindow
+
+	return isRunning && isEarly
 }
 
 // isInhibited reports whether Alertmanager inhibits the card's alerts. That mutes the outages that the card had when

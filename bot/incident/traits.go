@@ -167,7 +167,8 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 			pausedBefore := time.Duration(unread.EmptyBeforeSeconds)*time.Second >= unread.Left.Sub(unread.Joined)
 
 			// An eviction comes a session timeout after the last commit, at the earliest.
-			committedUntilLeaving := unread.Left.Sub(unread.LastCommit) < traits.sessionTimeout()*2/3
+			left := earliest(unread.Left, findStaticLeave(past.Membership))
+			committedUntilLeaving := left.Sub(unread.LastCommit) < traits.sessionTimeout()*2/3
 
 			return unread.Group == group.ID && committedUntilLeaving && !pausedBefore
 		}
@@ -175,6 +176,22 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 	}
 
 	return traits
+}
+
+// findStaticLeave returns when the member that went last said that it leaves, if that is a static KIP-848 member. Its
+// group lists it for another session timeout. For any other member it is zero.
+func findStaticLeave(membership timeline.Membership) time.Time {
+	departures := membership.OnlyRecorded().ListDepartures()
+	if len(departures) == 0 {
+		return time.Time{}
+	}
+
+	member := departures[len(departures)-1].Member
+	if member.Epoch != diagnose.EpochLeftForNow {
+		return time.Time{}
+	}
+
+	return member.StateAt
 }
 
 func (t *Traits) readTimeline(past *timeline.Timeline) {
