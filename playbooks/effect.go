@@ -29,7 +29,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 		st, _ = b.findStep(id)
 	}
 	if st.def == nil {
-		st, _ = s.findPollTimeoutStep(id)
+		st, _ = s.findStepAfterAnswer(id)
 	}
 
 	changesSetting := id == changeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))

@@ -82,6 +82,8 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 	}
 
 	steps := book.fillSteps(diagnosis, situation)
+	s.replaceProcessCheck(steps, diagnosis, situation)
+
 	readerStep, hasReaderStep := book.findReaderStep(diagnosis)
 	if hasReaderStep {
 		steps = slices.Insert(steps, 0, readerStep)

@@ -100,9 +100,9 @@ func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situa
 	return steps
 }
 
-// findPollTimeoutStep returns a step that another class may have offered after a Yes.
-func (s *Set) findPollTimeoutStep(id string) (step, bool) {
-	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
+// findStepAfterAnswer returns a step that another class may have offered after an answer.
+func (s *Set) findStepAfterAnswer(id string) (step, bool) {
+	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.SessionTimeout} {
 		if book := s.byClass.get(class); book != nil {
 			if found, exists := book.findStep(id); exists {
 				return found, true

@@ -18,8 +18,8 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	found, isInPlaybook := book.findStep(id)
 
 	// The steps that listSteps inserts have no verify condition. A user's playbook may hold one of them itself.
-	_, followsPollCheck := s.findPollTimeoutStep(id)
-	isInserted := !isInPlaybook && (followsPollCheck || isPollCheckStep(id) || isReaderStep(id))
+	_, followsAnswer := s.findStepAfterAnswer(id)
+	isInserted := !isInPlaybook && (followsAnswer || isPollCheckStep(id) || isReaderStep(id))
 	if isAboutChange(id) || isInserted {
 		return isRuledOut(fresh, c), nil
 	}

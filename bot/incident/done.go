@@ -72,8 +72,15 @@ func (s State) DoneSteps() []string {
 
 // isDoneForCard reports whether a step is done for the playbook that the card shows.
 func (s *State) isDoneForCard(step Done) bool {
-	isOfPlaybook := s.isOfOccurrence(step) && step.Class == s.advisedClass()
+	isOfPlaybook := s.isOfOccurrence(step) && (step.Class == s.advisedClass() || s.isForSameSilence(step))
 	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
+}
+
+// isForSameSilence reports whether a step was for a session timeout that checks have since put down to a dead process.
+// That is the same loss, so what somebody has found out about it still holds.
+func (s *State) isForSameSilence(step Done) bool {
+	isRenamed := step.Class == diagnose.SessionTimeout && s.advisedClass() == diagnose.ProcessGone
+	return isRenamed && step.Subject == s.Lead && step.At.After(s.Advised().Primary().Dropout().At)
 }
 
 // fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. There
