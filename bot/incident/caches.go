@@ -25,7 +25,7 @@ func isFetchSessionTrouble(f diagnose.Finding) bool {
 
 // isStillFullCache reports whether a finding is a cache that is still too small.
 func isStillFullCache(f diagnose.Finding) bool {
-	return f.Class.Is(diagnose.FullCache) && !f.IsOver() && !f.Aside
+	return f.Class.Is(diagnose.FullCache) && !f.IsOver()
 }
 
 // overflows reports whether a class is a cache that was seen to evict sessions or to refuse them.

@@ -165,7 +165,8 @@ func (s *State) leadWithUnwellGroup(diagnosis diagnose.Diagnosis, traits Traits)
 }
 
 // leaveCardToBrokers moves the leading group to a card of its own, and reports whether it did. That happens if its card
-// has become that of a broker's outage, and its trouble turns out to be no consequence of that.
+// has become that of a broker's outage, and its trouble turns out to be no consequence of that. Keys can't do
+// this: a card sorts findings by them only once no group leads it.
 func (m *move) leaveCardToBrokers(diagnosis diagnose.Diagnosis, standing Standing) bool {
 	state := &m.state
 	group := state.Lead

@@ -143,7 +143,7 @@ func leadWithCause(diagnosis diagnose.Diagnosis, cause diagnose.Finding) (diagno
 		lossesApart := finding.Dropout().At.Sub(cause.Dropout().At).Abs()
 		isSameLoss := cause.Class.Is(diagnose.KillsMembers) || lossesApart < sameEviction
 
-		return isSameCause && isSameLoss && !finding.Aside
+		return isSameCause && isSameLoss
 	})
 	if i < 0 {
 		return diagnosis, false
