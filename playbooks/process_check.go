@@ -21,8 +21,12 @@ var stepAfterProcessAnswer = map[diagnose.Answer]string{diagnose.Yes: "dump-the-
 func (s *Set) replaceProcessCheck(steps []Step, diagnosis diagnose.Diagnosis, situation Situation) {
 	nextID, isAnswered := stepAfterProcessAnswer[situation.Answers[processQuestionID]]
 	check := slices.IndexFunc(steps, func(st Step) bool { return st.ID == processCheckID })
+	if !isAnswered || check < 0 {
+		return
+	}
+
 	book := s.byClass.get(diagnose.SessionTimeout)
-	if !isAnswered || check < 0 || book == nil {
+	if book == nil {
 		return
 	}
 
