@@ -183,16 +183,6 @@ func listToldByRollout(view View, shown diagnose.Finding) (told []diagnose.Findi
 	return told
 }
 
-// nameKeptCache returns the headline for a full cache that the latest check couldn't judge, as during a restart.
-func nameKeptCache(view View, finding diagnose.Finding) string {
-	id := subjects.Parse(finding.Subject).Name
-	if slices.Contains(view.Course.BrokersToFix, id) {
-		return "Broker " + id + "'s fetch session cache is still too small" + countOtherBrokersToFix(view, finding)
-	}
-
-	return cmp.Or(finding.Past, finding.Headline)
-}
-
 func isFullCache(f diagnose.Finding) bool {
 	return f.Class.Is(diagnose.FullCache) && Urgency(f) != diagnose.NothingToDo
 }

@@ -98,3 +98,17 @@ func TestAnAnswerCountsTheBrokersThatNeedSlots(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestACheckAmidARollChangesOnlyTheTenseOfThrashing(t *testing.T) {
+	diagnosis := diagnose.Diagnosis{Findings: []diagnose.Finding{{
+		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Past: "Broker 3's fetch session cache was thrashing",
+	}}}
+	course := Course{Ailed: true, Kept: true, BrokersOffline: []int32{2}, BrokersToFix: []string{"1", "3"}}
+
+	got := Root(View{Phase: PhaseFiring, Diagnosis: &diagnosis, Course: course}).Title.String()
+
+	if !strings.Contains(got, "was thrashing, and 1 other broker needs more slots too —") {
+		t.Error(got)
+	}
+}

@@ -346,7 +346,7 @@ func (c Company) describeGroups() Rich {
 	}
 
 	const (
-		slowed  = " slowed down in the same minute: look for a shared dependency."
+		slowed  = " slowed down in the same minute."
 		stopped = " stopped in the same minute."
 	)
 

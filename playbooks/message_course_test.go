@@ -142,3 +142,32 @@ func TestACardThatMayBeAJobOffersToSaySo(t *testing.T) {
 		}
 	}
 }
+
+func TestAStallKeepsItsHeadlineThroughACheckThatCannotNameIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		stalled, checked time.Duration
+		want             string
+	}{
+		"the same stall":     {-3 * time.Minute, time.Minute, "Group a hangs"},
+		"it has committed":   {time.Second, time.Minute, "has committed nothing since"},
+		"its figure is aged": {-3 * time.Minute, 3 * time.Minute, "has committed nothing since"},
+	} {
+		hang := diag(diagnose.SlowBatch, diagnose.Provisional, "group a")
+		hang.Findings[0].Headline = "Group a hangs"
+
+		stall := diagnose.Sign{Kind: diagnose.SignStalled, Since: hang.At.Add(c.stalled)}
+		course := Course{Ailed: true, Kept: true, Lead: "a", Sign: stall}
+		view := View{Phase: PhaseFiring, Diagnosis: &hang, Course: course, LastLook: hang.At.Add(c.checked)}
+
+		if got := Root(view).Title.String(); !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestGroupsThatShareOnlyAMinuteGetNoAdvice(t *testing.T) {
+	got := Company{Slowed: []string{"b"}}.describeGroups().String()
+	if got != "Group b slowed down in the same minute." {
+		t.Error(got)
+	}
+}

@@ -42,3 +42,18 @@ func TestMoreMarksAStepAsNextOnlyWhereTheCardShowsOne(t *testing.T) {
 		}
 	}
 }
+
+func TestEvictionsThatEndedWithARestartKeepTheirStepUntilFixed(t *testing.T) {
+	view := viewIn(defaultSet(t), evicted(diagnose.JoinSyncRace, diagnose.Likely), "over")
+	view.Course.Fix = Fix{Mended: at}
+
+	if got := Root(view).Next.String(); !strings.HasPrefix(got, "if its last restart brought no fix, ") {
+		t.Errorf("the step is %q", got)
+	}
+
+	view.Course.Fix.Confirmed = true
+
+	if got := Root(view).Next.String(); got != "" {
+		t.Errorf("once it is fixed, the step is %q", got)
+	}
+}

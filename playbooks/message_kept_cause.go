@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -45,7 +46,8 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 		summary = joinSentences(summary, markTerms(describePast(finding)))
 	}
 
-	if course.Restarted && len(card.Next) > 0 && len(finding.Scope.Members) > 0 {
+	hasStep := len(card.Next) > 0 && view.Step != nil
+	if course.Restarted && hasStep && len(finding.Scope.Members) > 0 {
 		summary = joinSentences(summary, T(course.describeTurnover()))
 	}
 
@@ -62,7 +64,8 @@ func describeLastingTrouble(view View, who string) (headline string, summary Ric
 	// Where no sign tells the present, a group still can't keep the finding's headline, which is out of date.
 	if state == "" || course.isFixHolding() {
 		if finding.Class.Is(diagnose.FullCache) {
-			return nameKeptCache(view, finding), describePresent(view)
+			headline = cmp.Or(finding.Past, finding.Headline) + countOtherBrokersToFix(view, finding)
+			return headline, describePresent(view)
 		}
 		if !course.isAboutLead(finding) {
 			return finding.Headline, describePresent(view)
@@ -73,7 +76,7 @@ func describeLastingTrouble(view View, who string) (headline string, summary Ric
 	}
 
 	lag := "Lag is " + course.describeLag() + "."
-	if isStillLagging(course, finding) {
+	if isStillLagging(course, finding) || isSameStall(view) {
 		return finding.Headline, T(lag)
 	}
 
@@ -97,6 +100,24 @@ func isStillLagging(course Course, finding diagnose.Finding) bool {
 
 	isNearPeak := sign.Urgency != diagnose.CanWait && course.Lag >= course.PeakLag*4/5
 	return sign.PerMinute > 0 || isNearPeak
+}
+
+// headlineHoldsFor is how long a headline may keep the duration that its diagnosis gave it.
+const headlineHoldsFor = 90 * time.Second
+
+// isSameStall reports whether the headline of a hang still holds: its consumer is there, and has committed nothing
+// since. A check that falls into a rebalance sees the stall, but not whose it is.
+func isSameStall(view View) bool {
+	course := view.Course
+	finding := primary(view)
+	if !finding.Class.Is(diagnose.Hangs) || !course.isAboutLead(finding) {
+		return false
+	}
+
+	goesOn := course.Sign.Kind == diagnose.SignStalled && course.Sign.Since.Before(view.Diagnosis.At)
+	hasChanged := course.Restarted || course.Relapsed || course.Outlasted
+
+	return goesOn && !hasChanged && view.LastLook.Sub(view.Diagnosis.At) <= headlineHoldsFor
 }
 
 // describeCauseDoubt says why the kept cause may not be that of the trouble which goes on; nil without a reason.

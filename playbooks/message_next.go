@@ -21,7 +21,8 @@ func shownStep(view View) *StepView {
 		return nil
 	}
 
-	isUnfixedEviction := finding.Family == diagnose.FamilyEvictionTrigger && !course.Fix.wasMade()
+	mayBeUnfixed := !course.Fix.wasMade() || view.wasOnlyRestarted()
+	isUnfixedEviction := finding.Family == diagnose.FamilyEvictionTrigger && mayBeUnfixed
 	if course.hasRecovered() && isUnfixedEviction && Urgency(finding) != diagnose.ActNow {
 		return &view.Step.View
 	}
@@ -41,6 +42,14 @@ func shownStep(view View) *StepView {
 
 	step := view.Step.View
 	return &step
+}
+
+// wasOnlyRestarted reports whether evictions have ended with a restart, and nothing says yet that it brought a fix.
+func (v View) wasOnlyRestarted() bool {
+	fix := v.Course.Fix
+	showsFix := fix.Confirmed || fix.Setting != "" || v.Checking
+
+	return fix.wasMade() && !showsFix
 }
 
 // describeStep words a step as one sentence with the one thing to copy. A command that doesn't fit into the sentence
@@ -140,6 +149,9 @@ func (s StepView) hasPreconditions() bool {
 // describeTiming returns the words before a step that isn't for now, because the trouble is over or the step before
 // it may still work. It is empty for any other step.
 func describeTiming(view View) string {
+	if view.Course.hasRecovered() && view.wasOnlyRestarted() {
+		return "if its last restart brought no fix, "
+	}
 	if view.Course.hasRecovered() {
 		return "in working hours, "
 	}
