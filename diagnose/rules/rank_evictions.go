@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/eviction"
 )
 
 const (
@@ -103,9 +104,8 @@ func shareHost(a, b diagnose.Scope) bool {
 
 // findEvictionEnd returns when an evicted member came back, and whether it is back for good.
 func findEvictionEnd(f diagnose.Finding) (end time.Time, over bool) {
-	away, isBack := f.Fact("return_seconds")
-	loss := f.Dropout()
-	return loss.At.Add(time.Duration(away.Number) * time.Second), f.Family == diagnose.FamilyEvictionTrigger && isBack && loss.Period == 0
+	end, _ = eviction.FindReturn(f)
+	return end, eviction.IsOver(f)
 }
 
 // countEvicted is the number of members that an eviction trigger took out, 0 for other findings.

@@ -75,6 +75,15 @@ func TestASilenceThatFitsBothTimersNamesNeither(t *testing.T) {
 	}
 }
 
+// A record blocked a partition for 8 minutes. Its present consumer has had it for 2.
+func TestAStallIsCountedThroughRebalances(t *testing.T) {
+	lead := classifyRecording(t, "stuck-through-rebalances", func(*diagnose.Evidence) {}).Primary()
+
+	if want := "Group gamid04 has been stuck on suzipo04.v1-3 for 8 minutes"; lead.Headline != want {
+		t.Errorf("got %q, want %q", lead.Headline, want)
+	}
+}
+
 func TestATopicIsNotQuietWhileItsReaderRests(t *testing.T) {
 	if f := classifyRecording(t, "topic-of-stalled-group", func(*diagnose.Evidence) {}).Primary(); f.Class != diagnose.Undecided || f.Subject != "group hung" {
 		t.Errorf("%s of %s: %s", f.Class, f.Subject, f.Headline)

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -48,8 +49,10 @@ func judgeStuck(t *table) diagnose.Outcome {
 	rows := listStuck(stuck)
 	r := rows[0]
 	c := stuck[0]
+	stuckSince := cmp.Or(r.measured.RestingSince, r.stands) // under earlier consumers too
+
 	o := t.newOutcome(rows, t.describeStall)
-	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, namePartitions(rows), say.Ago(t.f.At().Sub(r.stands)))
+	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, namePartitions(rows), say.Ago(t.f.At().Sub(stuckSince)))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, namePartitions(rows))
 	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record blocks it, or the partition is paused. %s",
 		t.describeMember(c.Member), say.Count(r.Committed), r.Name(), t.describeLag())
