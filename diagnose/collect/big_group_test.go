@@ -90,8 +90,13 @@ func TestSameAnswerWhenLossesAreSpread(t *testing.T) {
 	}
 }
 
-// diagnoseBigGroup asks as the terminal does, 20 s after the last loss.
 func diagnoseBigGroup(t *testing.T, script scriptedkafka.BigScript) diagnose.Diagnosis {
+	t.Helper()
+	return rules.Classify(collectBigGroup(t, script), diagnose.DefaultLimits())
+}
+
+// collectBigGroup asks as the terminal does, 20 s after the last loss.
+func collectBigGroup(t *testing.T, script scriptedkafka.BigScript) diagnose.Evidence {
 	t.Helper()
 	broker := scriptedkafka.NewBigGroup(script, 9092, time.Now())
 	time.Sleep(script.FindLoss(script.Rounds-1) + 20*time.Second)
@@ -104,7 +109,7 @@ func diagnoseBigGroup(t *testing.T, script scriptedkafka.BigScript) diagnose.Dia
 	defer kafka.Close()
 
 	runner := NewRunner(RunnerConfig{Cluster: "c", Kafka: kafka}, log)
-	return rules.Classify(askAbout(t, runner, scriptedkafka.BigGroupID), diagnose.DefaultLimits())
+	return askAbout(t, runner, scriptedkafka.BigGroupID)
 }
 
 // wantLossesNamed wants the first finding to explain all losses, and no other finding to claim any.

@@ -46,10 +46,15 @@ func (c *collection) choose() choice {
 		return choice{}
 	case t.Topic != "":
 		ids := consumersOf(c.sweep.Groups, t.Topic)
-		most := probe.MaxByGroup
-		if c.q.Trigger == nil && !c.q.past { // a person asks about all of them
-			most = maxReported
-			c.survey = diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
+		most := maxReported
+		if c.q.past {
+			most = probe.MaxByGroup
+		}
+
+		// The survey tells a person about all readers, and anybody about those that are left out.
+		personAsks := c.q.Trigger == nil && !c.q.past
+		if personAsks || len(ids) > most {
+			c.survey = diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-most)}
 		}
 
 		ids = ids[:min(most, len(ids))]

@@ -7,8 +7,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// maxISRChanges bounds each list of an ISRHistory.
-const maxISRChanges = 1000
+// Each list of an ISRHistory has all of the last isrsWholeFor, and older entries while it has at most maxISRChanges.
+const (
+	isrsWholeFor  = time.Hour
+	maxISRChanges = 1000
+)
 
 // ISRHistory is what successive Metadata answers showed of the ISRs. The brokers' counters
 // say how often they changed, and name neither follower nor partition.
@@ -51,8 +54,13 @@ func (h ISRHistory) Add(t *Topology) ISRHistory {
 		}
 	}
 
-	next.drops = next.drops[max(0, len(next.drops)-maxISRChanges):]
-	next.changes = next.changes[max(0, len(next.changes)-maxISRChanges):]
+	wholeFrom := t.At.Add(-isrsWholeFor)
+	for len(next.drops) > maxISRChanges && next.drops[0].At.Before(wholeFrom) {
+		next.drops = next.drops[1:]
+	}
+	for len(next.changes) > maxISRChanges && next.changes[0].At.Before(wholeFrom) {
+		next.changes = next.changes[1:]
+	}
 
 	return next
 }

@@ -40,3 +40,31 @@ func TestISRHistory(t *testing.T) {
 		}
 	}
 }
+
+func TestISRHistoryCutsOnlyWhatIsOld(t *testing.T) {
+	const partitions = 2 * maxISRChanges
+	start := time.Unix(1e9, 0)
+
+	// Each partition has two brokers of its own, and goes from one to the other.
+	var h ISRHistory
+	for turn := range int32(2) {
+		topo := &Topology{At: start.Add(time.Duration(turn) * time.Minute)}
+		for n := range int32(partitions) {
+			leader := 2*n + turn
+			topo.Faults = append(topo.Faults, diagnose.FaultyPartition{
+				TopicPartition: diagnose.TopicPartition{Partition: n}, Leader: leader, Replicas: []int32{2 * n, 2*n + 1}, InSync: []int32{leader},
+			})
+		}
+
+		h = h.Add(topo)
+	}
+
+	if len(h.drops) != 2*partitions || len(h.changes) != partitions {
+		t.Errorf("%d drops and %d elections, want all", len(h.drops), len(h.changes))
+	}
+
+	h = h.Add(&Topology{At: start.Add(2 * isrsWholeFor)})
+	if len(h.drops) != maxISRChanges || len(h.changes) != maxISRChanges {
+		t.Errorf("%d drops and %d elections are kept for ever", len(h.drops), len(h.changes))
+	}
+}

@@ -1,8 +1,10 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -77,7 +79,7 @@ func (pr *Prober) disksOf(ctx context.Context, broker int32, now func() time.Tim
 
 	at := now()
 	var out []diagnose.Disk
-	for _, d := range dirs[:min(maxDirs, len(dirs))] {
+	for _, d := range dirs {
 		disk := diagnose.Disk{Reading: outcome.OK(SrcDisks, at), Broker: broker, Dir: d.Dir, Total: d.TotalBytes, Usable: d.UsableBytes}
 		if err := d.Err; err != nil {
 			disk.Reading = outcome.KafkaFailure(err, "").Reading(SrcDisks, at)
@@ -89,7 +91,21 @@ func (pr *Prober) disksOf(ctx context.Context, broker int32, now func() time.Tim
 		out = append(out, disk)
 	}
 
-	return out, nil
+	return keepWorstDisks(out), nil
+}
+
+// keepWorstDisks cuts a broker's list to those that have failed or are fullest.
+func keepWorstDisks(disks []diagnose.Disk) []diagnose.Disk {
+	if len(disks) <= maxDirs {
+		return disks
+	}
+
+	freeShare := func(disk diagnose.Disk) float64 { return float64(disk.Usable) / float64(max(1, disk.Total)) }
+	slices.SortStableFunc(disks, func(a, b diagnose.Disk) int {
+		return cmp.Or(source.TrueFirst(a.Failed, b.Failed), cmp.Compare(freeShare(a), freeShare(b)))
+	})
+
+	return disks[:maxDirs]
 }
 
 // ListCurrentLogs leaves out the copies that a move between directories is still making.

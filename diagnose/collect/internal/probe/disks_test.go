@@ -2,6 +2,7 @@ package probe
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -55,4 +56,13 @@ func TestDisks(t *testing.T) {
 			t.Errorf("disk of an old broker %+v", d)
 		}
 	})
+}
+
+func TestManyDisksDontHideTheWorst(t *testing.T) {
+	disks := slices.Repeat([]diagnose.Disk{{Total: 100, Usable: 50}}, maxDirs)
+	disks = append(disks, diagnose.Disk{Dir: "/full", Total: 9000, Usable: 90}, diagnose.Disk{Failed: true, Total: -1, Usable: -1})
+
+	if kept := keepWorstDisks(disks); len(kept) != maxDirs || !kept[0].Failed || kept[1].Dir != "/full" {
+		t.Errorf("kept %d, first %+v", len(kept), kept[:2])
+	}
 }

@@ -52,12 +52,17 @@ func (pr *Prober) readRetention(ctx context.Context, topo *cluster.Topology, par
 		return out
 	}
 
-	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(maxMinTopics, len(topics))], "retention.ms", "retention.bytes", "cleanup.policy")
-	if err != nil {
-		return out
+	var resources []kmsg.DescribeConfigsResponseResource
+	for batch := range slices.Chunk(topics, maxMinTopics) {
+		resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, batch, "retention.ms", "retention.bytes", "cleanup.policy")
+		if err != nil {
+			break
+		}
+
+		resources = append(resources, resp.Resources...)
 	}
 
-	for _, r := range resp.Resources {
+	for _, r := range resources {
 		if r.ResourceType != kmsg.ConfigResourceTypeTopic || r.ErrorCode != 0 {
 			continue
 		}

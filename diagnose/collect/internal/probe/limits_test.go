@@ -2,6 +2,7 @@ package probe
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"testing/synctest"
 
@@ -49,4 +50,21 @@ func TestTransactionListsItsPartitions(t *testing.T) {
 			t.Errorf("%v: want listed = %t", tp, want)
 		}
 	}
+}
+
+func TestRetentionIsReadOfEveryTopic(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "last"))
+		f.SetRetention("last", "60000")
+
+		topics := map[string][]int32{"last": {0}}
+		for n := range maxMinTopics {
+			topics[strconv.Itoa(n)] = []int32{0}
+		}
+
+		got := f.prober.readRetention(f.Ctx(), f.Topology(), map[int32]map[string][]int32{0: topics})
+		if got["last"].RetentionMS != 60000 {
+			t.Errorf("the last topic has %+v", got["last"])
+		}
+	})
 }
