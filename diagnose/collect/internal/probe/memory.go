@@ -73,6 +73,8 @@ type knownLog struct {
 	neededAt  time.Time
 	positions [positionCount]knownPosition
 
+	// noTransactionAt is when the stable end was last read, if it was the log's end then.
+	noTransactionAt time.Time
 	// nearRetentionAt is when retention was last found to be near a group's unread records.
 	nearRetentionAt time.Time
 	// recordBytes is the mean size of its topic's records, as of sizedAt.
@@ -151,6 +153,15 @@ func (m *LogMemory) keepPosition(asked leaderPosition, partition diagnose.TopicP
 		if mayBeTruncated {
 			log = &knownLog{identity: log.identity, neededAt: log.neededAt}
 			m.logs[asked.leader][partition] = log
+		}
+	}
+
+	if asked.position == stableEnd {
+		log.noTransactionAt = time.Time{}
+
+		end := log.positions[logEnd]
+		if answer.offset >= end.offset && isWithin(endShared, end.askedAt, answer.askedAt) {
+			log.noTransactionAt = answer.askedAt
 		}
 	}
 

@@ -99,7 +99,7 @@ func (pr *Prober) ReadEnds(
 		e.starts, failed[0] = cluster.AskLeaders(ctx, parts, pr.askStarts(), cluster.PickOffset)
 	})
 	wg.Go(func() { e.misdated = pr.findPostdatedTopics(ctx, parts, now) })
-	wg.Go(func() { e.stable, failed[1] = cluster.AskLeaders(ctx, parts, pr.askStableEnds(e), cluster.PickOffset) })
+	wg.Go(func() { e.stable, failed[1] = pr.readStableEnds(ctx, topo, e, all) })
 	wg.Go(func() {
 		pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched)))
 	})

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
@@ -20,7 +22,7 @@ const (
 	// there an older end would hide a lag that grows slowly.
 	endShared       = 5 * time.Second
 	movingEndShared = time.Second
-	// startShared holds for a log's start, and for whether it has records from the future.
+	// startShared holds for a log's start, for whether it has records from the future, and for having no open transaction.
 	startShared = 30 * time.Second
 
 	// A request names up to maxAdded further partitions, which a diagnosis has needed within addedFor.
@@ -50,6 +52,45 @@ func (s *sharedLogs) isEndUsable(partition diagnose.TopicPartition, log *knownLo
 	default:
 		return isWithin(movingEndShared, end.askedAt, now)
 	}
+}
+
+// readStableEnds takes the log's end for the stable one where no transaction can matter, and asks about the rest.
+func (pr *Prober) readStableEnds(
+	ctx context.Context, topo *cluster.Topology, e *LogEnds, partitions []diagnose.TopicPartition,
+) (map[diagnose.TopicPartition]int64, map[int32]outcome.Failure) {
+	stable := map[diagnose.TopicPartition]int64{}
+	var unknown []diagnose.TopicPartition
+
+	for _, partition := range partitions {
+		if pr.shared.rulesOutTransaction(e, partition) {
+			stable[partition] = e.end[partition]
+		} else {
+			unknown = append(unknown, partition)
+		}
+	}
+
+	answers, failed := cluster.AskLeaders(ctx, cluster.ByLeader(topo, unknown), pr.askStableEnds(e), cluster.PickOffset)
+	maps.Copy(stable, answers)
+
+	return stable, failed
+}
+
+// rulesOutTransaction reports whether none was open a moment ago, and a newer one can't be what holds the group: it
+// keeps up, or waits far before that place.
+func (s *sharedLogs) rulesOutTransaction(e *LogEnds, partition diagnose.TopicPartition) (isRuledOut bool) {
+	if _, isRead := e.end[partition]; !isRead || !s.mayReuse() {
+		return false
+	}
+
+	committed := s.committed(partition)
+	keepsUp := e.keepsUp(partition, committed)
+
+	s.withLog(partition, func(log *knownLog) {
+		waitsFarBefore := committed >= 0 && log.positions[stableEnd].offset-committed > maxMarkers
+		isRuledOut = (keepsUp || waitsFarBefore) && isWithin(startShared, log.noTransactionAt, s.Now())
+	})
+
+	return isRuledOut
 }
 
 // askStableEnds takes no stable end from the memory that lies before the log's end: it would show an open transaction.

@@ -211,3 +211,18 @@ func TestMemoryIsBounded(t *testing.T) {
 		t.Errorf("%d logs and %d records are never forgotten", memory.logCount, len(memory.next))
 	}
 }
+
+func TestStableEndIsReadAgainWhereATransactionMayHoldTheGroup(t *testing.T) {
+	for committed, want := range map[int64]int{10: 1, 99: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			group := newStoppedGroup(t)
+			group.committed = committed
+			group.read()
+
+			time.Sleep(endShared)
+			if got, requests := group.read(); requests != want || got.Stable != 100 {
+				t.Errorf("at offset %d: %d requests, want %d; the stable end is %d", committed, requests, want, got.Stable)
+			}
+		})
+	}
+}
