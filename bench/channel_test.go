@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -29,6 +31,8 @@ func (p *process) keepChannel(b *testing.B, name string) {
 
 // programNames are for files, in the order of the columns.
 var programNames = []string{"ours", "peer"}
+
+const mention = "<@" + slackdouble.DefaultUser + ">"
 
 // milestones are when the channel first had a group on a card, mentioned somebody under such a card, and had the last
 // of those cards turn green. Each is zero if that hasn't happened.
@@ -59,7 +63,7 @@ func (p *process) findMilestones(group string) milestones {
 			}
 		}
 
-		if isOpen[thread] && strings.Contains(message.Text, "<@"+slackdouble.DefaultUser+">") {
+		if isOpen[thread] && strings.Contains(message.Text, mention) {
 			found.mention = cmp.Or(found.mention, entry.At)
 		}
 	}
@@ -68,6 +72,52 @@ func (p *process) findMilestones(group string) milestones {
 		found.green = time.Time{}
 	}
 	return found
+}
+
+var gatheredGroups = regexp.MustCompile(`(\d+) groups stopped`)
+
+// countMentioned counts the groups that are on a card with a mention at a moment. A card that gathers groups names only
+// a few, so its own count is taken.
+func (p *process) countMentioned(groups []string, at time.Time) (count int) {
+	cards := map[string]string{}
+	mentioned := map[string]bool{}
+
+	for _, entry := range p.slack.Journal(0) {
+		message := entry.Message
+		if message == nil || entry.At.After(at) {
+			continue
+		}
+
+		thread := cmp.Or(message.ThreadTS, message.TS)
+		if thread == message.TS {
+			cards[thread] = message.Terminal()
+		}
+		if strings.Contains(message.Text, mention) {
+			mentioned[thread] = true
+		}
+	}
+
+	var otherCards strings.Builder
+	for thread := range mentioned {
+		headline, _, _ := strings.Cut(cards[thread], "\n")
+		gathered := gatheredGroups.FindStringSubmatch(headline)
+
+		switch {
+		case !strings.HasPrefix(headline, "🔴"):
+		case gathered != nil:
+			n, _ := strconv.Atoi(gathered[1])
+			count += n
+		default:
+			otherCards.WriteString(cards[thread])
+		}
+	}
+
+	for _, group := range groups {
+		if strings.Contains(otherCards.String(), group) {
+			count++
+		}
+	}
+	return count
 }
 
 // describeWaits says how many of the moments have come, and how long after a start.

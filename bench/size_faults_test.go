@@ -135,6 +135,7 @@ func tabulateLoads(rest, deploys, early, named load) column {
 func (s *site) tabulateDelays(broken, mended time.Time) column {
 	var cards, mentions, recoveries []time.Time
 	var evictions []fault
+	var outages []string
 
 	for _, f := range s.faults {
 		reached := s.findMilestones(f.group)
@@ -144,13 +145,15 @@ func (s *site) tabulateDelays(broken, mended time.Time) column {
 			evictions = append(evictions, f)
 			continue
 		}
+		outages = append(outages, f.group)
 		mentions = append(mentions, reached.mention)
 		recoveries = append(recoveries, reached.green)
 	}
 
 	var c column
 	c.addText("from the faults to their cards", describeWaits(broken, cards...), "≤ one sample after the peer")
-	c.addText("  to the outages' mentions", describeWaits(broken, mentions...), "≤ one sample after the peer")
+	c.addText("  to the mentions of outages that a card names", describeWaits(broken, mentions...), "≤ one sample after the peer")
+	c.addText("outages on a red card with a mention", fmt.Sprintf("%d of %d", s.countMentioned(outages, mended), len(outages)), "all")
 	c.addText("from their end to green cards", describeWaits(mended, recoveries...), "≤ one check after the peer")
 	c.addText("evictions with their trigger", s.describeDelays(fault.findTrigger, 5*time.Minute, evictions), "all in 5 minutes")
 	return c

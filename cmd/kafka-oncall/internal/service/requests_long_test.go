@@ -3,6 +3,8 @@
 package service
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -112,6 +114,8 @@ func TestFortyFaultsCostFewRequests(t *testing.T) {
 			t.Error("want at most 8× in the mean, and 4× once named")
 		}
 
+		wantThirtyOutagesMentioned(t, kafka, ch)
+
 		mend()
 		time.Sleep(2*time.Minute + 30*time.Second)
 
@@ -121,6 +125,24 @@ func TestFortyFaultsCostFewRequests(t *testing.T) {
 			}
 		}
 	})
+}
+
+// wantThirtyOutagesMentioned wants two cards that count ten groups each, and the other ten groups by name.
+func wantThirtyOutagesMentioned(t *testing.T, kafka *scriptedkafka.Large, ch *channel) {
+	t.Helper()
+	mentioned := slices.DeleteFunc(ch.listThreads(), func(th thread) bool { return th.mentions == 0 })
+
+	patterns := []string{"10 groups stopped.*service-00000", "10 groups stopped.*service-00020"}
+	for n := range 10 {
+		patterns = append(patterns, kafka.Group(10+n).ID)
+	}
+
+	for _, pattern := range patterns {
+		words := regexp.MustCompile(pattern)
+		if !slices.ContainsFunc(mentioned, func(th thread) bool { return words.MatchString(th.last) }) {
+			t.Errorf("no card with a mention matches %q", pattern)
+		}
+	}
 }
 
 // The offsets topic isn't followed here, like most of it on a large cluster.
