@@ -141,7 +141,7 @@ clusters:
   - name: kafka-prod
     # How far back a diagnosis looks, 1m to 24h; fetch sessions always get at least 6m (three waves of 120 s).
     window: 10m
-    # Time for one diagnosis.
+    # Time for one diagnosis. In serve, a group gets it once for each 5,000 partitions, up to four times.
     budget: 10s
     # Where commands about this cluster are taken; empty = everywhere.
     channels: []
@@ -350,7 +350,7 @@ bounds:
 
 # How long a new message waits for the first diagnosis.
 first_verdict: 5s
-# Timeout of one diagnosis, and how many run at once.
+# Timeout of one diagnosis, and how many run at once. The timeout grows with a big group's budget.
 look_timeout: 15s
 parallel: 4
 # If somebody repeats a command within this time, both share one diagnosis.

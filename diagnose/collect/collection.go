@@ -22,6 +22,8 @@ type collection struct {
 	r   *Runner
 	q   question
 	now func() time.Time
+	// extraTime is what a big group gets beyond the configured budget.
+	extraTime time.Duration
 	// sharingProber is nil unless the collection shares offsets with other diagnoses.
 	sharingProber *probe.Prober
 
@@ -139,7 +141,7 @@ func (c *collection) run(outer context.Context) {
 	maps.Copy(histories, more.wait(outer))
 	c.ends = ends.wait(outer)
 	noGroups := func(f outcome.Failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
-	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
+	building := begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
 		if c.q.past {
 			return c.buildPastGroups(ctx, chosen, histories)
 		}
@@ -149,7 +151,8 @@ func (c *collection) run(outer context.Context) {
 		built = c.addArrivals(ctx, built)
 		built = c.dateCommitGaps(ctx, built)
 		return c.addRelatedTopics(ctx, built)
-	}).wait(outer)
+	})
+	c.groups = c.awaitGroups(outer, building)
 
 	// These need the chosen groups.
 	c.keepWorst()
@@ -198,7 +201,7 @@ func (c *collection) memory() diagnose.Watcher {
 // readTopology may take a third of the budget. If Kafka does not answer, the
 // last known topology still tells the metrics which brokers there are.
 func (c *collection) readTopology(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
+	ctx, cancel := context.WithTimeout(ctx, c.budget()/3)
 	defer cancel()
 
 	start := c.now()

@@ -40,7 +40,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/4)
+	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/4+c.extraTime/2) // a sweep that is cut off has to be done again
 	defer cancel()
 
 	var coordinators []string

@@ -36,7 +36,7 @@ type RunnerConfig struct {
 	// never under 1 min. The fetch-session rules judge at least 6 min whatever it
 	// is (three waves of 120 s); samples reach back that far.
 	Window time.Duration
-	// Budget is the time for one collection; default 10 s.
+	// Budget is the time for one collection; default 10 s. A big group gets more, see [Runner.CountBudgets].
 	Budget time.Duration
 	// HistoryBytes bounds what one collection fetches of __consumer_offsets; default 1 GB.
 	HistoryBytes int64
@@ -126,7 +126,8 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 // what could not be read is a Reading. The evidence of a past moment has only
 // what the sources keep a history of.
 func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evidence {
-	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
+	budget := r.cfg.Budget * time.Duration(r.CountBudgets(req))
+	ctx, cancel := context.WithTimeout(ctx, budget)
 	defer cancel()
 
 	// Silence here means topics that get no writes. Checking them also sets the target's topic.
@@ -138,6 +139,7 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 	}
 
 	c := r.newCollection(req)
+	c.extraTime = budget - r.cfg.Budget
 	c.run(ctx)
 	e := c.evidence()
 

@@ -79,6 +79,7 @@ type Recaller interface {
 
 // All is a Collector that can do everything here.
 type All interface {
+	Budgeter
 	Collector
 	HabitLearner
 	Ignorer
@@ -90,4 +91,9 @@ type All interface {
 	Recaller
 	Remembering
 	TopicRuler
+}
+
+// Budgeter knows how many times the usual time a request needs, which is more than once for a big group.
+type Budgeter interface {
+	CountBudgets(r diagnose.Request) int
 }

@@ -58,3 +58,13 @@ func (s *Scheduler) mustWait(row store.Look, running int) bool {
 func (s *Scheduler) limitOthers() int {
 	return max(1, othersParallel*s.pace.Limit()/s.Config().Parallel)
 }
+
+// chooseTimeout returns the time that a request's diagnosis may take.
+func (s *Scheduler) chooseTimeout(request diagnose.Request) time.Duration {
+	timeout := s.Config().LookTimeout
+	if budgeter, ok := s.Collector.(collectorapi.Budgeter); ok {
+		timeout *= time.Duration(budgeter.CountBudgets(request))
+	}
+
+	return timeout
+}

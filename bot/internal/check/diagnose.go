@@ -20,7 +20,8 @@ import (
 // runDiagnosis makes a job's diagnosis, and stores its verdict and evidence.
 func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 	start := time.Now()
-	callCtx, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
+	timeout := s.chooseTimeout(job.Request)
+	callCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	evidence, diagnosis, err := s.Diagnose(callCtx, job)
@@ -57,7 +58,7 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 	verdict.Job.Earlier = nil
 
 	if err != nil {
-		verdict.Trouble = ExplainFailure(err, s.Config().LookTimeout)
+		verdict.Trouble = ExplainFailure(err, timeout)
 	} else {
 		verdict.Diagnosis = &diagnosis
 		s.Episodes.NoteCause(diagnosis)

@@ -54,10 +54,10 @@ func (s *Scheduler) measureOthers(ctx context.Context, job Job) (standings []inc
 
 // measureOther diagnoses one further subject. If that fails, its health is unknown.
 func (s *Scheduler) measureOther(ctx context.Context, job Job, other incident.Other) incident.Standing {
-	ctx, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
-	defer cancel()
-
 	request := makeRequestFor(job.Request.Target.Cluster, other)
+
+	ctx, cancel := context.WithTimeout(ctx, s.chooseTimeout(request))
+	defer cancel()
 
 	// Groups that fail together alert together, and only the lead's first diagnosis has to read everything anew.
 	followsNewLead := job.Purpose == purposeFirst && other.Subject.Kind == incident.SubjectGroup

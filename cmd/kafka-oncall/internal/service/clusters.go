@@ -222,6 +222,15 @@ func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Ev
 	return one.lookout.replaceBlind(r, e), nil
 }
 
+// CountBudgets returns how many times the usual time a request gets.
+func (s *Clusters) CountBudgets(r diagnose.Request) int {
+	one, ok := s.byName[r.Target.Cluster]
+	if !ok {
+		return 1
+	}
+	return one.runner.CountBudgets(r)
+}
+
 // Recall answers from the watcher's samples for a stopped group whose full diagnosis would be late.
 func (s *Clusters) Recall(r diagnose.Request) (diagnose.Evidence, bool) {
 	one, ok := s.byName[r.Target.Cluster]

@@ -50,9 +50,22 @@ func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, un
 			return len(due) == 0
 		}
 
-		<-ended
-		running--
+		select {
+		case <-ended:
+			running--
+		case <-time.After(lookoutBudget + lookoutEvery):
+			l.judgeMeanwhile()
+		}
 	}
+}
+
+// judgeMeanwhile keeps a big group's long diagnosis from holding up what the samples show.
+func (l *lookout) judgeMeanwhile() {
+	now := l.now()
+
+	l.listDue(l.suspects(), now)
+	l.behind = true
+	l.judgeBySamples(now)
 }
 
 func (l *lookout) sortByUrgency(due []incident.Subject) []incident.Subject {

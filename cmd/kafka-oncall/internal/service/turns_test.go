@@ -236,3 +236,18 @@ func TestEvictionThatIsFoundLateIsReported(t *testing.T) {
 		now = now.Add(evictionShown)
 	}
 }
+
+func TestLongDiagnosisHoldsUpNoStoppedGroup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := startLoad(t, []collect.Suspect{{Group: "big", Changed: time.Now()}}, always(4*diagnosisBudget))
+		time.Sleep(lookoutEvery + time.Second)
+
+		stopped := collect.Suspect{Group: "small", Sign: diagnose.SignUnread, Urgency: diagnose.ActNow, Stopped: true}
+		x.change(func() { x.suspects = append(x.suspects, stopped) })
+		time.Sleep(lookoutEvery + lookoutBudget)
+
+		if troubles := x.report().Troubles; len(troubles) != 1 || troubles[0].Subject.Name != stopped.Group {
+			t.Errorf("the troubles are %+v", troubles)
+		}
+	})
+}

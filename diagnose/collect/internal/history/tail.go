@@ -154,11 +154,21 @@ func (c *cursor) sync(ctx context.Context) (err error) {
 			if err = c.catchUp(half, end); err == nil || half.Err() == nil || ctx.Err() != nil {
 				return err
 			}
+			if c.isWorthKeeping(end) {
+				return c.catchUp(ctx, end)
+			}
 		}
 	}
 
 	c.reset(end)
 	return nil
+}
+
+// isWorthKeeping reports whether a tail that is slow to catch up holds more than it lacks. If time runs out, the next
+// question then goes on from there. One that has been behind for minutes may never catch up.
+func (c *cursor) isWorthKeeping(end int64) bool {
+	const longestBehind = 3 * time.Minute
+	return end-c.hi < c.hi-c.lo && c.r.sp.To.Sub(c.syncedAt) < longestBehind
 }
 
 // backlog estimates the bytes between the tail and an offset.

@@ -117,6 +117,18 @@ func (w *Watcher) HasGroup(group string) bool {
 	return w.groups.byID[group] != nil
 }
 
+// CountPartitions returns in how many partitions a group had an offset at its last sample, 0 for an unknown group.
+func (w *Watcher) CountPartitions(id string) int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if group := w.groups.byID[id]; group != nil {
+		return group.committedPartitions
+	}
+
+	return 0
+}
+
 // IsLeftOut reports whether a group is none of those in the memory because the
 // cluster has too many.
 func (w *Watcher) IsLeftOut(group string) bool {
