@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -50,4 +52,40 @@ func wantQuietLoopCard(t *testing.T, script scriptedkafka.BigScript) {
 	if strings.Contains(card, "Nothing was committed for") || strings.Contains(card, "I see no commits") {
 		t.Errorf("the card overlooks the members that commit: %s", card)
 	}
+}
+
+// overloadedChecks lets each check of an incident run out of time.
+type overloadedChecks struct{ *Clusters }
+
+func (overloadedChecks) Collect(ctx context.Context, _ diagnose.Request) (diagnose.Evidence, error) {
+	<-ctx.Done()
+	return diagnose.Evidence{}, ctx.Err()
+}
+
+func TestLongDiagnosisOfTheLookoutMakesTheFirstCard(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		script := scriptedkafka.BigScript{
+			Protocol: scriptedkafka.Classic, Members: 5, PartitionsEach: 2, Trigger: scriptedkafka.PollTimeout,
+			Rounds: 1, CalmBefore: 2 * time.Minute, CalmAfter: 5 * time.Minute,
+		}
+		kafka := clockedGroup{scriptedkafka.NewBigGroup(script, 9092, time.Now())}
+
+		ch := &channel{}
+		serveInMemory(t, loadScriptedConfig(t, 10*time.Second), kafka, func(d *bot.Deps) {
+			clusters := d.Collector.(*Clusters)
+			prod := clusters.byName["prod"]
+			prod.lookout.collect = func(ctx context.Context, request diagnose.Request) diagnose.Evidence {
+				time.Sleep(2 * diagnosisBudget)
+				return prod.runner.Collect(ctx, request)
+			}
+
+			d.Poster = ch
+			d.Collector = overloadedChecks{clusters}
+		})
+		time.Sleep(script.FindLoss(0) + 90*time.Second)
+
+		if threads := ch.listThreads(); len(threads) != 1 || !strings.Contains(threads[0].first, "max.poll.interval.ms") {
+			t.Errorf("want a card that names the trigger at once: %v", threads)
+		}
+	})
 }

@@ -231,12 +231,17 @@ func (s *Clusters) CountBudgets(r diagnose.Request) int {
 	return one.runner.CountBudgets(r)
 }
 
-// Recall answers from the watcher's samples for a stopped group whose full diagnosis would be late.
+// Recall answers from the watcher's samples for a stopped group whose full diagnosis would be late, or from the
+// long diagnosis that has just found an eviction.
 func (s *Clusters) Recall(r diagnose.Request) (diagnose.Evidence, bool) {
 	one, ok := s.byName[r.Target.Cluster]
 	if !ok {
 		return diagnose.Evidence{}, false
 	}
+	if evidence, isOffered := one.lookout.takeEvidence(r); isOffered {
+		return evidence, true
+	}
+
 	return one.lookout.recallIfLate(r)
 }
 

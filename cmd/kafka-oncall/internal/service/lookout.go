@@ -58,6 +58,7 @@ type lookout struct {
 	lesson      func(group string) ledger.Lesson
 	isIgnored   func(group string) bool
 	plans       atomic.Pointer[[]ledger.Plan]
+	offered     atomic.Pointer[diagnose.Evidence]
 	plannedDesc *prometheus.Desc
 	collect     func(context.Context, diagnose.Request) diagnose.Evidence
 	recall      func(diagnose.Request) (diagnose.Evidence, bool)
@@ -267,7 +268,9 @@ func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
 	if deploy, isDeploy := l.diagnoseDeploy(ctx, sub); isDeploy {
 		x = deploy
 	} else {
-		x = l.assess(l.collect(ctx, l.request(sub)), sub)
+		evidence := l.collect(ctx, l.request(sub))
+		x = l.assess(evidence, sub)
+		l.offerEvidence(evidence, x, l.now().Sub(start))
 	}
 
 	l.pace.Observe(start, l.now())
