@@ -35,6 +35,8 @@ var faultWords = map[diagnose.ConnectionFault]string{
 	diagnose.ConnectionHung:    "The port accepts connections, so a process is there: Kafka hangs, or a proxy before it can't reach it.",
 }
 
+// judgeKafkaUnreachable reports an outage if no broker answers.
+// The bot can't tell its own network problem from Kafka's.
 func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 	all := f.Evidence.Basics.Addresses
 	if len(all) == 0 {

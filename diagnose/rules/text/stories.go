@@ -12,6 +12,7 @@ import (
 // Conditions of the rules that go by the order of a log's lines.
 
 // rejections are how a client learns that it is no member any more.
+// They don't say why: CommitFailedException blames max.poll.interval.ms whatever the cause was.
 var rejections = []diagnose.LogKind{diagnose.LogHeartbeatUnknown, diagnose.LogHeartbeatOld, diagnose.LogMemberUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed}
 
 // heartbeatedUntilLost says that a client's heartbeats were answered with REBALANCE_IN_PROGRESS

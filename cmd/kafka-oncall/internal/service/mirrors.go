@@ -14,6 +14,7 @@ const syncSlack = 3 * time.Minute
 
 // dropMirrorEchoes leaves a stopped mirror one card. It shows both as standbys without new offsets and as silent
 // topics, and what was found first stays.
+// If the standbys have no lag and Connect doesn't report the stop, the silence may be mistaken for a usual pause.
 func dropMirrorEchoes(troubles []bot.Trouble, silent []collect.SilentTopic) ([]bot.Trouble, []collect.SilentTopic) {
 	silent = slices.DeleteFunc(silent, func(t collect.SilentTopic) bool {
 		return slices.ContainsFunc(troubles, func(x bot.Trouble) bool { return !x.Found.After(t.Found) && stoppedWith(x, t) })

@@ -20,6 +20,7 @@ import (
 
 // rightsProbe asks one broker what the bot may do. The broker decides, not a copy of its rules:
 // super users, mapped principals and allow.everyone.if.no.acl.found can't be read.
+// All brokers are assumed to decide alike. A refused probe appears in the authorizer's log.
 type rightsProbe struct {
 	client *cluster.Client
 	broker int32

@@ -47,6 +47,7 @@ func (c *Client) CompareClocks(f FreshCommits) {
 // Ahead is how far the brokers' clocks are ahead of the bot's, 0 where that is unknown. The client
 // corrects the timestamps of ListOffsets, of producers and of transactions by it. Those of fetched
 // records stay as they are: their values hold more of them.
+// Producers set most timestamps of records. So if only the brokers' clocks are wrong, a record's age is off by as much.
 func (c *Client) Ahead() time.Duration {
 	c.clock.mu.Lock()
 	defer c.clock.mu.Unlock()

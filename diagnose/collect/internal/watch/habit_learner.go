@@ -22,7 +22,8 @@ const (
 )
 
 // habitLearner learns one group's habit from samples of its lag. A pause counts only once
-// the group has read everything that arrived during it.
+// the group has read everything that arrived during it, so that an outage isn't learned.
+// A sink whose partitions commit at different times shows no such pause, and needs a max_lag.
 type habitLearner struct {
 	ledger.Habit
 	// changed says that the habit has to be stored.

@@ -13,6 +13,7 @@ import (
 
 // findTopicSuccessor returns the new group that took a topic over from another, "" without one. lastMove is when the
 // old group's offsets there last changed. Of several groups it returns the first by name.
+// Only the watcher's samples show a move, so a restart of the bot forgets it.
 func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now time.Time) (successor string) {
 	old := gs.byID[group]
 	if old == nil {
