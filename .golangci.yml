@@ -31,7 +31,7 @@ linters:
       rules:
         # The arrows: cmd → bot → playbooks → diagnose.
         pure-core:
-          files: ["**/diagnose/*.go", "**/diagnose/facts/*.go", "**/diagnose/rules/**/*.go", "**/internal/timeline/**/*.go", "!**/history/readers_test.go"]
+          files: ["**/diagnose/*.go", "**/diagnose/facts/*.go", "**/diagnose/rules/**/*.go", "**/internal/evidence/timeline/**/*.go", "!**/history/readers_test.go"]
           list-mode: lax
           allow: [net/netip] # addresses as values
           deny: &impure
@@ -135,7 +135,7 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/bot, desc: arrows point to diagnose}
             - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect, desc: only cmd knows the collectors}
         pure-lint:
-          files: ["**/cmd/kafka-oncall/internal/lint/*.go", "**/internal/sizing/*.go", "**/internal/properties/*.go"]
+          files: ["**/cmd/kafka-oncall/internal/lint/*.go", "**/internal/kafka/sizing/*.go", "**/internal/text/properties/*.go"]
           deny:
             - {pkg: net, desc: the checks do no I/O}
             - {pkg: os, desc: the checks do no I/O}
@@ -145,7 +145,7 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/cmd, desc: arrows point to diagnose}
             - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect, desc: only cmd knows the collectors}
         pure-score:
-          files: ["**/internal/rigs/score/*.go", "**/internal/rigs/cachemodel/*.go"]
+          files: ["**/internal/corpus/score/*.go", "**/internal/corpus/cachemodel/*.go"]
           deny:
             - {pkg: net, desc: files come through an fs.FS}
             - {pkg: os, desc: files come through an fs.FS}
@@ -156,13 +156,13 @@ linters:
         score-for-cmd:
           files: ["**/bot/**/*.go", "**/playbooks/**/*.go", "**/diagnose/**/*.go"]
           deny:
-            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/score, desc: only cmd scores}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/corpus/score, desc: only cmd scores}
         bot:
           files: ["**/bot/**/*.go", "!**/*_test.go"]
           deny:
             - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect, desc: bot sees the Collector interface}
             - {pkg: github.com/kafka-oncall/kafka-oncall/cmd, desc: arrows point away from cmd}
-            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
             - {pkg: github.com/twmb/franz-go, desc: bot knows no Kafka client}
         bot-pure-parts:
           files: ["**/bot/internal/{card,gate,inspect,routing,settings}/*.go"]
@@ -209,7 +209,7 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit, desc: only tests import test support}
             - {pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/bottest, desc: only tests import test support}
         slack-only:
-          files: ["**/*.go", "!**/bot/slack/*.go", "!**/internal/rigs/slackdouble/**/*.go"]
+          files: ["**/*.go", "!**/bot/slack/*.go", "!**/internal/slackdouble/**/*.go"]
           deny:
             - {pkg: github.com/slack-go/slack, desc: slack-go stays inside bot/slack}
     forbidigo:
@@ -272,7 +272,7 @@ linters:
       - path: _test\.go
         linters: [forbidigo, depguard, noctx, errcheck]
       # Tables of cases and their builders; what they hold is named for reading tests.
-      - path: internal/rigs/(testkit/evidencetest|synthetic)/
+      - path: internal/(rigs/testkit/evidencetest|corpus/synthetic)/
         linters: [forbidigo, depguard, noctx, errcheck, revive]
       # The rig of bot's tests is test code in a package of its own.
       - path: bot/internal/bottest/
@@ -281,7 +281,7 @@ linters:
       - path: diagnose/(collect|offsets)/
         linters: [forbidigo]
       # A wrong key is the point of these lines.
-      - path: internal/strictyaml/
+      - path: internal/text/strictyaml/
         linters: [misspell]
       # The lab and the end-to-end tests start processes that outlive the call,
       # on loopback.

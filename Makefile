@@ -40,8 +40,8 @@ fmt: ## format the code
 	$(LINT) fmt ./...
 
 update: ## rewrite golden files; read the diff by eye
-	$(GO) test -tags long ./internal/rigs/synthetic -update
-	$(GO) test -tags long -timeout 1h ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/rigs/score ./lab -update
+	$(GO) test -tags long ./internal/corpus/synthetic -update
+	$(GO) test -tags long -timeout 1h ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/corpus/score ./lab -update
 
 demo: ## the main job, with no Kafka, Prometheus or Slack
 	$(GO) run ./cmd/kafka-oncall demo

@@ -14,8 +14,8 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // serveWithSlowPrometheus starts no JVM: one would compete with the bot for the CPU.

@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 

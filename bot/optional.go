@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
 )
 
 // This file has the interfaces of neighbours that Deps may lack, and the optional interfaces that the server finds on a

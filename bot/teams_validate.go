@@ -12,8 +12,8 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
-	"github.com/kafka-oncall/kafka-oncall/internal/glob"
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 )
 
 var (

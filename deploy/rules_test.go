@@ -7,7 +7,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
 )
 
 type alertRule struct {

@@ -1,6 +1,6 @@
 package diagnose
 
-import "github.com/kafka-oncall/kafka-oncall/internal/measure"
+import "github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 
 // Class is the stable code of a cause. Codes never change their meaning.
 type Class string

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // TestSilence has a real Alertmanager keep quiet about one group, and not about another.

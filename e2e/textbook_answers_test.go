@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // answer is what a terminal, a command or a card has said about one group, or about the broker.

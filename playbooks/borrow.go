@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
 )
 
 // A user's playbook may be a copy from before steps had words for the runbook. It borrows those for whatever it has left

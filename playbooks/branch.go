@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 )
 
 // BranchDef is one case of a playbook with its steps, as its file says it.

@@ -12,7 +12,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 )
 
 // hasPatch lets has(x) name a fact without quotes.

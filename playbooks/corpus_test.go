@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
 )
 
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
 )
 
 //go:embed shared/group_steps.yaml

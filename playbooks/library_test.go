@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 )
 
 // in words a template for a library, with 45000 and 45 s as values.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
 )
 
 // Limits of length, in characters before values are put in. A root card has to

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 )
 
 // exit is a way out of a branch, with its place in the file.

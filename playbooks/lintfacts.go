@@ -11,7 +11,7 @@ import (
 	"github.com/expr-lang/expr/parser"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 )
 
 // lintConditions checks what the steps ask by name.

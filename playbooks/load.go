@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // maxFile bounds a playbook file.

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 const secondPlay = "../internal/rigs/mixed/testdata/matrix/seed-2/"

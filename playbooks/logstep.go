@@ -2,7 +2,7 @@ package playbooks
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // findLogStep returns the step of a logged error that is more specific than its class's playbook.

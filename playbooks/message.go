@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 )
 
 // Style is how a span is set.

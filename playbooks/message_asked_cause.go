@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
-	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // The answers on an incident's cause: why, how sure, where, and on whose side.

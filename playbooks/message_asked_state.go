@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // The answers on how an incident stands: urgency, recovery, and who is on it.

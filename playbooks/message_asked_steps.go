@@ -3,7 +3,7 @@ package playbooks
 import (
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 )
 
 // The answers on what to do, and what not to.

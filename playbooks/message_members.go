@@ -2,7 +2,7 @@ package playbooks
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // maxMembers bounds the consumers that the lines of a message name; its table has more.

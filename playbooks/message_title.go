@@ -9,7 +9,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // A title is an urgency's symbol, a headline and the urgency's words: "🔴 Group orders has no consumers — Act now".

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // topicDetail describes the writes and the partitions of a topic that was asked about, in a line each. Its readers

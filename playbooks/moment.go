@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Rules and cards write times into their sentences as RFC 3339. As the last step of building a message, each becomes a

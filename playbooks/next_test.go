@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 )
 
 // Nobody came back: waiting is done, and the deploy still needs somebody.

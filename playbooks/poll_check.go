@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // A poll timeout is easily taken for a session timeout, and a longer session doesn't cure it. So while one is open,

@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // listPollFacts returns the typed facts of a poll timeout. [latePoll] has the reasoning.

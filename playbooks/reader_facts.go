@@ -5,7 +5,7 @@ import (
 	"net/url"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 )
 
 // findReader returns the software behind a finding's consumers. A log shows no group, so there the client id tells.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // readRecording loads evidence of real software on one broker.

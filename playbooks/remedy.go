@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 )
 
 // MayFix reports whether a step changes something. One that begins with a look does if it goes on to a restart.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Runbook is a playbook as people read it: what to look at first, then each condition with its

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
 )
 
 // otherSettings are those that a playbook may name beside the keys in [kafkakeys].

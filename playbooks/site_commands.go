@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 )
 
 // configurableRemedies are those that only the user's platform can carry out. A remedy that can lose records keeps its

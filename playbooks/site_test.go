@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 )
 
 func restartingWith(command string) map[string]string {

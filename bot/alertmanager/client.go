@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
 )
 
 // Identify returns the matchers that tell an alert from those about anything else: its name, its cluster, and its

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alertexpr"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/alertexpr"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // parsedAlert is an alert together with what its expression says.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 )
 
 // Groups whose troubles begin together share a card only where more than the time ties them. Otherwise each keeps its

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // How a card follows the fetch session caches of its brokers.

@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // Which findings are one trouble. Joining, splitting and reopening cards all go by these keys.

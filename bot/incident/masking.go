@@ -2,7 +2,7 @@ package incident
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // maskPeoplesText masks what an earlier release stored as it was typed, or masked less well.

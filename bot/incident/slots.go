@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // More cache slots take a restart of each broker. The card follows that fix from broker to broker.

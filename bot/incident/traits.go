@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // Traits are what an incident needs of the evidence besides the diagnosis.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
 )
 
 // An incident never edits a diagnosis. It holds the one that named its cause and the latest one, and keeps its own

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 )
 
 // changeSpan is how far back "what changed?" looks unless it is told.

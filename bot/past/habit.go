@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Again is a consumer that is lost time and again, each time without the others.

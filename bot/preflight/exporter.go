@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/jmxrules"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/jmxrules"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // needed are the signals that whole classes stand on, with what is not seen without them.

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // API is an HTTP server that the configuration names.

@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/glob"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Ownership lists the groups of a cluster whose incidents go to one place.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/receivername"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // botWebhook is a webhook that is taken for the bot's.

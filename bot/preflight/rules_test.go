@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
 )
 
 func TestShippedRulesAreKnownWithAndWithoutTheirLabel(t *testing.T) {

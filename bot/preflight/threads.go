@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // delivery is whether Alertmanager sends alerts to the bot.

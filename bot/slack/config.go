@@ -13,8 +13,8 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // Secret is a token. However it is printed, logged or encoded, it shows as ***.

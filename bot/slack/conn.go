@@ -12,7 +12,7 @@ import (
 	"github.com/gorilla/websocket"
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
 // words sorts Slack's error words. What is not here is ErrRefused: a word that

@@ -6,7 +6,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
 )
 
 // Handlers that run at once, and deliveries that may wait for one. Beyond that

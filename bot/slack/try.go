@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
 // TrySocket opens a connection, waits for Slack's hello and leaves. It returns how many other

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 

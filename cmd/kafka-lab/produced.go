@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 

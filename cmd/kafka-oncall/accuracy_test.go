@@ -15,7 +15,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -419,7 +419,7 @@ more than the third column says, a wrong first finding is wrong.
   do what they say; they say little about how well that fits the world.
 - *Synthetic, played* (names begin with ` + "`model-`" + `): a model of the broker's fetch session cache, whose
   evictions, errors, refusals and shares are held against the counts of real runs
-  (` + "`go test ./internal/rigs/cachemodel`" + `), plays clients with random parameters. Seed and parameters
+  (` + "`go test ./internal/corpus/cachemodel`" + `), plays clients with random parameters. Seed and parameters
   are in case.json. Every second one is held out: no test names it, the score shows only sums, and no
   rule may be changed because of one.
 

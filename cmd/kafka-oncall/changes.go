@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

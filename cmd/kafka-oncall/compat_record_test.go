@@ -20,8 +20,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 var releaseDir = flag.String("release", "", "folder with a release's source and its binary kafka-oncall, named like the release")

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 )
 
 func TestLargeRecordingCanBeReplayed(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/lint"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

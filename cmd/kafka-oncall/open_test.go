@@ -12,14 +12,14 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // openQuestions holds questions by strangers and realLogs what clients print under a
 // fault (their READMEs); openRecorded is how many were answered at the last -update.
 const (
-	openQuestions = "../../internal/rigs/score/testdata/open"
+	openQuestions = "../../internal/corpus/score/testdata/open"
 	realLogs      = "../../diagnose/logs/testdata/real"
 	openRecorded  = "open.json"
 )

@@ -11,9 +11,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/report/markdown"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

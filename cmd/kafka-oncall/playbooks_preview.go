@@ -6,7 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

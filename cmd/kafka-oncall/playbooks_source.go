@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/classpages"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"

@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
-	grouphistory "github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+	grouphistory "github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // The admin API knows only the present. For a past moment it says where to look, and nothing that it says is evidence.

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 )
 
 // KafkaConfig says how to reach one Kafka cluster.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // scopeToError returns the request with the error that it or its alert names, and with the scan that this error needs.

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only

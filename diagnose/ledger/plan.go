@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/glob"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
 )
 
 // Plan is work that somebody has announced, such as maintenance or a backfill. Its trouble wakes nobody until it ends.

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // causePatterns are the lines and error codes of the table of causes.

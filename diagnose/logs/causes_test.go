@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -30,7 +30,7 @@ func TestEveryProtocolErrorIsExplained(t *testing.T) {
 		}
 		row := rows[e.Message]
 		if delete(rows, e.Message); row == nil {
-			t.Errorf("%s has no row in internal/logcause", e.Message)
+			t.Errorf("%s has no row in internal/kafka/logcause", e.Message)
 			continue
 		}
 		for _, spelling := range []string{e.Message, e.Description, e.Error()} {

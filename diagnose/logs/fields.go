@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // Fields that many lines share, in the order in which they are tried. A

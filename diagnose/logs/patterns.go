@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // pattern is one line that a program writes. Word is the fixed text by which it

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // timeoutPatterns are timeouts of the requests that a healthy broker holds back: joins, syncs and fetches.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // candidate is a line that becomes a finding unless the rest of its record says more.

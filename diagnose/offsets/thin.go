@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 )
 
 // Limits of what one decoder keeps of membership. Where one cuts into a window, [Decoder.IsCut] says so.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 

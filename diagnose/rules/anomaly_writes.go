@@ -9,9 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // maxFalls bounds the topics that one answer tells.

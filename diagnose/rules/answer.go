@@ -7,9 +7,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // answerAlert puts first the findings that can explain a firing alert, or else one that says that none does. The

@@ -13,10 +13,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Classify names the causes. It is pure: the same evidence and limits give the same diagnosis.

@@ -12,7 +12,7 @@
 //   - text: what log lines say where there is nothing else
 //
 // They share package facts, the signs that diagnose/internal/health has measured, and two
-// tables: internal/logcause (errors that mean something alone) and internal/measure (what an
+// tables: internal/kafka/logcause (errors that mean something alone) and internal/alerts/measure (what an
 // alert measures). A finding's [diagnose.Scope] holds the partitions and members that its
 // words and facts are about.
 //

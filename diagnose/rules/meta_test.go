@@ -17,8 +17,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // findOnset returns since when the alert's expression has held, which is its rule's `for` before it fired. For a

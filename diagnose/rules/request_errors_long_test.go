@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )

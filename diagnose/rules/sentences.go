@@ -3,7 +3,7 @@ package rules
 import (
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // joinSentences makes sentences of parts; empty ones are left out.

@@ -17,8 +17,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realpostgres"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // site is a user's namespace and working folder.

@@ -19,7 +19,7 @@ poll_check:
     why: It cures no poll timeout.
   verify: {read: The log of this client., shows: You know which of the two it was., wait: 10m}
 
-# For a logged error that says more than its cause's playbook. internal/logcause has what to check for each.
+# For a logged error that says more than its cause's playbook. internal/kafka/logcause has what to check for each.
 logged_error:
   id: from-the-log
   title: Check {decides}

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 var update = flag.Bool("update", false, "write docs/classes/log-lines.md and the meanings in lines.tsv")

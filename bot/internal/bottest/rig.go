@@ -26,7 +26,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"

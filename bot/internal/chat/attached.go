@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 )
 
 // takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

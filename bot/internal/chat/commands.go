@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
 )
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.

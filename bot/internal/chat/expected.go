@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

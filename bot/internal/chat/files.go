@@ -15,7 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // What people type or paste is masked as it comes in, before anything reads or stores it.

@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/order"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // A plan or an override names subjects, and so may reach cards and pages that its author doesn't have in mind.

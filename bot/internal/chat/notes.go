@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/internal/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
 )
 
 // Orders are read, and their names resolved, as a command arrives. orders.go handles them in the worker.

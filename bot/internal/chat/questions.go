@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // shared is a message whose log lines are to be judged, as it waits in the inbox.

@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/loop"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
-	"github.com/kafka-oncall/kafka-oncall/internal/pace"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/pace"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
 )
 
 // Deps are a Scheduler's neighbours. They mean what they do in bot.Deps.

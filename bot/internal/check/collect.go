@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
 )
 
 // While diagnoses are slow, open incidents are checked fewer at a time, in the order in which they came due. First

@@ -14,7 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
 )
 
 // runDiagnosis makes a job's diagnosis, and stores its verdict and evidence.

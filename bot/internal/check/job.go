@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
 )
 
 // Job is a diagnosis to make, or a request to Alertmanager. It is stored until its result is in the inbox, so a crash

@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
 )
 
 const (

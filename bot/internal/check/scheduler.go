@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/internal/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
 )
 
 // Run makes diagnoses, some at a time, until the server stops.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
-	"github.com/kafka-oncall/kafka-oncall/internal/advice"
+	"github.com/kafka-oncall/kafka-oncall/internal/report/advice"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // Episodes writes down what groups went through, and reads it back with what isn't written yet.

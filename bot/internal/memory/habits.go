@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
 )
 
 // habitSync moves habits between the Collector and the database.

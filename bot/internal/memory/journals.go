@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 )
 
 // Journals stores the collector's journals of changes, and searches them.

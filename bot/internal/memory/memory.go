@@ -5,7 +5,7 @@ package memory
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
-	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
 )
 
 // Deps are the neighbours of Episodes, Journals and Overrides.

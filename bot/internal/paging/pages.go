@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/loop"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/internal/safely"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Pager is one instance of Alertmanager, which takes incidents as alerts. String names it in the log.

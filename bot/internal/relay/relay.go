@@ -18,7 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
 // Service passes the watcher's reports on. What it remembers of them lasts for one Run.

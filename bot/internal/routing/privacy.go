@@ -6,7 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // IsSpokenOf reports whether a channel may hear of an incident.

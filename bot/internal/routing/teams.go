@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
-	"github.com/kafka-oncall/kafka-oncall/internal/glob"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

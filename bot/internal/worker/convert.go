@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
-	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

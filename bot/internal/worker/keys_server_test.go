@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // rewriteDiagnoses changes what the desk's checks find from now on.

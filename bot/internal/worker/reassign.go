@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // applySettings brings the incidents in line with the configuration: when this replica begins to work, and after a

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
 // These signs come from the software behind a group: a mirror, Kafka Connect, or a library with retry topics.

@@ -2,7 +2,7 @@ package basics
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // spareWhileFilling returns the measures that a disk can't move while it only fills: nothing stops until a write

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // listAdviceFacts returns the facts by which a playbook chooses its branch.

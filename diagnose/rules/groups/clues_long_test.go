@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
 // didNoHarm reports whether the loss is harmless: no record waited for the member, it was retired, or its job's run had

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // findLibrary returns the lost member's client library, and what shows it. The library is empty if no source shows it,

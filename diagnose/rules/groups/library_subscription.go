@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // findLibraryForSteps returns the library in whose words the steps are written, and what shows it. Where no other

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // These facts tell a playbook which lines a log has shown, so that no step asks to search for them.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 )
 
 // measureStandstill measures for how long the survivors committed nothing before the record that dropped the member.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // lateCommitSpan is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
 // estimateStallFromLag estimates how long the member's partitions went unread, from the last minute of lag

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 )
 
 // pace is how long a member takes for one record.

@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // An Example is a case of the corpus with its verdict.

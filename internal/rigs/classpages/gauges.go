@@ -2,7 +2,7 @@ package classpages
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
+	"github.com/kafka-oncall/kafka-oncall/internal/report/markdown"
 )
 
 // withCommand puts a call of one of Kafka's tools below the text that introduces it.

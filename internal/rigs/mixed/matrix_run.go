@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // A recorded matrix is matrixFile, and a folder for each pair with its two logs and the evidence of each set-up.

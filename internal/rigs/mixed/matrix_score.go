@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
 )
 
 // This file scores the matrix. The truth is the injected fault, and a pair counts only if the client's and the

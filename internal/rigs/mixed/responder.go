@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 

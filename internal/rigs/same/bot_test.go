@@ -11,8 +11,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // warmUp gives the watcher a healthy past.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // keepPassingRows copies what goes through the inbox and the outbox, which are empty when a story ends.

@@ -14,7 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 )
 
 // alertmanagerConfig is where to ask when an alert is not heard of any more, and where

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
 )
 
 // ForLocal returns what `serve --local` takes from a file: how to read the clusters, map alerts and word cards.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
-	"github.com/kafka-oncall/kafka-oncall/internal/glob"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
 )
 
 // checkPatterns warns of patterns that load, and match nothing that they were meant to.

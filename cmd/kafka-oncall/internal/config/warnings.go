@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

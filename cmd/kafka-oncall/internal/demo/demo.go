@@ -19,7 +19,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // AnyPort is a free port on loopback.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // printer writes alerts and what happens in Slack to a terminal, in their order.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

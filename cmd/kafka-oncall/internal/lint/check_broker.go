@@ -3,7 +3,7 @@ package lint
 import (
 	"fmt"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

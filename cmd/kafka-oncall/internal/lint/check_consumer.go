@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

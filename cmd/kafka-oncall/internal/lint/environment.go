@@ -8,7 +8,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
 )
 
 // The images of Apache and Confluent write _ for a dot, __ for _ and ___ for a dash.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
 )
 
 // keyPrefix is a prefix under which a framework passes keys on to Kafka's clients.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
 )
 
 // key is one configuration key of one role, as its own software defines it.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

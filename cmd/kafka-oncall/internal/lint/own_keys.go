@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 )
 
 // commonKeys are read by applications from a client's file, to create their topics for example.

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // A fix for one of a consumer's timeouts has to fit the others and the broker's bounds, or the client won't start or

@@ -10,9 +10,9 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
-	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // ParseAll reads a file of any format: one Doc for a file of keys and values,

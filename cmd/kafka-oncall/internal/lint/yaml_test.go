@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 const strimzi = "apiVersion: kafka.strimzi.io/v1beta2\nkind: "

@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
+	"github.com/kafka-oncall/kafka-oncall/internal/report/markdown"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Progress says on a terminal what is being read and how long it took. It goes

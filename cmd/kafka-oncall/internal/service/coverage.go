@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
 // The watcher's samples clear most groups. A suspect is judged only by its diagnosis, so it is unseen while that fails or waits.

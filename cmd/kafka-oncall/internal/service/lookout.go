@@ -19,8 +19,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/pace"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/pace"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
 const (

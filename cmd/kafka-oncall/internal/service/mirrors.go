@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 )
 
 // syncSlack is how long before a mirror's last record its standbys may have got their last offsets.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // watchEvery is how often the configuration's files are compared. Polling also sees Kubernetes swap a folder's link.

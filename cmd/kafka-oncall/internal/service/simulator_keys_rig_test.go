@@ -21,11 +21,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/caches"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/alerting"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // brokerPlay is a story of three brokers under the shipped rules on their metrics. Its times count from the bot's start.

@@ -20,9 +20,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/responder"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/trace"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/alerting"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 const (

@@ -25,10 +25,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/alerting"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 var ruleFiles = map[draw.Way]string{

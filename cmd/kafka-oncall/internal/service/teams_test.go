@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 func TestActingForAnotherTeamTakesAButtonAndIsTold(t *testing.T) {

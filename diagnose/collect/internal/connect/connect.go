@@ -17,7 +17,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
 // Source names Connect in a reading.

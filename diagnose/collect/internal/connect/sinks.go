@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 )
 
 // MatchSinks names the group of each failed or paused sink. It takes the groups that were read whole, and a test for

@@ -16,7 +16,7 @@ import (
 	"github.com/youmark/pkcs8"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 var (

@@ -22,7 +22,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
 // Config is collect.LokiConfig, which documents the fields.

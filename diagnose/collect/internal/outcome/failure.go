@@ -19,8 +19,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
 // Failure is an error in the words of a Reading. No address, secret or stack

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
 )
 
 // TopicLogs looks up the past of some topics.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/alertexpr"
+	"github.com/kafka-oncall/kafka-oncall/internal/alerts/alertexpr"
 )
 
 // maxRules bounds the alert rules that are tried.

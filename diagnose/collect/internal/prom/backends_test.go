@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )

@@ -17,7 +17,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 )
 
 // BrokerInfo is one broker as the Kafka admin API shows it: what metric series

@@ -14,7 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 )
 
 // DefaultMaxBodyBytes bounds one answer of Prometheus. A cluster of 100 brokers

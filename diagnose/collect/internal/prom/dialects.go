@@ -14,7 +14,7 @@ import (
 //  2. list it in dialects, more specific ones first,
 //  3. record a scrape, cut the needed series into testdata/dialects, and list
 //     what it must resolve to in resolve.tsv,
-//  4. say in internal/jmxrules how its rules name a missing series.
+//  4. say in internal/kafka/jmxrules how its rules name a missing series.
 //
 // The names were recorded from Kafka 3.9.2 and 4.4.0 under the JMX exporter
 // 0.20.0, 1.0.1 and 1.6.0 and under Strimzi's Metrics Reporter. What an unknown

@@ -16,7 +16,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/jmxrules"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/jmxrules"
 )
 
 // helpName is the dialect's name in a verdict where no known exporter

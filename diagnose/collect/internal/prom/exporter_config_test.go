@@ -13,7 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/deploy"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/jmxrules"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/jmxrules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )
 

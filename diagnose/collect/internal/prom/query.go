@@ -17,9 +17,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // answer is one query's result: matrix for a range selector, vector for an

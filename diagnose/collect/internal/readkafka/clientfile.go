@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // clientFile is a client.properties. It tracks which keys were taken, so that no security key

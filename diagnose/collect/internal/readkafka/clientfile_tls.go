@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/keystore"
-	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
 )
 
 func (f *clientFile) takeTLS() TLSConfig {

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 )
 
 // e2e's TestLogin gives the files of testdata/login to a real broker and to Kafka's own tools.

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 )
 
 // ErrCredentials says that the bot's own credentials could not be loaded, so

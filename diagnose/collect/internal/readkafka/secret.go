@@ -6,8 +6,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/secret"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // Secret is a text that never prints: every way of formatting it gives "***".

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/keystore"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // maxStore is far above a bundle of all public roots.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
 // The protocols of groups, as ListGroups names their types.

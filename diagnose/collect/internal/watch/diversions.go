@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
 )
 
 // DiversionSpan is how far back the writes to retry and dead-letter topics are counted.

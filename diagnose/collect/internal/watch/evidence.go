@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // maxEvidenceLosses is how many of the newest losses each Evidence has, see [thinLosses].

@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
 // A sheet is what the journal compares of one entity. This file makes sheets of Kafka's answers.

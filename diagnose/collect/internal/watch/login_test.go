@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
 func TestRefusedLoginAtOneBrokerIsCalledThat(t *testing.T) {

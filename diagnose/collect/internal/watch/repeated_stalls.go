@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
 // showsRepeatedStalls reports whether the samples of the last minutes show steady writes, and a lag that keeps leaping

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
 )
 
 // lookupTimeout ends a lookup of topics' past before the next sample.

@@ -3,7 +3,7 @@ package caches
 import (
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/cachemodel"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/cachemodel"
 )
 
 // role is what kind of client something is.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/cachemodel"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/cachemodel"
 )
 
 const (

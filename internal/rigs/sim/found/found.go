@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 var urgencies = map[diagnose.Urgency]truth.Urgency{

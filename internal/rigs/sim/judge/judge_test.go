@@ -11,7 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // The faults of these tests begin at an hour, and last 20 minutes.
@@ -271,7 +271,7 @@ func TestStoryHasTheTruthBesideEachMessage(t *testing.T) {
 // A judge that shared a definition with the bot would share its mistakes.
 func TestImportsNothingOfTheBot(t *testing.T) {
 	const module = "github.com/kafka-oncall/kafka-oncall/"
-	allowed := []string{"internal/rigs/sim/judge", "internal/rigs/sim/draw", "internal/rigs/sim/truth", "internal/rigs/slackdouble"}
+	allowed := []string{"internal/rigs/sim/judge", "internal/rigs/sim/draw", "internal/rigs/sim/truth", "internal/slackdouble"}
 	for _, dir := range allowed {
 		p, err := build.ImportDir(filepath.Join("../../../..", dir), 0)
 		if err != nil {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // Attach adds a log file to a group's evidence, as if it was pasted into the thread of an incident of 10 minutes.

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Rewrites internal/kafkakeys/keys.tsv from Kafka's own definitions and librdkafka's own table.
+# Rewrites internal/kafka/kafkakeys/keys.tsv from Kafka's own definitions and librdkafka's own table.
 # Needs Java 17, Maven, Python with venv, and a registry of each. About 1 GB.
 #   cmd/kafka-oncall/internal/lint/gen/gen.sh WORKDIR
 set -euo pipefail
@@ -24,4 +24,4 @@ for v in 2.4.1 2.8.2 3.0.2 3.3.2 3.6.2 3.7.2 3.8.1 3.9.2 4.0.0 4.2.0 4.4.0; do
 done >"$work/java.tsv"
 [ -d "$work/venv" ] || { python3 -m venv "$work/venv" && "$work/venv/bin/pip" -q install confluent-kafka==2.16.1; }
 "$work/venv/bin/python" "$here/librdkafka.py" >"$work/librdkafka.md"
-go run "$here" "$work/java.tsv" "$work/librdkafka.md" >"$here/../../../../../internal/kafkakeys/keys.tsv"
+go run "$here" "$work/java.tsv" "$work/librdkafka.md" >"$here/../../../../../internal/kafka/kafkakeys/keys.tsv"

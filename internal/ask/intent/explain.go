@@ -1,0 +1,214 @@
+package intent
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// maxWarnings bounds the Don'ts that are listed for a setting.
+const maxWarnings = 2
+
+// ListTerms lists the errors and alerts that playbooks name as symptoms.
+func ListTerms(set *playbooks.Set) []string {
+	terms := slices.Clone(ownAlerts)
+	for _, p := range set.List() {
+		terms = slices.Concat(terms, p.Symptoms.Errors, p.Symptoms.Alerts)
+	}
+	return terms
+}
+
+// Explain says what a term means, and with which causes it comes.
+func Explain(term string, set *playbooks.Set) playbooks.Message { return ExplainFor(term, set, "") }
+
+// ExplainFor is [Explain] in the words of a client library.
+func ExplainFor(term string, set *playbooks.Set, library diagnose.Library) playbooks.Message {
+	found := FindPlaybooks(term, set)
+	causes := playbooks.Detail{Title: "Causes that show it"}
+	avoid := playbooks.Detail{Title: "What not to do"}
+	var codes []string
+
+	for _, class := range found.Classes {
+		r, _ := set.Runbook(class)
+		codes, causes.Lines = append(codes, string(class)), append(causes.Lines, slices.Concat(nameClass(class), playbooks.T(": "), r.Meaning))
+	}
+
+	summary := DescribeTerm(term)
+	switch {
+	case found.meaning != "":
+		summary = playbooks.T(found.meaning)
+	case term == kafkakeys.Invented:
+		causes.Title = "Playbooks that warn of it"
+	case kafkakeys.Has(term):
+		causes.Title, avoid.Lines = "Causes in which it matters", listWarnings(term, set)
+	case slices.ContainsFunc(ListMainCauses(set), func(f Found) bool { return f.Term == term }):
+		causes.Title, summary = "Which one is it?", playbooks.T("Each has its own fix. A diagnosis of the group tells them apart.")
+	case len(summary) > 0:
+	case len(codes) > 0 && !slices.Contains(ListTerms(set), found.Term):
+		causes.Title, summary = "Playbooks that mention it", playbooks.T("A diagnosis tells which one applies.")
+	case len(codes) > 0:
+		summary = playbooks.T("It is a symptom of " + say.Some(codes, len(codes)) + ".")
+	default:
+		summary = playbooks.T("I don't know this error. Paste its whole log line, with the cause.")
+	}
+
+	m := playbooks.Message{
+		Title:   playbooks.Rich{{Text: playbooks.Clean(term, maxShown), Style: playbooks.Bold}},
+		Summary: summary,
+		Details: slices.DeleteFunc([]playbooks.Detail{causes, avoid}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 }),
+	}
+
+	if mainCauses := summariseMainCauses(found, set, library); len(mainCauses) > 0 {
+		m.Details = mainCauses
+	}
+
+	m.Text = playbooks.Clean(m.Title.String()+": "+m.Summary.String(), maxText)
+	return m
+}
+
+// summariseMainCauses gives the sign and the fix of each main cause of a symptom, and then names the others. It is
+// empty where there are no main causes to tell apart.
+func summariseMainCauses(found Found, set *playbooks.Set, library diagnose.Library) []playbooks.Detail {
+	var summaries []playbooks.Detail
+	others := playbooks.Detail{Title: "Other causes"}
+
+	for _, class := range found.Classes {
+		book, _ := set.Show(class)
+		isSymptom := slices.Contains(slices.Concat(book.Symptoms.Names, book.Symptoms.Errors, book.Symptoms.Alerts), found.Term)
+		isMain := len(book.Symptoms.Names) > 0
+
+		if summary, ok := set.Summarise(class, library); ok && isSymptom && isMain {
+			summaries = append(summaries, summary)
+			continue
+		}
+
+		entry, _ := diagnose.Lookup(class)
+		others.Lines = append(others.Lines, slices.Concat(nameClass(class), playbooks.T(": "+entry.Headline)))
+	}
+
+	if len(summaries) < 2 {
+		return nil
+	}
+	if len(others.Lines) > 0 {
+		summaries = append(summaries, others)
+	}
+
+	return summaries
+}
+
+// listWarnings lists Don'ts about a setting, each with its cause and its condition.
+func listWarnings(setting string, set *playbooks.Set) (lines []playbooks.Rich) {
+	for _, p := range listMainFirst(set) {
+		i := slices.IndexFunc(p.Steps, func(s playbooks.StepDef) bool {
+			return s.Avoid != nil && strings.Contains(s.Avoid.Text, "`"+setting+"`")
+		})
+
+		if i < 0 || len(lines) == maxWarnings {
+			continue
+		}
+
+		condition := ": "
+		if branch := describeWarningsCase(p, p.Steps[i]); branch != "" {
+			condition = ", if " + strings.ReplaceAll(branch, "`", "") + ": "
+		}
+
+		lines = append(lines, slices.Concat(nameClass(p.Class), playbooks.T(condition), p.Steps[i].AvoidInGeneral()))
+	}
+
+	return lines
+}
+
+// describeWarningsCase says when a step's Don't holds. It is empty for one that holds for the whole playbook.
+func describeWarningsCase(book playbooks.Playbook, step playbooks.StepDef) string {
+	if step.Avoid == book.Avoid {
+		return ""
+	}
+
+	for _, branch := range book.Branches {
+		if slices.ContainsFunc(branch.Steps, func(other playbooks.StepDef) bool { return other.ID == step.ID }) {
+			return cmp.Or(step.Branch(), branch.If)
+		}
+	}
+
+	return step.Branch()
+}
+
+func nameClass(c diagnose.Class) playbooks.Rich {
+	return playbooks.Rich{{Text: string(c), Style: playbooks.Code}}
+}
+
+// DescribeTerm says what an error or a setting is. It is empty for other terms.
+func DescribeTerm(term string) playbooks.Rich {
+	if slices.Contains(ownAlerts, term) {
+		return playbooks.Rich{
+			{Text: "This alert is about the bot itself, not about Kafka. Its /-/ready says what is wrong, and kafka-oncall check what helps: "},
+			{Text: ownAlertsPage, URL: ownAlertsPage},
+		}
+	}
+
+	if term == kafkakeys.Invented {
+		return playbooks.T(kafkakeys.Meaning(term))
+	}
+
+	var meaning string
+	if kafkakeys.Has(term) {
+		meaning = describeSetting(term)
+	} else if isErrorCode(term) || exception.MatchString(term) {
+		meaning = describeError(term)
+	}
+
+	if meaning == "" {
+		return nil
+	}
+
+	return playbooks.T(meaning)
+}
+
+// describeError joins Kafka's own words with those of the table of logged errors.
+func describeError(term string) string {
+	var said []string
+	all := listErrors()
+	if i := slices.IndexFunc(all, func(e *kerr.Error) bool { return e.Message == term }); i >= 0 {
+		said = append(said, fmt.Sprintf("Kafka's error %d: %s", all[i].Code, say.Sentence(say.Lower(all[i].Description))))
+	}
+
+	row := logcause.FindCode(term)
+	if found := ReadLog("ERROR kafka consumer: "+term, logs.Options{}).Findings; row == nil && len(said) == 0 && len(found) > 0 {
+		row = logcause.Find(found[0])
+	}
+
+	if row != nil && row.Means != "" && row.Headline != "" {
+		said = append(said, row.Means)
+		if row.Check != "" {
+			said = append(said, say.Sentence("Check "+row.Check))
+		}
+	}
+
+	return strings.Join(said, " ")
+}
+
+// describeSetting says what a setting does and whose it is, with the defaults.
+func describeSetting(key string) string {
+	var roles []string
+	for line := range strings.Lines(kafkakeys.TSV) {
+		if c := strings.Split(line, "\t"); len(c) > 3 && c[1] == key {
+			role := c[0]
+			if c[3] != "" && c[3] != "null" {
+				role += " (default " + c[3] + ")"
+			}
+			roles = append(roles, role)
+		}
+	}
+
+	return cmp.Or(kafkakeys.Meaning(key), "I don't know what it does; see Kafka's documentation.") + " A setting of " + say.List(roles) + "."
+}
