@@ -1,0 +1,277 @@
+package internal
+
+import (
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const module = "github.com/kafka-oncall/kafka-oncall/"
+
+// patterns name packages as the go command does: "a/..." is a and all below it.
+type patterns []string
+
+// layers has every package, lowest first. A package imports only from earlier lines, and from its own pattern.
+// So the patterns of one line don't know each other. Tests may import anything.
+var layers = []patterns{
+	{"internal", "internal/text/...", "internal/calls/...", "internal/moment", "internal/alerts/...", "deploy"},
+
+	// The evidence, and what follows from it.
+	{"diagnose"},
+	{"internal/kafka/..."},
+	{"diagnose/ledger", "diagnose/logs"},
+	{"internal/evidence/..."},
+	{"diagnose/facts", "diagnose/offsets"},
+	{"diagnose/internal/..."},
+
+	// The collectors.
+	{"diagnose/collect/internal/source", "diagnose/collect/internal/keystore"},
+	{"diagnose/collect/internal/prom", "diagnose/collect/internal/loki", "diagnose/collect/internal/connect"},
+	{"diagnose/collect/internal/readkafka"},
+	{"diagnose/collect/internal/outcome"},
+	{"diagnose/collect/internal/cluster"},
+	{"diagnose/collect/internal/sweep"},
+	{"diagnose/collect/internal/history"},
+	{"diagnose/collect/internal/probe"},
+	{"diagnose/collect/internal/watch"},
+	{"diagnose/collect"},
+
+	// The rules.
+	{"diagnose/rules/text"},
+	{"diagnose/rules/basics", "diagnose/rules/sessions", "diagnose/rules/progress", "diagnose/rules/groups"},
+	{"diagnose/rules"},
+	{"internal/corpus/..."},
+
+	// The words.
+	{"internal/ask/givenlog", "internal/ask/order", "internal/ask/question"},
+	{"playbooks/..."},
+	{"internal/ask/intent", "internal/report/markdown"},
+
+	// The bot.
+	{"bot/incident", "bot/store", "bot/slack", "bot/internal/clusterlog", "bot/internal/loop", "bot/internal/receivername"},
+	{"bot/alertmanager", "bot/past", "bot/internal/inspect", "internal/report/advice"},
+	{"bot/internal/routing", "internal/report/postmortem"},
+	{"bot/internal/settings"},
+	{"bot/internal/card", "bot/internal/gate", "bot/internal/metrics"},
+	{"bot/internal/storehealth"},
+	{"bot/internal/inbox"},
+	{"bot/internal/env"},
+	{"bot/internal/workspace"},
+	{"bot/internal/outbox", "bot/internal/memory", "bot/internal/paging"},
+	{"bot/internal/check"},
+	{"bot/internal/relay"},
+	{"bot/internal/worker"},
+	{"bot/internal/chat"},
+	{"bot/internal/httpapi", "bot/internal/leader"},
+	{"bot"},
+	{"bot/preflight", "internal/slackdouble/..."},
+
+	{"cmd/kafka-oncall/..."},
+
+	// What kafka-oncall never links.
+	{"lab/..."},
+	{"internal/rigs/..."},
+	{"bot/internal/bottest", "diagnose/collect/internal/kafkatest", "cmd/kafka-lab", "e2e", "bench", "tools/..."},
+}
+
+var (
+	cores           = patterns{"diagnose", "diagnose/facts", "diagnose/rules/...", "internal/evidence/timeline/...", "bot/incident"}
+	lintAndScores   = patterns{"cmd/kafka-oncall/internal/lint", "internal/kafka/sizing", "internal/text/properties", "internal/corpus/score", "internal/corpus/cachemodel"}
+	inputAndOutput  = patterns{"net", "net/http/...", "os/...", "log/...", "database/...", "github.com/prometheus/..."}
+	kafkaReaders    = patterns{"diagnose/collect/...", "github.com/twmb/franz-go/..."}
+	everyOwnPackage = slices.Concat(layers...)
+)
+
+// bans has what an order of layers can't say.
+var bans = []struct {
+	reason              string
+	in, except, imports patterns
+}{
+	{
+		reason:  "it is pure",
+		in:      slices.Concat(cores, lintAndScores),
+		imports: slices.Concat(inputAndOutput, kafkaReaders),
+	},
+	{
+		reason:  "the cores are deterministic",
+		in:      cores,
+		imports: patterns{"math/rand/..."},
+	},
+	{
+		reason:  "it is given all that it needs",
+		in:      patterns{"playbooks/...", "bot/internal/card", "bot/internal/inspect", "bot/internal/routing"},
+		imports: patterns{"net/http", "bot/store"},
+	},
+	{
+		reason:  "it is given all that it needs",
+		in:      patterns{"bot/internal/gate", "bot/internal/settings"},
+		imports: patterns{"bot/store"},
+	},
+	{
+		reason:  "only cmd knows the collectors and the corpus",
+		in:      patterns{"bot/...", "playbooks/..."},
+		imports: slices.Concat(kafkaReaders, patterns{"internal/corpus/..."}),
+	},
+	{
+		reason:  "of the families, only groups weighs what text has read",
+		in:      patterns{"diagnose/rules/basics", "diagnose/rules/sessions", "diagnose/rules/progress"},
+		imports: patterns{"diagnose/rules/text"},
+	},
+	{
+		reason:  "group state comes as a sweep.Group",
+		in:      patterns{"diagnose/collect", "diagnose/collect/internal/history"},
+		imports: patterns{"github.com/twmb/franz-go/pkg/kadm", "github.com/twmb/franz-go/pkg/kmsg"},
+	},
+	{
+		reason:  "slack-go stays inside bot/slack",
+		in:      everyOwnPackage,
+		except:  patterns{"bot/slack", "internal/slackdouble/...", "bot/internal/bottest"},
+		imports: patterns{"github.com/slack-go/..."},
+	},
+	{
+		reason:  "only tests import test helpers",
+		in:      everyOwnPackage,
+		except:  patterns{"internal/rigs/testkit/...", "bot/internal/bottest", "e2e"},
+		imports: patterns{"internal/rigs/testkit/..."},
+	},
+}
+
+func TestImportsFollowTheLayers(t *testing.T) {
+	imports := readImports(t)
+
+	for importer, imported := range imports {
+		ownLayer, ownPattern := findLayer(importer)
+		if ownLayer < 0 {
+			t.Errorf("%s is in no layer; add it after all that it imports", importer)
+			continue
+		}
+
+		for _, name := range imported {
+			layer, pattern := findLayer(name)
+			if layer >= ownLayer && pattern != ownPattern {
+				t.Errorf("%s imports %s, which is not in an earlier layer", importer, name)
+			}
+		}
+	}
+}
+
+func TestNoImportIsBanned(t *testing.T) {
+	for importer, imported := range readImports(t) {
+		for _, ban := range bans {
+			applies := ban.in.match(importer) && !ban.except.match(importer)
+
+			if i := slices.IndexFunc(imported, ban.imports.match); applies && i >= 0 {
+				t.Errorf("%s must not import %s: %s", importer, imported[i], ban.reason)
+			}
+		}
+	}
+}
+
+func TestTheProgramImportsNoRig(t *testing.T) {
+	imports := readImports(t)
+	rigs := patterns{"internal/rigs/...", "lab/..."}
+
+	linked := []string{"cmd/kafka-oncall"}
+	for i := 0; i < len(linked); i++ {
+		for _, name := range imports[linked[i]] {
+			if rigs.match(name) {
+				t.Errorf("%s links %s into kafka-oncall", linked[i], name)
+			} else if !slices.Contains(linked, name) {
+				linked = append(linked, name)
+			}
+		}
+	}
+
+	if !slices.Contains(linked, "bot/internal/worker") {
+		t.Errorf("the walk ended early, with %v", linked)
+	}
+}
+
+// A pattern that a move has left behind would guard nothing.
+func TestEveryPatternNamesAPackage(t *testing.T) {
+	unused := slices.Clone(everyOwnPackage)
+	for _, ban := range bans {
+		unused = slices.Concat(unused, ban.in, ban.except)
+	}
+
+	for name := range readImports(t) {
+		unused = slices.DeleteFunc(unused, func(pattern string) bool { return matches(pattern, name) })
+	}
+
+	if len(unused) > 0 {
+		t.Errorf("no package matches %v", unused)
+	}
+}
+
+func matches(pattern, name string) bool {
+	folder, isTree := strings.CutSuffix(pattern, "/...")
+	return name == folder || (isTree && strings.HasPrefix(name, folder+"/"))
+}
+
+func (p patterns) match(name string) bool {
+	return slices.ContainsFunc(p, func(pattern string) bool { return matches(pattern, name) })
+}
+
+// findLayer returns -1 for a package in no layer, such as one of another module.
+func findLayer(name string) (layer int, pattern string) {
+	for layer, line := range layers {
+		for _, pattern := range line {
+			if matches(pattern, name) {
+				return layer, pattern
+			}
+		}
+	}
+	return -1, ""
+}
+
+// readImports returns what each package imports outside its tests, under any build tag. Our own packages go by their
+// folders.
+func readImports(t *testing.T) map[string][]string {
+	t.Helper()
+	imports := map[string][]string{}
+
+	err := fs.WalkDir(os.DirFS(".."), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil, name == ".":
+			return err
+		case entry.IsDir() && holdsNoPackage(name):
+			return fs.SkipDir
+		case path.Ext(name) != ".go", strings.HasSuffix(name, "_test.go"):
+			return nil
+		}
+
+		file, err := parser.ParseFile(token.NewFileSet(), "../"+name, nil, parser.ImportsOnly)
+		if err != nil {
+			return err
+		}
+
+		imported := imports[path.Dir(name)]
+		for _, spec := range file.Imports {
+			imported = append(imported, strings.TrimPrefix(strings.Trim(spec.Path.Value, `"`), module))
+		}
+		slices.Sort(imported)
+		imports[path.Dir(name)] = slices.Compact(imported)
+
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return imports
+}
+
+func holdsNoPackage(folder string) bool {
+	name := path.Base(folder)
+	isHidden := strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")
+
+	_, err := os.Stat(path.Join("..", folder, "go.mod"))
+	isOtherModule := err == nil
+
+	return isHidden || isOtherModule || slices.Contains([]string{"testdata", "vendor", "node_modules"}, name)
+}

@@ -1,0 +1,21 @@
+// Package moment gives the earlier and the later of two times. In both, a zero time is earlier than any other, so a
+// caller for whom zero means unknown checks that itself.
+package moment
+
+import "time"
+
+// Earlier returns the earlier of two times, or a if they are equal.
+func Earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// Later returns the later of two times, or a if they are equal.
+func Later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
