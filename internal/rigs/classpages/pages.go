@@ -108,6 +108,7 @@ func (p *page) write() {
 	p.writeSection("Detection", detection[r.Class])
 	writeList(&p.text, "In the example, the bot saw:", listEvidence(view))
 	p.printf("\n[The rule for `%[1]s`](rules.md#%[1]s) has the exact thresholds.\n", r.Class)
+	writeList(&p.text, "## Limits", limits[r.Class])
 	p.checkLegend()
 }
 
