@@ -84,6 +84,19 @@ func TestAStallIsCountedThroughRebalances(t *testing.T) {
 	}
 }
 
+// A deploy of 200 consumers closed its last 39. Four minutes later two others froze, and got UNKNOWN_MEMBER_ID.
+func TestLateErrorsAreNotThoseOfMembersThatLeftAtWork(t *testing.T) {
+	var classes []diagnose.Class
+	for _, finding := range classifyRecording(t, "freeze-after-surge-deploy", func(*diagnose.Evidence) {}).Findings {
+		classes = append(classes, finding.Class)
+	}
+
+	want := []diagnose.Class{diagnose.SessionTimeout, diagnose.PollInterval, diagnose.RollingDeploy}
+	if !slices.Equal(classes, want) {
+		t.Errorf("got %v, want %v", classes, want)
+	}
+}
+
 func TestATopicIsNotQuietWhileItsReaderRests(t *testing.T) {
 	if f := classifyRecording(t, "topic-of-stalled-group", func(*diagnose.Evidence) {}).Primary(); f.Class != diagnose.Undecided || f.Subject != "group hung" {
 		t.Errorf("%s of %s: %s", f.Class, f.Subject, f.Headline)

@@ -257,13 +257,16 @@ func (l *loss) countOwnErrors(steps ...facts.Step) float64 {
 		slack += max(l.sessionTimeout(), defaultSession)
 	}
 
+	// Only a member that had fallen silent can wake up minutes later. One that was removed at work is rejected at once.
+	mayBePaused := !l.sentLeave() && !l.leftRightAfterCommit()
+
 	canBeOwn := func(at time.Time) bool {
 		if l.rejoin != nil {
 			return !at.After(l.rejoin.at.Add(slack))
 		}
 
 		followsDrop := !at.After(l.droppedBy.Add(slack))
-		mayHaveJustWoken := !l.sentLeave() && at.After(l.history.facts.At().Add(-slack))
+		mayHaveJustWoken := mayBePaused && at.After(l.history.facts.At().Add(-slack))
 
 		return followsDrop || mayHaveJustWoken
 	}
