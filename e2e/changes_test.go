@@ -30,7 +30,7 @@ var (
 // application is a group with its own topic and client id.
 type application struct {
 	t     *testing.T
-	s     *stage
+	s     *liveStage
 	name  string
 	mu    sync.Mutex
 	stops []func()
@@ -148,9 +148,9 @@ var harmlessChanges = []func(a *application, r int){
 	func(a *application, _ int) { a.deploy(version{}) },
 }
 
-func startApplications(t *testing.T, count int) (*stage, []*application) {
+func startApplications(t *testing.T, count int) (*liveStage, []*application) {
 	t.Helper()
-	s := &stage{Cluster: up(t.Context(), t, lab.Options{
+	s := &liveStage{Cluster: up(t.Context(), t, lab.Options{
 		Version: "4.4.0", Brokers: 1, Name: "changes", Dir: t.ArtifactDir(), ScrapeInterval: 5 * time.Minute, NoOwnScrapes: true,
 		Set: []lab.Setting{
 			{Key: "authorizer.class.name", Value: "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -25,11 +26,11 @@ func TestChannel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	release := mixed.Release{Oncall: binary, Deploy: "../deploy"}
+	release := stage.Release{Oncall: binary, Deploy: "../deploy"}
 	o := mixed.Options{
 		Lab:    lab.Options{Version: "4.4.0", Name: "channel", Dir: t.TempDir(), Cache: labCache(), Progress: func(line string) { t.Log(line) }},
 		Record: t.TempDir(),
-		Setups: []mixed.Setup{{Name: mixed.Alerts, Release: release}, {Name: mixed.Watcher, Release: release}},
+		Setups: []stage.Setup{{Name: stage.Alerts, Release: release}, {Name: stage.Watcher, Release: release}},
 	}
 	if _, err := mixed.PlayChannel(ctx, plan, o); err != nil {
 		t.Fatal(err)

@@ -6,7 +6,8 @@ import (
 	"flag"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/fetchcache"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -19,7 +20,7 @@ func TestFetchCache(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	run, err := mixed.PlayCache(t.Context(), mixed.CacheOptions{
+	run, err := fetchcache.Play(t.Context(), fetchcache.Options{
 		Lab: lab.Options{
 			Version:  *fetchCacheVersion,
 			Name:     "prod",
@@ -27,7 +28,7 @@ func TestFetchCache(t *testing.T) {
 			Cache:    labCache(),
 			Progress: func(line string) { t.Log(line) },
 		},
-		Release: mixed.Release{Oncall: binary, Deploy: "../deploy"},
+		Release: stage.Release{Oncall: binary, Deploy: "../deploy"},
 		Record:  t.ArtifactDir(),
 		Silent:  true,
 		Scale:   1,

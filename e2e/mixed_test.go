@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -48,7 +49,7 @@ func TestMixed(t *testing.T) {
 	}
 	t.Log("\n" + mixed.Report(draw))
 
-	for _, via := range []mixed.Via{mixed.ViaDiagnose, mixed.ViaServe} {
+	for _, via := range []stage.Via{stage.ViaDiagnose, stage.ViaServe} {
 		figures := mixed.Score(draw, via)
 		if got := figures[mixed.Unanswered].Groups; got != len(forms) {
 			t.Errorf("%s: %d of %d groups were asked about and confirmed by logs and offsets", via, got, len(forms))
@@ -61,14 +62,14 @@ func TestMixed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	offline := mixed.Score(replayed, mixed.ViaDiagnose)
-	for measure, live := range mixed.Score(draw, mixed.ViaDiagnose) {
+	offline := mixed.Score(replayed, stage.ViaDiagnose)
+	for measure, live := range mixed.Score(draw, stage.ViaDiagnose) {
 		if got := offline[measure]; got.Groups != live.Groups || len(got.Misses) != len(live.Misses) {
 			t.Errorf("%s: %d of %d miss in the replay, %d of %d live", measure, len(got.Misses), got.Groups, len(live.Misses), live.Groups)
 		}
 	}
 
-	figures := mixed.Score(draw, mixed.ViaDiagnose, mixed.ViaServe)
+	figures := mixed.Score(draw, stage.ViaDiagnose, stage.ViaServe)
 	for measure, allowed := range allowedMisses {
 		if got := len(figures[measure].Misses); got > allowed {
 			t.Errorf("%s: %d groups miss, want at most %d", measure, got, allowed)

@@ -48,7 +48,7 @@ func TestReaders(t *testing.T) {
 	}
 	go build() // while the broker starts; newWatcher gets its result
 	run := &readersRun{t: t, events: unseenLog(t, "events.log", log.Ltime|log.LUTC), took: unseenLog(t, "took.txt", 0)}
-	s := &stage{Cluster: up(t.Context(), t, lab.Options{
+	s := &liveStage{Cluster: up(t.Context(), t, lab.Options{
 		Version: "4.4.0", Name: "readers", Dir: t.ArtifactDir(), ScrapeInterval: 5 * time.Minute, NoOwnScrapes: true,
 	})}
 	for _, reader := range chosen {
@@ -90,7 +90,7 @@ func (run *readersRun) ok(err error) bool {
 	return err == nil
 }
 
-func (run *readersRun) startBot(s *stage) {
+func (run *readersRun) startBot(s *liveStage) {
 	run.w = s.newWatcher(run.t, "readers", nil)
 	for _, r := range run.readers {
 		if r.Connect != "" {

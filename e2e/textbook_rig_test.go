@@ -45,7 +45,7 @@ global: {scrape_interval: 15s, scrape_timeout: 15s, evaluation_interval: 15s}
 
 // textbook is one broker, and two people who look at it.
 type textbook struct {
-	stage
+	liveStage
 	withMetrics, kafkaOnly *desk
 
 	java  lab.Program

@@ -54,7 +54,7 @@ type unseenProcess struct{ stop, kill func() }
 type unseenApp struct {
 	unseenShape
 	t       *testing.T
-	s       *stage
+	s       *liveStage
 	writes  atomic.Int32
 	handler atomic.Pointer[unseenHandler]
 	// starts counts the starts of consumers, restarts included.
@@ -212,7 +212,7 @@ func (a *unseenApp) roll(release unseenRelease, apart time.Duration) {
 }
 
 // startUnseenApps writes every past first, so that no running application feels that load.
-func startUnseenApps(t *testing.T, s *stage, shapes []unseenShape) []*unseenApp {
+func startUnseenApps(t *testing.T, s *liveStage, shapes []unseenShape) []*unseenApp {
 	t.Helper()
 	apps := make([]*unseenApp, len(shapes))
 	for i, shape := range shapes {

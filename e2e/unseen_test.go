@@ -81,9 +81,9 @@ func TestUnseenIncidents(t *testing.T) {
 	r.play(unseenLast, apps[len(shapes)])
 }
 
-func startUnseenStage(t *testing.T) *stage {
+func startUnseenStage(t *testing.T) *liveStage {
 	t.Helper()
-	s := &stage{Cluster: up(t.Context(), t, lab.Options{
+	s := &liveStage{Cluster: up(t.Context(), t, lab.Options{
 		Version: "4.4.0", Brokers: 3, Name: "unseen", Dir: t.ArtifactDir(), ScrapeInterval: 5 * time.Minute, NoOwnScrapes: true,
 	})}
 	var err error

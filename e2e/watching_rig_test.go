@@ -25,8 +25,8 @@ import (
 
 const mention = "<@" + slackdouble.DefaultUser + ">"
 
-// stage is three brokers and a process with Java clients.
-type stage struct {
+// liveStage is three brokers and a process with Java clients.
+type liveStage struct {
 	*lab.Cluster
 	client *kgo.Client
 	admin  *kadm.Client
@@ -35,9 +35,9 @@ type stage struct {
 	commands io.Writer
 }
 
-func newStage(t *testing.T) *stage {
+func newStage(t *testing.T) *liveStage {
 	t.Helper()
-	s := &stage{Cluster: up(t.Context(), t, lab.Options{
+	s := &liveStage{Cluster: up(t.Context(), t, lab.Options{
 		Version: "4.4.0", Brokers: 3, Name: "watching", Dir: t.ArtifactDir(), ScrapeInterval: 5 * time.Minute, NoOwnScrapes: true,
 		Set: []lab.Setting{
 			{Key: "authorizer.class.name", Value: "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
@@ -61,7 +61,7 @@ func newStage(t *testing.T) *stage {
 	return s
 }
 
-func (s *stage) openProxy(t *testing.T) *lab.Proxy {
+func (s *liveStage) openProxy(t *testing.T) *lab.Proxy {
 	t.Helper()
 	p, err := s.OpenProxy(0)
 	must(t, err)
@@ -70,7 +70,7 @@ func (s *stage) openProxy(t *testing.T) *lab.Proxy {
 }
 
 // startGroup starts a group that reads from every broker, and numbers its name so that it gets this coordinator.
-func (s *stage) startGroup(t *testing.T, protocol, name string, coordinator int32) string {
+func (s *liveStage) startGroup(t *testing.T, protocol, name string, coordinator int32) string {
 	t.Helper()
 	for n, deadline := 10, time.Now().Add(time.Minute); time.Now().Before(deadline); n++ {
 		group := fmt.Sprintf("%s-%d", name, n)
@@ -85,7 +85,7 @@ func (s *stage) startGroup(t *testing.T, protocol, name string, coordinator int3
 }
 
 // tell sends a command of Groups.java.
-func (s *stage) tell(t *testing.T, command string, groups ...string) {
+func (s *liveStage) tell(t *testing.T, command string, groups ...string) {
 	t.Helper()
 	for _, g := range groups {
 		_, err := fmt.Fprintln(s.commands, command, g)
@@ -94,7 +94,7 @@ func (s *stage) tell(t *testing.T, command string, groups ...string) {
 }
 
 // deny takes from one host what everybody else keeps.
-func (s *stage) deny(t *testing.T, host net.IP, op kadm.ACLOperation, on *kadm.ACLBuilder) {
+func (s *liveStage) deny(t *testing.T, host net.IP, op kadm.ACLOperation, on *kadm.ACLBuilder) {
 	t.Helper()
 	allowed := *on
 	for _, acl := range []*kadm.ACLBuilder{
@@ -146,7 +146,7 @@ type watcher struct {
 }
 
 // newWatcher configures one. Without a proxy it connects directly.
-func (s *stage) newWatcher(t *testing.T, name string, proxy *lab.Proxy) *watcher {
+func (s *liveStage) newWatcher(t *testing.T, name string, proxy *lab.Proxy) *watcher {
 	t.Helper()
 	slack, err := slackdouble.Start("127.0.0.1:0", slackdouble.Options{})
 	must(t, err)

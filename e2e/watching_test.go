@@ -53,7 +53,7 @@ func TestWatching(t *testing.T) {
 }
 
 // playGroups shows the same outages of groups to a bot behind each impairment.
-func playGroups(t *testing.T, s *stage, aheadBinary, behindBinary string) {
+func playGroups(t *testing.T, s *liveStage, aheadBinary, behindBinary string) {
 	early, restarts := s.startGroup(t, "classic", "early", 1), s.startGroup(t, "classic", "restarts", 3)
 	hidden := s.startGroup(t, "classic", "hidden", 1)
 	hungShare := s.startGroup(t, "share", "mail", 1)
@@ -148,7 +148,7 @@ func playGroups(t *testing.T, s *stage, aheadBinary, behindBinary string) {
 }
 
 // removeGroups keeps the trouble of one part out of the next.
-func (s *stage) removeGroups(t *testing.T, groups []string) {
+func (s *liveStage) removeGroups(t *testing.T, groups []string) {
 	t.Helper()
 	s.tell(t, "stop", groups...)
 	for deadline := time.Now().Add(time.Minute); len(groups) > 0; time.Sleep(time.Second) {
@@ -160,7 +160,7 @@ func (s *stage) removeGroups(t *testing.T, groups []string) {
 }
 
 // playListener silences broker 2 for every client. Its replicas stay in sync.
-func playListener(t *testing.T, s *stage) {
+func playListener(t *testing.T, s *liveStage) {
 	plain, unread := s.newWatcher(t, "unimpaired", s.openProxy(t)), s.newWatcher(t, "without offsets", s.openProxy(t))
 	unread.proxy.Impair(lab.ProxyFaults{From: withoutOffsets})
 	plain.start(t.Context())
@@ -176,7 +176,7 @@ func playListener(t *testing.T, s *stage) {
 	}
 }
 
-func playRollingRestart(t *testing.T, s *stage) {
+func playRollingRestart(t *testing.T, s *liveStage) {
 	w := s.newWatcher(t, "unimpaired", nil)
 	w.start(t.Context())
 	time.Sleep(settle)
@@ -191,7 +191,7 @@ func playRollingRestart(t *testing.T, s *stage) {
 }
 
 // playCrashLoop kills broker 3 five times within seven minutes.
-func playCrashLoop(t *testing.T, s *stage) {
+func playCrashLoop(t *testing.T, s *liveStage) {
 	const period = 65 * time.Second
 	w := s.newWatcher(t, "unimpaired", nil)
 	w.start(t.Context())
@@ -215,7 +215,7 @@ func playCrashLoop(t *testing.T, s *stage) {
 
 // playOldTrouble kills broker 2, which has the only replica of a partition, while a throttle has kept a replica
 // on broker 3 behind since before the bot's start.
-func playOldTrouble(t *testing.T, s *stage) {
+func playOldTrouble(t *testing.T, s *liveStage) {
 	ctx := t.Context()
 	must(t, s.CreateTopic(ctx, "old", 1, 3))
 	must(t, s.CreateTopic(ctx, "single", 3, 1))

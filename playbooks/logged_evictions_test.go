@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
-const secondPlay = "../internal/rigs/mixed/testdata/matrix/seed-2/"
+const secondPlay = "../internal/rigs/matrix/testdata/seed-2/"
 
 // diagnoseLogsAlone reads some logs of a pair of the matrix, without any evidence from Kafka.
 func diagnoseLogsAlone(t *testing.T, pair string, names ...string) diagnose.Diagnosis {

@@ -12,7 +12,7 @@ import (
 
 const (
 	recordings = "../diagnose/rules/testdata/"
-	matrixPlay = "../internal/rigs/mixed/testdata/matrix/seed-1/"
+	matrixPlay = "../internal/rigs/matrix/testdata/seed-1/"
 )
 
 // recordedEviction is what a real client did, and the card that it must get.

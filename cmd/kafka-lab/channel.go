@@ -7,18 +7,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // channelFlags choose the installations of the channel scenarios.
 type channelFlags struct {
 	setups   []string
 	deploy   string
-	baseline mixed.Release
+	baseline stage.Release
 }
 
 func (c *channelFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringSliceVar(&c.setups, "setups", []string{string(mixed.Alerts)}, fmt.Sprintf("channel: the servers that run side by side, of %v", mixed.SetupNames()))
+	f.StringSliceVar(&c.setups, "setups", []string{string(stage.Alerts)}, fmt.Sprintf("channel: the servers that run side by side, of %v", stage.SetupNames()))
 	f.StringVar(&c.deploy, "deploy", "deploy", "channel: the folder with the rules and the routing that --oncall ships")
 	f.StringVar(&c.baseline.Oncall, "baseline-oncall", "", "channel: the binary of the set-up baseline")
 	f.StringVar(&c.baseline.Deploy, "baseline-deploy", "", "channel: the deploy folder of the set-up baseline")
@@ -26,8 +27,8 @@ func (c *channelFlags) register(cmd *cobra.Command) {
 
 func (c *channelFlags) play(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
 	for _, name := range c.setups {
-		setup := mixed.Setup{Name: mixed.SetupName(name), Release: mixed.Release{Oncall: o.Oncall, Deploy: c.deploy}}
-		if setup.Name == mixed.Baseline {
+		setup := stage.Setup{Name: stage.SetupName(name), Release: stage.Release{Oncall: o.Oncall, Deploy: c.deploy}}
+		if setup.Name == stage.Baseline {
 			setup.Release = c.baseline
 		}
 		o.Setups = append(o.Setups, setup)

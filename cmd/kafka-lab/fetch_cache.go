@@ -9,12 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/fetchcache"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
 func fetchCacheCommand() *cobra.Command {
-	o := mixed.CacheOptions{Lab: lab.Options{Progress: progress}}
+	o := fetchcache.Options{Lab: lab.Options{Progress: progress}}
 	cmd := &cobra.Command{
 		Use:   "fetch-cache",
 		Short: "Play restarts, cache thrashing and its fixes on three brokers, and check what Slack shows",
@@ -38,17 +39,17 @@ about 40 minutes, or 44 with --silent. The exit code is 1 if a check is missed.`
 	return cmd
 }
 
-func playFetchCache(cmd *cobra.Command, o mixed.CacheOptions) error {
+func playFetchCache(cmd *cobra.Command, o fetchcache.Options) error {
 	if o.Scale <= 0 {
 		return usage(fmt.Errorf("--scale %v: want more than 0", o.Scale))
 	}
-	setup := mixed.Setup{Name: mixed.Alerts, Release: o.Release}
+	setup := stage.Setup{Name: stage.Alerts, Release: o.Release}
 	if err := setup.Check(); err != nil {
 		return usage(err)
 	}
 	o.Record = cmp.Or(o.Record, filepath.Join(o.Lab.Dir, "fetch-cache", o.Lab.Version))
 
-	run, err := mixed.PlayCache(cmd.Context(), o)
+	run, err := fetchcache.Play(cmd.Context(), o)
 	if err != nil {
 		return err
 	}

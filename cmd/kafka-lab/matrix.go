@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/matrix"
 )
 
 // playMatrix prints no diagnosis, so that a play can stay held out.
-func playMatrix(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
-	run, err := mixed.PlayMatrix(cmd.Context(), plan, o)
+func playMatrix(cmd *cobra.Command, plan matrix.Plan, o matrix.Options) error {
+	run, err := matrix.Play(cmd.Context(), plan, o)
 	if err != nil {
 		return err
 	}
@@ -20,8 +20,8 @@ func playMatrix(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
 	return err
 }
 
-func playCures(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
-	cures, err := mixed.PlayCures(cmd.Context(), plan, o)
+func playCures(cmd *cobra.Command, plan matrix.Plan, o matrix.Options) error {
+	cures, err := matrix.PlayCures(cmd.Context(), plan, o)
 	if err != nil {
 		return err
 	}
@@ -30,11 +30,11 @@ func playCures(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
 		return err
 	}
 
-	_, err = fmt.Fprint(cmd.OutOrStdout(), "\n", mixed.ReportCures(cures))
+	_, err = fmt.Fprint(cmd.OutOrStdout(), "\n", matrix.ReportCures(cures))
 	return err
 }
 
-func printCures(cmd *cobra.Command, cures []mixed.Cure) error {
+func printCures(cmd *cobra.Command, cures []matrix.Cure) error {
 	for _, cure := range cures {
 		if _, err := fmt.Fprint(cmd.OutOrStdout(), cure); err != nil {
 			return err
@@ -44,7 +44,7 @@ func printCures(cmd *cobra.Command, cures []mixed.Cure) error {
 }
 
 func followCards(cmd *cobra.Command, dir string, pasteLog bool) error {
-	run, err := mixed.LoadMatrix(dir)
+	run, err := matrix.Load(dir)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func scoreMatrix(cmd *cobra.Command, dir, binary string) error {
 		return usage(errors.New("a matrix is replayed with the rules that kafka-lab was built with: leave --oncall out"))
 	}
 
-	run, err := mixed.LoadMatrix(dir)
+	run, err := matrix.Load(dir)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/matrix"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
@@ -46,10 +47,10 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 				return channel.play(cmd, plan, o)
 			}
 			if spec.Cure {
-				return playCures(cmd, plan, o)
+				return playCures(cmd, plan.ToMatrix(), matrix.Options{Lab: o.Lab, Record: o.Record})
 			}
 			if spec.Scenario == mixed.Matrix {
-				return playMatrix(cmd, plan, o)
+				return playMatrix(cmd, plan.ToMatrix(), matrix.Options{Lab: o.Lab, Record: o.Record})
 			}
 			if err := checkOncall(o.Oncall); err != nil {
 				return err
@@ -136,7 +137,7 @@ func mixedScoreCommand() *cobra.Command {
 			if mixed.HoldsChannel(args[0]) {
 				return scoreChannel(cmd, args[0], binary)
 			}
-			if mixed.HoldsMatrix(args[0]) {
+			if matrix.IsRecordedIn(args[0]) {
 				return scoreMatrix(cmd, args[0], binary)
 			}
 			draw, err := mixed.Load(args[0])

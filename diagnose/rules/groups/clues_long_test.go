@@ -53,7 +53,7 @@ func listRecordedLosses(t *testing.T) []*loss {
 	t.Helper()
 
 	recordings, _ := filepath.Glob("../testdata/*.json.gz")
-	matrix, _ := filepath.Glob("../../../internal/rigs/mixed/testdata/matrix/*/*/*.json.gz")
+	matrix, _ := filepath.Glob("../../../internal/rigs/matrix/testdata/*/*/*.json.gz")
 
 	var all []*loss
 	for _, path := range slices.Concat(recordings, matrix) {

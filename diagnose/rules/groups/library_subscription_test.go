@@ -23,7 +23,7 @@ func TestSubscriptionOnlyWordsTheSteps(t *testing.T) {
 		"poll timeout with no limit": {"librdkafka-retries", "app", kafkaGo, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			path := evidencetest.RepoPath("internal/rigs/mixed/testdata/matrix/seed-1/" + tc.pair + "/full.json.gz")
+			path := evidencetest.RepoPath("internal/rigs/matrix/testdata/seed-1/" + tc.pair + "/full.json.gz")
 			evidence := evidencetest.ReadPacked(t, path)
 			setClients(&evidence.Groups[0], tc.clientID, tc.format)
 

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
 )
 
-const matrixPlay = "../../../internal/rigs/mixed/testdata/matrix/seed-1/"
+const matrixPlay = "../../../internal/rigs/matrix/testdata/seed-1/"
 
 // withoutOutages is the evidence as a bot has it that didn't see a broker's outage.
 func withoutOutages(e diagnose.Evidence) diagnose.Evidence {

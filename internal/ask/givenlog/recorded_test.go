@@ -15,7 +15,7 @@ import (
 
 const (
 	recordings = "../../../diagnose/rules/testdata/"
-	matrixPlay = "../../rigs/mixed/testdata/matrix/seed-2/"
+	matrixPlay = "../../rigs/matrix/testdata/seed-2/"
 )
 
 func findLead(evidence diagnose.Evidence) diagnose.Finding {

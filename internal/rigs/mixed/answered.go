@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // Action is something that the responder does, to a group's consumers or in Slack.
@@ -44,34 +45,34 @@ func (a Action) describe() string {
 
 // Act is an action with its moment. In Slack, the responder waits from then on for a card that allows it.
 type Act struct {
-	At     Seconds `json:"at"`
-	Action Action  `json:"action"`
+	At     stage.Seconds `json:"at"`
+	Action Action        `json:"action"`
 }
 
 const (
 	// apart keeps faults that look alike off each other's card, which they share within 90 s.
-	apart Seconds = 110
+	apart stage.Seconds = 110
 	// evictionLead lets the card of an eviction end before its group's outage begins.
-	evictionLead Seconds = 360
+	evictionLead stage.Seconds = 360
 	// doneAfter is the time from a step to its Done.
-	doneAfter Seconds = 15
+	doneAfter stage.Seconds = 15
 	// jitter is the most by which the seed delays a fault or an act.
-	jitter Seconds = 10
+	jitter stage.Seconds = 10
 )
 
 // answeredForm is an outage with what the responder does about it. Moments count from the fault.
 type answeredForm struct {
 	form
 	// after is the time from the warm-up's end to the fault.
-	after Seconds
+	after stage.Seconds
 	acts  []Act
 	// mending is the act that ends the fault.
 	mending Action
 }
 
 func answeredForms() []answeredForm {
-	pods := form{libraries: []Library{librdkafka}, members: 2, settings: settings{pods: true}, outage: true}
-	hung := func(name string, lasts Seconds) form {
+	pods := form{libraries: []stage.Library{stage.Librdkafka}, members: 2, settings: settings{pods: true}, outage: true}
+	hung := func(name string, lasts stage.Seconds) form {
 		f := pods
 		f.name, f.deadline, f.lasts, f.accepted, f.play = name, leastPatience, lasts, hangCauses, answerAfter(hang)
 		return f
@@ -117,12 +118,12 @@ func (p *Plan) drawAnswered(r *rand.Rand, s Spec, unwanted func(form) bool, add 
 			return fmt.Errorf("%s doesn't fit into %s after a warm-up of %s: allow more time, or give --responder=false", f.name, s.Length, s.WarmUp)
 		}
 		g := add(f.form)
-		g.schedule(f.form, p.WarmUp+f.after+between(r, 0, jitter), f.lasts)
+		g.schedule(f.form, p.WarmUp+f.after+stage.Between(r, 0, jitter), f.lasts)
 		if f.leadIn != nil {
 			g.FrozenAt = g.FaultAt - evictionLead
 		}
 		for _, act := range f.acts {
-			g.Acts = append(g.Acts, Act{g.FaultAt + act.At + between(r, 0, jitter), act.Action})
+			g.Acts = append(g.Acts, Act{g.FaultAt + act.At + stage.Between(r, 0, jitter), act.Action})
 		}
 		end := g.mendedAt()
 		g.Acts = append(g.Acts, Act{end, f.mending}, Act{end + doneAfter, pressDone}, Act{end + 2*doneAfter, askOnceGreen})
@@ -135,7 +136,7 @@ func (g Group) isAnswered() bool { return len(g.Acts) > 0 }
 func (p Plan) hasResponder() bool { return slices.ContainsFunc(p.Groups, Group.isAnswered) }
 
 // crowdsAnswered says whether a fault at that moment might share the card of an answered one.
-func (p Plan) crowdsAnswered(f form, at Seconds) bool {
+func (p Plan) crowdsAnswered(f form, at stage.Seconds) bool {
 	return slices.ContainsFunc(p.Groups, func(g Group) bool {
 		alike := slices.ContainsFunc(f.accepted, func(c diagnose.Class) bool { return slices.Contains(g.Accepted, c) })
 		return g.isAnswered() && alike && max(at-g.FaultAt, g.FaultAt-at) < apart
@@ -201,7 +202,7 @@ func (a *app) perform(action Action) {
 func (a *app) replaceFirstMember(forever verb) {
 	kill(a)
 	a.members[0] = a.startConsumer(a.topic())
-	a.tell(a.members[0], forever, a.stage.plan.Length.duration()+time.Hour)
+	a.tell(a.members[0], forever, a.stage.plan.Length.Duration()+time.Hour)
 }
 
 func (a *app) killMembers() {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -19,7 +20,7 @@ import (
 type app struct {
 	Group
 	form    form
-	stage   *stage
+	stage   *drawStage
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	members []consumer
@@ -35,9 +36,9 @@ func (a *app) check(doing string, err error) {
 	}
 }
 
-func (a *app) sleep(s Seconds) bool      { return sleep(a.ctx, s.duration()) }
-func (a *app) waitUntil(at Seconds) bool { return a.stage.waitUntil(a.ctx, at) }
-func (a *app) totalRate() float64        { return a.Rate * float64(a.Partitions) }
+func (a *app) sleep(s stage.Seconds) bool      { return stage.Sleep(a.ctx, s.Duration()) }
+func (a *app) waitUntil(at stage.Seconds) bool { return a.stage.WaitUntil(a.ctx, at) }
+func (a *app) totalRate() float64              { return a.Rate * float64(a.Partitions) }
 
 func (a *app) allPartitions() []int32 {
 	all := make([]int32, a.Partitions)
@@ -53,9 +54,9 @@ func (a *app) createTopics() []string {
 		topics = append(topics, a.otherTopic())
 	}
 	for _, topic := range topics {
-		_, err := a.stage.admin.CreateTopic(a.ctx, int32(a.Partitions), -1, a.form.topicConfig, topic)
+		_, err := a.stage.Admin.CreateTopic(a.ctx, int32(a.Partitions), -1, a.form.topicConfig, topic)
 		a.check("creating "+topic, err)
-		a.stage.producer.setRate(topic, a.allPartitions(), a.Rate, a.Timestamps)
+		a.stage.Producer.SetRate(topic, a.allPartitions(), a.Rate, a.Timestamps)
 	}
 	return topics
 }
@@ -69,7 +70,7 @@ func (a *app) startConsumer(topic string) consumer {
 	s.ownProcess = s.pods || s.ownProcess && (len(a.members) == 0 || a.form.wide)
 	if s.proxied && a.proxy == nil {
 		var err error
-		if a.proxy, err = a.stage.cluster.OpenProxy(0); err != nil {
+		if a.proxy, err = a.stage.Cluster.OpenProxy(0); err != nil {
 			a.check("starting a proxy", err)
 			return nil
 		}
@@ -87,7 +88,7 @@ func (a *app) startConsumer(topic string) consumer {
 }
 
 func (a *app) startMembers() {
-	for a.Library != connect && len(a.members) < a.Members { // the worker starts its own tasks
+	for a.Library != stage.Connect && len(a.members) < a.Members { // the worker starts its own tasks
 		a.members = append(a.members, a.startConsumer(a.topic()))
 	}
 	a.waitForMembers(a.Members)
@@ -115,10 +116,10 @@ func (a *app) waitForMembers(n int) {
 
 func (a *app) countReaders() (state string, n int, err error) {
 	if a.KIP848 {
-		groups, err := a.stage.admin.DescribeConsumerGroups(a.ctx, a.Name)
+		groups, err := a.stage.Admin.DescribeConsumerGroups(a.ctx, a.Name)
 		return groups[a.Name].State, len(groups[a.Name].Members), err
 	}
-	groups, err := a.stage.admin.DescribeGroups(a.ctx, a.Name)
+	groups, err := a.stage.Admin.DescribeGroups(a.ctx, a.Name)
 	for _, m := range groups[a.Name].Members {
 		if assigned, ok := m.Assigned.AsConsumer(); ok && len(assigned.Topics) > 0 && (a.form.wide || assigned.Topics[0].Topic == a.topic()) {
 			n++
@@ -145,26 +146,26 @@ func (a *app) signal(sig syscall.Signal) {
 }
 
 func (a *app) setRate(rate float64, partitions ...int32) {
-	a.stage.producer.setRate(a.topic(), partitions, rate, a.Timestamps)
+	a.stage.Producer.SetRate(a.topic(), partitions, rate, a.Timestamps)
 }
 
 func (a *app) newRecords(each int, partitions ...int32) (records []*kgo.Record) {
 	for _, p := range partitions {
 		for range each {
-			records = append(records, newRecord(topicPartition{a.topic(), p}, a.Timestamps))
+			records = append(records, stage.NewRecord(stage.TopicPartition{Topic: a.topic(), Partition: p}, a.Timestamps))
 		}
 	}
 	return records
 }
 
 func (a *app) writeToEach(n int) {
-	a.check("writing records", a.stage.producer.client.ProduceSync(a.ctx, a.newRecords(n, a.allPartitions()...)...).FirstErr())
+	a.check("writing records", a.stage.Producer.Client.ProduceSync(a.ctx, a.newRecords(n, a.allPartitions()...)...).FirstErr())
 }
 
 func (a *app) writePoison() {
-	r := newRecord(topicPartition{a.topic(), 0}, a.Timestamps)
+	r := stage.NewRecord(stage.TopicPartition{Topic: a.topic(), Partition: 0}, a.Timestamps)
 	r.Value = []byte("not JSON")
-	a.check("writing a bad record", a.stage.producer.client.ProduceSync(a.ctx, r).FirstErr())
+	a.check("writing a bad record", a.stage.Producer.Client.ProduceSync(a.ctx, r).FirstErr())
 }
 
 func (a *app) writeTransaction(commit bool, partitions ...int32) {
@@ -176,7 +177,7 @@ func (a *app) writeTransaction(commit bool, partitions ...int32) {
 // beginTransaction writes five records to each partition, and returns what commits them.
 func (a *app) beginTransaction(id string, partitions ...int32) (commit func()) {
 	// 15 minutes is the most that brokers allow by default.
-	client, err := newProducerClient(a.stage.cluster.Info(), kgo.TransactionalID(a.Name+".tx"+id), kgo.TransactionTimeout(15*time.Minute))
+	client, err := stage.NewProducerClient(a.stage.Cluster.Info(), kgo.TransactionalID(a.Name+".tx"+id), kgo.TransactionTimeout(15*time.Minute))
 	if err != nil {
 		a.check("starting a transactional producer", err)
 		return func() {}
@@ -195,17 +196,17 @@ func (a *app) offsetsAt(topic string, at int64) (offsets kadm.Offsets) {
 }
 
 func (a *app) commitOffsets(topic string, at int64) {
-	a.check("committing offsets", a.stage.admin.CommitAllOffsets(a.ctx, a.Name, a.offsetsAt(topic, at)))
+	a.check("committing offsets", a.stage.Admin.CommitAllOffsets(a.ctx, a.Name, a.offsetsAt(topic, at)))
 }
 
 func (a *app) deleteRecords() {
 	const highWatermark = -1
-	deleted, err := a.stage.admin.DeleteRecords(a.ctx, a.offsetsAt(a.topic(), highWatermark))
+	deleted, err := a.stage.Admin.DeleteRecords(a.ctx, a.offsetsAt(a.topic(), highWatermark))
 	a.check("deleting records", errors.Join(err, deleted.Error()))
 }
 
 func (a *app) setQuota(bytesPerSecond float64) {
-	altered, err := a.stage.admin.AlterClientQuotas(a.ctx, []kadm.AlterClientQuotaEntry{{
+	altered, err := a.stage.Admin.AlterClientQuotas(a.ctx, []kadm.AlterClientQuotaEntry{{
 		Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: &a.Name}},
 		Ops:    []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: float64(int(bytesPerSecond))}},
 	}})

@@ -1,32 +1,31 @@
 package mixed
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
 // question is about a group, or without one about the cluster.
 type question struct {
 	group string
-	due   Seconds
+	due   stage.Seconds
 	// early questions only measure the time to detection, and give way when the lab is late.
 	early bool
 }
 
 const (
 	// The API answers two questions at once.
-	serveAtOnce, diagnoseAtOnce         = 2, 6
-	earlyPatience               Seconds = 10
+	serveAtOnce, diagnoseAtOnce               = 2, 6
+	earlyPatience               stage.Seconds = 10
 )
 
 func (p Plan) questions() []question {
@@ -44,11 +43,11 @@ func (p Plan) questions() []question {
 }
 
 // askAll puts every question in every way, each at its own pace.
-func (s *stage) askAll(ctx context.Context, o Options, servers map[Via]*server) (looks []Look) {
+func (s *drawStage) askAll(ctx context.Context, o Options, servers map[stage.Via]*stage.Server) (looks []Look) {
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	questions := s.plan.questions()
-	atOnce := map[Via]int{ViaDiagnose: diagnoseAtOnce}
+	atOnce := map[stage.Via]int{stage.ViaDiagnose: diagnoseAtOnce}
 	for via := range servers {
 		atOnce[via] = serveAtOnce
 	}
@@ -61,15 +60,15 @@ func (s *stage) askAll(ctx context.Context, o Options, servers map[Via]*server) 
 		for range workers {
 			wg.Go(func() {
 				for q := range queue {
-					if !s.waitUntil(ctx, q.due) || q.early && s.now() > q.due+earlyPatience {
+					if !s.WaitUntil(ctx, q.due) || q.early && s.Now() > q.due+earlyPatience {
 						continue
 					}
-					l := Look{Group: q.group, Via: via, Due: q.due, At: s.now()}
+					l := Look{Group: q.group, Via: via, Due: q.due, At: s.Now()}
 					l.setAnswer(s.ask(ctx, o, servers[via], l))
 					mu.Lock()
 					looks = append(looks, l)
 					if len(looks)%50 == 0 {
-						s.progress(fmt.Sprintf("%s: %d answers", l.At.duration(), len(looks)))
+						s.Progress(fmt.Sprintf("%s: %d answers", l.At.Duration(), len(looks)))
 					}
 					mu.Unlock()
 				}
@@ -82,7 +81,7 @@ func (s *stage) askAll(ctx context.Context, o Options, servers map[Via]*server) 
 }
 
 // ask returns the diagnosis as JSON, and keeps it.
-func (s *stage) ask(ctx context.Context, o Options, srv *server, l Look) (answer []byte, err error) {
+func (s *drawStage) ask(ctx context.Context, o Options, srv *stage.Server, l Look) (answer []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	file := filepath.Join(o.Record, l.answerFile())
@@ -90,24 +89,12 @@ func (s *stage) ask(ctx context.Context, o Options, srv *server, l Look) (answer
 		return nil, err
 	}
 	if srv != nil {
-		answer, err = srv.diagnose(ctx, s.plan.findTarget(l.Group))
+		answer, err = srv.Diagnose(ctx, s.plan.findTarget(l.Group))
 	} else {
-		answer, err = runOncall(ctx, o.Oncall, lab.DiagnoseArgs(s.cluster.Info(), s.plan.findTarget(l.Group), filepath.Join(o.Record, l.evidenceFile())))
+		answer, err = stage.RunOncall(ctx, o.Oncall, lab.DiagnoseArgs(s.Cluster.Info(), s.plan.findTarget(l.Group), filepath.Join(o.Record, l.evidenceFile())))
 	}
 	if err != nil {
 		return nil, err
 	}
 	return answer, os.WriteFile(file, answer, 0o644)
-}
-
-// runOncall fails only without output, since the exit code is part of a verdict.
-func runOncall(ctx context.Context, binary string, args []string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, binary, args...)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil && len(out) == 0 {
-		return nil, fmt.Errorf("kafka-oncall %s: %w: %.300s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
-	}
-	return out, nil
 }

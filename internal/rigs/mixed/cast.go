@@ -8,10 +8,11 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // Both are defaults: the shortest stall timeout of docs/maintainers/specification.md, and session.timeout.ms.
-const leastPatience, defaultSession Seconds = 120, 45
+const leastPatience, defaultSession stage.Seconds = 120, 45
 
 // databaseGroups hang at once.
 const databaseGroups = 3
@@ -22,7 +23,7 @@ func (s Scenario) ReadsChannel() bool {
 }
 
 // mostlyFranz keeps a hundred groups within two cores.
-var mostlyFranz = []Library{franz, franz, franz, franz, spring, librdkafka}
+var mostlyFranz = []stage.Library{stage.Franz, stage.Franz, stage.Franz, stage.Franz, stage.Spring, stage.Librdkafka}
 
 // The causes that explain how a fault began. Only a client's metrics tell a frozen process from a silent network.
 var (
@@ -37,34 +38,34 @@ func channelHealthyForms() []form {
 	return []form{
 		{name: "steady", libraries: mostlyFranz, proofs: level},
 		{name: "rolling-deploys", libraries: mostlyFranz, members: 2, period: 600, play: deployForever, proofs: level},
-		{name: "streams-deploys", libraries: []Library{streams}, members: 2, period: 600, commits: streamsCommits, play: deployForever, proofs: level},
+		{name: "streams-deploys", libraries: []stage.Library{stage.Streams}, members: 2, period: 600, commits: streamsCommits, play: deployForever, proofs: level},
 		{name: "scaling", libraries: mostlyFranz, period: 480, play: scaleForever, proofs: level},
-		{name: "periodic-job", libraries: []Library{franz, franz, librdkafka}, members: 1, period: 300, prepare: func(*app) {}, play: runJob, proofs: level},
-		{name: "group-per-pod", libraries: []Library{franz}, members: 1, period: 600, prepare: func(*app) {}, play: replacePods},
-		{name: "visitor", libraries: []Library{franz}, members: 1, period: 300, prepare: func(*app) {}, play: visit},
+		{name: "periodic-job", libraries: []stage.Library{stage.Franz, stage.Franz, stage.Librdkafka}, members: 1, period: 300, prepare: func(*app) {}, play: runJob, proofs: level},
+		{name: "group-per-pod", libraries: []stage.Library{stage.Franz}, members: 1, period: 600, prepare: func(*app) {}, play: replacePods},
+		{name: "visitor", libraries: []stage.Library{stage.Franz}, members: 1, period: 300, prepare: func(*app) {}, play: visit},
 	}
 }
 
 func channelFaults() []form {
 	own := settings{ownProcess: true}
-	blockers := []Library{spring, librdkafka}
+	blockers := []stage.Library{stage.Spring, stage.Librdkafka}
 	return []form{
 		{name: "stuck-partition", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, play: pauseUntilRestart, accepted: []diagnose.Class{diagnose.StuckPartition}},
 		{name: "stopped-service", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, play: stopUntilMended, accepted: stopCauses},
 		{name: "failed-deploy", libraries: mostlyFranz, members: 2, outage: true, deadline: deployStep + leastPatience, lasts: 360, play: failDeploy, accepted: stopCauses},
 		{name: "blocked-call", libraries: blockers, members: 1, outage: true, deadline: leastPatience, lasts: 360, play: blockUntilMended, accepted: hangCauses},
-		{name: "killed-service", libraries: []Library{librdkafka}, members: 1, settings: own, outage: true, deadline: defaultSession, lasts: 330, play: killUntilMended, accepted: killCauses},
-		{name: "poison-record", libraries: []Library{franz}, members: 1, outage: true, deadline: leastPatience, play: crashForever, accepted: []diagnose.Class{diagnose.CrashLoop}},
+		{name: "killed-service", libraries: []stage.Library{stage.Librdkafka}, members: 1, settings: own, outage: true, deadline: defaultSession, lasts: 330, play: killUntilMended, accepted: killCauses},
+		{name: "poison-record", libraries: []stage.Library{stage.Franz}, members: 1, outage: true, deadline: leastPatience, play: crashForever, accepted: []diagnose.Class{diagnose.CrashLoop}},
 		shortFreeze(),
 	}
 }
 
 func shortFreeze() form {
-	return form{name: "short-freeze", libraries: []Library{librdkafka}, members: 2, settings: settings{ownProcess: true}, deadline: defaultSession, lasts: 70, play: freezeFirst, accepted: freezeCauses}
+	return form{name: "short-freeze", libraries: []stage.Library{stage.Librdkafka}, members: 2, settings: settings{ownProcess: true}, deadline: defaultSession, lasts: 70, play: freezeFirst, accepted: freezeCauses}
 }
 
 func databaseHang() form {
-	return form{name: "database", libraries: []Library{franz, spring, librdkafka}, outage: true, deadline: leastPatience, lasts: 330, play: blockUntilMended, accepted: hangCauses}
+	return form{name: "database", libraries: []stage.Library{stage.Franz, stage.Spring, stage.Librdkafka}, outage: true, deadline: leastPatience, lasts: 330, play: blockUntilMended, accepted: hangCauses}
 }
 
 func channelFormNames() (names []string) {
@@ -80,7 +81,7 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 	add := func(f form) *Group {
 		g := drawGroup(r, f, numbers[len(p.Groups)]+1)
 		// Every partition gets a record between two commits, so a commit shows whether it is read.
-		g.Rate, g.Timestamps, g.Period = max(g.Rate, 0.5), "", between(r, f.period*2/3, f.period)
+		g.Rate, g.Timestamps, g.Period = max(g.Rate, 0.5), "", stage.Between(r, f.period*2/3, f.period)
 		p.Groups = append(p.Groups, g)
 		return &p.Groups[len(p.Groups)-1]
 	}
@@ -127,10 +128,12 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 }
 
 // roomForFaults leaves time at the end for the last card to turn green.
-func (p Plan) roomForFaults() Seconds { return p.Length - p.WarmUp - min(resetBar+45, p.Length/3) }
+func (p Plan) roomForFaults() stage.Seconds {
+	return p.Length - p.WarmUp - min(resetBar+45, p.Length/3)
+}
 
 // drawSpan avoids the cards of answered faults, where the plan has room for that.
-func (p Plan) drawSpan(r *rand.Rand, f form) (at, lasts Seconds) {
+func (p Plan) drawSpan(r *rand.Rand, f form) (at, lasts stage.Seconds) {
 	for range 1000 {
 		if at, lasts = p.drawAnySpan(r, f); !p.crowdsAnswered(f, at) {
 			break
@@ -139,26 +142,26 @@ func (p Plan) drawSpan(r *rand.Rand, f form) (at, lasts Seconds) {
 	return at, lasts
 }
 
-func (p Plan) drawAnySpan(r *rand.Rand, f form) (at, lasts Seconds) {
+func (p Plan) drawAnySpan(r *rand.Rand, f form) (at, lasts stage.Seconds) {
 	room := p.roomForFaults()
 	if f.lasts == 0 {
-		return between(r, p.WarmUp, p.WarmUp+room/2), 0
+		return stage.Between(r, p.WarmUp, p.WarmUp+room/2), 0
 	}
 	lasts = f.lasts
 	if f.outage {
-		lasts = min(between(r, lasts, lasts*3/2), room)
+		lasts = min(stage.Between(r, lasts, lasts*3/2), room)
 	}
-	return between(r, p.WarmUp, p.WarmUp+room-lasts), lasts
+	return stage.Between(r, p.WarmUp, p.WarmUp+room-lasts), lasts
 }
 
-func (g *Group) schedule(f form, at, lasts Seconds) {
+func (g *Group) schedule(f form, at, lasts stage.Seconds) {
 	g.FaultAt, g.ScoredFrom, g.Lasts = at, at+f.deadline, lasts
 }
 
-func (g Group) mendedAt() Seconds { return g.FaultAt + g.Lasts }
+func (g Group) mendedAt() stage.Seconds { return g.FaultAt + g.Lasts }
 
 // deployStep lies between the ends of two pods.
-const deployStep Seconds = 20
+const deployStep stage.Seconds = 20
 
 func pauseUntilRestart(a *app) {
 	a.tellAll(pause, 0)
@@ -180,7 +183,7 @@ func failDeploy(a *app) {
 	stopUntilMended(a)
 }
 
-func blockUntilMended(a *app) { a.tellAll(stall, a.Lasts.duration()) }
+func blockUntilMended(a *app) { a.tellAll(stall, a.Lasts.Duration()) }
 
 func killUntilMended(a *app) {
 	kill(a)
@@ -200,7 +203,7 @@ func scaleForever(a *app) {
 // replacePods starts each pod's own group a little before its predecessor's ends.
 func replacePods(a *app) {
 	var old consumer
-	for at := Seconds(0); a.waitUntil(at); at += a.Period {
+	for at := stage.Seconds(0); a.waitUntil(at); at += a.Period {
 		pod := a.Group
 		pod.Name = fmt.Sprintf("%s-%08x", a.Name, crc32.ChecksumIEEE(fmt.Append(nil, a.Name, at)))
 		next, err := a.stage.hosts.startConsumer(a.ctx, pod, a.topic(), settings{})

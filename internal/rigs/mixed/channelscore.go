@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // This file scores a channel. Precision is the share of threads whose card names a group after its fault began.
@@ -11,68 +13,42 @@ import (
 // is due, at its eviction or the end of its stall timeout, so it is negative for a card that came sooner.
 
 const (
-	watcherBar, alertBar, resetBar Seconds = 60, 180, 180
-	mostMessages                           = 4
+	watcherBar, alertBar, resetBar stage.Seconds = 60, 180, 180
+	mostMessages                                 = 4
 	// editLag is how much later than a mention its card may be edited.
-	editLag Seconds = 15
+	editLag stage.Seconds = 15
 )
-
-// Bar is a demand on a channel, with the cases that it was held against.
-type Bar struct {
-	Demand string
-	Cases  int
-	Misses []string
-	// Tolerated is the share of cases that may miss, in percent.
-	Tolerated int
-	// values are the seconds or counts of the cases that have one.
-	values []int
-}
-
-// Met is also true without cases.
-func (b *Bar) Met() bool { return 100*len(b.Misses) <= b.Tolerated*b.Cases }
-
-func (b *Bar) judge(met bool, miss string) {
-	b.Cases++
-	if !met {
-		b.Misses = append(b.Misses, miss)
-	}
-}
-
-func (b *Bar) limit(value, most int, subject string) {
-	b.values = append(b.values, value)
-	b.judge(value <= most, fmt.Sprintf("%s: %d", subject, value))
-}
 
 // reading is one set-up's channel beside the truth.
 type reading struct {
 	ChannelRun
-	threads []*thread
+	threads []*stage.Thread
 	// faults have taken, and are due by now.
 	faults      []Group
 	deeds       []deed
-	private     []version
+	private     []stage.Version
 	postmortems []postmortem
 }
 
 // Score holds what a set-up's Slack showed against the lab's truth.
-func (r ChannelRun) Score(name SetupName) []*Bar {
-	c := reading{ChannelRun: r, threads: splitThreads(r.Channels[name]), deeds: r.Deeds[name], private: r.Private[name], postmortems: r.Postmortems[name]}
+func (r ChannelRun) Score(name stage.SetupName) []*stage.Bar {
+	c := reading{ChannelRun: r, threads: stage.SplitThreads(r.Channels[name]), deeds: r.Deeds[name], private: r.Private[name], postmortems: r.Postmortems[name]}
 	for _, g := range r.Groups {
 		if g.Sick && g.ScoredFrom <= r.Until && r.findDoubt(g) == "" {
 			c.faults = append(c.faults, g)
 		}
 	}
 	detection := alertBar
-	if name.watches() {
+	if name.Watches() {
 		detection = watcherBar
 	}
 	if r.Scenario == ChannelLoops {
-		return slices.Concat(c.scoreLoops(), c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreMessages(), c.scoreThreadsPerFault()})
+		return slices.Concat(c.scoreLoops(), c.scoreOutages(), c.scoreNoise(), []*stage.Bar{c.scoreMessages(), c.scoreThreadsPerFault()})
 	}
 	if r.Scenario == ChannelBrokers {
 		return append(c.scoreBrokers(), c.scoreDetection(detection), c.scoreReset(), c.scoreMessages())
 	}
-	bars := slices.Concat(c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
+	bars := slices.Concat(c.scoreOutages(), c.scoreNoise(), []*stage.Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
 	if r.hasResponder() {
 		bars = append(bars, c.scoreResponder()...)
 	}
@@ -83,7 +59,7 @@ func (r ChannelRun) observe(g Group) observed {
 	return observed{Group: g, form: findForm(g.Form), samples: r.Offsets[g.Name]}
 }
 
-func (r ChannelRun) endOfFault(g Group) Seconds {
+func (r ChannelRun) endOfFault(g Group) stage.Seconds {
 	if g.Lasts == 0 {
 		return r.Until
 	}
@@ -117,7 +93,7 @@ func (r ChannelRun) findDoubt(g Group) string {
 
 // recoveredAt is the first sample after the mending in which a commit has moved partition 0,
 // which every outage stops.
-func (r ChannelRun) recoveredAt(g Group) (Seconds, bool) {
+func (r ChannelRun) recoveredAt(g Group) (stage.Seconds, bool) {
 	o := r.observe(g)
 	if g.Lasts == 0 || len(o.samples) == 0 {
 		return 0, false
@@ -131,16 +107,16 @@ func (r ChannelRun) recoveredAt(g Group) (Seconds, bool) {
 	return 0, false
 }
 
-func (c reading) threadsAbout(groups ...Group) []*thread {
-	return slices.DeleteFunc(slices.Clone(c.threads), func(t *thread) bool { return !slices.ContainsFunc(groups, t.isAbout) })
+func (c reading) threadsAbout(groups ...Group) []*stage.Thread {
+	return slices.DeleteFunc(slices.Clone(c.threads), func(t *stage.Thread) bool { return !isAboutAny(t, groups) })
 }
 
 // firstCardAt wants a card that shows an outage as trouble while it lasts.
-func (c reading) firstCardAt(g Group) (Seconds, bool) {
-	var times []Seconds
+func (c reading) firstCardAt(g Group) (stage.Seconds, bool) {
+	var times []stage.Seconds
 	for _, t := range c.threads {
-		for _, v := range t.cards {
-			if v.namesFault(g) && (!g.Outage || v.showsTrouble() && v.At <= c.endOfFault(g)) {
+		for _, v := range t.Cards {
+			if namesFault(v, g) && (!g.Outage || v.ShowsTrouble() && v.At <= c.endOfFault(g)) {
 				times = append(times, v.At)
 			}
 		}
@@ -151,36 +127,36 @@ func (c reading) firstCardAt(g Group) (Seconds, bool) {
 	return slices.Min(times), true
 }
 
-func (c reading) scoreOutages() []*Bar {
-	card, mention := &Bar{Demand: "recall: an outage gets a card"}, &Bar{Demand: "recall: an outage gets a mention"}
-	green := &Bar{Demand: "seconds of an outage green, closed or unnamed after its first card: 0"}
+func (c reading) scoreOutages() []*stage.Bar {
+	card, mention := &stage.Bar{Demand: "recall: an outage gets a card"}, &stage.Bar{Demand: "recall: an outage gets a mention"}
+	green := &stage.Bar{Demand: "seconds of an outage green, closed or unnamed after its first card: 0"}
 	for _, g := range c.faults {
 		if !g.Outage {
 			continue
 		}
 		first, found := c.firstCardAt(g)
 		threads := c.threadsAbout(g)
-		card.judge(found, g.label())
-		mention.judge(c.isMentioned(g), g.label())
+		card.Judge(found, g.label())
+		mention.Judge(c.isMentioned(g), g.label())
 		if found {
-			green.limit(countHiddenSeconds(threads, g, first, c.endOfFault(g)), 0, g.label())
+			green.Limit(countHiddenSeconds(threads, g, first, c.endOfFault(g)), 0, g.label())
 		}
 	}
-	return []*Bar{card, mention, green}
+	return []*stage.Bar{card, mention, green}
 }
 
 func (c reading) isMentioned(g Group) bool {
-	return slices.ContainsFunc(c.threadsAbout(g), func(t *thread) bool {
-		mentions, _ := t.listPosts()
-		return slices.ContainsFunc(mentions, func(v version) bool { return v.At >= g.FaultAt && v.At <= c.endOfFault(g) })
+	return slices.ContainsFunc(c.threadsAbout(g), func(t *stage.Thread) bool {
+		mentions, _ := t.ListPosts()
+		return slices.ContainsFunc(mentions, func(v stage.Version) bool { return v.At >= g.FaultAt && v.At <= c.endOfFault(g) })
 	})
 }
 
-func countHiddenSeconds(threads []*thread, g Group, from, to Seconds) (hidden int) {
+func countHiddenSeconds(threads []*stage.Thread, g Group, from, to stage.Seconds) (hidden int) {
 	for at := from; at < to; at++ {
-		if !slices.ContainsFunc(threads, func(t *thread) bool {
-			v, posted := t.cardAt(at)
-			return posted && v.showsTrouble() && v.names(g)
+		if !slices.ContainsFunc(threads, func(t *stage.Thread) bool {
+			v, posted := t.CardAt(at)
+			return posted && v.ShowsTrouble() && namesGroup(v, g)
 		}) {
 			hidden++
 		}
@@ -188,74 +164,66 @@ func countHiddenSeconds(threads []*thread, g Group, from, to Seconds) (hidden in
 	return hidden
 }
 
-func (c reading) scoreNoise() []*Bar {
-	precision := &Bar{Demand: "precision: 90 % of threads are about a fault", Tolerated: 10}
-	deserved := &Bar{Demand: "a mention is for a fault"}
+func (c reading) scoreNoise() []*stage.Bar {
+	precision := &stage.Bar{Demand: "precision: 90 % of threads are about a fault", Tolerated: 10}
+	deserved := &stage.Bar{Demand: "a mention is for a fault"}
 	groups := c.listTroubles()
 	for _, t := range c.threads {
-		precision.judge(slices.ContainsFunc(groups, t.isAbout), t.describe())
-		mentions, _ := t.listPosts()
+		precision.Judge(isAboutAny(t, groups), t.Describe())
+		mentions, _ := t.ListPosts()
 		for _, m := range mentions {
-			before, _ := t.cardAt(m.At)
-			after, _ := t.cardAt(m.At + editLag)
-			deserved.judge(slices.ContainsFunc(groups, func(g Group) bool { return m.namesFault(g) || before.namesFault(g) || after.namesFault(g) }),
-				fmt.Sprintf("at %d s in the %s", m.At, t.describe()))
+			before, _ := t.CardAt(m.At)
+			after, _ := t.CardAt(m.At + editLag)
+			deserved.Judge(slices.ContainsFunc(groups, func(g Group) bool { return namesFault(m, g) || namesFault(before, g) || namesFault(after, g) }),
+				fmt.Sprintf("at %d s in the %s", m.At, t.Describe()))
 		}
 	}
-	return []*Bar{precision, deserved}
+	return []*stage.Bar{precision, deserved}
 }
 
-func (c reading) scoreDetection(most Seconds) *Bar {
-	b := &Bar{Demand: fmt.Sprintf("detection: seconds from the eviction or the end of patience to a card: %d", most)}
+func (c reading) scoreDetection(most stage.Seconds) *stage.Bar {
+	b := &stage.Bar{Demand: fmt.Sprintf("detection: seconds from the eviction or the end of patience to a card: %d", most)}
 	for _, g := range c.faults {
 		if first, found := c.firstCardAt(g); found {
-			b.limit(int(first-g.ScoredFrom), int(most), g.label())
+			b.Limit(int(first-g.ScoredFrom), int(most), g.label())
 		} else {
-			b.judge(false, g.label()+": no card")
+			b.Judge(false, g.label()+": no card")
 		}
 	}
 	return b
 }
 
-func (c reading) scoreReset() *Bar {
-	b := &Bar{Demand: fmt.Sprintf("reset: seconds from a thread's last recovery to green: %d", resetBar)}
+func (c reading) scoreReset() *stage.Bar {
+	b := &stage.Bar{Demand: fmt.Sprintf("reset: seconds from a thread's last recovery to green: %d", resetBar)}
 	for _, t := range c.threadsAbout(c.faults...) {
-		last, all := Seconds(0), true
+		last, all := stage.Seconds(0), true
 		for _, g := range c.Groups {
-			if t.isAbout(g) {
+			if isAbout(t, g) {
 				at, recovered := c.recoveredAt(g)
 				last, all = max(last, at), all && recovered
 			}
 		}
 		if all {
-			b.limitReset(t, last, resetBar)
+			b.LimitReset(t, last, resetBar)
 		}
 	}
 	return b
-}
-
-func (b *Bar) limitReset(t *thread, recovered, most Seconds) {
-	if since, green := t.greenSince(); green {
-		b.limit(int(max(since-recovered, 0)), int(most), t.describe())
-	} else {
-		b.judge(false, fmt.Sprintf("%s: recovered at %d s, and not green at the end", t.describe(), recovered))
-	}
 }
 
 // scoreMessages leaves out the threads of answered faults, where steps get replies.
-func (c reading) scoreMessages() *Bar {
-	b := &Bar{Demand: fmt.Sprintf("messages in a thread, mentions aside: %d", mostMessages)}
+func (c reading) scoreMessages() *stage.Bar {
+	b := &stage.Bar{Demand: fmt.Sprintf("messages in a thread, mentions aside: %d", mostMessages)}
 	for _, t := range c.threads {
-		if !slices.ContainsFunc(c.listTroubles(), func(g Group) bool { return g.isAnswered() && t.isAbout(g) }) {
-			_, others := t.listPosts()
-			b.limit(len(others), mostMessages, t.describe())
+		if !slices.ContainsFunc(c.listTroubles(), func(g Group) bool { return g.isAnswered() && isAbout(t, g) }) {
+			_, others := t.ListPosts()
+			b.Limit(len(others), mostMessages, t.Describe())
 		}
 	}
 	return b
 }
 
-func (c reading) scoreThreadsPerFault() *Bar {
-	b := &Bar{Demand: "threads about one fault: 1"}
+func (c reading) scoreThreadsPerFault() *stage.Bar {
+	b := &stage.Bar{Demand: "threads about one fault: 1"}
 	origin := func(g Group) string { return cmp.Or(g.Origin, g.label()) }
 	for i, g := range c.faults {
 		if slices.ContainsFunc(c.faults[:i], func(other Group) bool { return origin(other) == origin(g) }) {
@@ -263,7 +231,7 @@ func (c reading) scoreThreadsPerFault() *Bar {
 		}
 		hit := slices.DeleteFunc(slices.Clone(c.faults), func(other Group) bool { return origin(other) != origin(g) })
 		if n := len(c.threadsAbout(hit...)); n > 0 {
-			b.limit(n, 1, origin(g))
+			b.Limit(n, 1, origin(g))
 		}
 	}
 	return b

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // verb is a command to a consumer. The programs in apps/ read them from standard input as
@@ -75,7 +77,7 @@ func (c *franzConsumer) tell(v verb, d time.Duration) error {
 func (c *franzConsumer) run(ctx context.Context, logger *log.Logger) {
 	defer c.closed.Store(true)
 	defer c.client.Close()
-	for sleep(ctx, time.Duration(c.stall.Swap(0))) {
+	for stage.Sleep(ctx, time.Duration(c.stall.Swap(0))) {
 		if c.rewind.Swap(false) {
 			start := map[int32]kgo.EpochOffset{}
 			for p := range int32(c.group.Partitions) {
@@ -93,6 +95,6 @@ func (c *franzConsumer) run(ctx context.Context, logger *log.Logger) {
 				return
 			}
 		}
-		sleep(ctx, time.Duration(c.work.Load()*int64(fetches.NumRecords())))
+		stage.Sleep(ctx, time.Duration(c.work.Load()*int64(fetches.NumRecords())))
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 const drawFile = "draw.json"
@@ -33,23 +35,12 @@ type Draw struct {
 
 func (d Draw) path(file string) string { return filepath.Join(d.Dir, file) }
 
-// Via is the way a question was put.
-type Via string
-
-// The ways to ask.
-const (
-	ViaDiagnose Via = "diagnose"
-	ViaServe    Via = "serve"
-	// ViaRestricted is a server without the ACL to read __consumer_offsets.
-	ViaRestricted Via = "serve-no-offsets"
-)
-
 // Look is one question with its answer, or with the reason why there is none.
 type Look struct {
-	Group string  `json:"group,omitempty"` // empty: the cluster
-	Via   Via     `json:"via"`
-	Due   Seconds `json:"due"`
-	At    Seconds `json:"at"`
+	Group string        `json:"group,omitempty"` // empty: the cluster
+	Via   stage.Via     `json:"via"`
+	Due   stage.Seconds `json:"due"`
+	At    stage.Seconds `json:"at"`
 	answer
 	Error string `json:"error,omitempty"`
 }
@@ -87,21 +78,10 @@ func Load(dir string) (Draw, error) {
 	return d, nil
 }
 
-func writeJSON[T any](path string, value T) error {
-	data, err := json.Marshal(value)
-	if err == nil {
-		err = os.WriteFile(path, append(data, '\n'), 0o644)
-	}
-	if err != nil {
-		return fmt.Errorf("recording the draw: %w", err)
-	}
-	return nil
-}
-
 // Replay returns the draw with the answers that a binary gives to its recordings. The
 // server's answers are left out: its API records no evidence.
 func Replay(ctx context.Context, d Draw, binary string) (Draw, error) {
-	d.Looks = slices.DeleteFunc(slices.Clone(d.Looks), func(l Look) bool { return l.Via != ViaDiagnose })
+	d.Looks = slices.DeleteFunc(slices.Clone(d.Looks), func(l Look) bool { return l.Via != stage.ViaDiagnose })
 	var workers errgroup.Group
 	workers.SetLimit(runtime.GOMAXPROCS(0))
 	for batch := range slices.Chunk(d.Looks, 50) {
@@ -118,7 +98,7 @@ func (d Draw) replayBatch(ctx context.Context, binary string, batch []Look) {
 	for _, l := range batch {
 		args = append(args, d.path(l.evidenceFile()))
 	}
-	out, err := runOncall(ctx, binary, args)
+	out, err := stage.RunOncall(ctx, binary, args)
 	lines := slices.Collect(bytes.Lines(out))
 	for i := range batch {
 		switch len(batch) {

@@ -5,18 +5,19 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // form is one way for a group to behave, with the answers that are right for it.
 type form struct {
 	name      string
-	libraries []Library
+	libraries []stage.Library
 	// members and rate are drawn where they are zero.
 	members int
 	rate    float64
 	// period is the longest that is drawn. commits is the library's own interval, if it is long.
-	period, commits Seconds
-	timestamps      Timestamps
+	period, commits stage.Seconds
+	timestamps      stage.Timestamps
 	needsTimestamps bool // the fault can't be played with odd timestamps
 	otherTopic      bool
 	wide            bool // two consumers read both topics, of three partitions each
@@ -26,9 +27,9 @@ type form struct {
 	settings        settings
 
 	// lasts is the least time until a channel's fault is mended; 0: it never is.
-	lasts Seconds
+	lasts stage.Seconds
 
-	trigger    Trigger
+	trigger    stage.Trigger
 	heartbeats bool // go on while SyncGroup is held back
 
 	// prepare runs before the draw's clock and the server start; nil starts the members.
@@ -40,7 +41,7 @@ type form struct {
 
 	// deadline is the time from the fault to the first answer that counts; 0 is a healthy form.
 	// In a channel it ends with the eviction or the group's patience, whichever is first.
-	deadline Seconds
+	deadline stage.Seconds
 	outage   bool
 	// accepted are the right causes. Of a healthy group they are true, and no reason for an alarm.
 	accepted []diagnose.Class
@@ -57,7 +58,7 @@ type settings struct {
 	bootstrap   string        // of that proxy
 	properties  string        // further KEY=VALUE, separated by spaces; Java, Spring and librdkafka
 	offsetReset string        // librdkafka only
-	session     Seconds       // not franz-go or kafkajs
+	session     stage.Seconds // not franz-go or kafkajs
 	pollRecords int           // Java, Spring, kafka-python and aiokafka
 	syncDelay   time.Duration // of that proxy
 	rareCommits bool          // franz-go only: once a period
@@ -65,7 +66,9 @@ type settings struct {
 }
 
 // warmUp is long enough for a habit to have shown twice.
-func (f form) warmUp(least, period Seconds) Seconds { return max(least, 2*max(period, f.commits)+30) }
+func (f form) warmUp(least, period stage.Seconds) stage.Seconds {
+	return max(least, 2*max(period, f.commits)+30)
+}
 
 func allForms() []form { return slices.Concat(healthyForms(), faults(), wideForms()) }
 
@@ -84,7 +87,7 @@ func findForm(name string) form {
 }
 
 // anyConsumer draws franz-go most often, since it needs the least CPU.
-var anyConsumer = []Library{franz, franz, franz, spring, librdkafka, kafkajs}
+var anyConsumer = []stage.Library{stage.Franz, stage.Franz, stage.Franz, stage.Spring, stage.Librdkafka, stage.KafkaJS}
 
 // Default commit intervals: commit.interval.ms and offset.flush.interval.ms.
-const streamsCommits, connectCommits Seconds = 30, 60
+const streamsCommits, connectCommits stage.Seconds = 30, 60

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // healthyForms should wake nobody.
@@ -12,37 +13,37 @@ func healthyForms() []form {
 	empty := []diagnose.Class{diagnose.GroupWithoutMembers}
 	deployed := []diagnose.Class{diagnose.RollingDeploy}
 	return append([]form{
-		{name: "franz-go", libraries: []Library{franz}, proofs: level},
-		{name: "spring", libraries: []Library{spring}, proofs: level},
-		{name: "librdkafka", libraries: []Library{librdkafka}, proofs: level},
-		{name: "kafkajs", libraries: []Library{kafkajs}, proofs: level},
-		{name: "sarama", libraries: []Library{sarama}, proofs: level},
-		{name: "kafka-go", libraries: []Library{kafkaGo}, proofs: level},
-		{name: "kafka-python", libraries: []Library{kafkaPython}, proofs: level},
-		{name: "aiokafka", libraries: []Library{aiokafka}, proofs: level},
-		{name: "streams", libraries: []Library{streams}, members: 1, commits: streamsCommits, proofs: level},
-		{name: "connect", libraries: []Library{connect}, members: 1, commits: connectCommits, proofs: level},
-		{name: "old-timestamps", libraries: anyConsumer, timestamps: oldTimestamps, proofs: level},
-		{name: "absent-timestamps", libraries: anyConsumer, timestamps: absentTimestamps, proofs: level},
-		{name: "future-timestamps", libraries: anyConsumer, timestamps: futureTimestamps, proofs: level},
-		{name: "trickle", libraries: []Library{franz, spring}, rate: 1.0 / 200, proofs: level},
-		{name: "rare-commits", libraries: []Library{franz}, members: 1, period: 180, settings: settings{rareCommits: true}, proofs: level},
+		{name: "franz-go", libraries: []stage.Library{stage.Franz}, proofs: level},
+		{name: "spring", libraries: []stage.Library{stage.Spring}, proofs: level},
+		{name: "librdkafka", libraries: []stage.Library{stage.Librdkafka}, proofs: level},
+		{name: "kafkajs", libraries: []stage.Library{stage.KafkaJS}, proofs: level},
+		{name: "sarama", libraries: []stage.Library{stage.Sarama}, proofs: level},
+		{name: "kafka-go", libraries: []stage.Library{stage.KafkaGo}, proofs: level},
+		{name: "kafka-python", libraries: []stage.Library{stage.KafkaPython}, proofs: level},
+		{name: "aiokafka", libraries: []stage.Library{stage.Aiokafka}, proofs: level},
+		{name: "streams", libraries: []stage.Library{stage.Streams}, members: 1, commits: streamsCommits, proofs: level},
+		{name: "connect", libraries: []stage.Library{stage.Connect}, members: 1, commits: connectCommits, proofs: level},
+		{name: "old-timestamps", libraries: anyConsumer, timestamps: stage.OldTimestamps, proofs: level},
+		{name: "absent-timestamps", libraries: anyConsumer, timestamps: stage.AbsentTimestamps, proofs: level},
+		{name: "future-timestamps", libraries: anyConsumer, timestamps: stage.FutureTimestamps, proofs: level},
+		{name: "trickle", libraries: []stage.Library{stage.Franz, stage.Spring}, rate: 1.0 / 200, proofs: level},
+		{name: "rare-commits", libraries: []stage.Library{stage.Franz}, members: 1, period: 180, settings: settings{rareCommits: true}, proofs: level},
 		{name: "bursts", libraries: anyConsumer, members: 1, period: 180, play: writeBursts, proofs: level},
 		{name: "old-topic", libraries: anyConsumer, otherTopic: true, prepare: leaveOldOffsets, proofs: level},
-		{name: "idle-transactional", libraries: []Library{spring}, play: endWithMarkers, proofs: []proof{keepsUp, lagsByMarkers}},
-		{name: "backlog", libraries: []Library{franz, franz, librdkafka}, members: 1, rate: 1, settings: settings{offsetReset: "earliest"}, prepare: startBehind, proofs: []proof{catchesUp}},
+		{name: "idle-transactional", libraries: []stage.Library{stage.Spring}, play: endWithMarkers, proofs: []proof{keepsUp, lagsByMarkers}},
+		{name: "backlog", libraries: []stage.Library{stage.Franz, stage.Franz, stage.Librdkafka}, members: 1, rate: 1, settings: settings{offsetReset: "earliest"}, prepare: startBehind, proofs: []proof{catchesUp}},
 		{name: "deploys", libraries: anyConsumer, members: 2, period: 210, play: deployForever, accepted: deployed, logged: []event{memberLeft}, proofs: level},
 		{name: "scaled-out", libraries: anyConsumer, play: scaleOut, proofs: level},
-		{name: "job", libraries: []Library{franz, franz, librdkafka}, members: 1, period: 240, prepare: startNothing, play: runJob, accepted: empty, logged: []event{memberLeft}, proofs: level},
-		{name: "abandoned", libraries: []Library{franz}, members: 1, prepare: readOnce, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
-		{name: "retired", libraries: []Library{franz}, members: 1, prepare: retire, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
+		{name: "job", libraries: []stage.Library{stage.Franz, stage.Franz, stage.Librdkafka}, members: 1, period: 240, prepare: startNothing, play: runJob, accepted: empty, logged: []event{memberLeft}, proofs: level},
+		{name: "abandoned", libraries: []stage.Library{stage.Franz}, members: 1, prepare: readOnce, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
+		{name: "retired", libraries: []stage.Library{stage.Franz}, members: 1, prepare: retire, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
 	}, oddReaders()...)
 }
 
 // writeBursts gives the consumer 40 s of work at once, every period.
 func writeBursts(a *app) {
 	a.tellAll(work, 20*time.Millisecond)
-	for at := Seconds(10); a.waitUntil(at); at += a.Period {
+	for at := stage.Seconds(10); a.waitUntil(at); at += a.Period {
 		a.writeToEach(2000 / a.Partitions)
 	}
 }
@@ -85,7 +86,7 @@ func scaleOut(a *app) {
 }
 
 func runJob(a *app) {
-	for at := Seconds(0); a.waitUntil(at); at += a.Period {
+	for at := stage.Seconds(0); a.waitUntil(at); at += a.Period {
 		runJobOnce(a, 0)
 	}
 }

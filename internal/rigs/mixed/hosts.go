@@ -14,26 +14,19 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
 var (
-	//go:embed apps/pom.xml
-	pom []byte
 	//go:embed apps/Apps.java
 	javaSource []byte
-	//go:embed apps/plain.pom.xml
-	plainPom []byte
 	//go:embed apps/Plain.java
 	plainSource []byte
 	//go:embed apps/apps.py
 	pythonSource []byte
-	//go:embed apps/package.json
-	nodeManifest []byte
 	//go:embed apps/apps.js
 	nodeSource []byte
-	//go:embed apps/requirements.txt
-	pureRequirements []byte
 	//go:embed apps/pure.py
 	pureSource []byte
 	//go:embed apps/apps.mod
@@ -41,9 +34,6 @@ var (
 	//go:embed apps/apps.go
 	goSource []byte
 )
-
-// connectPrefix is what Connect puts before a sink's name to name its group.
-const connectPrefix = "connect-"
 
 // host is a process with consumers. It ends when its input does.
 type host struct {
@@ -54,7 +44,7 @@ type host struct {
 // hosts runs consumers, in one process a library unless a fault needs its own.
 type hosts struct {
 	cluster  *lab.Cluster
-	programs map[Library]lab.Program
+	programs map[stage.Library]lab.Program
 	franzLog *os.File
 	franz    sync.WaitGroup
 
@@ -65,7 +55,7 @@ type hosts struct {
 
 // newHosts fetches and builds the libraries that the groups use.
 func newHosts(ctx context.Context, c *lab.Cluster, groups []Group) (h *hosts, err error) {
-	h = &hosts{cluster: c, programs: map[Library]lab.Program{}, running: map[string]*host{}}
+	h = &hosts{cluster: c, programs: map[stage.Library]lab.Program{}, running: map[string]*host{}}
 	for _, g := range groups {
 		if _, built := h.programs[g.Library]; built {
 			continue
@@ -78,28 +68,28 @@ func newHosts(ctx context.Context, c *lab.Cluster, groups []Group) (h *hosts, er
 	return h, err
 }
 
-func buildProgram(ctx context.Context, c *lab.Cluster, l Library) (lab.Program, error) {
+func buildProgram(ctx context.Context, c *lab.Cluster, l stage.Library) (lab.Program, error) {
 	info := c.Info()
 	switch l {
-	case spring, streams:
-		p, err := c.BuildJava(ctx, pom, javaSource)
+	case stage.Spring, stage.Streams:
+		p, err := c.BuildJava(ctx, stage.FrameworksPom, javaSource)
 		return p.With("Apps", info.Bootstrap, filepath.Join(info.Dir, "streams")), err
-	case java:
-		p, err := c.BuildJava(ctx, plainPom, plainSource)
+	case stage.Java:
+		p, err := c.BuildJava(ctx, stage.PlainPom, plainSource)
 		return p.With("Plain", info.Bootstrap), err
-	case connect:
-		p, err := c.BuildJava(ctx, pom, javaSource)
+	case stage.Connect:
+		p, err := c.BuildJava(ctx, stage.FrameworksPom, javaSource)
 		return p.With("org.apache.kafka.connect.cli.ConnectStandalone"), err
-	case librdkafka:
+	case stage.Librdkafka:
 		p, err := c.BuildPython(ctx, pythonSource)
 		return p.With(info.Bootstrap), err
-	case kafkajs:
-		p, err := c.BuildNode(ctx, nodeManifest, nodeSource)
+	case stage.KafkaJS:
+		p, err := c.BuildNode(ctx, stage.NodeManifest, nodeSource)
 		return p.With(info.Bootstrap), err
-	case kafkaPython, aiokafka:
-		p, err := c.BuildPip(ctx, pureRequirements, pureSource)
+	case stage.KafkaPython, stage.Aiokafka:
+		p, err := c.BuildPip(ctx, stage.PureRequirements, pureSource)
 		return p.With(info.Bootstrap), err
-	case sarama, kafkaGo:
+	case stage.Sarama, stage.KafkaGo:
 		p, err := c.BuildGo(ctx, goMod, goSource)
 		return p.With(info.Bootstrap), err
 	default:
@@ -108,7 +98,7 @@ func buildProgram(ctx context.Context, c *lab.Cluster, l Library) (lab.Program, 
 }
 
 func (h *hosts) startConsumer(ctx context.Context, g Group, topic string, s settings) (consumer, error) {
-	if g.Library == franz {
+	if g.Library == stage.Franz {
 		return h.startFranz(ctx, g, topic, s)
 	}
 	h.mu.Lock()
@@ -116,8 +106,8 @@ func (h *hosts) startConsumer(ctx context.Context, g Group, topic string, s sett
 	h.lastID++
 	program := h.programs[g.Library]
 	name := string(g.Library)
-	if g.Library == streams {
-		name = string(spring) // one JVM less
+	if g.Library == stage.Streams {
+		name = string(stage.Spring) // one JVM less
 	}
 	if s.ownProcess {
 		name = fmt.Sprintf("%s-%d", g.Name, h.lastID)
@@ -159,10 +149,10 @@ func (h *hosts) startFranz(ctx context.Context, g Group, topic string, s setting
 		opts = append(opts, kgo.Balancers(kgo.RangeBalancer()))
 	}
 	if g.PollLimit > 0 {
-		opts = append(opts, kgo.RebalanceTimeout(g.PollLimit.duration()))
+		opts = append(opts, kgo.RebalanceTimeout(g.PollLimit.Duration()))
 	}
 	if s.rareCommits {
-		opts = append(opts, kgo.AutoCommitInterval(g.Period.duration()))
+		opts = append(opts, kgo.AutoCommitInterval(g.Period.Duration()))
 	}
 	if s.clientID {
 		opts = append(opts, kgo.ClientID(g.Name))
@@ -194,7 +184,7 @@ connector.class=org.apache.kafka.connect.file.FileStreamSinkConnector
 
 // startConnect starts one worker with a sink for each Connect group, if there is any.
 func (h *hosts) startConnect(groups []Group) error {
-	worker, needed := h.programs[connect]
+	worker, needed := h.programs[stage.Connect]
 	if !needed {
 		return nil
 	}
@@ -205,8 +195,8 @@ func (h *hosts) startConnect(groups []Group) error {
 	info := h.cluster.Info()
 	files := []string{fmt.Sprintf(workerProperties, info.Bootstrap, addr, filepath.Join(info.Dir, "connect.offsets"))}
 	for _, g := range groups {
-		if g.Library == connect {
-			files = append(files, fmt.Sprintf(sinkProperties, strings.TrimPrefix(g.Name, connectPrefix), g.topic()))
+		if g.Library == stage.Connect {
+			files = append(files, fmt.Sprintf(sinkProperties, strings.TrimPrefix(g.Name, stage.ConnectPrefix), g.topic()))
 		}
 	}
 	for i, text := range files {

@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // lateSyncer is a franz-go consumer whose SyncGroup can be held back, as by an assignor or a
@@ -34,12 +36,12 @@ func (c heldConn) Write(request []byte) (int, error) {
 // holdSync may send heartbeats for the member, as Java's heartbeat thread does after JoinGroup.
 func (s *lateSyncer) holdSync() {
 	a := s.app
-	for beating := a.form.heartbeats; a.stage.now() < a.FaultAt+a.Lasts && a.sleep(3); {
+	for beating := a.form.heartbeats; a.stage.Now() < a.FaultAt+a.Lasts && a.sleep(3); {
 		if beating {
 			req := kmsg.NewPtrHeartbeatRequest()
 			req.Group = a.Name
 			req.MemberID, req.Generation = s.client.Load().GroupMetadata()
-			resp, err := req.RequestWith(a.ctx, a.stage.producer.client)
+			resp, err := req.RequestWith(a.ctx, a.stage.Producer.Client)
 			beating = err != nil || resp.ErrorCode != kerr.UnknownMemberID.Code
 		}
 	}
@@ -52,7 +54,7 @@ func startLateSyncer(a *app, armed bool) {
 		conn, err := new(net.Dialer).DialContext(ctx, network, addr)
 		return heldConn{conn, s}, err
 	})}
-	if a.Library != franz {
+	if a.Library != stage.Franz {
 		opts = append(opts, kgo.Balancers(kgo.RangeBalancer()))
 	}
 	c, err := a.stage.hosts.startFranz(a.ctx, a.Group, a.topic(), settings{}, opts...)

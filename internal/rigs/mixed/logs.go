@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // event is something that a broker or a client logs about a group.
@@ -41,9 +43,9 @@ var phrases = map[string]event{
 	"Task threw an uncaught and unrecoverable":   crashed,   // Connect
 }
 
-var namePattern = regexp.MustCompile(`(?:` + strings.Join(services, "|") + `)-\d{3}`)
+var namePattern = regexp.MustCompile(`(?:` + strings.Join(stage.Services, "|") + `)-\d{3}`)
 
-// logName finds the group in a line. It leaves connectPrefix out, as Connect's own lines do.
+// logName finds the group in a line. It leaves stage.ConnectPrefix out, as Connect's own lines do.
 func logName(line string) string { return namePattern.FindString(line) }
 
 // eventCounts is keyed by logName.
@@ -64,33 +66,25 @@ func (c eventCounts) addLog(text string) {
 	}
 }
 
-// keepLogs copies the logs of a lab, and counts the events in those of brokers and clients.
-func keepLogs(from, to string) (eventCounts, error) {
-	if err := os.MkdirAll(to, 0o755); err != nil {
-		return nil, fmt.Errorf("keeping the logs: %w", err)
-	}
+// countEvents reads the logs of brokers and clients that were kept in dir.
+func countEvents(dir string) (eventCounts, error) {
 	counts := eventCounts{}
-	for pattern, isWitness := range map[string]bool{"broker-*/*.log": true, "client-*.log": true, "serve*.log": false} {
-		names, _ := fs.Glob(os.DirFS(from), pattern) // fails for a bad pattern only
+	for _, pattern := range []string{"broker-*.log", "client-*.log"} {
+		names, _ := fs.Glob(os.DirFS(dir), pattern) // fails for a bad pattern only
 		for _, name := range names {
-			text, err := os.ReadFile(filepath.Join(from, name))
-			if err == nil {
-				err = os.WriteFile(filepath.Join(to, strings.ReplaceAll(name, "/", "-")), text, 0o644)
-			}
+			text, err := os.ReadFile(filepath.Join(dir, name))
 			if err != nil {
-				return nil, fmt.Errorf("keeping the logs: %w", err)
+				return nil, fmt.Errorf("reading the kept logs: %w", err)
 			}
-			if isWitness {
-				counts.addLog(string(text))
-			}
+			counts.addLog(string(text))
 		}
 	}
 	return counts, nil
 }
 
 // readLosses dates the members that each group lost, by the brokers' logs.
-func readLosses(dir string, start time.Time) (map[string][]Seconds, error) {
-	losses := map[string][]Seconds{}
+func readLosses(dir string, start time.Time) (map[string][]stage.Seconds, error) {
+	losses := map[string][]stage.Seconds{}
 	paths, _ := filepath.Glob(filepath.Join(dir, "broker-*", "*.log")) // fails for a bad pattern only
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
@@ -102,7 +96,7 @@ func readLosses(dir string, start time.Time) (map[string][]Seconds, error) {
 			at, err := time.ParseInLocation(time.DateTime, stamp, time.Local)
 			for phrase, e := range phrases {
 				if err == nil && slices.Contains([]event{memberLeft, memberExpired, syncExpired}, e) && strings.Contains(line, phrase) {
-					losses[logName(line)] = append(losses[logName(line)], toSeconds(at.Sub(start)))
+					losses[logName(line)] = append(losses[logName(line)], stage.ToSeconds(at.Sub(start)))
 				}
 			}
 		}

@@ -8,22 +8,24 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // defaultPollLimit is max.poll.interval.ms of every library that has one.
-const defaultPollLimit Seconds = 300
+const defaultPollLimit stage.Seconds = 300
 
 // loopForms evict consumers again and again until the advised change is made. Their deadline is
 // the soonest first eviction; the broker's log tells the real one.
 func loopForms() []form {
-	slow, fast := 2*defaultPollLimit+120, Seconds(300)
+	slow, fast := 2*defaultPollLimit+120, stage.Seconds(300)
 	forms := []form{
-		{name: "slow-batches", trigger: pollInterval, libraries: []Library{java, spring, kafkaPython}, members: 2, deadline: defaultPollLimit, lasts: slow, play: overfillBatches},
-		{name: "blocking-calls", trigger: pollInterval, libraries: []Library{librdkafka, aiokafka, java, kafkaPython}, deadline: defaultPollLimit, lasts: slow, play: blockAgain},
-		{name: "short-poll-limit", trigger: pollInterval, libraries: []Library{java}, members: 1, settings: settings{pollRecords: 1}, deadline: shortPollLimit, lasts: fast, prepare: startImpatient, play: outlastPollLimit},
-		{name: "pauses", trigger: sessionTimeout, libraries: []Library{java, librdkafka, kafkajs, sarama, kafkaGo, kafkaPython, aiokafka}, settings: settings{ownProcess: true}, deadline: 1, lasts: fast, play: freezeAgain},
+		{name: "slow-batches", trigger: stage.PollInterval, libraries: []stage.Library{stage.Java, stage.Spring, stage.KafkaPython}, members: 2, deadline: defaultPollLimit, lasts: slow, play: overfillBatches},
+		{name: "blocking-calls", trigger: stage.PollInterval, libraries: []stage.Library{stage.Librdkafka, stage.Aiokafka, stage.Java, stage.KafkaPython}, deadline: defaultPollLimit, lasts: slow, play: blockAgain},
+		{name: "short-poll-limit", trigger: stage.PollInterval, libraries: []stage.Library{stage.Java}, members: 1, settings: settings{pollRecords: 1}, deadline: shortPollLimit, lasts: fast, prepare: startImpatient, play: outlastPollLimit},
+		{name: "pauses", trigger: stage.SessionTimeout, libraries: []stage.Library{stage.Java, stage.Librdkafka, stage.KafkaJS, stage.Sarama, stage.KafkaGo, stage.KafkaPython, stage.Aiokafka}, settings: settings{ownProcess: true}, deadline: 1, lasts: fast, play: freezeAgain},
 		// Java gives up on SyncGroup after 30 s and joins again, which keeps its session alive.
-		{name: "late-syncs", trigger: joinSync, libraries: []Library{franz, librdkafka, sarama, kafkaGo, aiokafka}, members: 1, deadline: 1, lasts: fast, play: syncLateAgain},
+		{name: "late-syncs", trigger: stage.JoinSync, libraries: []stage.Library{stage.Franz, stage.Librdkafka, stage.Sarama, stage.KafkaGo, stage.Aiokafka}, members: 1, deadline: 1, lasts: fast, play: syncLateAgain},
 	}
 	for i := range forms {
 		forms[i].proofs = []proof{keepsUp}
@@ -38,7 +40,7 @@ func (p *Plan) drawLoops(r *rand.Rand, s Spec, numbers []int) error {
 		loops = append(loops, splitByLibrary(f, f.libraries...)...)
 	}
 	for _, f := range channelHealthyForms()[:2] {
-		healthy = append(healthy, splitByLibrary(f, java, sarama, kafkaGo, kafkaPython, aiokafka, librdkafka)...)
+		healthy = append(healthy, splitByLibrary(f, stage.Java, stage.Sarama, stage.KafkaGo, stage.KafkaPython, stage.Aiokafka, stage.Librdkafka)...)
 	}
 	r.Shuffle(len(loops), func(i, j int) { loops[i], loops[j] = loops[j], loops[i] })
 	others := channelFaults()
@@ -50,22 +52,22 @@ func (p *Plan) drawLoops(r *rand.Rand, s Spec, numbers []int) error {
 			f = loops[i%len(loops)]
 		}
 		g := drawGroup(r, f, numbers[i]+1)
-		g.Rate, g.Timestamps, g.Period, g.Trigger = max(g.Rate, 0.5), "", between(r, f.period*2/3, f.period), f.trigger
+		g.Rate, g.Timestamps, g.Period, g.Trigger = max(g.Rate, 0.5), "", stage.Between(r, f.period*2/3, f.period), f.trigger
 		if g.Sick {
 			latest := p.Length - fixBar - f.lasts
 			if latest < p.WarmUp {
 				return fmt.Errorf("%s and its fix don't fit into %s after a warm-up of %s: allow more time", f.name, s.Length, s.WarmUp)
 			}
-			g.schedule(f, between(r, p.WarmUp, latest), f.lasts)
+			g.schedule(f, stage.Between(r, p.WarmUp, latest), f.lasts)
 		}
 		p.Groups = append(p.Groups, g)
 	}
 	return nil
 }
 
-func splitByLibrary(f form, libraries ...Library) (forms []form) {
+func splitByLibrary(f form, libraries ...stage.Library) (forms []form) {
 	for _, l := range libraries {
-		f.libraries = []Library{l}
+		f.libraries = []stage.Library{l}
 		forms = append(forms, f)
 	}
 	return forms
@@ -94,7 +96,7 @@ func overfillBatches(a *app) {
 
 // writeAtOnce sends one batch, so that no fetch gets only a part.
 func (a *app) writeAtOnce(records []*kgo.Record) {
-	client, err := newProducerClient(a.stage.cluster.Info(), kgo.ProducerBatchMaxBytes(1<<19), kgo.ProducerLinger(time.Second))
+	client, err := stage.NewProducerClient(a.stage.Cluster.Info(), kgo.ProducerBatchMaxBytes(1<<19), kgo.ProducerLinger(time.Second))
 	if a.check("starting a producer", err); err == nil {
 		defer client.Close()
 		a.check("writing a backlog", client.ProduceSync(a.ctx, records...).FirstErr())
@@ -104,13 +106,13 @@ func (a *app) writeAtOnce(records []*kgo.Record) {
 func blockAgain(a *app) {
 	const blocked, between = defaultPollLimit + 20, 40
 	for at := a.FaultAt; at+blocked < a.mendedAt() && a.waitUntil(at); at += blocked + between {
-		a.tell(a.members[0], stall, blocked.duration())
+		a.tell(a.members[0], stall, blocked.Duration())
 	}
 	a.waitUntil(a.mendedAt())
 	a.redeploy()
 }
 
-const shortPollLimit Seconds = 10
+const shortPollLimit stage.Seconds = 10
 
 func startImpatient(a *app) {
 	a.PollLimit = shortPollLimit
@@ -132,18 +134,18 @@ func outlastPollLimit(a *app) {
 
 // freezeAgain stops a process for a minute at a time. Where the library takes a longer session, the pauses go on after it.
 func freezeAgain(a *app) {
-	const frozen, between Seconds = 60, 45
-	freezeUntil := func(end Seconds) {
-		for a.stage.now()+frozen < end && a.ctx.Err() == nil {
+	const frozen, between stage.Seconds = 60, 45
+	freezeUntil := func(end stage.Seconds) {
+		for a.stage.Now()+frozen < end && a.ctx.Err() == nil {
 			a.signal(syscall.SIGSTOP)
 			a.sleep(frozen)
 			a.signal(syscall.SIGCONT)
-			a.sleep(min(between, end-a.stage.now()))
+			a.sleep(min(between, end-a.stage.Now()))
 		}
 		a.waitUntil(end)
 	}
 	freezeUntil(a.mendedAt())
-	raised := !slices.Contains([]Library{kafkajs, aiokafka}, a.Library) // aiokafka's requests time out after 40 s
+	raised := !slices.Contains([]stage.Library{stage.KafkaJS, stage.Aiokafka}, a.Library) // aiokafka's requests time out after 40 s
 	if raised {
 		a.form.settings.session = 90
 	}

@@ -4,30 +4,32 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 func TestScoreLoops(t *testing.T) {
-	card := func(at Seconds, lines ...string) version {
-		return version{At: at, TS: "1", Edit: at > 320, Lines: lines}
+	card := func(at stage.Seconds, lines ...string) stage.Version {
+		return stage.Version{At: at, TS: "1", Edit: at > 320, Lines: lines}
 	}
 	froze, fixed := card(200, "🟠 mail-001 froze"), card(700, "🟢 Fixed: mail-001")
 	for name, c := range map[string]struct {
-		versions []version
+		versions []stage.Version
 		missed   []string
 	}{
-		"right":          {[]version{froze, fixed}, nil},
-		"late":           {[]version{card(271, "🟠 mail-001 froze"), fixed}, []string{"the true trigger"}},
-		"loses its lead": {[]version{froze, card(400, "🟠 mail-001 lags", "Also: it froze"), fixed}, []string{"the true trigger"}},
-		"green between":  {[]version{froze, card(330, "🟢 mail-001 froze"), card(340, "🟠 mail-001 froze"), fixed}, []string{"seconds of a loop"}},
-		"confirmed":      {[]version{card(180, "🟠 mail-001 lags", smallPrint+"confirmed"), froze, fixed}, []string{"no other cause"}},
-		"only over":      {[]version{froze, card(700, "🟢 mail-001")}, []string{"after the change"}},
+		"right":          {[]stage.Version{froze, fixed}, nil},
+		"late":           {[]stage.Version{card(271, "🟠 mail-001 froze"), fixed}, []string{"the true trigger"}},
+		"loses its lead": {[]stage.Version{froze, card(400, "🟠 mail-001 lags", "Also: it froze"), fixed}, []string{"the true trigger"}},
+		"green between":  {[]stage.Version{froze, card(330, "🟢 mail-001 froze"), card(340, "🟠 mail-001 froze"), fixed}, []string{"seconds of a loop"}},
+		"confirmed":      {[]stage.Version{card(180, "🟠 mail-001 lags", stage.SmallPrint+"confirmed"), froze, fixed}, []string{"no other cause"}},
+		"only over":      {[]stage.Version{froze, card(700, "🟢 mail-001")}, []string{"after the change"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := oneOutage()
-			r.Until, r.Groups[0].Trigger, r.Groups[0].ScoredFrom = 1200, sessionTimeout, 101
-			r.Losses = map[string][]Seconds{"mail-001": {150, 260, 370}}
+			r.Until, r.Groups[0].Trigger, r.Groups[0].ScoredFrom = 1200, stage.SessionTimeout, 101
+			r.Losses = map[string][]stage.Seconds{"mail-001": {150, 260, 370}}
 			var missed []string
-			for _, b := range (reading{ChannelRun: r, threads: splitThreads(c.versions), faults: r.Groups[:1]}).scoreLoops() {
+			for _, b := range (reading{ChannelRun: r, threads: stage.SplitThreads(c.versions), faults: r.Groups[:1]}).scoreLoops() {
 				if !b.Met() || b.Cases != 1 {
 					missed = append(missed, b.Demand)
 				}
@@ -46,7 +48,7 @@ func TestLoopsCoverEveryLibrary(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		loops, libraries := 0, map[Library]bool{}
+		loops, libraries := 0, map[stage.Library]bool{}
 		for _, g := range p.Groups {
 			if g.Trigger != "" {
 				loops, libraries[g.Library] = loops+1, true

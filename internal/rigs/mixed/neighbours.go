@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 const (
@@ -19,9 +21,9 @@ const (
 )
 
 // startNeighbours keeps the coordinator busy with groups that nobody asks about.
-func (s *stage) startNeighbours(ctx context.Context, wg *sync.WaitGroup) error {
+func (s *drawStage) startNeighbours(ctx context.Context, wg *sync.WaitGroup) error {
 	if s.plan.Scenario == Thrash {
-		stop, err := s.cluster.ThrashCache(ctx, thrashSlots)
+		stop, err := s.Cluster.ThrashCache(ctx, thrashSlots)
 		if err != nil {
 			return err
 		}
@@ -30,13 +32,13 @@ func (s *stage) startNeighbours(ctx context.Context, wg *sync.WaitGroup) error {
 	if s.plan.CommitRate == 0 {
 		return nil
 	}
-	if _, err := s.admin.CreateTopic(ctx, busyPartitions, -1, nil, busyTopic); err != nil {
+	if _, err := s.Admin.CreateTopic(ctx, busyPartitions, -1, nil, busyTopic); err != nil {
 		return fmt.Errorf("creating %s: %w", busyTopic, err)
 	}
-	if _, err := s.admin.CreateTopic(ctx, 2, -1, nil, "neighbours.other"); err != nil {
+	if _, err := s.Admin.CreateTopic(ctx, 2, -1, nil, "neighbours.other"); err != nil {
 		return fmt.Errorf("creating neighbours.other: %w", err)
 	}
-	client, err := newProducerClient(s.cluster.Info())
+	client, err := stage.NewProducerClient(s.Cluster.Info())
 	if err != nil {
 		return fmt.Errorf("starting the busy neighbour: %w", err)
 	}
@@ -55,13 +57,13 @@ func (s *stage) startNeighbours(ctx context.Context, wg *sync.WaitGroup) error {
 	return nil
 }
 
-func (s *stage) commitForever(ctx context.Context, admin *kadm.Client) {
+func (s *drawStage) commitForever(ctx context.Context, admin *kadm.Client) {
 	var offsets kadm.Offsets
 	for p := range int32(busyPartitions) {
 		offsets.AddOffset(busyTopic, p, 0, -1)
 	}
 	every := busyPartitions * time.Second / time.Duration(s.plan.CommitRate)
-	for due := time.Now(); sleep(ctx, time.Until(due)); due = due.Add(every) {
+	for due := time.Now(); stage.Sleep(ctx, time.Until(due)); due = due.Add(every) {
 		if admin.CommitAllOffsets(ctx, "neighbour-busy", offsets) == nil {
 			s.busyCommits.Add(busyPartitions)
 		}
@@ -69,21 +71,21 @@ func (s *stage) commitForever(ctx context.Context, admin *kadm.Client) {
 }
 
 // leaveForever sends a late heartbeat for every third member that left, which gets UNKNOWN_MEMBER_ID.
-func (s *stage) leaveForever(ctx context.Context, g Group, r *rand.Rand) {
+func (s *drawStage) leaveForever(ctx context.Context, g Group, r *rand.Rand) {
 	for ctx.Err() == nil {
 		c, err := s.hosts.startFranz(ctx, g, "neighbours.other", settings{})
 		if err != nil {
-			s.progress(fmt.Sprintf("%s didn't start: %v", g.Name, err))
+			s.Progress(fmt.Sprintf("%s didn't start: %v", g.Name, err))
 			return
 		}
-		sleep(ctx, between(r, 8, 28).duration())
+		stage.Sleep(ctx, stage.Between(r, 8, 28).Duration())
 		late := kmsg.NewPtrHeartbeatRequest()
 		late.Group = g.Name
 		late.MemberID, late.Generation = c.client.GroupMetadata()
 		c.stop()
 		s.leaves.Add(1)
-		if sleep(ctx, 2*time.Second) && r.IntN(3) == 0 {
-			_, _ = late.RequestWith(ctx, s.producer.client)
+		if stage.Sleep(ctx, 2*time.Second) && r.IntN(3) == 0 {
+			_, _ = late.RequestWith(ctx, s.Producer.Client)
 		}
 	}
 }

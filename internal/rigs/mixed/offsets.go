@@ -5,14 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 const sampleEvery = 10 * time.Second
 
 // sample is where a group stood in its topic, as the lab itself read it.
 type sample struct {
-	At         Seconds    `json:"at"`
-	Partitions []position `json:"partitions"`
+	At         stage.Seconds `json:"at"`
+	Partitions []position    `json:"partitions"`
 }
 
 type position struct {
@@ -31,14 +33,14 @@ func (s sample) lag() (sum int64) {
 }
 
 // sampleOffsets reads all groups' offsets until stop, which returns them by group.
-func (s *stage) sampleOffsets(ctx context.Context) (stop func() map[string][]sample) {
+func (s *drawStage) sampleOffsets(ctx context.Context) (stop func() map[string][]sample) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan map[string][]sample)
 	go func() {
 		samples := map[string][]sample{}
-		for live := true; live; live = sleep(ctx, sampleEvery) {
+		for live := true; live; live = stage.Sleep(ctx, sampleEvery) {
 			if err := s.addSamples(ctx, samples); err != nil && ctx.Err() == nil {
-				s.progress(fmt.Sprintf("a sample of the offsets is missing: %v", err))
+				s.Progress(fmt.Sprintf("a sample of the offsets is missing: %v", err))
 			}
 		}
 		done <- samples
@@ -46,15 +48,15 @@ func (s *stage) sampleOffsets(ctx context.Context) (stop func() map[string][]sam
 	return func() map[string][]sample { cancel(); return <-done }
 }
 
-func (s *stage) addSamples(ctx context.Context, samples map[string][]sample) error {
+func (s *drawStage) addSamples(ctx context.Context, samples map[string][]sample) error {
 	var names []string
 	for _, g := range s.plan.Groups {
 		names = append(names, g.Name)
 	}
-	starts, startErr := s.admin.ListStartOffsets(ctx)
-	commits := s.admin.FetchManyOffsets(ctx, names...)
-	at := s.now()
-	ends, endErr := s.admin.ListEndOffsets(ctx)
+	starts, startErr := s.Admin.ListStartOffsets(ctx)
+	commits := s.Admin.FetchManyOffsets(ctx, names...)
+	at := s.Now()
+	ends, endErr := s.Admin.ListEndOffsets(ctx)
 	if err := errors.Join(startErr, endErr, starts.Error(), ends.Error()); err != nil {
 		return err
 	}

@@ -1,10 +1,3 @@
-// Package mixed measures kafka-oncall on a cluster that looks like production: many groups
-// with default client settings, most of them healthy and odd, some with a fault.
-//
-// NewPlan draws the groups and fixes what is right for each, Play runs them and asks a
-// kafka-oncall binary, Replay asks another binary about the recordings, and Score judges
-// the answers. The product is known only by its command line, API and JSON. Only the matrix
-// (PlayMatrix) runs the collectors and rules of this checkout, since it keeps what a watcher saw.
 package mixed
 
 import (
@@ -16,68 +9,37 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-)
-
-// Seconds is a span, or a moment counted from the start of the draw.
-type Seconds int
-
-func (s Seconds) duration() time.Duration { return time.Duration(s) * time.Second }
-
-func toSeconds(d time.Duration) Seconds { return Seconds(d / time.Second) }
-
-// Library is what a group's consumers are written with.
-type Library string
-
-const (
-	franz       Library = "franz-go"
-	java        Library = "java"
-	spring      Library = "spring"
-	streams     Library = "streams"
-	connect     Library = "connect"
-	librdkafka  Library = "librdkafka"
-	kafkajs     Library = "kafkajs"
-	sarama      Library = "sarama"
-	kafkaGo     Library = "kafka-go"
-	kafkaPython Library = "kafka-python"
-	aiokafka    Library = "aiokafka"
-)
-
-// Timestamps says how the records of a topic are dated; empty is the time of writing.
-type Timestamps string
-
-const (
-	oldTimestamps    Timestamps = "old"
-	absentTimestamps Timestamps = "absent"
-	futureTimestamps Timestamps = "future"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/matrix"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // Group is one consumer group and the truth about it. Its name doesn't give its form away.
 type Group struct {
-	Name       string     `json:"name"`
-	Form       string     `json:"form"`
-	Library    Library    `json:"library"`
-	Members    int        `json:"members"`
-	Partitions int        `json:"partitions"`
-	Rate       float64    `json:"rate"` // records a second and partition
-	Timestamps Timestamps `json:"timestamps,omitempty"`
-	Period     Seconds    `json:"period,omitempty"` // between runs, commits, bursts or deploys
+	Name       string           `json:"name"`
+	Form       string           `json:"form"`
+	Library    stage.Library    `json:"library"`
+	Members    int              `json:"members"`
+	Partitions int              `json:"partitions"`
+	Rate       float64          `json:"rate"` // records a second and partition
+	Timestamps stage.Timestamps `json:"timestamps,omitempty"`
+	Period     stage.Seconds    `json:"period,omitempty"` // between runs, commits, bursts or deploys
 
-	KIP848    bool    `json:"kip848,omitempty"`
-	PollLimit Seconds `json:"poll_limit,omitempty"` // max.poll.interval.ms, or franz-go's rebalance timeout
-	Trigger   Trigger `json:"trigger,omitempty"`
-	Lasts     Seconds `json:"lasts,omitempty"`  // from the fault until it is mended, or the evicted member can return
-	Origin    string  `json:"origin,omitempty"` // shared by groups that have one fault
+	KIP848    bool          `json:"kip848,omitempty"`
+	PollLimit stage.Seconds `json:"poll_limit,omitempty"` // max.poll.interval.ms, or franz-go's rebalance timeout
+	Trigger   stage.Trigger `json:"trigger,omitempty"`
+	Lasts     stage.Seconds `json:"lasts,omitempty"`  // from the fault until it is mended, or the evicted member can return
+	Origin    string        `json:"origin,omitempty"` // shared by groups that have one fault
 
-	Acts     []Act   `json:"acts,omitempty"`      // of the responder, in order
-	FrozenAt Seconds `json:"frozen_at,omitempty"` // of one member, for an eviction before the fault
+	Acts     []Act         `json:"acts,omitempty"`      // of the responder, in order
+	FrozenAt stage.Seconds `json:"frozen_at,omitempty"` // of one member, for an eviction before the fault
 
 	Sick     bool             `json:"sick"`
 	Outage   bool             `json:"outage,omitempty"` // the harm goes on, so Act now is right
 	Accepted []diagnose.Class `json:"accepted,omitempty"`
-	FaultAt  Seconds          `json:"fault_at,omitempty"`
+	FaultAt  stage.Seconds    `json:"fault_at,omitempty"`
 	// ScoredFrom ends the warm-up of a healthy group, and is the deadline of a fault.
-	ScoredFrom Seconds   `json:"scored_from"`
-	AskAt      []Seconds `json:"ask_at"`
+	ScoredFrom stage.Seconds   `json:"scored_from"`
+	AskAt      []stage.Seconds `json:"ask_at"`
 	// Doubt says how logs or offsets contradict the plan. Such a group is not scored.
 	Doubt string `json:"doubt,omitempty"`
 }
@@ -103,15 +65,15 @@ const (
 
 // Plan is everything that the seed decides.
 type Plan struct {
-	Scenario   Scenario `json:"scenario,omitempty"`
-	CommitRate int      `json:"commit_rate,omitempty"`
-	Seed       uint64   `json:"seed"`
-	WarmUp     Seconds  `json:"warm_up"`
-	Length     Seconds  `json:"length"`
-	Groups     []Group  `json:"groups"`
-	Pairs      []Pair   `json:"pairs,omitempty"` // of the scenario Matrix, which has no Groups
-	Cure       bool     `json:"cure,omitempty"`
-	PasteLog   bool     `json:"paste_log,omitempty"`
+	Scenario   Scenario      `json:"scenario,omitempty"`
+	CommitRate int           `json:"commit_rate,omitempty"`
+	Seed       uint64        `json:"seed"`
+	WarmUp     stage.Seconds `json:"warm_up"`
+	Length     stage.Seconds `json:"length"`
+	Groups     []Group       `json:"groups"`
+	Pairs      []matrix.Pair `json:"pairs,omitempty"` // of the scenario Matrix, which has no Groups
+	Cure       bool          `json:"cure,omitempty"`
+	PasteLog   bool          `json:"paste_log,omitempty"`
 }
 
 // Spec says what to draw.
@@ -126,7 +88,7 @@ type Spec struct {
 	Forms []string
 	// Responder adds outages that somebody answers to the scenario Channel.
 	Responder bool
-	// Cure plans the scenario Matrix for PlayCures.
+	// Cure plans the scenario Matrix for [matrix.PlayCures].
 	Cure bool
 	// PasteLog gives the bot the client's log before a card is followed.
 	PasteLog bool
@@ -134,24 +96,22 @@ type Spec struct {
 
 const (
 	// A fault is asked about at its deadline, and again between minTail and maxTail later.
-	minTail, maxTail Seconds = 30, 90
+	minTail, maxTail stage.Seconds = 30, 90
 	// askEvery paces the questions before a deadline, and those about the cluster.
-	askEvery Seconds = 60
+	askEvery stage.Seconds = 60
 )
 
 const healthyLooks = 3
 
-var services = []string{"orders", "billing", "mail", "stock", "audit", "search", "fraud", "shipping"}
-
 // NewPlan draws the groups. No form comes twice before each of its kind has come once.
 func NewPlan(s Spec) (Plan, error) {
-	p := Plan{Scenario: s.Scenario, CommitRate: s.CommitRate, Seed: s.Seed, WarmUp: toSeconds(s.WarmUp), Length: toSeconds(s.Length)}
+	p := Plan{Scenario: s.Scenario, CommitRate: s.CommitRate, Seed: s.Seed, WarmUp: stage.ToSeconds(s.WarmUp), Length: stage.ToSeconds(s.Length)}
 	if err := s.check(); err != nil {
 		return p, err
 	}
 	r := rand.New(rand.NewPCG(s.Seed, 0))
 	if s.Scenario == Matrix {
-		err := p.drawMatrix(r, s)
+		err := p.drawMatrix(s)
 		return p, err
 	}
 	numbers := r.Perm(s.Groups)
@@ -193,6 +153,21 @@ func NewPlan(s Spec) (Plan, error) {
 	return p, nil
 }
 
+func (p *Plan) drawMatrix(s Spec) error {
+	p.Cure = s.Cure
+	p.PasteLog = s.PasteLog
+
+	drawn := p.ToMatrix()
+	err := drawn.Draw(s.Forms)
+	p.Pairs = drawn.Pairs
+	return err
+}
+
+// ToMatrix returns a plan of the scenario Matrix as its own rig takes it.
+func (p Plan) ToMatrix() matrix.Plan {
+	return matrix.Plan{Seed: p.Seed, WarmUp: p.WarmUp, Length: p.Length, Cure: p.Cure, PasteLog: p.PasteLog, Pairs: p.Pairs}
+}
+
 // DefaultSpec is the draw whose figures are published for a scenario.
 func DefaultSpec(s Scenario) (Spec, error) {
 	switch s {
@@ -201,8 +176,8 @@ func DefaultSpec(s Scenario) (Spec, error) {
 	case Triggers:
 		return Spec{Scenario: s, Groups: 78, Sick: 60, WarmUp: 2 * time.Minute, Length: 9 * time.Minute, CommitRate: 1000}, nil
 	case Matrix:
-		pairs := len(listPairs())
-		return Spec{Scenario: s, Groups: pairs, Sick: pairs, WarmUp: 2 * time.Minute, Length: 19 * time.Minute}, nil
+		pairs := matrix.CountDefaultPairs()
+		return Spec{Scenario: s, Groups: pairs, Sick: pairs, WarmUp: matrix.DefaultWarmUp.Duration(), Length: matrix.DefaultLength.Duration()}, nil
 	case Reports:
 		return Spec{Scenario: s, Groups: 16, Sick: 12, WarmUp: 4 * time.Minute, Length: 12 * time.Minute}, nil
 	case Restart:
@@ -246,7 +221,7 @@ func (s Spec) check() error {
 		known = reportFormNames()
 	}
 	if s.Scenario == Matrix {
-		known = listPairNames(listAllPairs())
+		known = matrix.PairNames()
 	}
 	for _, name := range s.Forms {
 		if !slices.Contains(known, name) {
@@ -258,47 +233,43 @@ func (s Spec) check() error {
 
 func drawGroup(r *rand.Rand, f form, number int) Group {
 	g := Group{
-		Name: fmt.Sprintf("%s-%03d", pick(r, services...), number), Form: f.name, Library: pick(r, f.libraries...),
+		Name: fmt.Sprintf("%s-%03d", stage.Pick(r, stage.Services...), number), Form: f.name, Library: stage.Pick(r, f.libraries...),
 		Members: f.members, Rate: f.rate, Timestamps: f.timestamps, Sick: f.deadline > 0, Outage: f.outage, Accepted: f.accepted,
 	}
-	if g.Library == connect {
-		g.Name = connectPrefix + g.Name
+	if g.Library == stage.Connect {
+		g.Name = stage.ConnectPrefix + g.Name
 	}
 	if g.Members == 0 {
-		g.Members = pick(r, 1, 1, 2)
+		g.Members = stage.Pick(r, 1, 1, 2)
 	}
 	g.Partitions = g.Members + 2
 	if f.wide {
 		g.Members, g.Partitions = 2, 3
 	}
 	if g.Rate == 0 {
-		g.Rate = pick(r, 0.2, 0.5, 2, 5)
+		g.Rate = stage.Pick(r, 0.2, 0.5, 2, 5)
 	}
 	if g.Sick && !f.needsTimestamps && r.IntN(4) == 0 {
-		g.Timestamps = pick(r, oldTimestamps, absentTimestamps, futureTimestamps)
+		g.Timestamps = stage.Pick(r, stage.OldTimestamps, stage.AbsentTimestamps, stage.FutureTimestamps)
 	}
 	return g
 }
 
 func (p Plan) drawMoments(r *rand.Rand, f form, g *Group) {
-	g.Period = between(r, f.period*2/3, f.period)
+	g.Period = stage.Between(r, f.period*2/3, f.period)
 	warm := f.warmUp(p.WarmUp, g.Period)
 	if !g.Sick {
 		g.ScoredFrom = warm
 		share := (p.Length - warm) / healthyLooks
-		for i := range Seconds(healthyLooks) {
-			g.AskAt = append(g.AskAt, between(r, warm+i*share, warm+(i+1)*share-1))
+		for i := range stage.Seconds(healthyLooks) {
+			g.AskAt = append(g.AskAt, stage.Between(r, warm+i*share, warm+(i+1)*share-1))
 		}
 		return
 	}
-	g.FaultAt = between(r, warm, p.Length-f.deadline-minTail)
+	g.FaultAt = stage.Between(r, warm, p.Length-f.deadline-minTail)
 	g.ScoredFrom = g.FaultAt + f.deadline
-	for at := g.FaultAt + between(r, askEvery/3, askEvery); at < g.ScoredFrom-askEvery/3; at += askEvery {
+	for at := g.FaultAt + stage.Between(r, askEvery/3, askEvery); at < g.ScoredFrom-askEvery/3; at += askEvery {
 		g.AskAt = append(g.AskAt, at)
 	}
-	g.AskAt = append(g.AskAt, g.ScoredFrom, between(r, g.ScoredFrom+minTail, min(g.ScoredFrom+maxTail, p.Length)))
+	g.AskAt = append(g.AskAt, g.ScoredFrom, stage.Between(r, g.ScoredFrom+minTail, min(g.ScoredFrom+maxTail, p.Length)))
 }
-
-func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
-
-func between(r *rand.Rand, low, high Seconds) Seconds { return low + Seconds(r.IntN(int(high-low)+1)) }

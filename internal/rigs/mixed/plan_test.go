@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 func fullSpec(seed uint64) Spec {
@@ -24,7 +26,7 @@ func TestPlanKeepsItsBounds(t *testing.T) {
 		names, forms, sick := map[string]bool{}, map[string]bool{}, 0
 		for _, g := range p.Groups {
 			names[logName(g.Name)], forms[g.Form] = true, true
-			scored := slices.DeleteFunc(slices.Clone(g.AskAt), func(at Seconds) bool { return !g.isScoredAt(at) })
+			scored := slices.DeleteFunc(slices.Clone(g.AskAt), func(at stage.Seconds) bool { return !g.isScoredAt(at) })
 			if len(slices.Compact(scored)) < 2 || slices.Min(g.AskAt) < p.WarmUp || slices.Max(g.AskAt) > p.Length {
 				t.Errorf("seed %d: bad questions in %+v", seed, g)
 			}
@@ -65,16 +67,16 @@ func TestTriggersAreDrawnEvenly(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		counts := map[Trigger]int{}
+		counts := map[stage.Trigger]int{}
 		for _, g := range p.Groups {
 			if g.Sick && g.Period == 0 {
 				counts[g.Trigger]++
 			}
-			if slices.Max(g.AskAt) > p.Length || g.KIP848 && g.Trigger == joinSync || g.Trigger == pollInterval && g.Lasts <= g.PollLimit {
+			if slices.Max(g.AskAt) > p.Length || g.KIP848 && g.Trigger == stage.JoinSync || g.Trigger == stage.PollInterval && g.Lasts <= g.PollLimit {
 				t.Errorf("seed %d: %+v", spec.Seed, g)
 			}
 		}
-		if want := (map[Trigger]int{sessionTimeout: 20, pollInterval: 20, joinSync: 20}); !reflect.DeepEqual(counts, want) {
+		if want := (map[stage.Trigger]int{stage.SessionTimeout: 20, stage.PollInterval: 20, stage.JoinSync: 20}); !reflect.DeepEqual(counts, want) {
 			t.Errorf("seed %d: %v", spec.Seed, counts)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // postmortem is a row of `incident list`, with the timeline of `incident export`.
@@ -28,14 +29,10 @@ type timelineRow struct {
 	Words string    `json:"words"`
 }
 
-func (s *stage) databaseOf(name SetupName) string {
-	return filepath.Join(s.cluster.Info().Dir, string(name.via())+".db")
-}
-
 // exportPostmortems writes a folder for each incident of a set-up below dir.
-func (s *stage) exportPostmortems(ctx context.Context, u Setup, dir string) (all []postmortem, err error) {
-	db := s.databaseOf(u.Name)
-	list, err := runOncall(ctx, u.Oncall, []string{"incident", "list", "--db", db, "-o", "json"})
+func (s *drawStage) exportPostmortems(ctx context.Context, u stage.Setup, dir string) (all []postmortem, err error) {
+	db := s.DatabaseOf(u.Name)
+	list, err := stage.RunOncall(ctx, u.Oncall, []string{"incident", "list", "--db", db, "-o", "json"})
 	if err == nil {
 		err = json.Unmarshal(list, &all)
 	}
@@ -44,7 +41,7 @@ func (s *stage) exportPostmortems(ctx context.Context, u Setup, dir string) (all
 	}
 	for i, p := range all {
 		folder := filepath.Join(dir, "postmortems", string(u.Name), p.ID)
-		_, exportErr := runOncall(ctx, u.Oncall, []string{"incident", "export", "--db", db, p.ID, folder})
+		_, exportErr := stage.RunOncall(ctx, u.Oncall, []string{"incident", "export", "--db", db, p.ID, folder})
 		data, readErr := os.ReadFile(filepath.Join(folder, "timeline.json"))
 		var told postmortem
 		if failed := errors.Join(exportErr, readErr, json.Unmarshal(data, &told)); failed != nil {
@@ -53,18 +50,4 @@ func (s *stage) exportPostmortems(ctx context.Context, u Setup, dir string) (all
 		all[i].Timeline = told.Timeline
 	}
 	return all, err
-}
-
-// keepDatabase wants the server ended. A write-ahead log that it has left is kept too.
-func (s *stage) keepDatabase(name SetupName, dir string) error {
-	for _, suffix := range []string{"", "-wal"} {
-		data, err := os.ReadFile(s.databaseOf(name) + suffix)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, string(name)+".db"+suffix), data, 0o600)
-		}
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("keeping the database of %s: %w", name, err)
-		}
-	}
-	return nil
 }

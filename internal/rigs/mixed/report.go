@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // Report gives a line for each miss and each group in doubt, then the figures.
 func Report(d Draw) string {
-	ways := slices.DeleteFunc([]Via{ViaDiagnose, ViaServe, ViaRestricted}, func(v Via) bool { return len(d.looksByGroup([]Via{v})) == 0 })
+	ways := slices.DeleteFunc([]stage.Via{stage.ViaDiagnose, stage.ViaServe, stage.ViaRestricted}, func(v stage.Via) bool { return len(d.looksByGroup([]stage.Via{v})) == 0 })
 	var lines []string
 	for _, via := range ways {
 		lines = append(lines, d.describeMisses(via)...)
@@ -30,7 +32,7 @@ func Report(d Draw) string {
 	if d.Scenario.restarts() {
 		lines = append(lines, d.describeRestart()...)
 	}
-	var late Seconds
+	var late stage.Seconds
 	for _, l := range d.Looks {
 		late = max(late, l.At-l.Due)
 	}
@@ -54,7 +56,7 @@ func (g Group) describe() string {
 }
 
 // describeMisses names a look once, with all measures that it fails.
-func (d Draw) describeMisses(via Via) (lines []string) {
+func (d Draw) describeMisses(via stage.Via) (lines []string) {
 	figures := Score(d, via)
 	failed := map[string][]string{}
 	for _, m := range d.measures() {
@@ -79,13 +81,13 @@ func (d Draw) describeMiss(m Miss) string {
 		said = fmt.Sprintf("%q", l.Error)
 	}
 	file := l.evidenceFile()
-	if l.Via != ViaDiagnose {
+	if l.Via != stage.ViaDiagnose {
 		file = l.answerFile()
 	}
 	return fmt.Sprintf("%s %s, %s after %d s: %s %s", kind, g.describe(), l.Via, l.At-g.FaultAt, said, d.path(file))
 }
 
-func (d Draw) tabulate(ways []Via) string {
+func (d Draw) tabulate(ways []stage.Via) string {
 	labels, bars := []string{""}, []string{"bar"}
 	overall := Score(d, ways...)
 	for _, m := range d.measures() {
@@ -114,7 +116,7 @@ func (d Draw) tabulate(ways []Via) string {
 	return out.String()
 }
 
-func (d Draw) formatColumn(title string, ways ...Via) []string {
+func (d Draw) formatColumn(title string, ways ...stage.Via) []string {
 	cells, figures := []string{title}, Score(d, ways...)
 	for _, m := range d.measures() {
 		f := figures[m.name]

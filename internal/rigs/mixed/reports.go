@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -22,11 +23,11 @@ import (
 const Reports Scenario = "reports"
 
 // An incident is asked about twice. Incidents begin reportGap apart.
-const firstAsk, secondAsk, reportGap Seconds = 180, 420, 5
+const firstAsk, secondAsk, reportGap stage.Seconds = 180, 420, 5
 
 func reportForms() []form {
 	return fillReportDefaults([]form{{
-		name: "session-limit", libraries: []Library{sarama}, members: 2, play: deployLongSession,
+		name: "session-limit", libraries: []stage.Library{stage.Sarama}, members: 2, play: deployLongSession,
 		accepted: []diagnose.Class{diagnose.ClientMisconfigured}, proofs: []proof{allStall},
 	}, {
 		name: "commit-metadata", prepare: commitWithMetadata,
@@ -35,23 +36,23 @@ func reportForms() []form {
 		name: "commit-each", prepare: commitEachRecord, play: func(a *app) { a.setRate(15, a.allPartitions()...) },
 		accepted: []diagnose.Class{diagnose.LagStableGroup}, proofs: []proof{commitsGoOn, lagGrows},
 	}, {
-		name: "oversized-fetch", libraries: []Library{librdkafka}, play: writeLargeRecord,
+		name: "oversized-fetch", libraries: []stage.Library{stage.Librdkafka}, play: writeLargeRecord,
 		settings: settings{properties: "message.max.bytes=100000 fetch.max.bytes=100000 receive.message.max.bytes=200000"},
 		accepted: []diagnose.Class{diagnose.StuckPartition}, proofs: []proof{firstStalls},
 	}, {
 		name: "unknown-schema", members: 2, play: rejoinAfterPoison,
 		accepted: []diagnose.Class{diagnose.CrashLoop}, proofs: []proof{firstStalls, repeats(crashed, 10)},
 	}, {
-		name: "shared-group-id", libraries: []Library{kafkajs}, otherTopic: true, play: func(a *app) { a.startConsumer(a.otherTopic()) },
+		name: "shared-group-id", libraries: []stage.Library{stage.KafkaJS}, otherTopic: true, play: func(a *app) { a.startConsumer(a.otherTopic()) },
 		accepted: []diagnose.Class{diagnose.UnownedPartition}, proofs: []proof{someStall},
 	}, {
 		name: "stale-offset", rate: 0.5, prepare: resumeAtStaleOffset, play: visitGroup,
 		accepted: []diagnose.Class{diagnose.OffsetRewound}, proofs: []proof{rewinds},
 	}, {
-		name: "source-deleted", libraries: []Library{streams}, commits: streamsCommits, play: deleteTopic,
+		name: "source-deleted", libraries: []stage.Library{stage.Streams}, commits: streamsCommits, play: deleteTopic,
 		accepted: []diagnose.Class{diagnose.TopicMissing},
 	}, {
-		name: "backdated", libraries: []Library{spring}, timestamps: oldTimestamps, play: backfillForever,
+		name: "backdated", libraries: []stage.Library{stage.Spring}, timestamps: stage.OldTimestamps, play: backfillForever,
 		topicConfig: map[string]*string{"retention.ms": new("86400000")}, settings: settings{properties: "max.partition.fetch.bytes=16384"},
 		accepted: []diagnose.Class{diagnose.RecordsExpiring, diagnose.OffsetOutOfRange}, proofs: []proof{losesRecords},
 	}, {
@@ -59,10 +60,10 @@ func reportForms() []form {
 		play:     func(a *app) { a.writeRefused(120, kerr.MessageTooLarge) },
 		accepted: []diagnose.Class{diagnose.WritesRejected}, proofs: []proof{writesFall},
 	}, {
-		name: "timestamp-limit", askTopic: true, timestamps: oldTimestamps, play: limitTimestamps,
+		name: "timestamp-limit", askTopic: true, timestamps: stage.OldTimestamps, play: limitTimestamps,
 		accepted: []diagnose.Class{diagnose.WritesRejected}, proofs: []proof{writesFall},
 	}, {
-		name: "shared-transactional-id", askTopic: true, libraries: []Library{librdkafka}, otherTopic: true,
+		name: "shared-transactional-id", askTopic: true, libraries: []stage.Library{stage.Librdkafka}, otherTopic: true,
 		prepare: startTransactions, play: func(a *app) { a.transactForever(a.otherTopic(), 1) },
 		accepted: []diagnose.Class{diagnose.WritesRejected, diagnose.ClientMisconfigured}, proofs: []proof{writesFall},
 	}})
@@ -73,7 +74,7 @@ func fillReportDefaults(forms []form) []form {
 		f := &forms[i]
 		f.deadline, f.needsTimestamps, f.tolerated, f.members = firstAsk, true, troubles, max(f.members, 1)
 		if f.libraries == nil {
-			f.libraries = []Library{franz}
+			f.libraries = []stage.Library{stage.Franz}
 		}
 		if f.rate == 0 {
 			f.rate = 2
@@ -83,7 +84,7 @@ func fillReportDefaults(forms []form) []form {
 }
 
 // selectReportForms gives the named incidents, or else the first set, and the time between their starts.
-func selectReportForms(names []string) ([]form, Seconds) {
+func selectReportForms(names []string) ([]form, stage.Seconds) {
 	if len(names) == 0 {
 		return reportForms(), reportGap
 	}
@@ -98,16 +99,16 @@ func selectReportForms(names []string) ([]form, Seconds) {
 // drawReports adds each incident once, and steady groups for the rest.
 func (p *Plan) drawReports(r *rand.Rand, s Spec, numbers []int) error {
 	forms, gap := selectReportForms(s.Forms)
-	if needed := p.WarmUp + Seconds(len(forms))*gap + secondAsk; len(forms) > len(numbers) || needed > p.Length {
-		return fmt.Errorf("%d incidents need as many groups, and a length of %s", len(forms), needed.duration())
+	if needed := p.WarmUp + stage.Seconds(len(forms))*gap + secondAsk; len(forms) > len(numbers) || needed > p.Length {
+		return fmt.Errorf("%d incidents need as many groups, and a length of %s", len(forms), needed.Duration())
 	}
 	for i, f := range forms {
 		g := drawGroup(r, f, numbers[i]+1)
-		g.FaultAt = p.WarmUp + Seconds(i)*gap
-		g.ScoredFrom, g.AskAt = g.FaultAt+firstAsk, []Seconds{g.FaultAt + firstAsk, g.FaultAt + secondAsk}
+		g.FaultAt = p.WarmUp + stage.Seconds(i)*gap
+		g.ScoredFrom, g.AskAt = g.FaultAt+firstAsk, []stage.Seconds{g.FaultAt + firstAsk, g.FaultAt + secondAsk}
 		p.Groups = append(p.Groups, g)
 	}
-	steady := findForm(string(franz))
+	steady := findForm(string(stage.Franz))
 	for _, number := range numbers[len(forms):] {
 		g := drawGroup(r, steady, number+1)
 		p.drawMoments(r, steady, &g)
@@ -143,7 +144,7 @@ func deployLongSession(a *app) {
 
 // startPollLoop starts the only member, which leaves commits to handle. faulty says whether the fault has begun.
 func (a *app) startPollLoop(handle func(c *kgo.Client, records []*kgo.Record, faulty bool), opts ...kgo.Opt) {
-	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(strings.Split(a.stage.cluster.Info().Bootstrap, ",")...),
+	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(strings.Split(a.stage.Cluster.Info().Bootstrap, ",")...),
 		kgo.ConsumerGroup(a.Name), kgo.ConsumeTopics(a.topic()), kgo.DisableAutoCommit())...)
 	if err != nil {
 		a.check("starting a consumer", err)
@@ -201,7 +202,7 @@ func resumeAtStaleOffset(a *app) {
 	rewound := false
 	a.startPollLoop(func(c *kgo.Client, records []*kgo.Record, faulty bool) {
 		if faulty {
-			sleep(a.ctx, time.Duration(len(records))*100*time.Millisecond)
+			stage.Sleep(a.ctx, time.Duration(len(records))*100*time.Millisecond)
 		}
 		_ = c.CommitRecords(a.ctx, records...) // a rebalance may refuse it
 		if _, generation := c.GroupMetadata(); faulty && generation >= 3 && !rewound {
@@ -220,7 +221,7 @@ func visitGroup(a *app) {
 }
 
 func writeLargeRecord(a *app) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(a.stage.cluster.Info().Bootstrap, ",")...),
+	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(a.stage.Cluster.Info().Bootstrap, ",")...),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if err != nil {
 		a.check("starting a producer", err)
@@ -245,14 +246,14 @@ func rejoinAfterPoison(a *app) {
 // stopFeed returns when the lab's producer has written its last record to the topic.
 func (a *app) stopFeed() {
 	a.setRate(0, a.allPartitions()...)
-	sleep(a.ctx, 2*produceEvery)
+	stage.Sleep(a.ctx, 2*stage.ProduceEvery)
 }
 
 func deleteTopic(a *app) {
 	a.stopFeed()
-	_, err := a.stage.admin.DeleteTopic(a.ctx, a.topic())
+	_, err := a.stage.Admin.DeleteTopic(a.ctx, a.topic())
 	a.check("deleting the topic", err)
-	a.stage.producer.client.PurgeTopicsFromClient(a.topic()) // or its cached metadata fails each sample of the offsets
+	a.stage.Producer.Client.PurgeTopicsFromClient(a.topic()) // or its cached metadata fails each sample of the offsets
 }
 
 // backfillForever writes every two minutes what the consumer could read in one and a half.
@@ -266,13 +267,13 @@ func backfillForever(a *app) {
 // writeRefused replaces the topic's feed by batches of n records, which the broker must refuse with want.
 func (a *app) writeRefused(n int, want error) {
 	a.stopFeed()
-	client, err := newProducerClient(a.stage.cluster.Info(), kgo.ManualFlushing())
+	client, err := stage.NewProducerClient(a.stage.Cluster.Info(), kgo.ManualFlushing())
 	if err != nil {
 		a.check("starting a producer", err)
 		return
 	}
 	defer client.Close()
-	for sleep(a.ctx, produceEvery) {
+	for stage.Sleep(a.ctx, stage.ProduceEvery) {
 		var first kgo.FirstErrPromise
 		for _, r := range a.newRecords(n, a.allPartitions()...) {
 			client.Produce(a.ctx, r, first.Promise())
@@ -296,7 +297,7 @@ func startTransactions(a *app) {
 }
 
 // transactForever is a producer that ends when it is fenced, and is started again after restart.
-func (a *app) transactForever(topic string, restart Seconds) {
+func (a *app) transactForever(topic string, restart stage.Seconds) {
 	for live := true; live; live = a.sleep(restart) {
 		err := a.transactUntilError(topic)
 		// The error depends on the request that meets the newer epoch.
@@ -307,12 +308,12 @@ func (a *app) transactForever(topic string, restart Seconds) {
 }
 
 func (a *app) transactUntilError(topic string) error {
-	client, err := newProducerClient(a.stage.cluster.Info(), kgo.TransactionalID(a.Name+".tx"))
+	client, err := stage.NewProducerClient(a.stage.Cluster.Info(), kgo.TransactionalID(a.Name+".tx"))
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	for err == nil && sleep(a.ctx, produceEvery) {
+	for err == nil && stage.Sleep(a.ctx, stage.ProduceEvery) {
 		records := a.newRecords(4, a.allPartitions()...)
 		for _, r := range records {
 			r.Topic = topic
@@ -345,7 +346,9 @@ func lagGrows(o observed) error {
 
 // writesFall holds if partition 0 got less than half as much in the two minutes up to the deadline as in those up to the fault.
 func writesFall(o observed) error {
-	written := func(until Seconds) int64 { return o.at(until).Partitions[0].End - o.at(until - 120).Partitions[0].End }
+	written := func(until stage.Seconds) int64 {
+		return o.at(until).Partitions[0].End - o.at(until - 120).Partitions[0].End
+	}
 	if before, after := written(o.FaultAt), written(o.ScoredFrom); 2*after >= before {
 		return fmt.Errorf("writes went from %d to %d in two minutes", before, after)
 	}

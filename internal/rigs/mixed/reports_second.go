@@ -12,12 +12,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // secondSet stands for all of secondReportForms in Spec.Forms.
 const secondSet = "second-set"
 
-const secondReportGap Seconds = 10
+const secondReportGap stage.Seconds = 10
 
 // importWork is what a record of the import takes its consumer.
 const importWork = 10 * time.Millisecond
@@ -25,36 +26,36 @@ const importWork = 10 * time.Millisecond
 func secondReportForms() []form {
 	const mebibyte = "1048576" // the least segment.bytes that Kafka 4 allows
 	return fillReportDefaults([]form{{
-		name: "long-batch", libraries: []Library{java}, play: repeatLongBatch,
+		name: "long-batch", libraries: []stage.Library{stage.Java}, play: repeatLongBatch,
 		accepted: []diagnose.Class{diagnose.SlowBatch, diagnose.PollInterval}, proofs: []proof{firstStalls, repeats(pollLimit, 1)},
 	}, {
-		name: "parked", libraries: []Library{java}, play: func(a *app) { a.tellAll(stall, time.Hour) },
+		name: "parked", libraries: []stage.Library{stage.Java}, play: func(a *app) { a.tellAll(stall, time.Hour) },
 		accepted: []diagnose.Class{diagnose.SlowBatch, diagnose.PollInterval}, proofs: []proof{allStall, repeats(pollLimit, 1)},
 	}, {
-		name: "new-partitions", libraries: []Library{kafkaGo}, play: addUnreadPartition,
+		name: "new-partitions", libraries: []stage.Library{stage.KafkaGo}, play: addUnreadPartition,
 		accepted: []diagnose.Class{diagnose.UnownedPartition}, proofs: []proof{commitsGoOn},
 	}, {
-		name: "missing-codec", libraries: []Library{kafkajs}, settings: settings{ownProcess: true},
+		name: "missing-codec", libraries: []stage.Library{stage.KafkaJS}, settings: settings{ownProcess: true},
 		play:     func(a *app) { a.setTopicConfig("compression.type", "lz4") },
 		accepted: []diagnose.Class{diagnose.ClientMisconfigured, diagnose.CrashLoop}, proofs: []proof{allStall},
 	}, {
 		name: "constant-key", members: 3, rate: 3, leadIn: func(a *app) { a.tellAll(work, 100*time.Millisecond) }, play: writeToFirstPartition,
 		accepted: []diagnose.Class{diagnose.HotPartition}, proofs: []proof{commitsGoOn, lagGrows},
 	}, {
-		name: "fenced-restart", libraries: []Library{librdkafka}, play: fenceMember,
+		name: "fenced-restart", libraries: []stage.Library{stage.Librdkafka}, play: fenceMember,
 		settings: settings{ownProcess: true, properties: "group.instance.id=worker-1"},
 		accepted: []diagnose.Class{diagnose.DuplicateStaticID}, proofs: []proof{allStall},
 	}, {
 		name: "orphaned-consumer", play: orphanMember,
 		accepted: []diagnose.Class{diagnose.StuckPartition, diagnose.SlowBatch}, proofs: []proof{someStall, commitsGoOn},
 	}, {
-		name: "unstable-offsets", libraries: []Library{java}, play: restartWithPendingOffsets,
+		name: "unstable-offsets", libraries: []stage.Library{stage.Java}, play: restartWithPendingOffsets,
 		accepted: []diagnose.Class{diagnose.OpenTransaction}, proofs: []proof{allStall},
 	}, {
 		name: "spare-consumer", prepare: startMemberPerPartition, play: rejoinWithoutPartitions,
 		accepted: []diagnose.Class{diagnose.RebalanceStorm}, proofs: []proof{repeats(rebalanced, 20)},
 	}, {
-		name: "retention-bytes", libraries: []Library{java}, settings: settings{properties: "max.partition.fetch.bytes=16384"}, play: startImport,
+		name: "retention-bytes", libraries: []stage.Library{stage.Java}, settings: settings{properties: "max.partition.fetch.bytes=16384"}, play: startImport,
 		topicConfig: map[string]*string{"retention.bytes": new(mebibyte), "segment.bytes": new(mebibyte)},
 		accepted:    []diagnose.Class{diagnose.RecordsExpiring, diagnose.OffsetOutOfRange}, proofs: []proof{skipsRecords},
 	}, {
@@ -67,7 +68,7 @@ func secondReportForms() []form {
 }
 
 func (a *app) setTopicConfig(name, value string) {
-	altered, err := a.stage.admin.AlterTopicConfigs(a.ctx, []kadm.AlterConfig{{Name: name, Value: &value}}, a.topic())
+	altered, err := a.stage.Admin.AlterTopicConfigs(a.ctx, []kadm.AlterConfig{{Name: name, Value: &value}}, a.topic())
 	for _, topic := range altered {
 		err = errors.Join(err, topic.Err)
 	}
@@ -86,16 +87,16 @@ func repeatLongBatch(a *app) {
 // addUnreadPartition proves its own fault, since the samples of offsets cover only the planned partitions.
 func addUnreadPartition(a *app) {
 	added := int32(a.Partitions)
-	created, err := a.stage.admin.CreatePartitions(a.ctx, 1, a.topic())
+	created, err := a.stage.Admin.CreatePartitions(a.ctx, 1, a.topic())
 	a.check("adding a partition", errors.Join(err, created.Error()))
 	a.sleep(2)
-	a.stage.producer.client.ForceMetadataRefresh()
+	a.stage.Producer.Client.ForceMetadataRefresh()
 	a.setRate(a.Rate, added)
 	if !a.waitUntil(a.ScoredFrom) {
 		return
 	}
-	ends, endErr := a.stage.admin.ListEndOffsets(a.ctx, a.topic())
-	commits, err := a.stage.admin.FetchOffsets(a.ctx, a.Name)
+	ends, endErr := a.stage.Admin.ListEndOffsets(a.ctx, a.topic())
+	commits, err := a.stage.Admin.FetchOffsets(a.ctx, a.Name)
 	if _, read := commits.Lookup(a.topic(), added); read || ends[a.topic()][added].Offset <= 0 {
 		err = errors.Join(err, errors.New("it is read, or has no records"))
 	}
@@ -132,12 +133,12 @@ func (a *app) commitInOpenTransaction() error {
 	id := a.Name + ".tx"
 	versions := kversion.Stable()
 	versions.SetMaxKeyVersion(kmsg.TxnOffsetCommit.Int16(), 3) // later ones belong to transaction version 2
-	client, err := newProducerClient(a.stage.cluster.Info(), kgo.TransactionalID(id), kgo.TransactionTimeout(15*time.Minute), kgo.MaxVersions(versions))
+	client, err := stage.NewProducerClient(a.stage.Cluster.Info(), kgo.TransactionalID(id), kgo.TransactionTimeout(15*time.Minute), kgo.MaxVersions(versions))
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	ends, endErr := a.stage.admin.ListEndOffsets(a.ctx, a.topic())
+	ends, endErr := a.stage.Admin.ListEndOffsets(a.ctx, a.topic())
 	producerID, epoch, err := client.ProducerID(a.ctx)
 	if err := errors.Join(endErr, err); err != nil {
 		return err
@@ -200,7 +201,7 @@ func skipsRecords(o observed) error {
 	for p, before := range o.at(o.FaultAt).Partitions {
 		passed += o.at(o.ScoredFrom).Partitions[p].Committed - before.Committed
 	}
-	if readable := int64((o.ScoredFrom - o.FaultAt).duration() / importWork); passed < 2*readable {
+	if readable := int64((o.ScoredFrom - o.FaultAt).Duration() / importWork); passed < 2*readable {
 		return fmt.Errorf("the offsets passed only %d records, and %d could be read", passed, readable)
 	}
 	return nil
@@ -213,8 +214,8 @@ func compactTopic(a *app) {
 
 func writeToPrefixedTopic(a *app) {
 	prefixed := "prod-" + a.topic()
-	_, err := a.stage.admin.CreateTopic(a.ctx, int32(a.Partitions), -1, nil, prefixed)
+	_, err := a.stage.Admin.CreateTopic(a.ctx, int32(a.Partitions), -1, nil, prefixed)
 	a.check("creating "+prefixed, err)
 	a.stopFeed()
-	a.stage.producer.setRate(prefixed, a.allPartitions(), a.Rate, a.Timestamps)
+	a.stage.Producer.SetRate(prefixed, a.allPartitions(), a.Rate, a.Timestamps)
 }

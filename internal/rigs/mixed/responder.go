@@ -8,14 +8,15 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 const (
 	// answerPatience is how long the responder waits for an answer.
-	answerPatience Seconds = 60
+	answerPatience stage.Seconds = 60
 	// donePatience is how long the responder looks for a Done after a step.
-	donePatience Seconds = 10
+	donePatience stage.Seconds = 10
 )
 
 // deed is an act in Slack as it turned out.
@@ -29,8 +30,8 @@ type deed struct {
 
 // responder plays the plan's acts in the Slack of one set-up.
 type responder struct {
-	stage  *stage
-	server *server
+	stage  *drawStage
+	server *stage.Server
 	// asking keeps answers in the order of their questions.
 	asking sync.Mutex
 
@@ -46,7 +47,7 @@ func (r *responder) listDeeds() []deed {
 
 func (r *responder) answerGroup(ctx context.Context, g Group) {
 	for i, act := range g.Acts {
-		if !act.Action.isInSlack() || !r.stage.waitUntil(ctx, act.At) {
+		if !act.Action.isInSlack() || !r.stage.WaitUntil(ctx, act.At) {
 			continue
 		}
 		giveUp := r.stage.plan.Length - doneAfter
@@ -59,7 +60,7 @@ func (r *responder) answerGroup(ctx context.Context, g Group) {
 			giveUp = g.Acts[i+1].At
 		}
 		d, err := r.attempt(ctx, g, act.Action)
-		for err != nil && r.stage.now() < giveUp && sleep(ctx, 3*time.Second) {
+		for err != nil && r.stage.Now() < giveUp && stage.Sleep(ctx, 3*time.Second) {
 			d, err = r.attempt(ctx, g, act.Action)
 		}
 		if err != nil {
@@ -76,35 +77,35 @@ func (r *responder) attempt(ctx context.Context, g Group, action Action) (d deed
 		r.asking.Lock()
 		defer r.asking.Unlock()
 	}
-	d = deed{Act: Act{r.stage.now(), action}, Group: g.Name}
-	public, _ := r.server.listVersions(r.stage.start)
-	card, found := findWorstCard(splitThreads(public), g, d.At)
+	d = deed{Act: Act{r.stage.Now(), action}, Group: g.Name}
+	public, _ := r.server.ListVersions(r.stage.Start)
+	card, found := findWorstCard(stage.SplitThreads(public), g, d.At)
 	d.TS = card.TS
 	switch {
 	case !found:
 		err = errors.New("no card names the group")
-	case action == askOnceGreen && !card.isGreen():
+	case action == askOnceGreen && !card.IsGreen():
 		err = errors.New("the card isn't green")
 	case action.asks():
 		err = r.askAbout(ctx, g)
 	case action == pressDone:
-		_, err = r.server.slack.Click(slackdouble.DefaultUser, slackdouble.DefaultChannel, card.TS, "step_done")
-	case !card.showsTrouble():
+		_, err = r.server.Slack.Click(slackdouble.DefaultUser, slackdouble.DefaultChannel, card.TS, "step_done")
+	case !card.ShowsTrouble():
 		err = errors.New("the card shows no trouble")
 	default:
-		_, err = r.server.slack.Click(slackdouble.DefaultUser, slackdouble.DefaultChannel, card.TS, "acknowledge")
+		_, err = r.server.Slack.Click(slackdouble.DefaultUser, slackdouble.DefaultChannel, card.TS, "acknowledge")
 	}
 	return d, err
 }
 
 // askAbout leaves it to the score to miss an answer.
 func (r *responder) askAbout(ctx context.Context, g Group) error {
-	asked := r.stage.now()
-	if _, err := r.server.slack.Command(slackdouble.DefaultUser, slackdouble.DefaultChannel, "/kafka-diagnose group "+g.Name); err != nil {
+	asked := r.stage.Now()
+	if _, err := r.server.Slack.Command(slackdouble.DefaultUser, slackdouble.DefaultChannel, "/kafka-diagnose group "+g.Name); err != nil {
 		return err
 	}
-	for sleep(ctx, time.Second) && r.stage.now() < asked+answerPatience {
-		_, private := r.server.listVersions(r.stage.start)
+	for stage.Sleep(ctx, time.Second) && r.stage.Now() < asked+answerPatience {
+		_, private := r.server.ListVersions(r.stage.Start)
 		if _, answered := findAnswer(private, g.Name, asked); answered {
 			break
 		}
@@ -113,11 +114,11 @@ func (r *responder) askAbout(ctx context.Context, g Group) error {
 }
 
 // findAnswer gives the first private verdict on a group after a question.
-func findAnswer(private []version, group string, asked Seconds) (version, bool) {
+func findAnswer(private []stage.Version, group string, asked stage.Seconds) (stage.Version, bool) {
 	for _, v := range private {
-		if v.At >= asked && v.At <= asked+answerPatience && v.urgency() != unmarked && strings.Contains(strings.Join(v.Lines, "\n"), group) {
+		if v.At >= asked && v.At <= asked+answerPatience && v.Urgency() != stage.Unmarked && strings.Contains(strings.Join(v.Lines, "\n"), group) {
 			return v, true
 		}
 	}
-	return version{}, false
+	return stage.Version{}, false
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	short "github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -21,10 +22,10 @@ const (
 // answeredOutage is oneOutage, rightly told. A restart at 300 s gets one record committed.
 func answeredOutage() ChannelRun {
 	r := oneOutage(
-		version{At: 250, TS: "1", Lines: []string{"🔴 mail-001 hangs", "Next: Restart the consumer on its host."}},
-		version{At: 250, TS: "9", ThreadTS: "1", Mentions: true, Lines: []string{"Act now"}},
-		version{At: 320, TS: "1", Edit: true, Lines: []string{"🔴 mail-001 hangs", "Next: Give the call a timeout."}},
-		version{At: 600, TS: "1", Edit: true, Lines: []string{"🟢 mail-001 is reading again"}},
+		stage.Version{At: 250, TS: "1", Lines: []string{"🔴 mail-001 hangs", "Next: Restart the consumer on its host."}},
+		stage.Version{At: 250, TS: "9", ThreadTS: "1", Mentions: true, Lines: []string{"Act now"}},
+		stage.Version{At: 320, TS: "1", Edit: true, Lines: []string{"🔴 mail-001 hangs", "Next: Give the call a timeout."}},
+		stage.Version{At: 600, TS: "1", Edit: true, Lines: []string{"🟢 mail-001 is reading again"}},
 	)
 	g := &r.Groups[0]
 	g.Accepted, g.Acts = hangCauses, []Act{{300, restartForOne}, {500, deployFix}}
@@ -34,31 +35,31 @@ func answeredOutage() ChannelRun {
 		}
 	}
 	r.Start = time.Unix(0, 0)
-	r.Deeds = map[SetupName][]deed{Watcher: {
+	r.Deeds = map[stage.SetupName][]deed{stage.Watcher: {
 		{Act: Act{320, pressDone}, Group: g.Name, TS: "1"}, {Act: Act{400, askNow}, Group: g.Name, TS: "1"},
 		{Act: Act{515, pressDone}, Group: g.Name, TS: "1"}, {Act: Act{610, askOnceGreen}, Group: g.Name, TS: "1"},
 	}}
-	r.Private = map[SetupName][]version{Watcher: {{At: 402, Lines: []string{"🔴 mail-001 hangs"}}, {At: 612, Lines: []string{"🟢 mail-001 is well"}}}}
-	r.Postmortems = map[SetupName][]postmortem{Watcher: {{ID: "a", Subject: "group mail-001", Class: diagnose.PollInterval, Began: time.Unix(240, 0)}}}
+	r.Private = map[stage.SetupName][]stage.Version{stage.Watcher: {{At: 402, Lines: []string{"🔴 mail-001 hangs"}}, {At: 612, Lines: []string{"🟢 mail-001 is well"}}}}
+	r.Postmortems = map[stage.SetupName][]postmortem{stage.Watcher: {{ID: "a", Subject: "group mail-001", Class: diagnose.PollInterval, Began: time.Unix(240, 0)}}}
 	return r
 }
 
-func addVersion(v version) func(*ChannelRun) {
+func addVersion(v stage.Version) func(*ChannelRun) {
 	return func(r *ChannelRun) {
-		r.Channels[Watcher] = append(r.Channels[Watcher], v)
-		slices.SortStableFunc(r.Channels[Watcher], func(a, b version) int { return int(a.At - b.At) })
+		r.Channels[stage.Watcher] = append(r.Channels[stage.Watcher], v)
+		slices.SortStableFunc(r.Channels[stage.Watcher], func(a, b stage.Version) int { return int(a.At - b.At) })
 	}
 }
 
-func addReply(at Seconds, lines ...string) func(*ChannelRun) {
-	return addVersion(version{At: at, TS: "8", ThreadTS: "1", Lines: lines})
+func addReply(at stage.Seconds, lines ...string) func(*ChannelRun) {
+	return addVersion(stage.Version{At: at, TS: "8", ThreadTS: "1", Lines: lines})
 }
 
-func editCard(at Seconds, lines ...string) func(*ChannelRun) {
-	return addVersion(version{At: at, TS: "1", Edit: true, Lines: lines})
+func editCard(at stage.Seconds, lines ...string) func(*ChannelRun) {
+	return addVersion(stage.Version{At: at, TS: "1", Edit: true, Lines: lines})
 }
 
-func listMissed(bars []*Bar) (missed []string) {
+func listMissed(bars []*stage.Bar) (missed []string) {
 	for _, b := range bars {
 		if !b.Met() {
 			missed = append(missed, b.Demand)
@@ -70,7 +71,7 @@ func listMissed(bars []*Bar) (missed []string) {
 func TestScoreResponder(t *testing.T) {
 	const vain, helpful = "The step was: restart the consumer on its host.", "The step was: give the call a timeout."
 	stayRed := func(r *ChannelRun) {
-		r.Channels[Watcher][3].At, r.Deeds[Watcher] = 631, nil
+		r.Channels[stage.Watcher][3].At, r.Deeds[stage.Watcher] = 631, nil
 	}
 	for name, c := range map[string]struct {
 		change func(*ChannelRun)
@@ -91,28 +92,28 @@ func TestScoreResponder(t *testing.T) {
 		"orange after the fix":          {editCard(520, "🟠 mail-001 commits again"), nil},
 		"moved to another red card": {func(r *ChannelRun) {
 			editCard(450, "🟠 others hang")(r)
-			addVersion(version{At: 450, TS: "2", Lines: []string{"🔴 mail-001 hangs"}})(r)
-			addVersion(version{At: 600, TS: "2", Edit: true, Lines: []string{"🟢 mail-001"}})(r)
+			addVersion(stage.Version{At: 450, TS: "2", Lines: []string{"🔴 mail-001 hangs"}})(r)
+			addVersion(stage.Version{At: 600, TS: "2", Edit: true, Lines: []string{"🟢 mail-001"}})(r)
 		}, []string{"threads about"}},
-		"orange answer to a green card": {func(r *ChannelRun) { r.Private[Watcher][1].Lines[0] = "🟠 mail-001 lost 2 consumers" }, []string{answersDemand}},
-		"green answer to a red card":    {func(r *ChannelRun) { r.Private[Watcher][0].Lines[0] = "🟢 mail-001" }, []string{claimsDemand, answersDemand}},
+		"orange answer to a green card": {func(r *ChannelRun) { r.Private[stage.Watcher][1].Lines[0] = "🟠 mail-001 lost 2 consumers" }, []string{answersDemand}},
+		"green answer to a red card":    {func(r *ChannelRun) { r.Private[stage.Watcher][0].Lines[0] = "🟢 mail-001" }, []string{claimsDemand, answersDemand}},
 		"no answer":                     {func(r *ChannelRun) { r.Private = nil }, []string{answersDemand}},
-		"the kill as the cause":         {func(r *ChannelRun) { r.Postmortems[Watcher][0].Class = diagnose.ProcessGone }, []string{causesDemand}},
-		"no postmortem":                 {func(r *ChannelRun) { r.Postmortems[Watcher] = nil }, []string{causesDemand}},
+		"the kill as the cause":         {func(r *ChannelRun) { r.Postmortems[stage.Watcher][0].Class = diagnose.ProcessGone }, []string{causesDemand}},
+		"no postmortem":                 {func(r *ChannelRun) { r.Postmortems[stage.Watcher] = nil }, []string{causesDemand}},
 		"the postmortem says it worked": {func(r *ChannelRun) {
-			r.Postmortems[Watcher][0].Timeline = []timelineRow{{time.Unix(440, 0), "That worked: restart it."}}
+			r.Postmortems[stage.Watcher][0].Timeline = []timelineRow{{time.Unix(440, 0), "That worked: restart it."}}
 		}, []string{claimsDemand}},
 		"red for too long": {stayRed, []string{calmDemand}},
-		"a late mention":   {addVersion(version{At: 631, TS: "8", ThreadTS: "1", Mentions: true, Lines: []string{"Act now"}}), []string{calmDemand}},
+		"a late mention":   {addVersion(stage.Version{At: 631, TS: "8", ThreadTS: "1", Mentions: true, Lines: []string{"Act now"}}), []string{calmDemand}},
 		"red while a loop's eviction is expected": {func(r *ChannelRun) {
 			stayRed(r)
-			r.Losses = map[string][]Seconds{"mail-001": {230, 490}}
+			r.Losses = map[string][]stage.Seconds{"mail-001": {230, 490}}
 		}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := answeredOutage()
 			c.change(&r)
-			if missed := listMissed(r.Score(Watcher)); !slices.EqualFunc(missed, c.missed, strings.HasPrefix) {
+			if missed := listMissed(r.Score(stage.Watcher)); !slices.EqualFunc(missed, c.missed, strings.HasPrefix) {
 				t.Errorf("missed %q, want %q\n%s", missed, c.missed, r.Report())
 			}
 		})
@@ -122,15 +123,15 @@ func TestScoreResponder(t *testing.T) {
 func TestAcknowledgedEvictionDoesNotExcuseSilence(t *testing.T) {
 	r := answeredOutage()
 	r.Groups[0].FrozenAt = 10
-	r.Deeds[Watcher] = []deed{{Act: Act{70, acknowledge}, Group: "mail-001", TS: "0"}}
-	addVersion(version{At: 60, TS: "0", Lines: []string{"🟠 mail-001 lost a consumer"}})(&r)
-	addVersion(version{At: 90, TS: "0", Edit: true, Lines: []string{"🟢 mail-001"}})(&r)
-	if missed := listMissed(r.Score(Watcher)); missed != nil {
+	r.Deeds[stage.Watcher] = []deed{{Act: Act{70, acknowledge}, Group: "mail-001", TS: "0"}}
+	addVersion(stage.Version{At: 60, TS: "0", Lines: []string{"🟠 mail-001 lost a consumer"}})(&r)
+	addVersion(stage.Version{At: 90, TS: "0", Edit: true, Lines: []string{"🟢 mail-001"}})(&r)
+	if missed := listMissed(r.Score(stage.Watcher)); missed != nil {
 		t.Errorf("with a mention, missed %q", missed)
 	}
-	r.Channels[Watcher] = slices.DeleteFunc(r.Channels[Watcher], func(v version) bool { return v.Mentions })
+	r.Channels[stage.Watcher] = slices.DeleteFunc(r.Channels[stage.Watcher], func(v stage.Version) bool { return v.Mentions })
 	want := []string{"recall: an outage gets a mention", "an outage gets a mention although"}
-	if missed := listMissed(r.Score(Watcher)); !slices.EqualFunc(missed, want, strings.HasPrefix) {
+	if missed := listMissed(r.Score(stage.Watcher)); !slices.EqualFunc(missed, want, strings.HasPrefix) {
 		t.Errorf("without a mention, missed %q, want %q", missed, want)
 	}
 }
@@ -145,7 +146,7 @@ func TestFalseStatementIsPrintedWithItsTruth(t *testing.T) {
 }
 
 func TestTranscriptHasActsBetweenMessages(t *testing.T) {
-	transcript := answeredOutage().Transcript(Watcher)
+	transcript := answeredOutage().Transcript(stage.Watcher)
 	rest := transcript
 	for _, want := range []string{"card at 250", "mention at 250", "takes one record", "presses Done", "card at 320", "asks about", "answer at 402", "deploys the fix", "card at 600"} {
 		var found bool

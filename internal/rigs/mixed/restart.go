@@ -10,18 +10,15 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
 const (
-	rolledBrokers = 3
-	thrashSlots   = 32
-	slotsSetting  = "max.incremental.fetch.session.cache.slots"
+	thrashSlots = 32
 	// rollPause follows the return of each broker.
-	rollPause Seconds = 20
-	// onCall is whom the server mentions when somebody has to get up.
-	onCall = "U0ONCALL"
+	rollPause stage.Seconds = 20
 )
 
 func (s Scenario) restarts() bool { return s == Restart || s == Thrash }
@@ -53,7 +50,7 @@ func (o *Options) forRestart(s Scenario) error {
 }
 
 func withThreeBrokers(o lab.Options, smallCache bool) lab.Options {
-	o.Brokers, o.Controllers, o.OffsetsPartitions = rolledBrokers, 3, 6
+	o.Brokers, o.Controllers, o.OffsetsPartitions = stage.RolledBrokers, 3, 6
 	if smallCache {
 		o.Set = append(o.Set, cacheSlots(thrashSlots))
 	}
@@ -61,38 +58,38 @@ func withThreeBrokers(o lab.Options, smallCache bool) lab.Options {
 }
 
 func cacheSlots(n int) lab.Setting {
-	return lab.Setting{Broker: 1, Key: slotsSetting, Value: strconv.Itoa(n)}
+	return lab.Setting{Broker: 1, Key: stage.SlotsSetting, Value: strconv.Itoa(n)}
 }
 
 // rollBrokers restarts each broker once the one before leads its partitions again.
-func (s *stage) rollBrokers(ctx context.Context) error {
-	s.waitUntil(ctx, s.plan.WarmUp+15)
-	for id := rolledBrokers; id > 0; id-- {
-		s.progress(fmt.Sprintf("%s: restarting broker %d", s.now().duration(), id))
-		if err := s.cluster.StopBroker(ctx, id, syscall.SIGTERM); err != nil {
+func (s *drawStage) rollBrokers(ctx context.Context) error {
+	s.WaitUntil(ctx, s.plan.WarmUp+15)
+	for id := stage.RolledBrokers; id > 0; id-- {
+		s.Progress(fmt.Sprintf("%s: restarting broker %d", s.Now().Duration(), id))
+		if err := s.Cluster.StopBroker(ctx, id, syscall.SIGTERM); err != nil {
 			return err
 		}
-		sleep(ctx, 10*time.Second)
-		if err := s.cluster.StartBroker(ctx, id); err != nil {
+		stage.Sleep(ctx, 10*time.Second)
+		if err := s.Cluster.StartBroker(ctx, id); err != nil {
 			return err
 		}
-		if err := s.cluster.PreferredElection(ctx); err != nil {
+		if err := s.Cluster.PreferredElection(ctx); err != nil {
 			return err
 		}
-		sleep(ctx, rollPause.duration())
+		stage.Sleep(ctx, rollPause.Duration())
 	}
 	return nil
 }
 
-func (s *server) listThreads() (threads []Thread) {
-	for _, root := range s.slack.Messages(slackdouble.DefaultChannel) {
+func listThreads(s *stage.Server) (threads []Thread) {
+	for _, root := range s.Slack.Messages(slackdouble.DefaultChannel) {
 		if root.ThreadTS != "" {
 			continue
 		}
 		var t Thread
-		for _, m := range s.slack.Thread(root.Channel, root.TS) {
+		for _, m := range s.Slack.Thread(root.Channel, root.TS) {
 			t.Messages = append(t.Messages, m.Text)
-			t.Mentions = t.Mentions || strings.Contains(fmt.Sprint(m.Text, m.Blocks), onCall)
+			t.Mentions = t.Mentions || strings.Contains(fmt.Sprint(m.Text, m.Blocks), stage.OnCall)
 		}
 		threads = append(threads, t)
 	}

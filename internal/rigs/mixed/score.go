@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // Measure names one figure of a score.
@@ -93,7 +94,7 @@ func (f Figure) hasMiss(g Group) bool {
 }
 
 // Score judges the answers that came by the given ways, for the groups whose truth is beyond doubt.
-func Score(d Draw, ways ...Via) map[Measure]Figure {
+func Score(d Draw, ways ...stage.Via) map[Measure]Figure {
 	looks := d.looksByGroup(ways)
 	figures := map[Measure]Figure{}
 	for _, m := range d.measures() {
@@ -119,11 +120,11 @@ func Score(d Draw, ways ...Via) map[Measure]Figure {
 }
 
 // isScoredAt lets a fault that is no outage be forgotten after its last question.
-func (g Group) isScoredAt(at Seconds) bool {
+func (g Group) isScoredAt(at stage.Seconds) bool {
 	return at >= g.ScoredFrom && (!g.Sick || g.Outage || at <= g.ScoredFrom+maxTail)
 }
 
-func (d Draw) looksByGroup(ways []Via) map[string][]Look {
+func (d Draw) looksByGroup(ways []stage.Via) map[string][]Look {
 	looks := map[string][]Look{}
 	for _, l := range d.Looks {
 		if slices.Contains(ways, l.Via) {
@@ -135,7 +136,7 @@ func (d Draw) looksByGroup(ways []Via) map[string][]Look {
 
 // detectionTimes gives, sorted, the time from each fault to the alarm that no later look
 // took back. A fault without such an alarm has none.
-func (d Draw) detectionTimes(ways []Via) (times []Seconds) {
+func (d Draw) detectionTimes(ways []stage.Via) (times []stage.Seconds) {
 	byGroup := d.looksByGroup(ways)
 	for _, g := range d.Groups {
 		looks := byGroup[g.Name]

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 var (
@@ -22,7 +23,7 @@ const (
 )
 
 // newLook reads "CLASS URGENCY CONFIDENCE [STATE]".
-func newLook(at Seconds, via Via, says string) Look {
+func newLook(at stage.Seconds, via stage.Via, says string) Look {
 	w, health := strings.Fields(says), ""
 	if len(w) > 3 {
 		health = fmt.Sprintf(`,"health":[{"subject":"cluster","state":"well"},{"subject":"group orders-001","state":%q}]`, w[3])
@@ -34,7 +35,7 @@ func newLook(at Seconds, via Via, says string) Look {
 
 func newDraw(g Group, looks ...Look) Draw { return Draw{Plan: Plan{Groups: []Group{g}}, Looks: looks} }
 
-func failedMeasures(d Draw, ways ...Via) (failed []Measure) {
+func failedMeasures(d Draw, ways ...stage.Via) (failed []Measure) {
 	figures := Score(d, ways...)
 	for _, m := range healthMeasures() {
 		if len(figures[m.name].Misses) > 0 {
@@ -71,23 +72,23 @@ func TestScoreJudgesOneAnswer(t *testing.T) {
 		{healthyGroup, "undecided today open well", nil, []Measure{LesserAlarm, CalledWell}},
 		{healthyGroup, saysStuck, cluster, []Measure{ClusterActNow, ClusterAlarm}},
 	} {
-		l := newLook(300, ViaServe, c.says)
+		l := newLook(300, stage.ViaServe, c.says)
 		if c.change != nil {
 			c.change(&l)
 		}
-		if got := failedMeasures(newDraw(c.group, l), ViaServe); !slices.Equal(got, c.want) {
+		if got := failedMeasures(newDraw(c.group, l), stage.ViaServe); !slices.Equal(got, c.want) {
 			t.Errorf("case %d, %s called %s: fails %q, want %q", i, c.group.Form, c.says, got, c.want)
 		}
 	}
 }
 
 func TestWorstLookFromTheDeadlineCounts(t *testing.T) {
-	d := newDraw(stuckGroup, newLook(130, ViaDiagnose, saysStuck), newLook(190, ViaDiagnose, saysQuiet), newLook(250, ViaDiagnose, saysStuck),
-		newLook(280, ViaDiagnose, saysStuck), newLook(280, ViaServe, saysQuiet), newLook(330, ViaServe, saysStuck))
-	if got := failedMeasures(d, ViaDiagnose); got != nil {
+	d := newDraw(stuckGroup, newLook(130, stage.ViaDiagnose, saysStuck), newLook(190, stage.ViaDiagnose, saysQuiet), newLook(250, stage.ViaDiagnose, saysStuck),
+		newLook(280, stage.ViaDiagnose, saysStuck), newLook(280, stage.ViaServe, saysQuiet), newLook(330, stage.ViaServe, saysStuck))
+	if got := failedMeasures(d, stage.ViaDiagnose); got != nil {
 		t.Errorf("a look before the deadline fails %q", got)
 	}
-	if got := d.detectionTimes([]Via{ViaDiagnose}); !slices.Equal(got, []Seconds{150}) {
+	if got := d.detectionTimes([]stage.Via{stage.ViaDiagnose}); !slices.Equal(got, []stage.Seconds{150}) {
 		t.Errorf("detected after %v s, want 150: the first alarm was taken back", got)
 	}
 	report := strings.Join(strings.Fields(Report(d)), " ")
@@ -97,13 +98,13 @@ func TestWorstLookFromTheDeadlineCounts(t *testing.T) {
 		}
 	}
 	d.Groups[0].Doubt = "starved"
-	if got := Score(d, ViaServe)[FalseAllClear]; got.Groups != 0 || !strings.Contains(Report(d), "starved") {
+	if got := Score(d, stage.ViaServe)[FalseAllClear]; got.Groups != 0 || !strings.Contains(Report(d), "starved") {
 		t.Errorf("a group in doubt is scored or not shown:\n%s", Report(d))
 	}
 }
 
 func TestReplayKeepsAnswersWithTheirLooks(t *testing.T) {
-	d := newDraw(stuckGroup, newLook(280, ViaDiagnose, saysQuiet), newLook(280, ViaServe, saysQuiet), newLook(330, ViaDiagnose, saysQuiet))
+	d := newDraw(stuckGroup, newLook(280, stage.ViaDiagnose, saysQuiet), newLook(280, stage.ViaServe, saysQuiet), newLook(330, stage.ViaDiagnose, saysQuiet))
 	d.Dir = t.TempDir()
 	// Like replay, cat prints nothing for the file that is missing, and goes on.
 	for file, text := range map[string]string{"oncall": "#!/bin/sh\nshift 3\nexec cat \"$@\"\n", d.Looks[2].evidenceFile(): `{"findings":[{"class":"crash-loop"}]}` + "\n"} {

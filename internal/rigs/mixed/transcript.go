@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // Report has a table of bars for each set-up, and the misses below it.
@@ -19,7 +21,7 @@ func (r ChannelRun) Report() string {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Channels)) {
-		fmt.Fprintf(&out, "\n== %s: %s\n", name, summarize(splitThreads(r.Channels[name])))
+		fmt.Fprintf(&out, "\n== %s: %s\n", name, summarize(stage.SplitThreads(r.Channels[name])))
 		for _, d := range r.Deeds[name] {
 			if d.Skipped != "" {
 				fmt.Fprintf(&out, "skipped at %d s, %s: %s: %s\n", d.At, d.Group, d.Action, d.Skipped)
@@ -29,7 +31,7 @@ func (r ChannelRun) Report() string {
 		w := tabwriter.NewWriter(&out, 0, 0, 3, ' ', 0)
 		_, _ = fmt.Fprintln(w, "bar\tcases within it\tmedian, 90 %, most\t")
 		for _, b := range bars {
-			_, _ = fmt.Fprintf(w, "%s\t%d of %d\t%s\t%s\n", b.Demand, b.Cases-len(b.Misses), b.Cases, formatSpread(b.values), b.formatOutcome())
+			_, _ = fmt.Fprintf(w, "%s\t%d of %d\t%s\t%s\n", b.Demand, b.Cases-len(b.Misses), b.Cases, formatSpread(b.Values), b.FormatOutcome())
 		}
 		_ = w.Flush()
 		for _, b := range bars {
@@ -41,22 +43,12 @@ func (r ChannelRun) Report() string {
 	return out.String()
 }
 
-func (b *Bar) formatOutcome() string {
-	switch {
-	case b.Cases == 0:
-		return "no case"
-	case b.Met():
-		return "met"
-	}
-	return "MISSED"
-}
-
-func summarize(threads []*thread) string {
+func summarize(threads []*stage.Thread) string {
 	var messages, edits int
 	var mentionCounts []int
 	for _, t := range threads {
-		mentions, others := t.listPosts()
-		messages, edits, mentionCounts = messages+len(others), edits+len(t.cards)-1, append(mentionCounts, len(mentions))
+		mentions, others := t.ListPosts()
+		messages, edits, mentionCounts = messages+len(others), edits+len(t.Cards)-1, append(mentionCounts, len(mentions))
 	}
 	return fmt.Sprintf("%d threads, %d messages beside mentions, %d edits of cards; mentions in a thread: %s", len(threads), messages, edits, formatSpread(mentionCounts))
 }
@@ -70,7 +62,7 @@ func formatSpread(values []int) string {
 }
 
 // Transcript is a set-up's channel for a person to read, below the truth.
-func (r ChannelRun) Transcript(name SetupName) string {
+func (r ChannelRun) Transcript(name stage.SetupName) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "# %s, in seconds since %s, up to %d. A card stands here whenever its headline, claim or step changed.\n\n", name, r.Start.UTC().Format("15:04:05 UTC"), r.Until)
 	if r.Scenario == ChannelBrokers {
@@ -79,73 +71,66 @@ func (r ChannelRun) Transcript(name SetupName) string {
 	for _, g := range slices.SortedStableFunc(slices.Values(r.Groups), func(a, b Group) int { return cmp.Compare(b.FaultAt, a.FaultAt) }) {
 		fmt.Fprintf(&out, "%s: %s\n", g.label(), r.describeTruth(g))
 	}
-	for _, t := range splitThreads(r.Channels[name]) {
+	for _, t := range stage.SplitThreads(r.Channels[name]) {
 		out.WriteString("\n============================== thread\n")
-		passages := slices.Concat(r.tellActs(name, t), t.tellMessages())
-		slices.SortStableFunc(passages, func(a, b passage) int { return cmp.Compare(a.at, b.at) })
+		passages := slices.Concat(r.tellActs(name, t), tellMessages(t))
+		slices.SortStableFunc(passages, func(a, b stage.Passage) int { return cmp.Compare(a.At, b.At) })
 		for _, p := range passages {
-			fmt.Fprintf(&out, "\n%s%s\n", p.indent, strings.Join(p.lines, "\n"+p.indent))
+			fmt.Fprintf(&out, "\n%s%s\n", p.Indent, strings.Join(p.Lines, "\n"+p.Indent))
 		}
 	}
 	return out.String()
 }
 
-// passage is a message or an act in a transcript.
-type passage struct {
-	at     Seconds
-	indent string
-	lines  []string
+func tellVersion(v stage.Version, kind, indent string) stage.Passage {
+	return stage.Passage{At: v.At, Indent: indent, Lines: append([]string{formatCaption(v, kind)}, v.Lines...)}
 }
 
-func (v version) tell(kind, indent string) passage {
-	return passage{v.At, indent, append([]string{v.caption(kind)}, v.Lines...)}
-}
-
-func (t *thread) tellMessages() (all []passage) {
-	for i, v := range t.cards {
-		if i == 0 || v.digest() != t.cards[i-1].digest() {
-			all = append(all, v.tell("card", ""))
+func tellMessages(t *stage.Thread) (all []stage.Passage) {
+	for i, v := range t.Cards {
+		if i == 0 || digest(v) != digest(t.Cards[i-1]) {
+			all = append(all, tellVersion(v, "card", ""))
 		}
 	}
-	for _, v := range t.replies {
+	for _, v := range t.Replies {
 		if !v.Edit {
-			all = append(all, v.tell("reply", "    "))
+			all = append(all, tellVersion(v, "reply", "    "))
 		}
 	}
 	return all
 }
 
 // digest leaves out what changes with the figures alone.
-func (v version) digest() string {
-	said, _ := v.findClaim()
-	return v.Lines[0] + said.clause + v.findStep()
+func digest(v stage.Version) string {
+	said, _ := findClaim(v)
+	return v.Lines[0] + said.clause + findStep(v)
 }
 
 // tellActs gives what the responder did to the groups that a thread names, and on its card.
-func (r ChannelRun) tellActs(name SetupName, t *thread) (all []passage) {
+func (r ChannelRun) tellActs(name stage.SetupName, t *stage.Thread) (all []stage.Passage) {
 	tell := func(a Act, group string) {
-		all = append(all, passage{a.At, ">>> ", []string{fmt.Sprintf("at %d s, %s: the responder %s", a.At, group, a.Action.describe())}})
+		all = append(all, stage.Passage{At: a.At, Indent: ">>> ", Lines: []string{fmt.Sprintf("at %d s, %s: the responder %s", a.At, group, a.Action.describe())}})
 	}
 	for _, g := range r.Groups {
 		for _, a := range g.Acts {
-			if !a.Action.isInSlack() && a.At <= r.Until && t.isAbout(g) {
+			if !a.Action.isInSlack() && a.At <= r.Until && isAbout(t, g) {
 				tell(a, g.Name)
 			}
 		}
 	}
 	for _, d := range r.Deeds[name] {
-		if d.TS != t.cards[0].TS || d.Skipped != "" {
+		if d.TS != t.Cards[0].TS || d.Skipped != "" {
 			continue
 		}
 		tell(d.Act, d.Group)
 		if v, found := findAnswer(r.Private[name], d.Group, d.At); found && d.Action.asks() {
-			all = append(all, v.tell("private answer", "    "))
+			all = append(all, tellVersion(v, "private answer", "    "))
 		}
 	}
 	return all
 }
 
-func (v version) caption(kind string) string {
+func formatCaption(v stage.Version, kind string) string {
 	if v.Mentions {
 		kind += " with a mention"
 	}

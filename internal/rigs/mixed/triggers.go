@@ -7,39 +7,25 @@ import (
 	"syscall"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
-// Trigger is the timer that evicts a member.
-type Trigger string
-
-const (
-	sessionTimeout Trigger = "session timeout"
-	pollInterval   Trigger = "poll interval"
-	joinSync       Trigger = "join/sync"
-
-	rebalanceTimeout Trigger = "rebalance timeout"
-	noEviction       Trigger = "no eviction"
-)
-
-var triggers = []Trigger{sessionTimeout, pollInterval, joinSync}
-
-// session is session.timeout.ms of all libraries but kafkajs (30 s), and of KIP-848 groups.
-const session Seconds = 45
+var triggers = []stage.Trigger{stage.SessionTimeout, stage.PollInterval, stage.JoinSync}
 
 // triggerForms evict the first member of a group once. It comes back when its fault ends.
 func triggerForms() []form {
 	// Only the client's own metrics tell a frozen process from a cut network.
 	silent := []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable}
 	follower, leader := []diagnose.Class{diagnose.JoinSyncRace}, []diagnose.Class{diagnose.SickLeader, diagnose.JoinSyncRace}
-	survivors, expired := []Library{franz, java, spring, librdkafka}, []event{memberExpired}
+	survivors, expired := []stage.Library{stage.Franz, stage.Java, stage.Spring, stage.Librdkafka}, []event{memberExpired}
 	forms := []form{
-		{name: "session-frozen", trigger: sessionTimeout, libraries: []Library{java, librdkafka, librdkafka, kafkajs}, settings: settings{ownProcess: true}, play: freezeFirst, accepted: silent, logged: expired},
-		{name: "session-cut", trigger: sessionTimeout, libraries: []Library{java, java, spring, librdkafka, franz}, settings: settings{proxied: true}, play: cutNetwork, accepted: silent, logged: expired},
-		{name: "poll-stall", trigger: pollInterval, libraries: []Library{java, java, spring, librdkafka, librdkafka}, play: stallFirst, accepted: []diagnose.Class{diagnose.PollInterval}, logged: []event{pollLimit}},
-		{name: "follower-no-sync", trigger: joinSync, libraries: survivors, play: joinWithoutSync, accepted: follower, logged: expired},
-		{name: "follower-no-sync-heartbeats", trigger: joinSync, libraries: survivors, heartbeats: true, play: joinWithoutSync, accepted: follower},
-		{name: "leader-no-sync", trigger: joinSync, libraries: survivors, prepare: startLeader, play: leadWithoutSync, accepted: leader, logged: expired},
-		{name: "leader-no-sync-heartbeats", trigger: joinSync, libraries: survivors, heartbeats: true, prepare: startLeader, play: leadWithoutSync, accepted: leader},
+		{name: "session-frozen", trigger: stage.SessionTimeout, libraries: []stage.Library{stage.Java, stage.Librdkafka, stage.Librdkafka, stage.KafkaJS}, settings: settings{ownProcess: true}, play: freezeFirst, accepted: silent, logged: expired},
+		{name: "session-cut", trigger: stage.SessionTimeout, libraries: []stage.Library{stage.Java, stage.Java, stage.Spring, stage.Librdkafka, stage.Franz}, settings: settings{proxied: true}, play: cutNetwork, accepted: silent, logged: expired},
+		{name: "poll-stall", trigger: stage.PollInterval, libraries: []stage.Library{stage.Java, stage.Java, stage.Spring, stage.Librdkafka, stage.Librdkafka}, play: stallFirst, accepted: []diagnose.Class{diagnose.PollInterval}, logged: []event{pollLimit}},
+		{name: "follower-no-sync", trigger: stage.JoinSync, libraries: survivors, play: joinWithoutSync, accepted: follower, logged: expired},
+		{name: "follower-no-sync-heartbeats", trigger: stage.JoinSync, libraries: survivors, heartbeats: true, play: joinWithoutSync, accepted: follower},
+		{name: "leader-no-sync", trigger: stage.JoinSync, libraries: survivors, prepare: startLeader, play: leadWithoutSync, accepted: leader, logged: expired},
+		{name: "leader-no-sync-heartbeats", trigger: stage.JoinSync, libraries: survivors, heartbeats: true, prepare: startLeader, play: leadWithoutSync, accepted: leader},
 	}
 	for i := range forms {
 		forms[i].proofs, forms[i].tolerated = []proof{commitsGoOn, losesMember}, []event{memberLeft, memberExpired}
@@ -51,7 +37,7 @@ func triggerForms() []form {
 // fault as well and commit rarely; the rest are healthy, deploy or scale out.
 func (p *Plan) drawTriggers(r *rand.Rand, s Spec, numbers []int) error {
 	if need := p.WarmUp + 300; p.Length < need {
-		return fmt.Errorf("length %s: the triggers need %s with this warm-up", s.Length, need.duration())
+		return fmt.Errorf("length %s: the triggers need %s with this warm-up", s.Length, need.Duration())
 	}
 	rare := (s.Groups - s.Sick) / 3
 	for i := range s.Sick + rare {
@@ -61,16 +47,16 @@ func (p *Plan) drawTriggers(r *rand.Rand, s Spec, numbers []int) error {
 		}
 		forms := slices.DeleteFunc(triggerForms(), func(f form) bool { return f.trigger != among[i%len(among)] })
 		f := forms[i/len(among)%len(forms)]
-		f.members, f.rate = pick(r, 1, 2, 2, 3), pick(r, 0.5, 2)
-		if f.trigger == joinSync {
+		f.members, f.rate = stage.Pick(r, 1, 2, 2, 3), stage.Pick(r, 0.5, 2)
+		if f.trigger == stage.JoinSync {
 			f.members = max(2, f.members)
 		}
 		if i >= s.Sick {
-			f.libraries = []Library{java, librdkafka}
+			f.libraries = []stage.Library{stage.Java, stage.Librdkafka}
 		}
 		g := drawGroup(r, f, numbers[i]+1)
 		if i >= s.Sick {
-			g.Period = between(r, 40, 70)
+			g.Period = stage.Between(r, 40, 70)
 		}
 		p.drawEviction(r, f, &g)
 		p.Groups = append(p.Groups, g)
@@ -86,24 +72,24 @@ func (p *Plan) drawTriggers(r *rand.Rand, s Spec, numbers []int) error {
 }
 
 func (p Plan) drawEviction(r *rand.Rand, f form, g *Group) {
-	const rejoin Seconds = 35 // and one scrape
+	const rejoin stage.Seconds = 35 // and one scrape
 	g.Sick, g.Trigger = true, f.trigger
-	g.KIP848 = f.trigger != joinSync && (g.Library == java || g.Library == librdkafka) && r.IntN(5) < 3
+	g.KIP848 = f.trigger != stage.JoinSync && (g.Library == stage.Java || g.Library == stage.Librdkafka) && r.IntN(5) < 3
 	for g.Lasts == 0 || p.WarmUp+g.Lasts+rejoin+minTail > p.Length {
-		g.PollLimit = pick[Seconds](r, 60, 60, 90, 120, 300)
-		g.Lasts = between(r, 15, 35)
+		g.PollLimit = stage.Pick[stage.Seconds](r, 60, 60, 90, 120, 300)
+		g.Lasts = stage.Between(r, 15, 35)
 		switch {
-		case f.heartbeats, f.trigger == pollInterval && g.KIP848 && g.Library == librdkafka: // both timers may run, one after the other
-			g.Lasts += g.PollLimit + session
-		case f.trigger == pollInterval:
+		case f.heartbeats, f.trigger == stage.PollInterval && g.KIP848 && g.Library == stage.Librdkafka: // both timers may run, one after the other
+			g.Lasts += g.PollLimit + stage.DefaultSession
+		case f.trigger == stage.PollInterval:
 			g.Lasts += g.PollLimit
 		default:
-			g.Lasts += session
+			g.Lasts += stage.DefaultSession
 		}
 	}
-	g.FaultAt = between(r, p.WarmUp, p.Length-g.Lasts-rejoin-minTail)
+	g.FaultAt = stage.Between(r, p.WarmUp, p.Length-g.Lasts-rejoin-minTail)
 	g.ScoredFrom = g.FaultAt + g.Lasts + rejoin
-	g.AskAt = []Seconds{g.FaultAt + g.Lasts - 3, g.ScoredFrom, between(r, g.ScoredFrom+minTail, min(g.ScoredFrom+maxTail, p.Length))}
+	g.AskAt = []stage.Seconds{g.FaultAt + g.Lasts - 3, g.ScoredFrom, stage.Between(r, g.ScoredFrom+minTail, min(g.ScoredFrom+maxTail, p.Length))}
 }
 
 func freezeFirst(a *app) {
@@ -118,7 +104,7 @@ func cutNetwork(a *app) {
 	a.proxy.Silence(false)
 }
 
-func stallFirst(a *app) { a.tell(a.members[0], stall, a.Lasts.duration()) }
+func stallFirst(a *app) { a.tell(a.members[0], stall, a.Lasts.Duration()) }
 
 func losesMember(o observed) error {
 	if o.events[memberLeft]+o.events[memberExpired]+o.events[syncExpired] > 0 {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // observed is what the lab knows of a group without asking kafka-oncall.
@@ -19,7 +21,7 @@ type observed struct {
 type proof func(observed) error
 
 // slack is how long a healthy consumer may leave a record uncommitted, beyond its habit.
-const slack Seconds = 60
+const slack stage.Seconds = 60
 
 // checkTruth finds healthy groups that a busy machine starved, and faults that didn't take.
 func checkTruth(o observed) error {
@@ -47,7 +49,7 @@ func checkTruth(o observed) error {
 }
 
 // at gives the last sample up to a moment, or else the first.
-func (o observed) at(moment Seconds) sample {
+func (o observed) at(moment stage.Seconds) sample {
 	for _, s := range slices.Backward(o.samples) {
 		if s.At <= moment {
 			return s

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 const (
@@ -14,14 +16,14 @@ const (
 
 // observe gives a group with one record a second that commits nothing between two moments.
 // A fault comes at 240 s.
-func observe(name, log string, from, to Seconds) observed {
+func observe(name, log string, from, to stage.Seconds) observed {
 	counts := eventCounts{}
 	counts.addLog(log)
 	o := observed{Group: Group{Partitions: 1, ScoredFrom: 240}, form: findForm(name), events: counts["orders-001"]}
 	if o.form.deadline > 0 {
 		o.Sick, o.FaultAt, o.ScoredFrom = true, 240, 240+o.form.deadline
 	}
-	for at := Seconds(0); at < 780; at += 10 {
+	for at := stage.Seconds(0); at < 780; at += 10 {
 		p := position{Committed: int64(at), End: int64(at)}
 		if at > from && at < to {
 			p.Committed = int64(from)

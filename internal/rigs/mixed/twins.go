@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // twins are outages that look like what docs/maintainers/specification.md excuses.
@@ -28,7 +29,7 @@ func twins() []form {
 		name: "crashed-young", startsAtFault: true, prepare: stopWrites, play: endYoung(45, (*app).writePoison),
 		deadline: 240, accepted: died, proofs: all, logged: []event{crashed, memberLeft},
 	}, {
-		name: "killed-young", libraries: []Library{librdkafka}, settings: settings{ownProcess: true}, startsAtFault: true, prepare: stopWrites, play: endYoung(15, kill),
+		name: "killed-young", libraries: []stage.Library{stage.Librdkafka}, settings: settings{ownProcess: true}, startsAtFault: true, prepare: stopWrites, play: endYoung(15, kill),
 		deadline: 240, accepted: died, proofs: all, logged: []event{memberExpired},
 	}, {
 		name: "shared-id-scaled", otherTopic: true, prepare: shareGroupID, play: stopWhileOtherScales,
@@ -51,7 +52,7 @@ func twins() []form {
 	}}
 	for i := range forms {
 		if forms[i].outage, forms[i].members = true, 1; forms[i].libraries == nil {
-			forms[i].libraries = []Library{franz}
+			forms[i].libraries = []stage.Library{stage.Franz}
 		}
 	}
 	return forms
@@ -59,7 +60,7 @@ func twins() []form {
 
 // oddReaders are healthy, though their offsets look like an outage's.
 func oddReaders() []form {
-	only := []Library{franz}
+	only := []stage.Library{stage.Franz}
 	return []form{
 		{name: "never-commits", libraries: only, members: 1, prepare: func(a *app) { a.startFranz(a.topic(), kgo.DisableAutoCommit()) }, proofs: []proof{hasNoOffsets}},
 		{name: "delay-queue", libraries: only, members: 1, period: 210, prepare: startNothing, play: delayRecords, proofs: []proof{keepsUp}},
@@ -79,7 +80,7 @@ func (a *app) startFranz(topic string, opts ...kgo.Opt) *franzConsumer {
 }
 
 func runJobUntilFault(a *app) {
-	for at := Seconds(0); at < a.FaultAt && a.waitUntil(at); at += a.Period {
+	for at := stage.Seconds(0); at < a.FaultAt && a.waitUntil(at); at += a.Period {
 		runJobOnce(a, 0)
 	}
 }
@@ -92,7 +93,7 @@ func runJobThatHangs(a *app) {
 }
 
 // endYoung starts a new service, and its topic's writes, and ends the service for good.
-func endYoung(life Seconds, end func(*app)) func(*app) {
+func endYoung(life stage.Seconds, end func(*app)) func(*app) {
 	return func(a *app) {
 		a.setRate(a.Rate, a.allPartitions()...)
 		a.startMembers()
@@ -112,11 +113,11 @@ func stopWhileOtherScales(a *app) {
 // commitWithoutJoining commits as a consumer with assign() does, also when a subscriber has taken the group id.
 func commitWithoutJoining(a *app) {
 	for joined := false; a.sleep(5); {
-		if !joined && a.stage.now() >= a.FaultAt {
+		if !joined && a.stage.Now() >= a.FaultAt {
 			joined = a.startConsumer(a.otherTopic()) != nil
 		}
-		if ends, err := a.stage.admin.ListEndOffsets(a.ctx, a.topic()); err == nil {
-			_ = a.stage.admin.CommitAllOffsets(a.ctx, a.Name, ends.Offsets()) // the proofs see which were refused
+		if ends, err := a.stage.Admin.ListEndOffsets(a.ctx, a.topic()); err == nil {
+			_ = a.stage.Admin.CommitAllOffsets(a.ctx, a.Name, ends.Offsets()) // the proofs see which were refused
 		}
 	}
 }
@@ -138,7 +139,7 @@ func starvePartition(a *app) {
 	a.tellAll(pause, 0)
 	a.tellAll(work, time.Second/perSecond)
 	backlog := a.newRecords(perSecond*int(a.stage.plan.Length-a.FaultAt+120), 1)
-	a.check("writing a backlog", a.stage.producer.client.ProduceSync(a.ctx, backlog...).FirstErr())
+	a.check("writing a backlog", a.stage.Producer.Client.ProduceSync(a.ctx, backlog...).FirstErr())
 }
 
 // hangAfterFullBatches lets three batches of 40 s finish first.
@@ -171,7 +172,7 @@ func delayRecords(a *app) {
 	c := a.startFranz(a.topic(), kgo.AutoCommitMarks(), kgo.WithHooks(queue))
 	for a.sleep(1) {
 		for len(queue) > 0 {
-			if r := <-queue; sleep(a.ctx, time.Until(r.Timestamp.Add(a.Period.duration()))) {
+			if r := <-queue; stage.Sleep(a.ctx, time.Until(r.Timestamp.Add(a.Period.Duration()))) {
 				c.client.MarkCommitRecords(r)
 			}
 		}
@@ -187,8 +188,8 @@ func subscribeToPattern(a *app) {
 func addTopics(a *app) {
 	for at := a.Period; a.waitUntil(at); at += a.Period {
 		topic := fmt.Sprint(a.topic(), "-", at)
-		_, err := a.stage.admin.CreateTopic(a.ctx, int32(a.Partitions), -1, nil, topic)
+		_, err := a.stage.Admin.CreateTopic(a.ctx, int32(a.Partitions), -1, nil, topic)
 		a.check("creating "+topic, err)
-		a.stage.producer.setRate(topic, a.allPartitions(), a.Rate, a.Timestamps)
+		a.stage.Producer.SetRate(topic, a.allPartitions(), a.Rate, a.Timestamps)
 	}
 }

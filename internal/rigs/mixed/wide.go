@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
 // wideForms are faults of a group with two topics and two consumers, where a card can mix up
@@ -11,7 +13,7 @@ import (
 func wideForms() []form {
 	var out []form
 	for _, f := range slices.Concat(outages(), lesserFaults()) {
-		libraries := []Library{franz}
+		libraries := []stage.Library{stage.Franz}
 		switch f.name {
 		case "stuck", "hang", "crash-loop", "hot", "quota", "reset":
 		case "retention":
@@ -26,12 +28,12 @@ func wideForms() []form {
 		f.name, f.wide, f.libraries = "wide-"+f.name, true, libraries
 		out = append(out, f)
 	}
-	return append(out, form{name: "wide-markers", wide: true, libraries: []Library{franz, librdkafka}, play: endWithThreeMarkers})
+	return append(out, form{name: "wide-markers", wide: true, libraries: []stage.Library{stage.Franz, stage.Librdkafka}, play: endWithThreeMarkers})
 }
 
 // keepOtherTopicLonger makes one topic lose records while the other is about to.
 func keepOtherTopicLonger(a *app) {
-	_, err := a.stage.admin.AlterTopicConfigs(a.ctx, []kadm.AlterConfig{{Name: "retention.ms", Value: new("480000")}}, a.otherTopic())
+	_, err := a.stage.Admin.AlterTopicConfigs(a.ctx, []kadm.AlterConfig{{Name: "retention.ms", Value: new("480000")}}, a.otherTopic())
 	a.check("setting a retention", err)
 	a.startMembers()
 }

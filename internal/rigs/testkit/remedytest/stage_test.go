@@ -75,7 +75,7 @@ func startStage(t *testing.T, slots int) *stage {
 	t.Cleanup(s.client.Close)
 	s.admin = kadm.NewClient(s.client)
 
-	pom, err := os.ReadFile("../../mixed/apps/plain.pom.xml")
+	pom, err := os.ReadFile("../../stage/libraries/plain.pom.xml")
 	check(t, err)
 	source, err := os.ReadFile("testdata/Consumers.java")
 	check(t, err)
