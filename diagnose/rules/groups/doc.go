@@ -6,13 +6,30 @@
 // and the others are its alternatives. A row that assumes a behaviour of the client can
 // only make a class unlikely. A new kind of evidence comes in as a row.
 //
-// Begin at groups.go. What is known of a group is in history.go, of a lost member in
-// history_loss.go, and what each source saw of that member in history_views.go. Other files
-// fill that in from their source (timeline.go, signals.go, client.go, coordinator.go, pods.go,
-// log_statements.go). finding.go makes findings of it, and finding_card.go words them. A
-// finding's members and partitions all come from one scope (scope.go). rejections.go tells whose
-// errors an alert counts.
+// # Files
 //
-// A class is one value in a file of its own (poll_interval.go): what it needs, the words
-// of its card, and where one can read that it was this and nothing else.
+// Begin at groups.go, which has the order of the work and the list of rules. A file's prefix names its part:
+//
+//	history   what is known of a group; history.go has the type
+//	source    what one source saw: the group's records (source_timeline.go), the brokers' counters
+//	          (source_signals.go), the coordinator, the client's metrics, pods, logs and an exporter
+//	loss      one lost member (loss.go), and what follows from the sources: its silence, timeouts and return
+//	clues     the table, the type of its rows (clues_row.go), and how they are weighed (clues_weigh.go)
+//	loop      evictions that repeat, and their card
+//	class     one class each: what it needs, its own checks, and its words
+//	finding   how weighed losses become a finding: its scope, its facts for the playbooks, and its sentences
+//
+// symptoms.go has what some class has to account for, and deprecated.go the former names.
+//
+// # Where a change goes
+//
+//   - A class gets a file class_NAME.go. A way to lose a member is a lossCause (class.go), as in
+//     class_process_gone.go. It is listed in clues_weigh.go, and needs clues. Any other class is listed in [Rules],
+//     as that of class_stray_commits.go is.
+//   - A clue is a row in clues_departure.go, clues_timing.go, clues_rebalance.go or clues_log.go.
+//   - A source gets a file source_NAME.go. What it saw of a lost member is a view (loss_views.go), which clues read.
+//   - A sentence about one class stands in that class's file, and a clue's in its row. The headline and summary
+//     about lost members are put together in finding_card.go, and those of a loop in loop_card.go. The steps are
+//     not here, but in playbooks/data.
+//   - A fact about lost members is declared in finding_facts.go, and gets its value in finding_fact_values.go.
 package groups
