@@ -47,15 +47,18 @@
 // The machine:
 //
 //	step.go         applies an event, and derives the rest
+//	policy.go       the times and choices that can be configured
 //	state.go        what is stored; upgrade.go and masking.go read what earlier releases stored
 //	event.go        the events; effects.go has the effects, and decision.go what may become of an alert
 //	stage.go        the stages, and the ways between them
 //	episode.go      the recovery, and the relapse
 //	look.go         when the next check is made; target.go says what it diagnoses
 //	happened.go     the timeline's entries; span.go dates an occurrence
+//	deprecated.go   former names
 //
 // Alerts:
 //
+//	alert.go        an alert, its kind and its subject
 //	delivery.go     what a delivery does
 //	sender.go       what Alertmanager says when it is asked; silence.go has the silences
 //	index.go        which incident takes an alert; related.go and absorb.go merge incidents
@@ -67,25 +70,30 @@
 //	standing.go     how a subject is doing; traits.go reads what the diagnosis doesn't tell
 //	course.go       the same over time; halt.go and extent.go follow a stop, and loop.go a loop of evictions
 //	missing.go      a consumer that stays away; hung.go one that may still hang
+//	ailing.go       which subjects of a card are still in trouble
 //
 // What the card shows:
 //
 //	judge.go        what a diagnosis does to the card
 //	verdict.go      the diagnosis that named the cause, and the latest; earlier.go passes them to the next check
+//	origin.go       how the cause began, for checks whose evidence no longer reaches back that far
 //	key.go          which findings are one trouble, and whether a check finds it present, absent or unseen
 //	troubles.go     the troubles that a card of brokers holds; strays.go finds a card for the others
 //	relapse.go      what reopens a card that has ended
 //	roll.go         what a broker's restart excuses; consequence.go says what only follows from a group's trouble
 //	cause.go        what a finding is about, and which groups have stopped for one cause
 //	takeover.go     how a new cause takes the card; colour.go keeps its colour steady
+//	emptied.go      the death of the last consumer leads, in place of an earlier eviction
+//	turn.go         which checks changed the cause or the colour, so that their evidence is kept
 //	others.go       several groups on one card; alongside.go groups whose troubles began together
-//	outage.go       what an outage of brokers did to groups
+//	outage.go       what an outage of brokers did to groups; broker_elsewhere.go one that is on another owner's card
 //	caches.go       the fetch session caches of several brokers, through their restarts; slots.go has their fix
 //
 // People:
 //
 //	notify.go       whether each outage notifies anybody, or why not
 //	mention.go      who is mentioned, and what they know; page.go has the pages
+//	escalation.go   how a page rings again, after a silence or when an outage gets worse
 //	done.go         whether a step has worked; done_answer.go has its answers, and fix.go the advised change
 //	dismissal.go    cards that somebody closed; plan.go has planned work
 //	notes.go        notes and logs that people give; correction.go what they say the cause was
