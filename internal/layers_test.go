@@ -49,7 +49,9 @@ var layers = []patterns{
 
 	// The words.
 	{"internal/ask/givenlog", "internal/ask/order", "internal/ask/question"},
-	{"playbooks/..."},
+	{"playbooks/internal/richtext"},
+	{"playbooks/internal/wording"},
+	{"playbooks"},
 	{"internal/ask/intent", "internal/report/markdown"},
 
 	// The bot.
@@ -76,7 +78,7 @@ var layers = []patterns{
 	// What kafka-oncall never links.
 	{"lab/..."},
 	{"internal/rigs/..."},
-	{"bot/internal/bottest", "diagnose/collect/internal/kafkatest", "cmd/kafka-lab", "e2e", "bench", "tools/..."},
+	{"bot/internal/bottest", "playbooks/internal/cardtest", "diagnose/collect/internal/kafkatest", "cmd/kafka-lab", "e2e", "bench", "tools/..."},
 }
 
 var (

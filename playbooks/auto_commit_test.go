@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // leavesRecordsUnfinished is advice after which a consumer polls or commits while it holds unprocessed records.
@@ -66,7 +67,7 @@ func TestTheCardTurnsOffAutoCommitInTheLibrarysWords(t *testing.T) {
 		diagnose.LibraryAiokafka:    "enable_auto_commit=False",
 	} {
 		steps := defaultSet(t).Steps(withLibrary(pollBreach(), library))
-		card, _ := describeStep(steps[len(steps)-1].View)
+		card, _ := wording.DescribeStep(steps[len(steps)-1].View)
 
 		if !strings.HasPrefix(card.String(), "turn off auto-commit") || !strings.Contains(card.String(), want) {
 			t.Errorf("%q: the card says %q, want %s", library, card, want)

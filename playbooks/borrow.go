@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // A user's playbook may be a copy from before steps had words for the runbook. It borrows those for whatever it has left
@@ -99,13 +100,13 @@ func (b *playbook) borrowFrozenWords(frozen frozenPlaybook) {
 	}
 
 	if b.Runbook.Order == nil && b.hasStepsOf(frozen) {
-		b.Runbook.Order = without(frozen.Order, b.lacksStep)
+		b.Runbook.Order = richtext.Without(frozen.Order, b.lacksStep)
 	}
 }
 
 // hasStepsOf reports whether a user's playbook has the frozen one's steps, in their order.
 func (b *playbook) hasStepsOf(frozen frozenPlaybook) bool {
-	expected := without(frozen.Steps, func(theirs frozenStep) bool { return theirs.Optional && b.lacksStep(theirs.ID) })
+	expected := richtext.Without(frozen.Steps, func(theirs frozenStep) bool { return theirs.Optional && b.lacksStep(theirs.ID) })
 
 	return slices.EqualFunc(b.Steps, expected, func(own StepDef, theirs frozenStep) bool { return own.ID == theirs.ID })
 }

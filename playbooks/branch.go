@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // BranchDef is one case of a playbook with its steps, as its file says it.
@@ -75,7 +76,7 @@ func (p Playbook) findBranch(id string) (BranchDef, bool) {
 
 // listBranchSteps returns the steps of a branch. The empty id stands for those before any branch.
 func (b *playbook) listBranchSteps(id string) []step {
-	return without(b.steps, func(st step) bool { return st.def.branchID != id })
+	return richtext.Without(b.steps, func(st step) bool { return st.def.branchID != id })
 }
 
 // followPath returns the steps that the facts and answers lead through, in that order. Not all of them need apply.
@@ -111,7 +112,7 @@ func (b *playbook) chooseFirstBranch(facts values) string {
 		return ""
 	}
 
-	if branch, exists := b.findBranch(facts[b.DecideBy].text); exists {
+	if branch, exists := b.findBranch(facts[b.DecideBy].Text); exists {
 		return branch.ID
 	}
 

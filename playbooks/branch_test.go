@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 const branchedPlaybook = `
@@ -164,7 +165,7 @@ func TestADiffIsInTheClientsWords(t *testing.T) {
 		if setting.Diff != test.diff || setting.Command != test.command {
 			t.Errorf("%s: the diff is %q, with the command %q", test.library, setting.Diff, setting.Command)
 		}
-		if !containsEveryLine(setting.Title, test.command) {
+		if !richtext.ContainsEveryLine(setting.Title, test.command) {
 			t.Errorf("%s: the title %q can't stand alone", test.library, setting.Title)
 		}
 	}

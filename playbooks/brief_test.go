@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // What a phone shows at once, in lines of this width.
@@ -17,11 +18,11 @@ const (
 
 func checkShort(t *testing.T, m Message) {
 	t.Helper()
-	if changingCommand.MatchString(m.Command) { // its preconditions matter more than the card's length
+	if richtext.ChangingCommand.MatchString(m.Command) { // its preconditions matter more than the card's length
 		m.Next = m.Next[:1]
 	}
 	var under []string
-	context := len(strings.Fields(withCommas(m.Subject) + " " + m.Command)) // glanced at or copied, not read
+	context := len(strings.Fields(richtext.WithCommas(m.Subject) + " " + m.Command)) // glanced at or copied, not read
 	for _, r := range []Rich{m.Subject, m.Summary, m.Also, m.Next, m.Avoid, T(m.Command)} {
 		if len(r) > 0 && r.String() != "" {
 			under = append(under, r.String())
@@ -136,43 +137,5 @@ func TestACardIsReadInFiveSeconds(t *testing.T) {
 			checkShort(t, m)
 			golden(t, "brief/"+name+".txt", show(m))
 		})
-	}
-}
-
-// Slack shows a moment by the reader's clock.
-func TestTimesInSentencesBecomeMoments(t *testing.T) {
-	for text, want := range map[string]string{
-		"left at 2026-11-30T02:14:09Z.":                             "left at <02:14 UTC>.",
-		"left at 2026-11-29T02:14:09Z.":                             "left at <2026-11-29 02:14 UTC>.",
-		"from 2026-11-30T02:14:09Z to 2026-11-30T02:14:40Z, then":   "from <02:14:09 UTC> to <02:14:40 UTC>, then",
-		"2026-13-30T02:14:09Z is no time, nor 2026-11-30 02:14:09Z": "2026-13-30T02:14:09Z is no time, nor 2026-11-30 02:14:09Z",
-	} {
-		if got := marked(markTimes(T(text), at, true)); got != want {
-			t.Errorf("%q: %q, want %q", text, got, want)
-		}
-	}
-	if got := Clean("left at 2026-11-30T02:14:09Z", 20); got != "left at …" {
-		t.Errorf("half a time is left: %q", got)
-	}
-}
-
-func TestTheLabelSaysWhenMorningIsTooLate(t *testing.T) {
-	for seconds, want := range map[int]string{0: "Fix in working hours", 2 * 3600: "Act within 2 hours, before lag reaches an hour", 9 * 3600: "Fix in working hours"} {
-		v := sentences(diagnose.LagStableGroup, "group g", "Group g is falling behind", "", StepView{Do: T("Scale it up")})
-		f := &v.Diagnosis.Findings[0]
-		f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: seconds}
-		if got := Root(v).Title.String(); !strings.HasSuffix(got, want) {
-			t.Errorf("urgent in %d s: %q, want %q", seconds, got, want)
-		}
-	}
-}
-
-func TestTheLabelSaysThatRecordsExpire(t *testing.T) {
-	v := sentences(diagnose.RecordsExpiring, "group g", "Group g is falling behind", "", StepView{Do: T("Scale it up")})
-	f := &v.Diagnosis.Findings[0]
-	f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2 * 3600}
-	v.Diagnosis.Health = []diagnose.Health{{Subject: f.Subject, Signs: []diagnose.Sign{{Kind: diagnose.SignExpiring}}}}
-	if got, want := Root(v).Title.String(), "Act within 2 hours, before unread records expire"; !strings.HasSuffix(got, want) {
-		t.Errorf("%q, want %q", got, want)
 	}
 }

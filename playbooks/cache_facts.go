@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // The typed facts of the playbooks on the fetch session cache.
@@ -64,7 +65,7 @@ func listCacheFacts() []typedFact {
 			classes: full,
 			derive: func(facts values, _ diagnose.Diagnosis) (value, bool) {
 				demand, isCounted := deriveDemand(facts)
-				return yesOrNo(demand.number >= explainedShare*facts["capacity"].number), isCounted
+				return yesOrNo(demand.Number >= explainedShare*facts["capacity"].Number), isCounted
 			},
 		},
 		{
@@ -75,7 +76,7 @@ func listCacheFacts() []typedFact {
 				plan := planSlots(facts, diagnosis)
 
 				needed := number(diagnose.UnitCount, plan.roundUp())
-				needed.calculation = plan.describeCalculation(facts)
+				needed.Calculation = plan.describeCalculation(facts)
 
 				return needed, plan.enlargesCache(facts)
 			},
@@ -102,9 +103,9 @@ func listCacheFacts() []typedFact {
 
 func deriveBurstStage(facts values, _ diagnose.Diagnosis) (value, bool) {
 	switch {
-	case facts["leadership_back"].text == "no":
+	case facts["leadership_back"].Text == "no":
 		return literal(burstAhead), true
-	case facts["over"].text == "yes":
+	case facts["over"].Text == "yes":
 		return literal(burstOver), true
 	default:
 		return literal(burstRunning), true
@@ -144,9 +145,9 @@ func planSlots(facts values, diagnosis diagnose.Diagnosis) slotsPlan {
 	switch {
 	case finding.Class == diagnose.DeadSessionTurnover && (!hasDemand || !hasArrivals):
 		return planSlotsByEvictions(facts)
-	case hasDemand && facts["groups_fill_cache"].text != "no":
-		consumers := max(facts["demand_consumers"].number, countMostConsumers(diagnosis))
-		return planSlotsForClients(facts, consumers, "consumer", facts["demand_followers"].number)
+	case hasDemand && facts["groups_fill_cache"].Text != "no":
+		consumers := max(facts["demand_consumers"].Number, countMostConsumers(diagnosis))
+		return planSlotsForClients(facts, consumers, "consumer", facts["demand_followers"].Number)
 	case finding.Class == diagnose.SessionsDisabled:
 		return slotsPlan{wanted: sizing.DefaultSlots, reason: "That is Kafka's default.", sum: "Kafka's default"}
 	case finding.Class == diagnose.CacheThrash, finding.Class == diagnose.CacheSaturated:
@@ -176,11 +177,11 @@ func planSlotsWithoutGroups(facts values, finding diagnose.Finding) slotsPlan {
 
 	switch {
 	case hasConnections: // an upper bound, since a client holds at most one session on a broker
-		return planSlotsForClients(facts, connections.number, "client connection", 0)
+		return planSlotsForClients(facts, connections.Number, "client connection", 0)
 	case finding.Class == diagnose.CacheSaturated && finding.Basis != diagnose.BasisLogs:
 		return slotsPlan{} // stale sessions fill a cache of any size
 	case hasSlots:
-		plan := planSlotsForClients(facts, slots.number, "slot", 0)
+		plan := planSlotsForClients(facts, slots.Number, "slot", 0)
 		plan.reason = "That is a first try: I couldn't count all clients."
 		return plan
 	default:
@@ -196,24 +197,24 @@ func planSlotsForClients(facts values, clients float64, noun string, followers f
 	counted := say.Plural(int64(clients), noun, noun+"s")
 	sessions := sizing.Sessions(clients, followers, sizing.DeploySurge)
 
-	sum := fmt.Sprintf("%s × %s for deploys", counted, digits(1+sizing.DeploySurge))
+	sum := fmt.Sprintf("%s × %s for deploys", counted, richtext.FormatNumber(1+sizing.DeploySurge))
 	if followers > 0 {
 		sum += " + 2 × " + Count(int(followers), "follower")
 	}
 
 	sum += fmt.Sprintf(" = %s; × %s as the %d shards fill unevenly = %s",
-		digits(sessions), digits(sizing.SkewFor(sessions)), sizing.Shards, digits(sizing.Want(sessions)))
+		richtext.FormatNumber(sessions), richtext.FormatNumber(sizing.SkewFor(sessions)), sizing.Shards, richtext.FormatNumber(sizing.Want(sessions)))
 
 	arrivals, hasArrivals := facts["new_connections_per_second"]
 	switch {
 	case !hasArrivals:
 		sum += "; short-lived clients aren't counted"
-	case arrivals.number > 0:
-		sum += fmt.Sprintf("; + %d s × %s new connections a second", sizing.DeadSeconds, digits(arrivals.number))
+	case arrivals.Number > 0:
+		sum += fmt.Sprintf("; + %d s × %s new connections a second", sizing.DeadSeconds, richtext.FormatNumber(arrivals.Number))
 	}
 
 	return slotsPlan{
-		wanted: sizing.SlotsWanted(sessions, arrivals.number),
+		wanted: sizing.SlotsWanted(sessions, arrivals.Number),
 		reason: "That is enough for " + counted + ".",
 		sum:    sum,
 	}
@@ -221,23 +222,23 @@ func planSlotsForClients(facts values, clients float64, noun string, followers f
 
 // planSlotsByEvictions adds room for short-lived clients. The evictions show only those that got a session.
 func planSlotsByEvictions(facts values) slotsPlan {
-	window := facts["window_seconds"].number
+	window := facts["window_seconds"].Number
 	if window <= 0 {
 		return slotsPlan{}
 	}
 
-	slots := facts["slots"].number
-	arrivals := facts["evictions"].number / window
+	slots := facts["slots"].Number
+	arrivals := facts["evictions"].Number / window
 
 	return slotsPlan{
 		wanted: sizing.Slots(slots + sizing.ArrivalSlots(arrivals)),
 		reason: "That is a first try: I can't count the refused clients.",
-		sum:    fmt.Sprintf("%s slots + %d s × %s evictions a second", digits(slots), sizing.DeadSeconds, digits(arrivals)),
+		sum:    fmt.Sprintf("%s slots + %d s × %s evictions a second", richtext.FormatNumber(slots), sizing.DeadSeconds, richtext.FormatNumber(arrivals)),
 	}
 }
 
 func (p slotsPlan) enlargesCache(facts values) bool {
-	return min(p.wanted, p.roundUp()) > facts["slots"].number
+	return min(p.wanted, p.roundUp()) > facts["slots"].Number
 }
 
 func (p slotsPlan) roundUp() float64 {
@@ -247,9 +248,9 @@ func (p slotsPlan) roundUp() float64 {
 }
 
 func (p slotsPlan) describeCalculation(facts values) string {
-	partitions := math.Ceil(cmp.Or(facts["partitions_per_session"].number, sizing.PartitionsAssumed))
+	partitions := math.Ceil(cmp.Or(facts["partitions_per_session"].Number, sizing.PartitionsAssumed))
 	heap := sizing.CacheBytes(p.roundUp(), partitions)
 
 	return fmt.Sprintf("%s; rounded up to a thousand → %s; about %s of heap per broker at %s a session",
-		p.sum, digits(p.roundUp()), say.Bytes(heap), Count(int(partitions), "partition"))
+		p.sum, richtext.FormatNumber(p.roundUp()), say.Bytes(heap), Count(int(partitions), "partition"))
 }

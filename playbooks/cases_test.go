@@ -5,41 +5,21 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/cardtest"
 )
 
-var at = time.Date(2026, 11, 30, 2, 16, 3, 0, time.UTC)
-
-func num(name string, u diagnose.Unit, n float64) diagnose.Fact {
-	return diagnose.Fact{Name: name, Unit: u, Number: n}
-}
-
-func txt(name, s string) diagnose.Fact {
-	return diagnose.Fact{Name: name, Unit: diagnose.UnitText, Text: s}
-}
-
-func when(name string, t time.Time) diagnose.Fact {
-	return diagnose.Fact{Name: name, Unit: diagnose.UnitTime, Text: t.Format(time.RFC3339)}
-}
-
-// diag builds a diagnosis with one finding.
-func diag(c diagnose.Class, conf diagnose.Confidence, subject string, facts ...diagnose.Fact) diagnose.Diagnosis {
-	e, _ := diagnose.Lookup(c)
-	d := diagnose.Diagnosis{
-		Schema: 1, At: at, Target: diagnose.Target{Cluster: "kafka-prod"}, NextLookSeconds: 60,
-		Findings: []diagnose.Finding{{
-			Class: c, Family: e.Family, Headline: e.Headline, Confidence: conf, Subject: subject, Facts: facts,
-			Citations: []diagnose.Citation{}, Alternatives: []diagnose.Alternative{},
-		}},
-		RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, Blast: diagnose.Blast{LagRecords: -1},
-	}
-	if id, ok := strings.CutPrefix(subject, "group "); ok {
-		d.Target.Group = id
-	} else if strings.HasPrefix(subject, "broker ") {
-		n := int32(subject[len("broker ")] - '0')
-		d.Target.Broker = &n
-	}
-	return d
-}
+// Short names for what most tests use.
+var (
+	at           = cardtest.Now
+	diag         = cardtest.Diagnose
+	txt          = cardtest.TextFact
+	num          = cardtest.NumberFact
+	when         = cardtest.TimeFact
+	show         = cardtest.Show
+	marked       = cardtest.ShowLine
+	tableLines   = cardtest.TableLines
+	afterChanges = cardtest.AfterChanges
+)
 
 func restartBurst(conf diagnose.Confidence, over string) diagnose.Diagnosis {
 	d := diag(diagnose.RestartBurst, conf, "broker 3",

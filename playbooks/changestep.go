@@ -11,19 +11,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
-const (
-	// changeStepID is the step about the change that came just before a symptom. No playbook holds it.
-	changeStepID = "ask-about-the-change"
-	// releaseStepID takes its place where that change may be a release.
-	releaseStepID = "roll-back-the-release"
-	// undoWait is how long an undone change gets to show its effect.
-	undoWait = 5 * time.Minute
-)
-
-// isAboutChange reports whether a step is one of those that no playbook holds.
-func isAboutChange(id string) bool { return id == changeStepID || id == releaseStepID }
+// undoWait is how long an undone change gets to show its effect.
+const undoWait = 5 * time.Minute
 
 // addChangeStep puts the step about the one change that may explain a trouble among a playbook's steps.
 func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []Step {
@@ -33,12 +26,12 @@ func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []St
 	}
 
 	step := newChangeStep(suspect, d)
-	if step.ID != releaseStepID {
+	if step.ID != wording.ReleaseStepID {
 		return slices.Insert(steps, 0, step)
 	}
 
 	steps = slices.DeleteFunc(steps, func(own Step) bool {
-		return own.Safety != Look && slices.Equal(own.does, step.does)
+		return own.Safety != Look && slices.Equal(richtext.TraitsOf(&own).Does, richtext.TraitsOf(&step).Does)
 	})
 
 	if shortenedExpiredTimer(suspect, d.Primary()) {
@@ -61,7 +54,7 @@ func placeRollback(steps []Step, finding diagnose.Finding, hadPollTimeout bool) 
 		return len(steps)
 	}
 
-	beginsWithSharedStep := len(steps) > 0 && (steps[0].ID == pollCheckID || isReaderStep(steps[0].ID))
+	beginsWithSharedStep := len(steps) > 0 && (steps[0].ID == pollCheckID || wording.IsReaderStep(steps[0].ID))
 
 	switch {
 	case hadPollTimeout || namesExpiredTimer(finding):
@@ -94,12 +87,13 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 	words := loadInsertedSteps().byChange[chooseChangeWords(c)]
 	phrases := listChangePhrases(c)
 
-	view := StepView{Safety: Look, Do: words.title.fillPhrases(phrases), Tells: words.tells.fillPhrases(phrases), tellsAll: true}
-	st := Step{Playbook: d.Primary().Class, ID: changeStepID}
+	view := StepView{Safety: Look, Do: words.title.fillPhrases(phrases), Tells: words.tells.fillPhrases(phrases)}
+	richtext.SetTellsAll(&view)
+	st := Step{Playbook: d.Primary().Class, ID: wording.ChangeStepID}
 
 	if journal.IsDeploy(c) {
-		st.ID = releaseStepID
-		st.does = []remedy.Remedy{{Action: remedy.RollBack}}
+		st.ID = wording.ReleaseStepID
+		richtext.TraitsOf(&st).Does = []remedy.Remedy{{Action: remedy.RollBack}}
 		st.Wait = undoWait
 		view.Safety = Restart
 	}
@@ -111,12 +105,12 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 		view.Tells, view.Note = describeUndo(c)
 	}
 
-	facts := withPeriod(TellChange(c))
+	facts := richtext.WithPeriod(TellChange(c))
 	facts[0].Text = say.Upper(facts[0].Text)
-	facts = joinSentences(facts, words.text.fillPhrases(phrases))
+	facts = richtext.JoinSentences(facts, words.text.fillPhrases(phrases))
 
 	view.Title = view.Do.String()
-	view.Text = joinSentences(joinSentences(view.Tells, view.Note), facts)
+	view.Text = richtext.JoinSentences(richtext.JoinSentences(view.Tells, view.Note), facts)
 
 	st.Safety = view.Safety
 	st.Title = view.Title
@@ -158,10 +152,10 @@ func chooseChangeWords(c diagnose.Change) string {
 
 func listChangePhrases(c diagnose.Change) map[string]Rich {
 	return map[string]Rich{
-		"entity": nameEntity(c.Of),
-		"item":   fill("%s", c.Item),
-		"key":    fill("%s", c.Key),
-		"before": fill("%s", c.Before),
+		"entity": wording.NameEntity(c.Of),
+		"item":   wording.FormatWithCode("%s", c.Item),
+		"key":    wording.FormatWithCode("%s", c.Key),
+		"before": wording.FormatWithCode("%s", c.Before),
 		"time":   T(say.Clock(c.To)),
 	}
 }
@@ -169,16 +163,16 @@ func listChangePhrases(c diagnose.Change) map[string]Rich {
 // describeUndo words the effect of the command that undoes a setting, and the way back from that.
 func describeUndo(c diagnose.Change) (effect, back Rich) {
 	effect = T("If not, remove it.")
-	back = fill("To undo that, set %s again.", c.Key+"="+c.After)
+	back = wording.FormatWithCode("To undo that, set %s again.", c.Key+"="+c.After)
 	if c.Before != "" {
-		effect = fill("If not, set it back to %s.", c.Before)
+		effect = wording.FormatWithCode("If not, set it back to %s.", c.Before)
 	}
 
 	if c.After == "" {
-		back = fill("To undo that, use %s.", "--delete-config "+c.Key)
+		back = wording.FormatWithCode("To undo that, use %s.", "--delete-config "+c.Key)
 	}
 	if c.Of.Kind == diagnose.EntityTopic || c.Of.User != "" { // Strimzi's operators set back what differs from a KafkaTopic or KafkaUser
-		back = joinSentences(back, T("If an operator manages it, change it there."))
+		back = richtext.JoinSentences(back, T("If an operator manages it, change it there."))
 	}
 
 	return effect, back

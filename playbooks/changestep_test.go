@@ -3,36 +3,11 @@ package playbooks
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
-
-// afterChanges gives a diagnosis changes that came a minute apart, the first two minutes before its trouble.
-func afterChanges(d diagnose.Diagnosis, changes ...diagnose.Change) diagnose.Diagnosis {
-	onset, group := journal.FindOnset(d), subjects.Parse(d.Primary().Subject).Name
-	all := diagnose.Changes{}
-	for i, c := range changes {
-		if c.Of.Kind == "" {
-			c.Of = journal.Group(group)
-		}
-		c.To = onset.Add(time.Duration(i-2) * time.Minute)
-		c.From = c.To.Add(-30 * time.Second)
-		all.List = append(all.List, c)
-		all.Compared = append(all.Compared, diagnose.Comparison{Aspect: c.Aspect, Reading: diagnose.Reading{Status: diagnose.StatusOK, AsOf: d.At}, Since: onset.Add(-time.Hour)})
-	}
-	member := diagnose.Member{ClientID: "app; $(id)", Host: "/10.0.0.7", Partitions: []diagnose.TopicPartition{{Topic: "t"}}}
-	if concerned := d.Primary().Scope.Members; len(concerned) > 0 {
-		member.ID = concerned[0].ID
-	}
-	d.Changes = journal.Report(&diagnose.Evidence{
-		At: d.At, Target: diagnose.Target{Group: group}, Changes: &all,
-		Groups: []diagnose.Group{{ID: group, Coordinator: 1, Snapshots: []diagnose.GroupSnapshot{{At: d.At, Members: []diagnose.Member{member}}}}},
-	}, d)
-	return d
-}
 
 func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 	set := defaultSet(t)
@@ -107,7 +82,7 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 			}
 			continue
 		}
-		if len(steps) != len(usual)+1 || !strings.Contains(got.Title+" "+got.Text, c.says) || got.View.Command != c.command || got.MayFix() != (c.command != "" || got.ID == releaseStepID) {
+		if len(steps) != len(usual)+1 || !strings.Contains(got.Title+" "+got.Text, c.says) || got.View.Command != c.command || got.MayFix() != (c.command != "" || got.ID == wording.ReleaseStepID) {
 			t.Errorf("%s: %s. %s\n%s\nwant %q and\n%s", name, got.Title, got.Text, got.View.Command, c.says, c.command)
 		}
 		if next, _ := set.Next(d, []string{got.ID}); next.ID != usual[0].ID {
@@ -117,39 +92,12 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 			t.Errorf("%s: it still hangs, and the step worked: %t, %v", name, worked, err)
 		}
 	}
-	if first, _ := set.Next(afterChanges(diagnosisOf(t, "stuck-partition/live-poison"), quota("*", "", "2048")), nil); first.ID == changeStepID {
+	if first, _ := set.Next(afterChanges(diagnosisOf(t, "stuck-partition/live-poison"), quota("*", "", "2048")), nil); first.ID == wording.ChangeStepID {
 		t.Error("a change displaces the step of a known cause")
 	}
 	stale := afterChanges(hang, quota("*", "", "2048"))
 	stale.Changes.Compared[0].Status = diagnose.StatusForbidden
 	if first, _ := set.Next(stale, nil); first.View.Command != "" {
 		t.Errorf("the present value is unknown, and it advises %s", first.View.Command)
-	}
-}
-
-func TestASharedCardTellsThatEachGroupHadALikeChange(t *testing.T) {
-	stopped := time.Date(2026, 3, 4, 2, 0, 0, 0, time.UTC)
-	f := diagnose.Finding{Class: diagnose.SlowBatch, Subject: "group a", Headline: "Group a hangs", Urgency: diagnose.ActNow, Facts: []diagnose.Fact{diagnose.FactTime("since", stopped)}}
-	d := afterChanges(diagnose.Diagnosis{At: stopped.Add(3 * time.Minute), Findings: []diagnose.Finding{f}},
-		diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2},
-		diagnose.Change{Aspect: diagnose.AspectTopicSettings, Of: journal.Topic("t"), Kind: diagnose.ChangeSetting, Key: "retention.ms", After: "1"})
-	v := View{Phase: PhaseFiring, LastLook: d.At, Diagnosis: &d, Course: Course{Ailed: true, Groups: []StoppedGroup{
-		{Name: "a", Since: stopped, AfterLikeChange: true}, {Name: "b", Since: stopped, AfterLikeChange: true},
-	}}}
-	const want = "Just before a stopped: at about 2026-03-04T01:58:00Z group a had 2 of its 2 consumers restart or rejoin. The same kind of change came for b."
-	if got := buildBeforeLine(v).String(); got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
-	if summary := Root(v).Summary.String(); strings.Contains(summary, "depend on") {
-		t.Errorf("each has a change of its own, and the card says: %s", summary)
-	}
-}
-
-func TestWhatChangedLeadsWithTheRateThatTheCardTells(t *testing.T) {
-	at := time.Date(2026, 3, 4, 2, 0, 0, 0, time.UTC)
-	f := diagnose.Finding{Class: diagnose.LagStableGroup, Subject: "group a", Summary: "Writes rose from 10 to 100 records/s. Lag is 5.", Facts: []diagnose.Fact{diagnose.FactTime("rates_changed_at", at)}}
-	d := afterChanges(diagnose.Diagnosis{At: at.Add(3 * time.Minute), Findings: []diagnose.Finding{f}})
-	if got := (answerer{view: View{Diagnosis: &d}, finding: f}).answerChanged().lead.String(); !strings.HasPrefix(got, "Writes rose from 10 to 100") {
-		t.Error(got)
 	}
 }

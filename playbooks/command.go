@@ -53,11 +53,11 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 		}
 
 		filled++
-		word := x.raw()
-		if at, err := time.Parse(time.RFC3339Nano, x.original); err == nil && strings.HasSuffix(command, "--to-datetime ") {
+		word := x.Raw()
+		if at, err := time.Parse(time.RFC3339Nano, x.Original); err == nil && strings.HasSuffix(command, "--to-datetime ") {
 			word = at.UTC().Format("2006-01-02T15:04:05.000Z") // the tool wants milliseconds
-		} else if x.unit.isText() {
-			if word, ok = quoteAfter(strings.Join(literals[:filled], hole), x.original); !ok {
+		} else if x.Unit.IsText() {
+			if word, ok = quoteAfter(strings.Join(literals[:filled], hole), x.Original); !ok {
 				withheld = "No command is shown: a name in it isn't safe to paste into a shell."
 			}
 		}
@@ -152,12 +152,4 @@ func (t template) inCommand(i int) bool {
 	}
 
 	return t[i].style == Code && commandLike.MatchString(t[from:to].skeleton())
-}
-
-// Command returns the command that a line consists of. A renderer shows it unchanged or not at all.
-func (r Rich) Command() (string, bool) {
-	if len(r) != 1 || r[0].Style != Code || r[0].URL != "" || !strings.ContainsAny(r[0].Text, " \n") {
-		return "", false
-	}
-	return r[0].Text, true
 }

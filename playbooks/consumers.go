@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // idShown is how much of a member id's random part tells consumers apart.
@@ -14,26 +15,26 @@ const idShown = 8
 
 // addConsumers adds the words by which a step names the first of a finding's consumers, and the others.
 func (v values) addConsumers(members []diagnose.ScopeMember) {
-	consumer := v["client"].text
+	consumer := v["client"].Text
 	where := ""
 	if len(members) > 0 {
-		consumer = cmp.Or(Clean(members[0].Name, maxLine), consumer)
+		consumer = cmp.Or(Clean(members[0].Name, richtext.MaxLine), consumer)
 	}
 
 	if consumer != "" {
 		v["consumer"] = literal(consumer)
 	}
-	if host := v["host"].text; host != "" {
+	if host := v["host"].Text; host != "" {
 		where = " on " + host
 	}
 
 	if who, ok := v["who"]; ok {
-		who.text = v.nameConsumer(who.original, v["member"].original)
+		who.Text = v.nameConsumer(who.Original, v["member"].Original)
 		v["who"] = who
 	}
 
 	// A consumer that was lost again stands in the scope under each of its member ids.
-	switch lost := int(v["lost_consumers"].number); {
+	switch lost := int(v["lost_consumers"].Number); {
 	case lost == 0 || lost >= len(members):
 	case lost == 1:
 		members = nil
@@ -47,14 +48,14 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 
 // nameConsumer is the client id. Outside Java a default one is the same in every process, so the start of the member id is added.
 func (v values) nameConsumer(client, memberID string) string {
-	name := Clean(client, maxLine)
-	lib := diagnose.ClientIDLibrary(client, v["group"].original)
+	name := Clean(client, richtext.MaxLine)
+	lib := diagnose.ClientIDLibrary(client, v["group"].Original)
 	if lib == "" || lib == diagnose.LibraryJava || memberID == "" || memberID == client {
 		return name
 	}
 
 	own, prefixed := strings.CutPrefix(memberID, client+"-")
-	if own = Clean(string(first(idShown, []rune(own))), maxName); prefixed {
+	if own = Clean(string(richtext.First(idShown, []rune(own))), richtext.MaxName); prefixed {
 		return name + "-" + own
 	}
 
@@ -69,20 +70,20 @@ func (v values) extendToOthers(members []diagnose.ScopeMember) string {
 
 	var names []string
 	for _, m := range members[1:] {
-		name := Clean(m.Name, maxName)
+		name := Clean(m.Name, richtext.MaxName)
 		switch {
 		case m.Host != "" && m.Host != members[0].Host:
-			name += " on " + Clean(m.Host, maxName)
+			name += " on " + Clean(m.Host, richtext.MaxName)
 		case m.Name == members[0].Name:
-			name = Clean(v.nameConsumer(m.Name, m.ID), maxName)
+			name = Clean(v.nameConsumer(m.Name, m.ID), richtext.MaxName)
 		}
 
 		names = append(names, name)
 	}
 
-	if slices.Contains(names, v["consumer"].text) {
+	if slices.Contains(names, v["consumer"].Text) {
 		return " Repeat for the other" + say.Fitting(len(names), "", " "+say.Count(len(names))) + "."
 	}
 
-	return " Repeat for " + listNames(names, 1) + "."
+	return " Repeat for " + richtext.ListNames(names, 1) + "."
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // causesAskedAbout has the cause that a Yes would show, by the name of the question or the id of its step.
@@ -127,7 +129,7 @@ func listExcludedQuestions(set *Set, v View) []string {
 
 	var found []string
 	for _, class := range open {
-		if _, isExcluded := findExclusion(*v.Diagnosis, class); isExcluded {
+		if _, isExcluded := wording.FindExclusion(*v.Diagnosis, class); isExcluded {
 			found = append(found, fmt.Sprintf("asks about %s, which is ruled out", class))
 		}
 	}
@@ -144,7 +146,7 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 			for _, advised := range listAdvisedRemedies(step) {
 				includes := func(r remedy.Remedy) bool { return r.Includes(advised) }
 
-				if slices.ContainsFunc(v.Step.warnsOf, includes) && !slices.ContainsFunc(allowed, includes) {
+				if slices.ContainsFunc(richtext.TraitsOf(v.Step).WarnsOf, includes) && !slices.ContainsFunc(allowed, includes) {
 					found = append(found, fmt.Sprintf("says %q, and %s advises %s %s", v.Step.View.Avoid, step.ID, advised.Words(), where))
 				}
 			}
@@ -152,7 +154,7 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 	}
 
 	qualified := slices.Clone(qualifiedIn[v.Step.Playbook])
-	if slices.Contains(v.Step.does, remedy.Remedy{Action: remedy.DumpThreads}) { // "Don't restart before the dump"
+	if slices.Contains(richtext.TraitsOf(v.Step).Does, remedy.Remedy{Action: remedy.DumpThreads}) { // "Don't restart before the dump"
 		qualified = append(qualified, remedy.Remedy{Action: remedy.RestartConsumer})
 	}
 
@@ -174,15 +176,15 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 
 // listAdvisedRemedies returns a step's remedies, and a change of each other setting that it prints.
 func listAdvisedRemedies(step Step) []remedy.Remedy {
-	remedies := slices.Clone(step.does)
+	remedies := slices.Clone(richtext.TraitsOf(&step).Does)
 
 	for line := range strings.SplitSeq(step.View.Command, "\n") {
-		match := assignment.FindStringSubmatch(line)
+		match := richtext.Assignment.FindStringSubmatch(line)
 		if match == nil {
 			continue
 		}
 
-		if change := (remedy.Remedy{Action: remedy.Change, Setting: match[1]}); !slices.ContainsFunc(step.does, change.Includes) {
+		if change := (remedy.Remedy{Action: remedy.Change, Setting: match[1]}); !slices.ContainsFunc(richtext.TraitsOf(&step).Does, change.Includes) {
 			remedies = append(remedies, change)
 		}
 	}

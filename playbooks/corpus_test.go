@@ -1,9 +1,6 @@
 package playbooks
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-
 	"fmt"
 	"io/fs"
 	"os"
@@ -16,7 +13,10 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.
@@ -145,7 +145,7 @@ func TestCorpusCards(t *testing.T) {
 		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 		more := Full(v).Details
 		if entry, _ := diagnose.Lookup(diagnose.Class(class)); findFirstOfFamily(entry.Family) != entry.Class {
-			more = slices.DeleteFunc(more, func(d Detail) bool { return d.Title == titleWhyNot })
+			more = slices.DeleteFunc(more, func(d Detail) bool { return d.Title == wording.TitleWhyNot })
 		}
 		golden(t, "corpus/"+class+".txt", name+"\n\n"+show(Answer(v))+"\n===== more\n\n"+show(Message{Text: "-", Details: more}))
 	}

@@ -5,34 +5,23 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // diff is the change that a step makes to a configuration or to code.
 type diff []diffLine
 
 type diffLine struct {
-	sign diffSign
+	sign richtext.DiffSign
 	// comment begins with its mark, and is no part of what is copied.
 	code, comment template
 	// isSetting tells name=value, which is said in the client's words, from code, which stays as it is written.
 	isSetting bool
 }
 
-// diffSign begins a line of a diff.
-type diffSign string
-
-const (
-	lineAdded   diffSign = "+ "
-	lineRemoved diffSign = "- "
-	lineKept    diffSign = "  "
-)
-
-const (
-	// noDiff is the diff of a variant that doesn't inherit its step's.
-	noDiff = "none"
-	// commentMark stands between a setting and a remark on it.
-	commentMark = "  # "
-)
+// noDiff is the diff of a variant that doesn't inherit its step's.
+const noDiff = "none"
 
 func parseDiff(source string) (diff, error) {
 	source = strings.TrimRight(source, " \n")
@@ -53,26 +42,20 @@ func parseDiff(source string) (diff, error) {
 	return parsed, nil
 }
 
-func findDiffSign(line string) (diffSign, bool) {
-	sign := diffSign(line[:min(len(line), len(lineAdded))])
-
-	return sign, sign == lineAdded || sign == lineRemoved || sign == lineKept
-}
-
 func parseDiffLine(text string) (diffLine, error) {
-	sign, hasSign := findDiffSign(text)
+	sign, hasSign := richtext.FindDiffSign(text)
 	if !hasSign {
 		return diffLine{}, errors.New(`begin it with "+ ", with "- ", or with two spaces if it doesn't change`)
 	}
 
-	code, comment, hasComment := strings.Cut(text[len(sign):], commentMark)
+	code, comment, hasComment := strings.Cut(text[len(sign):], richtext.CommentMark)
 	code = strings.TrimRight(code, " ")
-	line := diffLine{sign: sign, isSetting: assignment.MatchString(code)}
+	line := diffLine{sign: sign, isSetting: richtext.Assignment.MatchString(code)}
 
 	var err error
 	line.code, err = parseCode(code)
 	if err == nil && hasComment {
-		line.comment, err = parseCode(commentMark + comment)
+		line.comment, err = parseCode(richtext.CommentMark + comment)
 	}
 
 	return line, err
@@ -107,7 +90,7 @@ func parseCode(source string) (template, error) {
 }
 
 // said returns the diff with its settings in one wording.
-func (d diff) said(w wording) diff {
+func (d diff) said(w libraryWording) diff {
 	worded := slices.Clone(d)
 
 	for i, line := range worded {
@@ -120,7 +103,7 @@ func (d diff) said(w wording) diff {
 		// The libraries that don't write name=value are those of Go and JavaScript.
 		if w.before != "" && len(line.comment) > 0 {
 			worded[i].comment = slices.Clone(line.comment)
-			worded[i].comment[0].text = strings.Replace(line.comment[0].text, commentMark, "  // ", 1)
+			worded[i].comment[0].text = strings.Replace(line.comment[0].text, richtext.CommentMark, "  // ", 1)
 		}
 	}
 
@@ -132,7 +115,7 @@ func (d diff) joinAddedSettings() template {
 	var settings template
 
 	for _, line := range d {
-		if line.sign != lineAdded || !line.isSetting {
+		if line.sign != richtext.LineAdded || !line.isSetting {
 			continue
 		}
 
@@ -163,7 +146,7 @@ func (d diff) fill(facts values) (string, error) {
 
 	for _, line := range d {
 		code, err := line.code.fill(facts)
-		if err != nil && line.sign == lineRemoved {
+		if err != nil && line.sign == richtext.LineRemoved {
 			continue
 		}
 		if err != nil {
@@ -186,7 +169,7 @@ func (st step) fillDiff(filled *Step, facts values) (err error) {
 	}
 
 	settings, err := st.diff.joinAddedSettings().fill(facts)
-	if err != nil || containsEveryLine(filled.View.Title, settings.String()) {
+	if err != nil || richtext.ContainsEveryLine(filled.View.Title, settings.String()) {
 		return err
 	}
 

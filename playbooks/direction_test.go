@@ -69,7 +69,7 @@ func TestAdvisedSettingsMoveTheRightWay(t *testing.T) {
 
 func checkAdvised(st Step, setting string, advised float64, v values) (fault string) {
 	if setting == "max.poll.records" { // no broker knows it
-		if present := cmp.Or(v["logged_batch_records"].number, v["batch_default"].number); advised >= present {
+		if present := cmp.Or(v["logged_batch_records"].Number, v["batch_default"].Number); advised >= present {
 			return "doesn't lower " + formatWhole(present)
 		}
 		return ""
@@ -79,18 +79,18 @@ func checkAdvised(st Step, setting string, advised float64, v values) (fault str
 	if !known && setting == "max.poll.interval.ms" { // a broker's finding has no rebalance timeout
 		now, known = v["poll_limit_seconds"]
 	}
-	present := now.number * source.factor
+	present := now.Number * source.factor
 	// Static ids need a session of some length, which the group may have already.
 	kept := advised == present && st.ID == "cheaper-deploys"
 	isInDiff := strings.Contains(st.View.Diff, setting+"="+formatWhole(present))
 	switch most, limited := v["session_max_seconds"]; {
 	case !known && strings.Contains(st.View.Tells.String(), firstTry):
 		return ""
-	case !known || !isInDiff && !strings.Contains(st.Title+st.Text, "(now "+now.human(false)+")"):
+	case !known || !isInDiff && !strings.Contains(st.Title+st.Text, "(now "+now.Human(false)+")"):
 		return "doesn't show the present value"
 	case advised <= present && !kept:
-		return "doesn't raise " + now.human(false)
-	case setting == "session.timeout.ms" && limited && advised > most.number*1000 && !kept:
+		return "doesn't raise " + now.Human(false)
+	case setting == "session.timeout.ms" && limited && advised > most.Number*1000 && !kept:
 		return "would be refused"
 	}
 	return ""

@@ -13,6 +13,19 @@
 // [Message]s that Slack and the terminal render. Nothing here knows Slack, reads
 // a clock or does I/O besides loading files.
 //
+// # The files
+//
+//   - playbook.go, set.go, load.go, extend.go, compile.go, site*.go: reading playbooks, and users' changes to them.
+//   - lint*.go: their mistakes.
+//   - next.go, branch.go, question.go, outcomes.go: choosing a step. worked.go and effect.go judge it afterwards.
+//   - shared_steps.go, poll_check.go, readerstep.go, changestep.go: the steps that no playbook holds.
+//   - values.go, *_facts.go: the facts that steps go by.
+//   - fill.go, template.go, command.go, diff.go, hazard.go, library.go: putting values into a step.
+//   - runbook*.go: the runbooks.
+//   - report.go, layout.go: the JSON report, and a user's own layout of a card.
+//   - api_*.go: the public names of internal/wording, which words cards, replies and answers, and of
+//     internal/richtext, which has what a message is made of.
+//
 // # Writing a playbook
 //
 // A step has an id, a title, a safety level, a text, and a `verify` that says

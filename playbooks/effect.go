@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // effectShows is how long after Done a step's effect may begin, as when a pipeline deploys it.
@@ -32,7 +33,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 		st, _ = s.findStepAfterAnswer(id)
 	}
 
-	changesSetting := id == changeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))
+	changesSetting := id == wording.ChangeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))
 	if !mayPassByItself(c) && !changesSetting {
 		return true // a broker that was down runs, a topic that was missing exists: the recovery is the effect
 	}
@@ -43,7 +44,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 
 	return slices.ContainsFunc(journal.ListChangesBetween(fresh, from, done.Add(effectShows)), func(x diagnose.Change) bool {
 		switch {
-		case id == changeStepID:
+		case id == wording.ChangeStepID:
 			return x.Kind == diagnose.ChangeSetting
 		case len(st.does) == 0:
 			return isRestart(x, c)

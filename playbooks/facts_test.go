@@ -36,9 +36,14 @@ var readElsewhere = map[string]string{
 func readOwnCode(t *testing.T) string {
 	t.Helper()
 
-	paths, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
+	var paths []string
+	for _, pattern := range []string{"*.go", "internal/wording/*.go", "internal/richtext/*.go"} {
+		found, err := filepath.Glob(pattern)
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no source matches %s: %v", pattern, err)
+		}
+
+		paths = append(paths, found...)
 	}
 
 	var code strings.Builder

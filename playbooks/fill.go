@@ -7,6 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // How one step of a playbook gets its values.
@@ -44,12 +46,14 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 		ID:       st.def.ID,
 		Safety:   st.safety,
 		View:     StepView{Safety: st.safety, Arithmetic: arithmetic},
-		was:      book.listFormerIDs(st.def),
-		does:     st.does,
-		warnsOf:  st.warnsOf,
-		branch:   book.describeCondition(*st.def),
+	}
+	*richtext.TraitsOf(&filled) = richtext.Traits{
+		Was:     book.listFormerIDs(st.def),
+		Does:    st.does,
+		WarnsOf: st.warnsOf,
+		Branch:  book.describeCondition(*st.def),
 
-		hasOwnCommand: st.hasOwnCommand,
+		HasOwnCommand: st.hasOwnCommand,
 	}
 	if st.def.Verify != nil {
 		filled.Wait = st.def.Verify.Wait
@@ -80,7 +84,7 @@ func (c computed) evaluate(facts values) (Rich, error) {
 		return nil, err
 	}
 
-	facts[c.def.Name] = value{unit: unit(c.def.Unit), number: c.round.apply(exact), exact: exact}
+	facts[c.def.Name] = value{Unit: unit(c.def.Unit), Number: c.round.apply(exact), Exact: exact}
 	return c.show.fill(facts)
 }
 
@@ -116,7 +120,7 @@ func (st step) fillCommand(view *StepView, facts values, conn diagnose.Connectio
 	view.Command = command
 	view.Note, err = risk.fillNote(facts)
 	if withheld != "" {
-		view.Note = joinSentences(T(withheld), view.Note)
+		view.Note = richtext.JoinSentences(T(withheld), view.Note)
 	}
 
 	return err
@@ -131,7 +135,7 @@ func (st step) fillTexts(filled *Step, facts values) error {
 		return err
 	}
 
-	filled.Title = title.withAddresses()
+	filled.Title = richtext.WithAddresses(title)
 	view.Title = title.String()
 	view.Do = title
 
@@ -145,9 +149,9 @@ func (st step) fillTexts(filled *Step, facts values) error {
 		return err
 	}
 
-	view.Text = joinSentences(view.Tells, view.Text)
-	view.Text = joinSentences(view.Text, view.Note)
-	filled.Text = view.Text.withAddresses()
+	view.Text = richtext.JoinSentences(view.Tells, view.Text)
+	view.Text = richtext.JoinSentences(view.Text, view.Note)
+	filled.Text = richtext.WithAddresses(view.Text)
 
 	view.Avoid, view.Why, err = st.fillAvoid(facts)
 	if err != nil {
@@ -159,7 +163,7 @@ func (st step) fillTexts(filled *Step, facts values) error {
 		return err
 	}
 
-	filled.expected, err = st.shows.fill(facts)
+	richtext.TraitsOf(filled).Expected, err = st.shows.fill(facts)
 	if err != nil {
 		return err
 	}
@@ -194,17 +198,14 @@ func (st step) fillVerify(facts values) (Rich, error) {
 
 	line := slices.Concat(read, T(": "), shows)
 	if wait := st.def.Verify.Wait; wait > 0 {
-		line = append(line, Span{Text: " Give it " + seconds(wait.Seconds()) + "."})
+		line = append(line, Span{Text: " Give it " + richtext.Seconds(wait.Seconds()) + "."})
 	}
 
 	return line, nil
 }
 
-// ifThisCause opens a reason that holds only if the diagnosed cause is the true one.
-const ifThisCause = "If it is this cause: "
-
 // fillAvoid words what not to do, and the reason. A reason that tells what happened depends on the cause, so it begins
-// with [ifThisCause] while other causes are possible.
+// with [wording.IfThisCause] while other causes are possible.
 func (st step) fillAvoid(facts values) (warning, reason Rich, err error) {
 	warning, err = st.avoid.fill(facts)
 	if err != nil || len(warning) == 0 {
@@ -217,9 +218,9 @@ func (st step) fillAvoid(facts values) (warning, reason Rich, err error) {
 	}
 
 	_, hasAlternatives := facts["alternatives"]
-	if st.happened && hasAlternatives && facts["confidence"].text != string(diagnose.Open) {
+	if st.happened && hasAlternatives && facts["confidence"].Text != string(diagnose.Open) {
 		reason[0].Text = say.Lower(reason[0].Text)
-		reason = append(T(ifThisCause), reason...)
+		reason = append(T(wording.IfThisCause), reason...)
 	}
 
 	return warning, reason, nil

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // nouns stand in any sentence for a value that only an incident has.
@@ -101,7 +102,7 @@ func (s StepDef) AvoidInGeneral() Rich {
 	if s.Avoid == nil {
 		return nil
 	}
-	return joinSentences(readProse(generaliseTitle(s.Avoid.Text)), readProse(generaliseText(s.Avoid.Why)))
+	return richtext.JoinSentences(readProse(generaliseTitle(s.Avoid.Text)), readProse(generaliseText(s.Avoid.Why)))
 }
 
 // readProse reads the markup of a text that has no values, and sets Kafka's terms in it as code.
@@ -120,7 +121,7 @@ func readProse(text string) Rich {
 	var r Rich
 	for _, s := range marked {
 		if s.Style == Plain && s.URL == "" {
-			r = slices.Concat(r, markTerms(s.Text))
+			r = slices.Concat(r, richtext.MarkTerms(s.Text))
 		} else {
 			r = append(r, s)
 		}

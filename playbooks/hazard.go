@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // hazard is a kind of command that changes a setting, or skips, replays or deletes data.
@@ -42,7 +43,7 @@ var (
 // isLogUnread says that the group has read none of the records that are there now.
 func isLogUnread(v values) bool {
 	_, deleted := v["log_start"]
-	return deleted || v["recreated"].text == "yes"
+	return deleted || v["recreated"].Text == "yes"
 }
 
 // hazards are tried in order; the first that matches counts.
@@ -50,7 +51,7 @@ var hazards = []hazard{
 	{
 		command:   regexp.MustCompile(`--to-offset|--shift-by|--to-latest`),
 		classes:   []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop},
-		justified: func(v values) bool { return v["skippable"].text == "yes" },
+		justified: func(v values) bool { return v["skippable"].Text == "yes" },
 		undo:      "To go back, reset {partition} again with `--to-offset {offset}`.",
 
 		undoInGeneral: "To go back, reset the partition to its former offset.",
@@ -61,7 +62,7 @@ var hazards = []hazard{
 		justified: func(v values) bool {
 			subscribers, known := v["subscribers"]
 			_, mayReturn := v["expected_by"]
-			return known && subscribers.number == 0 && !mayReturn
+			return known && subscribers.Number == 0 && !mayReturn
 		},
 		figures: []string{"The group gives up {unread} unread records.", "Its offsets are {offsets}."},
 		undo:    restoreOffsets,
@@ -69,7 +70,7 @@ var hazards = []hazard{
 	{
 		command:   regexp.MustCompile(`(?s)kafka-transactions.*\sabort\s`),
 		classes:   []diagnose.Class{diagnose.OpenTransaction},
-		justified: func(v values) bool { return v["hangs"].text == "yes" },
+		justified: func(v values) bool { return v["hangs"].Text == "yes" },
 		figures:   []string{"It releases up to {held} records."},
 		undo:      "An abort can't be undone: the producer has to send these records again.",
 	},
@@ -102,7 +103,7 @@ var hazards = []hazard{
 		// On any other entity than the one that has it, a quota is a new limit.
 		command:   regexp.MustCompile(`(?s)--entity-type clients.*--add-config`),
 		classes:   []diagnose.Class{diagnose.ThrottledClient},
-		justified: func(v values) bool { return v["own_quota"].text == "yes" },
+		justified: func(v values) bool { return v["own_quota"].Text == "yes" },
 		undo:      restoreSetting, undoInGeneral: noteSetting,
 	},
 	{command: regexp.MustCompile(`--add-config`), undo: restoreSetting, undoInGeneral: noteSetting},
@@ -139,16 +140,16 @@ func (st step) checkSetting(command string, v values, overlay bool) (undo, withh
 
 	source := presentValues[m[1]]
 	x, known := v[source.fact]
-	present := number(diagnose.UnitCount, math.Round(x.number*source.factor))
+	present := number(diagnose.UnitCount, math.Round(x.Number*source.factor))
 	wanted, err := strconv.ParseFloat(m[2], 64)
-	setting := "`" + m[1] + "=" + present.raw() + "`"
+	setting := "`" + m[1] + "=" + present.Raw() + "`"
 
 	switch {
 	case !known && overlay:
 		return restoreSetting, ""
 	case !known:
 		return "", "No command is shown: the present value is unknown."
-	case err == nil && wanted >= 0 && wanted <= present.number && (!overlay || raisingVerb.MatchString(st.title.skeleton())):
+	case err == nil && wanted >= 0 && wanted <= present.Number && (!overlay || raisingVerb.MatchString(st.title.skeleton())):
 		return "", "No command is shown: " + setting + " is high enough."
 	}
 
@@ -178,12 +179,12 @@ func (h hazard) fillNote(v values) (Rich, error) {
 	var note Rich
 	for _, text := range h.figures {
 		if figure, err := fillText(text, v); err == nil {
-			note = joinSentences(note, figure)
+			note = richtext.JoinSentences(note, figure)
 		}
 	}
 
 	undo, err := fillText(h.undo, v)
-	return joinSentences(note, undo), err
+	return richtext.JoinSentences(note, undo), err
 }
 
 func fillText(text string, v values) (Rich, error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 func TestDestructiveStepsNeedEvidence(t *testing.T) {
@@ -116,7 +117,7 @@ func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
 		if offered := i >= 0; offered != (says != "") {
 			t.Errorf("%s: %s offered = %t", name, id, offered)
 		} else if offered {
-			card, _ := describeStep(steps[i].View)
+			card, _ := wording.DescribeStep(steps[i].View)
 			if !strings.Contains(steps[i].Text, says) || !strings.Contains(card.String(), steps[i].View.Note.String()) {
 				t.Errorf("%s: want %q; the step says %q, the card %q", name, says, steps[i].Text, card)
 			}

@@ -62,48 +62,48 @@ type latePoll struct {
 }
 
 func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
-	process := facts["process_log"].text
+	process := facts["process_log"].Text
 
 	poll := latePoll{
-		raisedLimit:     facts["raised_poll_limit_seconds"].number,
-		loggedBatch:     facts["logged_batch_records"].number,
-		defaultBatch:    facts["batch_default"].number,
-		backlog:         facts["backlog_records"].number,
-		batches:         diagnose.Batches(facts["batches"].text),
-		perRecord:       facts["per_record_seconds"].number,
-		perRecordAtMost: facts["per_record_at_most_seconds"].number,
-		measured:        facts["longest_poll_seconds"].number,
-		away:            facts["away_seconds"].number,
+		raisedLimit:     facts["raised_poll_limit_seconds"].Number,
+		loggedBatch:     facts["logged_batch_records"].Number,
+		defaultBatch:    facts["batch_default"].Number,
+		backlog:         facts["backlog_records"].Number,
+		batches:         diagnose.Batches(facts["batches"].Text),
+		perRecord:       facts["per_record_seconds"].Number,
+		perRecordAtMost: facts["per_record_at_most_seconds"].Number,
+		measured:        facts["longest_poll_seconds"].Number,
+		away:            facts["away_seconds"].Number,
 		profile:         clientlib.Lookup(libraryOf(facts)),
 		ended:           process == "ended",
 		restarted:       process == "restarted",
-		hung:            facts["call_blocked"].text == "yes" || facts["unhealthy_dependency"].text == "yes",
-		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].text == "yes",
-		isAway:          facts.has("away_seconds") || facts["came_back"].text == "no",
+		hung:            facts["call_blocked"].Text == "yes" || facts["unhealthy_dependency"].Text == "yes",
+		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].Text == "yes",
+		isAway:          facts.has("away_seconds") || facts["came_back"].Text == "no",
 		isSinkTask:      facts.has("connector_task"),
 		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers") || facts.has("keeps_returning"),
-		urgent:          facts["urgency"].text == string(diagnose.ActNow),
-		isEmpty:         facts.has("members") && facts["members"].number == 0,
+		urgent:          facts["urgency"].Text == string(diagnose.ActNow),
+		isEmpty:         facts.has("members") && facts["members"].Number == 0,
 		workedBefore:    facts.has("worked_before"),
 		redeployed:      facts.has("deployed_at") && !facts.has("loop_seconds"),
 		ruledOut:        facts.has("poll_timeout_not_logged") && !facts.has("poll_timeout_logged"),
 		hasAlternatives: facts.has("alternatives"),
-		fromLogOnly:     facts["basis"].text == diagnose.BasisLogs,
+		fromLogOnly:     facts["basis"].Text == diagnose.BasisLogs,
 	}
 
-	poll.limit = cmp.Or(facts["poll_limit_seconds"].number, facts["logged_poll_limit_seconds"].number)
+	poll.limit = cmp.Or(facts["poll_limit_seconds"].Number, facts["logged_poll_limit_seconds"].Number)
 
 	// Only a poll timeout's own finding has the poll limit as its rebalance timeout.
 	if diagnosis.Primary().Class.Timeout() == diagnose.PollInterval {
-		poll.limit = cmp.Or(facts["rebalance_timeout_seconds"].number, poll.limit)
+		poll.limit = cmp.Or(facts["rebalance_timeout_seconds"].Number, poll.limit)
 	}
 
 	switch {
 	case poll.limit == 0:
 	case facts.has("return_seconds"):
-		poll.untilReturn = max(poll.limit, measurePollToDrop(facts)) + facts["return_seconds"].number
+		poll.untilReturn = max(poll.limit, measurePollToDrop(facts)) + facts["return_seconds"].Number
 	case poll.cameBack:
-		poll.untilReturn = max(poll.limit, facts["slowest_batch_seconds"].number)
+		poll.untilReturn = max(poll.limit, facts["slowest_batch_seconds"].Number)
 	}
 
 	if process == "lived" && facts.has("return_seconds") {
@@ -119,8 +119,8 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 
 // measurePollToDrop exceeds the limit by a session for a member that sends no LeaveGroup.
 func measurePollToDrop(facts values) float64 {
-	polled, polledErr := time.Parse(time.RFC3339, facts["polled_at"].text)
-	dropped, droppedErr := time.Parse(time.RFC3339, facts["dropped_at"].text)
+	polled, polledErr := time.Parse(time.RFC3339, facts["polled_at"].Text)
+	dropped, droppedErr := time.Parse(time.RFC3339, facts["dropped_at"].Text)
 
 	if polledErr != nil || droppedErr != nil {
 		return 0

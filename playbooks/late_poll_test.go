@@ -239,19 +239,6 @@ func TestAnUndecidedLossGoesOnFromThePollChecksAnswer(t *testing.T) {
 	}
 }
 
-func TestAnAnswersLineHasItsSettingsInAnySyntax(t *testing.T) {
-	step := StepView{
-		Title:   "Lengthen the session",
-		Command: "sessionTimeout: 60000",
-		Diff:    "- sessionTimeout: 30000\n+ sessionTimeout: 60000\n+ requestTimeout: 60000  // in new Kafka()",
-	}
-
-	const want = "Lengthen the session: sessionTimeout: 60000 and requestTimeout: 60000 (in new Kafka())."
-	if got := summarizeStep(step).String(); got != want {
-		t.Errorf("got %q", got)
-	}
-}
-
 func TestTheBacklogOfAHangGetsSmallerBatches(t *testing.T) {
 	d := recordedEviction{evidence: recordings + "backlog-after-hang"}.diagnose(t)
 	sawIt := Situation{Answers: answers{"find-the-blocked-call": diagnose.Yes}}
@@ -259,14 +246,6 @@ func TestTheBacklogOfAHangGetsSmallerBatches(t *testing.T) {
 	view := defaultSet(t).Fill(View{Diagnosis: &d, Situation: sawIt}, []string{"find-the-blocked-call", "limit-the-call"})
 	if view.Step.View.Command != "max.poll.records=1" {
 		t.Errorf("the steps are %v", collectIDs(view.Steps))
-	}
-}
-
-func TestAPastedSettingHasNoRemarkInItsValue(t *testing.T) {
-	card := Message{Diff: "+ max.poll.records=10  # or max_poll_records"}
-
-	if got, _ := card.Snippets()[0].Diff(); got != "+ max.poll.records=10\n  # or max_poll_records" {
-		t.Errorf("got %q", got)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // Layout is a user's own order and words for an incident's card, with a template for each line. Nil is
@@ -14,12 +16,6 @@ type Layout struct{ lines []template }
 
 // maxLayoutLines bounds the lines of a layout, for Slack's sake and the reader's.
 const maxLayoutLines = 20
-
-// layoutParts are the parts of a card that a layout may name.
-var layoutParts = []string{
-	"headline", "urgency", "context", "meaning", "before", "also", "next", "avoid",
-	"cluster", "alert", "severity", "class",
-}
 
 // ParseLayout reads lines of text with **bold**, `code`, {parts} and links that begin with
 // https://. An empty text gives nil, the usual layout.
@@ -37,8 +33,8 @@ func ParseLayout(text string) (*Layout, error) {
 		}
 
 		for _, name := range line.names() {
-			if !slices.Contains(layoutParts, name) {
-				return nil, fmt.Errorf("line %d: there is no {%s}; there are %s", i+1, name, strings.Join(layoutParts, ", "))
+			if !slices.Contains(wording.LayoutParts, name) {
+				return nil, fmt.Errorf("line %d: there is no {%s}; there are %s", i+1, name, strings.Join(wording.LayoutParts, ", "))
 			}
 		}
 
@@ -58,7 +54,7 @@ func (l *Layout) Lay(m Message, v View) Message {
 		return m
 	}
 
-	parts := collectLayoutParts(m, v)
+	parts := wording.CollectLayoutParts(m, v)
 	hasText := func(name string) bool { return parts[name].String() != "" }
 
 	for _, line := range l.lines {
@@ -75,39 +71,6 @@ func (l *Layout) Lay(m Message, v View) Message {
 	}
 
 	return m
-}
-
-// collectLayoutParts returns the card's parts by their names in [layoutParts].
-func collectLayoutParts(card Message, view View) map[string]Rich {
-	parts := map[string]Rich{
-		"context":  card.Subject,
-		"meaning":  card.Summary,
-		"before":   card.Before,
-		"also":     card.Also,
-		"next":     card.Next,
-		"avoid":    card.Avoid,
-		"cluster":  T(Clean(view.Target.Cluster, maxName)),
-		"severity": T(findSeverity(view)),
-	}
-
-	if len(card.Title) > 1 {
-		headline, urgency := splitTitle(card.Title)
-		parts["urgency"] = T(strings.TrimSpace(urgency.symbol + " " + urgency.words))
-
-		for _, span := range headline {
-			span.Style = Plain // the layout sets the style
-			parts["headline"] = append(parts["headline"], span)
-		}
-	}
-
-	if len(view.Alerts) > 0 {
-		parts["alert"] = T(Clean(view.Alerts[0].Name, maxName))
-	}
-	if class := primary(view).Class; class != "" {
-		parts["class"] = T(string(class))
-	}
-
-	return parts
 }
 
 // fillLayoutLine puts the card's parts into one line of a layout. Only an address that begins in the layout's own

@@ -14,8 +14,8 @@ import (
 // replaces the names, and a step may have texts of its own for a library in which
 // the thing is different (see [Variant]). The names come from package clientlib.
 
-// wording is what one library calls things.
-type wording struct {
+// libraryWording is what one library calls things.
+type libraryWording struct {
 	// terms are the names of Java's settings and callbacks in this library; what is
 	// not in it has the same name or none.
 	terms map[string]string
@@ -31,9 +31,9 @@ type wording struct {
 const ownRebalanceTimeout = "rebalance.timeout.ms"
 
 // wordingOf returns how to say Java's names for a library.
-func wordingOf(lib diagnose.Library) wording {
+func wordingOf(lib diagnose.Library) libraryWording {
 	profile := clientlib.Lookup(lib)
-	words := wording{terms: map[string]string{}, before: profile.Words.Before, after: profile.Words.After}
+	words := libraryWording{terms: map[string]string{}, before: profile.Words.Before, after: profile.Words.After}
 
 	for term, own := range profile.Words.Terms {
 		words.terms[string(term)] = own
@@ -54,7 +54,7 @@ var term = regexp.MustCompile(`[A-Za-z]+(?:\.[A-Za-z]+)*`)
 
 // in says a template in the words of a library. Values are put in later, so that
 // nothing from outside is ever taken for a name.
-func (w wording) in(t template) template {
+func (w libraryWording) in(t template) template {
 	if len(w.terms) == 0 || (t.saysJava() && !w.always) {
 		return t
 	}
@@ -101,7 +101,7 @@ func (t template) saysJava() bool {
 
 // assigned takes the = of a setting that a value follows off the end of a text, and
 // returns what this library writes there instead.
-func (w wording) assigned(text string) (rest, given string) {
+func (w libraryWording) assigned(text string) (rest, given string) {
 	name, ok := strings.CutSuffix(text, "=")
 	if !ok || w.before == "" {
 		return text, ""
@@ -119,7 +119,7 @@ func (w wording) assigned(text string) (rest, given string) {
 // a client with group.protocol=consumer refuses to start with the classic ones (Java
 // since 4.0) or ignores them. It is a wording of its own, which a text that names
 // Java's settings is said in as well.
-var ofGroup = wording{always: true, terms: map[string]string{
+var ofGroup = libraryWording{always: true, terms: map[string]string{
 	"session.timeout.ms": "consumer.session.timeout.ms", "heartbeat.interval.ms": "consumer.heartbeat.interval.ms",
 }}
 
@@ -188,7 +188,7 @@ func (st step) inGroup() step {
 }
 
 // said is the step in one wording.
-func (st step) said(w wording) step {
+func (st step) said(w libraryWording) step {
 	for _, t := range []*template{&st.title, &st.tells, &st.text, &st.command, &st.avoid, &st.why, &st.read, &st.shows} {
 		*t = w.in(*t)
 	}
@@ -208,10 +208,10 @@ func (st step) said(w wording) step {
 }
 
 // kip848 says that the group of a diagnosis runs by the new protocol.
-func (v values) kip848() bool { return v["protocol"].text == "consumer" }
+func (v values) kip848() bool { return v["protocol"].Text == "consumer" }
 
 // libraryOf is the library of the client that a diagnosis is about, as far as the rules or a
 // default client id tell.
 func libraryOf(v values) diagnose.Library {
-	return cmp.Or(diagnose.Library(v["library"].text), diagnose.ClientIDLibrary(v["client"].original, v["group"].original))
+	return cmp.Or(diagnose.Library(v["library"].Text), diagnose.ClientIDLibrary(v["client"].Original, v["group"].Original))
 }

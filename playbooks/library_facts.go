@@ -34,7 +34,7 @@ func (v values) addLibrary() {
 
 	v["poll_timeout_line"] = literal(pollLine.Words)
 	v["poll_log_needs"] = literal(describeLineNeeds(pollLine))
-	v["poll_timeout_fix"] = literal(describePollFix(profile, diagnose.Batches(v["batches"].text)))
+	v["poll_timeout_fix"] = literal(describePollFix(profile, diagnose.Batches(v["batches"].Text)))
 
 	sessionLine := profile.SessionLine(clientlib.Membership{KIP848: v.kip848()})
 	v["session_timeout_line"] = literal(sessionLine.Words)

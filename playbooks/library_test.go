@@ -1,9 +1,6 @@
 package playbooks
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-
 	"maps"
 	"regexp"
 	"slices"
@@ -11,7 +8,10 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // in words a template for a library, with 45000 and 45 s as values.
@@ -23,7 +23,7 @@ func inWords(t *testing.T, lib diagnose.Library, text string) string {
 	}
 	r, err := wordingOf(lib).in(tpl).fill(values{
 		"ms":   number(diagnose.UnitMillis, 45000),
-		"who":  {unit: unit(diagnose.UnitText), text: "session.timeout.ms=1"},
+		"who":  {Unit: unit(diagnose.UnitText), Text: "session.timeout.ms=1"},
 		"many": number(diagnose.UnitCount, 230),
 	})
 	if err != nil {
@@ -103,7 +103,7 @@ func TestStepsSpeakTheLibrarysWords(t *testing.T) {
 				foreign = javaNames
 			}
 			for _, s := range set.Steps(withLibrary(d, lib)) {
-				if isAboutChange(s.ID) { // it quotes what the coordinator recorded, and advises no setting
+				if wording.IsAboutChange(s.ID) { // it quotes what the coordinator recorded, and advises no setting
 					continue
 				}
 				for _, text := range []string{s.Title, s.Text, s.View.Command, s.View.Avoid.String(), s.View.Arithmetic.String()} {

@@ -77,7 +77,7 @@ func (s segment) fillLink(v values) (Span, error) {
 			return Span{}, fmt.Errorf("the fact %s is missing", part.name)
 		}
 
-		b.WriteString(strings.ReplaceAll(url.QueryEscape(cmp.Or(x.original, x.raw())), "+", "%20"))
+		b.WriteString(strings.ReplaceAll(url.QueryEscape(cmp.Or(x.Original, x.Raw())), "+", "%20"))
 	}
 
 	return Span{Text: cmp.Or(s.text, b.String()), URL: b.String(), Style: s.style}, nil
@@ -101,23 +101,4 @@ func shortenLinks(text string) string {
 
 		return known[:strings.LastIndexAny(known, "/#")+1] + found[len(address):]
 	})
-}
-
-// HidesAddress reports whether a span is a link whose text doesn't show where it leads. Where links
-// can't be followed, the address has to stand beside it.
-func (s Span) HidesAddress() bool {
-	return s.URL != "" && s.Text != s.URL && s.Text != linkText(s.URL)
-}
-
-// withAddresses is the text without styles, in which each link keeps its address.
-func (r Rich) withAddresses() string {
-	var b strings.Builder
-	for _, s := range r {
-		if s.HidesAddress() {
-			s.Text = "[" + s.Text + "](" + s.URL + ")"
-		}
-		b.WriteString(s.Text)
-	}
-
-	return b.String()
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // Limits of length, in characters before values are put in. A root card has to
@@ -224,15 +225,12 @@ func (l *linter) length(field, s string, most int) {
 	}
 }
 
-var (
-	changingCommand = regexp.MustCompile(`\bkafka-(?:(?:delete-records|leader-election)\b|[a-z-]+(?:\.sh)?\s(?s:.*)(?:--(?:alter|create|delete|add|remove|execute)\b|\sabort\s))`)
-	wayBack         = regexp.MustCompile(`(?i)go back|\bundo`)
-)
+var wayBack = regexp.MustCompile(`(?i)go back|\bundo`)
 
 // lintChange checks a command that changes something.
 func (l *linter) lintChange(at string, t adviceTexts) {
 	command := t.command
-	if changingCommand.MatchString(command) {
+	if richtext.ChangingCommand.MatchString(command) {
 		if t.safety == Look {
 			l.warn(at, "changes something, so its safety can't be look")
 		}
@@ -269,7 +267,7 @@ func (l *linter) lintAdvice(at string, t adviceTexts) {
 			switch {
 			case name == inventedSetting && !x.warns:
 				l.add(at+x.field, "%s does not exist: it is a constant of 120 s inside the broker. It may only be named under avoid", name)
-			case name == inventedSetting || knownSetting(name):
+			case name == inventedSetting || richtext.IsKnownSetting(name):
 			default:
 				l.warn(at+x.field, "%s is not a Kafka setting that is known here", name)
 			}

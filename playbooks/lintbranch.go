@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // exit is a way out of a branch, with its place in the file.
@@ -90,7 +91,7 @@ func (l *linter) lintDecideBy(branchIDs []string) {
 		l.add(".decide_by", "there are no branches to choose from: add them, or remove decide_by")
 	case !exists:
 		l.add(".decide_by", "the class %s has no fact %s", l.playbook.Class, name)
-	case !unit(fact.Unit).isText():
+	case !unit(fact.Unit).IsText():
 		l.add(".decide_by", "%s is a number: name a fact whose values are the ids of branches", name)
 	default:
 		typed, _ := findTypedFact(l.playbook.Class, name)
@@ -128,7 +129,7 @@ func (l *linter) lintDiff(at, source string) {
 		case !line.isSetting || !strings.Contains(name, "."):
 		case name == inventedSetting:
 			l.add(at, "%s does not exist: it is a constant of 120 s inside the broker", name)
-		case !knownSetting(name):
+		case !richtext.IsKnownSetting(name):
 			l.warn(at, "%s is not a Kafka setting that is known here", name)
 		case slices.Contains(durationsInCode, name) && given != hole:
 			l.warn(at, "the value of %s must be a fact or computed, or it can't be written in each library's syntax", name)
@@ -147,7 +148,7 @@ func (l *linter) lintExample() {
 		switch {
 		case !isFact && !l.playbook.definesName(name):
 			l.warn(at, "the class %s has no fact %s", l.playbook.Class, name)
-		case isFact && !unit(fact.Unit).isText() && example[name].unit.isText():
+		case isFact && !unit(fact.Unit).IsText() && example[name].Unit.IsText():
 			l.warn(at, "must be a number, without a unit")
 		}
 	}

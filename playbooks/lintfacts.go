@@ -186,7 +186,7 @@ func (l *linter) factTypes() map[string]any {
 	maps.Copy(env, l.playbook.retiredTypes())
 
 	for name, f := range l.facts {
-		if unit(f.Unit).isText() {
+		if unit(f.Unit).IsText() {
 			env[name] = ""
 		} else {
 			env[name] = float64(0)

@@ -3,6 +3,8 @@ package playbooks
 import (
 	"fmt"
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // lintRunbook checks the frame of the runbook. The bot works without it, so all of this only warns.
@@ -18,7 +20,7 @@ func (l *linter) lintRunbook() {
 	l.lintGeneral(".runbook.sign", l.playbook.newExampleClient("").word(def.Sign))
 	l.lintGeneral(".runbook.fix", l.playbook.newExampleClient("").word(def.Fix))
 
-	if changingCommand.MatchString(def.Command) {
+	if richtext.ChangingCommand.MatchString(def.Command) {
 		l.warn(".runbook.command", "changes something, and is shown without an incident: make it a step")
 	}
 

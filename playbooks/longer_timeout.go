@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // A consumer's timeouts limit each other, so a step that raises one takes the others along. The step is recognised by
@@ -87,9 +88,9 @@ func (st step) findLongerTimeout(setting, presentFact string, facts values) (*lo
 		}
 	}
 
-	t.ms = computed[name].number
+	t.ms = computed[name].Number
 
-	return t, t.ms > facts[presentFact].number*1000
+	return t, t.ms > facts[presentFact].Number*1000
 }
 
 // findAssignedValue returns the name of the placeholder that a text assigns to a setting.
@@ -135,16 +136,16 @@ type priorTimeout struct {
 
 func (p priorTimeout) String() string {
 	if p.isDefault {
-		return "default " + seconds(p.seconds)
+		return "default " + richtext.Seconds(p.seconds)
 	}
 
-	return "now " + seconds(p.seconds)
+	return "now " + richtext.Seconds(p.seconds)
 }
 
 // addToDiff appends the change of another setting, whose new value is in a fact.
 func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
 	words := t.profile.Words
-	assign := func(sign diffSign, amount segment) diffLine {
+	assign := func(sign richtext.DiffSign, amount segment) diffLine {
 		amount.style = Code
 		code := template{{text: words.BeginAssignment(setting)}, amount, {text: words.After}}
 
@@ -153,13 +154,13 @@ func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
 
 	t.step.diff = slices.Clone(t.step.diff)
 	if !present.isDefault { // the client may have set another value, or have no such line
-		t.step.diff = append(t.step.diff, assign(lineRemoved, segment{text: formatWhole(present.seconds * 1000)}))
+		t.step.diff = append(t.step.diff, assign(richtext.LineRemoved, segment{text: formatWhole(present.seconds * 1000)}))
 	}
 
-	added := assign(lineAdded, segment{name: fact})
+	added := assign(richtext.LineAdded, segment{name: fact})
 	if !t.profile.IsKnown() && setting == string(clientlib.PollLimit) {
 		inPython := clientlib.Lookup(diagnose.LibraryKafkaPython).Words.Name(clientlib.PollLimit)
-		added.comment = template{{text: commentMark + "or " + inPython + ", or the rebalance timeout"}}
+		added.comment = template{{text: richtext.CommentMark + "or " + inPython + ", or the rebalance timeout"}}
 	}
 
 	t.step.diff = append(t.step.diff, added)
@@ -208,11 +209,11 @@ func (t *longerTimeout) addPollLimit() {
 		}
 	}
 
-	if !isKnown || t.ms <= limit.number*1000 {
+	if !isKnown || t.ms <= limit.Number*1000 {
 		return
 	}
 
-	t.addSetting(setting, "raised_poll_limit_ms", roundUpToTen(t.ms/1000+limit.number)*1000, priorTimeout{seconds: limit.number})
+	t.addSetting(setting, "raised_poll_limit_ms", roundUpToTen(t.ms/1000+limit.Number)*1000, priorTimeout{seconds: limit.Number})
 	t.explain("The new `" + setting + "` is the session plus today's {poll_limit_seconds} for a batch, rounded up.")
 
 	if mayRefuse {
@@ -229,7 +230,7 @@ func (t *longerTimeout) addPollLimit() {
 // the one that ran out.
 func (t *longerTimeout) addRebalanceTimeout() {
 	setting := t.profile.Words.RebalanceTimeout
-	mayHaveExpired := t.facts["rebalance_timeout_open"].text == "yes" && !t.profile.MaySendPollLimit()
+	mayHaveExpired := t.facts["rebalance_timeout_open"].Text == "yes" && !t.profile.MaySendPollLimit()
 	needsIt := t.profile.HandlerCanBlockHeartbeats() || mayHaveExpired
 
 	if !t.profile.IsKnown() || !needsIt || t.sets(setting) {
@@ -238,10 +239,10 @@ func (t *longerTimeout) addRebalanceTimeout() {
 
 	present, isKnown := t.facts["rebalance_timeout_seconds"]
 	followsSession := t.profile.RebalanceTimeout == clientlib.RebalanceTimeoutSession &&
-		present.number == t.facts["session_timeout_seconds"].number
+		present.Number == t.facts["session_timeout_seconds"].Number
 
-	if isKnown && present.number*1000 < t.ms && !followsSession {
-		t.addSetting(setting, "raised_rebalance_timeout_ms", t.ms, priorTimeout{seconds: present.number})
+	if isKnown && present.Number*1000 < t.ms && !followsSession {
+		t.addSetting(setting, "raised_rebalance_timeout_ms", t.ms, priorTimeout{seconds: present.Number})
 		t.explain("Without `" + setting + "`, the next rebalance would evict a busy member all the same.")
 	}
 }
@@ -308,7 +309,7 @@ func (t *longerTimeout) addMaxLag() {
 
 	// A shorter max_lag would make the bot stricter about lag than it is without one.
 	minutes := max(math.Ceil(t.ms/60_000), timeline.OutageWait.Minutes())
-	t.facts["max_lag_rule"] = literal("{match: " + strconv.Quote(group.text) + ", max_lag: " + formatWhole(minutes) + "m}")
+	t.facts["max_lag_rule"] = literal("{match: " + strconv.Quote(group.Text) + ", max_lag: " + formatWhole(minutes) + "m}")
 
 	t.explain("If such pauses are normal now, add `{max_lag_rule}` to the cluster's `groups` in my configuration, " +
 		"or I report them as outages. Allow more if records queue up behind them. Remove the line to go back.")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 var (
@@ -32,8 +33,8 @@ func findAdvisedSeconds(setting *regexp.Regexp, text string, present float64) fl
 func explainRefusal(text string, step Step, facts values) string {
 	const librdkafkaMaxSession, librdkafkaMaxPollLimit = 3600, 86400
 
-	sessionNow := facts["session_timeout_seconds"].number
-	pollLimitNow := max(facts["rebalance_timeout_seconds"].number, facts["poll_limit_seconds"].number)
+	sessionNow := facts["session_timeout_seconds"].Number
+	pollLimitNow := max(facts["rebalance_timeout_seconds"].Number, facts["poll_limit_seconds"].Number)
 	session := findAdvisedSeconds(advisedSession, text, sessionNow)
 	pollLimit := findAdvisedSeconds(advisedPollLimit, text, pollLimitNow)
 
@@ -45,7 +46,7 @@ func explainRefusal(text string, step Step, facts values) string {
 		return "it lowers a timeout"
 	case session > librdkafkaMaxSession || pollLimit > librdkafkaMaxPollLimit:
 		return "it is out of librdkafka's range"
-	case raisesSession && session > facts["session_max_seconds"].number:
+	case raisesSession && session > facts["session_max_seconds"].Number:
 		return "the session is above the broker's maximum"
 	case raisesSession && facts.kip848() && !strings.Contains(text, "consumer.session.timeout.ms="):
 		return "a KIP-848 client has no session timeout"
@@ -68,7 +69,7 @@ func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
 
 			for _, d := range []diagnose.Diagnosis{withLibrary(alone, ""), withLibrary(alone, diagnose.LibraryLibrdkafka)} {
 				for _, step := range set.Steps(d) {
-					if step.Safety == Look || isAboutChange(step.ID) {
+					if step.Safety == Look || wording.IsAboutChange(step.ID) {
 						continue
 					}
 
@@ -114,7 +115,7 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 		}
 
 		step, _ := pressOnToFix(t, d)
-		if card, _ := describeStep(step.View); !strings.Contains(card.String(), c.warning) || step.View.Command != c.command {
+		if card, _ := wording.DescribeStep(step.View); !strings.Contains(card.String(), c.warning) || step.View.Command != c.command {
 			t.Errorf("%s: the card says %q, and the command is %q", name, card, step.View.Command)
 		}
 	}

@@ -12,10 +12,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 func askAbout(v View, text string) Message {
-	about := subjects.Parse(primary(v).Subject)
+	subject := ""
+	if v.Diagnosis != nil {
+		subject = v.Diagnosis.Primary().Subject
+	}
+
+	about := subjects.Parse(subject)
 	return Replies(v, Background{}, question.Read(text, question.Thread{About: about, Names: []subjects.Subject{about, subjects.Parse("group payouts")}}).Sure)
 }
 
@@ -68,7 +74,7 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 			answers := map[question.Kind]string{}
 			kinds := []question.Kind{question.Sleep, question.Fixed, question.Lost, question.Twice, question.Silence}
 			if everyKind || phase == "ailing" {
-				kinds = slices.Collect(maps.Keys(answersByKind))
+				kinds = wording.ListAnsweredKinds()
 			}
 			for _, kind := range kinds {
 				m := Replies(v, Background{}, []question.Question{{Kind: kind, Form: question.Direct}})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/cardtest"
 )
 
 func TestAStallIsTheGroupsWhateverBeganIt(t *testing.T) {
@@ -19,12 +20,7 @@ func TestAStallIsTheGroupsWhateverBeganIt(t *testing.T) {
 
 func viewOfHang(t *testing.T, consumers ...string) View {
 	t.Helper()
-	d := diag(diagnose.SlowBatch, diagnose.Likely, "group orders", txt("client", consumers[0]), txt("host", "10.0.0.1"),
-		txt("all", "no"), txt("partition", "pay-0"), num("offset", diagnose.UnitCount, 7))
-	d.Findings[0].Urgency = diagnose.ActNow
-	for _, name := range consumers {
-		d.Findings[0].Scope.Members = append(d.Findings[0].Scope.Members, diagnose.ScopeMember{Name: name})
-	}
+	d := cardtest.DiagnoseHang(consumers...)
 	return defaultSet(t).Fill(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d}, nil)
 }
 
@@ -56,8 +52,8 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 	f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
 	v.Course = Course{Ailed: true, Kept: true, Lag: 900, PeakLag: 900, Sign: diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900, PerMinute: 100}}
 	for by, want := range map[time.Time]struct{ card, answer string }{
-		v.now().Add(time.Minute): {"it may catch up", "Too early to tell"},
-		{}:                       {"Act within 40 minutes", "40 minutes at most"},
+		v.Diagnosis.At.Add(time.Minute): {"it may catch up", "Too early to tell"},
+		{}:                              {"Act within 40 minutes", "40 minutes at most"},
 	} {
 		v.Course.CatchUpBy = by
 		card, answer := show(Root(v)), show(askAbout(v, "can I sleep?"))
@@ -70,7 +66,7 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 func TestARecoveryWithoutTheHungConsumerLeavesWork(t *testing.T) {
 	v := viewOfHang(t, "a")
 	for missing, want := range map[int]string{0: "Nothing to do now.", 1: "It has 1 consumer fewer than before"} {
-		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.now(), Missing: missing}
+		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.Diagnosis.At, Missing: missing}
 		if m := Root(v); !strings.Contains(m.Summary.String(), want) || strings.Contains(m.Title.String(), "Follow up") != (missing > 0) {
 			t.Errorf("%d missing:\n%s", missing, show(m))
 		}

@@ -26,7 +26,7 @@ func TestAnswersFitAnIncidentThatHasEnded(t *testing.T) {
 		{viewIn(set, offline, "over"), "is data lost?", "writes to 2 partitions failed"},
 	} {
 		if got := askAbout(c.view, c.asked).Text; !strings.Contains(got, c.want) {
-			t.Errorf("%s, %s: %q lacks %q", primary(c.view).Class, c.asked, got, c.want)
+			t.Errorf("%s, %s: %q lacks %q", c.view.Diagnosis.Primary().Class, c.asked, got, c.want)
 		}
 	}
 }
@@ -55,5 +55,16 @@ func TestEvictionsThatEndedWithARestartKeepTheirStepUntilFixed(t *testing.T) {
 
 	if got := Root(view).Next.String(); got != "" {
 		t.Errorf("once it is fixed, the step is %q", got)
+	}
+}
+
+func TestACardCountsItsLostConsumersToTheEnd(t *testing.T) {
+	view := viewOfHang(t, "a")
+	lostAt := view.Diagnosis.At
+
+	view.Phase, view.Gone = PhaseResolved, true
+	view.Course = Course{Ailed: true, Recovered: lostAt, Losses: Losses{AwayAtEnd: 4}}
+	if got := Root(view).Summary.String(); !strings.Contains(got, "It recovered with 4 consumers fewer than before.") {
+		t.Errorf("at the end: %q", got)
 	}
 }

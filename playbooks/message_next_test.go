@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
 	v := view(t, thrash(), "raise-slots")
 	v.Checking = true
-	v.CheckBy = v.now().Add(time.Minute)
+	v.CheckBy = v.LastLook.Add(time.Minute)
 	v.AwaitedStep = "raise-slots"
 
 	card := Root(v)
@@ -50,22 +51,13 @@ func TestWithoutButtonsEachAnswerHasItsLine(t *testing.T) {
 	}
 }
 
-func TestAnAnswersLineHasTheSettingsAndTheirCost(t *testing.T) {
-	step := StepView{Title: "Allow more time", Command: "max.poll.interval.ms=60000\nmax.poll.records=1", Tells: T("A hang lasts longer.")}
-
-	const want = "Allow more time: max.poll.interval.ms=60000 and max.poll.records=1. A hang lasts longer."
-	if got := summarizeStep(step).String(); got != want {
-		t.Errorf("%q, want %q", got, want)
-	}
-}
-
 func TestAStaticMembersPollTimeoutKeepsTheTriggerOpen(t *testing.T) {
 	d := diagnosisOf(t, "poll-interval-static/near-322s")
 	if !slices.ContainsFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.PollInterval }) {
 		t.Fatal("the case no longer rules out a dynamic member's poll timeout")
 	}
 
-	if because, isExcluded := findExclusion(d, diagnose.PollInterval); isExcluded {
+	if because, isExcluded := wording.FindExclusion(d, diagnose.PollInterval); isExcluded {
 		t.Errorf("not a poll timeout: %s", because)
 	}
 }

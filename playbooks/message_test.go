@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // loaded is the built-in set, compiled once for all tests.
@@ -125,7 +126,7 @@ func TestEveryMessageHasOneLineOfText(t *testing.T) {
 	for _, d := range []diagnose.Diagnosis{hostile(), thrash(), {}} {
 		v := view(t, d)
 		for _, m := range []Message{Root(v), Thread(v), Answer(v), Looking(v), EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
-			if m.Text == "" && !reflect.DeepEqual(m, Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > maxOneLine {
+			if m.Text == "" && !reflect.DeepEqual(m, Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > richtext.MaxOneLine {
 				t.Errorf("text is not one short line: %q", m.Text)
 			}
 		}

@@ -7,6 +7,8 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // Next returns the first step of the primary finding's playbook that applies
@@ -37,8 +39,8 @@ func (s *Set) Fill(v View, done []string) View {
 	v.Step = nil
 	v.Steps = nil
 	v.Impact = ""
-	v.prevent = nil
-	v.spring = nil
+	wording.SetPrevention(&v, nil)
+	wording.SetSpringAdvice(&v, nil)
 
 	if v.Diagnosis == nil {
 		return v
@@ -48,14 +50,14 @@ func (s *Set) Fill(v View, done []string) View {
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
 	if v.Step != nil {
-		v.Step.outcomes = s.listOutcomes(*v.Step, v, done)
+		richtext.TraitsOf(v.Step).Outcomes = s.listOutcomes(*v.Step, v, done)
 	}
 
 	if book := s.byClass.get(v.Diagnosis.Primary().Class); book != nil {
 		v.Impact = book.Impact
-		v.prevent = book.Runbook.Prevent
+		wording.SetPrevention(&v, readParagraphs(book.Runbook.Prevent))
 		if facts := factsOf(*v.Diagnosis); facts.isSpring() && facts.mayBeSpring() {
-			v.spring = book.Runbook.Spring
+			wording.SetSpringAdvice(&v, readParagraphs(book.Runbook.Spring))
 		}
 	}
 
@@ -66,7 +68,7 @@ func (s *Set) Fill(v View, done []string) View {
 // kind of reader, the search for a poll timeout, and the step about a change.
 func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
 	s = s.forOwnerOf(diagnosis)
-	situation.team = s.team
+	wording.ExtraFactsOf(&situation).Team = s.team
 
 	finding := diagnosis.Primary()
 	if step, ok := adviceStep(finding); ok {
@@ -128,13 +130,13 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 
 // prepareFacts returns all that the playbook's steps can go by.
 func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situation) (values, settledAnswers) {
-	facts := situation.collectFacts(diagnosis)
+	facts := collectFacts(situation, diagnosis)
 	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
 
 	// Typed facts go by people's answers, and may answer further questions themselves.
 	b.addAnswers(facts, b.settleQuestions(facts, situation.Answers))
 	facts.deriveTyped(b.Class, diagnosis)
-	maps.Copy(facts, situation.examples)
+	maps.Copy(facts, wording.ExtraFactsOf(&situation).Examples)
 
 	settled := b.settleQuestions(facts, situation.Answers)
 	b.addAnswers(facts, settled)
@@ -159,7 +161,7 @@ func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Dia
 	}
 
 	worded.noteOthersInScope(&filled, finding.Scope, stepFacts)
-	filled.noteSpringProperty(stepFacts)
+	noteSpringProperty(&filled, stepFacts)
 
 	return filled, true
 }

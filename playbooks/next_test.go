@@ -1,14 +1,13 @@
 package playbooks
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 )
 
@@ -273,7 +272,7 @@ func TestVerifyConditionsEvaluate(t *testing.T) {
 }
 
 func TestTemplates(t *testing.T) {
-	v := values{"n": number(diagnose.UnitCount, 2072), "who": {unit: unit(diagnose.UnitText), text: "a`b**c{n}"}, "s": number(diagnose.UnitSeconds, 130)}
+	v := values{"n": number(diagnose.UnitCount, 2072), "who": {Unit: unit(diagnose.UnitText), Text: "a`b**c{n}"}, "s": number(diagnose.UnitSeconds, 130)}
 	for in, want := range map[string]string{
 		"plain":                        "plain",
 		"`slots={n}` is {n}":           "`slots=2072` is 2,072",
@@ -313,7 +312,7 @@ func TestNumbersAreWrittenForReading(t *testing.T) {
 		{diagnose.UnitSeconds, 11100, "3 h 5 min"}, {diagnose.UnitSeconds, 3 * 86400, "3 d"}, {diagnose.UnitMillis, 45000, "45 s"},
 		{diagnose.UnitBytes, 10608640, "10.6 MB"}, {diagnose.UnitBytes, 512, "512 bytes"}, {diagnose.UnitPercent, 23, "23 %"},
 	} {
-		if got := number(c.unit, c.n).human(false); got != c.want {
+		if got := number(c.unit, c.n).Human(false); got != c.want {
 			t.Errorf("%v %s: %q, want %q", c.n, c.unit, got, c.want)
 		}
 	}
@@ -361,7 +360,7 @@ func TestReasonsHoldAsLongAsTheCause(t *testing.T) {
 		why, _ := parseTemplate(tc.why)
 		v := values{}
 		if tc.open {
-			v["alternatives"] = value{unit: unit(diagnose.UnitText), text: "x"}
+			v["alternatives"] = value{Unit: unit(diagnose.UnitText), Text: "x"}
 		}
 		if _, r, err := (step{avoid: avoid, why: why, happened: tc.happened}).fillAvoid(v); err != nil || r.String() != tc.want {
 			t.Errorf("%q, open %v: %q, %v", tc.why, tc.open, r.String(), err)

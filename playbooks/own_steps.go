@@ -3,6 +3,8 @@ package playbooks
 import (
 	"reflect"
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // What a user's playbook has kept of the built-in one behaves as it does there, and the rest stays as written.
@@ -69,7 +71,7 @@ func (b *playbook) markAddedCommands(base *playbook) {
 
 // orderNewSteps puts a user's new step into an inherited order of the runbook, ahead of all that follow it on the card.
 func (b *playbook) orderNewSteps(builtIn *playbook) {
-	order := without(builtIn.Runbook.Order, b.lacksStep)
+	order := richtext.Without(builtIn.Runbook.Order, b.lacksStep)
 	if len(order) == 0 || !slices.Equal(order, b.Runbook.Order) {
 		return
 	}

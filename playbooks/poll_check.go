@@ -19,7 +19,7 @@ func isPollCheckStep(id string) bool {
 
 // isPollTimeoutOpen reports whether the lost member may have had a poll timeout, although another class leads.
 func (v values) isPollTimeoutOpen() bool {
-	return v["poll_timeout_open"].text == "yes" && clientlib.Lookup(libraryOf(v)).MayHavePollTimer()
+	return v["poll_timeout_open"].Text == "yes" && clientlib.Lookup(libraryOf(v)).MayHavePollTimer()
 }
 
 // addPollCheck puts the check before a class's steps, unless a log answers it. After a Yes, the steps are those of a
@@ -121,7 +121,7 @@ func (b *playbook) fillPollCheck(facts values, conn diagnose.Connection) (Step, 
 	}
 
 	if who, isNamed := facts["who"]; isNamed {
-		phrases["whose_log"] = Rich{{Text: "the log of "}, {Text: who.text, Style: Code}}
+		phrases["whose_log"] = Rich{{Text: "the log of "}, {Text: who.Text, Style: Code}}
 	}
 
 	check := loadInsertedSteps().pollCheck.in(library, facts.kip848())

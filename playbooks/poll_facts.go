@@ -6,6 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // listPollFacts returns the typed facts of a poll timeout. [latePoll] has the reasoning.
@@ -24,7 +25,7 @@ func listPollFacts() []typedFact {
 			name:    "consumer_hangs",
 			words:   yesAndNo,
 			meaning: "whether the evicted consumer is still away, and not worth waiting for",
-			derive:  derivePollText(func(p latePoll) string { return yesOrNo(p.hangs()).text }),
+			derive:  derivePollText(func(p latePoll) string { return yesOrNo(p.hangs()).Text }),
 		},
 		{
 			name:    "records_per_poll",
@@ -102,10 +103,10 @@ func deriveBatch(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
 	batch := number(diagnose.UnitCount, poll.adviseBatch())
 
 	if poll.isBatchMeasured() && !poll.isOneRecordTooSlow() {
-		batch.calculation = "half of " + seconds(poll.limit) + " ÷ " + seconds(poll.perRecord) + " a record, rounded down → " + batch.raw()
+		batch.Calculation = "half of " + richtext.Seconds(poll.limit) + " ÷ " + richtext.Seconds(poll.perRecord) + " a record, rounded down → " + batch.Raw()
 	}
 
-	return batch, batch.number > 0
+	return batch, batch.Number > 0
 }
 
 // derivePollNumber makes a fact that is missing where it would be 0.
@@ -128,7 +129,7 @@ func derivePollText(read func(latePoll) string) func(values, diagnose.Diagnosis)
 
 func (p latePoll) explainBatch() string {
 	if p.isBatchMeasured() {
-		return "One record takes about " + seconds(p.perRecord) + "."
+		return "One record takes about " + richtext.Seconds(p.perRecord) + "."
 	}
 
 	return "That is a first try."
@@ -163,9 +164,9 @@ func (p latePoll) explainBatchSetting() string {
 func (p latePoll) explainLimit() string {
 	switch {
 	case p.perRecord > 0 && p.isOneRecordTooSlow():
-		return "One record takes about " + seconds(math.Round(p.perRecord)) + "."
+		return "One record takes about " + richtext.Seconds(math.Round(p.perRecord)) + "."
 	case p.measured > 0:
-		return "The late poll took about " + seconds(math.Round(p.measured)) + "."
+		return "The late poll took about " + richtext.Seconds(math.Round(p.measured)) + "."
 	default:
 		return "That is a first try."
 	}

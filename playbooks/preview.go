@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // ListFacts returns every fact that the playbook of a rule's class can use, sorted by name.
@@ -48,7 +49,9 @@ func (s *Set) Preview(rule diagnose.Rule, now time.Time) []View {
 
 	s = s.ForTeam(s.team) // the example's group belongs to nobody
 	diagnosis := book.newExampleDiagnosis(rule, now)
-	situation := Situation{team: s.team, examples: book.exampleFacts()}
+
+	var situation Situation
+	*wording.ExtraFactsOf(&situation) = wording.ExtraFacts{Team: s.team, Examples: book.exampleFacts()}
 
 	first := s.Fill(View{Target: diagnosis.Target, Phase: PhaseFiring, Diagnosis: &diagnosis, LastLook: now, Situation: situation}, nil)
 	cards := []View{first}
@@ -57,11 +60,11 @@ func (s *Set) Preview(rule diagnose.Rule, now time.Time) []View {
 	for _, spec := range ListFacts(rule) {
 		if _, isKnown := facts[spec.Name]; !isKnown {
 			example := newExampleFact(spec, now)
-			facts[spec.Name] = value{unit: unit(spec.Unit), number: example.Number, text: example.Text, original: example.Text}
+			facts[spec.Name] = value{Unit: unit(spec.Unit), Number: example.Number, Text: example.Text, Original: example.Text}
 		}
 	}
 
-	situation.examples = facts
+	wording.ExtraFactsOf(&situation).Examples = facts
 
 	for _, candidate := range book.steps {
 		candidate.when = nil
@@ -108,7 +111,7 @@ func (b *playbook) newExampleDiagnosis(rule diagnose.Rule, now time.Time) diagno
 	}
 
 	for name, example := range b.exampleFacts() {
-		finding.Facts = append(finding.Facts, diagnose.Fact{Name: name, Unit: diagnose.Unit(example.unit), Number: example.number, Text: example.text})
+		finding.Facts = append(finding.Facts, diagnose.Fact{Name: name, Unit: diagnose.Unit(example.Unit), Number: example.Number, Text: example.Text})
 	}
 
 	return diagnose.Diagnosis{At: now, Target: diagnose.Target{Cluster: "example"}, NextLookSeconds: 60, Findings: []diagnose.Finding{finding}}

@@ -7,6 +7,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // QuestionDef is what a check asks, as its file says it.
@@ -117,7 +118,7 @@ func (b *playbook) settleQuestions(facts values, given map[string]diagnose.Answe
 
 		name := st.def.Asks.Name
 		_, isSettled := settled[name]
-		answer := findAnswer(given, st.def.ID, b.listFormerIDs(st.def))
+		answer := richtext.FindAnswer(given, st.def.ID, b.listFormerIDs(st.def))
 
 		switch {
 		case isMet(st.asks.yesWhen, facts):

@@ -280,7 +280,7 @@ func TestNoStepSearchesForAPastedLine(t *testing.T) {
 		d := recordedEviction{evidence: pair + "/restricted", log: file}.diagnose(t)
 		facts := factsOf(d)
 
-		for _, line := range []string{facts["poll_timeout_line"].text, facts["session_timeout_line"].text} {
+		for _, line := range []string{facts["poll_timeout_line"].Text, facts["session_timeout_line"].Text} {
 			if !strings.Contains(log, strings.ToLower(line)) {
 				continue
 			}
@@ -326,7 +326,7 @@ func TestALogShowsWhetherTheProcessRan(t *testing.T) {
 func TestAPastedCrashNamesItsRecord(t *testing.T) {
 	evidence := readEvidenceFile(t, recordings+"slow-restore.json.gz")
 	facts := factsOf(rules.Classify(evidence, diagnose.DefaultLimits()))
-	partition, committed := facts["partition"].text, int(facts["offset"].number)
+	partition, committed := facts["partition"].Text, int(facts["offset"].Number)
 
 	const exception = "org.apache.kafka.common.errors.RecordDeserializationException: Error deserializing key/value"
 	nameRecord := func(partition string, offset int) string {

@@ -37,9 +37,9 @@ func (v values) addReader(reader diagnose.Reader) {
 		v["connector_path"] = literal(url.PathEscape(reader.Name))
 	}
 
-	if task, found := readers.FindSinkTask(v["client_id"].original); found && kind.ID == diagnose.ReaderSink {
+	if task, found := readers.FindSinkTask(v["client_id"].Original); found && kind.ID == diagnose.ReaderSink {
 		v["connector_task"] = literal(task)
 	}
 }
 
-func (v values) readerKind() readers.Kind { return readers.Of(diagnose.ReaderKind(v["reader"].text)) }
+func (v values) readerKind() readers.Kind { return readers.Of(diagnose.ReaderKind(v["reader"].Text)) }

@@ -20,7 +20,7 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 	f := d.Primary()
 	v := factsOf(d)
 	kind := readers.Of(f.Reader.Kind)
-	sign := diagnose.SignKind(v["sign"].text)
+	sign := diagnose.SignKind(v["sign"].Text)
 	_, isKilled := v["ended"] // Kubernetes knows more
 	stopped := (slices.Contains(stoppedClasses, f.Class) && !isKilled) || sign == diagnose.SignStalled || sign == diagnose.SignUnread
 
@@ -39,13 +39,6 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 
 	first.outlivesCommand = true // a connector's name may be unknown
 	return first.fill(v, b, d.Connection)
-}
-
-// takesPlainSteps reports whether playbooks hold for a kind of reader as they are written.
-func takesPlainSteps(kind diagnose.ReaderKind) bool {
-	_, hasFirst := loadInsertedSteps().byReader[kind]
-
-	return !hasFirst && readers.Of(kind).TakesPlainSteps()
 }
 
 // consumerSettings are those that playbooks advise, and that a kind's prefix applies to.
@@ -81,7 +74,7 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 	}
 
 	if kind.SettingPrefix != "" && r.Sure && st.safety == ChangeClient {
-		prefixed := wording{terms: map[string]string{}, always: true}
+		prefixed := libraryWording{terms: map[string]string{}, always: true}
 		for _, name := range consumerSettings {
 			prefixed.terms[name] = kind.SettingPrefix + name
 		}

@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // readRecording loads evidence of real software on one broker.
@@ -154,7 +156,7 @@ func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
 		if !strings.Contains(text, tc.says) || strings.Contains(text, tc.never) {
 			t.Errorf("%s: want %q and no %q:\n%s", name, tc.says, tc.never, text)
 		}
-		if table := partitionTable(d.Partitions); slices.Contains(table.Columns, "Consumer") == d.Partitions[0].Memberless || len(table.Rows[0]) != len(table.Columns) {
+		if table := wording.PartitionTable(d.Partitions); slices.Contains(table.Columns, "Consumer") == d.Partitions[0].Memberless || len(table.Rows[0]) != len(table.Columns) {
 			t.Errorf("%s: %+v", name, table)
 		}
 	}
@@ -181,7 +183,7 @@ func moveToHost(g *diagnose.Group, id, host string) {
 
 func TestAReadersOwnErrorComesBeforeItsDeploy(t *testing.T) {
 	e := readEvidenceFile(t, corpusDir+"/group-without-members/reader-streams-after-deploy/evidence.json.gz")
-	if ids := listStepIDs(t, rules.Classify(e, diagnose.DefaultLimits())); slices.Contains(ids, releaseStepID) {
+	if ids := listStepIDs(t, rules.Classify(e, diagnose.DefaultLimits())); slices.Contains(ids, wording.ReleaseStepID) {
 		t.Errorf("only its member id is new, and the steps are %v", ids)
 	}
 
@@ -190,7 +192,7 @@ func TestAReadersOwnErrorComesBeforeItsDeploy(t *testing.T) {
 	e.Changes.List[0].Names = []string{"10.0.0.9"}
 
 	steps := defaultSet(t).Steps(rules.Classify(e, diagnose.DefaultLimits()))
-	if len(steps) < 2 || !strings.Contains(steps[0].Title, "last exception") || steps[1].ID != releaseStepID {
+	if len(steps) < 2 || !strings.Contains(steps[0].Title, "last exception") || steps[1].ID != wording.ReleaseStepID {
 		t.Errorf("%+v", steps)
 	}
 }
@@ -291,5 +293,16 @@ func TestAConnectorsSettingsHaveTheirPrefix(t *testing.T) {
 	st, _ := (&playbook{}).fitToReader(step{safety: ChangeClient, title: title}, diagnose.Reader{Kind: diagnose.ReaderSink, Sure: true})
 	if got := st.title.skeleton(); got != "Lower consumer.override.max.poll.records" {
 		t.Errorf("title %q", got)
+	}
+}
+
+func TestCardsKnowEachReadersFirstStep(t *testing.T) {
+	inFile := map[diagnose.ReaderKind]string{}
+	for kind, first := range loadInsertedSteps().byReader {
+		inFile[kind] = first.def.ID
+	}
+
+	if !maps.Equal(inFile, wording.ReaderStepIDs) {
+		t.Errorf("shared/steps.yaml has %v, but wording.ReaderStepIDs has %v", inFile, wording.ReaderStepIDs)
 	}
 }

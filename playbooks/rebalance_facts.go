@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // The typed facts about rebalances, and the members that are lost in them.
@@ -52,7 +53,7 @@ func listRebalanceFacts() []typedFact {
 			unit:    diagnose.UnitMillis,
 			meaning: "The member's rebalance timeout.",
 			classes: late,
-			derive:  deriveTimeout(func(facts values) float64 { return facts["rebalance_timeout_seconds"].number }),
+			derive:  deriveTimeout(func(facts values) float64 { return facts["rebalance_timeout_seconds"].Number }),
 		},
 		{
 			name:    "rebalance_needed_ms",
@@ -120,21 +121,21 @@ func findJoinDelay(facts values) string {
 // measureOverrun returns the longest time from an eviction to the member's return.
 func measureOverrun(facts values) (overrun float64, hasReturned bool) {
 	if facts.has("longest_silence_seconds") && facts.has("session_timeout_seconds") {
-		return max(0, facts["longest_silence_seconds"].number-facts["session_timeout_seconds"].number), true
+		return max(0, facts["longest_silence_seconds"].Number-facts["session_timeout_seconds"].Number), true
 	}
 
-	return facts["return_seconds"].number, facts.has("return_seconds")
+	return facts["return_seconds"].Number, facts.has("return_seconds")
 }
 
 // adviseRebalanceTimeout returns twice the time that the member needed, since the next rebalance may come when its
 // work has only just begun. It returns zero where more time is no advice.
 func adviseRebalanceTimeout(facts values) float64 {
 	overrun, hasReturned := measureOverrun(facts)
-	if !hasReturned || overrun > longestOverrun || facts["process_fate"].text == fateEnded {
+	if !hasReturned || overrun > longestOverrun || facts["process_fate"].Text == fateEnded {
 		return 0
 	}
 
-	present := facts["rebalance_timeout_seconds"].number
+	present := facts["rebalance_timeout_seconds"].Number
 	if present == 0 {
 		return guessRebalanceTimeout(facts)
 	}
@@ -151,7 +152,7 @@ func adviseRebalanceTimeout(facts values) float64 {
 func guessRebalanceTimeout(facts values) float64 {
 	profile := clientlib.Lookup(libraryOf(facts))
 	if profile.MaySendPollLimit() {
-		return 2 * facts["logged_poll_limit_seconds"].number
+		return 2 * facts["logged_poll_limit_seconds"].Number
 	}
 
 	return max(60, 2*profile.Defaults.Rebalance.Seconds())
@@ -166,14 +167,14 @@ func explainRebalanceTimeout(facts values) string {
 	case !facts.has("rebalance_now_ms"):
 		return firstTry
 	default:
-		return "It was " + seconds(max(1, math.Round(overrun))) + " late."
+		return "It was " + richtext.Seconds(max(1, math.Round(overrun))) + " late."
 	}
 }
 
 // adviseHeartbeat returns zero where the interval can't have reached the rebalance timeout: with a longer one than its
 // session, the member would have lost that first.
 func adviseHeartbeat(facts values) float64 {
-	rebalanceTimeout := facts["rebalance_timeout_seconds"].number
+	rebalanceTimeout := facts["rebalance_timeout_seconds"].Number
 	if facts.kip848() || rebalanceTimeout >= findPresentSession(facts) {
 		return 0
 	}
@@ -185,7 +186,7 @@ func adviseHeartbeat(facts values) float64 {
 var eagerAssignors = []string{"range", "roundrobin", "sticky"}
 
 func findCooperative(facts values) clientlib.Cooperative {
-	if facts.kip848() || !slices.Contains(eagerAssignors, facts["assignor"].text) {
+	if facts.kip848() || !slices.Contains(eagerAssignors, facts["assignor"].Text) {
 		return clientlib.Cooperative{}
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 func diagnoseRecording(t *testing.T, name string) diagnose.Diagnosis {
@@ -47,7 +48,7 @@ func TestARollbackDatesTheReleaseAndNotTheTrouble(t *testing.T) {
 func TestOneNewPodAmongOthersThatFailIsNoRelease(t *testing.T) {
 	for _, name := range []string{"slow-restore", "late-rejoin"} {
 		ids := collectIDs(defaultSet(t).Steps(diagnoseRecording(t, name)))
-		if slices.Contains(ids, releaseStepID) || ids[0] == "go-back-a-version" {
+		if slices.Contains(ids, wording.ReleaseStepID) || ids[0] == "go-back-a-version" {
 			t.Errorf("%s: %v", name, ids)
 		}
 	}
@@ -62,7 +63,7 @@ func TestATriggersOwnStepComesBeforeARollback(t *testing.T) {
 	}
 
 	ids := collectIDs(set.Steps(afterChanges(eviction, deploy)))
-	if own := set.Steps(eviction)[0].ID; ids[0] != own || ids[1] != releaseStepID {
+	if own := set.Steps(eviction)[0].ID; ids[0] != own || ids[1] != wording.ReleaseStepID {
 		t.Errorf("steps: %v, want %s and then the rollback", ids, own)
 	}
 }
@@ -70,7 +71,7 @@ func TestATriggersOwnStepComesBeforeARollback(t *testing.T) {
 // The group's second consumer came six seconds after its first, and later lost its session.
 func TestAYoungGroupHasNoReleaseToRollBack(t *testing.T) {
 	ids := collectIDs(defaultSet(t).Steps(diagnoseRecording(t, "young-group")))
-	if len(ids) == 0 || slices.Contains(ids, releaseStepID) {
+	if len(ids) == 0 || slices.Contains(ids, wording.ReleaseStepID) {
 		t.Errorf("steps: %v", ids)
 	}
 }
@@ -82,7 +83,7 @@ func TestARollbackLeadsOnlyIfItsReleaseShortenedTheExpiredTimer(t *testing.T) {
 		lowered := diagnose.Change{Aspect: diagnose.AspectTimeouts, Kind: diagnose.ChangeSetting, Key: key, Before: "300000", After: "10000"}
 
 		ids := collectIDs(defaultSet(t).Steps(afterChanges(eviction, lowered)))
-		if !slices.Contains(ids, releaseStepID) || leads != (ids[0] == releaseStepID) {
+		if !slices.Contains(ids, wording.ReleaseStepID) || leads != (ids[0] == wording.ReleaseStepID) {
 			t.Errorf("%s: %v", key, ids)
 		}
 	}
@@ -97,7 +98,7 @@ func TestARollbackNeverAnswersAQuestion(t *testing.T) {
 		diagnosis = afterChanges(diagnosis, release)
 		steps := set.Steps(diagnosis)
 
-		rollback := slices.Index(collectIDs(steps), releaseStepID)
+		rollback := slices.Index(collectIDs(steps), wording.ReleaseStepID)
 		for _, asking := range steps[:max(0, rollback)] {
 			if asking.Question == nil {
 				continue
@@ -107,7 +108,7 @@ func TestARollbackNeverAnswersAQuestion(t *testing.T) {
 			afterYes := answerStep(t, set, diagnosis, asking.ID, diagnose.Yes).Step
 			afterNo := answerStep(t, set, diagnosis, asking.ID, diagnose.No).Step
 
-			if afterYes.ID == releaseStepID && afterNo.ID == releaseStepID {
+			if afterYes.ID == wording.ReleaseStepID && afterNo.ID == wording.ReleaseStepID {
 				t.Errorf("%s: both answers to %s lead to the rollback", name, asking.ID)
 			}
 		}

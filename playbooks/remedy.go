@@ -2,16 +2,10 @@ package playbooks
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 )
-
-// MayFix reports whether a step changes something. One that begins with a look does if it goes on to a restart.
-func (s Step) MayFix() bool {
-	return s.Safety != Look || slices.ContainsFunc(s.does, remedy.Remedy{Action: remedy.RestartConsumer}.Resembles)
-}
 
 // parseRemedies reads the value of a remedy key: names with commas between them.
 func parseRemedies(list string) ([]remedy.Remedy, error) {

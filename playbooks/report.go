@@ -147,3 +147,11 @@ func orEmpty[T any](s []T) []T {
 	}
 	return s
 }
+
+// Report is the public JSON contract of `diagnose -o json` and `replay`.
+type Report struct {
+	diagnose.Diagnosis
+	NextStep *Step `json:"next_step"`
+	// OpenIncidents are those on the target. Only the server knows them.
+	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
+}

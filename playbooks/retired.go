@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // retiredFacts were offered to playbooks by a release, and no rule provides them now. Users'
@@ -78,32 +79,32 @@ var derivations = map[string]func(values) (value, bool){
 	"without_session": func(v values) (value, bool) {
 		demand, ok := deriveDemand(v)
 		capacity, known := v["capacity"]
-		return number(diagnose.UnitCount, demand.number-capacity.number), ok && known && demand.number > capacity.number
+		return number(diagnose.UnitCount, demand.Number-capacity.Number), ok && known && demand.Number > capacity.Number
 	},
 	"once": func(v values) (value, bool) {
 		restarts, ok := v["restarts"]
-		return chooseText(restarts.number == 1, "yes", "no"), ok
+		return chooseText(restarts.Number == 1, "yes", "no"), ok
 	},
 	"evicted": func(v values) (value, bool) {
 		errors, ok := v["errors"]
-		return chooseText(errors.number == 0, "only dead sessions were evicted", "dead sessions were evicted, and "+digits(errors.number)+" in use with them"), ok
+		return chooseText(errors.Number == 0, "only dead sessions were evicted", "dead sessions were evicted, and "+richtext.FormatNumber(errors.Number)+" in use with them"), ok
 	},
 	"new_connections": func(v values) (value, bool) {
 		rate, ok := v["new_connections_per_second"]
-		return chooseText(ok, digits(rate.number)+" new connections a second", "the rate of new connections is not known"), true
+		return chooseText(ok, richtext.FormatNumber(rate.Number)+" new connections a second", "the rate of new connections is not known"), true
 	},
 }
 
 func deriveDemand(v values) (value, bool) {
 	consumers, ok := v["demand_consumers"]
-	return number(diagnose.UnitCount, consumers.number+v["demand_followers"].number), ok
+	return number(diagnose.UnitCount, consumers.Number+v["demand_followers"].Number), ok
 }
 
 func chooseText(holds bool, yes, no string) value {
 	if holds {
-		return value{unit: unit(diagnose.UnitText), text: yes, original: yes}
+		return value{Unit: unit(diagnose.UnitText), Text: yes, Original: yes}
 	}
-	return value{unit: unit(diagnose.UnitText), text: no, original: no}
+	return value{Unit: unit(diagnose.UnitText), Text: no, Original: no}
 }
 
 // deriveRetired adds the retired facts that follow from v.

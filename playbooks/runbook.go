@@ -8,6 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // Runbook is a playbook as people read it: what to look at first, then each condition with its
@@ -64,7 +66,7 @@ func (it RunbookItem) Line() Rich {
 		line = append(line, Span{Text: " (" + it.Touches + ")"})
 	}
 
-	return joinSentences(joinSentences(withPeriod(line), it.Text), it.Question)
+	return richtext.JoinSentences(richtext.JoinSentences(richtext.WithPeriod(line), it.Text), it.Question)
 }
 
 const (
@@ -169,9 +171,9 @@ func (b *playbook) addAftercare(runbook *Runbook, client exampleClient) {
 		precautions = append(precautions, client.word(text))
 	}
 
-	runbook.addParagraphs(headingPrevent, readParagraphs(precautions)...)
+	runbook.addParagraphs(wording.HeadingPrevent, readParagraphs(precautions)...)
 	if client.facts.mayBeSpring() {
-		runbook.addParagraphs(headingSpring, readParagraphs(b.Runbook.Spring)...)
+		runbook.addParagraphs(wording.HeadingSpring, readParagraphs(b.Runbook.Spring)...)
 	}
 }
 
@@ -187,12 +189,10 @@ const (
 	headingThen    = "Then"
 	headingAnyCase = "In any case"
 	headingVerify  = "To verify"
-	headingPrevent = "To prevent it"
-	headingSpring  = "With Spring Boot"
 )
 
 func (b *playbook) beginRunbook() Runbook {
-	title := headline(b.Class)
+	title := wording.NameClass(b.Class)
 	if own := b.findOwnName(); own != "" && !strings.EqualFold(own, title) {
 		title += " (" + own + ")"
 	}
@@ -219,23 +219,20 @@ func (b *playbook) orderSteps() []step {
 	return slices.SortedStableFunc(slices.Values(b.steps), func(x, y step) int { return place(x) - place(y) })
 }
 
-// assignment is a command that is a line for a configuration file.
-var assignment = regexp.MustCompile(`^([a-z][\w.]*)=(\S+)$`)
-
 // describeStep says a step from [exampleClient.wordStep]. A command that changes a setting or data is left
 // to the card, which has the evidence for it.
 func (b *playbook) describeStep(def StepDef) RunbookItem {
 	item := RunbookItem{ID: def.ID, Touches: describeTouches(def.Safety), Diff: def.Diff, Avoid: def.AvoidInGeneral()}
 	item.Title, item.Text = def.InGeneral()
 	if def.Asks != nil {
-		item.Question = bold(generaliseTitle(def.Asks.Question))
+		item.Question = richtext.InBold(generaliseTitle(def.Asks.Question))
 	}
 
 	h := findHazard(b.Class, def.Command)
-	item.Text = joinSentences(item.Text, readProse(cmp.Or(h.undoInGeneral, h.undo)))
-	changes := h.command != nil || changingCommand.MatchString(def.Command)
+	item.Text = richtext.JoinSentences(item.Text, readProse(cmp.Or(h.undoInGeneral, h.undo)))
+	changes := h.command != nil || richtext.ChangingCommand.MatchString(def.Command)
 
-	if command := generaliseCommand(def.Command); !changes && !assignment.MatchString(command) && command != generaliseCommand(b.Runbook.Command) {
+	if command := generaliseCommand(def.Command); !changes && !richtext.Assignment.MatchString(command) && command != generaliseCommand(b.Runbook.Command) {
 		item.Command = command
 	}
 
@@ -362,7 +359,7 @@ func (b *playbook) describeOutcome() Rich {
 
 	text := strings.TrimSuffix(best.Read, ".") + ": " + say.Lower(best.Shows)
 	if best.Wait > 0 {
-		text += " Give it " + seconds(best.Wait.Seconds()) + "."
+		text += " Give it " + richtext.Seconds(best.Wait.Seconds()) + "."
 	}
 
 	return readProse(text)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // headingExceptions is for the conditional steps before the branches. They are printed last, so that the main fix leads.
@@ -28,9 +29,9 @@ func newBranchWriter(client exampleClient, short bool) *branchWriter {
 	all := client.book.Branches
 
 	// The main branches come first, so that they have the same letters in the short and the whole runbook.
-	writer.branches = without(all, func(branch BranchDef) bool { return !writer.isMain(branch) })
+	writer.branches = richtext.Without(all, func(branch BranchDef) bool { return !writer.isMain(branch) })
 	if !short {
-		writer.branches = append(writer.branches, without(all, writer.isMain)...)
+		writer.branches = append(writer.branches, richtext.Without(all, writer.isMain)...)
 	}
 
 	return writer
@@ -45,7 +46,7 @@ func (w *branchWriter) write(runbook *Runbook) {
 	}
 
 	opening := w.listSteps("")
-	runbook.addSection(T(headingFirst), w.describeSteps(without(opening, isSpecialCase)))
+	runbook.addSection(T(headingFirst), w.describeSteps(richtext.Without(opening, isSpecialCase)))
 
 	for _, branch := range w.branches {
 		heading := w.findLetter(branch.ID) + ". If " + w.client.word(StepDef{If: branch.If}.Branch())
@@ -53,7 +54,7 @@ func (w *branchWriter) write(runbook *Runbook) {
 	}
 
 	if !w.short {
-		runbook.addSection(T(headingExceptions), w.describeSteps(without(opening, isMainStep)))
+		runbook.addSection(T(headingExceptions), w.describeSteps(richtext.Without(opening, isMainStep)))
 	}
 
 	runbook.numberSteps()
@@ -74,7 +75,7 @@ func (w *branchWriter) addFrame(runbook *Runbook, commonDont Rich) {
 	runbook.Impact = nil
 
 	if check := w.book.findCommonCheck(); check.Shows != "" {
-		outcome := readProse(check.Shows + " Give it " + seconds(check.Wait.Seconds()) + ".")
+		outcome := readProse(check.Shows + " Give it " + richtext.Seconds(check.Wait.Seconds()) + ".")
 		runbook.addParagraphs(headingVerify, outcome)
 	}
 }
@@ -168,11 +169,11 @@ func (w *branchWriter) describeBranch(branch BranchDef) []RunbookItem {
 	case isSpecialCase(lastStep) && len(steps) > 1: // most readers skip that step
 		items = append(items, RunbookItem{Text: onward})
 	case asks == nil:
-		last.Text = joinSentences(last.Text, onward)
+		last.Text = richtext.JoinSentences(last.Text, onward)
 	case asks.IfYes != "" && asks.IfNo != "":
-		last.Question = joinSentences(last.Question, T("Can't tell: "+following+"."))
+		last.Question = richtext.JoinSentences(last.Question, T("Can't tell: "+following+"."))
 	default:
-		last.Question = joinSentences(last.Question, T("Otherwise: "+following+"."))
+		last.Question = richtext.JoinSentences(last.Question, T("Otherwise: "+following+"."))
 	}
 
 	return items
@@ -210,7 +211,7 @@ func (w *branchWriter) describeSteps(steps []StepDef) []RunbookItem {
 
 		item := w.describeStep(def)
 		if def.Asks != nil {
-			item.Question = joinSentences(item.Question, w.describeExits(steps, i))
+			item.Question = richtext.JoinSentences(item.Question, w.describeExits(steps, i))
 		}
 		if def.Avoid != nil {
 			warned = append(warned, def.Avoid.Text)

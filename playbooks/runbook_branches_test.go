@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 func TestTheShortRunbookSaysWhereEachAnswerLeads(t *testing.T) {
@@ -65,7 +66,7 @@ func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 			def, _ := book.newExampleClient("").wordStep(st)
 			title, _ := def.InGeneral()
 
-			for _, part := range []Rich{title, firstSentence(def.AvoidInGeneral())} {
+			for _, part := range []Rich{title, richtext.FirstSentence(def.AvoidInGeneral())} {
 				if !strings.Contains(text, strings.ToLower(part.String())) {
 					t.Errorf("%s lacks %q of %s", class, part, def.ID)
 				}

@@ -146,7 +146,7 @@ func (c exampleClient) word(text string) string {
 	// In a sentence, a made-up number would read as a measurement.
 	words := maps.Clone(c.facts)
 	maps.DeleteFunc(words, func(name string, fact value) bool {
-		return c.book.Runbook.Example[name] != "" && !fact.unit.isText()
+		return c.book.Runbook.Example[name] != "" && !fact.Unit.IsText()
 	})
 
 	return c.putValues(text, Plain, words)
@@ -165,7 +165,7 @@ func (c exampleClient) putValues(text string, style Style, facts values) string 
 			return placeholder
 		}
 
-		return strings.ReplaceAll(example.span(style, false).Text, "{", "{{")
+		return strings.ReplaceAll(example.Span(style, false).Text, "{", "{{")
 	})
 }
 

@@ -15,7 +15,7 @@ func (b *playbook) exampleFacts() values {
 		exampleUnit := b.findExampleUnit(name)
 
 		amount, err := strconv.ParseFloat(text, 64)
-		if err != nil || unit(exampleUnit).isText() {
+		if err != nil || unit(exampleUnit).IsText() {
 			facts[name] = literal(text)
 			continue
 		}

@@ -2,6 +2,9 @@ package playbooks
 
 import (
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // The states of a step. The card calls its own step "Next" too.
@@ -27,23 +30,23 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 	var verify Rich
 	for _, st := range v.Steps {
 		item := describeFilledStep(st, facts)
-		item.Question = describeQuestion(st, v.Situation)
-		item.Outcomes = s.listOutcomes(st, v, done).lines
+		item.Question = wording.DescribeQuestion(st, v.Situation)
+		item.Outcomes = s.listOutcomes(st, v, done).Lines
 
 		if st.IsDone(done) {
 			item.State = stateDone
-		} else if v.Step != nil && v.Step.ID == st.ID && len(buildCard(v).Next) > 0 {
+		} else if v.Step != nil && v.Step.ID == st.ID && len(wording.BuildCard(v).Next) > 0 {
 			item.State = stateNext
 			verify = st.View.Verify
 		}
 
-		r.addStep(st.branch, item)
+		r.addStep(richtext.TraitsOf(&st).Branch, item)
 	}
 
 	r.addParagraphs(headingVerify, verify)
-	r.addParagraphs(headingPrevent, readParagraphs(b.Runbook.Prevent)...)
+	r.addParagraphs(wording.HeadingPrevent, readParagraphs(b.Runbook.Prevent)...)
 	if facts.mayBeSpring() {
-		r.addParagraphs(headingSpring, readParagraphs(b.Runbook.Spring)...)
+		r.addParagraphs(wording.HeadingSpring, readParagraphs(b.Runbook.Spring)...)
 	}
 
 	r.Note = Rich{{Text: "These are the steps that fit this incident. "}, {Text: "/kafka-diagnose playbook " + string(b.Class), Style: Code}, {Text: " has all."}}
@@ -51,15 +54,15 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 }
 
 func describeFilledStep(st Step, facts values) RunbookItem {
-	item := RunbookItem{ID: st.ID, Number: st.View.Number, Title: st.View.cloneTitle(), Touches: describeTouches(st.Safety), Text: st.View.Text, Command: st.View.Command}
+	item := RunbookItem{ID: st.ID, Number: st.View.Number, Title: richtext.CloneTitle(st.View), Touches: describeTouches(st.Safety), Text: st.View.Text, Command: st.View.Command}
 	item.Diff = st.View.Diff
 
 	if len(st.View.Avoid) > 0 {
-		item.Avoid = describeDont(st)
+		item.Avoid = wording.DescribeDont(st)
 	}
 
 	if facts.mayBeSpring() && !facts.isSpring() { // a known one has it in the text
-		item.Text = joinSentences(item.Text, facts.describeSpringProperty(st.View.Command))
+		item.Text = richtext.JoinSentences(item.Text, facts.describeSpringProperty(st.View.Command))
 	}
 	if slices.ContainsFunc(item.Title, func(s Span) bool { return s.Style == Code && s.Text == item.Command }) {
 		item.Command = ""

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // Summarise says in a few lines how to tell a cause from others with the same error, and its main fix. ok is false
@@ -15,7 +16,7 @@ func (s *Set) Summarise(c diagnose.Class, library diagnose.Library) (summary Det
 	}
 
 	client := book.newExampleClient(library)
-	summary.Title = headline(c) + " (" + string(c) + ")"
+	summary.Title = wording.NameClass(c) + " (" + string(c) + ")"
 
 	if mismatch := client.describeMismatch(); len(mismatch) > 0 {
 		summary.Lines = []Rich{mismatch}

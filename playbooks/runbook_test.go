@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // findItem returns a step of a runbook, and its section.
@@ -84,7 +85,7 @@ func TestBuiltInRunbooksLeaveNoSentenceOut(t *testing.T) {
 func TestMainCausesSayHowToPreventThem(t *testing.T) {
 	for _, class := range []diagnose.Class{diagnose.RestartBurst, diagnose.CacheThrash, diagnose.SessionTimeout, diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.JoinSyncRace} {
 		r, _ := defaultSet(t).Runbook(class)
-		if text := show(r.Message(at)); !strings.Contains(text, headingPrevent) || !strings.Contains(text, "`spring.kafka.") {
+		if text := show(r.Message(at)); !strings.Contains(text, wording.HeadingPrevent) || !strings.Contains(text, "`spring.kafka.") {
 			t.Errorf("%s:\n%s", class, text)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // noteOthersInScope makes a step about one of several partitions or consumers say so. A setting
@@ -13,23 +14,23 @@ import (
 func (st step) noteOthersInScope(x *Step, scope diagnose.Scope, v values) {
 	var note Rich
 	members := len(scope.Members)
-	if consumers := int(v["lost_consumers"].number); consumers > 0 { // one that was lost again has several member ids
+	if consumers := int(v["lost_consumers"].Number); consumers > 0 { // one that was lost again has several member ids
 		members = min(members, consumers)
 	}
 
 	switch partitions := len(scope.Partitions); {
 	case partitions > 1 && x.View.Command != "" && slices.Contains(st.command.names(), "number"):
-		note = T("This is for " + v["partition"].text + " only, one of " + say.Count(max(partitions, int(v["partitions"].number))) + " affected partitions.")
-		x.View.Note = joinSentences(x.View.Note, note)
+		note = T("This is for " + v["partition"].Text + " only, one of " + say.Count(max(partitions, int(v["partitions"].Number))) + " affected partitions.")
+		x.View.Note = richtext.JoinSentences(x.View.Note, note)
 	case members > 1 && (st.safety == Look || st.safety == Restart) && slices.ContainsFunc(st.title.names(), namesConsumer):
 		note = T("It is one of " + say.Count(members) + " affected consumers.")
-		if others := strings.TrimSpace(v["same_for_others"].text); others != "" && slices.Contains(st.title.names(), "who") {
-			x.View.Note = joinSentences(x.View.Note, T(others))
+		if others := strings.TrimSpace(v["same_for_others"].Text); others != "" && slices.Contains(st.title.names(), "who") {
+			x.View.Note = richtext.JoinSentences(x.View.Note, T(others))
 		}
 	}
 
-	x.View.Text = joinSentences(x.View.Text, note)
-	x.Text = x.View.Text.withAddresses()
+	x.View.Text = richtext.JoinSentences(x.View.Text, note)
+	x.Text = richtext.WithAddresses(x.View.Text)
 }
 
 func namesConsumer(fact string) bool {

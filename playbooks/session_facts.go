@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // The typed facts about a member whose session ran out.
@@ -141,11 +142,11 @@ func roundUpToTen(n float64) float64 { return math.Ceil(n/10) * 10 }
 
 // findProcessFate lets an end outrank a sign of life: a JVM that runs out of memory often pauses before it dies.
 func findProcessFate(facts values) string {
-	inLog := facts["process_log"].text
-	isSameProcess := facts["same_process"].text
+	inLog := facts["process_log"].Text
+	isSameProcess := facts["same_process"].Text
 
 	switch {
-	case inLog == "ended", inLog == "restarted", isSameProcess == "no", facts["reason"].text == "crash":
+	case inLog == "ended", inLog == "restarted", isSameProcess == "no", facts["reason"].Text == "crash":
 		return fateEnded
 	case inLog == "lived", isSameProcess == "yes", facts.has("session_timeout_logged"), facts.has("process_in_log"):
 		return fateLived
@@ -155,7 +156,7 @@ func findProcessFate(facts values) string {
 }
 
 func findSilenceCause(facts values) string {
-	switch facts["reason"].text {
+	switch facts["reason"].Text {
 	case "froze", "gc", "throttled":
 		return silencePaused
 	case "blocked":
@@ -165,14 +166,14 @@ func findSilenceCause(facts values) string {
 	}
 
 	profile := clientlib.Lookup(libraryOf(facts))
-	keptPolling := facts.has("metrics_cover_drop") && facts["stall_seconds"].number < findShortestEvictingPause(facts)
+	keptPolling := facts.has("metrics_cover_drop") && facts["stall_seconds"].Number < findShortestEvictingPause(facts)
 
 	switch {
-	case facts["process_fate"].text == fateEnded && !facts.has("session_timeout_logged"):
+	case facts["process_fate"].Text == fateEnded && !facts.has("session_timeout_logged"):
 		return silenceRestarted
 	case profile.IsKnown() && profile.HandlerCanBlockHeartbeats():
 		return silenceHandler
-	case keptPolling, facts["process_in_log"].text == "ran":
+	case keptPolling, facts["process_in_log"].Text == "ran":
 		return silenceNetwork
 	default:
 		return silencePaused
@@ -181,31 +182,31 @@ func findSilenceCause(facts values) string {
 
 func findPresentSession(facts values) float64 {
 	if facts.kip848() { // its client logs a session timeout that it doesn't use
-		return facts["session_timeout_seconds"].number
+		return facts["session_timeout_seconds"].Number
 	}
 
-	return cmp.Or(facts["session_timeout_seconds"].number, facts["logged_session_seconds"].number)
+	return cmp.Or(facts["session_timeout_seconds"].Number, facts["logged_session_seconds"].Number)
 }
 
 func findShortestEvictingPause(facts values) float64 {
-	return sizing.PauseNeeded(findPresentSession(facts), facts["heartbeat_interval_seconds"].number)
+	return sizing.PauseNeeded(findPresentSession(facts), facts["heartbeat_interval_seconds"].Number)
 }
 
 // measureSilence returns the longest time without a heartbeat, or zero if no silence was seen to end. The client's own
 // metrics come first, since the time until its return may include a restart.
 func measureSilence(facts values) float64 {
 	session := findPresentSession(facts)
-	stall := facts["stall_seconds"].number
+	stall := facts["stall_seconds"].Number
 
 	switch {
 	case session > 0 && stall > 0 && stall >= findShortestEvictingPause(facts):
 		return max(session, stall)
 	case facts.has("longest_silence_seconds"):
-		return max(session, facts["longest_silence_seconds"].number)
-	case facts["log_gap_seconds"].number > session:
-		return facts["log_gap_seconds"].number
+		return max(session, facts["longest_silence_seconds"].Number)
+	case facts["log_gap_seconds"].Number > session:
+		return facts["log_gap_seconds"].Number
 	case facts.has("return_seconds"):
-		return cmp.Or(session, defaultSession) + facts["return_seconds"].number
+		return cmp.Or(session, defaultSession) + facts["return_seconds"].Number
 	default:
 		return 0
 	}
@@ -222,7 +223,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 	}
 
 	shortest := defaultSession
-	longest := min(longestSession, cmp.Or(facts["session_max_seconds"].number, longestSession))
+	longest := min(longestSession, cmp.Or(facts["session_max_seconds"].Number, longestSession))
 
 	isInJoin := class == diagnose.JoinSyncRace || class == diagnose.SickLeader
 	if isInJoin {
@@ -231,7 +232,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 
 	// The rebalance timeout ends the wait for a SyncGroup too.
 	if isInJoin || isBoundByPollLimit(facts) {
-		longest = min(longest, cmp.Or(facts["rebalance_timeout_seconds"].number, longest))
+		longest = min(longest, cmp.Or(facts["rebalance_timeout_seconds"].Number, longest))
 	}
 
 	silence := measureSilence(facts)
@@ -245,7 +246,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 	}
 
 	// Kafka's default is worth having anyway, and a static member will restart again.
-	isStopgap := needed > defaultSession && facts["process_fate"].text != fateEnded
+	isStopgap := needed > defaultSession && facts["process_fate"].Text != fateEnded
 	if isStopgap && facts.has(recoveredFact) {
 		return 0
 	}
@@ -262,10 +263,10 @@ func mayRefuseGuess(facts values) bool {
 
 // wouldOnlyDelayFailover reports whether the process ended, other than in a static member's orderly restart.
 func wouldOnlyDelayFailover(facts values) bool {
-	podFailed := facts.has("end_reason") && facts["end_reason"].text != "Completed"
-	hasCrashed := podFailed || facts["process_log"].text == "ended" || facts["reason"].text == "crash"
+	podFailed := facts.has("end_reason") && facts["end_reason"].Text != "Completed"
+	hasCrashed := podFailed || facts["process_log"].Text == "ended" || facts["reason"].Text == "crash"
 
-	return facts["process_fate"].text == fateEnded && (hasCrashed || !facts.has("instance_id"))
+	return facts["process_fate"].Text == fateEnded && (hasCrashed || !facts.has("instance_id"))
 }
 
 // isBoundByPollLimit reports whether the client leaves after a pause beyond its poll limit, and the step can't raise
@@ -287,6 +288,6 @@ func explainSession(facts values) string {
 	case !facts.has("session_now_ms"):
 		return firstTry
 	default:
-		return "It was silent for " + seconds(math.Round(measureSilence(facts))) + "."
+		return "It was silent for " + richtext.Seconds(math.Round(measureSilence(facts))) + "."
 	}
 }

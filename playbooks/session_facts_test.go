@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 const restartQuestion = "ask-about-a-restart"
@@ -234,7 +235,7 @@ func TestTheCooperativeAssignorFitsTheLibrary(t *testing.T) {
 			diagnose.LibraryJava:       {"CooperativeStickyAssignor", "remove that in a second"},
 			diagnose.LibrarySarama:     {"NewBalanceStrategyCooperativeSticky()", "remove that in a second"},
 		} {
-			card, _ := describeStep(requireStep(t, withLibrary(d, library), id).View)
+			card, _ := wording.DescribeStep(requireStep(t, withLibrary(d, library), id).View)
 
 			for _, want := range wanted {
 				if !strings.Contains(card.String(), want) {

@@ -150,13 +150,6 @@ func (s *Set) List() []Playbook {
 	return out
 }
 
-func headline(c diagnose.Class) string {
-	if e, ok := diagnose.Lookup(c); ok {
-		return e.Headline
-	}
-	return string(c)
-}
-
 // nearClass names the class that a mistyped one was probably meant to be.
 func nearClass(c diagnose.Class) string {
 	var names []string

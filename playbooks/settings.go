@@ -6,16 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
-
-// otherSettings are those that a playbook may name beside the keys in [kafkakeys].
-var otherSettings = []string{
-	"share.record.lock.duration.ms", "share.delivery.count.limit", "errors.deadletterqueue.topic.name",
-	"errors.deadletterqueue.group.enable", "errors.tolerance", "producer.override.max.request.size",
-	"follower.replication.throttled.rate", "max.message.bytes", "flush.messages", "message.timestamp.type", "allow.everyone.if.no.acl.found", "retention.bytes",
-	"retention.ms", "print.key", "print.value", "kafka.request.logger", "consumer.session.timeout.ms",
-	"consumer.heartbeat.interval.ms", "consumer_byte_rate",
-}
 
 // inventedSetting is what a widely read article calls the eviction age. It is a
 // constant of 120 s inside the broker (KIP-227 lists it under constants; class
@@ -48,30 +40,6 @@ func settingNames(s string) []string {
 	return out
 }
 
-// kafkaTerm is a word that may be an error code, or a setting with or without a value.
-var kafkaTerm = regexp.MustCompile("^(\\(?)`?(([A-Z]+(?:_[A-Z]+)+|__consumer_offsets)|([a-z]+(?:[._][a-z]+)+)(?:=[\\w-]+)?)`?([).,:;]* ?)$")
-
-// markTerms sets the error codes and settings in a rule's sentence as code. Nothing else in
-// it is markup, since it holds names from outside.
-func markTerms(sentence string) Rich {
-	var r Rich
-	for word := range strings.SplitAfterSeq(sentence, " ") {
-		m := kafkaTerm.FindStringSubmatch(word)
-		if m == nil || (m[3] == "" && !knownSetting(m[4])) {
-			r = r.with(Span{Text: word})
-			continue
-		}
-
-		r = r.with(Span{Text: m[1]}).with(Span{Text: m[2], Style: Code}).with(Span{Text: m[5]})
-	}
-
-	return slices.DeleteFunc(r, func(s Span) bool { return s.Text == "" })
-}
-
-func knownSetting(name string) bool {
-	return kafkakeys.Has(name) || slices.Contains(otherSettings, name)
-}
-
 // Settings returns the settings that a playbook is about: those that its meaning names, and those that its
 // steps have people read or change.
 func (p Playbook) Settings() []string {
@@ -85,7 +53,7 @@ func (p Playbook) Settings() []string {
 
 	var names []string
 	for _, name := range settingWord.FindAllString(strings.Join(texts, " "), -1) {
-		if knownSetting(name) && !slices.Contains(names, name) {
+		if richtext.IsKnownSetting(name) && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -55,17 +55,6 @@ var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 	return steps
 })
 
-// isReaderStep reports whether an id is that of the first step for some kind of reader.
-func isReaderStep(id string) bool {
-	for _, st := range loadInsertedSteps().byReader {
-		if st.def.ID == id {
-			return true
-		}
-	}
-
-	return false
-}
-
 // insert replaces placeholders with phrases, which unlike a fact can have styles of their own.
 func (t template) insert(phrases map[string]Rich) (result template) {
 	for _, part := range t {

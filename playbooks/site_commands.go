@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // configurableRemedies are those that only the user's platform can carry out. A remedy that can lose records keeps its
@@ -47,7 +48,7 @@ func parseSiteCommand(remedyName, command string) (template, error) {
 		return nil, fmt.Errorf("takes no command; these remedies do: %s", strings.Join(configurableRemedies, ", "))
 	case len(command) > maxCommand:
 		return nil, fmt.Errorf("is longer than %d characters: call a script instead", maxCommand)
-	case changingCommand.MatchString(command):
+	case richtext.ChangingCommand.MatchString(command):
 		return nil, errors.New("changes Kafka itself, which needs evidence: make it a step of a playbook")
 	}
 
@@ -83,13 +84,13 @@ func (s *Set) findSiteCommand(does []remedy.Remedy) (template, remedy.Action) {
 
 // addSiteCommand gives a step the configured command of its remedy. A missing fact costs the command, and not the step.
 func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situation Situation) {
-	configured, action := s.findSiteCommand(filled.does)
-	if configured == nil || filled.hasOwnCommand {
+	configured, action := s.findSiteCommand(richtext.TraitsOf(filled).Does)
+	if configured == nil || richtext.TraitsOf(filled).HasOwnCommand {
 		return
 	}
 
-	facts := situation.collectFacts(diagnosis)
-	if client, isKnown := facts["client"]; isKnown && facts["client_id"].text == "" {
+	facts := collectFacts(situation, diagnosis)
+	if client, isKnown := facts["client"]; isKnown && facts["client_id"].Text == "" {
 		facts["client_id"] = client // the rules about stalls call it so
 	}
 
@@ -101,7 +102,7 @@ func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situati
 	switch {
 	case err != nil:
 	case withheld != "":
-		filled.appendNote(T(withheld))
+		appendNote(filled, T(withheld))
 	case !comesLater:
 		filled.View.Command = command
 	case !strings.ContainsAny(command, "'\n"): // a sentence is wrapped, which would change what is quoted
@@ -110,14 +111,14 @@ func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situati
 			verb = "roll back"
 		}
 
-		filled.appendNote(Rich{{Text: "To " + verb + ", run "}, {Text: command, Style: Code}, {Text: "."}})
+		appendNote(filled, Rich{{Text: "To " + verb + ", run "}, {Text: command, Style: Code}, {Text: "."}})
 	}
 }
 
-func (s *Step) appendNote(note Rich) {
-	s.View.Note = joinSentences(s.View.Note, note)
-	s.View.Text = joinSentences(s.View.Text, note)
-	s.Text = s.View.Text.withAddresses()
+func appendNote(s *Step, note Rich) {
+	s.View.Note = richtext.JoinSentences(s.View.Note, note)
+	s.View.Text = richtext.JoinSentences(s.View.Text, note)
+	s.Text = richtext.WithAddresses(s.View.Text)
 }
 
 // findForRunbook returns a playbook in which the steps that restart have the configured commands.

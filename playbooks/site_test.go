@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 func restartingWith(command string) map[string]string {
@@ -67,7 +68,7 @@ func TestOneCommandServesEveryRestartAndCostsNoStep(t *testing.T) {
 		}
 
 		for _, step := range byCluster.Steps(diagnosis) {
-			restarts := slices.Contains(step.does, remedy.Remedy{Action: remedy.RestartConsumer})
+			restarts := slices.Contains(richtext.TraitsOf(&step).Does, remedy.Remedy{Action: remedy.RestartConsumer})
 			if restarts != strings.Contains(step.View.Command+step.Text, "shopctl restart") {
 				t.Errorf("%s: %s has the command %q", name, step.ID, step.View.Command)
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // listSpringProperties returns Spring Boot's names for the settings that steps give a value. The forms with
@@ -30,7 +31,7 @@ func (st step) fitToSpring(facts values) step {
 		return st
 	}
 
-	words := wording{terms: facts.listSpringProperties(), always: true}
+	words := libraryWording{terms: facts.listSpringProperties(), always: true}
 	isCommandFromDiff := st.command.skeleton() == st.diff.joinAddedSettings().skeleton()
 
 	st.diff = st.diff.said(words)
@@ -41,7 +42,7 @@ func (st step) fitToSpring(facts values) step {
 	return st
 }
 
-func (v values) isSpring() bool { return v["framework"].text == "spring" }
+func (v values) isSpring() bool { return v["framework"].Text == "spring" }
 
 // mayBeSpring holds for any Java client with a poll loop of its own: to a broker, Spring's consumer is Java's.
 func (v values) mayBeSpring() bool {
@@ -59,7 +60,7 @@ func (v values) describeSpringProperty(command string) Rich {
 	before := "With Spring Boot: "
 
 	for line := range strings.SplitSeq(command, "\n") {
-		m := assignment.FindStringSubmatch(line)
+		m := richtext.Assignment.FindStringSubmatch(line)
 		if m == nil || properties[m[1]] == "" {
 			return nil
 		}
@@ -72,17 +73,9 @@ func (v values) describeSpringProperty(command string) Rich {
 }
 
 // noteSpringProperty adds the property to a step for a client that is known to be Spring, so that the card has it.
-func (s *Step) noteSpringProperty(v values) {
+func noteSpringProperty(s *Step, v values) {
 	if property := v.describeSpringProperty(s.View.Command); v.isSpring() && len(property) > 0 {
-		s.View.Note, s.View.Text = joinSentences(s.View.Note, property), joinSentences(s.View.Text, property)
-		s.Text = s.View.Text.withAddresses()
+		s.View.Note, s.View.Text = richtext.JoinSentences(s.View.Note, property), richtext.JoinSentences(s.View.Text, property)
+		s.Text = richtext.WithAddresses(s.View.Text)
 	}
-}
-
-// springDetail is what an answer tells a client that is known to be Spring, unless its step has the property.
-func springDetail(v View) (out details) {
-	if v.Step != nil && v.Step.View.Diff == "" && !assignment.MatchString(v.Step.View.Command) {
-		out.addList(headingSpring, readParagraphs(v.spring))
-	}
-	return out
 }

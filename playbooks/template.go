@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // template is text with its markup and placeholders taken apart. Values are
@@ -147,7 +148,7 @@ func (t template) fill(v values) (Rich, error) {
 		}
 
 		if s.name == "" {
-			r = r.with(Span{Text: afterCount(s.text, one), Style: s.style})
+			r = richtext.AppendSpan(r, Span{Text: afterCount(s.text, one), Style: s.style})
 			one = false
 			continue
 		}
@@ -157,18 +158,18 @@ func (t template) fill(v values) (Rich, error) {
 			return nil, fmt.Errorf("the fact %s is missing", s.name)
 		}
 
-		span := x.span(s.style, s.exact)
-		if x.unit == unit(diagnose.UnitText) && t.inCommand(i) && !survivesProse(x.original) {
+		span := x.Span(s.style, s.exact)
+		if x.Unit == unit(diagnose.UnitText) && t.inCommand(i) && !survivesProse(x.Original) {
 			span.Text = strings.ToUpper(s.name)
 		}
 
-		one = x.unit == unit(diagnose.UnitCount) && span.Text == "1"
+		one = x.Unit == unit(diagnose.UnitCount) && span.Text == "1"
 		if n := len(r) - 1; one && n >= 0 && allOf.MatchString(r[n].Text) {
 			r[n].Text = allOf.ReplaceAllStringFunc(r[n].Text, func(all string) string { return singular[all] })
 			continue
 		}
 
-		r = r.with(span)
+		r = richtext.AppendSpan(r, span)
 	}
 
 	return r, nil
@@ -190,14 +191,4 @@ func afterCount(text string, one bool) string {
 		return text
 	}
 	return " " + m[1] + singular[m[2]] + text[len(m[0]):]
-}
-
-// with appends a span, and joins it to the last one of the same style: two code
-// spans side by side are not one on every screen.
-func (r Rich) with(s Span) Rich {
-	if n := len(r) - 1; n >= 0 && r[n].Style == s.Style && r[n].URL+s.URL == "" && r[n].Time.IsZero() && s.Time.IsZero() {
-		r[n].Text += s.Text
-		return r
-	}
-	return append(r, s)
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // paraphrases are what nobody searches for, by the term to use instead.
@@ -36,7 +38,7 @@ func TestCardsUseKafkasTerms(t *testing.T) {
 	for name, d := range corpus(t) {
 		if f := d.Primary(); f.Headline != "" {
 			add(name, f.Headline+". "+f.Summary)
-			for _, c := range first(maxReasons, f.Citations) {
+			for _, c := range richtext.First(wording.MaxReasons, f.Citations) {
 				if f.Basis != diagnose.BasisLogs { // those quote other people's words
 					add(name, c.Value)
 				}
@@ -58,18 +60,6 @@ func TestEveryDontHasItsReason(t *testing.T) {
 	for name, d := range corpus(t) {
 		if dont := Root(set.Fill(View{Diagnosis: &d}, nil)).Avoid.String(); dont != "" && !strings.Contains(dont, ": ") {
 			t.Errorf("%s: %s", name, dont)
-		}
-	}
-}
-
-func TestMarkTerms(t *testing.T) {
-	for sentence, want := range map[string]string{
-		"It got UNKNOWN_MEMBER_ID.":                             "It got `UNKNOWN_MEMBER_ID`.",
-		"Too few (min.insync.replicas), and `group.max.size=2`": "Too few (`min.insync.replicas`), and `group.max.size=2`",
-		"orders.eu on kafka.example.org":                        "orders.eu on kafka.example.org",
-	} {
-		if got := marked(markTerms(sentence)); got != want {
-			t.Errorf("%q, want %q", got, want)
 		}
 	}
 }
@@ -102,11 +92,5 @@ func TestFirstStepFitsTheConsumer(t *testing.T) {
 		if s, ok := defaultSet(t).Next(d, nil); !ok || !strings.Contains(s.Title+s.View.Note.String(), want) {
 			t.Errorf("%+v, want %q", s, want)
 		}
-	}
-}
-
-func TestQuotaKeyIsSetAsCode(t *testing.T) {
-	if r := markTerms("`consumer_byte_rate` limits my_app"); len(r) != 2 || r[0].Text != "consumer_byte_rate" || r[0].Style != Code {
-		t.Errorf("%+v", r)
 	}
 }

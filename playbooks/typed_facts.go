@@ -64,7 +64,7 @@ func (f typedFact) spec() diagnose.FactSpec {
 func (v values) describeCalculations(command template) Rich {
 	var line Rich
 	for _, name := range command.names() {
-		if calculation := v[name].calculation; calculation != "" {
+		if calculation := v[name].Calculation; calculation != "" {
 			line = slices.Concat(line, arithmeticSeparator(line, T(calculation)), T(calculation))
 		}
 	}

@@ -4,36 +4,21 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
-	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
-// unit adds questions to diagnose.Unit.
-type unit diagnose.Unit
-
-func (u unit) isText() bool {
-	return u == unit(diagnose.UnitText) || u == unit(diagnose.UnitTime) || u == unit(diagnose.UnitLink)
-}
-
-// value is one fact ready to be shown or computed with.
-type value struct {
-	unit   unit
-	number float64
-	// exact is the number before rounding; equal to number for facts.
-	exact float64
-	// text is cleaned for display; commands need the original.
-	text, original string
-	// calculation is the arithmetic behind a typed fact, if it has any.
-	calculation string
-}
+type (
+	unit  = richtext.Unit
+	value = richtext.Value
+)
 
 // values are the facts of one finding by name.
 type values map[string]value
@@ -79,7 +64,7 @@ func factsOf(d diagnose.Diagnosis) values {
 	v := values{}
 	text := func(name, s string) {
 		if s != "" {
-			v[name] = value{unit: unit(diagnose.UnitText), text: Clean(s, maxLine), original: s}
+			v[name] = value{Unit: unit(diagnose.UnitText), Text: Clean(s, richtext.MaxLine), Original: s}
 		}
 	}
 
@@ -103,11 +88,11 @@ func factsOf(d diagnose.Diagnosis) values {
 	}
 
 	for _, x := range f.Facts {
-		most := maxLine
+		most := richtext.MaxLine
 		if x.Unit == diagnose.UnitLink {
-			most = maxLink // a shortened address leads nowhere
+			most = richtext.MaxLink // a shortened address leads nowhere
 		}
-		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
+		v[x.Name] = value{Unit: unit(x.Unit), Number: x.Number, Exact: x.Number, Text: Clean(x.Text, most), Original: x.Text}
 	}
 
 	v.addReader(findReader(f))
@@ -123,26 +108,26 @@ func (v values) has(name string) bool {
 	return isKnown
 }
 
-func literal(s string) value { return value{unit: unit(diagnose.UnitText), text: s, original: s} }
+func literal(s string) value { return value{Unit: unit(diagnose.UnitText), Text: s, Original: s} }
 
 // condition is the unit of what holds or not; texts don't show it.
 const condition unit = "condition"
 
 func truth(holds bool) value {
 	if holds {
-		return value{unit: condition, number: 1}
+		return value{Unit: condition, Number: 1}
 	}
-	return value{unit: condition}
+	return value{Unit: condition}
 }
 
 func number(u diagnose.Unit, n float64) value {
-	return value{unit: unit(u), number: n, exact: n}
+	return value{Unit: unit(u), Number: n, Exact: n}
 }
 
 func alternatives(f diagnose.Finding) string {
 	var names []string
 	for _, a := range f.Alternatives {
-		names = append(names, headline(a.Class))
+		names = append(names, wording.NameClass(a.Class))
 	}
 	return strings.Join(names, ", ")
 }
@@ -162,163 +147,20 @@ func (v values) env() map[string]any {
 
 	for name, x := range v {
 		switch {
-		case x.unit == condition:
-			env[name] = x.number == 1
-		case x.unit.isText():
-			env[name] = x.text
+		case x.Unit == condition:
+			env[name] = x.Number == 1
+		case x.Unit.IsText():
+			env[name] = x.Text
 		default:
-			env[name] = x.number
+			env[name] = x.Number
 		}
 	}
 
 	return env
 }
 
-// span shows a value: plain digits inside code, for reading elsewhere.
-func (x value) span(style Style, exact bool) Span {
-	s := Span{Style: style, Text: x.human(exact)}
-	if style == Code {
-		s.Text = x.raw()
-	}
-
-	if x.unit == unit(diagnose.UnitTime) {
-		if t, err := time.Parse(time.RFC3339Nano, x.text); err == nil {
-			s.Time, s.Text = t, clock(t)
-		}
-	}
-
-	if x.unit == unit(diagnose.UnitLink) {
-		s.Text = linkText(x.text)
-		s.URL = x.text
-	}
-
-	return s
-}
-
-// linkText says where a link leads: its host and path, without what a graph's
-// address carries besides.
-func linkText(address string) string {
-	u, err := url.Parse(address)
-	if err != nil {
-		return "(an address that can't be read)"
-	}
-	return Clean(u.Host+u.Path, maxName)
-}
-
-// raw writes a number as one types it into a configuration.
-func (x value) raw() string {
-	if x.unit.isText() {
-		return x.text
-	}
-	return strconv.FormatFloat(x.number, 'f', -1, 64)
-}
-
-func (x value) human(exact bool) string {
-	n := x.number
-	if exact {
-		n = x.exact
-	}
-
-	switch diagnose.Unit(x.unit) {
-	case diagnose.UnitText, diagnose.UnitTime, diagnose.UnitLink:
-		return x.text
-	case diagnose.UnitSeconds:
-		return seconds(n)
-	case diagnose.UnitMillis:
-		return seconds(n / 1000)
-	case diagnose.UnitBytes:
-		return say.Bytes(n)
-	case diagnose.UnitPercent:
-		return digits(n) + " %"
-	default:
-		return digits(n)
-	}
-}
-
-// digits writes a number for reading: 1,310, 42.5, 0.64.
-func digits(n float64) string {
-	if math.IsNaN(n) || math.IsInf(n, 0) {
-		return "unknown"
-	}
-
-	places := 2
-	switch a := math.Abs(n); {
-	case a >= 100:
-		places = 0
-	case a >= 10:
-		places = 1
-	}
-
-	s := strconv.FormatFloat(n, 'f', places, 64)
-	if strings.Contains(s, ".") {
-		s = strings.TrimRight(strings.TrimRight(s, "0"), ".")
-	}
-
-	return grouped(s)
-}
-
-// Count writes "1 group" or "1,310 groups".
-func Count(n int, noun string) string {
-	return say.Plural(n, noun, noun+"s")
-}
-
-// grouped puts a comma between thousands.
-func grouped(s string) string {
-	whole, frac, dot := strings.Cut(s, ".")
-	sign := ""
-	if strings.HasPrefix(whole, "-") {
-		sign = "-"
-		whole = whole[1:]
-	}
-
-	for i := len(whole) - 3; i > 0; i -= 3 {
-		whole = whole[:i] + "," + whole[i:]
-	}
-
-	if dot {
-		return sign + whole + "." + frac
-	}
-
-	return sign + whole
-}
-
 // Seconds writes a duration the way one says it: 640 ms, 8.1 s, 2 min 10 s, 3 h 5 min.
-func Seconds(n float64) string { return seconds(n) }
-
-func seconds(n float64) string {
-	switch {
-	case math.IsNaN(n) || math.IsInf(n, 0):
-		return "unknown"
-	case n < 0:
-		return "-" + seconds(-n)
-	case n == 0:
-		return "0 s"
-	case n < 1:
-		return digits(n*1000) + " ms"
-	case n < 59.95:
-		return strconv.FormatFloat(math.Round(n*10)/10, 'f', -1, 64) + " s"
-	}
-
-	t := int64(math.Round(n))
-	switch {
-	case t < 3600:
-		return pair(t/60, "min", t%60, "s")
-	case t < 48*3600:
-		return pair(t/3600, "h", t%3600/60, "min")
-	default:
-		return pair(t/86400, "d", t%86400/3600, "h")
-	}
-}
-
-func pair(a int64, au string, b int64, bu string) string {
-	if b == 0 {
-		return fmt.Sprintf("%d %s", a, au)
-	}
-	return fmt.Sprintf("%d %s %d %s", a, au, b, bu)
-}
-
-// clock writes a moment for a reader whose time zone is not known.
-func clock(t time.Time) string { return t.UTC().Format("15:04:05") + " UTC" }
+func Seconds(n float64) string { return richtext.Seconds(n) }
 
 // Bytes writes an amount of memory the way one says it: 51.2 MB.
 func Bytes(n float64) string { return say.Bytes(n) }

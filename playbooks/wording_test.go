@@ -28,14 +28,6 @@ func TestCountsOfOneReadAsOne(t *testing.T) {
 	}
 }
 
-func TestUnjudgedReadersAreNotCountedAsUnhealthy(t *testing.T) {
-	for groups, want := range map[int]string{1: "I can't tell whether the only reader is healthy", 3: "I can't tell whether its 3 readers are healthy"} {
-		if got := (survey{}).describeCount(diagnose.Survey{Groups: groups, Unjudged: groups}, "reader"); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-	}
-}
-
 func TestNoCaseMiscountsOne(t *testing.T) {
 	miscounted := regexp.MustCompile(`\b[Aa]ll 1 |(^|[^f] )1 (consumer|member|reader|group|record|partition|session|task)(s| are| were| have)\b|of 1 [a-z]+s? are\b`)
 	set := defaultSet(t)
@@ -51,7 +43,7 @@ func TestAConsumerThatWasLostAgainIsCountedOnce(t *testing.T) {
 	for consumers, want := range map[float64]string{3: " Repeat for b and c.", 1: "", 2: " (one of 2 lost)"} {
 		v := values{"lost_consumers": number(diagnose.UnitCount, consumers)}
 		v.addConsumers([]diagnose.ScopeMember{{Name: "a"}, {Name: "b"}, {Name: "c"}})
-		if got := v["on_host"].text + v["same_for_others"].text; got != want {
+		if got := v["on_host"].Text + v["same_for_others"].Text; got != want {
 			t.Errorf("%v consumers: %q, want %q", consumers, got, want)
 		}
 	}
@@ -99,14 +91,6 @@ func TestNoReplyOnlyRepeatsItsCard(t *testing.T) {
 		if d.Primary().Class == diagnose.GroupWithoutMembers && len(m.Details) == 1 && m.Details[0].Title == TitleWhy && len(m.Details[0].Lines) == 1 {
 			t.Errorf("%s: the reply only says %q", name, m.Details[0].Lines[0])
 		}
-	}
-}
-
-func TestReplyUnderACommonCardSaysWhoseEvidenceItIs(t *testing.T) {
-	d := diag(diagnose.StuckPartition, diagnose.Confirmed, "group mail")
-	d.Findings[0].Citations = []diagnose.Citation{{Value: "offset 7 has stood for 5 min"}}
-	if got := Thread(View{Diagnosis: &d, Course: Course{Groups: make([]StoppedGroup, 3)}}).Subject.String(); got != "group mail, one of 3 groups" {
-		t.Errorf("got %q", got)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // Worked says whether a step has worked, by a diagnosis made after it was done: its
@@ -19,8 +21,8 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 
 	// The steps that listSteps inserts have no verify condition. A user's playbook may hold one of them itself.
 	_, followsAnswer := s.findStepAfterAnswer(id)
-	isInserted := !isInPlaybook && (followsAnswer || isPollCheckStep(id) || isReaderStep(id))
-	if isAboutChange(id) || isInserted {
+	isInserted := !isInPlaybook && (followsAnswer || isPollCheckStep(id) || wording.IsReaderStep(id))
+	if wording.IsAboutChange(id) || isInserted {
 		return isRuledOut(fresh, c), nil
 	}
 
@@ -42,7 +44,7 @@ func (b *playbook) isVerified(st step, class diagnose.Class, fresh diagnose.Diag
 	}
 
 	ofClass := fresh
-	ofClass.Findings = without(fresh.Findings, func(f diagnose.Finding) bool { return f.Class != class })
+	ofClass.Findings = richtext.Without(fresh.Findings, func(f diagnose.Finding) bool { return f.Class != class })
 
 	facts := factsOf(ofClass)
 	if len(ofClass.Findings) > 0 {

@@ -1,0 +1,4 @@
+package richtext
+
+// MarkTimes is for the external tests.
+var MarkTimes = markTimes

@@ -1,0 +1,153 @@
+package wording
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+)
+
+// The answers on whom else an incident affects.
+
+// listReached returns the groups, brokers and topics beside its own subject that the incident has reached, sorted.
+func (a answerer) listReached() []string {
+	reached := slices.Clone(a.Explained)
+	for _, group := range a.view.Course.Groups {
+		reached = append(reached, "group "+group.Name)
+	}
+	for _, touched := range a.finding.Touched {
+		reached = append(reached, touched.Subject)
+	}
+
+	if a.view.Diagnosis != nil {
+		for _, name := range a.view.Diagnosis.Blast.Groups {
+			reached = append(reached, "group "+name)
+		}
+	}
+
+	slices.Sort(reached)
+	reached = slices.Compact(reached)
+
+	return slices.DeleteFunc(reached, func(subject string) bool {
+		return subject == a.subject() || subjects.Parse(subject).Kind == subjects.Cluster
+	})
+}
+
+// isOwn reports whether the incident's answers hold for a subject: the incident is about it, or about its topic or
+// consumer.
+func (a answerer) isOwn(subject subjects.Subject) bool {
+	name := string(subject.Kind) + " " + subject.Name
+	diagnosis := a.view.Diagnosis
+
+	switch {
+	case name == a.subject(), subject.Kind == subjects.Instance:
+		return true
+	case subject.Kind == subjects.Topic && diagnosis != nil && slices.Contains(diagnosis.Blast.Topics, subject.Name):
+		return true
+	case subject.Kind == subjects.Group && isGroupSubject(a.subject()):
+		return false // what holds for one group doesn't for another, even in a common outage
+	}
+
+	return slices.Contains(a.listReached(), name)
+}
+
+// answerElse answers "who else is affected?".
+func (a answerer) answerElse() reply {
+	answer := a.describeReach()
+
+	if a.view.Diagnosis != nil {
+		groups := Clean(a.view.Diagnosis.Blast.OtherGroups, richtext.MaxLine)
+		answer.details.addLine("Its coordinator's groups, this one included:", richtext.MarkTerms(groups))
+	}
+
+	// An incident of several subjects is in Others under each.
+	var incidents []Rich
+	for _, subject := range slices.Sorted(maps.Keys(a.Others)) {
+		line := linkIncident(a.Others[subject])
+		if !containsLine(incidents, line) {
+			incidents = append(incidents, line)
+		}
+	}
+
+	return answer.andList("Other open incidents", cutLines(incidents, maxAnswered, len(incidents)))
+}
+
+// describeReach names the others that the incident has reached, or says why none is known.
+func (a answerer) describeReach() reply {
+	reached := a.listReached()
+	onlyDiagnosed := "I have only diagnosed " + a.subject() + "; /kafka-diagnose checks all groups."
+
+	switch {
+	case len(reached) > 0:
+		return replyWith("It has also reached", richtext.ListNames(reached, maxNames)+".")
+	case !a.hasDiagnosis():
+		return a.answerWithoutDiagnosis()
+	case a.finding.Family == diagnose.FamilyBasics && !isGroupSubject(a.subject()):
+		return replyWith("I don't know which clients it hits.", a.view.Impact, "/kafka-diagnose checks all groups.")
+	case len(a.Others) > 0 || a.view.Diagnosis.Blast.OtherGroups != "":
+		return replyWith("I don't know whether it hits others:", onlyDiagnosed)
+	}
+
+	return replyWith("I know of nobody else.", onlyDiagnosed)
+}
+
+func linkIncident(incident OpenIncident) Rich {
+	return Rich{{Text: marks[incident.Urgency].symbol + " "}, {Text: incident.Headline, URL: incident.URL}}
+}
+
+// answerSubject says how the group, topic or broker that the question names is doing.
+func (a answerer) answerSubject() reply {
+	name := nameSubject(a.About)
+	who := say.Upper(name)
+
+	for _, group := range a.view.Course.Groups {
+		if "group "+group.Name != name {
+			continue
+		}
+
+		if group.Well || a.isOver() {
+			return replyWith(who, "had stopped with the others, and looks healthy now.")
+		}
+		return replyWith(who, "is affected: it stopped committing at", say.Clock(group.Since)+".")
+	}
+
+	health, isMeasured := a.findHealth(name)
+	incident, hasIncident := a.Others[name]
+
+	switch {
+	case name == a.subject() || a.About.Kind == subjects.Instance:
+		return a.answerStatus()
+	case hasIncident:
+		return reply{lead: slices.Concat(T(who+" has an incident of its own: "), linkIncident(incident))}
+	case isMeasured && health.State == diagnose.Unwell && !a.isOver():
+		return replyWith(who, "wasn't healthy either at", say.Clock(a.view.Diagnosis.At)+".")
+	case slices.Contains(a.listReached(), name) || a.isOwn(a.About):
+		return replyWith(who, "is part of this incident.", a.headline())
+	case isMeasured && health.Healthy():
+		return replyWith(who, "was healthy when I measured it at", say.Clock(a.view.Diagnosis.At)+".")
+	}
+
+	unmeasured := "I don't know: I haven't measured " + Clean(a.About.Name, richtext.MaxName) +
+		", and this incident is about " + Clean(a.subject(), richtext.MaxName) + "."
+
+	return reply{lead: richtext.JoinSentences(T(unmeasured), askByName(a.About).lead)}
+}
+
+// nameSubject writes a subject such as "topic orders". A name of unknown kind is taken for a group's.
+func nameSubject(subject subjects.Subject) string {
+	kind := cmp.Or(subject.Kind, subjects.Group)
+	return Clean(string(kind)+" "+subject.Name, richtext.MaxName)
+}
+
+// askByName says how to get a diagnosis of another subject.
+func askByName(subject subjects.Subject) reply {
+	return reply{lead: Rich{
+		{Text: "Mention me with "},
+		{Text: nameSubject(subject), Style: Code},
+		{Text: " and I'll diagnose it."},
+	}}
+}

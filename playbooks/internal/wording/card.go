@@ -1,0 +1,283 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+)
+
+// Root builds the card of an incident for somebody who was just woken up: what is
+// true, whether to get up, what it means, and the one thing to do. The reasons are in the
+// thread. Without a diagnosis it says that the bot is looking, or why it can't.
+func Root(v View) Message { return richtext.WithTimes(BuildCard(v), v.now()) }
+
+// BuildCard is [Root] with its times still inside the sentences, for the messages that are made from a card.
+func BuildCard(view View) Message {
+	if !view.hasFindings() {
+		return buildLookingCard(view)
+	}
+	if view.IsSettled {
+		return buildSettledAnswer(view)
+	}
+
+	// First the card says what the diagnosis does.
+	finding := primary(view)
+	card := Message{
+		Title:   buildTitle(view, finding),
+		Subject: buildContextLine(view, finding),
+		Summary: buildSummary(finding),
+		Also:    buildAlsoLine(view, *view.Diagnosis),
+		Before:  buildBeforeLine(view),
+		Footer:  buildFooter(view, finding),
+		Buttons: listButtons(view),
+	}
+
+	switch {
+	case view.Gone && view.Phase != PhaseResolved && !view.Course.Ailed:
+		card.Summary = T("I don't see the problem any more. The alert still fires, and usually clears within minutes.")
+		card.Also = nil
+	case usesPastTense(view, finding):
+		card.Summary = view.Course.harmOf(finding).worst()
+	}
+
+	if step := shownStep(view); step != nil && !view.withholdsStep() {
+		card.Next, card.Command = DescribeStep(*step)
+		card.Diff = step.Diff
+		card.Next = richtext.JoinSentences(card.Next, DescribeQuestion(*view.Step, view.Situation))
+		card.Outcomes = view.shownOutcomes().Lines
+	}
+
+	card.Avoid = buildAvoidLine(view, finding)
+
+	// What the incident has measured over time then replaces parts of that, or adds to them.
+	tellCourse(&card, view, finding)
+	tellOtherBrokers(&card, view, finding)
+	card.Also = richtext.JoinSentences(describeSecondTrouble(view, finding), card.Also)
+	card.Unexplained = describeUnexplainedAlerts(view.Course.UnexplainedAlerts)
+
+	if timing := describeTiming(view); timing != "" && len(card.Next) > 0 {
+		card.Next = prefixStep(timing, card.Next)
+	}
+	if promisesStepResult(view, finding) {
+		promise := "I'll know by " + say.Clock(view.CheckBy) + " whether it is better after your last step."
+		card.Summary = richtext.JoinSentences(card.Summary, T(promise))
+	}
+	if view.withholdsStep() {
+		card.Next = describeWait(view)
+	}
+	if needsLastResort(view, card) {
+		card.Next = describeLastResort(view, finding)
+	}
+
+	card.Text = buildNotification(view, card)
+	return card
+}
+
+// promisesStepResult reports whether the card says by when the result of the last step will be known.
+func promisesStepResult(view View, finding diagnose.Finding) bool {
+	if view.Course.Well || view.Course.isCommonOutage() {
+		return false
+	}
+	return view.awaitsLastStep() && !awaitsEviction(view, finding)
+}
+
+// Looking is the card before the first verdict, or when there can be none.
+func Looking(v View) Message { return richtext.WithTimes(buildLookingCard(v), v.now()) }
+
+func buildLookingCard(view View) Message {
+	what := "this question"
+	if len(view.Alerts) > 0 {
+		what = Clean(view.Alerts[0].Name, maxHeadline/2)
+	}
+
+	var headline, summary string
+	switch {
+	case view.Phase == PhaseResolved:
+		headline = what
+		summary = "I hadn't found out yet why it fired."
+	case view.Trouble != "":
+		headline = "I couldn't look into " + what
+		summary = Clean(view.Trouble, maxSummary)
+	default:
+		headline = "I'm looking into " + what
+		summary = "I'm reading brokers, groups and metrics. The answer will appear here."
+	}
+
+	var noFinding diagnose.Finding
+	card := Message{
+		Title:   makeTitle(chooseMark(view, noFinding), headline),
+		Subject: buildContextLine(view, noFinding),
+		Summary: T(summary),
+		Footer:  buildFooter(view, noFinding),
+		Buttons: listButtons(view),
+	}
+
+	if view.Course.isClosed() {
+		tellClosure(&card, view, what)
+	}
+
+	card.Text = buildNotification(view, card)
+	return card
+}
+
+// buildTitle joins the finding's headline, in the tense that fits, with the card's urgency.
+func buildTitle(view View, finding diagnose.Finding) Rich {
+	headline := finding.Headline + countOtherBrokersToFix(view, finding)
+	if usesPastTense(view, finding) {
+		headline = finding.Past
+	}
+
+	return makeTitle(chooseMark(view, finding), headline)
+}
+
+// usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
+// would be false.
+func usesPastTense(view View, finding diagnose.Finding) bool {
+	hasEnded := view.Phase == PhaseResolved || view.Gone
+	if finding.Past == "" || !hasEnded {
+		return false
+	}
+
+	return shownStep(view) == nil || view.Course.Ailed
+}
+
+// buildSummary says what the finding means.
+func buildSummary(finding diagnose.Finding) Rich {
+	if finding.Summary == "" {
+		return nil
+	}
+	return richtext.MarkTerms(Clean(finding.Summary, maxSummary))
+}
+
+// buildContextLine writes the line under the headline: the cluster, the subject, the alert with its severity, and
+// since when. It leaves out what the headline says already.
+func buildContextLine(view View, finding diagnose.Finding) Rich {
+	var line dottedLine
+	if cluster := Clean(view.Target.Cluster, richtext.MaxName); cluster != "" {
+		line.addRich(Rich{{Text: "cluster "}, {Text: cluster, Style: Code}})
+	}
+
+	subject := findSubject(view, finding)
+	if !isInHeadline(finding, subject) && subject != "cluster "+view.Target.Cluster {
+		line.addText(Clean(subject, richtext.MaxName))
+	}
+
+	if !headlineNamesAlert(view, finding) {
+		line.addText(describeAlert(view))
+	} else if severity := findSeverity(view); severity != "" {
+		line.addText("severity " + severity)
+	}
+
+	if !view.Since.IsZero() {
+		if ended := view.findEnd(); ended.IsZero() {
+			line.addTime("since ", cmp.Or(view.Course.OwnSince, view.Since))
+		} else {
+			line.addTime("", view.Since)
+			line.spans = append(line.spans, Span{Text: " to "}, Span{Time: ended})
+		}
+	}
+
+	if view.Occurrence > 1 {
+		line.addText(fmt.Sprintf("happened %d times", view.Occurrence))
+	}
+
+	return line.spans
+}
+
+// isInHeadline reports whether the finding's headline names the subject. A headline that a rule wrote for the finding
+// does; the general one of its class does only if it contains the name.
+func isInHeadline(finding diagnose.Finding, subject string) bool {
+	if finding.Headline == "" {
+		return false
+	}
+	if finding.Headline != NameClass(finding.Class) {
+		return true
+	}
+
+	name := subjects.Parse(subject).Name
+	return name != "" && strings.Contains(finding.Headline, name)
+}
+
+// headlineNamesAlert reports whether the headline holds the alert's name already.
+func headlineNamesAlert(view View, finding diagnose.Finding) bool {
+	if len(view.Alerts) == 0 {
+		return false
+	}
+	return Urgency(finding) == diagnose.UrgencyUnknown && strings.Contains(finding.Headline, view.Alerts[0].Name)
+}
+
+// describeAlert names one alert. The others are under More: they come and go without changing what to do.
+func describeAlert(view View) string {
+	if len(view.Alerts) == 0 {
+		return ""
+	}
+
+	alert := view.findNamedAlert()
+	if view.Course.Ailed { // a severity would seem to contradict the measured urgency
+		return Clean(cmp.Or(view.FirstAlert, alert.Name), richtext.MaxName)
+	}
+
+	words := Clean(alert.Name, richtext.MaxName)
+	if severity := findSeverity(view); severity != "" {
+		words += " (" + severity + ")"
+	}
+	if view.Phase == PhaseResolved && !alert.Firing {
+		words += " resolved"
+	}
+
+	return words
+}
+
+// buildFooter says in small print what the verdict is called, how sure it is, and who is on it.
+func buildFooter(view View, finding diagnose.Finding) []Rich {
+	var line dottedLine
+	if finding.Class.Decides() && finding.Class != "" {
+		confidence := describeConfidence(finding)
+		if finding.Confidence != "" && finding.Confidence != diagnose.Open {
+			confidence = "diagnosis " + confidence
+		}
+
+		line.addText("playbook: " + say.Cause(finding.Class))
+		line.addText(confidence)
+	}
+
+	if view.Phase == PhaseUnknown {
+		line.addText("no news from the alert")
+	}
+	if view.Phase != PhaseResolved {
+		line.addTime("silenced until ", view.SilencedUntil)
+	}
+	if len(view.LastAnswer) > 0 && shownStep(view) != nil {
+		line.addRich(view.LastAnswer)
+	}
+
+	switch {
+	case view.AckedBy != "" && !view.hasEnded():
+		line.addRich(Rich{Somebody(view.AckedBy, view.AckedID), {Text: " is on it"}})
+	case !view.Course.AckedUntil.IsZero():
+		line.addRich(Rich{
+			Somebody(view.AckedBy, view.AckedID),
+			{Text: " acknowledged it, so I mention nobody if it recurs before "},
+			{Time: view.Course.AckedUntil.UTC()},
+		})
+	}
+
+	line.addDeprecated(view, finding)
+
+	if len(line.spans) == 0 {
+		return nil
+	}
+	return []Rich{line.spans}
+}
+
+func describeConfidence(finding diagnose.Finding) string {
+	if finding.Confidence == diagnose.Open {
+		return "not excluded"
+	}
+	return string(finding.Confidence)
+}

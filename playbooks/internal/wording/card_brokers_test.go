@@ -1,0 +1,88 @@
+package wording
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestRollingRestartSaysWhatWasMeasured(t *testing.T) {
+	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted"}
+	thrash := diagnose.Finding{
+		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Headline: "Broker 3's fetch session cache is thrashing",
+	}
+
+	for want, course := range map[string]Course{
+		"🟢 Rolling restart: 2 of 3 brokers have restarted, and all are up — Nothing to do": {
+			Brokers: 3, BrokersBack: 2,
+		},
+		"🟢 Rolling restart: 1 of 3 brokers has restarted, and broker 2 is offline — Nothing to do": {
+			Brokers: 3, BrokersBack: 1, BrokersOffline: []int32{2},
+		},
+		"🟢 Rolling restart: all 3 brokers are back — Nothing to do": {
+			Brokers: 3, BrokersBack: 3,
+		},
+		"🟡 Rolling restart: all 3 brokers are back — Can wait": {
+			Brokers: 3, BrokersBack: 3, BrokerFindings: []diagnose.Finding{restart, thrash},
+		},
+	} {
+		d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
+		card := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course})
+		if got := card.Title.String(); got != want {
+			t.Errorf("got %s\nwant %s", got, want)
+		}
+
+		thrashes := len(course.BrokerFindings) > 0
+		isNamed := strings.Contains(card.Also.String(), thrash.Headline)
+		isHarmless := strings.Contains(card.Summary.String(), "harmless")
+		if isNamed != thrashes || isHarmless == thrashes {
+			t.Errorf("%s: it says %q and %q", want, card.Summary, card.Also)
+		}
+	}
+}
+
+func TestEndedRollBlamesNoErrorsOnAFullCache(t *testing.T) {
+	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted"}
+	full := diagnose.Finding{
+		Class: diagnose.CacheSaturated, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Headline: "Broker 3's fetch session cache is full",
+	}
+	d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
+	course := Course{Brokers: 3, BrokersBack: 3, BrokerFindings: []diagnose.Finding{restart, full}}
+
+	got := Root(View{Phase: PhaseResolved, Diagnosis: &d, Course: course}).Summary.String()
+
+	if want := "Its own errors were harmless. It doesn't explain this: broker 3's fetch session cache is full."; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+func TestCardOfAFullCacheSaysThatItsBrokerIsOffline(t *testing.T) {
+	d := diagnose.Diagnosis{Findings: []diagnose.Finding{{
+		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Headline: "Broker 3's fetch session cache is thrashing",
+	}}}
+	course := Course{Ailed: true, Kept: true, BrokersOffline: []int32{3}}
+
+	got := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course}).Summary.String()
+
+	if !strings.HasPrefix(got, "Broker 3 is offline.") {
+		t.Error(got)
+	}
+}
+
+func TestACheckAmidARollChangesOnlyTheTenseOfThrashing(t *testing.T) {
+	diagnosis := diagnose.Diagnosis{Findings: []diagnose.Finding{{
+		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Past: "Broker 3's fetch session cache was thrashing",
+	}}}
+	course := Course{Ailed: true, Kept: true, BrokersOffline: []int32{2}, BrokersToFix: []string{"1", "3"}}
+
+	got := Root(View{Phase: PhaseFiring, Diagnosis: &diagnosis, Course: course}).Title.String()
+
+	if !strings.Contains(got, "was thrashing, and 1 other broker needs more slots too —") {
+		t.Error(got)
+	}
+}
