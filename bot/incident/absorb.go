@@ -3,6 +3,8 @@ package incident
 import (
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Absorbs reports whether this incident explains every firing alert of another one.
@@ -38,7 +40,7 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		m.addGroupKey(key)
 	}
 
-	m.state.LastNews = later(m.state.LastNews, o.LastNews)
+	m.state.LastNews = moment.Later(o.LastNews, m.state.LastNews)
 	m.state.Truncated += changes.dropped
 
 	if stoppedTogether {

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A card's cause is what explains the beginning of its trouble. This file recognises findings that are only
@@ -158,7 +159,7 @@ func (m *move) markConsequence(standing Standing) Standing {
 // diagnosis may only now take an old loss for an eviction.
 func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
 	known := s.standingOf(cluster, sub)
-	known.Evicted = later(known.Evicted, s.recoveredAt().Add(-time.Minute))
+	known.Evicted = moment.Later(s.recoveredAt().Add(-time.Minute), known.Evicted)
 	return known
 }
 
@@ -239,7 +240,7 @@ func (s *State) beganAfterImprovement(standing Standing) bool {
 	}
 
 	cause := s.cause()
-	causeLastShowed := later(s.findNamedAt(), later(cause.At, cause.Dropout().At))
+	causeLastShowed := moment.Later(moment.Later(cause.Dropout().At, cause.At), s.findNamedAt())
 	improved := standing.Course.Improved
 
 	return improved.After(causeLastShowed) && began.After(improved)
@@ -314,7 +315,7 @@ func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 		return true
 	}
 
-	lastSetback := later(standing.Course.LastStopped, standing.Evicted)
+	lastSetback := moment.Later(standing.Evicted, standing.Course.LastStopped)
 	hadTimeToCatchUp := standing.At.Sub(lastSetback) >= catchUpWindow
 
 	return hadTimeToCatchUp && (areStepsOutdated || standing.Sign.Kind == diagnose.SignBehind)
@@ -323,7 +324,7 @@ func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 // hasOutlivedDeaths reports whether a group whose processes died has stalled under consumers that stay alive.
 func (s Standing) hasOutlivedDeaths(cause diagnose.Finding) bool {
 	haveDied := cause.Class == diagnose.CrashLoop || cause.Class.Is(diagnose.ProcessDied)
-	lastDeath := later(s.Evicted, cause.At)
+	lastDeath := moment.Later(cause.At, s.Evicted)
 	staysAlive := s.At.Sub(lastDeath) >= calmAfterEviction+s.Traits.sessionTimeout()
 
 	return haveDied && s.Sign.Kind == diagnose.SignStalled && staysAlive

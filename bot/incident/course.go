@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Course is what an incident has seen of a subject over all checks of the current occurrence.
@@ -237,8 +238,8 @@ func (s *Standing) noteTrouble(before Standing) {
 
 // followRestarts keeps the times of the last eviction and the last redeploy, and the timer that caused the eviction.
 func (s *Standing) followRestarts(before Standing) {
-	s.Evicted = later(s.Evicted, before.Evicted)
-	s.Mended = later(s.Mended, before.Mended)
+	s.Evicted = moment.Later(before.Evicted, s.Evicted)
+	s.Mended = moment.Later(before.Mended, s.Mended)
 
 	oldSettings := before.Traits.Settings
 	if len(oldSettings) == len(s.Traits.Settings) && !slices.Equal(oldSettings, s.Traits.Settings) {
@@ -255,7 +256,7 @@ func (s *Standing) followRestarts(before Standing) {
 	// Any other loss may as well be the loop's last eviction.
 	isRedeploy := s.Class.Is(diagnose.FollowsRestart) && s.Class.Decides() && !s.Traits.ScaledIn
 	if isRedeploy {
-		s.Mended = later(s.Mended, s.Lost)
+		s.Mended = moment.Later(s.Lost, s.Mended)
 	}
 }
 
@@ -380,7 +381,7 @@ func (s *Standing) hasOutlastedOutage() bool {
 		needed = max(needed, lastOutage)
 	}
 
-	readingSince := later(s.Course.Resumed, s.Evicted)
+	readingSince := moment.Later(s.Evicted, s.Course.Resumed)
 	return s.At.Sub(readingSince) >= needed
 }
 
@@ -402,7 +403,7 @@ func (s *Standing) countWells(before Standing) {
 		course.Improved = s.At
 	}
 
-	lastEviction := later(s.Evicted, before.Evicted)
+	lastEviction := moment.Later(before.Evicted, s.Evicted)
 
 	switch {
 	case s.State != diagnose.Well, s.At.Sub(lastEviction) < calmAfterEviction:
@@ -439,7 +440,7 @@ func (s Standing) findOnsetAfter(recovered time.Time) time.Time {
 	case s.Sign.Kind == diagnose.SignRepeatedStalls: // stalls add up across recoveries, and the card counts them all
 		return s.Onset
 	case s.Sign.Kind == diagnose.SignBehind && s.Traits.Wait > 0:
-		return later(recovered, s.At.Add(-s.Traits.Wait))
+		return moment.Later(s.At.Add(-s.Traits.Wait), recovered)
 	}
 
 	return time.Time{}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -237,7 +238,7 @@ func (s Standing) isUnsettledSince(at time.Time) bool {
 func (s State) CheckBy() (at time.Time) {
 	for _, x := range s.Done {
 		if x.Pending() {
-			at = earliest(at, x.At.Add(x.Wait))
+			at = moment.EarliestKnown(at, x.At.Add(x.Wait))
 		}
 	}
 	return at

@@ -5,15 +5,16 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Earlier returns what the incident's next check needs to know of the previous ones. recovered is when its group's
 // trouble on another card was over: see [Index.FindLastRecovery].
 func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
-	earlier := &diagnose.Earlier{Recovered: later(s.EndedBefore, recovered)}
+	earlier := &diagnose.Earlier{Recovered: moment.Later(recovered, s.EndedBefore)}
 
 	if s.hasRecovered() || s.isBetweenFlaps() { // trouble that is found now is a relapse, with a beginning of its own
-		earlier.Recovered = later(earlier.Recovered, cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince))
+		earlier.Recovered = moment.Later(cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince), earlier.Recovered)
 		return earlier
 	}
 
@@ -25,7 +26,7 @@ func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	}
 
 	origin := s.findOrigin()
-	earlier.Began = earliest(earlier.Began, origin.Onset)
+	earlier.Began = moment.EarliestKnown(earlier.Began, origin.Onset)
 	earlier.Rates = origin.Rates
 
 	for _, entry := range s.History {

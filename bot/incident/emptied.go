@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // An eviction explains an empty group only if it took the last consumer. If that one went later, the group needs its
@@ -18,7 +19,7 @@ func (s Standing) wasEmptiedAfter(eviction diagnose.Finding) bool {
 	}
 
 	isEmpty := s.HasStopped() && s.Traits.Measured && s.Traits.Members == 0
-	emptied := later(s.Sign.Since, s.Evicted)
+	emptied := moment.Later(s.Evicted, s.Sign.Since)
 
 	return isEmpty && emptied.Sub(evicted) > restartAfter
 }

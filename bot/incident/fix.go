@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Fix tracks whether the change that the card's playbook advises was made, and has worked.
@@ -179,7 +180,7 @@ func (s *State) provesFix(standing Standing, now time.Time) bool {
 	}
 
 	if !s.Fix.Mended.IsZero() {
-		calmFor := now.Sub(later(s.Fix.Mended, standing.Evicted))
+		calmFor := now.Sub(moment.Later(standing.Evicted, s.Fix.Mended))
 		return standing.HasRecovered() && calmFor >= standing.Course.outlastLoop(diagnose.EvictionPeriod)
 	}
 

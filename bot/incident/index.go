@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Index holds the incidents that may still change, and finds the one an alert
@@ -314,7 +315,7 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 		return false
 	}
 
-	lastChange := later(s.Since, s.lastVerdict().At)
+	lastChange := moment.Later(s.lastVerdict().At, s.Since)
 	if now.Sub(lastChange) > p.Join || dismissesCritical(s.cause(), a) {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // What a check does to the card. It answers three questions in turn:
@@ -42,7 +43,7 @@ func (e Examined) apply(m *move) {
 	m.elsewhere = e.Elsewhere
 	m.outageAt = e.OutageAt
 	m.outageFrom = e.OutageFrom
-	state.EndedBefore = later(state.EndedBefore, e.EndedBefore)
+	state.EndedBefore = moment.Later(e.EndedBefore, state.EndedBefore)
 	m.checkWithin(time.Duration(diagnosis.NextLookSeconds) * time.Second)
 
 	if !state.Gathers() && !state.isAboutFormerLead(diagnosis) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // When the next check is made. Exported names and the configuration call a check a look.
@@ -95,13 +96,13 @@ func (m *move) scheduleCheck() {
 		return
 	}
 
-	at := later(m.findEarliestWantedCheck(), m.now.Add(m.policy.MinGap))
+	at := moment.Later(m.now.Add(m.policy.MinGap), m.findEarliestWantedCheck())
 	if state.Again {
-		at = later(m.now, state.LastLook.Add(m.policy.MinGap))
+		at = moment.Later(state.LastLook.Add(m.policy.MinGap), m.now)
 		state.Again = false
 	}
 
-	isSooner := !earliest(state.NextLook, at).Equal(state.NextLook)
+	isSooner := !moment.EarliestKnown(state.NextLook, at).Equal(state.NextLook)
 	if isSooner {
 		state.NextLook = at
 		m.setTimer(TimerLook, at)
@@ -124,7 +125,7 @@ func (m *move) findEarliestWantedCheck() time.Time {
 	wanted = slices.DeleteFunc(wanted, func(at time.Time) bool { return !at.After(state.LastLook) })
 
 	wanted = append(wanted, m.policy.nextLook(state.Since, m.now))
-	return earliest(wanted...)
+	return moment.EarliestKnown(wanted...)
 }
 
 // confirmWithin is how soon the next check comes after one whose result needs a second check to confirm it.
@@ -193,7 +194,7 @@ func (e LookFailed) apply(m *move) {
 		standing := &state.Standings[i]
 		standing.Course.Wells = 0
 		standing.Pending = false
-		lastMeasured = later(lastMeasured, standing.At)
+		lastMeasured = moment.Later(standing.At, lastMeasured)
 	}
 
 	// Checks may fail for good, as on a cluster that is no longer configured.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // isLooping reports whether the group is in a loop of evictions, so that another one is expected.
@@ -52,7 +53,7 @@ func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 		isReplacedOnce := finding.Class == diagnose.ProcessReplaced && !s.Repeats
 		isRedeploy := finding.Class == diagnose.RollingDeploy || isReplacedOnce
 		if isRedeploy && !s.Traits.ScaledIn {
-			s.Mended = later(s.Mended, loss.At)
+			s.Mended = moment.Later(loss.At, s.Mended)
 		}
 	}
 }
@@ -71,7 +72,7 @@ func (c Course) evictionGrace() time.Duration {
 
 // loopsDespite reports whether the loop has evicted a consumer that already had a change, and any deploy after it.
 func (s Standing) loopsDespite(changed time.Time) bool {
-	deployed := later(changed, s.Mended)
+	deployed := moment.Later(s.Mended, changed)
 	grace := s.Course.evictionGrace()
 
 	// A member that joined since had no older batch to finish. Some grace remains, because a process that the rollout
@@ -92,7 +93,7 @@ func (s *State) findLastRedeploy() (last time.Time) {
 			continue
 		}
 
-		notBefore := later(s.Since, standing.Evicted.Add(-course.evictionGrace()))
+		notBefore := moment.Later(standing.Evicted.Add(-course.evictionGrace()), s.Since)
 		wasRedeployed := standing.Mended.After(notBefore)
 		isTooLate := !standing.Evicted.IsZero() && standing.Mended.Sub(standing.Evicted) > course.Period*3/2
 
@@ -100,7 +101,7 @@ func (s *State) findLastRedeploy() (last time.Time) {
 			return time.Time{}
 		}
 
-		last = later(last, later(standing.Mended, standing.Evicted))
+		last = moment.Later(moment.Later(standing.Evicted, standing.Mended), last)
 	}
 
 	return last

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // MentionReason is why people are mentioned, or aren't. The set is closed.
@@ -99,7 +100,7 @@ func (m *move) decideMention() Mention {
 
 	// Nobody is woken again while no record waits, or just as the outage ends.
 	if state.readsBetweenEvictions() || state.hasJustResumed() {
-		due = later(due, m.now.Add(time.Minute))
+		due = moment.Later(m.now.Add(time.Minute), due)
 	}
 
 	return Mention{Reason: MentionRepeat, At: due}

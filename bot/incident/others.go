@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // An incident may be about several groups. The card shows the diagnosis of one, the lead. Each check measures the
@@ -346,7 +347,7 @@ func (s *State) isNews(diagnosis diagnose.Diagnosis, standing Standing) bool {
 		// A process that is gone sends no requests, so its loss can't be what an alert on errors has counted. Assess
 		// ignores such a loss in a Streams application, so the group is assessed as if it were one.
 		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
-		known = Standing{Evicted: later(s.Since, s.Gone)}
+		known = Standing{Evicted: moment.Later(s.Gone, s.Since)}
 	case !s.Lead.isGroup():
 		return !areAlertsLate
 	case isFetchSessionTrouble(finding) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that

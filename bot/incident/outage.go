@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Whether an outage of the brokers accounts for a group's trouble.
@@ -98,7 +99,7 @@ func (m *move) followsOutage(standing Standing) bool {
 // beganDuringOutage reports whether a group's trouble began during the brokers' outage, and not while they are known to
 // have served it.
 func (m *move) beganDuringOutage(standing Standing) bool {
-	began := later(standing.Sign.Since, standing.Evicted)
+	began := moment.Later(standing.Evicted, standing.Sign.Since)
 
 	switch {
 	case began.IsZero(), standing.Sign.BrokersServed:

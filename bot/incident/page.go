@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Paging says which incidents become alerts in Alertmanager.
@@ -62,7 +63,7 @@ func (p Page) IsDue(now time.Time) bool {
 		return true
 	}
 
-	unsilenced := earliest(later(p.Ended, p.SilencedUntil), p.Ended.Add(SilencedEndLife))
+	unsilenced := moment.EarliestKnown(moment.Later(p.SilencedUntil, p.Ended), p.Ended.Add(SilencedEndLife))
 	return now.Sub(unsilenced) < PageLife
 }
 
@@ -122,7 +123,7 @@ func (m *move) endPage(page *Page) {
 	page.Ended = m.now
 
 	if silence := m.state.silence(); silence.Posted {
-		page.SilencedUntil = later(page.SilencedUntil, silence.Until)
+		page.SilencedUntil = moment.Later(silence.Until, page.SilencedUntil)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // SharesChannel reports whether two alerts are routed to one channel and team.
@@ -111,7 +112,7 @@ func (s State) beganWith(o State) bool {
 // takesRestart reports whether the other incident is a broker's restart that continues this one's rolling restart, or
 // may carry out its fix.
 func (s State) takesRestart(other State) bool {
-	isLongOver := s.hasRecovered() && other.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart
+	isLongOver := s.hasRecovered() && other.Opened.Sub(moment.Later(s.Ended, s.Gone)) > recentRestart
 	if !isRestart(other.cause()) || isLongOver {
 		return false
 	}

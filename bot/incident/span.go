@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Span returns when this occurrence began and ended. to is zero until the incident has ended.
@@ -11,7 +13,7 @@ import (
 // Alerts are dated by their sender's clock. The bot hears of both moments later, because rules have a `for` and the
 // sender waits to group alerts. Trouble that was measured has its own beginning and end.
 func (s State) Span() (from, to time.Time) {
-	from = earliest(s.Since, s.findOutageStart())
+	from = moment.EarliestKnown(s.Since, s.findOutageStart())
 	_, _, isRolling := s.RollingRestart() // the alerts of its later restarts have joined it
 
 	for _, alert := range s.Alerts {
@@ -19,9 +21,9 @@ func (s State) Span() (from, to time.Time) {
 			continue
 		}
 
-		from = earliest(from, alert.StartsAt)
+		from = moment.EarliestKnown(from, alert.StartsAt)
 		if !alert.EndsAt.After(s.Ended) {
-			to = later(to, alert.EndsAt)
+			to = moment.Later(alert.EndsAt, to)
 		}
 	}
 
@@ -30,7 +32,7 @@ func (s State) Span() (from, to time.Time) {
 	}
 
 	for _, x := range s.Standings {
-		from = earliest(from, x.Course.Stopped, x.Course.Onset, s.CarriedBy(x.Subject).Stopped)
+		from = moment.EarliestKnown(from, x.Course.Stopped, x.Course.Onset, s.CarriedBy(x.Subject).Stopped)
 	}
 
 	switch {
@@ -81,7 +83,7 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	for _, id := range b.bySubject[subjectKey{of.Cluster, of.Lead}] {
 		s := b.byID[id]
 		if x := s.standingOf("", of.Lead); id != of.ID && x.Course.Ailed && x.HasRecovered() {
-			last = later(last, x.Course.WellSince)
+			last = moment.Later(x.Course.WellSince, last)
 		}
 	}
 
@@ -124,7 +126,7 @@ func (s *State) listCarried(leaving []Subject) (all []Carried) {
 		all = append(all, Carried{
 			Subject:    subject,
 			From:       cmp.Or(brought.From, s.ID),
-			Stopped:    earliest(cmp.Or(course.Began, course.Stopped), brought.Stopped),
+			Stopped:    moment.EarliestKnown(cmp.Or(course.Began, course.Stopped), brought.Stopped),
 			PeakLag:    max(course.PeakLag, brought.PeakLag),
 			FirstCause: cmp.Or(brought.FirstCause, s.findFirstCause(subject)),
 		})

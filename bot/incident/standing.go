@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Standing is how one subject is doing by its latest diagnosis.
@@ -200,11 +201,11 @@ func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits T
 		case finding.Class == diagnose.ProcessReplaced && diagnosis.HistoryFrom.IsZero():
 			// In samples alone, any deploy whose pods overlap looks like this.
 		case finding.Family == diagnose.FamilyEvictionTrigger:
-			at = later(at, later(finding.Dropout().At, lost.Since))
+			at = moment.Later(moment.Later(lost.Since, finding.Dropout().At), at)
 		case finding.Class == diagnose.CrashLoop:
-			at = later(at, cmp.Or(lost.Since, finding.At))
+			at = moment.Later(cmp.Or(lost.Since, finding.At), at)
 		case finding.Class.Empties(), finding.Class == diagnose.Undecided && len(finding.Alternatives) > 0:
-			at = later(at, lost.Since)
+			at = moment.Later(lost.Since, at)
 		}
 	}
 

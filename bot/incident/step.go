@@ -191,20 +191,3 @@ func (m *move) checkOnSchedule() {
 	m.state.NextLook = time.Time{}
 	m.checkNow = true
 }
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
-// earliest returns the first of the times that aren't zero, and zero without one.
-func earliest(all ...time.Time) (first time.Time) {
-	for _, t := range all {
-		if !t.IsZero() && (first.IsZero() || t.Before(first)) {
-			first = t
-		}
-	}
-	return first
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Each trouble belongs to one open card. This file finds that card for what a check sees beside its own.
@@ -139,7 +140,7 @@ func (m *move) timeStray(finding diagnose.Finding) time.Duration {
 	since := m.now
 	m.noteTroubles(finding, func(t *Trouble) {
 		t.Stray = true
-		since = earliest(since, t.Since)
+		since = moment.EarliestKnown(since, t.Since)
 	})
 
 	return since.Add(findPatience(finding)).Sub(m.now)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // How one cause takes the card from another, and what the card shows while it keeps its own.
@@ -50,7 +51,7 @@ func (s *State) hasNamed(cause Cause) bool {
 
 	since := s.Since
 	if isNewLoss && !s.cause().Class.IsSameCause(cause.Class) {
-		since = later(since, lead.Course.Improved)
+		since = moment.Later(lead.Course.Improved, since)
 	}
 
 	return slices.ContainsFunc(s.History, func(v Verdict) bool {

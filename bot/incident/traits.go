@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Traits are what an incident needs of the evidence besides the diagnosis.
@@ -167,7 +168,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 			pausedBefore := time.Duration(unread.EmptyBeforeSeconds)*time.Second >= unread.Left.Sub(unread.Joined)
 
 			// An eviction comes a session timeout after the last commit, at the earliest.
-			left := earliest(unread.Left, findStaticLeave(past.Membership))
+			left := moment.EarliestKnown(unread.Left, findStaticLeave(past.Membership))
 			committedUntilLeaving := left.Sub(unread.LastCommit) < traits.sessionTimeout()*2/3
 
 			return unread.Group == group.ID && committedUntilLeaving && !pausedBefore
@@ -204,7 +205,7 @@ func (t *Traits) readTimeline(past *timeline.Timeline) {
 	}
 
 	for _, partition := range past.Partitions {
-		t.Moved = later(t.Moved, partition.Still)
+		t.Moved = moment.Later(partition.Still, t.Moved)
 		if partition.Resting() || partition.AwaitsTurn() {
 			t.Resting = append(t.Resting, partition.TopicPartition)
 		}
@@ -228,7 +229,7 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		startedRecently := f.At().Sub(broker.Start) < recentRestart
 		if startedRecently && !broker.Scrapes.Before(broker.Start).IsZero() {
 			t.Restarted = append(t.Restarted, broker.ID)
-			t.LastStart = later(t.LastStart, broker.Start)
+			t.LastStart = moment.Later(broker.Start, t.LastStart)
 		}
 
 		if hasReturnedSinceLastScrape(f, broker) {

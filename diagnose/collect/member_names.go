@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // maxMemberNames bounds the client ids, and the addresses, that one collection looks up in Prometheus.
@@ -35,7 +35,7 @@ func (c *collection) pickNames(nameOf func(diagnose.RecordMember) string) member
 	lastLost := map[string]time.Time{}
 	note := func(member diagnose.RecordMember, lost time.Time) {
 		if name := nameOf(member); name != "" {
-			lastLost[name] = facts.Latest(lastLost[name], lost)
+			lastLost[name] = moment.Later(lastLost[name], lost)
 		}
 	}
 

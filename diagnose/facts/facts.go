@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Facts is what follows from the evidence and is shared by several rules:
@@ -243,7 +244,7 @@ const StateDead = "Dead"
 func Unlisted(g *diagnose.Group) bool { return history.IsUnlisted(g) }
 
 // Until is the last moment for which the snapshot is known to hold.
-func Until(s diagnose.GroupSnapshot) time.Time { return Latest(s.At, s.Until) }
+func Until(s diagnose.GroupSnapshot) time.Time { return moment.Later(s.At, s.Until) }
 
 // State returns the group's present snapshot; a group that is no longer listed is
 // Dead and has no members.
@@ -275,22 +276,6 @@ type GroupPast struct {
 type LastMember struct {
 	Host, Client, How string
 	At                time.Time
-}
-
-// Latest is the later of two moments.
-func Latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-// Earliest is the earlier of two moments.
-func Earliest(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
 }
 
 // OutOfScope says that a group is in the evidence only because it explains a

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -105,7 +106,7 @@ func describeCacheFill(broker *facts.Broker) string {
 
 // describeCacheEvictions continues a sentence about a cache: "evicted nothing in 10 min".
 func describeCacheEvictions(broker *facts.Broker) string {
-	from := facts.Latest(broker.Facts.CacheFrom(), broker.Start)
+	from := moment.Later(broker.Facts.CacheFrom(), broker.Start)
 
 	evicted := "nothing"
 	if evictions := broker.Counter(diagnose.SignalEvictions).Increase(from, broker.Facts.At()); evictions > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -112,7 +113,7 @@ func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.
 				continue
 			}
 
-			since := facts.Earliest(n.Since, b.Scrapes.Times[0]) // what the process before counted shows, too
+			since := moment.Earlier(n.Since, b.Scrapes.Times[0]) // what the process before counted shows, too
 			known = max(known, int(f.At().Sub(since)/length)+1)
 			for _, step := range n.Steps {
 				if i := steps - 1 - int(f.At().Sub(step.At)/length); i >= 0 && i < steps {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -67,7 +68,7 @@ func shiftRecordTimestamps(e diagnose.Evidence, by time.Duration) diagnose.Evide
 				continue
 			}
 			if !p.Oldest.IsZero() {
-				p.Oldest = facts.Earliest(p.Oldest.Add(by), e.At)
+				p.Oldest = moment.Earlier(p.Oldest.Add(by), e.At)
 			}
 			last := p.Ends[len(p.Ends)-1]
 			perSecond := (float64(p.End) - last.V) / e.At.Sub(last.T).Seconds()

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -120,7 +121,7 @@ func listLastMetrics(b *facts.Broker) (all []lastReading) {
 		return nil
 	}
 
-	first := facts.Latest(b.Scrapes.Times[0], b.Start)
+	first := moment.Later(b.Scrapes.Times[0], b.Start)
 	last := b.Scrapes.Times[len(b.Scrapes.Times)-1]
 	split := last.Add(-max(time.Minute, b.Scrapes.Every))
 

@@ -1,5 +1,5 @@
 // Package moment gives the earlier and the later of two times. In both, a zero time is earlier than any other, so a
-// caller for whom zero means unknown checks that itself.
+// caller for whom zero means unknown uses [EarliestKnown].
 package moment
 
 import "time"
@@ -18,4 +18,14 @@ func Later(a, b time.Time) time.Time {
 		return b
 	}
 	return a
+}
+
+// EarliestKnown returns the earliest of the times that aren't zero, or zero if there is none.
+func EarliestKnown(times ...time.Time) (earliest time.Time) {
+	for _, t := range times {
+		if !t.IsZero() && (earliest.IsZero() || t.Before(earliest)) {
+			earliest = t
+		}
+	}
+	return earliest
 }

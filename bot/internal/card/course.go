@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -29,7 +29,7 @@ func describeCourse(state incident.State) playbooks.Course {
 	}
 
 	if carried := state.CarriedBy(lead.Subject); !carried.Stopped.IsZero() {
-		course.Stopped = inspect.Earlier(carried.Stopped, cmp.Or(course.Stopped, carried.Stopped))
+		course.Stopped = moment.Earlier(carried.Stopped, cmp.Or(course.Stopped, carried.Stopped))
 	}
 
 	if state.BrokerElsewhere {
@@ -77,7 +77,7 @@ func describeCourse(state incident.State) playbooks.Course {
 	case len(sharing) > 0:
 		course.Shared = describeShared(sharing)
 	case len(course.Company.Recovered) > 0:
-		course.OwnSince = journal.Earliest(course.Stopped, lead.Course.Onset)
+		course.OwnSince = moment.EarliestKnown(course.Stopped, lead.Course.Onset)
 	case state.Displaced != nil:
 		course.OwnSince = journal.ReadTime(state.Cause(), "since")
 	}

@@ -4,19 +4,10 @@ package inspect
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
-
-// Earlier returns the earlier of two times. A zero time is the earliest.
-func Earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
 
 // SubjectOf returns a target as an incident's subject.
 func SubjectOf(target diagnose.Target) incident.Subject {

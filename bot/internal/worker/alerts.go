@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // placement holds the alerts of one delivery that go to one incident.
@@ -39,8 +39,8 @@ func (b *Batch) takeAlerts(delivery alertmanager.Delivery) {
 		alert.Grafana = delivery.Grafana
 
 		// Neither time may be in the future. Such an end would make each later start look old.
-		alert.StartsAt = inspect.Earlier(alert.StartsAt, b.Now)
-		alert.EndsAt = inspect.Earlier(alert.EndsAt, b.Now)
+		alert.StartsAt = moment.Earlier(alert.StartsAt, b.Now)
+		alert.EndsAt = moment.Earlier(alert.EndsAt, b.Now)
 
 		if mapped.Ignored {
 			b.logIgnored(mapped.Cluster, alert, incident.WhyConfigured)

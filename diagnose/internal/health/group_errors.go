@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A broker's error counters name no group. An error is a group's if it stands out from its
@@ -49,8 +50,8 @@ func FindOnset(f *facts.Facts, counter facts.Counter, events ...timeline.Span) (
 		}
 
 		// Before the window, errors may have come with events that aren't known.
-		from := facts.Earliest(f.From(), step.From.Add(-backgroundSpan))
-		from = facts.Latest(events[0].From.Add(-backgroundSpan), from)
+		from := moment.Earlier(f.From(), step.From.Add(-backgroundSpan))
+		from = moment.Later(events[0].From.Add(-backgroundSpan), from)
 
 		isBackground := slices.ContainsFunc(counter.Within(from, step.From), func(earlier facts.Step) bool {
 			return !cameWithEvent(earlier) && perSecond(step) <= standsOut*perSecond(earlier)

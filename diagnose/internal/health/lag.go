@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -50,7 +50,7 @@ func (g *group) findBehind(parts []timeline.Partition) []diagnose.Sign {
 			sum.Count += sign.Count
 			sum.Records += sign.Records
 			sum.PerMinute += sign.PerMinute
-			sum.Due = facts.Latest(sum.Due, sign.Due)
+			sum.Due = moment.Later(sum.Due, sign.Due)
 		}
 	}
 

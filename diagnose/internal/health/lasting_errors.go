@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Excuse is the event after which healthy clients get a routine error, for the moment that they take to learn of it.
@@ -151,12 +152,12 @@ func listLeaderMoves(broker *facts.Broker) (moves []time.Time) {
 // findLastReturn returns when any broker last started or came back.
 func findLastReturn(f *facts.Facts) (last time.Time) {
 	for _, broker := range f.Brokers {
-		last = facts.Latest(last, broker.Start)
+		last = moment.Later(last, broker.Start)
 	}
 
 	for _, returns := range f.Evidence.Basics.Returns {
 		for _, at := range returns.At {
-			last = facts.Latest(last, at)
+			last = moment.Later(last, at)
 		}
 	}
 
@@ -180,14 +181,14 @@ func hasOutlastedExcuse(lasting LastingError, leaderMoves []time.Time, lastRetur
 		leaderMoves = nil // they don't excuse these errors
 	}
 
-	lastExcuse := facts.Latest(lasting.Since, lastReturn)
+	lastExcuse := moment.Later(lasting.Since, lastReturn)
 
 	for _, move := range leaderMoves {
 		if move.Sub(lastExcuse) >= excuseLasts {
 			return true
 		}
 
-		lastExcuse = facts.Latest(lastExcuse, move)
+		lastExcuse = moment.Later(lastExcuse, move)
 	}
 
 	return until.Sub(lastExcuse) >= excuseLasts

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // measureReplicas finds partitions without a leader, and those whose replicas lag or are offline.
@@ -91,7 +92,7 @@ func findReturnOf(f *facts.Facts, id int32) (last time.Time) {
 
 	for _, returns := range f.Evidence.Basics.Returns {
 		if returns.Broker == id && len(returns.At) > 0 {
-			last = facts.Latest(last, returns.At[len(returns.At)-1])
+			last = moment.Later(last, returns.At[len(returns.At)-1])
 		}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -116,7 +117,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	case g.alerted():
 		// The alert may have fired before a restart began.
 		waitsSince := cmp.Or(stopped.firstWait, stopped.since)
-		return g.deferSign(sign, facts.Earliest(due, waitsSince.Add(timeline.MinStallTimeout)))
+		return g.deferSign(sign, moment.Earlier(due, waitsSince.Add(timeline.MinStallTimeout)))
 
 	case g.MaxLag > 0, isBetweenRuns:
 		sign.Kind = diagnose.SignBetweenRuns
@@ -161,14 +162,14 @@ func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 	// While no record waited, nobody was missed. The total lag, which has no topic, doesn't show that.
 	if sign.Partition.Topic != "" {
 		membersGone := stopped.since.Add(-g.measureLastSilence())
-		due = facts.Latest(stopped.firstWait, membersGone).Add(timeline.MinStallTimeout)
+		due = moment.Later(stopped.firstWait, membersGone).Add(timeline.MinStallTimeout)
 	}
 
 	// The group may have stopped reading long before it emptied.
 	if moved := findLastMoved(stopped.parts); moved.Topic != "" {
-		stoppedReading := facts.Latest(stopped.firstWait, moved.Still)
+		stoppedReading := moment.Later(stopped.firstWait, moved.Still)
 		allowed := max(timeline.OutageWait, moved.LongestPause())
-		due = facts.Earliest(due, stoppedReading.Add(allowed))
+		due = moment.Earlier(due, stoppedReading.Add(allowed))
 	}
 
 	return due
@@ -251,7 +252,7 @@ func (g *group) endedInFailure(stopped stop) bool {
 		return false
 	}
 
-	return entry.Left.Sub(facts.Latest(entry.Oldest, entry.LastCommit)) > commitDue
+	return entry.Left.Sub(moment.Later(entry.Oldest, entry.LastCommit)) > commitDue
 }
 
 // hasClosedOnQuietTopics reports whether the consumers closed normally, and no record has arrived since.
@@ -321,15 +322,15 @@ func (g *group) failedIn(run timeline.Run) bool {
 // findLastActive returns the last sign of a reader. The oldest unread record stands in where there is none: it was
 // written while somebody read, or soon after.
 func (g *group) findLastActive(lastRun timeline.Run, entry diagnose.UnreadGroup) time.Time {
-	active := facts.Latest(lastRun.To, entry.LastCommit)
+	active := moment.Later(lastRun.To, entry.LastCommit)
 
 	record, found := history.LastRecord(g.Group)
 	if found && g.History.Usable() && lastRun.To.IsZero() {
-		active = facts.Latest(active, record.At)
+		active = moment.Later(active, record.At)
 	}
 
 	for _, p := range g.parts {
-		active = facts.Latest(active, p.CommitAt)
+		active = moment.Later(active, p.CommitAt)
 	}
 
 	if active.IsZero() {

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -44,7 +45,7 @@ func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []dia
 
 		i := slices.IndexFunc(failing, func(x health.RequestFailure) bool { return !isOtherTopicsError(f, x) && !isOtherClientsError(f, b, x) })
 		x := failing[max(i, 0)]
-		seen := fmt.Sprintf("%s since %s", say.Plural(x.Count, "error", "errors"), say.Clock(facts.Latest(x.Since, f.From())))
+		seen := fmt.Sprintf("%s since %s", say.Plural(x.Count, "error", "errors"), say.Clock(moment.Later(x.Since, f.From())))
 		headline := fmt.Sprintf("Broker %d rejected %s", b.ID, describeRejected(x.Request, x.Error))
 
 		if i < 0 && x.Request == "Produce" {

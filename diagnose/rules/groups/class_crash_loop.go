@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // minCrashes is how many consumers have to be lost at the same offset. One is an accident, and a
@@ -140,9 +140,9 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 		return nil
 	}
 
-	stuckSince := facts.Latest(partition.Still, partition.Arrived)
+	stuckSince := moment.Later(partition.Still, partition.Arrived)
 	if !partition.Misdated {
-		stuckSince = facts.Latest(stuckSince, partition.Oldest)
+		stuckSince = moment.Later(stuckSince, partition.Oldest)
 	}
 
 	var crashes []*loss
@@ -228,7 +228,7 @@ func (s *groupHistory) hasOutlivedCrashes(partition timeline.Partition, crashes 
 // outlivedRecord reports whether the member went on sending heartbeats for hungAfter while it had the stuck record. Then
 // it hung, and whatever ended it came later, such as somebody's restart.
 func (l *loss) outlivedRecord(stuckSince time.Time, hungAfter time.Duration) bool {
-	hadRecordSince := facts.Latest(stuckSince, l.assignedAt())
+	hadRecordSince := moment.Later(stuckSince, l.assignedAt())
 
 	return l.droppedAfter.Sub(hadRecordSince) >= hungAfter+l.minSilenceToExpire()
 }
@@ -241,8 +241,8 @@ func (l *loss) heldForPollLimit(partition diagnose.PartitionProgress) bool {
 		return false
 	}
 
-	heldSince := facts.Latest(partition.Still, l.assignedAt())
-	batchBegan := facts.Latest(heldSince, l.silence.lastCommit)
+	heldSince := moment.Later(partition.Still, l.assignedAt())
+	batchBegan := moment.Later(heldSince, l.silence.lastCommit)
 
 	return l.droppedBy.Sub(batchBegan) >= l.pollLimit()-pollSlack
 }

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A static member that stops polling sends no leave: its heartbeats stop at the poll
@@ -46,8 +46,8 @@ func (l *loss) staticExceededPollLimit() bool {
 
 	// Records that waited for just both timeouts are no coincidence, whatever the member's commit interval.
 	if l.silence.waited == diagnose.Yes {
-		lastSignOfLife := facts.Latest(l.silence.lastCommit, l.joined)
-		waited := l.droppedBy.Sub(facts.Latest(l.silence.waitedSince, lastSignOfLife))
+		lastSignOfLife := moment.Later(l.silence.lastCommit, l.joined)
+		waited := l.droppedBy.Sub(moment.Later(l.silence.waitedSince, lastSignOfLife))
 
 		pastSession := waited - l.sessionTimeout()
 		matchesBothTimeouts := (pastSession - l.rebalanceTimeout()).Abs() <= exactWithin

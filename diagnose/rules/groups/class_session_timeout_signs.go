@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -66,7 +67,7 @@ func (l *loss) rejoinedOnExpiry() bool {
 		return false
 	}
 
-	sessionRenewed := facts.Latest(drop.Before.At(), l.silence.lastCommit)
+	sessionRenewed := moment.Later(drop.Before.At(), l.silence.lastCommit)
 	silentFor := drop.After.At().Sub(sessionRenewed)
 	sessionRanOut := (silentFor - l.sessionTimeout()).Abs() <= rejoinWithin
 
@@ -87,7 +88,7 @@ func (l *loss) wentWithinSession() bool {
 
 	renewed := l.assignedAt()
 	if l.silence.known {
-		renewed = facts.Latest(renewed, l.silence.lastCommit)
+		renewed = moment.Later(renewed, l.silence.lastCommit)
 	}
 
 	return !renewed.IsZero() && l.droppedBy.Sub(renewed) < l.minSilenceToExpire()

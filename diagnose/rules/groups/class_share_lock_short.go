@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -108,7 +109,7 @@ func judgeShareLock(f *Membership, group *diagnose.Group) diagnose.Outcome {
 			batches = expired
 		}
 		if len(expired) > 0 {
-			lastExpiry = facts.Latest(lastExpiry, expired[len(expired)-1].at)
+			lastExpiry = moment.Later(lastExpiry, expired[len(expired)-1].at)
 		}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -162,7 +163,7 @@ func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
 // earliestWaitStart is how far back the wait for a leader can have begun.
 func (l *loss) earliestWaitStart() time.Time {
 	if l.rebalanceTimeout() == 0 {
-		return facts.Earliest(l.droppedBy, l.history.facts.From())
+		return moment.Earlier(l.droppedBy, l.history.facts.From())
 	}
 	return l.droppedBy.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -229,7 +230,7 @@ func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome
 	// later rejections can't be a former member's.
 	withUnknownPast := f.findGroupWithUnknownPast(broker.ID)
 	if withUnknownPast != nil {
-		steps = counter.Within(facts.Latest(f.From(), withUnknownPast.endOfUnseenMembers()), f.At())
+		steps = counter.Within(moment.Later(f.From(), withUnknownPast.endOfUnseenMembers()), f.At())
 	}
 
 	persist := rejectionsPersist(steps, f.countHeldPartitions(broker.ID))

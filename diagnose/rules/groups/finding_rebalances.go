@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -24,7 +24,7 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	wait := timeline.Of(f.Facts, g).MeasureWait()
 	began := cmp.Or(signs[i].Since, f.At().Add(-wait))
 
-	rebalances := f.History(g).countRebalancesSince(facts.Latest(began, f.From()))
+	rebalances := f.History(g).countRebalancesSince(moment.Later(began, f.From()))
 	if rebalances.count < f.Limits.StormRebalances {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Membership is what follows from records, snapshots and the watcher's losses:
@@ -279,8 +280,8 @@ func (f *Membership) watchedSince(from time.Time) bool {
 func (f *Membership) HistoryFrom() (from time.Time) {
 	for _, group := range f.GroupsAsked() {
 		if group.History.Usable() && !group.History.CompleteFrom.IsZero() {
-			completeFrom := facts.Latest(group.History.CompleteFrom, f.From())
-			from = facts.Latest(from, completeFrom)
+			completeFrom := moment.Later(group.History.CompleteFrom, f.From())
+			from = moment.Later(from, completeFrom)
 		}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // An eviction loop: a cause that leaves the process alive can evict it again, or evict whoever inherits its
@@ -210,9 +211,9 @@ func (p loop) expectsNextEviction() bool {
 	past := last.history
 	stall, stalled := past.facts.HealthOf(facts.OfGroup(past.group.ID)).Sign(diagnose.SignStalled)
 
-	stuckSince := facts.Latest(last.droppedBy, stall.Since)
+	stuckSince := moment.Later(last.droppedBy, stall.Since)
 	if record, found := history.LastRecord(past.group); found {
-		stuckSince = facts.Latest(stuckSince, record.At)
+		stuckSince = moment.Later(stuckSince, record.At)
 	}
 
 	timeToEviction := last.droppedBy.Sub(last.lastActive())

@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A consumer exceeds max.poll.interval.ms because its batch was too large, or because a call blocked. The backlog tells
@@ -106,7 +107,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 
 	for _, end := range listEndOffsetsUpToNow(partition, l.history.facts.At()) {
 		if end.V <= float64(committed) {
-			waitingSince = facts.Latest(waitingSince, end.T)
+			waitingSince = moment.Later(waitingSince, end.T)
 		}
 	}
 
@@ -119,7 +120,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 	completeFrom := l.history.group.History.CompleteFrom
 	firstRecordAt := l.history.firstRecordAt()
 
-	visibleFrom := facts.Earliest(completeFrom, firstRecordAt.Add(-hungAfter))
+	visibleFrom := moment.Earlier(completeFrom, firstRecordAt.Add(-hungAfter))
 	if waitingSince.Before(visibleFrom) {
 		return partitionStop{at: waitingSince, unseen: true}
 	}
@@ -130,10 +131,10 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 	}
 
 	for _, tenure := range tenures {
-		stoppedAt := facts.Latest(waitingSince, tenure.From)
+		stoppedAt := moment.Later(waitingSince, tenure.From)
 		if tenure.Owner != l.member.ID && tenure.Until.Sub(stoppedAt) > hungAfter {
 			return partitionStop{
-				at:     facts.Earliest(stoppedAt, l.polledAt()),
+				at:     moment.Earlier(stoppedAt, l.polledAt()),
 				midway: lastMove.Sub(tenure.From) > firstCommitDelay,
 			}
 		}

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Kafka doesn't see a poll, and a commit doesn't prove one: any client may commit in the middle of a batch, by hand
@@ -69,7 +69,7 @@ func (l *loss) findLastJoin() time.Time {
 	for _, before := range slices.Concat(l.listAdjacentEarlier(), l.listAdjacentLosses()) {
 		isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
 		if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
-			joined = facts.Latest(joined, before.rejoin.at)
+			joined = moment.Later(joined, before.rejoin.at)
 		}
 	}
 

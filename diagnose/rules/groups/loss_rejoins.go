@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // findRejoins sets each lost member's rejoin and successor.
@@ -52,7 +52,7 @@ func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 		listed := s.listings[i]
 
 		return &rejoin{
-			at:         facts.Latest(listed.From, l.droppedBy),
+			at:         moment.Later(listed.From, l.droppedBy),
 			id:         id,
 			path:       listed.Path,
 			reading:    listed.Reading,

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -159,14 +160,14 @@ func (l *loss) narrowDropTime() {
 		recorded = l.history.commits.DateDeparture(l.member.ID, recorded)
 	}
 
-	l.droppedBy = facts.Earliest(l.droppedBy, recorded)
+	l.droppedBy = moment.Earlier(l.droppedBy, recorded)
 	l.silence.rejoinTime = l.estimateRejoinTime(recorded)
 
 	if l.silence.rejoinTime >= 0 {
-		l.droppedAfter = facts.Latest(l.droppedAfter, recorded.Add(-l.silence.rejoinTime))
+		l.droppedAfter = moment.Later(l.droppedAfter, recorded.Add(-l.silence.rejoinTime))
 	}
 
-	l.droppedAfter = facts.Earliest(l.droppedAfter, l.droppedBy)
+	l.droppedAfter = moment.Earlier(l.droppedAfter, l.droppedBy)
 }
 
 // estimateRejoinTime is the longest that the survivors can have taken to rejoin: their commit interval plus a
@@ -234,7 +235,7 @@ func (l *loss) silentSince() time.Time {
 // lastActive is silentSince, or the last rebalance that a classic member took part in if that is later.
 func (l *loss) lastActive() time.Time {
 	if at := l.assignedAt(); l.history.isClassic() && !at.IsZero() {
-		return facts.Latest(at, l.silence.lastCommit)
+		return moment.Later(at, l.silence.lastCommit)
 	}
 	return l.silentSince()
 }

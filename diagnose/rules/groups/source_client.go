@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -59,12 +60,12 @@ func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	from = l.silentSince()
 	if !l.silence.known {
 		longestTimeout := max(l.rebalanceTimeout(), l.sessionTimeout(), time.Minute)
-		from = facts.Earliest(from, l.droppedAfter.Add(-longestTimeout))
+		from = moment.Earlier(from, l.droppedAfter.Add(-longestTimeout))
 	}
 
 	to = l.history.facts.At()
 	if l.rejoin != nil {
-		to = facts.Earliest(to, l.rejoin.at.Add(pollMemory))
+		to = moment.Earlier(to, l.rejoin.at.Add(pollMemory))
 	}
 
 	return from, to

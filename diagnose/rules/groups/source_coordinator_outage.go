@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -147,7 +148,7 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 	for i := 1; i < len(commits); i++ {
 		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.usualCommitInterval()
 		if isUnusual && began.Holds(commits[i-1]) {
-			return facts.Latest(outage.To, commits[i])
+			return moment.Later(outage.To, commits[i])
 		}
 	}
 

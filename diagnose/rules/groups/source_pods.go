@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -128,7 +129,7 @@ func (v *podView) noteRestart(l *loss, pod *diagnose.Pod, podPath string) {
 	restarts := pod.Signals[diagnose.SignalPodRestarts]
 	path := podPath + "." + string(diagnose.SignalPodRestarts)
 	now := l.history.facts.At()
-	to := facts.Earliest(l.droppedBy.Add(restartDelay), now)
+	to := moment.Earlier(l.droppedBy.Add(restartDelay), now)
 	allScraped := len(restarts.Series) > 0
 
 	for _, series := range restarts.Series {

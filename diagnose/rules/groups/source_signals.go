@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -125,8 +126,8 @@ func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time)
 	end = to
 	for _, step := range steps {
 		if step.At.After(from) && step.From.Before(to) {
-			start = facts.Earliest(start, step.From)
-			end = facts.Latest(end, step.At)
+			start = moment.Earlier(start, step.From)
+			end = moment.Later(end, step.At)
 		}
 	}
 
@@ -232,10 +233,10 @@ func describeNoErrors(coordinator *facts.Broker, code string, from time.Time, si
 		if firstKnown.IsZero() || counter.Since.Before(firstKnown) {
 			firstKnown = counter.Since
 		}
-		lastScrape = facts.Latest(lastScrape, counter.Last)
+		lastScrape = moment.Later(lastScrape, counter.Last)
 	}
 
-	from = facts.Latest(from, firstKnown)
+	from = moment.Later(from, firstKnown)
 	return none + " in the " + say.Span(lastScrape.Sub(from)) + " after " + say.Clock(from)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A coordinator's counters are shared by all its groups, which are each other's neighbours. A counter that stays at
@@ -52,7 +53,7 @@ func (f *Membership) listSeenLosses() []diagnose.Loss {
 	for _, recorded := range f.Evidence.Departures.Losses {
 		if f.countRecordedGroupsAt(recorded.Coordinator).known {
 			// After allows for a whole rebalance timeout, within which all losses would seem to come together.
-			recorded.After = facts.Latest(recorded.After, recorded.By.Add(-defaultHeartbeat))
+			recorded.After = moment.Later(recorded.After, recorded.By.Add(-defaultHeartbeat))
 			losses = append(losses, recorded)
 		}
 	}
@@ -130,7 +131,7 @@ type lossTimes struct{ after, by []time.Time }
 
 func newLossTimes(losses []diagnose.Loss) (times lossTimes) {
 	for _, lost := range losses {
-		times.after = append(times.after, facts.Earliest(lost.After, lost.By))
+		times.after = append(times.after, moment.Earlier(lost.After, lost.By))
 		times.by = append(times.by, lost.By)
 	}
 

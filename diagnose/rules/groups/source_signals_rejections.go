@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A coordinator's count of UNKNOWN_MEMBER_ID names no group, and rises later than the eviction: a frozen client sends
@@ -61,7 +62,7 @@ func (s *groupHistory) listRejections() []facts.Step {
 	for _, signal := range oldIDSignals {
 		for _, step := range coordinator.Counter(signal).Steps {
 			// After a restart the series comes back with its first error, and that step reaches back to the start.
-			step.From = facts.Latest(step.From, coordinator.Scrapes.Before(step.At))
+			step.From = moment.Later(step.From, coordinator.Scrapes.Before(step.At))
 			steps = append(steps, step)
 		}
 	}

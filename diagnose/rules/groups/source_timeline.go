@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // findLosses records a loss for each departure from the group.
@@ -266,8 +266,8 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	}
 
 	l.watcherLoss = i
-	l.droppedAfter = facts.Latest(l.droppedAfter, after)
-	l.droppedBy = facts.Earliest(l.droppedBy, by)
+	l.droppedAfter = moment.Later(l.droppedAfter, after)
+	l.droppedBy = moment.Earlier(l.droppedBy, by)
 }
 
 // findLossOf returns the known loss that the watcher saw too, nil without one. A KIP-848 member may be lost twice under

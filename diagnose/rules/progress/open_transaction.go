@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -53,7 +54,7 @@ func isOrphaned(x diagnose.Transaction, r row) bool {
 	if x.Listed != nil {
 		return !*x.Listed
 	}
-	return !r.Misdated && x.Started.Sub(facts.Latest(x.Last, facts.Latest(r.Still, r.Oldest))) > cleanup
+	return !r.Misdated && x.Started.Sub(moment.Later(x.Last, moment.Later(r.Still, r.Oldest))) > cleanup
 }
 
 // findTransaction is the index of the transaction that begins at the last stable offset.

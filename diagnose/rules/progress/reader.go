@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // reader is one consumer with its partitions.
@@ -59,7 +59,7 @@ func (t *table) listStuckReaders() []reader {
 	for _, c := range by {
 		since := sortByStall(c.stands)[0].stands
 		for _, r := range t.rowsOf[c.ID] {
-			c.committed = facts.Latest(c.committed, r.CommitAt)
+			c.committed = moment.Later(c.committed, r.CommitAt)
 			if r.stands.IsZero() && r.Still.Sub(since) > together {
 				c.moves = append(c.moves, *r)
 			}
@@ -77,8 +77,8 @@ func (t *table) listStuckReaders() []reader {
 		awaitsFirstCommit := !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0
 		c.isUntried = awaitsFirstCommit && !t.hasInheritedStall(*c) && !hasCommittingPeer
 
-		c.polled = facts.Latest(c.committed, c.joined)
-		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
+		c.polled = moment.Later(c.committed, c.joined)
+		c.mayHavePolled = moment.Later(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
 
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
@@ -95,16 +95,16 @@ func (t *table) listStuckReaders() []reader {
 
 // findStop returns since when a consumer that has stopped as a whole has committed nothing.
 func (t *table) findStop(c reader) time.Time {
-	return facts.Latest(c.stands[0].stands, timeline.Of(t.f, t.g).FindStop(c.stands[0].measured))
+	return moment.Later(c.stands[0].stands, timeline.Of(t.f, t.g).FindStop(c.stands[0].measured))
 }
 
 // hasInheritedStall reports whether earlier members had already stalled where a consumer stands.
 func (t *table) hasInheritedStall(c reader) bool {
 	of := timeline.Of(t.f, t.g)
 	since := c.stands[0].measured.WaitingSince
-	held := max(0, c.joined.Sub(facts.Latest(since, of.Started)))
+	held := max(0, c.joined.Sub(moment.Later(since, of.Started)))
 	for _, r := range of.Runs {
-		held += max(0, r.To.Sub(facts.Latest(since, r.From)))
+		held += max(0, r.To.Sub(moment.Later(since, r.From)))
 	}
 	return !since.IsZero() && held >= timeline.MinStallTimeout
 }
@@ -116,7 +116,7 @@ func (t *table) findLastProvenJoin() (last time.Time) {
 	for _, r := range t.rows {
 		joined, isExact := past.FindFirstListed(r.Owner)
 		if isExact && !r.StillLonger && r.Still.Sub(joined) > together {
-			last = facts.Latest(last, joined)
+			last = moment.Later(last, joined)
 		}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -39,7 +40,7 @@ func (t *table) listStops() []stop {
 			out = append(out, stop{id: r.Owner})
 		}
 
-		out[i].at = facts.Latest(out[i].at, r.Still)
+		out[i].at = moment.Later(out[i].at, r.Still)
 		if r.waiting > 0 && (out[i].unread.Still.IsZero() || r.Still.Before(out[i].unread.Still)) {
 			out[i].unread = r
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -52,7 +53,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 
 	lastStop := since // what is said of several holds only since the last of them stopped
 	for _, b := range busy {
-		lastStop = facts.Latest(lastStop, t.findStop(b))
+		lastStop = moment.Later(lastStop, t.findStop(b))
 	}
 
 	all := len(busy) > 1 && !t.readsOnAfter(lastStop)
@@ -82,7 +83,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	rival := " I can't tell whether " + say.Fitting(len(busy), "it is", "they are") + " slow, hung or retrying."
 	if all && len(busy) == t.countOwners() {
 		for _, r := range rows {
-			lastStop = facts.Latest(lastStop, r.Still)
+			lastStop = moment.Later(lastStop, r.Still)
 		}
 
 		o.Headline = fmt.Sprintf("Group %s: no consumer has committed for %s", t.g.ID, say.Ago(now.Sub(lastStop)))

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -129,7 +130,7 @@ func (t *table) findStallStart(r row) time.Time {
 
 	// A consumer is not to blame for the time before it got the partition, or in which the brokers were away.
 	outage, _ := timeline.Of(t.f, t.g).FindOutageBehind(p.RestingSince, p.StallTimeout())
-	p = p.Since(facts.Latest(t.assignedAt(r), outage.To))
+	p = p.Since(moment.Later(t.assignedAt(r), outage.To))
 	if !p.Stalled() {
 		return time.Time{}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -146,7 +147,7 @@ func (t *table) isUnowned(r row) bool {
 // expectedBy is until when a consumer may still come by itself: after a deploy, or once it
 // has noticed a new partition.
 func (t *table) expectedBy(r row) time.Time {
-	since := facts.Latest(r.measured.Arrived, t.assignedAt(r))
+	since := moment.Later(r.measured.Arrived, t.assignedAt(r))
 	if t.mayBeNew(r) {
 		return since.Add(noticed)
 	}
@@ -165,7 +166,7 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 	by := t.expectedBy(rows[0])
 	what := namePartitions(rows)
 	for _, r := range rows {
-		by = facts.Latest(by, t.expectedBy(r))
+		by = moment.Later(by, t.expectedBy(r))
 	}
 
 	if !slices.ContainsFunc(t.rows, func(r row) bool {

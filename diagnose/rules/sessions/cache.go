@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -41,7 +42,7 @@ func measureCache(broker *facts.Broker) cacheState {
 	lastEpisode := findLastEpisode(broker)
 
 	if lastEpisode.over {
-		cache := measureSpan(broker, facts.Latest(lastEpisode.end(), broker.Start), now)
+		cache := measureSpan(broker, moment.Later(lastEpisode.end(), broker.Start), now)
 		if cache.demand.hasHigh() {
 			// The peak of connections includes the clients that caused the episode, so only the present ones count.
 			cache.demand.high = broker.Demand.Connections
@@ -49,14 +50,14 @@ func measureCache(broker *facts.Broker) cacheState {
 		return cache
 	}
 
-	from := facts.Latest(lastEpisode.previousEnd, broker.Facts.CacheFrom())
+	from := moment.Later(lastEpisode.previousEnd, broker.Facts.CacheFrom())
 	if outlastsRestart(broker, lastEpisode) {
 		cache := measureSpan(broker, from, now)
 		cache.willOverflow = isRefilling(broker)
 		return cache
 	}
 
-	cache := measureSpan(broker, facts.Latest(from, broker.Start), now)
+	cache := measureSpan(broker, moment.Later(from, broker.Start), now)
 	if len(cache.errors) > 0 || !exportsErrors(broker) {
 		cache.takeover = lastEpisode.takeover
 	}
@@ -66,7 +67,7 @@ func measureCache(broker *facts.Broker) cacheState {
 
 // measureSpan measures the cache in (from, to].
 func measureSpan(broker *facts.Broker, from, to time.Time) cacheState {
-	processFrom := facts.Latest(from, broker.Scrapes.StartBy(to))
+	processFrom := moment.Later(from, broker.Scrapes.StartBy(to))
 	sustainedErrors := facts.Counter{Steps: listSustainedErrors(broker)}
 
 	cache := cacheState{
@@ -125,7 +126,7 @@ func (c cacheState) describeSpan() string { return say.Span(c.sampled) }
 
 // describeWatchedSpan words the part of the span for which a counter's course is known.
 func (c cacheState) describeWatchedSpan(broker *facts.Broker, signal diagnose.Signal) string {
-	if c.from.After(facts.Latest(broker.Facts.CacheFrom(), broker.Start)) {
+	if c.from.After(moment.Later(broker.Facts.CacheFrom(), broker.Start)) {
 		return "the " + c.describeSpan() + " since " + say.Clock(c.to.Add(-c.sampled))
 	}
 	return broker.SeenFor(signal)

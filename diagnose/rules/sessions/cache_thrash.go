@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -77,7 +78,7 @@ func judgeThrashing(broker *facts.Broker) diagnose.Outcome {
 func measureEpisode(broker *facts.Broker, measured episode) cacheState {
 	waveBefore := measured.steps[0].From.Add(-broker.Facts.Wave())
 
-	cache := measureSpan(broker, facts.Latest(measured.previousEnd, waveBefore), measured.end())
+	cache := measureSpan(broker, moment.Later(measured.previousEnd, waveBefore), measured.end())
 	cache.takeover = measured.takeover
 
 	return cache

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -46,7 +47,7 @@ func findLastEpisode(broker *facts.Broker) episode {
 
 	quietFrom := last.end()
 	if last.takeover != nil && !last.takeover.isOngoing() {
-		quietFrom = facts.Latest(quietFrom, last.takeover.to)
+		quietFrom = moment.Later(quietFrom, last.takeover.to)
 	}
 	last.over = isQuietSince(broker, quietFrom)
 

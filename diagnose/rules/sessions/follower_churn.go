@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -56,7 +57,7 @@ func judgeFollowersInWindow(broker *facts.Broker) diagnose.Outcome {
 
 	from := broker.Facts.CacheFrom()
 	if !outlastsRestart(broker, lastEpisode) {
-		from = facts.Latest(from, broker.Start)
+		from = moment.Later(from, broker.Start)
 	}
 
 	cache := measureSpan(broker, from, broker.Facts.At())

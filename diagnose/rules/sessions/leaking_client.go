@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -148,7 +149,7 @@ func findLastNewSession(broker *facts.Broker, cache cacheState) time.Time {
 	sessions := broker.Gauge(diagnose.SignalSessions)
 	for i := 1; i < len(sessions); i++ {
 		if sessions[i].V > sessions[i-1].V {
-			last = facts.Latest(last, sessions[i].T)
+			last = moment.Later(last, sessions[i].T)
 		}
 	}
 

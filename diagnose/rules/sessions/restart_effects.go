@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // This file tells what a broker's restart accounts for beside its session errors.
@@ -28,7 +29,7 @@ func listTouchedByStart(broker *facts.Broker) []diagnose.Touched {
 		if past.Kept && past.Coordinator == broker.ID {
 			touched = append(touched, diagnose.Touched{
 				Subject: facts.OfGroup(past.Group),
-				Until:   facts.Earliest(broker.Start.Add(facts.AfterStart), broker.Facts.At()),
+				Until:   moment.Earlier(broker.Start.Add(facts.AfterStart), broker.Facts.At()),
 			})
 		}
 	}

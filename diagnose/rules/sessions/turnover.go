@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -77,7 +78,7 @@ func countSessionsBeyondConnections(
 	broker *facts.Broker, cache cacheState, connections facts.Counter,
 ) (extra, opened float64) {
 	evictions := broker.Counter(diagnose.SignalEvictions)
-	from := facts.Latest(facts.Latest(cache.from, broker.Start), connections.Since)
+	from := moment.Later(moment.Later(cache.from, broker.Start), connections.Since)
 
 	var evicted, connected float64
 	previousScrape := from

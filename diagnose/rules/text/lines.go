@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -234,7 +235,7 @@ func (c Scope) findTimeSpan(kinds ...diagnose.LogKind) (from, to time.Time) {
 			from = f.First
 		}
 
-		to = facts.Latest(to, f.Last)
+		to = moment.Later(to, f.Last)
 	}
 
 	return from, to

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -47,7 +47,7 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 
 	for _, f := range all {
 		if f.Urgency.Exceeds(diagnose.CanWait) {
-			newest = facts.Latest(newest, f.last)
+			newest = moment.Later(newest, f.last)
 		}
 	}
 
@@ -64,7 +64,7 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 func dropOldDeploys(all []logged) []logged {
 	var newest time.Time
 	for _, f := range all {
-		newest = facts.Latest(newest, f.last)
+		newest = moment.Later(newest, f.last)
 	}
 
 	return slices.DeleteFunc(all, func(f logged) bool {
@@ -132,7 +132,7 @@ func (f logged) rankByUrgency(newest time.Time) int {
 func (s *Log) findLastLine(f diagnose.Finding) time.Time {
 	var last time.Time
 	for _, line := range s.listCited(f) {
-		last = facts.Latest(last, line.Last)
+		last = moment.Later(last, line.Last)
 	}
 	return last
 }

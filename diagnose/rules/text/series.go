@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // The two errors of fetch sessions, as clients and as brokers log them.
@@ -81,7 +81,7 @@ func (s *series) add(other *series) {
 		s.first = other.first
 	}
 
-	s.last = facts.Latest(s.last, other.last)
+	s.last = moment.Later(s.last, other.last)
 	s.count += other.count
 	s.clients += other.clients
 	s.young += other.young

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Conditions of the rules that go by the order of a log's lines.
@@ -42,7 +42,7 @@ func (c Scope) heartbeatedUntil(rejection diagnose.LogFinding) bool {
 	var from, to time.Time
 	for _, i := range heartbeats.at {
 		if line := c.S.All[i]; line.Count >= leastHeartbeats {
-			from = facts.Latest(line.First, line.Resumed)
+			from = moment.Later(line.First, line.Resumed)
 			to = line.Last
 		}
 	}

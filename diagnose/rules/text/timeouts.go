@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -195,7 +195,7 @@ func (c Scope) listFetchFailures() []diagnose.LogFinding {
 		}
 
 		sum := &sums[at]
-		sum.Count, sum.Last = sum.Count+f.Count, facts.Latest(sum.Last, f.Last)
+		sum.Count, sum.Last = sum.Count+f.Count, moment.Later(sum.Last, f.Last)
 		if f.First.Before(sum.First) {
 			sum.First = f.First
 		}

@@ -8,8 +8,8 @@ import (
 	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -252,7 +252,7 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 		var last time.Time
 		for _, x := range all[i:] {
 			if same(x) {
-				at, last = append(at, x.at[0]), facts.Latest(last, x.last)
+				at, last = append(at, x.at[0]), moment.Later(last, x.last)
 			}
 		}
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -114,7 +115,7 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 		}
 
 		b.drop(of)
-		b.Settled = later(b.Settled, r.Ended)
+		b.Settled = moment.Later(b.Settled, r.Ended)
 		dropped = append(dropped, of)
 	}
 
@@ -144,7 +145,7 @@ func (b *baseline) admitAll(r Reading) (fits bool) {
 	admit := func(of diagnose.Entity, s Sheet) {
 		switch e := b.entries[of]; {
 		case e != nil && b.weight-e.weight()+s.weight() <= maxWeight:
-			e.Sighted = later(e.Sighted, r.Began)
+			e.Sighted = moment.Later(e.Sighted, r.Began)
 		case e == nil && !r.Began.After(b.Settled):
 		case e == nil && b.weight+s.weight() <= maxWeight:
 			e = &entry{Of: of, Sighted: r.Began, Sheet: s}
@@ -191,7 +192,7 @@ func (b *baseline) replace(e *entry, s Sheet, r Reading) (from time.Time, found 
 }
 
 func (b *baseline) listGone(r Reading) (gone []diagnose.Entity) {
-	isOlder := func(e *entry) bool { return e != nil && r.Began.After(later(e.Sighted, e.Ended)) }
+	isOlder := func(e *entry) bool { return e != nil && r.Began.After(moment.Later(e.Sighted, e.Ended)) }
 	if r.Extent == All {
 		for of, e := range b.entries {
 			if isOlder(e) {
@@ -221,10 +222,3 @@ func (b *baseline) drop(of diagnose.Entity) {
 
 // isListed reports whether the last listing had the entry.
 func (b *baseline) isListed(e *entry) bool { return !e.Sighted.Before(b.Listed) }
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // FindDated returns the changes that the evidence itself dates, which need no earlier reading: members' timeouts,
@@ -17,7 +18,7 @@ func FindDated(e *diagnose.Evidence, subject diagnose.Entity, from time.Time) (c
 	for _, g := range e.Groups {
 		changes = slices.Concat(changes, replayHistory(g, diagnose.AspectTimeouts, describeTimeouts), findReset(g))
 		if subject == Group(g.ID) {
-			offsets := diagnose.Comparison{Aspect: diagnose.AspectOffsets, Reading: g.Progress.Reading, Since: later(g.Progress.Since, e.At.Add(-window(e)))}
+			offsets := diagnose.Comparison{Aspect: diagnose.AspectOffsets, Reading: g.Progress.Reading, Since: moment.Later(g.Progress.Since, e.At.Add(-window(e)))}
 			if g.Progress.Since.IsZero() {
 				offsets = diagnose.Comparison{Aspect: diagnose.AspectOffsets, Reading: g.History.Reading}
 			}
@@ -66,9 +67,9 @@ func coverHistory(e *diagnose.Evidence, g diagnose.Group, a diagnose.Aspect) dia
 	switch first, recorded := history.FirstRecord(&g); {
 	case !h.Usable():
 	case h.Baseline:
-		c.Since = later(h.CompleteFrom, e.At.Add(-window(e)))
+		c.Since = moment.Later(h.CompleteFrom, e.At.Add(-window(e)))
 	case recorded:
-		c.Since = later(h.CompleteFrom, first.At)
+		c.Since = moment.Later(h.CompleteFrom, first.At)
 	default:
 		c.Status = diagnose.StatusSkipped
 		c.Error = "no record of its members was found"

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -221,7 +222,7 @@ func (s *state) trim(now time.Time) {
 	n := 0
 	for ; n < len(s.records) && (len(s.records)-n > maxChanges || now.Sub(s.records[n].End()) > Memory); n++ {
 		r := s.records[n]
-		if s.cut = later(s.cut, r.End()); s.stepping[r.Of] == r {
+		if s.cut = moment.Later(s.cut, r.End()); s.stepping[r.Of] == r {
 			delete(s.stepping, r.Of)
 		}
 	}

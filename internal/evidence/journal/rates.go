@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -122,7 +123,7 @@ func (j *Journal) ObserveCounts(a diagnose.Aspect, at time.Time, counts []Count)
 	}
 
 	for of, m := range j.meters {
-		if at.Sub(later(m.at, m.lastEnd())) > forgetAfter {
+		if at.Sub(moment.Later(m.at, m.lastEnd())) > forgetAfter {
 			delete(j.meters, of)
 		}
 	}
@@ -235,7 +236,7 @@ func (m *meter) findStep(a diagnose.Aspect, of diagnose.Entity) []diagnose.Chang
 		return nil
 	}
 
-	m.Rested = toSecond(later(m.Rested.time(), now).Add(stepRest))
+	m.Rested = toSecond(moment.Later(m.Rested.time(), now).Add(stepRest))
 	return []diagnose.Change{c}
 }
 
@@ -305,7 +306,7 @@ func (s *state) trimRates() {
 		if over <= 0 || r.Kind != diagnose.ChangeRate {
 			return false
 		}
-		over, s.ratesCut = over-1, later(s.ratesCut, r.To)
+		over, s.ratesCut = over-1, moment.Later(s.ratesCut, r.To)
 		return true
 	})
 }
@@ -322,10 +323,10 @@ func (s *state) coverRates(a diagnose.Aspect, about diagnose.Surroundings) diagn
 			continue
 		}
 
-		since := later(m.Since.time(), s.ratesCut)
+		since := moment.Later(m.Since.time(), s.ratesCut)
 		asOf := m.end(max(0, len(m.Ends)-minutesAfter))
 		if about.Subject.Kind != diagnose.EntityCluster {
-			c.Since, c.AsOf = later(c.Since, since), Earliest(c.AsOf, asOf)
+			c.Since, c.AsOf = moment.Later(c.Since, since), moment.EarliestKnown(c.AsOf, asOf)
 			continue
 		}
 
@@ -335,7 +336,7 @@ func (s *state) coverRates(a diagnose.Aspect, about diagnose.Surroundings) diagn
 			c.Error = unsteady
 		}
 
-		c.Since, c.AsOf = Earliest(c.Since, since), later(c.AsOf, asOf)
+		c.Since, c.AsOf = moment.EarliestKnown(c.Since, since), moment.Later(c.AsOf, asOf)
 	}
 
 	if why, failed := s.baseline(a).failed[diagnose.Entity{}]; failed {

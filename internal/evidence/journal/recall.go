@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Source is that of the readings in a comparison.
@@ -52,7 +53,7 @@ func (j *Journal) List(from, to time.Time, keep func(diagnose.Change) bool) (out
 // Coverage says how well a subject's surroundings were compared until now.
 func (j *Journal) Coverage(s diagnose.Surroundings, now time.Time) []diagnose.Comparison {
 	j.mu.Lock()
-	since := later(j.cut, now.Add(-Memory))
+	since := moment.Later(j.cut, now.Add(-Memory))
 	j.mu.Unlock()
 	return j.cover(s, since)
 }
@@ -84,7 +85,7 @@ func (j *Journal) cover(s diagnose.Surroundings, since time.Time) (out []diagnos
 		}
 
 		if c.Source = Source; !c.Since.IsZero() {
-			c.Since = later(c.Since, since)
+			c.Since = moment.Later(c.Since, since)
 		}
 		if matters {
 			out = append(out, c)
@@ -166,7 +167,7 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 			since = listing.First // it is new, and its appearance is the change
 		}
 
-		if c.Since = later(c.Since, since); c.AsOf.IsZero() || e.Began.Before(c.AsOf) {
+		if c.Since = moment.Later(c.Since, since); c.AsOf.IsZero() || e.Began.Before(c.AsOf) {
 			c.AsOf = e.Began
 		}
 	}

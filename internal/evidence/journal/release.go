@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A release shows in new hosts, client ids or settings. New member ids show nothing, as every rejoin brings one.
@@ -169,7 +170,7 @@ func (a *arrival) describeNewcomers() (_ diagnose.Change, found bool) {
 			newcomers.Until = a.change.To
 		}
 
-		newcomers.Until = later(newcomers.Until, stay.First)
+		newcomers.Until = moment.Later(newcomers.Until, stay.First)
 		if len(newcomers.Names) < maxNames {
 			newcomers.Names = append(newcomers.Names, stay.ClientID)
 		}

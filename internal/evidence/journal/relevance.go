@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -39,14 +40,14 @@ func FindOnset(d diagnose.Diagnosis) (onset time.Time) {
 	}
 
 	for _, name := range onsetFacts {
-		onset = Earliest(onset, ReadTime(f, name))
+		onset = moment.EarliestKnown(onset, ReadTime(f, name))
 	}
 
-	onset = Earliest(onset, findSilenceOnset(f))
+	onset = moment.EarliestKnown(onset, findSilenceOnset(f))
 
 	switch {
 	case isHang(f) && !onset.IsZero(): // its last commit may be from before an idle time
-		return later(onset, findOldestArrival(d))
+		return moment.Later(onset, findOldestArrival(d))
 	case isBehind(d):
 		return cmp.Or(onset, findOldestArrival(d))
 	}
@@ -99,7 +100,7 @@ func isBehind(d diagnose.Diagnosis) bool {
 func findOldestArrival(d diagnose.Diagnosis) (at time.Time) {
 	for _, p := range d.Partitions {
 		if p.Waiting > 0 && p.BehindSeconds > 0 {
-			at = Earliest(at, d.At.Add(-time.Duration(p.BehindSeconds)*time.Second))
+			at = moment.EarliestKnown(at, d.At.Add(-time.Duration(p.BehindSeconds)*time.Second))
 		}
 	}
 
@@ -111,14 +112,6 @@ func ReadTime(f diagnose.Finding, name string) time.Time {
 	x, _ := f.Fact(name)
 	at, _ := time.Parse(time.RFC3339, x.Text)
 	return at
-}
-
-// Earliest returns the earlier of two moments. A zero one is unknown.
-func Earliest(a, b time.Time) time.Time {
-	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
-		return b
-	}
-	return a
 }
 
 // Report narrows the changes of the evidence to the subject of the leading finding. It is nil for evidence without changes.
@@ -141,7 +134,7 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 	}
 
 	if f.Class != diagnose.Quiet && f.Urgency != diagnose.NothingToDo {
-		r.Onset = Earliest(cmp.Or(FindOnset(d), f.At, e.At), findMissedCommit(d))
+		r.Onset = moment.EarliestKnown(cmp.Or(FindOnset(d), f.At, e.At), findMissedCommit(d))
 		if i := slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return Group(g.ID) == subject }); i >= 0 {
 			r.Releases = findReleases(r.List, &e.Groups[i], f)
 			r.IsJob = isJob(e, &e.Groups[i], r.List)
@@ -169,7 +162,7 @@ func applyEarlier(r *diagnose.ChangeReport, earlier diagnose.Earlier, d diagnose
 	case len(earlier.Causes) > 0: // the first of them has dated the trouble
 		r.Onset = cmp.Or(earlier.Began, r.Onset)
 	default:
-		r.Onset = Earliest(r.Onset, earlier.Began)
+		r.Onset = moment.EarliestKnown(r.Onset, earlier.Began)
 	}
 }
 
@@ -193,7 +186,7 @@ func (j *Journal) Update(r diagnose.ChangeReport, f diagnose.Finding, began, now
 	dated := slices.DeleteFunc(slices.Clone(r.Compared), func(c diagnose.Comparison) bool {
 		return slices.ContainsFunc(live, func(l diagnose.Comparison) bool { return l.Aspect == c.Aspect })
 	})
-	r.Onset = Earliest(r.Onset, began)
+	r.Onset = moment.EarliestKnown(r.Onset, began)
 	r.To = now
 	from := cmp.Or(r.Onset, now).Add(-lookBack)
 	r.Changes = diagnose.Changes{From: from, Compared: append(live, dated...), List: j.List(from, now, func(diagnose.Change) bool { return true })}
@@ -253,7 +246,7 @@ func RecallOnset(earlier *diagnose.Diagnosis, d diagnose.Diagnosis) time.Time {
 
 // finish keeps what may touch the report's subject, and picks what belongs to its trouble.
 func finish(r diagnose.ChangeReport, f diagnose.Finding) *diagnose.ChangeReport {
-	r.From = later(r.From, cmp.Or(r.Onset, r.To).Add(-lookBack))
+	r.From = moment.Later(r.From, cmp.Or(r.Onset, r.To).Add(-lookBack))
 	r.List = slices.DeleteFunc(slices.Clone(r.List), func(c diagnose.Change) bool {
 		return c.End().Before(r.From) || Touches(c, r.Around) == diagnose.No
 	})
@@ -344,7 +337,7 @@ func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 	}
 
 	if !first.IsZero() && (f.Class == diagnose.ProcessReplaced || c.Stayed > 0) { // the records may no longer reach the loop's beginning
-		first = Earliest(first, onset)
+		first = moment.EarliestKnown(first, onset)
 	}
 
 	var ahead time.Duration

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // deniedPause spaces requests that an ACL denies: each is a line in the broker's log.
@@ -48,7 +49,7 @@ func (b *baseline) nextAttempt(of diagnose.Entity, pause time.Duration) time.Tim
 		pause = deniedPause
 	}
 
-	return later(last, why.AsOf).Add(pause)
+	return moment.Later(last, why.AsOf).Add(pause)
 }
 
 // ListDue returns the entities whose settings were last asked for a pause ago, longest ago first, and how many there are in all.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // How long changes take to act, with a reading's delay.
@@ -37,7 +38,7 @@ func isReturnOfBroker(c diagnose.Change) bool {
 // findSilenceOnset returns when the member of a finding's first loss fell silent: it is evicted a timeout later.
 // It can't have been silent before it joined. The result is zero for other findings.
 func findSilenceOnset(f diagnose.Finding) time.Time {
-	dropped := Earliest(ReadTime(f, "first_at"), ReadTime(f, "dropped_at"))
+	dropped := moment.EarliestKnown(ReadTime(f, "first_at"), ReadTime(f, "dropped_at"))
 	timeout, _ := f.Fact("session_timeout_seconds")
 	if t := f.Class.Trigger(); t == diagnose.PollInterval || t == diagnose.JoinSyncRace || f.Class == diagnose.RebalanceTimeout {
 		timeout, _ = f.Fact("rebalance_timeout_seconds")
@@ -49,7 +50,7 @@ func findSilenceOnset(f diagnose.Finding) time.Time {
 
 	onset := dropped.Add(-time.Duration(timeout.Number) * time.Second)
 	if joined := ReadTime(f, "first_joined_at"); joined.After(onset) {
-		return Earliest(joined, dropped)
+		return moment.EarliestKnown(joined, dropped)
 	}
 
 	return onset
@@ -75,7 +76,7 @@ func cameJustBefore(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 		began = c.To.Add(onsetSlack)
 	}
 
-	onset = Earliest(onset, findSilenceOnset(f)) // a report may have been stored with the loss as its onset
+	onset = moment.EarliestKnown(onset, findSilenceOnset(f)) // a report may have been stored with the loss as its onset
 	return !began.After(onset.Add(onsetSlack)) && !c.End().Before(onset.Add(-measureTimeToAct(c, f)))
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A consumer commits none of its partitions before its batch is done, and Kafka can't tell a long batch from a hang.
@@ -58,7 +59,7 @@ func (t *Timeline) measureLastBatch(partition diagnose.PartitionProgress) time.D
 	var rebalanceTimeout time.Duration
 	for _, record := range t.group.History.Records {
 		if record.At.Before(ended) && len(record.Members) > 0 {
-			began = latest(began, record.At)
+			began = moment.Later(began, record.At)
 			rebalanceTimeout = time.Duration(record.Members[0].RebalanceTimeoutMS) * time.Millisecond
 		}
 	}
@@ -119,7 +120,7 @@ func (t *Timeline) findLastCommit(partitions []diagnose.TopicPartition, before t
 	for _, partition := range partitions {
 		for _, commit := range slices.Backward(t.index.commitsTo[partition]) {
 			if commit.At.Before(before) {
-				last = latest(last, commit.At)
+				last = moment.Later(last, commit.At)
 				break
 			}
 		}

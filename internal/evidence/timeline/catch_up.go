@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // This file tells whether a group with a backlog is catching up.
@@ -77,7 +78,7 @@ func (t *Timeline) measureEarlierPace() float64 {
 	oldestArrival := t.now
 	for _, partition := range t.Partitions {
 		if partition.hasDatedLag() {
-			oldestArrival = earliest(oldestArrival, partition.Arrived)
+			oldestArrival = moment.Earlier(oldestArrival, partition.Arrived)
 		}
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Listing is a group's list of members, as one record of __consumer_offsets or one snapshot shows it.
@@ -77,7 +78,7 @@ func ListSnapshot(snapshot diagnose.GroupSnapshot) Listing {
 
 	listing := Listing{
 		From:   snapshot.At,
-		Until:  latest(snapshot.At, snapshot.Until),
+		Until:  moment.Later(snapshot.At, snapshot.Until),
 		Record: -1,
 		State:  groupstate.Of(snapshot),
 		Epoch:  snapshot.Epoch,

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // What began with an outage of the brokers is that outage's effect, until the group has had time to reconnect.
@@ -112,7 +113,7 @@ func (t *Timeline) FindServedSince(watcher diagnose.Watcher) time.Time {
 			return time.Time{}
 		}
 		if outlastsFailover(outage) {
-			since = latest(since, outage.To)
+			since = moment.Later(since, outage.To)
 		}
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -240,7 +241,7 @@ func (p *Partition) dateLag(groupStarted, now time.Time) {
 	}
 
 	if !lastMove.IsZero() {
-		p.RestingSince = latest(lastMove, p.Arrived)
+		p.RestingSince = moment.Later(lastMove, p.Arrived)
 		p.WaitingSince = p.RestingSince
 	}
 }
@@ -264,11 +265,11 @@ func (p Partition) findArrivalByEnds(now time.Time) time.Time {
 
 	switch {
 	case p.beginsWithRecord():
-		return earliest(firstPresent, p.Oldest)
+		return moment.Earlier(firstPresent, p.Oldest)
 	case !p.Oldest.IsZero() && lastAbsent.Sub(p.Oldest) < SmoothPause:
 		// A single offset that had only just come at that sample may be a marker, but is more likely the first of
 		// many records.
-		return earliest(firstPresent, latest(lastAbsent, p.Oldest))
+		return moment.Earlier(firstPresent, moment.Later(lastAbsent, p.Oldest))
 	default:
 		return firstPresent
 	}

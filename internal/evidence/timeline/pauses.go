@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A partition's usual pause between commits lengthens its stall timeout. But a pause may only mean that the topic was idle,
@@ -42,7 +43,7 @@ func limitPausesByWait(partitions []Partition, group *diagnose.Group, now time.T
 	usualUntil := now
 	for _, partition := range partitions {
 		if !partition.WaitingSince.IsZero() {
-			usualUntil = earliest(usualUntil, partition.WaitingSince)
+			usualUntil = moment.Earlier(usualUntil, partition.WaitingSince)
 		}
 	}
 

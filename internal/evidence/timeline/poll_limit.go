@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Whoever sets max.poll.interval.ms says how long a batch may take, and Kafka holds the consumer to that.
@@ -28,7 +29,7 @@ func (t *Timeline) markDeclaredBatches(partitions []Partition) {
 
 	lastCommits := map[string]time.Time{}
 	for _, partition := range partitions {
-		lastCommits[partition.Owner] = latest(lastCommits[partition.Owner], latest(partition.Still, partition.CommitAt))
+		lastCommits[partition.Owner] = moment.Later(lastCommits[partition.Owner], moment.Later(partition.Still, partition.CommitAt))
 	}
 
 	for i, partition := range partitions {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A client works through what it has fetched from one partition, up to 1 MB, before it turns to the next. So with a
@@ -21,7 +22,7 @@ func (t *Timeline) markQueued(partitions []Partition) {
 		// A partition's turn can't have come before its owner first fetched. This changes only the loop's copy.
 		if !partition.RestingSince.IsZero() {
 			joined, _ := t.FindFirstListed(partition.Owner)
-			partition.RestingSince = latest(partition.RestingSince, joined)
+			partition.RestingSince = moment.Later(partition.RestingSince, joined)
 		}
 
 		ownerIsOccupied := isBusy[partition.Owner] || partition.ownerWorksElsewhere(keptUp, t.now)

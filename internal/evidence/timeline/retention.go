@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Deleted returns the number of unread records that the log no longer has.
@@ -49,7 +50,7 @@ func (p Partition) ExpiresAt(topic diagnose.TopicProgress, now time.Time) time.T
 	// By retention.ms.
 	retention := time.Duration(topic.RetentionMS) * time.Millisecond
 	if retention > 0 && !p.Oldest.IsZero() && now.Sub(p.Oldest) > retention/2 {
-		expires = earliest(expires, p.Oldest.Add(retention))
+		expires = moment.Earlier(expires, p.Oldest.Add(retention))
 	}
 
 	// By retention.bytes.
@@ -58,7 +59,7 @@ func (p Partition) ExpiresAt(topic diagnose.TopicProgress, now time.Time) time.T
 	growthPerMinute := (p.In.PerMinute - p.Out.PerMinute) * topic.RecordBytes
 	if retainedBytes > 0 && growthPerMinute > 0 && unreadBytes >= retainedBytes/2 {
 		untilFull := Minutes((retainedBytes - unreadBytes) / growthPerMinute)
-		expires = earliest(expires, now.Add(untilFull))
+		expires = moment.Earlier(expires, now.Add(untilFull))
 	}
 
 	if expires.Equal(horizon) {

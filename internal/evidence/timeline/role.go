@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // shortestJobPause tells a schedule from a supervisor that restarts a process.
@@ -85,7 +86,7 @@ func (m Members) AfterFreshStart(since time.Time) time.Time {
 	if !isStartKnown || m.HasRestartedSince(since) {
 		return since
 	}
-	return latest(since, m.Started)
+	return moment.Later(since, m.Started)
 }
 
 // HasRestartedSince reports whether a run has begun after a moment, and is over again.

@@ -3,6 +3,8 @@ package timeline
 import (
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // This file is the only one that says when a partition has stalled. An offset that stands still while records wait
@@ -76,7 +78,7 @@ func (p Partition) IsOutage() bool { return p.isWaiting() && !p.OutageAt().After
 func (p Partition) OutageAt() time.Time {
 	due := p.findUsualOutage()
 	if p.DeclaredBatch > 0 && p.timeline.MaxLag == 0 {
-		return latest(due, p.WaitingSince.Add(p.DeclaredBatch))
+		return moment.Later(due, p.WaitingSince.Add(p.DeclaredBatch))
 	}
 	return due
 }
@@ -102,7 +104,7 @@ func (p Partition) findUsualOutage() time.Time {
 	if isDeploy {
 		recordsOverdue := p.WaitingSince.Add(max(p.Delay+warningWait, p.LongestPause()))
 		newOwnerHadChance := start.Add(MinStallTimeout/2 + p.Pause)
-		deadline = earliest(deadline, latest(recordsOverdue, newOwnerHadChance))
+		deadline = moment.Earlier(deadline, moment.Later(recordsOverdue, newOwnerHadChance))
 	}
 
 	// A rebalance waits for each member that was stopped without a LeaveGroup, one after the other.
@@ -111,18 +113,18 @@ func (p Partition) findUsualOutage() time.Time {
 		return deadline
 	}
 
-	due := latest(p.RestingSince, start).Add(p.AllowWait())
+	due := moment.Later(p.RestingSince, start).Add(p.AllowWait())
 
 	if p.mayHavePassedOnUnread() {
-		due = latest(due, t.lastLeft.Add(MinStallTimeout/2))
+		due = moment.Later(due, t.lastLeft.Add(MinStallTimeout/2))
 	}
 
 	// The owner's first commit after a slow call covers only what it had in hand.
 	if resumed := p.findOwnersNextCommit(); !resumed.IsZero() {
-		due = latest(due, resumed.Add(p.Pause+sampleInterval))
+		due = moment.Later(due, resumed.Add(p.Pause+sampleInterval))
 	}
 
-	return earliest(due, deadline)
+	return moment.Earlier(due, deadline)
 }
 
 // mayHavePassedOnUnread reports whether the partition may rest because members have left, while the group reads others.
@@ -210,14 +212,14 @@ func (p Partition) StandsAtRecord() bool {
 		return false
 	}
 
-	stood := p.timeline.now.Sub(latest(p.Still, p.WaitingSince))
+	stood := p.timeline.now.Sub(moment.Later(p.Still, p.WaitingSince))
 	return stood >= min(p.StallTimeout(), p.LongestPause())
 }
 
 // Since returns the partition as a member sees it that got it at a moment: it has rested since then at most.
 func (p Partition) Since(at time.Time) Partition {
-	p.RestingSince = latest(p.RestingSince, at)
-	p.WaitingSince = latest(p.WaitingSince, at)
+	p.RestingSince = moment.Later(p.RestingSince, at)
+	p.WaitingSince = moment.Later(p.WaitingSince, at)
 	return p
 }
 

@@ -3,6 +3,8 @@ package timeline
 import (
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A group that still commits has not stalled, and may yet read next to nothing. This file tells when records have
@@ -105,7 +107,7 @@ func (t *Timeline) isPartitionOverdue(partition Partition) bool {
 		return !since.IsZero() && t.now.Sub(since) >= t.allowRecordWait(partition, wait)
 	}
 
-	unreadSince := earliest(partition.WaitingSince, latest(partition.Still, partition.Arrived))
+	unreadSince := moment.Earlier(partition.WaitingSince, moment.Later(partition.Still, partition.Arrived))
 	if hasWaited(unreadSince, warningWait) && !partition.LagMayBeMarkers() {
 		return true
 	}

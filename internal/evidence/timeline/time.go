@@ -14,21 +14,6 @@ func (s Span) Holds(at time.Time) bool { return !at.Before(s.From) && !at.After(
 // Length is the time from the span's beginning to its end.
 func (s Span) Length() time.Duration { return s.To.Sub(s.From) }
 
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-// earliest returns the earlier of two moments. A zero time is earlier than any other.
-func earliest(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
-
 // fromSeconds makes a duration of the evidence's whole seconds.
 func fromSeconds(seconds int) time.Duration { return time.Duration(seconds) * time.Second }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Timeline is one group at one moment. It is shared, so nobody changes it.
@@ -45,7 +46,7 @@ func Build(group *diagnose.Group, now time.Time) *Timeline {
 	t.Partitions = t.measurePartitions()
 
 	for _, partition := range t.Partitions {
-		t.lastMove = latest(t.lastMove, partition.Still)
+		t.lastMove = moment.Later(t.lastMove, partition.Still)
 	}
 
 	t.paces = sync.OnceValue(t.measurePaces)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // This file compares a consumer's commits with the ends of its partitions: did it read new records, or work on old ones?
@@ -50,7 +51,7 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	firstHalf := Span{From: span.From, To: span.From.Add(span.Length() / 2)}
 
 	// A partition shows a backlog if records from before this moment were unread at the span's end.
-	overdueBefore := latest(firstHalf.To, span.To.Add(-usualCommitDelay))
+	overdueBefore := moment.Later(firstHalf.To, span.To.Add(-usualCommitDelay))
 
 	for partition := range t.selectPartitions(partitions) {
 		lastCommit, found := t.FindCommit(partition.TopicPartition, span.To)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -105,7 +106,7 @@ func (t *topic) followFall(now time.Time) {
 
 	spans := f.listSpans()
 	if f.fall == nil {
-		if fall, fell := findFallAfter(takeLast(spans, pastSpan+denseSpan, 1), latest(f.judged, now.Add(-reportUntil))); fell {
+		if fall, fell := findFallAfter(takeLast(spans, pastSpan+denseSpan, 1), moment.Later(f.judged, now.Add(-reportUntil))); fell {
 			f.fall = &watchedFall{Fall: fall, from: fall.At}
 		}
 		return
@@ -125,13 +126,6 @@ func (t *topic) followFall(now time.Time) {
 			f.fall.from = now
 		}
 	}
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // judgeFall tells how a fall stands by the latest spans, and the present rate. It is over after two at half the old level.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -94,7 +95,7 @@ func (m *modelTopic) isStill(now time.Time) bool {
 
 func (m *modelTopic) findRecord(at, now time.Time) []Record {
 	oldest := now.Add(-m.retention)
-	next := slices.MaxFunc([]time.Time{at, oldest}, time.Time.Compare)
+	next := moment.Later(at, oldest)
 	if stop, stopped := m.findStop(next); stopped {
 		next = stop.to
 	}
@@ -271,7 +272,7 @@ func (h *history) checkReports(now time.Time) {
 		if !owed { // it has waited for something, so when it stopped says nothing
 			return
 		}
-		first = slices.MinFunc([]time.Time{first, stop.from}, time.Time.Compare)
+		first = moment.Earlier(first, stop.from)
 	}
 	for _, m := range h.topics {
 		if stop, owed := m.findOwedStop(now); len(fresh) > 0 && owed && stop.from.After(first) && stop.from.Sub(first) <= 90*time.Second {

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/report/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/report/markdown"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -206,7 +207,7 @@ func (d draft) timeline() {
 // ListChanges lists what changed just before an incident began, oldest first. Later diagnoses may know more than the first.
 func ListChanges(r past.Record) (all []diagnose.Change) {
 	for _, l := range r.ListOwnLooks() {
-		began := journal.Earliest(r.Began, journal.RecallOnset(&r.Looks[0].Diagnosis, l.Diagnosis))
+		began := moment.EarliestKnown(r.Began, journal.RecallOnset(&r.Looks[0].Diagnosis, l.Diagnosis))
 		all = append(all, playbooks.JustBefore(l.Diagnosis, began)...)
 	}
 	slices.SortStableFunc(all, diagnose.Change.Compare)
@@ -215,7 +216,7 @@ func ListChanges(r past.Record) (all []diagnose.Change) {
 
 func (d draft) listChanges() (lines []past.Line) {
 	for _, c := range ListChanges(d.r) {
-		lines = append(lines, past.Line{At: journal.Earliest(c.To, d.r.Began), Words: "Just before: " + playbooks.TellChange(c).String() + "."})
+		lines = append(lines, past.Line{At: moment.EarliestKnown(c.To, d.r.Began), Words: "Just before: " + playbooks.TellChange(c).String() + "."})
 	}
 	return lines
 }

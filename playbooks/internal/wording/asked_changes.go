@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -49,7 +50,7 @@ func denyChanges(report diagnose.ChangeReport) string {
 	var since time.Time
 	for _, comparison := range report.Compared {
 		if wasCompared(comparison) && comparison.Source == journal.Source {
-			since = journal.Earliest(since, comparison.Since)
+			since = moment.EarliestKnown(since, comparison.Since)
 		}
 	}
 

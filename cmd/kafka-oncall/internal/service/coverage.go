@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // The watcher's samples clear most groups. A suspect is judged only by its diagnosis, so it is unseen while that fails or waits.
@@ -49,7 +50,7 @@ func (c *suspectCase) noteBlindness(reason coverage.Reason, now time.Time) {
 		c.blindSince = time.Time{}
 		c.wasJudged = true
 	} else {
-		c.blindSince = cmp.Or(c.blindSince, slices.MinFunc([]time.Time{c.due, now}, time.Time.Compare))
+		c.blindSince = cmp.Or(c.blindSince, moment.Earlier(c.due, now))
 	}
 }
 
@@ -65,7 +66,7 @@ func (c *suspectCase) findGap(now time.Time) coverage.Gap {
 	}
 
 	if c.wasJudged || gap.Reason == coverage.Behind || gap.Reason == coverage.Timeout { // also a bot that is slow from its start says so
-		gap.Since = slices.MaxFunc([]time.Time{cmp.Or(c.blindSince, c.due), c.symptom.confirmed}, time.Time.Compare)
+		gap.Since = moment.Later(cmp.Or(c.blindSince, c.due), c.symptom.confirmed)
 	}
 
 	return gap

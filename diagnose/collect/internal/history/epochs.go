@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // maxEpochs bounds the leader epochs that a tail remembers.
@@ -18,7 +18,7 @@ type epochSpans map[int32]Span
 
 func (e epochSpans) add(epoch int32, written Span) {
 	if known, found := e[epoch]; found {
-		written = Span{facts.Earliest(known.From, written.From), facts.Latest(known.To, written.To)}
+		written = Span{moment.Earlier(known.From, written.From), moment.Later(known.To, written.To)}
 	}
 
 	e[epoch] = written

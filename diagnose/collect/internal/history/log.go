@@ -11,8 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -80,15 +80,15 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 			}
 
 			if !h.Since.IsZero() {
-				h.Since = facts.Latest(h.Since, c.forgotten)
-				h.CompleteFrom = facts.Latest(h.Since, c.compacted)
+				h.Since = moment.Later(h.Since, c.forgotten)
+				h.CompleteFrom = moment.Later(h.Since, c.compacted)
 			}
 
 			if h.RecordsCut && len(h.Records) > 0 {
-				h.CompleteFrom = facts.Latest(h.CompleteFrom, h.Records[0].At)
+				h.CompleteFrom = moment.Later(h.CompleteFrom, h.Records[0].At)
 			}
 
-			h.Elections = c.epochs.listElections(facts.Latest(from, c.compacted))
+			h.Elections = c.epochs.listElections(moment.Later(from, c.compacted))
 			hasAllRecords := err == nil && c.compacted.IsZero() && !h.RecordsCut
 			h.Baseline = h.Baseline || (hasAllRecords && beginsGroup(h.Records))
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // listLosses returns the members that a group lost in one step. A static member that was replaced isn't lost.
@@ -35,7 +35,7 @@ func findEarliestDrop(member diagnose.RecordMember, step timeline.Step) time.Tim
 		return step.After.At()
 	default: // a classic group writes its record when the rebalance ends
 		longestRebalance := time.Duration(member.RebalanceTimeoutMS) * time.Millisecond
-		return facts.Latest(step.Before.Until, step.After.At().Add(-longestRebalance))
+		return moment.Later(step.Before.Until, step.After.At().Add(-longestRebalance))
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -75,14 +75,14 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 
 		switch {
 		case !c.covers(from):
-			failed[c.leader], complete = c.describeStop(err), facts.Latest(complete, c.since)
+			failed[c.leader], complete = c.describeStop(err), moment.Later(complete, c.since)
 		case c.d.Stats().Dropped > 0:
 			failed[c.leader] = outcome.Failure{Status: diagnose.StatusPartial, Text: fmt.Sprintf("%s-%d holds more groups than one scan decodes", cluster.OffsetsTopic, c.partition)}
 		case c.d.Stats().Malformed > 0:
 			failed[c.leader] = outcome.Failure{Status: diagnose.StatusPartial, Text: fmt.Sprintf("%s-%d holds records that could not be decoded", cluster.OffsetsTopic, c.partition)}
 		}
 
-		looked, complete = looked || c.lo < c.hi, facts.Latest(complete, c.compacted)
+		looked, complete = looked || c.lo < c.hi, moment.Later(complete, c.compacted)
 	})
 
 	out.Reading = outcome.OK(SrcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())

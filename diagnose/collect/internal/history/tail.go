@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -203,11 +203,11 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 		c.transactions = joinTransactions(c.d, c.transactions, p.transactions)
 		c.perNewOffset = float64(f.Bytes) / float64(f.Next-c.hi)
 		if c.hi = f.Next; !p.compacted.IsZero() {
-			c.missed = append(c.missed, Span{c.syncedAt, facts.Latest(c.missedUntil(), p.compacted)})
+			c.missed = append(c.missed, Span{c.syncedAt, moment.Later(c.missedUntil(), p.compacted)})
 		}
 	}
 
-	c.syncedAt = facts.Latest(c.syncedAt, c.r.sp.To)
+	c.syncedAt = moment.Later(c.syncedAt, c.r.sp.To)
 	c.unwrittenAt = c.r.sp.To
 
 	return nil
@@ -232,7 +232,7 @@ func (c *cursor) readBackTo(ctx context.Context, from time.Time) error {
 	}
 
 	if err == nil {
-		c.since = facts.Earliest(c.since, from)
+		c.since = moment.Earlier(c.since, from)
 	}
 
 	return err
@@ -305,9 +305,9 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 	}
 
 	c.transactions = joinTransactions(c.d, p.transactions, c.transactions)
-	c.lo, c.since, c.atStart = lo, facts.Earliest(c.since, p.oldest), lo <= logStart
+	c.lo, c.since, c.atStart = lo, moment.Earlier(c.since, p.oldest), lo <= logStart
 	if c.atStart && logStart > 0 { // what came before was deleted
-		c.compacted = facts.Latest(c.compacted, p.oldest)
+		c.compacted = moment.Later(c.compacted, p.oldest)
 	}
 
 	return nil
@@ -355,7 +355,7 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 		p.compacted = until
 	}
 
-	c.compacted = facts.Latest(c.compacted, p.compacted)
+	c.compacted = moment.Later(c.compacted, p.compacted)
 	return p, nil
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // freshCommit is the age up to which a commit shows that the clocks agree well enough.
@@ -25,7 +25,7 @@ func (pr *Prober) measureClock(ctx context.Context, topo *cluster.Topology, now 
 
 	for _, m := range before {
 		if m.Offset >= 0 {
-			newest = facts.Latest(newest, m.At)
+			newest = moment.Later(newest, m.At)
 		}
 	}
 

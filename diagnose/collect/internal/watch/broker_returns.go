@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // returnLog follows how a broker leaves the metadata and comes back. A broker that merely doesn't answer hasn't
@@ -48,9 +48,9 @@ func (l *returnLog) noteListing(listed bool, at time.Time) (returned bool) {
 
 // lastChange is when the broker last began to fail, left or came back.
 func (l *returnLog) lastChange() time.Time {
-	at := facts.Latest(l.leftAt, l.failingSince)
+	at := moment.Later(l.leftAt, l.failingSince)
 	if len(l.returns) > 0 {
-		return facts.Latest(at, l.returns[len(l.returns)-1])
+		return moment.Later(at, l.returns[len(l.returns)-1])
 	}
 
 	return at
@@ -89,7 +89,7 @@ func (bs *watchedBrokers) noteReturns(topo *cluster.Topology, now time.Time) {
 func (bs *watchedBrokers) noteListing(broker *knownBroker, listed bool, at time.Time) {
 	returned := broker.noteListing(listed, at)
 	if returned {
-		bs.basicsChanged = facts.Latest(bs.basicsChanged, at)
+		bs.basicsChanged = moment.Later(bs.basicsChanged, at)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -47,7 +47,7 @@ func (gs *watchedGroups) memory(window time.Duration, at time.Time, asked []stri
 
 	// Who left before the oldest loss that is remembered is as unknown as before the watch.
 	if gs.lossesCutAt.After(from) {
-		evidence.Since = facts.Latest(evidence.Since, gs.lossesCutAt)
+		evidence.Since = moment.Later(evidence.Since, gs.lossesCutAt)
 		noteShortMemory(&evidence.Reading, gs.lossesCutAt)
 	}
 
@@ -236,7 +236,7 @@ func (gs *watchedGroups) rankByLosses(broker *int32, span history.Span) (ranked 
 
 	history.Rank(ranked)
 
-	since := facts.Latest(gs.brokers.watchedSince, gs.lossesCutAt)
+	since := moment.Later(gs.brokers.watchedSince, gs.lossesCutAt)
 	covered = !since.IsZero() && !since.After(span.From) && gs.reading(span.To).OK()
 
 	return ranked, covered

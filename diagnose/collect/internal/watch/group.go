@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // These bound the memory of one group, so that a big one doesn't shorten that of all. The oldest changes go first.
@@ -245,7 +245,7 @@ func (g *watchedGroup) addLag(point diagnose.LagPoint, partitions int, reading d
 func (g *watchedGroup) dateCommit(after, by time.Time) time.Time {
 	emptiedMeanwhile := len(g.snapshots) > 1 && !g.hasMembers() && g.last().At.After(after)
 	if emptiedMeanwhile {
-		return facts.Earliest(g.last().At, by)
+		return moment.Earlier(g.last().At, by)
 	}
 
 	return by

@@ -11,10 +11,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 const (
@@ -279,7 +279,7 @@ func (gs *watchedGroups) noteOverflow(overflow int) {
 func (gs *watchedGroups) noteRecordedLosses(lostAt map[string]time.Time) {
 	for id, at := range lostAt {
 		if group := gs.byID[id]; group != nil {
-			group.disruptedAt = facts.Latest(group.disruptedAt, at)
+			group.disruptedAt = moment.Later(group.disruptedAt, at)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // MaxGroups is the most groups that the watcher keeps.
@@ -301,8 +301,8 @@ func (w *Watcher) MarkMovedTopics(group *diagnose.Group) {
 	var lastMoveOfAny time.Time
 
 	for _, partition := range group.Progress.Partitions {
-		lastMoves[partition.Topic] = facts.Latest(lastMoves[partition.Topic], partition.Still)
-		lastMoveOfAny = facts.Latest(lastMoveOfAny, partition.Still)
+		lastMoves[partition.Topic] = moment.Later(lastMoves[partition.Topic], partition.Still)
+		lastMoveOfAny = moment.Later(lastMoveOfAny, partition.Still)
 
 		if partition.Owner != "" {
 			held[partition.Topic] = true

@@ -9,9 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // Suspect is a group that the watcher's samples don't clear. Only a diagnosis tells whether it is
@@ -71,8 +71,8 @@ func (gs *watchedGroups) listSuspects(
 			continue
 		}
 
-		changed := facts.Latest(group.last().At, group.disruptedAt)
-		suspect := Suspect{Group: id, Changed: facts.Latest(changed, failedAt)}
+		changed := moment.Later(group.last().At, group.disruptedAt)
+		suspect := Suspect{Group: id, Changed: moment.Later(changed, failedAt)}
 
 		if group.showsLagSign() {
 			suspect.Sign = group.health.Signs[0].Kind
