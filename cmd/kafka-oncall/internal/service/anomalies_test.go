@@ -154,7 +154,7 @@ func TestStallsThatAddUpGetACard(t *testing.T) {
 // Only metrics show such an error, so the watcher's samples raise no suspicion.
 func TestLastingErrorBecomesATroubleUntilItEnds(t *testing.T) {
 	now, failing := synthetic.T0, true
-	l := newLookout(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), func() time.Time { return now })
+	l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), func() time.Time { return now })
 	l.lesson = new(collect.Watcher).Lesson
 	l.collect = func(context.Context, diagnose.Request) diagnose.Evidence {
 		e := synthetic.World(synthetic.Stable(3)).Evidence()
@@ -168,7 +168,7 @@ func TestLastingErrorBecomesATroubleUntilItEnds(t *testing.T) {
 		return e
 	}
 	play := func(length time.Duration) []bot.Trouble {
-		for end := now.Add(length); now.Before(end); now = now.Add(lookoutEvery) {
+		for end := now.Add(length); now.Before(end); now = now.Add(scanEvery) {
 			for _, sub := range l.listDue(collect.Suspicion{}, now) {
 				l.diagnose(t.Context(), sub)
 			}

@@ -62,7 +62,7 @@ func (overloadedChecks) Collect(ctx context.Context, _ diagnose.Request) (diagno
 	return diagnose.Evidence{}, ctx.Err()
 }
 
-func TestLongDiagnosisOfTheLookoutMakesTheFirstCard(t *testing.T) {
+func TestLongDiagnosisOfTheScannerMakesTheFirstCard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		script := scriptedkafka.BigScript{
 			Protocol: scriptedkafka.Classic, Members: 5, PartitionsEach: 2, Trigger: scriptedkafka.PollTimeout,
@@ -74,7 +74,7 @@ func TestLongDiagnosisOfTheLookoutMakesTheFirstCard(t *testing.T) {
 		serveInMemory(t, loadScriptedConfig(t, 10*time.Second), kafka, func(d *bot.Deps) {
 			clusters := d.Collector.(*Clusters)
 			prod := clusters.byName["prod"]
-			prod.lookout.collect = func(ctx context.Context, request diagnose.Request) diagnose.Evidence {
+			prod.scanner.collect = func(ctx context.Context, request diagnose.Request) diagnose.Evidence {
 				time.Sleep(2 * diagnosisBudget)
 				return prod.runner.Collect(ctx, request)
 			}

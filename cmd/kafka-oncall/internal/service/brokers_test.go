@@ -171,7 +171,7 @@ func TestFaultsOfBrokersHaveASeriesWhileTheyCount(t *testing.T) {
 				kafka.Assign("bills", 2, 3)
 				cfg := loadScriptedConfig(t, 10*time.Second)
 				cfg.Clusters[0].Watch.OpenThreads = false
-				l := serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster = &channel{} }).clusters.byName["prod"].lookout
+				l := serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster = &channel{} }).clusters.byName["prod"].scanner
 				time.Sleep(settled)
 				mend := fault(kafka, b)
 				want := fmt.Sprintf("# HELP %[1]s %[2]s\n# TYPE %[1]s gauge\n%[1]s{broker=\"2\",cluster=\"prod\",sign=%[3]q} 1\n", brokerTroubleSeries, brokerTroubleHelp, sign)

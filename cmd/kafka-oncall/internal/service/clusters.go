@@ -43,7 +43,7 @@ type cluster struct {
 	kafka   *collect.Kafka
 	runner  *collect.Runner
 	watcher *collect.Watcher
-	lookout *lookout
+	scanner *scanner
 	// instances maps scrape targets to broker ids, as the last diagnosis found them.
 	mu        sync.Mutex
 	instances map[string]int32
@@ -69,13 +69,13 @@ func OpenClusters(cfg config.Config, registry prometheus.Registerer, log *slog.L
 
 		s.byName[c.Name] = one
 		s.names = append(s.names, c.Name)
-		one.lookout = newLookout(one, cfg.Limits, log.With("cluster", c.Name), now)
+		one.scanner = newScanner(one, cfg.Limits, log.With("cluster", c.Name), now)
 
 		if registry == nil {
 			continue
 		}
 
-		if err := registry.Register(one.lookout); err != nil {
+		if err := registry.Register(one.scanner); err != nil {
 			s.Close()
 			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", c.Name, err)
 		}
@@ -131,7 +131,7 @@ func (s *Clusters) watch(ctx context.Context, g *errgroup.Group) {
 		})
 
 		g.Go(func() error {
-			one.lookout.run(ctx)
+			one.scanner.run(ctx)
 			return nil
 		})
 
@@ -148,10 +148,10 @@ func (o *cluster) refreshTargets(ctx context.Context) {
 
 	o.refreshInventory(ctx, diagnose.Evidence{}) // Kafka may be slow to fail
 	for {
-		safely.Do(o.lookout.log, "the routine reading of cluster "+o.name, func() {
+		safely.Do(o.scanner.log, "the routine reading of cluster "+o.name, func() {
 			e := o.runner.Collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: o.name}})
 			o.rememberTargets(e)
-			o.lookout.noteErrors(e)
+			o.scanner.noteErrors(e)
 			o.refreshInventory(ctx, e)
 		})
 
@@ -219,7 +219,7 @@ func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Ev
 	e := one.runner.Collect(ctx, r)
 	one.rememberTargets(e)
 
-	return one.lookout.replaceBlind(r, e), nil
+	return one.scanner.replaceBlind(r, e), nil
 }
 
 // CountBudgets returns how many times the usual time a request gets.
@@ -238,11 +238,11 @@ func (s *Clusters) Recall(r diagnose.Request) (diagnose.Evidence, bool) {
 	if !ok {
 		return diagnose.Evidence{}, false
 	}
-	if evidence, isOffered := one.lookout.takeEvidence(r); isOffered {
+	if evidence, isOffered := one.scanner.takeEvidence(r); isOffered {
 		return evidence, true
 	}
 
-	return one.lookout.recallIfLate(r)
+	return one.scanner.recallIfLate(r)
 }
 
 // RecallReading answers from the watcher's samples for a group that they show to keep up.
@@ -287,7 +287,7 @@ func (s *Clusters) Spells() (all []ledger.Episode) {
 // Reports tells what is in trouble in each cluster.
 func (s *Clusters) Reports() (all []bot.Report) {
 	for _, name := range s.names {
-		r := s.byName[name].lookout.report()
+		r := s.byName[name].scanner.report()
 		w := s.byName[name].watcher
 
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
@@ -380,7 +380,7 @@ func (s *Clusters) Journals() map[string]*journal.Journal {
 // SetLessons gives the watchers what people have said of groups.
 func (s *Clusters) SetLessons(all []ledger.Lesson) {
 	for _, one := range s.byName {
-		one.lookout.forget(one.watcher.SetLessons(all))
+		one.scanner.forget(one.watcher.SetLessons(all))
 	}
 }
 
@@ -389,7 +389,7 @@ func (s *Clusters) SetRules(clusters []config.Cluster) {
 	for _, c := range clusters {
 		if one, ok := s.byName[c.Name]; ok {
 			one.runner.SetPolicies(c.Groups)
-			one.lookout.reconsider(one.watcher.SetPolicies(c.Groups, c.Topics))
+			one.scanner.reconsider(one.watcher.SetPolicies(c.Groups, c.Topics))
 		}
 	}
 }
@@ -403,7 +403,7 @@ func (s *Clusters) IsIgnored(cluster, group string) bool {
 // SetPlans keeps planned work out of the metrics on which the shipped rules fire, and out of the groups' habits.
 func (s *Clusters) SetPlans(all []ledger.Plan) {
 	for _, one := range s.byName {
-		one.lookout.plans.Store(&all)
+		one.scanner.plans.Store(&all)
 		one.watcher.SetPlans(all)
 	}
 }

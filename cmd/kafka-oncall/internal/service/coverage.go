@@ -100,8 +100,8 @@ func (t faultTally) explains(gap coverage.Gap, now time.Time) bool {
 	return false
 }
 
-// measureCoverage takes from what the samples show the suspects that no diagnosis has judged. The lookout is locked.
-func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
+// measureCoverage takes from what the samples show the suspects that no diagnosis has judged. The scanner is locked.
+func (l *scanner) measureCoverage(now time.Time) coverage.Cluster {
 	out := l.sampled
 	out.At, out.Groups.Unseen, out.Brokers.Unseen = now, slices.Clone(out.Groups.Unseen), slices.Clone(out.Brokers.Unseen)
 	unsampled := map[string]bool{}

@@ -147,7 +147,7 @@ func TestSuspectIsUnseenWhileItsDiagnosisFailsOrWaits(t *testing.T) {
 	for reason, diagnoses := range map[coverage.Reason]bool{coverage.Timeout: true, coverage.Behind: false} {
 		began := time.Unix(1e9, 0)
 		now := began.Add(time.Hour)
-		l := newLookout(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), func() time.Time { return now })
+		l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), func() time.Time { return now })
 		l.suspects = func() collect.Suspicion {
 			return collect.Suspicion{Since: began, Groups: []collect.Suspect{{Group: "orders"}}}
 		}
@@ -161,7 +161,7 @@ func TestSuspectIsUnseenWhileItsDiagnosisFailsOrWaits(t *testing.T) {
 		if !diagnoses {
 			stop() // no round has time for it
 		}
-		for since := now; now.Sub(since) < coverage.LostAfter; now = now.Add(lookoutEvery) {
+		for since := now; now.Sub(since) < coverage.LostAfter; now = now.Add(scanEvery) {
 			if l.diagnoseDue(ctx); l.report().Coverage.CountUnexplained() > 0 {
 				t.Fatalf("%s: lost after %s", reason, now.Sub(since))
 			}
@@ -193,7 +193,7 @@ func TestOutageExplainsOnlyTheGapsThatBeganWithIt(t *testing.T) {
 		"it isn't urgent":      {gradePlain, 0, 1},
 		"it is an hour older":  {gradeUrgent, time.Hour, 1},
 	} {
-		l := newLookout(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), nil)
+		l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), nil)
 		l.sampled.Groups.Unseen = []coverage.Gap{{Name: "orders", Reason: coverage.Partitions, Since: now.Add(-coverage.LostAfter)}}
 		l.faults.byFault[brokerFault{diagnose.BrokerUnresponsive, incident.Broker(2), c.grade}] = &faultHistory{spells: []spell{{now.Add(-c.began), now}}, open: true}
 		if got := l.report().Coverage.CountUnexplained(); got != c.lost {

@@ -36,7 +36,7 @@ func (f brokerFault) pickSign() brokerSign {
 	return ""
 }
 
-func (l *lookout) collectBrokerTrouble(ch chan<- prometheus.Metric) {
+func (l *scanner) collectBrokerTrouble(ch chan<- prometheus.Metric) {
 	type series struct {
 		broker string
 		sign   brokerSign

@@ -20,7 +20,7 @@ type diagnosisLog struct {
 	diagnoses []diagnose.Diagnosis
 }
 
-// attach records the diagnoses of a server's checks, its commands and its lookouts.
+// attach records the diagnoses of a server's checks, its commands and its scanners.
 func (l *diagnosisLog) attach(deps *bot.Deps) {
 	classify := deps.Classify
 	if classify == nil {
@@ -34,8 +34,8 @@ func (l *diagnosisLog) attach(deps *bot.Deps) {
 	}
 
 	for _, cluster := range deps.Collector.(*Clusters).byName {
-		collect := cluster.lookout.collect
-		cluster.lookout.collect = func(ctx context.Context, request diagnose.Request) diagnose.Evidence {
+		collect := cluster.scanner.collect
+		cluster.scanner.collect = func(ctx context.Context, request diagnose.Request) diagnose.Evidence {
 			evidence := collect(ctx, request)
 			l.add(rules.Classify(evidence, deps.Limits))
 			return evidence

@@ -25,7 +25,7 @@ type symptomState struct {
 func (c *suspectCase) isConfirmed() bool { return c.suspect.Stopped && c.standing.HasStopped() }
 
 // judgeBySamples judges the stopped groups whose diagnoses have failed, or were due in a round that had no time for all.
-func (l *lookout) judgeBySamples(round time.Time) {
+func (l *scanner) judgeBySamples(round time.Time) {
 	var late []incident.Subject
 	l.mu.Lock()
 	for sub, c := range l.cases {
@@ -44,7 +44,7 @@ func (c *suspectCase) needsSymptom(now time.Time) bool {
 	return c.suspect.Stopped && !c.standing.HasStopped() && !now.Before(c.symptom.excusedUntil)
 }
 
-func (l *lookout) judgeOneBySamples(sub incident.Subject) {
+func (l *scanner) judgeOneBySamples(sub incident.Subject) {
 	defer func() {
 		if p := recover(); p != nil {
 			l.log.Error("judging a suspect by its samples panicked", "subject", sub.String(), "panic", p)
@@ -93,7 +93,7 @@ func (c *suspectCase) dropSymptom() {
 }
 
 // findTrouble reports whether a group is in trouble, and whether only its samples say so.
-func (l *lookout) findTrouble(sub incident.Subject) (unwell, bySamples bool) {
+func (l *scanner) findTrouble(sub incident.Subject) (unwell, bySamples bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.cases[sub]
@@ -105,7 +105,7 @@ func groupOf(r diagnose.Request) incident.Subject {
 }
 
 // recallIfLate returns the samples of a stopped group while full diagnoses are slow or wait.
-func (l *lookout) recallIfLate(r diagnose.Request) (diagnose.Evidence, bool) {
+func (l *scanner) recallIfLate(r diagnose.Request) (diagnose.Evidence, bool) {
 	if unwell, bySamples := l.findTrouble(groupOf(r)); !bySamples && (!unwell || !l.pace.IsSlow()) {
 		return diagnose.Evidence{}, false
 	}
@@ -113,7 +113,7 @@ func (l *lookout) recallIfLate(r diagnose.Request) (diagnose.Evidence, bool) {
 }
 
 // replaceBlind returns the samples of a stopped group in place of evidence that has read too little to judge it.
-func (l *lookout) replaceBlind(r diagnose.Request, e diagnose.Evidence) diagnose.Evidence {
+func (l *scanner) replaceBlind(r diagnose.Request, e diagnose.Evidence) diagnose.Evidence {
 	if unwell, _ := l.findTrouble(groupOf(r)); unwell {
 		if samples, stopped := l.recall(r); stopped && l.assess(e, groupOf(r)).blind != "" {
 			return samples

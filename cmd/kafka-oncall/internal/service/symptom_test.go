@@ -97,7 +97,7 @@ func TestRestartOfHungGroupsBlamesNoBroker(t *testing.T) {
 		kafka := newCluster()
 		apps := addApps(kafka, 4)
 		server := serveInMemory(t, loadScriptedConfig(t, 10*time.Second), kafka, func(d *bot.Deps) { d.Poster = &channel{} })
-		lookout := server.clusters.byName["prod"].lookout
+		scanner := server.clusters.byName["prod"].scanner
 		time.Sleep(settled)
 
 		for _, g := range apps {
@@ -113,8 +113,8 @@ func TestRestartOfHungGroupsBlamesNoBroker(t *testing.T) {
 
 		for _, g := range apps {
 			subject := incident.Subject{Kind: incident.SubjectGroup, Name: g.ID}
-			evidence := lookout.collect(t.Context(), lookout.request(subject))
-			got := rules.Classify(evidence, lookout.limits).Primary()
+			evidence := scanner.collect(t.Context(), scanner.request(subject))
+			got := rules.Classify(evidence, scanner.limits).Primary()
 			if got.Subject != subject.String() || !got.Class.Decides() {
 				t.Errorf("%s: want a finding about the group, got %s: %s", g.ID, got.Class, got.Headline)
 			}
@@ -245,7 +245,7 @@ func TestSamplesRaiseNoAlarmThatADiagnosisWouldNot(t *testing.T) {
 			}
 			time.Sleep(time.Duration(seed) * time.Minute)
 			cfg.Clusters[0].Groups, cfg.Server.Clusters[0].OpenThreads = collect.GroupPolicies{{Match: "ignored-9", Ignore: true}}, false
-			l := serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster = &channel{} }).clusters.byName["prod"].lookout
+			l := serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster = &channel{} }).clusters.byName["prod"].scanner
 			found := map[string]bool{}
 			for range 44 {
 				time.Sleep(30 * time.Second)

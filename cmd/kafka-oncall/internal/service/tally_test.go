@@ -31,9 +31,9 @@ func (h brokerHistory) add(r *rand.Rand, id int32, from time.Duration, n int, le
 func (h brokerHistory) play(until time.Duration) time.Duration {
 	began := time.Unix(1e9, 0)
 	now := began
-	l := newLookout(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
+	l := newScanner(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
 	seen, before := collect.Suspicion{Since: began}, 0
-	for ; now.Sub(began) < until; now = now.Add(lookoutEvery) {
+	for ; now.Sub(began) < until; now = now.Add(scanEvery) {
 		x, away := assessment{Standing: incident.Standing{State: diagnose.Well}}, 0
 		for _, id := range slices.Sorted(maps.Keys(h)) {
 			for _, s := range h[id] {
@@ -67,18 +67,18 @@ func TestEachBrokerHasAClockOfItsOwn(t *testing.T) {
 		}
 		drawStart := func() time.Duration { return 5*time.Minute + time.Duration(r.Int64N(int64(10*time.Minute))) }
 		for id := range r.Int32N(6) {
-			h.add(r, id+1, drawStart(), 1+r.IntN(2), 10*time.Second, lasting-lookoutEvery)
+			h.add(r, id+1, drawStart(), 1+r.IntN(2), 10*time.Second, lasting-scanEvery)
 		}
 		if at := h.play(end); at != 0 {
 			t.Fatalf("seed %d: restarts were reported after %s: %v", seed, at, h)
 		}
 		from := drawStart()
 		h[9] = [][2]time.Duration{{from, end}}
-		if late := h.play(end) - from - lasting; late < 0 || late > 2*lookoutEvery {
+		if late := h.play(end) - from - lasting; late < 0 || late > 2*scanEvery {
 			t.Fatalf("seed %d: a failure was reported %s after its patience: %v", seed, late, h)
 		}
 		delete(h, 9)
-		last := h.add(r, 9, from, 5, 50*time.Second, lasting-lookoutEvery)
+		last := h.add(r, 9, from, 5, 50*time.Second, lasting-scanEvery)
 		if at := h.play(end); at < h[9][spellsAddUp-1][0] || at > last {
 			t.Fatalf("seed %d: five spells were reported after %s: %v", seed, at, h)
 		}

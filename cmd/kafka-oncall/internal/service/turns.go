@@ -22,7 +22,7 @@ const (
 
 // diagnoseInTurn starts diagnoses while the pace allows, and waits for them. It reports whether all had their turn.
 // due is sorted, the longest due first.
-func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, until time.Time) bool {
+func (l *scanner) diagnoseInTurn(ctx context.Context, due []incident.Subject, until time.Time) bool {
 	urgent := l.sortByUrgency(due)
 	ended := make(chan struct{})
 	running := 0
@@ -53,14 +53,14 @@ func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, un
 		select {
 		case <-ended:
 			running--
-		case <-time.After(lookoutBudget + lookoutEvery):
+		case <-time.After(scannerBudget + scanEvery):
 			l.judgeMeanwhile()
 		}
 	}
 }
 
 // judgeMeanwhile keeps a big group's long diagnosis from holding up what the samples show.
-func (l *lookout) judgeMeanwhile() {
+func (l *scanner) judgeMeanwhile() {
 	now := l.now()
 
 	l.listDue(l.suspects(), now)
@@ -68,7 +68,7 @@ func (l *lookout) judgeMeanwhile() {
 	l.judgeBySamples(now)
 }
 
-func (l *lookout) sortByUrgency(due []incident.Subject) []incident.Subject {
+func (l *scanner) sortByUrgency(due []incident.Subject) []incident.Subject {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 

@@ -21,9 +21,9 @@ import (
 // diagnosisBudget is the default.
 const diagnosisBudget = 10 * time.Second
 
-// load is a lookout whose suspects, and the durations of whose diagnoses, a test chooses.
+// load is a scanner whose suspects, and the durations of whose diagnoses, a test chooses.
 type load struct {
-	*lookout
+	*scanner
 
 	mu       sync.Mutex
 	suspects []collect.Suspect
@@ -38,9 +38,9 @@ type load struct {
 func startLoad(t *testing.T, suspects []collect.Suspect, draw func() time.Duration) *load {
 	t.Helper()
 	x := &load{suspects: suspects, draw: draw, read: map[string]bool{}}
-	x.lookout = newLookout(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), nil)
+	x.scanner = newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), nil)
 	began := time.Now()
-	x.lookout.suspects = func() collect.Suspicion {
+	x.scanner.suspects = func() collect.Suspicion {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		return collect.Suspicion{Since: began, Groups: slices.Clone(x.suspects)}
@@ -115,7 +115,7 @@ func TestEverySuspectIsJudgedOrUnseenUnderLoad(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 2))
 			suspects, least := drawSuspects(r, n), time.Duration(r.IntN(11))*time.Second
 			x := startLoad(t, suspects, func() time.Duration { return min(diagnosisBudget, least+time.Duration(r.IntN(8000))*time.Millisecond) })
-			time.Sleep(lookoutEvery + lookoutBudget + diagnosisBudget + time.Second)
+			time.Sleep(scanEvery + scannerBudget + diagnosisBudget + time.Second)
 			judged := map[string]bool{}
 			for _, trouble := range x.report().Troubles {
 				judged[trouble.Subject.Name] = true
@@ -127,7 +127,7 @@ func TestEverySuspectIsJudgedOrUnseenUnderLoad(t *testing.T) {
 			}
 
 			// A lost member makes a suspect for no longer than this.
-			time.Sleep(coverage.LostAfter - lookoutBudget - diagnosisBudget)
+			time.Sleep(coverage.LostAfter - scannerBudget - diagnosisBudget)
 			x.change(func() {
 				x.suspects = slices.DeleteFunc(slices.Clone(suspects), func(s collect.Suspect) bool { return s.Sign == "" })
 			})
@@ -150,7 +150,7 @@ func TestEverySuspectIsJudgedOrUnseenUnderLoad(t *testing.T) {
 				t.Errorf("seed %d: %d are still unseen", seed, len(report.Coverage.Groups.Unseen))
 			}
 			x.change(func() {
-				if x.most > lookoutParallel {
+				if x.most > scannerParallel {
 					t.Errorf("seed %d: %d diagnoses ran at once", seed, x.most)
 				}
 			})
@@ -158,7 +158,7 @@ func TestEverySuspectIsJudgedOrUnseenUnderLoad(t *testing.T) {
 	}
 }
 
-func TestLookoutAsksLessWhileItIsSlow(t *testing.T) {
+func TestScannerAsksLessWhileItIsSlow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := startLoad(t, drawSuspects(rand.New(rand.NewPCG(0, 3)), 400), always(diagnosisBudget))
 		measure := func() (turns, most int) {
@@ -172,7 +172,7 @@ func TestLookoutAsksLessWhileItIsSlow(t *testing.T) {
 			t.Errorf("while slow: %d diagnoses a minute, %d at once", turns, most)
 		}
 		x.change(func() { x.draw = always(time.Second) })
-		if turns, most := measure(); most != lookoutParallel || turns < 100 {
+		if turns, most := measure(); most != scannerParallel || turns < 100 {
 			t.Errorf("afterwards: %d diagnoses a minute, %d at once", turns, most)
 		}
 	})
@@ -192,12 +192,12 @@ func TestUrgentSuspectsGoFirstAndNobodyStarves(t *testing.T) {
 			time.Sleep(time.Minute)
 			var before int
 			var turns []string
-			x.change(func() { before = len(x.turns) + lookoutParallel }) // a round may be under way
+			x.change(func() { before = len(x.turns) + scannerParallel }) // a round may be under way
 			for n := 0; len(turns) < before+oldestEvery*len(calm); n++ {
 				x.change(func() {
 					x.suspects, turns = append(x.suspects, collect.Suspect{Group: fmt.Sprint("urgent-", n), Urgency: diagnose.ActNow}), slices.Clone(x.turns)
 				})
-				time.Sleep(lookoutEvery)
+				time.Sleep(scanEvery)
 			}
 			isCalm := func(group string) bool { return group[0] == 'a' }
 			if n := len(slices.DeleteFunc(slices.Clone(turns[before:]), isCalm)); n < (oldestEvery-1)*len(calm) {
@@ -213,7 +213,7 @@ func TestUrgentSuspectsGoFirstAndNobodyStarves(t *testing.T) {
 func TestEvictionThatIsFoundLateIsReported(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	evicted := now
-	l := newLookout(&cluster{name: "prod"}, diagnose.DefaultLimits(), nil, func() time.Time { return now })
+	l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), nil, func() time.Time { return now })
 	l.listDue(collect.Suspicion{Groups: []collect.Suspect{{Group: "orders", Changed: evicted}}}, now)
 	group := incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}
 	e := makeStopped(l.request(group))
@@ -240,11 +240,11 @@ func TestEvictionThatIsFoundLateIsReported(t *testing.T) {
 func TestLongDiagnosisHoldsUpNoStoppedGroup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := startLoad(t, []collect.Suspect{{Group: "big", Changed: time.Now()}}, always(4*diagnosisBudget))
-		time.Sleep(lookoutEvery + time.Second)
+		time.Sleep(scanEvery + time.Second)
 
 		stopped := collect.Suspect{Group: "small", Sign: diagnose.SignUnread, Urgency: diagnose.ActNow, Stopped: true}
 		x.change(func() { x.suspects = append(x.suspects, stopped) })
-		time.Sleep(lookoutEvery + lookoutBudget)
+		time.Sleep(scanEvery + scannerBudget)
 
 		if troubles := x.report().Troubles; len(troubles) != 1 || troubles[0].Subject.Name != stopped.Group {
 			t.Errorf("the troubles are %+v", troubles)

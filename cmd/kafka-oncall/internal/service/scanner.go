@@ -24,11 +24,11 @@ import (
 )
 
 const (
-	// lookoutEvery is the pause between two rounds, lookoutBudget the time that one may take.
-	lookoutEvery  = 5 * time.Second
-	lookoutBudget = 10 * time.Second
-	// lookoutParallel bounds the diagnoses at once: they share Prometheus with people's questions.
-	lookoutParallel = 2
+	// scanEvery is the pause between two rounds, scannerBudget the time that one may take.
+	scanEvery     = 5 * time.Second
+	scannerBudget = 10 * time.Second
+	// scannerParallel bounds the diagnoses at once: they share Prometheus with people's questions.
+	scannerParallel = 2
 	// slowDiagnosis is half of the default budget.
 	slowDiagnosis = 5 * time.Second
 	// A suspect is diagnosed again after a tenth of the time for which it has not changed, within these bounds.
@@ -49,9 +49,9 @@ const (
 	maxSeries = 1000
 )
 
-// lookout diagnoses what the watcher of one cluster suspects, and keeps what is real trouble:
+// scanner diagnoses what the watcher of one cluster suspects, and keeps what is real trouble:
 // for the shipped alert rules, and for the bot to open threads.
-type lookout struct {
+type scanner struct {
 	cluster     string
 	suspects    func() collect.Suspicion
 	coverage    func() coverage.Cluster
@@ -79,7 +79,7 @@ type lookout struct {
 	// began is when the watch did. completed is when all that was in trouble then had been diagnosed.
 	began, completed time.Time
 	cases            map[incident.Subject]*suspectCase
-	// firstAnswered is when any broker first did. warm stays set, see [lookout.noteWarmth].
+	// firstAnswered is when any broker first did. warm stays set, see [scanner.noteWarmth].
 	firstAnswered time.Time
 	warm          bool
 	// faults outlast the cluster's case.
@@ -133,14 +133,14 @@ type assessment struct {
 	ratesChanged    bool
 }
 
-func newLookout(c *cluster, limits diagnose.Limits, log *slog.Logger, now func() time.Time) *lookout {
+func newScanner(c *cluster, limits diagnose.Limits, log *slog.Logger, now func() time.Time) *scanner {
 	if now == nil {
 		now = time.Now
 	}
 
-	return &lookout{
+	return &scanner{
 		cluster: c.name, suspects: c.watcher.Suspects, lesson: c.watcher.Lesson, collect: c.runner.Collect, limits: limits, now: now, log: log,
-		isIgnored: c.watcher.IsIgnored, recall: c.runner.Recall, pace: pace.New(lookoutParallel, slowDiagnosis),
+		isIgnored: c.watcher.IsIgnored, recall: c.runner.Recall, pace: pace.New(scannerParallel, slowDiagnosis),
 		cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally(), warmDesc: newWarmDesc(c.name),
 		coverage: c.watcher.Coverage, metrics: newCoverageMetrics(c.name), brokerDesc: newBrokerTroubleDesc(c.name), plannedDesc: newPlannedOutageDesc(c.name),
 		desc: prometheus.NewDesc(incident.TroubleSeries,
@@ -149,8 +149,8 @@ func newLookout(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 	}
 }
 
-func (l *lookout) run(ctx context.Context) {
-	tick := time.NewTicker(lookoutEvery)
+func (l *scanner) run(ctx context.Context) {
+	tick := time.NewTicker(scanEvery)
 	defer tick.Stop()
 
 	for {
@@ -164,7 +164,7 @@ func (l *lookout) run(ctx context.Context) {
 }
 
 // diagnoseDue does one round. What it has no time for is judged by the samples, and waits for the next.
-func (l *lookout) diagnoseDue(ctx context.Context) {
+func (l *scanner) diagnoseDue(ctx context.Context) {
 	start := l.now()
 	sampled := l.coverage()
 	l.mu.Lock()
@@ -172,7 +172,7 @@ func (l *lookout) diagnoseDue(ctx context.Context) {
 	l.mu.Unlock()
 	due := l.listDue(l.suspects(), start)
 	l.judgeBySamples(start)
-	l.behind = !l.diagnoseInTurn(ctx, due, start.Add(lookoutBudget))
+	l.behind = !l.diagnoseInTurn(ctx, due, start.Add(scannerBudget))
 	l.judgeBySamples(start)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -185,7 +185,7 @@ func (l *lookout) diagnoseDue(ctx context.Context) {
 }
 
 // listDue takes in the watcher's suspects and returns those to diagnose, the longest due first.
-func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident.Subject) {
+func (l *scanner) listDue(seen collect.Suspicion, now time.Time) (due []incident.Subject) {
 	current := map[incident.Subject]collect.Suspect{}
 	for _, s := range seen.Groups {
 		current[incident.Subject{Kind: incident.SubjectGroup, Name: s.Group}] = s
@@ -246,7 +246,7 @@ func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident
 }
 
 // noteErrors makes the cluster a suspect for what only its metrics show.
-func (l *lookout) noteErrors(e diagnose.Evidence) {
+func (l *scanner) noteErrors(e diagnose.Evidence) {
 	isError := func(o diagnose.Observation) bool { return o.Kind == diagnose.ObservedError }
 	if e.Metrics.Usable() && slices.ContainsFunc(rules.Classify(e, l.limits).Observations, isError) {
 		l.mu.Lock()
@@ -255,7 +255,7 @@ func (l *lookout) noteErrors(e diagnose.Evidence) {
 	}
 }
 
-func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
+func (l *scanner) diagnose(ctx context.Context, sub incident.Subject) {
 	x := assessment{Standing: incident.Standing{Subject: sub, State: diagnose.HealthUnknown}, blind: coverage.Failed}
 	defer func() {
 		if p := recover(); p != nil {
@@ -277,11 +277,11 @@ func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
 	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
 }
 
-func (l *lookout) request(sub incident.Subject) diagnose.Request {
+func (l *scanner) request(sub incident.Subject) diagnose.Request {
 	return diagnose.Request{Target: diagnose.Target{Cluster: l.cluster, Group: sub.Name}, Routine: true}
 }
 
-func (l *lookout) assess(e diagnose.Evidence, sub incident.Subject) (x assessment) {
+func (l *scanner) assess(e diagnose.Evidence, sub incident.Subject) (x assessment) {
 	d := rules.Classify(e, l.limits)
 	if sub == wholeCluster {
 		x = assessCluster(d, e.Basics)
@@ -312,7 +312,7 @@ func assessGroup(d diagnose.Diagnosis, sub incident.Subject, t incident.Traits) 
 }
 
 // keep stores a diagnosis and plans the next. Trouble that can't be measured just now goes on.
-func (l *lookout) keep(x assessment) {
+func (l *scanner) keep(x assessment) {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -377,7 +377,7 @@ func (l *lookout) keep(x assessment) {
 }
 
 // forget drops what was found of groups before their lessons changed.
-func (l *lookout) forget(groups []string) {
+func (l *scanner) forget(groups []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, id := range groups {
@@ -386,7 +386,7 @@ func (l *lookout) forget(groups []string) {
 }
 
 // reconsider has groups diagnosed again after their rules changed. Their trouble stands until then, so that no alert flaps.
-func (l *lookout) reconsider(groups []string) {
+func (l *scanner) reconsider(groups []string) {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -433,7 +433,7 @@ func (c *suspectCase) showsEviction(now time.Time) bool {
 }
 
 // report lists the troubles, the most urgent first.
-func (l *lookout) report() bot.Report {
+func (l *scanner) report() bot.Report {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -454,7 +454,7 @@ func (l *lookout) report() bot.Report {
 }
 
 // Describe implements prometheus.Collector.
-func (l *lookout) Describe(ch chan<- *prometheus.Desc) {
+func (l *scanner) Describe(ch chan<- *prometheus.Desc) {
 	ch <- l.desc
 	ch <- l.brokerDesc
 	ch <- l.plannedDesc
@@ -463,7 +463,7 @@ func (l *lookout) Describe(ch chan<- *prometheus.Desc) {
 }
 
 // Collect implements prometheus.Collector.
-func (l *lookout) Collect(ch chan<- prometheus.Metric) {
+func (l *scanner) Collect(ch chan<- prometheus.Metric) {
 	l.collectWarmth(ch) // first, so that it vouches for no older report
 	served := map[string]bool{}
 	r := l.report()

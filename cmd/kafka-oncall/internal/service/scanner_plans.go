@@ -18,25 +18,25 @@ func newPlannedOutageDesc(cluster string) *prometheus.Desc {
 }
 
 // isPlanned reports whether a plan of the cluster lasts, and fits.
-func (l *lookout) isPlanned(fits func(ledger.Plan) bool) bool {
+func (l *scanner) isPlanned(fits func(ledger.Plan) bool) bool {
 	all := l.plans.Load()
 	now := l.now()
 	return all != nil && slices.ContainsFunc(*all, func(p ledger.Plan) bool { return p.Cluster == l.cluster && p.Until.After(now) && fits(p) })
 }
 
-func (l *lookout) isGroupPlanned(t bot.Trouble) bool {
+func (l *scanner) isGroupPlanned(t bot.Trouble) bool {
 	return l.isPlanned(func(p ledger.Plan) bool {
 		return p.CoversGroup(t.Subject.Name) && (p.CoversLoss || !ledger.IsLoss(t.Class, t.Sign.Kind))
 	})
 }
 
-func (l *lookout) isBrokerPlanned(name string) bool {
+func (l *scanner) isBrokerPlanned(name string) bool {
 	id, err := strconv.ParseInt(name, 10, 32)
 	return err == nil && l.isPlanned(func(p ledger.Plan) bool { return p.CoversBrokers(int32(id)) })
 }
 
 // isOutagePlanned reports whether a plan covers losses, and every broker that is offline.
-func (l *lookout) isOutagePlanned(troubles []bot.Trouble) bool {
+func (l *scanner) isOutagePlanned(troubles []bot.Trouble) bool {
 	var offline []int32
 	for _, t := range troubles {
 		offline = append(offline, t.Traits.Offline...)

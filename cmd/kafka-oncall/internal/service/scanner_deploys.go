@@ -19,7 +19,7 @@ const (
 )
 
 // diagnoseDeploy reports false where the whole window has to be diagnosed.
-func (l *lookout) diagnoseDeploy(ctx context.Context, sub incident.Subject) (_ assessment, isDeploy bool) {
+func (l *scanner) diagnoseDeploy(ctx context.Context, sub incident.Subject) (_ assessment, isDeploy bool) {
 	request := l.request(sub)
 	request.Window = l.chooseDeployWindow(sub)
 	if request.Window == 0 {
@@ -32,7 +32,7 @@ func (l *lookout) diagnoseDeploy(ctx context.Context, sub incident.Subject) (_ a
 
 // chooseDeployWindow returns 0 for a suspect that a short window can't clear. While diagnoses are slow it always does,
 // so that an eviction doesn't wait for two.
-func (l *lookout) chooseDeployWindow(sub incident.Subject) time.Duration {
+func (l *scanner) chooseDeployWindow(sub incident.Subject) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 

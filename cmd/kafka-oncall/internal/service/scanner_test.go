@@ -15,9 +15,9 @@ import (
 func TestStandingSuspicionDoesNotDelayAnOutageOfBrokers(t *testing.T) {
 	began := time.Unix(1e9, 0)
 	now := began
-	l := &lookout{now: func() time.Time { return now }, isIgnored: func(string) bool { return false }, cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally()}
+	l := &scanner{now: func() time.Time { return now }, isIgnored: func(string) bool { return false }, cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally()}
 	outage := began.Add(6 * time.Hour)
-	for ; len(l.report().Troubles) == 0; now = now.Add(lookoutEvery) {
+	for ; len(l.report().Troubles) == 0; now = now.Add(scanEvery) {
 		// Cluster is true all along: say a disk with 9 % free that is not filling.
 		for _, sub := range l.listDue(collect.Suspicion{Since: began, Cluster: true}, now) {
 			x := assessment{Standing: incident.Standing{Subject: sub, State: diagnose.Well, Urgency: diagnose.CanWait}}
@@ -36,7 +36,7 @@ func TestStandingSuspicionDoesNotDelayAnOutageOfBrokers(t *testing.T) {
 func TestOverdueJobHasASeriesAlthoughItHasLongBeenEmpty(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	for period, want := range map[time.Duration]int{0: 0, day: 1} {
-		l := newLookout(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
+		l := newScanner(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
 		l.lesson = func(string) ledger.Lesson { return ledger.Lesson{Period: period} }
 		sub := l.listDue(collect.Suspicion{Groups: []collect.Suspect{{Group: "export"}}}, now)[0]
 		l.keep(assessment{Standing: incident.Standing{Subject: sub, State: diagnose.Unwell, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Since: now.Add(-37 * time.Hour)}}})

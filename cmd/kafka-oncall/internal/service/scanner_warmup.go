@@ -17,8 +17,8 @@ func newWarmDesc(cluster string) *prometheus.Desc {
 		"0 from the start until the trouble that was there already has been found, then 1.", nil, prometheus.Labels{"cluster": cluster})
 }
 
-// noteWarmth ends a round. The lookout is locked.
-func (l *lookout) noteWarmth(now time.Time) {
+// noteWarmth ends a round. The scanner is locked.
+func (l *scanner) noteWarmth(now time.Time) {
 	if l.firstAnswered.IsZero() && l.sampled.Brokers.Judged > 0 {
 		l.firstAnswered = now
 	}
@@ -32,8 +32,8 @@ func (l *lookout) noteWarmth(now time.Time) {
 	}
 }
 
-// hasUndecided reports whether something that was found has yet to last, or to be read. The lookout is locked.
-func (l *lookout) hasUndecided(now time.Time) bool {
+// hasUndecided reports whether something that was found has yet to last, or to be read. The scanner is locked.
+func (l *scanner) hasUndecided(now time.Time) bool {
 	for sub, c := range l.cases {
 		if sub != wholeCluster && (!c.unwell.IsZero() || c.standing.Pending || c.blind != "") && len(c.listSigns(now)) == 0 {
 			return true
@@ -43,7 +43,7 @@ func (l *lookout) hasUndecided(now time.Time) bool {
 	return young
 }
 
-func (l *lookout) collectWarmth(ch chan<- prometheus.Metric) {
+func (l *scanner) collectWarmth(ch chan<- prometheus.Metric) {
 	value := 0.0
 	l.mu.Lock()
 	if l.warm {
