@@ -25,4 +25,4 @@ func ListMetrics(s *Server) []prometheus.Collector {
 	return append(s.env.Metrics.All(), s.gauges()...)
 }
 
-func JournalsOf(s *Server) *memory.Journals { return s.journals }
+func ChangeLogsOf(s *Server) *memory.ChangeLogs { return s.changeLogs }

@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -45,19 +45,19 @@ func TestCommandSurvivesAKill(t *testing.T) {
 
 func partitionsAdded(before, after string, from, to time.Time) diagnose.Change {
 	return diagnose.Change{
-		Aspect: diagnose.AspectTopics, Of: journal.Topic("orders"), Kind: diagnose.ChangePartitions, Before: before, After: after, From: from, To: to,
+		Aspect: diagnose.AspectTopics, Of: changelog.Topic("orders"), Kind: diagnose.ChangePartitions, Before: before, After: after, From: from, To: to,
 	}
 }
 
 func wantChanges(t *testing.T, s *bot.Server, want ...diagnose.Change) {
 	t.Helper()
-	got, err := bot.JournalsOf(s).Search(t.Context(), diagnose.Target{Cluster: "kafka-prod"}, time.Time{}, time.Time{})
+	got, err := bot.ChangeLogsOf(s).Search(t.Context(), diagnose.Target{Cluster: "kafka-prod"}, time.Time{}, time.Time{})
 	if err != nil || !reflect.DeepEqual(got.List, want) {
 		t.Errorf("the changes are %+v (%v), want %+v", got.List, err, want)
 	}
 }
 
-func TestTheJournalGoesOnAfterATakeover(t *testing.T) {
+func TestTheChangeLogGoesOnAfterATakeover(t *testing.T) {
 	for _, crashes := range []bool{false, true} {
 		bottest.InFakeTime(t, func(t *testing.T) {
 			r := bottest.NewRig(t)
@@ -69,7 +69,7 @@ func TestTheJournalGoesOnAfterATakeover(t *testing.T) {
 			saved := first.ReadTopics(map[string]int{"orders": 4, "payments": 1})
 			want := []diagnose.Change{partitionsAdded("3", "4", began, saved)}
 			wantChanges(t, r.Server, want...)
-			bottest.Pass(memory.JournalEvery + 10*time.Second)
+			bottest.Pass(memory.ChangeLogEvery + 10*time.Second)
 			last := first.ReadTopics(map[string]int{"orders": 5, "payments": 1})
 			if crashes {
 				kill(r)
@@ -87,10 +87,10 @@ func TestTheJournalGoesOnAfterATakeover(t *testing.T) {
 				want = append(want, partitionsAdded("4", "5", saved, last), partitionsAdded("5", "6", last, found))
 			}
 			wantChanges(t, r.Server, want...)
-			bottest.Pass(2 * memory.JournalEvery)
+			bottest.Pass(2 * memory.ChangeLogEvery)
 			second.ReadTopics(map[string]int{"orders": 6, "payments": 1})
 			wantChanges(t, r.Server, want...)
-			if first.Journal.IsOpen() || second.Journal.HasUnsaved() {
+			if first.ChangeLog.IsOpen() || second.ChangeLog.HasUnsaved() {
 				t.Errorf("crash %t: the first still takes readings, or the second hasn't saved", crashes)
 			}
 		})

@@ -38,18 +38,18 @@ type Server struct {
 	reloading sync.Mutex
 
 	// The parts; see wire.
-	workspace *workspace.Monitor
-	outbox    *outbox.Sender
-	episodes  *memory.Episodes
-	journals  *memory.Journals
-	overrides *memory.Overrides
-	pages     *paging.Service
-	checks    *check.Scheduler
-	relay     *relay.Service
-	chat      *chat.Chat
-	worker    *worker.Worker
-	api       *httpapi.Server
-	elector   *leader.Elector
+	workspace  *workspace.Monitor
+	outbox     *outbox.Sender
+	episodes   *memory.Episodes
+	changeLogs *memory.ChangeLogs
+	overrides  *memory.Overrides
+	pages      *paging.Service
+	checks     *check.Scheduler
+	relay      *relay.Service
+	chat       *chat.Chat
+	worker     *worker.Worker
+	api        *httpapi.Server
+	elector    *leader.Elector
 
 	addr     atomic.Pointer[net.TCPAddr]
 	cleanups *cleanups

@@ -57,7 +57,7 @@ func (s *Server) lead(ctx context.Context) {
 
 	// Beside all that, what the collector has learned is stored, and what is old is removed.
 	run(s.episodes.Run)
-	run(s.journals.Run)
+	run(s.changeLogs.Run)
 	run(s.overrides.WatchRetired)
 	run(s.enforceRetention)
 
@@ -117,21 +117,21 @@ func (s *Server) wire(deps Deps) {
 	})
 
 	s.api = httpapi.New(httpapi.Deps{
-		Env:       s.env,
-		Gate:      access,
-		Workspace: s.workspace,
-		Outbox:    s.outbox,
-		Pages:     s.pages,
-		Checks:    s.checks,
-		Relay:     s.relay,
-		Journals:  s.journals,
-		Chat:      s.chat,
-		Registry:  deps.Registry,
-		Requests:  deps.Requests,
-		MCP:       deps.MCP,
-		Reload:    deps.Reload,
-		Connected: deps.Connected,
-		Ready:     convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
+		Env:        s.env,
+		Gate:       access,
+		Workspace:  s.workspace,
+		Outbox:     s.outbox,
+		Pages:      s.pages,
+		Checks:     s.checks,
+		Relay:      s.relay,
+		ChangeLogs: s.changeLogs,
+		Chat:       s.chat,
+		Registry:   deps.Registry,
+		Requests:   deps.Requests,
+		MCP:        deps.MCP,
+		Reload:     deps.Reload,
+		Connected:  deps.Connected,
+		Ready:      convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
 	})
 
 	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace, OnStandby: s.pages.Forget}
@@ -173,7 +173,7 @@ func (s *Server) wireDelivery(deps Deps, cards *card.Writer) {
 func (s *Server) wireDiagnosis(deps Deps) {
 	memoryDeps := memory.Deps{Env: s.env, Collector: deps.Collector}
 	s.episodes = memory.NewEpisodes(memoryDeps)
-	s.journals = &memory.Journals{Deps: memoryDeps}
+	s.changeLogs = &memory.ChangeLogs{Deps: memoryDeps}
 	s.overrides = &memory.Overrides{Deps: memoryDeps}
 
 	s.checks = check.New(check.Deps{
@@ -199,23 +199,23 @@ func (s *Server) wireChat(deps Deps, cards *card.Writer, access *gate.Gate) {
 	uploader, _ := deps.Poster.(Uploader)
 
 	s.chat = &chat.Chat{
-		Env:       s.env,
-		Gate:      access,
-		Pages:     s.pages,
-		Cards:     cards,
-		Workspace: s.workspace,
-		Outbox:    s.outbox,
-		Relay:     s.relay,
-		Episodes:  s.episodes,
-		Journals:  s.journals,
-		Overrides: s.overrides,
-		Collector: deps.Collector,
-		Classify:  deps.Classify,
-		Limits:    deps.Limits,
-		Silencer:  deps.Silencer,
-		Forms:     deps.Forms,
-		People:    deps.People,
-		Connected: deps.Connected,
-		Uploader:  uploader,
+		Env:        s.env,
+		Gate:       access,
+		Pages:      s.pages,
+		Cards:      cards,
+		Workspace:  s.workspace,
+		Outbox:     s.outbox,
+		Relay:      s.relay,
+		Episodes:   s.episodes,
+		ChangeLogs: s.changeLogs,
+		Overrides:  s.overrides,
+		Collector:  deps.Collector,
+		Classify:   deps.Classify,
+		Limits:     deps.Limits,
+		Silencer:   deps.Silencer,
+		Forms:      deps.Forms,
+		People:     deps.People,
+		Connected:  deps.Connected,
+		Uploader:   uploader,
 	}
 }

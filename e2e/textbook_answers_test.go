@@ -86,8 +86,8 @@ func (d *desk) askTerminal(t *testing.T, f fault, group string) answer {
 
 // typeCommand returns the text of the answer to /kafka-diagnose.
 func (d *desk) typeCommand(t *testing.T, words string) string {
-	journal := d.slack.Journal(0)
-	before := journal[len(journal)-1].Seq
+	changeLog := d.slack.Journal(0)
+	before := changeLog[len(changeLog)-1].Seq
 	if _, err := d.slack.Command(slackdouble.DefaultUser, slackdouble.DefaultChannel, "/kafka-diagnose "+words); err != nil {
 		t.Error(err)
 		return ""

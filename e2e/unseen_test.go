@@ -164,7 +164,7 @@ func (r *unseenRun) mend(incident unseenIncident, a *unseenApp) {
 }
 
 // unseenThreads gives every message and edit in full, by thread. A private answer stands under the question before it.
-func unseenThreads(journal []slackdouble.Entry) string {
+func unseenThreads(changeLog []slackdouble.Entry) string {
 	var threads []*strings.Builder
 	open := func(title string) *strings.Builder {
 		thread := new(strings.Builder)
@@ -174,7 +174,7 @@ func unseenThreads(journal []slackdouble.Entry) string {
 	}
 	var asked *strings.Builder
 	byRoot := map[string]*strings.Builder{}
-	for _, e := range journal {
+	for _, e := range changeLog {
 		at := e.At.UTC().Format(time.TimeOnly)
 		if e.Kind == slackdouble.Commanded {
 			asked = open(fmt.Sprintf("ASKED at %s: %s", at, e.Detail))

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -20,7 +20,7 @@ const undoWait = 5 * time.Minute
 
 // addChangeStep puts the step about the one change that may explain a trouble among a playbook's steps.
 func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []Step {
-	suspect, found := journal.FindSuspect(d)
+	suspect, found := changelog.FindSuspect(d)
 	if !found {
 		return steps
 	}
@@ -91,14 +91,14 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 	richtext.SetTellsAll(&view)
 	st := Step{Playbook: d.Primary().Class, ID: wording.ChangeStepID}
 
-	if journal.IsDeploy(c) {
+	if changelog.IsDeploy(c) {
 		st.ID = wording.ReleaseStepID
 		richtext.TraitsOf(&st).Does = []remedy.Remedy{{Action: remedy.RollBack}}
 		st.Wait = undoWait
 		view.Safety = Restart
 	}
 
-	if command := writeUndo(c, d.Connection); command != "" && journal.IsCurrent(*d.Changes, c.Aspect) {
+	if command := writeUndo(c, d.Connection); command != "" && changelog.IsCurrent(*d.Changes, c.Aspect) {
 		view.Command = command
 		view.Safety = ChangeBroker
 		st.Wait = undoWait
@@ -123,7 +123,7 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 // chooseChangeWords returns a change's key in shared/steps.yaml.
 func chooseChangeWords(c diagnose.Change) string {
 	switch {
-	case journal.IsDeploy(c):
+	case changelog.IsDeploy(c):
 		return "release"
 	case c.Kind == diagnose.ChangeSubscription && c.After == "":
 		return "lost-topic"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
@@ -29,7 +29,7 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 		}
 	}
 	setting := func(key, before, after string) diagnose.Change {
-		return diagnose.Change{Aspect: diagnose.AspectTopicSettings, Of: journal.Topic("t"), Kind: diagnose.ChangeSetting, Key: key, Before: before, After: after}
+		return diagnose.Change{Aspect: diagnose.AspectTopicSettings, Of: changelog.Topic("t"), Kind: diagnose.ChangeSetting, Key: key, Before: before, After: after}
 	}
 	members := func(before, after string, left int) diagnose.Change {
 		return diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Before: before, After: after, Left: left, Joined: left}
@@ -39,9 +39,9 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 		change.Names = []string{"10.0.0.7"}
 		return change
 	}
-	acl := diagnose.Change{Aspect: diagnose.AspectACLs, Of: journal.Topic("t"), Kind: diagnose.ChangeAllow, Key: "Read", Item: "User:a", Before: "yes"}
+	acl := diagnose.Change{Aspect: diagnose.AspectACLs, Of: changelog.Topic("t"), Kind: diagnose.ChangeAllow, Key: "Read", Item: "User:a", Before: "yes"}
 	timeout := diagnose.Change{Aspect: diagnose.AspectTimeouts, Kind: diagnose.ChangeSetting, Key: "session.timeout.ms", Before: "45000", After: "6000"}
-	subscribed := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeSubscription, Item: "refunds", After: journal.Present}
+	subscribed := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeSubscription, Item: "refunds", After: changelog.Present}
 	const alter = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type `
 	for name, c := range map[string]struct {
 		changes       []diagnose.Change
@@ -59,7 +59,7 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 		"a removed quota":           {[]diagnose.Change{quota("*", "2048", "")}, "", ""},
 		"a masked value":            {[]diagnose.Change{setting("plugin.url", "***", "b")}, "plugin.url", ""},
 		"an ACL":                    {[]diagnose.Change{acl}, "Ask who manages ACLs", ""},
-		"partitions":                {[]diagnose.Change{{Aspect: diagnose.AspectTopics, Of: journal.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: "2"}}, "can't be removed", ""},
+		"partitions":                {[]diagnose.Change{{Aspect: diagnose.AspectTopics, Of: changelog.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: "2"}}, "can't be removed", ""},
 		"a deploy":                  {[]diagnose.Change{deploy("3", 3)}, "roll it back", ""},
 		"all members came back":     {[]diagnose.Change{members("3", "3", 3)}, "", ""},
 		"a deploy's two marks":      {[]diagnose.Change{timeout, deploy("3", 3)}, "session.timeout.ms=6000", ""},

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
@@ -42,7 +42,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 		c = diagnose.PollInterval // a consumer that hung has been evicted since
 	}
 
-	return slices.ContainsFunc(journal.ListChangesBetween(fresh, from, done.Add(effectShows)), func(x diagnose.Change) bool {
+	return slices.ContainsFunc(changelog.ListChangesBetween(fresh, from, done.Add(effectShows)), func(x diagnose.Change) bool {
 		switch {
 		case id == wording.ChangeStepID:
 			return x.Kind == diagnose.ChangeSetting
@@ -77,7 +77,7 @@ func isEffectOf(r remedy.Remedy, x diagnose.Change, c diagnose.Class, safety Saf
 // isRestart reports whether consumers were started anew. Where they drop out and return by themselves, it takes a new host or setting to show that.
 func isRestart(x diagnose.Change, c diagnose.Class) bool {
 	if x.Kind != diagnose.ChangeMembers {
-		return journal.IsDeploy(x)
+		return changelog.IsDeploy(x)
 	}
 	before, _ := strconv.Atoi(x.Before)
 	isOnlyAdded := x.Left == 0 && before > 0 && !c.Is(diagnose.TellsLosses)

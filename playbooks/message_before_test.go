@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 func TestChangesOnTheCardAndInTheThread(t *testing.T) {
 	set, stuck := defaultSet(t), diagnosisOf(t, "stuck-partition/live-poison")
-	group, onset := subjects.Parse(stuck.Primary().Subject).Name, journal.FindOnset(stuck)
+	group, onset := subjects.Parse(stuck.Primary().Subject).Name, changelog.FindOnset(stuck)
 	quota := func(after time.Duration) []diagnose.Change {
 		return []diagnose.Change{{
 			Aspect: diagnose.AspectQuotas, Of: diagnose.Entity{Kind: diagnose.EntityClient, Name: "*"}, Kind: diagnose.ChangeSetting,
@@ -21,8 +21,8 @@ func TestChangesOnTheCardAndInTheThread(t *testing.T) {
 	}
 	compared := func(since time.Duration) []diagnose.Comparison {
 		return []diagnose.Comparison{
-			{Aspect: diagnose.AspectQuotas, Reading: diagnose.Reading{Status: diagnose.StatusOK, Source: journal.Source, AsOf: stuck.At}, Since: onset.Add(since)},
-			{Aspect: diagnose.AspectACLs, Reading: diagnose.Reading{Status: diagnose.StatusForbidden, Source: journal.Source}},
+			{Aspect: diagnose.AspectQuotas, Reading: diagnose.Reading{Status: diagnose.StatusOK, Source: changelog.Source, AsOf: stuck.At}, Since: onset.Add(since)},
+			{Aspect: diagnose.AspectACLs, Reading: diagnose.Reading{Status: diagnose.StatusForbidden, Source: changelog.Source}},
 		}
 	}
 	const words = "the default client id got consumer_byte_rate=2048; it had no such quota."
@@ -30,16 +30,16 @@ func TestChangesOnTheCardAndInTheThread(t *testing.T) {
 		changes      *diagnose.Changes
 		card, answer string
 	}{
-		"before it":          {&diagnose.Changes{List: quota(-time.Minute), Compared: compared(-time.Hour)}, words, words},
-		"a remedy":           {&diagnose.Changes{List: quota(2 * time.Minute), Compared: compared(-time.Hour)}, "", "I can't tie it to a change in the 15 minutes"},
-		"none":               {&diagnose.Changes{Compared: compared(-time.Hour)}, "", "I saw no change in what I compared, in the 15 minutes"},
-		"a young journal":    {&diagnose.Changes{Compared: compared(-5 * time.Minute)}, "", "in the 5 minutes before"},
-		"a journal too late": {&diagnose.Changes{Compared: compared(time.Minute)}, "", "I don't know what changed before it began"},
-		"nothing readable":   {&diagnose.Changes{Compared: compared(0)[1:]}, "", "I don't know what changed"},
-		"an older diagnosis": {nil, "", "I don't know what changed"},
+		"before it":             {&diagnose.Changes{List: quota(-time.Minute), Compared: compared(-time.Hour)}, words, words},
+		"a remedy":              {&diagnose.Changes{List: quota(2 * time.Minute), Compared: compared(-time.Hour)}, "", "I can't tie it to a change in the 15 minutes"},
+		"none":                  {&diagnose.Changes{Compared: compared(-time.Hour)}, "", "I saw no change in what I compared, in the 15 minutes"},
+		"a young change log":    {&diagnose.Changes{Compared: compared(-5 * time.Minute)}, "", "in the 5 minutes before"},
+		"a change log too late": {&diagnose.Changes{Compared: compared(time.Minute)}, "", "I don't know what changed before it began"},
+		"nothing readable":      {&diagnose.Changes{Compared: compared(0)[1:]}, "", "I don't know what changed"},
+		"an older diagnosis":    {nil, "", "I don't know what changed"},
 	} {
 		d := stuck
-		d.Changes = journal.Report(&diagnose.Evidence{At: d.At, Target: diagnose.Target{Group: group}, Changes: c.changes}, d)
+		d.Changes = changelog.Report(&diagnose.Evidence{At: d.At, Target: diagnose.Target{Group: group}, Changes: c.changes}, d)
 		v := viewIn(set, d, "ailing")
 		for _, line := range []Rich{Root(v).Before, Answer(v).Before} {
 			if got := line.String(); (got == "") != (c.card == "") || !strings.HasSuffix(got, c.card) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 // Groups whose troubles begin together share a card only where more than the time ties them. Otherwise each keeps its
@@ -43,7 +43,7 @@ func (s *State) findBeginning() (Beginning, bool) {
 	}
 
 	cause := s.cause()
-	slowedAt := journal.ReadTime(cause, "rates_changed_at")
+	slowedAt := changelog.ReadTime(cause, "rates_changed_at")
 	if causeOf(cause).Shift.ReadsFell && !slowedAt.IsZero() {
 		return Beginning{Group: s.Lead.Name, At: slowedAt}, true
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
@@ -83,10 +83,10 @@ func isHang(class diagnose.Class) bool {
 // consumer only when its session ends.
 func (s Standing) wasLostInDeploy(diagnosis diagnose.Diagnosis) bool {
 	killed := s.Lost.Add(-s.Traits.sessionTimeout())
-	changes := journal.ListChangesBetween(diagnosis, killed.Add(-restartAfter), s.Lost.Add(restartAfter))
+	changes := changelog.ListChangesBetween(diagnosis, killed.Add(-restartAfter), s.Lost.Add(restartAfter))
 
 	return slices.ContainsFunc(changes, func(change diagnose.Change) bool {
-		return change.Of == journal.Group(s.Subject.Name) && journal.IsDeploy(change)
+		return change.Of == changelog.Group(s.Subject.Name) && changelog.IsDeploy(change)
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 func TestKillIsTheRemedyUnlessItExplainsTheBeginning(t *testing.T) {
@@ -43,7 +43,7 @@ func TestOnlyADeployExcusesALossAfterTheRecovery(t *testing.T) {
 		w.step(Acknowledged{By: "ana"})
 		w.mend(c.after)
 
-		deploy := diagnose.Change{Of: journal.Group(c.deployed), Kind: diagnose.ChangeNewHosts, From: w.now, To: w.now}
+		deploy := diagnose.Change{Of: changelog.Group(c.deployed), Kind: diagnose.ChangeNewHosts, From: w.now, To: w.now}
 		w.set("a", c.class, "", func(d *diagnose.Diagnosis) {
 			d.HistoryFrom = start
 			d.Changes = &diagnose.ChangeReport{Changes: diagnose.Changes{List: []diagnose.Change{deploy}}}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -190,7 +190,7 @@ func (m *move) judgeStepIfDue(step *Done, e Examined) {
 
 	step.Judged = m.now
 	step.After = standing.describeMeasure(diagnosis, step.Class)
-	step.Later = journal.FindLastChange(diagnosis, step.At)
+	step.Later = changelog.FindLastChange(diagnosis, step.At)
 	step.LastStopped = standing.Course.LastStopped
 
 	isEffectSeen := !slices.Contains(e.Unseen, step.Step)

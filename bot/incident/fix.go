@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
@@ -144,11 +144,11 @@ func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
 		return true
 	}
 
-	changes := journal.ListChangesBetween(diagnosis, s.Since, diagnosis.At)
+	changes := changelog.ListChangesBetween(diagnosis, s.Since, diagnosis.At)
 	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 }
 	isDeploy := func(change diagnose.Change) bool {
 		mayBeEvictions := len(change.Names) == 0 && change.Joined < change.Left // a deploy brings all of them back
-		return journal.IsDeploy(change) && !mayBeEvictions
+		return changelog.IsDeploy(change) && !mayBeEvictions
 	}
 
 	return slices.ContainsFunc(changes, isDeploy) || slices.ContainsFunc(s.Done, isChange)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
@@ -64,7 +64,7 @@ func readDeparture(finding diagnose.Finding) time.Time {
 	if !finding.Class.Is(diagnose.CutsOffClients) {
 		return time.Time{}
 	}
-	return journal.ReadTime(finding, "since")
+	return changelog.ReadTime(finding, "since")
 }
 
 // seesOnlyRestart reports whether a group's verdict is a broker that may just be restarting. The watcher reports that

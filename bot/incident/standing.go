@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
@@ -85,7 +85,7 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 		Headline: finding.Headline,
 		Urgency:  finding.Urgency,
 		FromLogs: finding.Basis == diagnose.BasisLogs,
-		After:    journal.DigestLastChange(d),
+		After:    changelog.DigestLastChange(d),
 		Traits:   t,
 	}
 
@@ -148,7 +148,7 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 		s.AtRest = extentOf(stall)
 	}
 	if finding.Subject == health.Subject {
-		s.Onset = journal.FindOnset(diagnosis)
+		s.Onset = changelog.FindOnset(diagnosis)
 	}
 
 	s.decideGroupState(health, finding)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 // changeSpan is how far back "what changed?" looks unless it is told.
@@ -20,11 +20,11 @@ type ChangeQuery struct {
 	From, To time.Time
 	// Retention is how long the database keeps changes.
 	Retention time.Duration
-	// Live is the journal of a working server. Without it, changes of the last minute may be missing.
-	Live *journal.Journal
+	// Live is the change log of a working server. Without it, changes of the last minute may be missing.
+	Live *changelog.ChangeLog
 }
 
-// Changes searches the stored journal.
+// Changes searches the stored change log.
 func Changes(ctx context.Context, s *store.Store, q ChangeQuery, now time.Time) (report diagnose.ChangeReport, err error) {
 	if q.To.IsZero() {
 		q.To = now
@@ -35,19 +35,19 @@ func Changes(ctx context.Context, s *store.Store, q ChangeQuery, now time.Time) 
 
 	last := q.Live
 	if last == nil || !last.IsOpen() {
-		readings, err := s.JournalReadings(ctx, q.Target.Cluster)
+		readings, err := s.ChangeLogReadings(ctx, q.Target.Cluster)
 		if err != nil {
 			return report, err
 		}
 
-		last = journal.New()
+		last = changelog.New()
 		if err := last.Open(readings, nil, now); err != nil {
 			return report, err
 		}
 	}
 
-	search := last.NewSearch(journal.SubjectOf(q.Target), q.From, q.To)
-	err = s.WalkJournal(ctx, q.Target.Cluster, q.From, func(page []byte) error {
+	search := last.NewSearch(changelog.SubjectOf(q.Target), q.From, q.To)
+	err = s.WalkChangeLog(ctx, q.Target.Cluster, q.From, func(page []byte) error {
 		var some []diagnose.Change
 		if err := json.Unmarshal(page, &some); err != nil {
 			return fmt.Errorf("stored changes are damaged: %w", err)
@@ -61,7 +61,7 @@ func Changes(ctx context.Context, s *store.Store, q ChangeQuery, now time.Time) 
 		return report, err
 	}
 
-	kept, err := s.JournalKeptSince(ctx)
+	kept, err := s.ChangeLogKeptSince(ctx)
 	if oldest := now.Add(-q.Retention); oldest.After(kept) {
 		kept = oldest
 	}

@@ -129,3 +129,38 @@ func (t *Tx) SaveSpell(ctx context.Context, e Episode) error { return t.SaveEpis
 func (t *Tx) DropSpells(ctx context.Context, cluster, group string, from, to time.Time) error {
 	return t.DropEpisodes(ctx, cluster, group, from, to)
 }
+
+// Journal is the former name of [Store.ChangeLog].
+//
+// Deprecated: use [Store.ChangeLog].
+func (s *Store) Journal(ctx context.Context, cluster string, since time.Time) (readings []byte, pages [][]byte, err error) {
+	return s.ChangeLog(ctx, cluster, since)
+}
+
+// JournalKeptSince is the former name of [Store.ChangeLogKeptSince].
+//
+// Deprecated: use [Store.ChangeLogKeptSince].
+func (s *Store) JournalKeptSince(ctx context.Context) (kept time.Time, err error) {
+	return s.ChangeLogKeptSince(ctx)
+}
+
+// JournalReadings is the former name of [Store.ChangeLogReadings].
+//
+// Deprecated: use [Store.ChangeLogReadings].
+func (s *Store) JournalReadings(ctx context.Context, cluster string) ([]byte, error) {
+	return s.ChangeLogReadings(ctx, cluster)
+}
+
+// SaveJournal is the former name of [Store.SaveChangeLog].
+//
+// Deprecated: use [Store.SaveChangeLog].
+func (s *Store) SaveJournal(ctx context.Context, cluster string, at time.Time, readings, changes []byte) error {
+	return s.SaveChangeLog(ctx, cluster, at, readings, changes)
+}
+
+// WalkJournal is the former name of [Store.WalkChangeLog].
+//
+// Deprecated: use [Store.WalkChangeLog].
+func (s *Store) WalkJournal(ctx context.Context, cluster string, since time.Time, visit func(page []byte) error) error {
+	return s.WalkChangeLog(ctx, cluster, since, visit)
+}

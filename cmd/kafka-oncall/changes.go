@@ -14,11 +14,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// searchChanges asks the journal in the database of a configuration.
+// searchChanges asks the change log in the database of a configuration.
 func (a *app) searchChanges(ctx context.Context, cfg config.Config, q past.ChangeQuery) (report diagnose.ChangeReport, err error) {
 	q.Retention = cfg.Server.Retention
 	err = a.withStore(ctx, incidentFlags{config: cfg.File}, func(s *store.Store) error {
@@ -35,11 +35,11 @@ type changesAnswer struct {
 	flags   diagnoseFlags
 	subject string
 	report  diagnose.ChangeReport
-	// isStored says that the report is the journal's. Else it has what Kafka and Prometheus themselves date.
+	// isStored says that the report is the change log's. Else it has what Kafka and Prometheus themselves date.
 	isStored, isWritten bool
 }
 
-// answerChanges searches the bot's journal, where there is one, and diagnoses the request.
+// answerChanges searches the bot's change log, where there is one, and diagnoses the request.
 func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Request, q past.ChangeQuery) error {
 	c := &changesAnswer{a: a, flags: f, subject: intent.Label(q.Target)}
 	if !f.direct() {
@@ -56,7 +56,7 @@ func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Req
 
 	err := a.answer(ctx, f, r, c)
 	if c.isStored && !c.isWritten && (f.output == outputText || f.output == outputMarkdown) {
-		return cmp.Or(err, c.writeText(nil)) // the journal answers even where Kafka doesn't
+		return cmp.Or(err, c.writeText(nil)) // the change log answers even where Kafka doesn't
 	}
 
 	return err
@@ -75,10 +75,10 @@ func (a *app) newChangeQuery(r diagnose.Request, in intent.Intent) past.ChangeQu
 	return q
 }
 
-// observe takes the changes from the evidence where there is no journal.
+// observe takes the changes from the evidence where there is no change log.
 func (c *changesAnswer) observe(e *diagnose.Evidence) {
 	if !c.isStored {
-		c.report = journal.ReportWindow(e)
+		c.report = changelog.ReportWindow(e)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -29,7 +29,7 @@ func storeChanges(t *testing.T) (configFile string) {
 	db, err := store.Open(t.Context(), store.Options{Path: filepath.Join(dir, "bot.db")})
 	noError(t, err)
 	defer db.Close()
-	j := journal.New()
+	j := changelog.New()
 	for _, r := range []struct {
 		ago            time.Duration
 		orders, others string
@@ -37,21 +37,21 @@ func storeChanges(t *testing.T) (configFile string) {
 		{73 * time.Hour, "none", "none"}, {72 * time.Hour, "gzip", "none"}, {2 * time.Hour, "gzip", "none"},
 		{time.Hour, outsideValue, "none"}, {30 * time.Minute, outsideValue, "zstd"}, {time.Minute, outsideValue, "zstd"},
 	} {
-		at, topics, settings := now.Add(-r.ago), map[diagnose.Entity]journal.Sheet{}, map[diagnose.Entity]journal.Sheet{}
+		at, topics, settings := now.Add(-r.ago), map[diagnose.Entity]changelog.Snapshot{}, map[diagnose.Entity]changelog.Snapshot{}
 		for i := range 100 {
-			topic, value := journal.Topic(fmt.Sprint("audit-", i)), r.others
+			topic, value := changelog.Topic(fmt.Sprint("audit-", i)), r.others
 			if i == 0 {
-				topic, value = journal.Topic("orders"), r.orders
+				topic, value = changelog.Topic("orders"), r.orders
 			}
-			topics[topic], settings[topic] = journal.Sheet{}, journal.Sheet{Values: []journal.Value{{Kind: diagnose.ChangeSetting, Key: "compression.type", Text: value}}}
+			topics[topic], settings[topic] = changelog.Snapshot{}, changelog.Snapshot{Values: []changelog.Value{{Kind: diagnose.ChangeSetting, Key: "compression.type", Text: value}}}
 		}
-		j.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.All, Began: at, Ended: at, Sheets: topics})
-		j.Observe(journal.Reading{Aspect: diagnose.AspectTopicSettings, Began: at, Ended: at, Sheets: settings})
+		j.Observe(changelog.Reading{Aspect: diagnose.AspectTopics, Extent: changelog.All, Began: at, Ended: at, Sheets: topics})
+		j.Observe(changelog.Reading{Aspect: diagnose.AspectTopicSettings, Began: at, Ended: at, Sheets: settings})
 		c, err := j.Checkpoint()
 		noError(t, err)
 		page, err := json.Marshal(c.Changes)
 		noError(t, err)
-		noError(t, db.SaveJournal(t.Context(), "kafka-prod", at, c.Readings, page))
+		noError(t, db.SaveChangeLog(t.Context(), "kafka-prod", at, c.Readings, page))
 		j.MarkSaved(c)
 	}
 	return configFile

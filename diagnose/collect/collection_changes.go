@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 const (
@@ -20,17 +20,17 @@ const (
 	rereadPause = 10 * time.Second
 )
 
-// openJournal is nil without a server, and on a replica that stands by.
-func (c *collection) openJournal() *watch.JournalReader {
-	if w := c.r.watcher; w != nil && w.Journal().IsOpen() {
-		return w.JournalReader()
+// openChangeLog is nil without a server, and on a replica that stands by.
+func (c *collection) openChangeLog() *watch.ChangeLogReader {
+	if w := c.r.watcher; w != nil && w.ChangeLog().IsOpen() {
+		return w.ChangeLogReader()
 	}
 	return nil
 }
 
-// beginRereading brings the journal up to date on the target. The background may be minutes behind.
+// beginRereading brings the change log up to date on the target. The background may be minutes behind.
 func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
-	r := c.openJournal()
+	r := c.openChangeLog()
 	s := c.sweep.Sweep
 	if r == nil || s == nil || c.q.past {
 		return never(struct{}{})
@@ -41,10 +41,10 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 		return never(struct{}{})
 	}
 
-	subject := journal.SubjectOf(c.q.Target)
+	subject := changelog.SubjectOf(c.q.Target)
 	settings := map[diagnose.Aspect][]diagnose.Entity{}
 	add := func(a diagnose.Aspect, of diagnose.Entity) {
-		if len(settings[a]) < watch.ConfigsChunk && r.Journal.IsDue(a, of, c.now(), rereadPause) {
+		if len(settings[a]) < watch.ConfigsChunk && r.ChangeLog.IsDue(a, of, c.now(), rereadPause) {
 			settings[a] = append(settings[a], of)
 		}
 	}
@@ -58,7 +58,7 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 		add(diagnose.AspectGroupSettings, subject)
 		if g := s.Groups[subject.Name]; g != nil {
 			for _, topic := range g.ListNeededTopics() {
-				add(diagnose.AspectTopicSettings, journal.Topic(topic))
+				add(diagnose.AspectTopicSettings, changelog.Topic(topic))
 			}
 		}
 	default:
@@ -72,19 +72,19 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 	})
 }
 
-// addChanges puts into the evidence what the journal has on the target, and into the journal what only the evidence shows.
+// addChanges puts into the evidence what the change log has on the target, and into the change log what only the evidence shows.
 func (c *collection) addChanges(e *diagnose.Evidence) {
-	subject := journal.SubjectOf(e.Target)
+	subject := changelog.SubjectOf(e.Target)
 	from := c.q.sp.From.Add(-changesMargin)
-	around := journal.Surround(e, subject)
-	dated, compared := journal.FindDated(e, subject, from)
-	j := journal.New()
+	around := changelog.Surround(e, subject)
+	dated, compared := changelog.FindDated(e, subject, from)
+	j := changelog.New()
 
-	if r := c.openJournal(); r != nil {
-		j, compared = r.Journal, append(compared, r.Journal.Coverage(around, c.now())...)
+	if r := c.openChangeLog(); r != nil {
+		j, compared = r.ChangeLog, append(compared, r.ChangeLog.Coverage(around, c.now())...)
 	} else {
-		members, history := journal.FindMembers(e, subject)
-		uncompared := slices.DeleteFunc(journal.Uncompared(around, outcome.Skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
+		members, history := changelog.FindMembers(e, subject)
+		uncompared := slices.DeleteFunc(changelog.Uncompared(around, outcome.Skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
 			return len(history) > 0 && x.Aspect == diagnose.AspectGroups
 		})
 		dated, compared = append(dated, members...), slices.Concat(compared, history, uncompared)
@@ -97,9 +97,9 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 		if c.q.past && x.To.After(e.At) {
 			return false
 		}
-		return x.Of.Kind == diagnose.EntityBroker || journal.Touches(x, around) != diagnose.No ||
+		return x.Of.Kind == diagnose.EntityBroker || changelog.Touches(x, around) != diagnose.No ||
 			(subject.Kind == diagnose.EntityBroker && x.Of.Kind == diagnose.EntityTopic && x.Aspect != diagnose.AspectACLs)
 	})
 
-	e.Changes = new(journal.Bound(diagnose.Changes{From: from, List: list, Compared: compared}, maxEvidenceChanges))
+	e.Changes = new(changelog.Bound(diagnose.Changes{From: from, List: list, Compared: compared}, maxEvidenceChanges))
 }

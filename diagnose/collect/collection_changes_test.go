@@ -15,14 +15,14 @@ import (
 
 func TestADiagnosisReadsItsSubjectAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := guarded(t, kafkatest.JournalRights)
+		f := guarded(t, kafkatest.ChangeLogRights)
 		f.Member("orders", "t", kgo.ClientID("billing"))
 		f.WaitStable("orders", 2)
 		w, ask := f.watch(WatcherConfig{}), diagnose.Request{Target: diagnose.Target{Group: "orders"}}
-		if err := w.Journal().Open(nil, nil, time.Now()); err != nil {
+		if err := w.ChangeLog().Open(nil, nil, time.Now()); err != nil {
 			t.Fatal(err)
 		}
-		go w.RunJournal(t.Context())
+		go w.RunChangeLog(t.Context())
 		time.Sleep(40 * time.Second) // the background reads next in 35 s
 		f.SetRetention("t", "60000")
 		f.SetQuota("billing", 2048)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 )
 
 // WatcherConfig sets up a [Watcher].
@@ -112,14 +112,14 @@ func (w *Watcher) Look(ctx context.Context) {
 	w.inner.Look(ctx)
 }
 
-// Journal is closed until whoever stores it opens it.
-func (w *Watcher) Journal() *journal.Journal {
-	return w.inner.Journal()
+// ChangeLog is closed until whoever stores it opens it.
+func (w *Watcher) ChangeLog() *changelog.ChangeLog {
+	return w.inner.ChangeLog()
 }
 
-// RunJournal reads settings, quotas and ACLs for the journal until the context ends.
-func (w *Watcher) RunJournal(ctx context.Context) {
-	w.inner.RunJournal(ctx)
+// RunChangeLog reads settings, quotas and ACLs for the change log until the context ends.
+func (w *Watcher) RunChangeLog(ctx context.Context) {
+	w.inner.RunChangeLog(ctx)
 }
 
 // SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -26,7 +26,7 @@ func listBearing(f *facts.Facts, diagnosis diagnose.Diagnosis) []diagnose.Citati
 	}
 
 	var citations []diagnose.Citation
-	if onset := journal.FindOnset(diagnosis); !onset.IsZero() {
+	if onset := changelog.FindOnset(diagnosis); !onset.IsZero() {
 		citations = append(citations, citeErrorsSince(f, onset, diagnosis.Findings)...)
 	}
 
@@ -36,7 +36,7 @@ func listBearing(f *facts.Facts, diagnosis diagnose.Diagnosis) []diagnose.Citati
 	})
 
 	if group != nil && !foundThrottling {
-		clients := journal.Surround(f.Evidence, journal.Group(group.ID)).Clients
+		clients := changelog.Surround(f.Evidence, changelog.Group(group.ID)).Clients
 		citations = append(citations, citeQuotas(group, clients)...)
 	}
 

@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -35,12 +35,12 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	diagnosis := classifyWith(f, allRules(f))
 	noteLogGaps(&diagnosis.Findings[0], e.LogText.Gaps)
 
-	diagnosis.Changes = journal.Report(&e, diagnosis)
+	diagnosis.Changes = changelog.Report(&e, diagnosis)
 	diagnosis.Bearing = listBearing(f.Facts, diagnosis)
 
 	// Ruling out RollingDeploy only says that the trouble was no mere deploy, or none with a LeaveGroup.
 	// Beside a deploy that did happen, it would read as a contradiction.
-	followsDeploy := diagnosis.Changes != nil && slices.ContainsFunc(diagnosis.Changes.JustBefore, journal.IsDeploy)
+	followsDeploy := diagnosis.Changes != nil && slices.ContainsFunc(diagnosis.Changes.JustBefore, changelog.IsDeploy)
 	if followsDeploy || isSilentRestart(diagnosis.Primary()) {
 		diagnosis.RuledOut = slices.DeleteFunc(diagnosis.RuledOut, func(r diagnose.RuledOut) bool {
 			return r.Class == diagnose.RollingDeploy

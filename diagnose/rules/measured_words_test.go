@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -99,13 +99,13 @@ func TestLagSaysHowManyPartitionsLackAnOffset(t *testing.T) {
 func TestTroubleBeginsNoEarlierThanItsMemberJoined(t *testing.T) {
 	d := Classify(evidencetest.CaseNamed(t, "join-sync-race/heartbeat-only"), diagnose.DefaultLimits())
 	finding := d.Primary()
-	joined := journal.ReadTime(finding, "first_joined_at")
+	joined := changelog.ReadTime(finding, "first_joined_at")
 
 	// A member that never syncs may be evicted at its session timeout, long before its rebalance timeout.
 	timeout := slices.IndexFunc(finding.Facts, func(fact diagnose.Fact) bool { return fact.Name == "rebalance_timeout_seconds" })
 	finding.Facts[timeout].Number = time.Hour.Seconds()
 
-	if onset := journal.FindOnset(d); joined.IsZero() || !onset.Equal(joined) {
+	if onset := changelog.FindOnset(d); joined.IsZero() || !onset.Equal(joined) {
 		t.Errorf("the trouble began at %v, and the member joined at %v", onset, joined)
 	}
 }

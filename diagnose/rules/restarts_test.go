@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -32,7 +32,7 @@ func TestARestartWithinTheSessionShowsInRecordsAlone(t *testing.T) {
 		if f.Class != diagnose.ProcessReplaced || loops != want.loops || len(f.Scope.Members) != want.consumers {
 			t.Errorf("%s: %s, of %v", name, f.Headline, f.Scope.Members)
 		}
-		if slices.ContainsFunc(d.Changes.JustBefore, journal.IsDeploy) {
+		if slices.ContainsFunc(d.Changes.JustBefore, changelog.IsDeploy) {
 			t.Errorf("%s: a deploy came just before: %+v", name, d.Changes.JustBefore)
 		}
 	}
@@ -53,7 +53,7 @@ func TestNoDeployHidesOrExplainsLossesOfUnknownCause(t *testing.T) {
 			h := &e.Groups[0].History
 			h.Commits = slices.DeleteFunc(h.Commits, func(c diagnose.Commit) bool { return e.At.Sub(c.At) < 8*time.Minute })
 		})
-		if _, blamed := journal.FindSuspect(d); blamed || d.Primary().Urgency == diagnose.NothingToDo {
+		if _, blamed := changelog.FindSuspect(d); blamed || d.Primary().Urgency == diagnose.NothingToDo {
 			t.Errorf("%s: %s; a change is blamed: %t", name, d.Primary().Headline, blamed)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 )
 
 // Pupil is an oracle that lists its groups and takes lessons. Its configuration has a rule for the group "configured".
@@ -76,30 +76,30 @@ func (o *Oracle) Lose(group, host string) {
 	o.episodes = append(o.episodes, ledger.Episode{Cluster: "kafka-prod", Group: group, Broker: 2, From: now, To: now, Events: e})
 }
 
-// Chronicler is a collector with a journal of kafka-prod, as each replica has its own.
+// Chronicler is a collector with a change log of kafka-prod, as each replica has its own.
 type Chronicler struct {
 	NamingOracle
-	Journal *journal.Journal
+	ChangeLog *changelog.ChangeLog
 }
 
-// NewChronicler has one journal, for kafka-prod.
+// NewChronicler has one change log, for kafka-prod.
 func NewChronicler(o *Oracle) Chronicler {
 	names := map[string]diagnose.Names{"kafka-prod": {Groups: []string{"billing"}, Topics: map[string]int{"orders": 3}}}
-	return Chronicler{NamingOracle{o, names}, &journal.Journal{}}
+	return Chronicler{NamingOracle{o, names}, &changelog.ChangeLog{}}
 }
 
-// Journals hands the journal to the bot.
-func (c Chronicler) Journals() map[string]*journal.Journal {
-	return map[string]*journal.Journal{"kafka-prod": c.Journal}
+// Journals hands the change log to the bot.
+func (c Chronicler) Journals() map[string]*changelog.ChangeLog {
+	return map[string]*changelog.ChangeLog{"kafka-prod": c.ChangeLog}
 }
 
 // ReadTopics lists topics with their partitions, and returns when.
 func (c Chronicler) ReadTopics(partitions map[string]int) time.Time {
-	sheets, now := map[diagnose.Entity]journal.Sheet{}, time.Now().UTC()
+	snapshots, now := map[diagnose.Entity]changelog.Snapshot{}, time.Now().UTC()
 	for name, n := range partitions {
-		sheets[journal.Topic(name)] = journal.Sheet{Values: []journal.Value{{Kind: diagnose.ChangePartitions, Text: fmt.Sprint(n)}}}
+		snapshots[changelog.Topic(name)] = changelog.Snapshot{Values: []changelog.Value{{Kind: diagnose.ChangePartitions, Text: fmt.Sprint(n)}}}
 	}
-	c.Journal.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.All, Began: now, Ended: now, Sheets: sheets})
+	c.ChangeLog.Observe(changelog.Reading{Aspect: diagnose.AspectTopics, Extent: changelog.All, Began: now, Ended: now, Sheets: snapshots})
 	return now
 }
 

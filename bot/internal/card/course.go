@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -79,7 +79,7 @@ func describeCourse(state incident.State) playbooks.Course {
 	case len(course.Company.Recovered) > 0:
 		course.OwnSince = moment.EarliestKnown(course.Stopped, lead.Course.Onset)
 	case state.Displaced != nil:
-		course.OwnSince = journal.ReadTime(state.Cause(), "since")
+		course.OwnSince = changelog.ReadTime(state.Cause(), "since")
 	}
 
 	return course

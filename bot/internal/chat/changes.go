@@ -39,7 +39,7 @@ func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query)
 		to = reading.Past.To
 	}
 
-	report, err := b.chat.Journals.Search(ctx, target, from, to)
+	report, err := b.chat.ChangeLogs.Search(ctx, target, from, to)
 	if err != nil {
 		b.chat.Log.Error("the change log could not be read", "command_id", cmd.ID, "error", err)
 		b.reply(cmd, card.Sentence("I couldn't read my change log; my log has the reason."))

@@ -31,15 +31,15 @@ import (
 // Chat takes what people send, as it arrives. It has no state: what must last is in the database, or the worker's.
 type Chat struct {
 	env.Env
-	Gate      *gate.Gate
-	Pages     *paging.Service
-	Cards     *card.Writer
-	Workspace *workspace.Monitor
-	Outbox    *outbox.Sender
-	Relay     *relay.Service
-	Episodes  *memory.Episodes
-	Journals  *memory.Journals
-	Overrides *memory.Overrides
+	Gate       *gate.Gate
+	Pages      *paging.Service
+	Cards      *card.Writer
+	Workspace  *workspace.Monitor
+	Outbox     *outbox.Sender
+	Relay      *relay.Service
+	Episodes   *memory.Episodes
+	ChangeLogs *memory.ChangeLogs
+	Overrides  *memory.Overrides
 
 	// These mean what they do in bot.Deps.
 	Collector collectorapi.Collector

@@ -108,7 +108,7 @@ func (b *batch) answerAfterCheck(cmd slack.Command, state incident.State, asked 
 func (b *batch) answerQuestions(ctx context.Context, state incident.State, asked []question.Question) playbooks.Message {
 	known := b.readBackground(ctx, state)
 	if slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == question.Changed }) {
-		known.Changes = b.chat.Journals.RecallChanges(state, b.Now)
+		known.Changes = b.chat.ChangeLogs.RecallChanges(state, b.Now)
 	}
 
 	return playbooks.Replies(b.chat.Cards.View(state), known, asked)

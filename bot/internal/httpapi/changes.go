@@ -24,7 +24,7 @@ func (a *api) listChanges(_ http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, err
 	}
 
-	report, err := a.server.Journals.Search(r.Context(), target, since, until)
+	report, err := a.server.ChangeLogs.Search(r.Context(), target, since, until)
 	if err != nil {
 		return nil, fmt.Errorf("searching the change log: %w", err)
 	}

@@ -31,14 +31,14 @@ import (
 // Deps are a Server's neighbours.
 type Deps struct {
 	env.Env
-	Gate      *gate.Gate
-	Workspace *workspace.Monitor
-	Outbox    *outbox.Sender
-	Pages     *paging.Service
-	Checks    *check.Scheduler
-	Relay     *relay.Service
-	Journals  *memory.Journals
-	Chat      *chat.Chat
+	Gate       *gate.Gate
+	Workspace  *workspace.Monitor
+	Outbox     *outbox.Sender
+	Pages      *paging.Service
+	Checks     *check.Scheduler
+	Relay      *relay.Service
+	ChangeLogs *memory.ChangeLogs
+	Chat       *chat.Chat
 
 	// These mean what they do in bot.Deps.
 	Registry  *prometheus.Registry

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
@@ -30,7 +30,7 @@ func hangAfterAQuota(d *bottest.Desk, later ...diagnose.Change) {
 				found.RuledOut = []diagnose.RuledOut{{Class: diagnose.SlowBatch, Because: "it commits"}}
 			}
 			read := diagnose.Comparison{Aspect: quota.Aspect, Reading: diagnose.Reading{Status: diagnose.StatusOK, AsOf: found.At}, Since: set.Add(-time.Hour)}
-			found.Changes = journal.Report(&diagnose.Evidence{
+			found.Changes = changelog.Report(&diagnose.Evidence{
 				At: found.At, Target: q.Target, Groups: []diagnose.Group{orders},
 				Changes: &diagnose.Changes{List: append([]diagnose.Change{quota}, listMadeBy(found.At, later)...), Compared: []diagnose.Comparison{read}},
 			}, found)

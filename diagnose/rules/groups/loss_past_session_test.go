@@ -27,8 +27,8 @@ func TestALossIsJudgedByTheSessionTimeoutOfItsTime(t *testing.T) {
 		{"raised from the coordinator's", "6000", &diagnose.Changes{List: raised("", 30, 20), Compared: watched}, 6 * time.Second},
 		{"raised at about that time", "45000", &diagnose.Changes{List: raised("6000", 200, 20), Compared: watched}, 6 * time.Second},
 		{"raised before the loss", "6000", &diagnose.Changes{List: raised("", 200, 190), Compared: watched}, 30 * time.Second},
-		{"no journal, and the coordinator's fits", "6000", nil, 6 * time.Second},
-		{"no journal, and none fits", "45000", nil, 0},
+		{"no change log, and the coordinator's fits", "6000", nil, 6 * time.Second},
+		{"no change log, and none fits", "45000", nil, 0},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)

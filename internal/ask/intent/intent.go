@@ -24,7 +24,7 @@ const (
 	Status     Verb = "status"
 	Playbook   Verb = "playbook"
 	Postmortem Verb = "postmortem"
-	// Changes asks the journal. The grammar has no such verb.
+	// Changes asks the change log. The grammar has no such verb.
 	Changes Verb = "changes"
 	// Thanks asks for nothing.
 	Thanks Verb = "thanks"

@@ -1,6 +1,7 @@
 // Package collectorapi lists what the bot asks its collector for. A collector needs only [Collector]: the bot finds
 // the rest by type assertions, and does without what is missing. So a changed signature would switch a feature off
-// silently, and the program's own collector asserts [All] at compile time.
+// silently, and the program's own collector asserts [All] at compile time. For the same reason, methods keep the
+// names with which they were released.
 package collectorapi
 
 import (
@@ -9,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 // Collector looks at a cluster. An error with a method Safe() string has text
@@ -30,9 +31,9 @@ type Ignorer interface {
 	IsIgnored(cluster, group string) bool
 }
 
-// JournalKeeper is what a Collector may also be: it has a journal of changes for each cluster, which the server stores.
-type JournalKeeper interface {
-	Journals() map[string]*journal.Journal
+// ChangeLogKeeper is what a Collector may also be: it has a change log for each cluster, which the server stores.
+type ChangeLogKeeper interface {
+	Journals() map[string]*changelog.ChangeLog
 }
 
 // Remembering is what a Collector may also be: it hands over what has unsettled consumer
@@ -83,7 +84,7 @@ type All interface {
 	Collector
 	HabitLearner
 	Ignorer
-	JournalKeeper
+	ChangeLogKeeper
 	LessonTaker
 	NameLister
 	PlanTaker

@@ -4,7 +4,7 @@ package advice
 import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -57,7 +57,7 @@ func findBasis(st incident.State) (*diagnose.Diagnosis, playbooks.Situation) {
 
 	// A step goes by the changes that the card shows.
 	began, _ := st.Span()
-	return new(journal.DropUndone(journal.Backdate(*advised, began), *latest)), situation
+	return new(changelog.DropUndone(changelog.Backdate(*advised, began), *latest)), situation
 }
 
 // Report is the incident's verdict for programs: its cause, at its urgency and with its next step. It is nil before the

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/report/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/report/markdown"
@@ -207,7 +207,7 @@ func (d draft) timeline() {
 // ListChanges lists what changed just before an incident began, oldest first. Later diagnoses may know more than the first.
 func ListChanges(r past.Record) (all []diagnose.Change) {
 	for _, l := range r.ListOwnLooks() {
-		began := moment.EarliestKnown(r.Began, journal.RecallOnset(&r.Looks[0].Diagnosis, l.Diagnosis))
+		began := moment.EarliestKnown(r.Began, changelog.RecallOnset(&r.Looks[0].Diagnosis, l.Diagnosis))
 		all = append(all, playbooks.JustBefore(l.Diagnosis, began)...)
 	}
 	slices.SortStableFunc(all, diagnose.Change.Compare)

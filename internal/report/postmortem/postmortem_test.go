@@ -8,12 +8,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 func TestTheTimelineBeginsWithWhatChanged(t *testing.T) {
 	at := time.Date(2026, 3, 4, 14, 2, 0, 0, time.UTC)
-	change := diagnose.Change{Of: journal.Topic("a|b"), Kind: diagnose.ChangeGone, From: at, To: at}
+	change := diagnose.Change{Of: changelog.Topic("a|b"), Kind: diagnose.ChangeGone, From: at, To: at}
 	r := past.Record{Looks: []past.Look{{Diagnosis: diagnose.Diagnosis{Changes: &diagnose.ChangeReport{JustBefore: []diagnose.Change{change}}}}}}
 	r.Began = at.Add(time.Minute)
 	const want = `| 2026-03-04 14:02:00 |  | Just before: at 14:02 UTC topic a\|b was deleted. |`

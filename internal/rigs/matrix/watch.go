@@ -51,11 +51,11 @@ func (m *matrixPlay) watch(ctx context.Context, access Access, background *sync.
 	if err != nil {
 		return nil, err
 	}
-	if err := watcher.Journal().Open(nil, nil, time.Now()); err != nil {
+	if err := watcher.ChangeLog().Open(nil, nil, time.Now()); err != nil {
 		return nil, err
 	}
 	background.Go(func() { _ = watcher.Run(ctx) }) // the evidence says what it couldn't see
-	background.Go(func() { watcher.RunJournal(ctx) })
+	background.Go(func() { watcher.RunChangeLog(ctx) })
 
 	config.Watcher = watcher
 	return collect.NewRunner(config, log), nil

@@ -17,8 +17,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 )
 
 // delay takes a time that depends only on the key. Calls that begin together so end apart, and in a fixed order.
@@ -156,8 +156,8 @@ func (c *collector) Names(ctx context.Context, _ string) diagnose.Names {
 	return readNames(ctx, c.runner)
 }
 
-func (c *collector) Journals() map[string]*journal.Journal {
-	return map[string]*journal.Journal{clusterName: c.Journal()}
+func (c *collector) Journals() map[string]*changelog.ChangeLog {
+	return map[string]*changelog.ChangeLog{clusterName: c.ChangeLog()}
 }
 
 func (c *collector) SetLessons(all []ledger.Lesson) {

@@ -105,7 +105,7 @@ func watch(t *testing.T, dial dialer, registry prometheus.Registerer) (*collect.
 	check(t, err)
 
 	runUntilCleanup(t, func(ctx context.Context) { _ = watcher.Run(ctx) })
-	runUntilCleanup(t, watcher.RunJournal)
+	runUntilCleanup(t, watcher.RunChangeLog)
 
 	runner := collect.NewRunner(collect.RunnerConfig{Cluster: clusterName, Kafka: kafka, Watcher: watcher}, log)
 	return watcher, runner

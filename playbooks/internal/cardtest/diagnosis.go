@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
@@ -49,11 +49,11 @@ func Diagnose(c diagnose.Class, conf diagnose.Confidence, subject string, facts 
 
 // AfterChanges gives a diagnosis changes that came a minute apart, the first two minutes before its trouble.
 func AfterChanges(d diagnose.Diagnosis, changes ...diagnose.Change) diagnose.Diagnosis {
-	onset, group := journal.FindOnset(d), subjects.Parse(d.Primary().Subject).Name
+	onset, group := changelog.FindOnset(d), subjects.Parse(d.Primary().Subject).Name
 	all := diagnose.Changes{}
 	for i, c := range changes {
 		if c.Of.Kind == "" {
-			c.Of = journal.Group(group)
+			c.Of = changelog.Group(group)
 		}
 		c.To = onset.Add(time.Duration(i-2) * time.Minute)
 		c.From = c.To.Add(-30 * time.Second)
@@ -64,7 +64,7 @@ func AfterChanges(d diagnose.Diagnosis, changes ...diagnose.Change) diagnose.Dia
 	if concerned := d.Primary().Scope.Members; len(concerned) > 0 {
 		member.ID = concerned[0].ID
 	}
-	d.Changes = journal.Report(&diagnose.Evidence{
+	d.Changes = changelog.Report(&diagnose.Evidence{
 		At: d.At, Target: diagnose.Target{Group: group}, Changes: &all,
 		Groups: []diagnose.Group{{ID: group, Coordinator: 1, Snapshots: []diagnose.GroupSnapshot{{At: d.At, Members: []diagnose.Member{member}}}}},
 	}, d)

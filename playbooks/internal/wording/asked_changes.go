@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -49,7 +49,7 @@ func (a answerer) answerChanged() reply {
 func denyChanges(report diagnose.ChangeReport) string {
 	var since time.Time
 	for _, comparison := range report.Compared {
-		if wasCompared(comparison) && comparison.Source == journal.Source {
+		if wasCompared(comparison) && comparison.Source == changelog.Source {
 			since = moment.EarliestKnown(since, comparison.Since)
 		}
 	}
@@ -67,7 +67,7 @@ func denyChanges(report diagnose.ChangeReport) string {
 			": my readings go back only to " + say.Clock(since) + "."
 	}
 
-	covered := min(journal.Lead, onset.Sub(since))
+	covered := min(changelog.Lead, onset.Sub(since))
 	period := "in the " + say.Ago(covered) + " before it began at " + say.Clock(onset)
 
 	if len(report.List) > 0 {

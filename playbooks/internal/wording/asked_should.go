@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -221,7 +221,7 @@ func (a answerer) answerUnadvised() reply {
 func (a answerer) findDeploy() time.Time {
 	if diagnosis := a.view.Diagnosis; diagnosis != nil {
 		for _, change := range JustBefore(*diagnosis, a.view.Since) {
-			if release, found := journal.FindRelease(change, *diagnosis.Changes); found {
+			if release, found := changelog.FindRelease(change, *diagnosis.Changes); found {
 				return release.To
 			}
 		}

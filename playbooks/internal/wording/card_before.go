@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -15,10 +15,10 @@ const maxBefore = 2
 
 // JustBefore lists the changes that belong to a diagnosis's trouble. began is when its incident did, or zero.
 func JustBefore(d diagnose.Diagnosis, began time.Time) []diagnose.Change {
-	if d.Changes == nil || !journal.IsAbout(*d.Changes, d.Primary()) {
+	if d.Changes == nil || !changelog.IsAbout(*d.Changes, d.Primary()) {
 		return nil
 	}
-	return journal.Backdate(d, began).Changes.JustBefore
+	return changelog.Backdate(d, began).Changes.JustBefore
 }
 
 // ChangeLine is an answer's line on changes: those just before its trouble or, without trouble, those of the last hour.
@@ -28,7 +28,7 @@ func ChangeLine(d diagnose.Diagnosis) Rich {
 		return tellJustBefore("Just before:", d, time.Time{})
 	}
 
-	recent := richtext.Without(report.List, func(c diagnose.Change) bool { return journal.Touches(c, report.Around) != diagnose.Yes })
+	recent := richtext.Without(report.List, func(c diagnose.Change) bool { return changelog.Touches(c, report.Around) != diagnose.Yes })
 	slices.Reverse(recent)
 
 	return tellChanges("In the last hour:", recent, len(recent))
@@ -46,7 +46,7 @@ func buildBeforeLine(view View) Rich {
 		label = "Just before " + nameLead(view) + " stopped:"
 	}
 
-	diagnosis := journal.DropUndone(*view.Diagnosis, *view.latest())
+	diagnosis := changelog.DropUndone(*view.Diagnosis, *view.latest())
 	line := tellJustBefore(label, diagnosis, view.Since)
 
 	alike := view.Course.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && !view.isLead(g) })
@@ -59,7 +59,7 @@ func buildBeforeLine(view View) Rich {
 
 func tellJustBefore(label string, diagnosis diagnose.Diagnosis, began time.Time) Rich {
 	changes := JustBefore(diagnosis, began)
-	return tellChanges(label, changes, journal.CountTelling(changes, diagnosis.Primary()))
+	return tellChanges(label, changes, changelog.CountTelling(changes, diagnosis.Primary()))
 }
 
 // tellChanges words up to [maxBefore] changes in one line, and counts the others. Only the first eligible changes may
@@ -76,7 +76,7 @@ func tellChanges(label string, changes []diagnose.Change, eligible int) Rich {
 		}
 
 		// One command changes a setting on every broker, and must not crowd out the next change.
-		isRepeat := slices.ContainsFunc(shown, func(other diagnose.Change) bool { return journal.IsSame(other, change) })
+		isRepeat := slices.ContainsFunc(shown, func(other diagnose.Change) bool { return changelog.IsSame(other, change) })
 		if !isRepeat {
 			shown = append(shown, change)
 		}

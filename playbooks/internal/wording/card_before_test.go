@@ -5,18 +5,18 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 func TestWordsOfChanges(t *testing.T) {
 	at := time.Date(2026, 3, 4, 14, 2, 0, 0, time.UTC)
-	topic, group := journal.Topic("t"), journal.Group("g")
+	topic, group := changelog.Topic("t"), changelog.Group("g")
 	for want, c := range map[string]diagnose.Change{
 		"topic t appeared, with 1 partition":                                 {Of: topic, Kind: diagnose.ChangeAppeared, After: "1"},
 		"topic t went from 3 to 6 partitions":                                {Of: topic, Kind: diagnose.ChangePartitions, Before: "3", After: "6"},
 		"topic t lost retention.ms=1, and is back at the default":            {Of: topic, Kind: diagnose.ChangeSetting, Key: "retention.ms", Before: "1"},
 		"topic t lost the ACL that allows Read to User:%s":                   {Of: topic, Kind: diagnose.ChangeAllow, Key: "Read", Item: "User:%s", Host: "*", Before: "yes"},
-		"broker 2 left the cluster":                                          {Of: journal.Broker(2), Kind: diagnose.ChangeGone},
+		"broker 2 left the cluster":                                          {Of: changelog.Broker(2), Kind: diagnose.ChangeGone},
 		"group g appeared on topics a, b and others":                         {Of: group, Kind: diagnose.ChangeAppeared, Names: []string{"a", "b", "c"}},
 		"group g was probably redeployed (new host h)":                       {Of: group, Kind: diagnose.ChangeMembers, Before: "2", After: "2", Joined: 2, Left: 2, Names: []string{"h"}},
 		"group g had 2 of its 3 consumers restart or rejoin (new host h)":    {Of: group, Kind: diagnose.ChangeMembers, Before: "3", After: "3", Joined: 2, Left: 2, Names: []string{"h"}},
@@ -34,10 +34,10 @@ func TestWordsOfChanges(t *testing.T) {
 func TestAHealthyAnswerMentionsTheLastHour(t *testing.T) {
 	at := time.Date(2026, 3, 4, 14, 2, 0, 0, time.UTC)
 	grown := func(ago time.Duration, to string) diagnose.Change {
-		return diagnose.Change{Aspect: diagnose.AspectTopics, Of: journal.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: to, From: at.Add(-ago), To: at.Add(-ago)}
+		return diagnose.Change{Aspect: diagnose.AspectTopics, Of: changelog.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: to, From: at.Add(-ago), To: at.Add(-ago)}
 	}
 	d := diagnose.Diagnosis{At: at, Findings: []diagnose.Finding{{Class: diagnose.Quiet, Subject: "topic t"}}}
-	d.Changes = journal.Report(&diagnose.Evidence{At: at, Target: diagnose.Target{Topic: "t"}, Changes: &diagnose.Changes{List: []diagnose.Change{grown(2*time.Hour, "2"), grown(time.Minute, "3")}}}, d)
+	d.Changes = changelog.Report(&diagnose.Evidence{At: at, Target: diagnose.Target{Topic: "t"}, Changes: &diagnose.Changes{List: []diagnose.Change{grown(2*time.Hour, "2"), grown(time.Minute, "3")}}}, d)
 	if got := Answer(View{Diagnosis: &d}).Before.String(); got != "In the last hour: at 14:01 UTC topic t went from 1 to 3 partitions." {
 		t.Error(got)
 	}

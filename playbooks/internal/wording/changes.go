@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -65,14 +65,14 @@ func wasCompared(c diagnose.Comparison) bool { return c.Usable() && !c.Since.IsZ
 
 // listChanges lists the newest changes, oldest first, and counts those beyond limit.
 func listChanges(report diagnose.ChangeReport, limit int) []Rich {
-	bounded := journal.Bound(report.Changes, limit)
+	bounded := changelog.Bound(report.Changes, limit)
 
 	var lines []Rich
 	for _, change := range bounded.List {
 		line := richtext.WithPeriod(TellChange(change))
 		line[0].Text = say.Upper(line[0].Text)
 
-		if journal.Touches(change, report.Around) == diagnose.Unknown {
+		if changelog.Touches(change, report.Around) == diagnose.Unknown {
 			line = append(line, Span{Text: " I can't see whether that applies to these clients."})
 		}
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 func TestASharedCardTellsThatEachGroupHadALikeChange(t *testing.T) {
@@ -14,7 +14,7 @@ func TestASharedCardTellsThatEachGroupHadALikeChange(t *testing.T) {
 	f := diagnose.Finding{Class: diagnose.SlowBatch, Subject: "group a", Headline: "Group a hangs", Urgency: diagnose.ActNow, Facts: []diagnose.Fact{diagnose.FactTime("since", stopped)}}
 	d := afterChanges(diagnose.Diagnosis{At: stopped.Add(3 * time.Minute), Findings: []diagnose.Finding{f}},
 		diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2},
-		diagnose.Change{Aspect: diagnose.AspectTopicSettings, Of: journal.Topic("t"), Kind: diagnose.ChangeSetting, Key: "retention.ms", After: "1"})
+		diagnose.Change{Aspect: diagnose.AspectTopicSettings, Of: changelog.Topic("t"), Kind: diagnose.ChangeSetting, Key: "retention.ms", After: "1"})
 	v := View{Phase: PhaseFiring, LastLook: d.At, Diagnosis: &d, Course: Course{Ailed: true, Groups: []StoppedGroup{
 		{Name: "a", Since: stopped, AfterLikeChange: true}, {Name: "b", Since: stopped, AfterLikeChange: true},
 	}}}

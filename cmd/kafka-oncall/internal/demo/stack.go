@@ -189,12 +189,12 @@ func (t *stack) playRepair(ctx context.Context) error {
 }
 
 func (t *stack) hasTakenUpDone() bool {
-	journal := t.slack.Journal(0)
-	pressed := slices.IndexFunc(journal, func(e slackdouble.Entry) bool {
+	changeLog := t.slack.Journal(0)
+	pressed := slices.IndexFunc(changeLog, func(e slackdouble.Entry) bool {
 		return e.Kind == slackdouble.Clicked && strings.HasPrefix(e.Detail, "Done")
 	})
 
-	return pressed >= 0 && slices.ContainsFunc(journal[pressed:], func(e slackdouble.Entry) bool { return e.Kind == slackdouble.Edited })
+	return pressed >= 0 && slices.ContainsFunc(changeLog[pressed:], func(e slackdouble.Entry) bool { return e.Kind == slackdouble.Edited })
 }
 
 // awaitWords waits until the bot has written them, in a new message or an edit.

@@ -20,8 +20,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 )
 
@@ -126,7 +126,7 @@ func (s *Clusters) watch(ctx context.Context, g *errgroup.Group) {
 		one := s.byName[name]
 		g.Go(func() error { return one.watcher.Run(ctx) })
 		g.Go(func() error {
-			one.watcher.RunJournal(ctx)
+			one.watcher.RunChangeLog(ctx)
 			return nil
 		})
 
@@ -368,11 +368,11 @@ func (s *Clusters) RestoreHabits(habits []ledger.Habit) {
 	}
 }
 
-// Journals returns each cluster's journal, for the server to open and store.
-func (s *Clusters) Journals() map[string]*journal.Journal {
-	all := map[string]*journal.Journal{}
+// Journals returns each cluster's change log, for the server to open and store.
+func (s *Clusters) Journals() map[string]*changelog.ChangeLog {
+	all := map[string]*changelog.ChangeLog{}
 	for name, one := range s.byName {
-		all[name] = one.watcher.Journal()
+		all[name] = one.watcher.ChangeLog()
 	}
 	return all
 }

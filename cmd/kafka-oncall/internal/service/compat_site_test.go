@@ -38,7 +38,7 @@ const (
 	acknowledgedOutage outageKind = "acknowledged"
 	// watcherOutage has no alert, and nobody has answered its mention.
 	watcherOutage outageKind = "watcher"
-	// taughtOutage was found by the watcher, and closed by saying that its group is a job. The journal has changes.
+	// taughtOutage was found by the watcher, and closed by saying that its group is a job. The change log has changes.
 	taughtOutage outageKind = "taught"
 	// pagedOutage is planned work. Beside it, a team's group has an outage with a page, a pasted log and a note.
 	pagedOutage outageKind = "paged"
@@ -53,7 +53,7 @@ type recordedOutage struct {
 	// Began is when the script began, Stopped when the release had exited.
 	Began, Stopped time.Time
 	Messages       []*slackdouble.Message
-	// Changes is the release's own list of its journal, for taughtOutage.
+	// Changes is the release's own list of its change log, for taughtOutage.
 	Changes []json.RawMessage `json:",omitempty"`
 	// Worsened is when the group of escalatedOutage stopped altogether.
 	Worsened time.Time `json:",omitzero"`
@@ -125,7 +125,7 @@ func (s *outageSite) startFault() {
 	}
 }
 
-// changeTopics makes the changes that the journal of taughtOutage holds.
+// changeTopics makes the changes that the change log of taughtOutage holds.
 func (s *outageSite) changeTopics() {
 	s.kafka.CreateTopic("refunds", 3, 0)
 	s.kafka.CreateTopic("audit", 4, 0)
@@ -196,7 +196,7 @@ func (s *outageSite) askAPI(server http.Handler, path string) []byte {
 	return answer.Body.Bytes()
 }
 
-// listChanges asks a server for all changes in its journal.
+// listChanges asks a server for all changes in its change log.
 func (s *outageSite) listChanges(server http.Handler) []json.RawMessage {
 	var report struct{ List []json.RawMessage }
 	check(s.t, json.Unmarshal(s.askAPI(server, "/api/v1/changes"), &report))

@@ -190,10 +190,10 @@ func (u *upgrade) continueWatched() {
 // topicOfDowntime is created between the release's end and today's start. Only the stored readings show that it is new.
 const topicOfDowntime = "returns"
 
-// continueTaught shows that the journal goes on, and that the lesson is what keeps the bot from mentioning.
+// continueTaught shows that the change log goes on, and that the lesson is what keeps the bot from mentioning.
 func (u *upgrade) continueTaught() {
 	time.Sleep(twoRepeats)
-	u.expectJournal()
+	u.expectChangeLog()
 	u.expect(u.countMentions() == u.mentions && !u.cardShows("🔴"), "a closed card and no mention while the job pauses")
 	u.expectOneThread()
 
@@ -214,8 +214,8 @@ func (u *upgrade) continueTaught() {
 	u.expect(u.countMentions() > u.mentions, "a mention once the group is no job any more")
 }
 
-// expectJournal wants the release's changes as it listed them, each once, and then that of the downtime.
-func (u *upgrade) expectJournal() {
+// expectChangeLog wants the release's changes as it listed them, each once, and then that of the downtime.
+func (u *upgrade) expectChangeLog() {
 	u.t.Helper()
 	old, listed := u.recorded.Changes, u.listChanges(u.service.Server.Handler())
 	u.expect(len(old) > 0 && len(listed) == len(old)+1, fmt.Sprintf("one change more than %s, not %s", old, listed))

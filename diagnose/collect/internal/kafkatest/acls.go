@@ -32,8 +32,8 @@ var ReaderRights = []Right{
 	{kmsg.ACLResourceTypeCluster, "kafka-cluster", kmsg.ACLOperationDescribeConfigs},
 }
 
-// JournalRights also let the bot read the settings of topics.
-var JournalRights = append(slices.Clone(ReaderRights), Right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
+// ChangeLogRights also let the bot read the settings of topics.
+var ChangeLogRights = append(slices.Clone(ReaderRights), Right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
 
 // RightsWithout returns [ReaderRights] less one.
 func RightsWithout(drop Right) []Right {

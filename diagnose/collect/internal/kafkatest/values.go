@@ -67,7 +67,7 @@ func Generations(h diagnose.GroupHistory) []int32 {
 	return out
 }
 
-// SpellChanges words each change of a journal in a line, and sorts the lines.
+// SpellChanges words each change of a change log in a line, and sorts the lines.
 func SpellChanges(changes []diagnose.Change) (out []string) {
 	for _, c := range changes {
 		out = append(out, strings.Join(strings.Fields(fmt.Sprint(c.Of.Kind, " ", c.Of.Name, " ", c.Kind, " ", c.Key, " ", c.Item, " ", c.Before, ">", c.After)), " "))

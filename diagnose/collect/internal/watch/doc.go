@@ -6,10 +6,10 @@
 //
 // One lock guards brokers, groups and overrides. The watcher's methods and a scrape take it, and the parts expect it
 // to be held. Those methods are filed by their caller: a round (round.go), a diagnosis (recall.go), the server
-// (report.go) and people (operator.go). Connectors, topics, diversions, the list of brokers and the journal are read
+// (report.go) and people (operator.go). Connectors, topics, diversions, the list of brokers and the change log are read
 // beside the rounds.
 //
 // A round is one turn of the watcher's loop, and a sweep is what it read of all groups. The basics are the state of
-// brokers, partitions, controllers and disks. The journal is the manual's change log, and a lesson is an override
+// brokers, partitions, controllers and disks. A lesson is an override
 // that somebody gave in Slack.
 package watch

@@ -45,7 +45,7 @@ func (w *Watcher) Look(ctx context.Context) {
 		if !errors.Is(err, context.Canceled) {
 			w.noteUnreachable(err)
 			w.followOutages(nil, start)
-			w.journal.noteFailure(err)
+			w.changeLog.noteFailure(err)
 		}
 
 		return
@@ -54,7 +54,7 @@ func (w *Watcher) Look(ctx context.Context) {
 	w.applySweep(swept)
 	w.followOutages(swept, swept.At)
 	w.noteEnds(swept)
-	w.journal.NoteSweep(swept, true)
+	w.changeLog.NoteSweep(swept, true)
 
 	w.poller.planLagAfterGap(swept)
 	w.sampleBasics(ctx, swept)

@@ -24,9 +24,9 @@ type Watcher struct {
 	poller poller
 
 	// These look after their own locking.
-	follower *history.Follower
-	journal  *JournalReader
-	topics   watchedTopics
+	follower  *history.Follower
+	changeLog *ChangeLogReader
+	topics    watchedTopics
 
 	// mu guards what follows. Only the watcher's own methods and a scrape take it: the parts expect it to be held.
 	mu         sync.Mutex
@@ -52,7 +52,7 @@ func New(cfg Config, kafka Readers, log *slog.Logger) (*Watcher, error) {
 		log:       log.With("component", "watcher"),
 		metrics:   metrics,
 		follower:  history.NewFollower(kafka.Offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
-		journal:   newJournalReader(kafka, cfg.Now),
+		changeLog: newChangeLogReader(kafka, cfg.Now),
 		topics:    watchedTopics{sampled: make(chan struct{}, 1)},
 		overrides: overrides{cluster: cfg.Cluster, groups: cfg.Groups, topics: cfg.Topics},
 	}
