@@ -89,7 +89,7 @@ func TestAPlanMutesOnlyItsOwnCluster(t *testing.T) {
 				defer r.Stop()
 
 				proposal := r.AnswerTo("maintenance cluster for 2h in " + cluster)
-				r.Click("confirm", playbooks.ActionOrder, bottest.FindButton(proposal, playbooks.ActionOrder).Value)
+				r.Click("confirm", playbooks.ActionCommand, bottest.FindButton(proposal, playbooks.ActionCommand).Value)
 				bottest.Pass(5 * time.Minute)
 
 				ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)

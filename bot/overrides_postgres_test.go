@@ -43,8 +43,8 @@ func awaitValue[T any](t *testing.T, c <-chan T, wanted func(T) bool) T {
 	}
 }
 
-// order types a command, and presses the button of its answer.
-func (r *replica) order(t *testing.T, text string) {
+// confirmCommand types a command, and presses the button of its answer.
+func (r *replica) confirmCommand(t *testing.T, text string) {
 	t.Helper()
 	r.server.OnCommand(t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
 	b := awaitValue(t, r.answers, func(m playbooks.Message) bool { return len(m.Buttons) > 0 }).Buttons[0]
@@ -92,11 +92,11 @@ func TestLessonsHoldOnBothReplicas(t *testing.T) {
 	if a, b := bot.EnvOf(first.server).Config().Incident.FirstStart, bot.EnvOf(second.server).Config().Incident.FirstStart; a.IsZero() || !a.Equal(b) {
 		t.Errorf("the first starts are %v and %v", a, b)
 	}
-	first.order(t, "ignore orders")
+	first.confirmCommand(t, "ignore orders")
 	awaitValue(t, second.holds, func(n int) bool { return n == 1 })
 	if err := first.server.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	second.order(t, "list")
+	second.confirmCommand(t, "list")
 	awaitValue(t, second.holds, func(n int) bool { return n == 0 })
 }

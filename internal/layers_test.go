@@ -48,7 +48,7 @@ var layers = []patterns{
 	{"internal/corpus/..."},
 
 	// The words.
-	{"internal/ask/givenlog", "internal/ask/order", "internal/ask/question"},
+	{"internal/ask/givenlog", "internal/ask/command", "internal/ask/question"},
 	{"playbooks/internal/richtext"},
 	{"playbooks/internal/wording"},
 	{"playbooks"},

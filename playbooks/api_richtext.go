@@ -60,8 +60,8 @@ const (
 	ActionPostmortem = richtext.ActionPostmortem
 	// ActionJob asks how often the card's group runs. It is behind More, and on the card of a group that may be a job.
 	ActionJob = richtext.ActionJob
-	// ActionOrder proposes, confirms or undoes a typed command. It may stand there several times.
-	ActionOrder = richtext.ActionOrder
+	// ActionCommand proposes, confirms or undoes a typed command. It may stand there several times.
+	ActionCommand = richtext.ActionCommand
 	// ActionYes and ActionNo answer the question of the card's step, to which ActionDone says "can't tell".
 	// ActionWithdraw takes the last answer back.
 	ActionYes      = richtext.ActionYes

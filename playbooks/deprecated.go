@@ -43,3 +43,8 @@ func adviceStep(f diagnose.Finding) (Step, bool) {
 
 	return s, true
 }
+
+// ActionOrder is the former name of [ActionCommand].
+//
+// Deprecated: use [ActionCommand].
+const ActionOrder = ActionCommand

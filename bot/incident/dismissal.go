@@ -22,7 +22,7 @@ const (
 // DismissalHolds is how long a closed card keeps quiet about trouble that is still Act now.
 const DismissalHolds = time.Hour
 
-// Dismissal is an order that closes a card, whatever is measured.
+// Dismissal is a command that closes a card, whatever is measured.
 type Dismissal struct {
 	Reason DismissReason `json:"reason"`
 	By     string        `json:"by"`
@@ -37,12 +37,12 @@ type Dismissal struct {
 	ByRule bool `json:"by_rule,omitempty"`
 	// Period is how often a job runs.
 	Period time.Duration `json:"period,omitempty"`
-	// At is set by [Policy.Step]. So is Until, to [DismissalHolds] later, unless the order names an end.
+	// At is set by [Policy.Step]. So is Until, to [DismissalHolds] later, unless the command names an end.
 	At    time.Time `json:"at"`
 	Until time.Time `json:"until"`
 }
 
-// Dismissed says that somebody closed the card. If the order names one of the card's several groups, that group moves
+// Dismissed says that somebody closed the card. If the command names one of the card's several groups, that group moves
 // to a closed card of its own.
 type Dismissed struct{ Dismissal }
 
@@ -74,43 +74,43 @@ func (e Dismissed) apply(m *move) {
 	m.reply(Say{Line: LineDismissed, Dismissal: &dismissal})
 }
 
-// hasOthersAiling reports whether any subject but the order's group was unwell in this occurrence.
-func (s *State) hasOthersAiling(order Dismissal) bool {
-	group := Subject{SubjectGroup, order.Group}
+// hasOthersAiling reports whether any subject but the command's group was unwell in this occurrence.
+func (s *State) hasOthersAiling(command Dismissal) bool {
+	group := Subject{SubjectGroup, command.Group}
 	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != group })
 }
 
-// goesBeyond reports whether an order names a group, and the card has trouble that isn't that group's: another
+// goesBeyond reports whether a command names a group, and the card has trouble that isn't that group's: another
 // group's, or a brokers' outage that has no other thread.
-func (s *State) goesBeyond(order Dismissal) bool {
-	if order.Group == "" {
+func (s *State) goesBeyond(command Dismissal) bool {
+	if command.Group == "" {
 		return false
 	}
 
 	lead := s.LeadStanding()
 	isOnlyThreadOfOutage := s.isBrokerOutage() && lead.IsUrgent() && !lead.ByBroker
 
-	return s.hasOthersAiling(order) || isOnlyThreadOfOutage
+	return s.hasOthersAiling(command) || isOnlyThreadOfOutage
 }
 
-// reinstateIfWorse opens a closed card again in three cases: it has trouble that the order isn't about, its trouble has
-// got worse and isn't ignored, or it is still Act now when the order's time is up.
+// reinstateIfWorse opens a closed card again in three cases: it has trouble that the command isn't about, its trouble has
+// got worse and isn't ignored, or it is still Act now when the command's time is up.
 func (m *move) reinstateIfWorse() {
 	state := &m.state
-	order := state.Dismissal
+	command := state.Dismissal
 
-	if order.Group != "" && state.Known.Urgency == "" { // the order was given on another card, for this same trouble
+	if command.Group != "" && state.Known.Urgency == "" { // the command was given on another card, for this same trouble
 		state.markTroubleKnown(m.now)
 	}
 
 	urgency := state.urgency()
 	isMoreUrgentNow := urgency.Exceeds(state.Known.Urgency) && urgency.Exceeds(diagnose.UrgencyUnknown)
 	isWorse := m.outageGrew || state.hasNewOutage() || isMoreUrgentNow
-	outlastsOrder := m.checked && !m.now.Before(order.Until) && len(state.listOutages()) > 0
+	outlastsCommand := m.checked && !m.now.Before(command.Until) && len(state.listOutages()) > 0
 
-	if state.goesBeyond(*order) || (isWorse && order.Reason != AsIgnored) || outlastsOrder {
+	if state.goesBeyond(*command) || (isWorse && command.Reason != AsIgnored) || outlastsCommand {
 		m.liftDismissal()
-		m.reply(Say{Line: LineReinstated, Dismissal: order})
+		m.reply(Say{Line: LineReinstated, Dismissal: command})
 	}
 }
 
@@ -123,7 +123,7 @@ func (m *move) liftDismissal() {
 
 func (e Unmuted) apply(m *move) {
 	state := &m.state
-	order := state.Dismissal
+	command := state.Dismissal
 
 	hasLocalSilence := state.silence().Local && !state.silence().Posted
 	if hasLocalSilence {
@@ -131,19 +131,19 @@ func (e Unmuted) apply(m *move) {
 		state.Timers.Silence = 0
 	}
 
-	if order != nil && !state.isOver() { // a card that ended under the order keeps it, or it would claim a recovery
+	if command != nil && !state.isOver() { // a card that ended under the command keeps it, or it would claim a recovery
 		ackedBy := state.AckedBy
 		ackedID := state.AckedID
 		m.liftDismissal()
 
-		// Only the order is taken back, so the acknowledgement stays.
+		// Only the command is taken back, so the acknowledgement stays.
 		state.AckedBy = ackedBy
 		state.AckedID = ackedID
 	}
 
-	if hasLocalSilence || order != nil || state.RetiredBy != "" {
+	if hasLocalSilence || command != nil || state.RetiredBy != "" {
 		state.RetiredBy = ""
 		state.Again = true
-		m.reply(Say{Line: LineUnmuted, By: e.By, Dismissal: order})
+		m.reply(Say{Line: LineUnmuted, By: e.By, Dismissal: command})
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-func TestOrderClosesOnlyWhatItNames(t *testing.T) {
+func TestCommandClosesOnlyWhatItNames(t *testing.T) {
 	var d Dismissal
 	const said = " say:dismissed +say.Dismissal stale "
 	const closed = said + sketchLearnt + "Again=true Dismissal.At=0s Dismissal.Until="
@@ -46,7 +46,7 @@ func TestOrderClosesOnlyWhatItNames(t *testing.T) {
 	const undone = " say:unmuted say.By=bo Again=true "
 	row = sketchActs(t, sketch.told, Unmuted{"bo"}.apply)
 	row("nothing to undo", "", nil)
-	row("undo an order", undone+lifted, func(c sketch) { c.Dismissal = &Dismissal{} })
+	row("undo a command", undone+lifted, func(c sketch) { c.Dismissal = &Dismissal{} })
 	row("undo the bot's silence", undone+"stale -Silence -Timers.Silence", func(c sketch) { c.Silence, c.Timers.Silence = &Silence{Local: true}, 7 })
 	row("Alertmanager's stays", "", func(c sketch) { c.Silence = &Silence{} })
 	row("undo a retirement", undone+"stale -RetiredBy", func(c sketch) { c.RetiredBy = "ana" })

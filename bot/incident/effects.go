@@ -40,7 +40,7 @@ type AskSender struct{ Fingerprints []string }
 // Split opens another incident for alerts that turned out to have another cause.
 type Split struct {
 	Alerts []Alert
-	// Dismissal closes that incident's card, where an order on one group took it off this one.
+	// Dismissal closes that incident's card, where a command on one group took it off this one.
 	Dismissal *Dismissal
 	// Carried is for that incident's [State.Carried].
 	Carried []Carried
@@ -95,7 +95,7 @@ type Say struct {
 	// Reason is why people are mentioned. Outage is the first subject that they didn't know of, named as in [Known].
 	Reason MentionReason
 	Outage string
-	// Dismissal is the order that was given, outgrown or taken back. By is who took it back. In a mention, By is who
+	// Dismissal is the command that was given, outgrown or taken back. By is who took it back. In a mention, By is who
 	// had acknowledged a lesser trouble.
 	Dismissal *Dismissal
 	By        string

@@ -55,19 +55,19 @@ func TestTimelineTellsEachChangeOnce(t *testing.T) {
 }
 
 func TestTimelineSaysWhoDidWhatAndWhen(t *testing.T) {
-	quiet, wrong, order := &Silence{By: "ana"}, &Correction{By: "bo"}, &Dismissal{By: "cy"}
+	quiet, wrong, command := &Silence{By: "ana"}, &Correction{By: "bo"}, &Dismissal{By: "cy"}
 	for line, want := range map[Line]Entry{
 		LineSilenced:   {What: MadeSilent, By: "ana", Silence: quiet},
 		LineRetired:    {What: MadeSilent, By: "di", Silence: &Silence{By: "di"}},
 		LineLoud:       {What: LoudAgain, Text: "silence_over"},
 		LineBlind:      {What: LoudAgain, Text: "silence_over_unknown"},
 		LineCorrected:  {What: Disagreed, By: "bo", Correction: wrong},
-		LineDismissed:  {What: WasDismissed, By: "cy", Dismissal: order},
-		LineReinstated: {What: Reinstated, Dismissal: order},
+		LineDismissed:  {What: WasDismissed, By: "cy", Dismissal: command},
+		LineReinstated: {What: Reinstated, Dismissal: command},
 		LineUnmuted:    {What: WasUnmuted, By: "di"},
 	} {
 		want.At = start
-		got := Happened(State{}, State{}, nil, []Effect{Say{Line: line, By: "di", Silence: quiet, Correction: wrong, Dismissal: order}}, start)
+		got := Happened(State{}, State{}, nil, []Effect{Say{Line: line, By: "di", Silence: quiet, Correction: wrong, Dismissal: command}}, start)
 		if !reflect.DeepEqual(got, []Entry{want}) {
 			t.Errorf("%s: got %+v, want %+v", line, got, want)
 		}

@@ -131,13 +131,13 @@ func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best Stat
 // isPreferred prefers an incident of its own to one that only gathers alerts, then one
 // that fires, then the newer one.
 func isPreferred(a, b State) bool {
-	order := cmp.Or(
+	command := cmp.Or(
 		countTrue(b.Gathers())-countTrue(a.Gathers()),
 		countTrue(b.isOver())-countTrue(a.isOver()),
 		a.Opened.Compare(b.Opened),
 		cmp.Compare(a.ID, b.ID),
 	)
-	return order > 0
+	return command > 0
 }
 
 // Place finds the incident that an alert belongs to, and says why. If ok is false, a reason means that the alert is to
@@ -235,9 +235,9 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 	}
 
 	mayTake := func(candidate State) bool {
-		// A closed card takes only what its order was about: its own group, or what its outage did to one.
-		fitsOrder := candidate.Dismissal == nil || lead.ByBroker || isOfItsGroup(candidate)
-		return !candidate.Hidden && fitsOrder && o.canMoveTo(candidate)
+		// A closed card takes only what its command was about: its own group, or what its outage did to one.
+		fitsCommand := candidate.Dismissal == nil || lead.ByBroker || isOfItsGroup(candidate)
+		return !candidate.Hidden && fitsCommand && o.canMoveTo(candidate)
 	}
 
 	suspected, isSuspected := b.Get(o.Suspected)

@@ -227,7 +227,7 @@ func TestClosedCardOpensAgain(t *testing.T) {
 	})
 }
 
-func TestOrderOnOneGroupLeavesTheOthersOpen(t *testing.T) {
+func TestCommandOnOneGroupLeavesTheOthersOpen(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
 	w.set("b", diagnose.SlowBatch, diagnose.SignStalled)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Nobody can close or mute a gathering card as a whole. An order is for one subject, which leaves the card first.
+// Nobody can close or mute a gathering card as a whole. A command is for one subject, which leaves the card first.
 
 // TakenOff takes a subject off a card that gathers alerts, and resolves its page.
 type TakenOff struct {

@@ -28,7 +28,7 @@ func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	isAlertUnanswered := state.hasUndiagnosedAlert() && !state.isEcho(finding, m.now)
 	alertOutlivesCause := !state.hasOnlyOwnAlerts() && !state.Flapping && m.now.Sub(state.Gone) >= alertLingers
 
-	// A relapse would end the order. Once that is taken back, an alert wakes the card.
+	// A relapse would end the command. Once that is taken back, an alert wakes the card.
 	isIgnored := state.Dismissal != nil && state.Dismissal.Reason == AsIgnored && m.now.Before(state.Dismissal.Until)
 	staysClosed := isIgnored && state.isOver()
 	mayRelapse := wasWoken || (state.Ailed() && !staysClosed)

@@ -43,7 +43,7 @@ func standing(st incident.State) Standing {
 	return Firing
 }
 
-// Closure is the order by which somebody closed an incident's card.
+// Closure is the command by which somebody closed an incident's card.
 type Closure struct {
 	By    string                 `json:"by"`
 	Order incident.DismissReason `json:"order"`

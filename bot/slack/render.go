@@ -381,7 +381,7 @@ var opaque = regexp.MustCompile(`^[A-Za-z0-9._:=+/@-]*$`)
 // numbered parts an action that stands there several times from its number.
 const numbered = ":"
 
-// buttons sets the buttons that Slack can hold: each action once, but for choices and orders, at most one
+// buttons sets the buttons that Slack can hold: each action once, but for choices and commands, at most one
 // primary, and none whose name or value would have to be cut or escaped,
 // because a changed id names something else.
 func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
@@ -392,7 +392,7 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 
 	for _, b := range tellApart(list) {
 		id := string(b.Action)
-		if b.Action == playbooks.ActionChoose || b.Action == playbooks.ActionOrder {
+		if b.Action == playbooks.ActionChoose || b.Action == playbooks.ActionCommand {
 			id += numbered + strconv.Itoa(len(out))
 		}
 

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// SaveProposal keeps orders until somebody presses their button. body is JSON.
+// SaveProposal keeps commands until somebody presses their button. body is JSON.
 func (t *Tx) SaveProposal(ctx context.Context, id string, created time.Time, body []byte) error {
 	_, err := t.exec(ctx, "INSERT INTO proposal (id, created, body) VALUES (?, ?, ?) ON CONFLICT (id) DO NOTHING", id, created.UnixMilli(), body)
 	return err

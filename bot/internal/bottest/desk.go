@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
-// Desk is a channel in which anna may give every order, and bob only those that mute nothing.
+// Desk is a channel in which anna may give every command, and bob only those that mute nothing.
 type Desk struct {
 	*Real
 	Ward  *Ward

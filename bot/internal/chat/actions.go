@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -20,11 +20,11 @@ import (
 type action struct {
 	// button is the button's action_id. It also names its form, and labels both in the metrics.
 	button playbooks.Action
-	// orderVerb tells the buttons of [playbooks.ActionOrder] apart.
-	orderVerb orderVerb
-	// verb is a typed command that asks for something, and order one that changes something.
-	verb  intent.Verb
-	order order.Kind
+	// commandVerb tells the buttons of [playbooks.ActionCommand] apart.
+	commandVerb commandVerb
+	// verb is what is typed to ask for something, and command what is typed to change something.
+	verb    intent.Verb
+	command command.Kind
 
 	// right says who may do it. The zero value lets everybody.
 	right gate.Right
@@ -34,8 +34,8 @@ type action struct {
 	underMore string
 	hint      string
 	shownIf   func(*Chat, incident.State) bool
-	// proposes is the order that a button with verbOffer carries.
-	proposes order.Kind
+	// proposes is the command that a button with verbOffer carries.
+	proposes command.Kind
 	// namesNoIncident says that the button's value holds no incident's id.
 	namesNoIncident bool
 
@@ -52,11 +52,11 @@ type action struct {
 	// checkForm finds mistakes in its fields while the form is still open.
 	checkForm func(*Chat, context.Context, slack.Submission, formState) slack.FieldErrors
 
-	// answer handles the verb, and takeOrder the order, both in the worker.
-	answer    func(*batch, context.Context, typed, slack.Query) string
-	takeOrder func(*batch, context.Context, slack.Command, typedOrder, addressee) string
-	// announce handles an order that may open a form, as it arrives.
-	announce func(*Chat, context.Context, slack.Command, order.Announcement) error
+	// answer handles the verb, and takeGivenCommand the command, both in the worker.
+	answer           func(*batch, context.Context, typed, slack.Query) string
+	takeGivenCommand func(*batch, context.Context, slack.Command, givenCommand, addressee) string
+	// announce handles a command that may open a form, as it arrives.
+	announce func(*Chat, context.Context, slack.Command, command.Announcement) error
 }
 
 // listActions is the table of all buttons, forms and commands. It is a function because its handlers read it.
@@ -114,21 +114,21 @@ func listActions() []action {
 			button: playbooks.ActionJob, right: gate.ToMute, press: onCard((*batch).proposeJob),
 			underMore: "It's a job…", shownIf: (*Chat).canOverrideGroup,
 		},
-		closingButton("Ignore this group…", order.Ignore, (*Chat).canOverrideGroup),
-		closingButton("Ignore this topic…", order.Ignore, (*Chat).canOverrideTopic),
-		closingButton("Resolve…", order.Resolve, (*Chat).canClose),
-		closingButton("Nothing is wrong…", order.NothingWrong, (*Chat).canClose),
+		closingButton("Ignore this group…", command.Ignore, (*Chat).canOverrideGroup),
+		closingButton("Ignore this topic…", command.Ignore, (*Chat).canOverrideTopic),
+		closingButton("Resolve…", command.Resolve, (*Chat).canClose),
+		closingButton("Nothing is wrong…", command.NothingWrong, (*Chat).canClose),
 
 		// Under an answer, a proposal or the list.
 		{button: playbooks.ActionShare, namesNoIncident: true, press: (*batch).share},
 		{button: playbooks.ActionChoose, namesNoIncident: true, press: (*batch).choose},
-		{button: playbooks.ActionOrder, orderVerb: verbPick, right: gate.ToMute, namesNoIncident: true, press: (*batch).pressProposal},
-		{button: playbooks.ActionOrder, orderVerb: verbConfirm, right: gate.ToMute, namesNoIncident: true, press: (*batch).pressProposal},
-		{button: playbooks.ActionOrder, orderVerb: verbTake, right: gate.ToAcknowledge, namesNoIncident: true, press: (*batch).pressProposal},
-		{button: playbooks.ActionOrder, orderVerb: verbUndo, right: gate.ToMute, namesNoIncident: true, press: (*batch).undo},
-		{button: playbooks.ActionOrder, orderVerb: verbPage, namesNoIncident: true, press: (*batch).showPage},
-		{button: playbooks.ActionOrder, orderVerb: verbTurn, namesNoIncident: true, press: (*batch).showPage},
-		{button: playbooks.ActionOrder, right: gate.ToMute, namesNoIncident: true, press: (*batch).ignoreUnknownButton},
+		{button: playbooks.ActionCommand, commandVerb: verbPick, right: gate.ToMute, namesNoIncident: true, press: (*batch).pressProposal},
+		{button: playbooks.ActionCommand, commandVerb: verbConfirm, right: gate.ToMute, namesNoIncident: true, press: (*batch).pressProposal},
+		{button: playbooks.ActionCommand, commandVerb: verbTake, right: gate.ToAcknowledge, namesNoIncident: true, press: (*batch).pressProposal},
+		{button: playbooks.ActionCommand, commandVerb: verbUndo, right: gate.ToMute, namesNoIncident: true, press: (*batch).undo},
+		{button: playbooks.ActionCommand, commandVerb: verbPage, namesNoIncident: true, press: (*batch).showPage},
+		{button: playbooks.ActionCommand, commandVerb: verbTurn, namesNoIncident: true, press: (*batch).showPage},
+		{button: playbooks.ActionCommand, right: gate.ToMute, namesNoIncident: true, press: (*batch).ignoreUnknownButton},
 
 		// Typed questions.
 		{verb: intent.Diagnose, answer: onSubject(orPeriod((*batch).startDiagnosis))},
@@ -141,23 +141,23 @@ func listActions() []action {
 		{verb: intent.Help, answer: (*batch).showHelp},
 		{verb: intent.Thanks, answer: (*batch).answerNothing},
 
-		// Typed orders.
-		{order: order.Acknowledge, right: gate.ToAcknowledge, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Release, right: gate.ToAcknowledge, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Silence, right: gate.ToMute, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Resolve, right: gate.ToMute, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.NothingWrong, right: gate.ToMute, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Job, right: gate.ToMute, takeOrder: (*batch).takeGroupOrder},
-		{order: order.Ignore, right: gate.ToMute, takeOrder: (*batch).takeGroupOrder},
-		{order: order.Undo, right: gate.ToAcknowledge, takeOrder: (*batch).takeUndoOrder},
-		{order: order.Maintenance, right: gate.ToMute, announce: (*Chat).takeMaintenance},
+		// Typed commands.
+		{command: command.Acknowledge, right: gate.ToAcknowledge, takeGivenCommand: (*batch).takeIncidentCommand},
+		{command: command.Release, right: gate.ToAcknowledge, takeGivenCommand: (*batch).takeIncidentCommand},
+		{command: command.Silence, right: gate.ToMute, takeGivenCommand: (*batch).takeIncidentCommand},
+		{command: command.Resolve, right: gate.ToMute, takeGivenCommand: (*batch).takeIncidentCommand},
+		{command: command.NothingWrong, right: gate.ToMute, takeGivenCommand: (*batch).takeIncidentCommand},
+		{command: command.Job, right: gate.ToMute, takeGivenCommand: (*batch).takeGroupCommand},
+		{command: command.Ignore, right: gate.ToMute, takeGivenCommand: (*batch).takeGroupCommand},
+		{command: command.Undo, right: gate.ToAcknowledge, takeGivenCommand: (*batch).takeUndoCommand},
+		{command: command.Maintenance, right: gate.ToMute, announce: (*Chat).takeMaintenance},
 	}
 }
 
 // closingButton is the row of a button under More that proposes to close the card.
-func closingButton(text string, kind order.Kind, shownIf func(*Chat, incident.State) bool) action {
+func closingButton(text string, kind command.Kind, shownIf func(*Chat, incident.State) bool) action {
 	return action{
-		button: playbooks.ActionOrder, orderVerb: verbOffer, proposes: kind,
+		button: playbooks.ActionCommand, commandVerb: verbOffer, proposes: kind,
 		right: gate.ToMute, press: (*batch).proposeClosing,
 		underMore: text, shownIf: shownIf,
 	}
@@ -175,9 +175,9 @@ func findAction(fits func(action) bool) (action, bool) {
 // findButton returns the row of a button with this value. A form is found by its button's name.
 // An unknown button gets the zero row.
 func findButton(button playbooks.Action, value string) action {
-	verb, _, _ := splitOrderValue(value)
+	verb, _, _ := splitCommandValue(value)
 	row, _ := findAction(func(row action) bool {
-		hasVerb := row.orderVerb == "" || row.orderVerb == verb
+		hasVerb := row.commandVerb == "" || row.commandVerb == verb
 		return button != "" && row.button == button && hasVerb
 	})
 	return row
@@ -192,11 +192,11 @@ func findVerb(verb slack.Verb) action {
 	return row
 }
 
-// findOrder returns the row of a typed order. A stored order of an unknown kind gets a row with the strictest right.
-func findOrder(kind order.Kind) action {
-	row, found := findAction(func(row action) bool { return kind != "" && row.order == kind })
+// findCommandAction returns the row of a typed command. A stored command of an unknown kind gets a row with the strictest right.
+func findCommandAction(kind command.Kind) action {
+	row, found := findAction(func(row action) bool { return kind != "" && row.command == kind })
 	if !found {
-		return findOrder(order.Silence)
+		return findCommandAction(command.Silence)
 	}
 	return row
 }
@@ -211,8 +211,8 @@ func (a action) incidentOf(click slack.Click) string {
 	const longestID = 64
 
 	id, _, _ := strings.Cut(click.Value, ".")
-	if a.orderVerb == verbOffer {
-		_, id, _ = splitOrderValue(click.Value)
+	if a.commandVerb == verbOffer {
+		_, id, _ = splitCommandValue(click.Value)
 	}
 
 	if a.namesNoIncident || len(id) > longestID {
@@ -225,7 +225,7 @@ func (a action) incidentOf(click slack.Click) string {
 // newButton returns the row's button under an incident's More.
 func (a action) newButton(state incident.State) playbooks.Button {
 	if a.proposes != "" {
-		return newOrderButton(a.underMore, a.orderVerb, state.ID, string(a.proposes))
+		return newCommandButton(a.underMore, a.commandVerb, state.ID, string(a.proposes))
 	}
 	if a.button == playbooks.ActionWithdraw {
 		return card.NewWithdrawButton(state)

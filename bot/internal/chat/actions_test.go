@@ -14,7 +14,7 @@ func TestEachRowCanBeReachedAndIsHandled(t *testing.T) {
 		takesForm := row.submit != nil || row.keepForm != nil
 
 		switch {
-		case !isButton && row.verb == "" && row.order == "":
+		case !isButton && row.verb == "" && row.command == "":
 			t.Errorf("row %d has no button, verb or order", i)
 		case isButton != takesPress:
 			t.Errorf("row %d, %s: a button and its handler go together", i, row.button)
@@ -22,10 +22,10 @@ func TestEachRowCanBeReachedAndIsHandled(t *testing.T) {
 			t.Errorf("row %d, %s: a form and its handler go together", i, row.button)
 		case (row.verb != "") != (row.answer != nil):
 			t.Errorf("row %d, %s: a verb and its handler go together", i, row.verb)
-		case (row.order != "") != (row.takeOrder != nil || row.announce != nil):
-			t.Errorf("row %d, %s: an order and its handler go together", i, row.order)
+		case (row.command != "") != (row.takeGivenCommand != nil || row.announce != nil):
+			t.Errorf("row %d, %s: a command and its handler go together", i, row.command)
 		case row.verb != "" && row.right != gate.Everybody:
-			t.Errorf("row %d, %s: no right is checked for a typed question; make it an order", i, row.verb)
+			t.Errorf("row %d, %s: no right is checked for a typed question; make it a command", i, row.verb)
 		}
 	}
 }
@@ -36,11 +36,11 @@ func TestAButtonNeedsTheRightOfWhatItDoes(t *testing.T) {
 		value  string
 		want   gate.Right
 	}{
-		{playbooks.ActionOrder, "take.1f.0", gate.ToAcknowledge},
-		{playbooks.ActionOrder, "confirm.1f.0", gate.ToMute},
-		{playbooks.ActionOrder, "offer.inc1.resolve", gate.ToMute},
-		{playbooks.ActionOrder, "page.2", gate.Everybody},
-		{playbooks.ActionOrder, "never heard of", gate.ToMute},
+		{playbooks.ActionCommand, "take.1f.0", gate.ToAcknowledge},
+		{playbooks.ActionCommand, "confirm.1f.0", gate.ToMute},
+		{playbooks.ActionCommand, "offer.inc1.resolve", gate.ToMute},
+		{playbooks.ActionCommand, "page.2", gate.Everybody},
+		{playbooks.ActionCommand, "never heard of", gate.ToMute},
 		{playbooks.ActionSilence, "take.1f.0", gate.ToMute},
 		{playbooks.ActionDone, "inc1.0", gate.ToMarkSteps},
 	} {
@@ -68,10 +68,10 @@ func TestARightUnderMoreSurvivesTheInbox(t *testing.T) {
 	}
 }
 
-func TestEveryOrderThatMutesNeedsTheRightTo(t *testing.T) {
+func TestEveryCommandThatMutesNeedsTheRightTo(t *testing.T) {
 	for _, row := range listActions() {
-		if row.order != "" && row.order.Mutes() != (row.right == gate.ToMute) {
-			t.Errorf("%s: it mutes: %t, and needs right %d", row.order, row.order.Mutes(), row.right)
+		if row.command != "" && row.command.Mutes() != (row.right == gate.ToMute) {
+			t.Errorf("%s: it mutes: %t, and needs right %d", row.command, row.command.Mutes(), row.right)
 		}
 	}
 }

@@ -70,8 +70,8 @@ func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
 		ask.Started = verdict.Started
 		b.KeepAsk(&ask)
 
-		if ask.Order != nil {
-			b.resumeOrder(ctx, ask)
+		if ask.WaitingCommand != nil {
+			b.resumeCommand(ctx, ask)
 			continue
 		}
 

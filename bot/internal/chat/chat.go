@@ -81,8 +81,8 @@ func (ch *Chat) TakeEvent(ctx context.Context, current *worker.Batch, item store
 	switch item.Kind {
 	case inbox.Command:
 		return inbox.Decode(item.Body, func(cmd typed) { b.takeCommand(ctx, cmd) })
-	case inbox.Orders:
-		return inbox.Decode(item.Body, func(cmd ordered) { b.takeOrders(ctx, cmd) })
+	case inbox.GivenCommands:
+		return inbox.Decode(item.Body, func(cmd givenCommands) { b.takeGivenCommands(ctx, cmd) })
 	case inbox.Expected:
 		return inbox.Decode(item.Body, func(expected expectation) { b.takeExpectation(ctx, expected) })
 	case inbox.Click:

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -110,14 +110,14 @@ func (b *batch) ignoreUnknownButton(context.Context, pressed) string { return "u
 func (b *batch) ignoreUnknownCardButton(incident.State, slack.Click) string { return "unknown" }
 
 func (b *batch) acknowledge(state incident.State, click slack.Click) string {
-	return b.setOwnerOnCard(state, click, order.Acknowledge)
+	return b.setOwnerOnCard(state, click, command.Acknowledge)
 }
 
 func (b *batch) release(state incident.State, click slack.Click) string {
-	return b.setOwnerOnCard(state, click, order.Release)
+	return b.setOwnerOnCard(state, click, command.Release)
 }
 
-func (b *batch) setOwnerOnCard(state incident.State, click slack.Click, kind order.Kind) string {
+func (b *batch) setOwnerOnCard(state incident.State, click slack.Click, kind command.Kind) string {
 	message, result := b.setOwner(state, kind, person{click.UserName, click.UserID})
 	if result != "ok" && click.ResponseURL != "" { // else the card shows it
 		b.send(privately(click.ID, click.ResponseURL), message)

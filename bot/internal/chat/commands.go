@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 )
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
@@ -32,15 +32,15 @@ func (ch *Chat) OnCommand(ctx context.Context, cmd slack.Command) {
 	}
 }
 
-// storeCommand puts a command into the inbox as planned work, as orders, or as a question. Only for a question does it
+// storeCommand puts what was typed into the inbox as planned work, as commands, or as a question. Only for a question does it
 // return how that was understood.
 func (ch *Chat) storeCommand(ctx context.Context, cmd slack.Command) (typed, error) {
-	if announcement, ok := order.ReadMaintenance(cmd.Plain()); ok && !cmd.Question {
-		return typed{}, findOrder(order.Maintenance).announce(ch, ctx, cmd, announcement)
+	if announcement, ok := command.ReadMaintenance(cmd.Plain()); ok && !cmd.Question {
+		return typed{}, findCommandAction(command.Maintenance).announce(ch, ctx, cmd, announcement)
 	}
 
-	if orders, ok := ch.readOrders(ctx, cmd); ok {
-		return typed{}, ch.Inbox.Append(ctx, inbox.Orders, orders)
+	if commands, ok := ch.readGivenCommands(ctx, cmd); ok {
+		return typed{}, ch.Inbox.Append(ctx, inbox.GivenCommands, commands)
 	}
 
 	understood := ch.interpretCommand(ctx, ch.addUserName(ctx, cmd))

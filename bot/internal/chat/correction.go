@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -106,7 +106,7 @@ func (b *batch) takeCorrectionForm(state incident.State, submission slack.Submis
 
 	// Closing the card takes another right, so it gets a button of its own.
 	if correction.Really == diagnose.Quiet && inspect.IsOpen(state) {
-		b.proposeOnCard(privately(submission.ID, metadata.URL), state.ID, order.NothingWrong)
+		b.proposeOnCard(privately(submission.ID, metadata.URL), state.ID, command.NothingWrong)
 		return
 	}
 

@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -28,12 +28,12 @@ func (b *batch) takeExpectation(ctx context.Context, expected expectation) {
 	case expected.Problem != "":
 		b.send(to, b.chat.explainUnreadExpectation(expected))
 	case expected.For > 0:
-		wanted := directive{
-			Order: order.Order{Kind: order.Maintenance, For: expected.For},
-			Plan:  &expected.Plan,
-			From:  expected.Channel,
+		wanted := resolvedCommand{
+			Command: command.Command{Kind: command.Maintenance, For: expected.For},
+			Plan:    &expected.Plan,
+			From:    expected.Channel,
 		}
-		b.countCommand(expected.ID, string(order.Maintenance), b.propose(to, wanted))
+		b.countCommand(expected.ID, string(command.Maintenance), b.propose(to, wanted))
 	case expected.Kind == asPlanned:
 		b.takePlanForm(to, expected)
 	case expected.Kind == asFalseAlarm:
@@ -60,7 +60,7 @@ func (b *batch) takePlanForm(to addressee, expected expectation) {
 	}
 
 	length := max(until.Sub(b.Now).Round(time.Minute), time.Minute)
-	wanted := directive{Order: order.Order{Kind: order.Maintenance, For: length}, Plan: &expected.Plan, From: expected.Channel}
+	wanted := resolvedCommand{Command: command.Command{Kind: command.Maintenance, For: length}, Plan: &expected.Plan, From: expected.Channel}
 	if b.reachesBeyondForm(expected, wanted) {
 		b.propose(to, wanted)
 		return
@@ -86,7 +86,7 @@ func (b *batch) takeFalseAlarmForm(to addressee, expected expectation) {
 	}
 	state = b.Step(state, incident.Corrected{Correction: correction})
 
-	wanted := directive{Order: order.Order{Kind: order.NothingWrong}, Incident: state.ID, From: expected.Channel}
+	wanted := resolvedCommand{Command: command.Command{Kind: command.NothingWrong}, Incident: state.ID, From: expected.Channel}
 	if b.reachesBeyondForm(expected, wanted) {
 		b.propose(to, wanted)
 		return
@@ -129,8 +129,8 @@ func (b *batch) takeOverrideForm(to addressee, expected expectation) {
 	b.send(to, message)
 }
 
-// asOverride returns the order that marks the form's groups as jobs or as retired, or else why there is none.
-func (e expectation) asOverride() (wanted directive, problem string) {
+// asOverride returns the command that marks the form's groups as jobs or as retired, or else why there is none.
+func (e expectation) asOverride() (wanted resolvedCommand, problem string) {
 	plan := e.Plan
 	hasOnlyGroups := len(plan.Groups) > 0 && len(plan.Topics)+len(plan.Brokers) == 0
 	hasPattern := slices.ContainsFunc(plan.Groups, func(group string) bool { return strings.Contains(group, "*") })
@@ -147,10 +147,10 @@ func (e expectation) asOverride() (wanted directive, problem string) {
 
 	switch {
 	case e.Kind == asRetired:
-		wanted.Order = order.Order{Kind: order.Ignore, For: maxIgnore}
+		wanted.Command = command.Command{Kind: command.Ignore, For: maxIgnore}
 		wanted.Retired = true
 	case e.Kind == asJob && e.Period >= time.Minute:
-		wanted.Order = order.Order{Kind: order.Job, Period: e.Period}
+		wanted.Command = command.Command{Kind: command.Job, Period: e.Period}
 	default:
 		return wanted, "I couldn't read that form, so I did nothing. Please open it again."
 	}

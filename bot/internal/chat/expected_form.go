@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -55,7 +55,7 @@ func (ch *Chat) openExpectedForm(ctx context.Context, click slack.Click) string 
 		return formOnCard((*Chat).buildExpectedFormOfCard)(ch, ctx, click)
 	}
 
-	form := ch.buildMaintenanceForm(ctx, click.UserID, click.ChannelID, order.Announcement{})
+	form := ch.buildMaintenanceForm(ctx, click.UserID, click.ChannelID, command.Announcement{})
 	return ch.showForm(ctx, click, form, formState{URL: click.ResponseURL, Channel: click.ChannelID})
 }
 
@@ -87,7 +87,7 @@ func (ch *Chat) buildExpectedFormOfCard(
 }
 
 // buildMaintenanceForm builds the form for work that has no card, and fills in what was typed.
-func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, announcement order.Announcement) slack.Form {
+func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, announcement command.Announcement) slack.Form {
 	form := ch.buildExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, announcement.Covers, 0)
 
 	choice := slack.Field{Name: fieldCluster, Label: "In which cluster?"}
@@ -121,7 +121,7 @@ func (ch *Chat) buildExpectedForm(
 	ends := slices.Concat(
 		listLengths(say.Exactly, time.Hour, 10*time.Minute, 30*time.Minute, 2*time.Hour, 4*time.Hour, 8*time.Hour),
 		[]slack.Option{untilMorning},
-		listLengths(say.Exactly, order.Daily, maxSilence),
+		listLengths(say.Exactly, command.Daily, maxSilence),
 	)
 
 	fields := []slack.Field{
@@ -167,10 +167,10 @@ func listJobPeriods(seen time.Duration) []slack.Option {
 	usual := []time.Duration{
 		5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
 		time.Hour, 2 * time.Hour, 6 * time.Hour, 12 * time.Hour,
-		order.Daily, order.Weekly,
+		command.Daily, command.Weekly,
 	}
 
-	first := cmp.Or(seen.Round(time.Minute), order.Daily)
+	first := cmp.Or(seen.Round(time.Minute), command.Daily)
 	others := slices.DeleteFunc(usual, func(period time.Duration) bool { return period == first })
 	periods := append([]time.Duration{first}, others...)
 
@@ -197,7 +197,7 @@ func writeCovers(state incident.State) string {
 			subject = incident.Subject{Kind: incident.SubjectGroup, Name: "connect-" + subject.Name}
 		}
 		if canPlanName(subject) {
-			add(string(subject.Kind) + " " + order.Quote(subject.Name))
+			add(string(subject.Kind) + " " + command.Quote(subject.Name))
 		}
 	}
 
@@ -211,7 +211,7 @@ func writeCovers(state incident.State) string {
 // canPlanName reports whether a plan can name a subject and nothing else. Clients choose their groups' ids, and one
 // with a star or a quote would be read as a pattern, or as several names.
 func canPlanName(subject incident.Subject) bool {
-	names, unread := order.ReadNames(string(subject.Kind) + " " + order.Quote(subject.Name))
+	names, unread := command.ReadNames(string(subject.Kind) + " " + command.Quote(subject.Name))
 	if unread != "" || names.Whole || len(names.Bare) > 0 {
 		return false
 	}

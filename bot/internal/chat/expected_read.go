@@ -14,7 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -45,7 +45,7 @@ type expectation struct {
 }
 
 // takeMaintenance handles the command maintenance. A slash command without a time opens the form; any other is stored.
-func (ch *Chat) takeMaintenance(ctx context.Context, cmd slack.Command, announcement order.Announcement) error {
+func (ch *Chat) takeMaintenance(ctx context.Context, cmd slack.Command, announcement command.Announcement) error {
 	expected := expectation{
 		ID:       cmd.ID,
 		UserID:   cmd.UserID,
@@ -56,7 +56,7 @@ func (ch *Chat) takeMaintenance(ctx context.Context, cmd slack.Command, announce
 		For:      announcement.For,
 	}
 
-	if refusal := ch.refuseCommand(ctx, cmd, findOrder(order.Maintenance).right); refusal != "" {
+	if refusal := ch.refuseCommand(ctx, cmd, findCommandAction(command.Maintenance).right); refusal != "" {
 		expected.Reply.Message = card.Sentence(refusal)
 		ch.Outbox.AnswerNow(ctx, cmd.ID, expected.Reply)
 		return nil
@@ -74,7 +74,7 @@ func (ch *Chat) takeMaintenance(ctx context.Context, cmd slack.Command, announce
 		press := slack.Click{ID: cmd.ID, Action: playbooks.ActionExpected, ResponseURL: cmd.ResponseURL, Trigger: cmd.Trigger}
 		form := ch.buildMaintenanceForm(ctx, cmd.UserID, cmd.ChannelID, announcement)
 		result := ch.showForm(ctx, press, form, formState{URL: cmd.ResponseURL, Channel: cmd.ChannelID})
-		ch.Metrics.Commands.WithLabelValues(string(order.Maintenance), result).Inc()
+		ch.Metrics.Commands.WithLabelValues(string(command.Maintenance), result).Inc()
 		return nil
 
 	case !isComplete:
@@ -151,7 +151,7 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 		return plan, "A name there looks like a secret, and I know no group or topic of that name."
 	}
 
-	names, unread := order.ReadNames(text)
+	names, unread := command.ReadNames(text)
 	if unread != "" {
 		return plan, "I can't read “" + cleanName(unread) + "” there. " +
 			"Write names such as: orders, billing-*, topic clicks, broker 3."

@@ -12,7 +12,7 @@ type Row struct {
 	// Name is like "button done", "button order.undo", "question list" or "order silence".
 	Name   string
 	Button playbooks.Action
-	// Verb and Proposes are parts of the value of an order's button.
+	// Verb and Proposes are parts of the value of a command's button.
 	Verb, Proposes  string
 	HasForm         bool
 	NamesNoIncident bool
@@ -20,14 +20,14 @@ type Row struct {
 
 func ListRows() (rows []Row) {
 	for _, a := range listActions() {
-		name := "button " + strings.TrimSuffix(string(a.button)+"."+string(a.orderVerb), ".")
+		name := "button " + strings.TrimSuffix(string(a.button)+"."+string(a.commandVerb), ".")
 		if a.button == "" {
 			kind := map[bool]string{true: "question ", false: "order "}[a.verb != ""]
-			name = kind + cmp.Or(string(a.verb), string(a.order))
+			name = kind + cmp.Or(string(a.verb), string(a.command))
 		}
 
 		rows = append(rows, Row{
-			Name: name, Button: a.button, Verb: string(a.orderVerb), Proposes: string(a.proposes),
+			Name: name, Button: a.button, Verb: string(a.commandVerb), Proposes: string(a.proposes),
 			HasForm: a.openForm != nil, NamesNoIncident: a.namesNoIncident,
 		})
 	}

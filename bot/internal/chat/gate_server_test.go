@@ -155,8 +155,8 @@ func openGatedSite(t *testing.T) *gatedSite {
 		return value
 	}
 
-	s.click("U0CARLA", ownChannel, playbooks.ActionOrder, findValue("maintenance billing-export for 8h, "+privateNote, playbooks.ActionOrder))
-	proposal := strings.TrimPrefix(findValue("resolve billing", playbooks.ActionOrder), "confirm")
+	s.click("U0CARLA", ownChannel, playbooks.ActionCommand, findValue("maintenance billing-export for 8h, "+privateNote, playbooks.ActionCommand))
+	proposal := strings.TrimPrefix(findValue("resolve billing", playbooks.ActionCommand), "confirm")
 	question := findValue("group billing", playbooks.ActionShare)
 
 	s.values = map[string]string{
@@ -167,7 +167,7 @@ func openGatedSite(t *testing.T) *gatedSite {
 		"button order.pick":    "pick" + proposal,
 		"button order.confirm": "confirm" + proposal,
 		"button order.take":    "take" + proposal,
-		"button order.undo":    findValue("list", playbooks.ActionOrder),
+		"button order.undo":    findValue("list", playbooks.ActionCommand),
 		"button order.page":    "page.1",
 		"button order.turn":    "turn.1",
 	}
@@ -241,8 +241,8 @@ func (s *gatedSite) try(row chat.Row, user, channel string) (words []string) {
 	return words
 }
 
-// describeOrders is all that an action could have changed.
-func (s *gatedSite) describeOrders() string {
+// describeEffects is all that an action could have changed.
+func (s *gatedSite) describeEffects() string {
 	st, _ := s.ReadIncident(s.incident)
 	stored, _ := json.Marshal([]any{st.Phase, st.Dismissal, st.Silence, st.Plans, s.passed.Load()})
 
@@ -254,7 +254,7 @@ func TestEveryActionAndRoutePassesTheGate(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		s := openGatedSite(t)
 		defer s.Stop()
-		before := s.describeOrders()
+		before := s.describeEffects()
 
 		for _, row := range chat.ListRows() {
 			want, isListed := gatedActions[row.Name]
@@ -279,7 +279,7 @@ func TestEveryActionAndRoutePassesTheGate(t *testing.T) {
 				}
 			}
 
-			if after := s.describeOrders(); after != before {
+			if after := s.describeEffects(); after != before {
 				t.Fatalf("%s has changed\n%s into\n%s", row.Name, before, after)
 			}
 		}
@@ -287,8 +287,8 @@ func TestEveryActionAndRoutePassesTheGate(t *testing.T) {
 		s.tryRoutes()
 
 		// The same buttons do work for the team itself.
-		s.click("U0CARLA", ownChannel, playbooks.ActionOrder, s.values["button order.confirm"])
-		if s.describeOrders() == before {
+		s.click("U0CARLA", ownChannel, playbooks.ActionCommand, s.values["button order.confirm"])
+		if s.describeEffects() == before {
 			t.Error("the team's own order has changed nothing")
 		}
 	})

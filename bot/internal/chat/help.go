@@ -32,7 +32,7 @@ func helpMessage(private bool) playbooks.Message {
 		{"@kafka-oncall can I sleep?", "in an incident's thread; also: is data lost? who else? should I restart?"},
 	}
 
-	orders := [][2]string{
+	incidentCommands := [][2]string{
 		{"ack", "you are on it"},
 		{"silence orders 1h", "no mentions for that long"},
 		{"ignore orders", "no incidents about this group for a while"},
@@ -53,7 +53,7 @@ func helpMessage(private bool) playbooks.Message {
 		Summary: playbooks.T(sentence),
 		Details: []playbooks.Detail{
 			listExamples("Commands", lines),
-			listExamples("Incident commands (in a thread, leave out the name)", orders),
+			listExamples("Incident commands (in a thread, leave out the name)", incidentCommands),
 		},
 	}
 }

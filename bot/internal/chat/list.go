@@ -28,7 +28,7 @@ func (b *batch) showList(_ context.Context, cmd typed, _ slack.Query) string {
 
 // showPage handles a button that leads to another page of the list.
 func (b *batch) showPage(ctx context.Context, click pressed) string {
-	verb, number, _ := splitOrderValue(click.Value)
+	verb, number, _ := splitCommandValue(click.Value)
 	page, _ := strconv.Atoi(number) // an unreadable number leads to the first page
 
 	message := b.listPage(ctx, click.ChannelID, page, verbTurn)
@@ -46,7 +46,7 @@ func (b *batch) listMessage(channel string) playbooks.Message {
 }
 
 // listPage returns one page of the list, counted from 0. turn is the verb of the buttons that lead to other pages.
-func (b *batch) listPage(ctx context.Context, channel string, page int, turn orderVerb) playbooks.Message {
+func (b *batch) listPage(ctx context.Context, channel string, page int, turn commandVerb) playbooks.Message {
 	open := b.listByUrgency(channel)
 	mutes, err := b.listMutes(ctx, channel)
 	unpaged := b.listUnpaged(channel)
@@ -113,17 +113,17 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 func (b *batch) newUndoButton(entry mute, number string) playbooks.Button {
 	name := strings.TrimSuffix(entry.name, " in "+entry.cluster)
 	label := "Undo " + number + ": " + b.chat.Cards.TagCluster(entry.cluster) + playbooks.Clean(name, maxLabelName)
-	return newOrderButton(label, verbUndo, entry.id())
+	return newCommandButton(label, verbUndo, entry.id())
 }
 
 // listPageButtons returns the buttons to other pages. Their jumps reach any of a hundred pages in a few presses.
-func listPageButtons(page, lastPage int, turn orderVerb) (buttons []playbooks.Button) {
+func listPageButtons(page, lastPage int, turn commandVerb) (buttons []playbooks.Button) {
 	jumps := []int{0, page - 20, page - 5, page - 1, page + 1, page + 5, page + 20, lastPage}
 	slices.Sort(jumps)
 
 	for _, to := range slices.Compact(jumps) {
 		if to != page && to >= 0 && to <= lastPage {
-			buttons = append(buttons, newOrderButton("Page "+strconv.Itoa(to+1), turn, strconv.Itoa(to)))
+			buttons = append(buttons, newCommandButton("Page "+strconv.Itoa(to+1), turn, strconv.Itoa(to)))
 		}
 	}
 	return buttons

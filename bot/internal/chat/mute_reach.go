@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -21,7 +21,7 @@ type mutedCard struct {
 }
 
 // listMutedCards returns the open cards that a plan or an override would mute, of those that its channel may see.
-func (b *batch) listMutedCards(wanted directive) []mutedCard {
+func (b *batch) listMutedCards(wanted resolvedCommand) []mutedCard {
 	var muted []mutedCard
 	for _, state := range b.listShownIn(wanted.From) {
 		if !inspect.IsOpen(state) || state.Hidden {
@@ -68,8 +68,8 @@ func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
 	return planned
 }
 
-// tryOverride returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
-func (b *batch) tryOverride(state incident.State, wanted directive) incident.State {
+// tryOverride returns a card as it would be with a resolved command's groups or topics ignored, or marked as jobs.
+func (b *batch) tryOverride(state incident.State, wanted resolvedCommand) incident.State {
 	for _, ref := range wanted.listRefs() {
 		if removal, isThere := b.chat.Config().FindOnOverflow(state, ref); isThere {
 			state, _ = b.chat.Config().Incident.Step(state, removal, b.Now)
@@ -88,7 +88,7 @@ func (b *batch) tryOverride(state incident.State, wanted directive) incident.Sta
 			Topic:  ref.Topic,
 			Until:  b.Now.Add(maxIgnore),
 		}
-		if wanted.Kind == order.Job {
+		if wanted.Kind == command.Job {
 			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
 		}
 
@@ -100,7 +100,7 @@ func (b *batch) tryOverride(state incident.State, wanted directive) incident.Sta
 
 // warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
 // to do with it.
-func (b *batch) warnOfResolvedPages(wanted directive) string {
+func (b *batch) warnOfResolvedPages(wanted resolvedCommand) string {
 	var names []string
 	for _, muted := range b.listMutedCards(wanted) {
 		for _, subject := range muted.resolved {
@@ -124,7 +124,7 @@ func (b *batch) warnOfResolvedPages(wanted directive) string {
 
 // reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another
 // card than its own, or resolve a page without having said so.
-func (b *batch) reachesBeyondForm(expected expectation, wanted directive) bool {
+func (b *batch) reachesBeyondForm(expected expectation, wanted resolvedCommand) bool {
 	if len(b.listOtherTeams(wanted, expected.Channel)) > 0 {
 		return true
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -30,13 +30,13 @@ type mute struct {
 	undo func(by string)
 	// isInAlertmanager says that Undo has to ask Alertmanager.
 	isInAlertmanager bool
-	// order holds enough of the order behind the mute to tell which teams it concerns.
-	order directive
+	// command holds enough of the command behind the mute to tell which teams it concerns.
+	command resolvedCommand
 }
 
 func (m mute) canUndo() bool { return m.undo != nil || m.isInAlertmanager }
 
-// id changes with whatever the entry says, so that an old button can't undo a newer order.
+// id changes with whatever the entry says, so that an old button can't undo a newer command.
 func (m mute) id() string {
 	text := m.incident + "\n" + m.name
 	for _, s := range m.how {
@@ -113,7 +113,7 @@ func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Lesson, channe
 				name:    b.chat.Cards.NameGroup(override.Ref()),
 				how:     b.chat.describeStoredOverride(override),
 				cluster: override.Cluster,
-				order:   directive{Order: order.Order{Kind: order.Ignore}, Group: override.Ref()},
+				command: resolvedCommand{Command: command.Command{Kind: command.Ignore}, Group: override.Ref()},
 				undo:    func(by string) { b.UndoLesson(override, by) },
 			})
 		}
@@ -125,13 +125,13 @@ func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Lesson, channe
 				name:    b.chat.Cards.NamePlanned(plan),
 				how:     describePlanned(plan),
 				cluster: plan.Cluster,
-				order:   directive{Plan: &plan},
+				command: resolvedCommand{Plan: &plan},
 				undo:    func(by string) { b.UndoPlan(plan, by) },
 			})
 		}
 	}
 
-	mutes = slices.DeleteFunc(mutes, func(entry mute) bool { return b.refusePrivate(entry.order, channel) != "" })
+	mutes = slices.DeleteFunc(mutes, func(entry mute) bool { return b.refusePrivate(entry.command, channel) != "" })
 	slices.SortFunc(mutes, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
 
 	return mutes
@@ -223,7 +223,7 @@ func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
 
 // undo takes back an entry of the list, if it still is what the list showed.
 func (b *batch) undo(ctx context.Context, click pressed) string {
-	_, id, _ := splitOrderValue(click.Value)
+	_, id, _ := splitCommandValue(click.Value)
 	mutes, err := b.listMutes(ctx, click.ChannelID)
 	if err != nil {
 		b.tell(click.ID, click.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
@@ -241,7 +241,7 @@ func (b *batch) undo(ctx context.Context, click pressed) string {
 		return "ok"
 	}
 
-	b.actForTeams(mutes[i].order, click.ChannelID, func() (playbooks.Message, string) {
+	b.actForTeams(mutes[i].command, click.ChannelID, func() (playbooks.Message, string) {
 		by := person{click.UserName, click.UserID}
 		mutes[i].undo(by.String())
 		return by.announce("undid what muted " + mutes[i].name + "."), "ok"

@@ -11,25 +11,25 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
-// In a storm, subjects beyond the bounds on threads share one card. An order for one of them must not reach the others,
-// so that subject gets its own card, and the order waits for its first check.
+// In a storm, subjects beyond the bounds on threads share one card. A command for one of them must not reach the others,
+// so that subject gets its own card, and the command waits for its first check.
 
-// waitingOrder is an order that waits for its subject's first check. It is stored in an ask.
-type waitingOrder struct {
+// waitingCommand is a command that waits for its subject's first check. It is stored in an ask.
+type waitingCommand struct {
 	Command slack.Command `json:"command"`
-	Order   typedOrder    `json:"order"`
+	Given   givenCommand  `json:"order"`
 	ReplyID string        `json:"reply_id"`
 }
 
-// splitFromOverflow gives the subject that an order names its own card, if it is on the shared one. It reports whether
-// the order now waits for that card.
-func (b *batch) splitFromOverflow(cmd slack.Command, given typedOrder, to addressee) bool {
+// splitFromOverflow gives the subject that a command names its own card, if it is on the shared one. It reports whether
+// the command now waits for that card.
+func (b *batch) splitFromOverflow(cmd slack.Command, given givenCommand, to addressee) bool {
 	overflow, alert, found := b.findOnOverflow(cmd.ChannelID, given)
 	if !found {
 		return false
 	}
 
-	body, err := json.Marshal(waitingOrder{Command: cmd, Order: given, ReplyID: to.id})
+	body, err := json.Marshal(waitingCommand{Command: cmd, Given: given, ReplyID: to.id})
 	if err != nil {
 		b.chat.Log.Error("an order could not be kept", "command_id", cmd.ID, "error", err)
 		return false
@@ -39,26 +39,26 @@ func (b *batch) splitFromOverflow(cmd slack.Command, given typedOrder, to addres
 	own, opened := b.FindAbout(alert.Cluster, alert.Subject)
 	if opened {
 		b.KeepAsk(&worker.Ask{
-			ID:       b.chat.NewID(),
-			Key:      to.id,
-			Channel:  cmd.ChannelID,
-			Created:  b.Now,
-			Incident: own.ID,
-			Order:    body,
+			ID:             b.chat.NewID(),
+			Key:            to.id,
+			Channel:        cmd.ChannelID,
+			Created:        b.Now,
+			Incident:       own.ID,
+			WaitingCommand: body,
 		})
 	}
 
 	return opened
 }
 
-// findOnOverflow returns the card that gathers what an order names, and its alert there.
-func (b *batch) findOnOverflow(channel string, given typedOrder) (_ incident.State, _ incident.Alert, found bool) {
+// findOnOverflow returns the card that gathers what a command names, and its alert there.
+func (b *batch) findOnOverflow(channel string, given givenCommand) (_ incident.State, _ incident.Alert, found bool) {
 	cfg := b.chat.Config()
 
 	isNamed := func(alert incident.Alert) bool {
 		cluster := cfg.NameCluster(alert.Cluster)
 		isInCluster := given.Cluster == "" || strings.EqualFold(given.Cluster, cluster)
-		hasName := given.Name != "" && given.Name == nameInOrders(alert.Subject)
+		hasName := given.Name != "" && given.Name == nameInCommands(alert.Subject)
 		if !alert.Firing || !hasName {
 			return false
 		}
@@ -75,15 +75,15 @@ func (b *batch) findOnOverflow(channel string, given typedOrder) (_ incident.Sta
 	return incident.State{}, incident.Alert{}, false
 }
 
-// resumeOrder handles an order that has waited for its subject's card.
-func (b *batch) resumeOrder(ctx context.Context, ask worker.Ask) {
-	var waiting waitingOrder
-	if err := json.Unmarshal(ask.Order, &waiting); err != nil {
+// resumeCommand handles a command that has waited for its subject's card.
+func (b *batch) resumeCommand(ctx context.Context, ask worker.Ask) {
+	var waiting waitingCommand
+	if err := json.Unmarshal(ask.WaitingCommand, &waiting); err != nil {
 		b.chat.Log.Error("a waiting order could not be read", "incident_id", ask.Incident, "error", err)
 		return
 	}
 
 	cmd := waiting.Command
 	to := addressee{id: waiting.ReplyID, envelope: envelopeFor(cmd)}
-	b.takeOrderForCard(ctx, cmd, waiting.Order, to)
+	b.takeCommandForCard(ctx, cmd, waiting.Given, to)
 }

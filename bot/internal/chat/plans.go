@@ -33,7 +33,7 @@ func (b *batch) beginPlan(plan ledger.Plan, by person, until time.Time) (playboo
 	plan.ByID = by.id
 	plan.At = b.Now
 	plan.Until = until
-	pages := b.warnOfResolvedPages(directive{Plan: &plan, From: plan.Channel})
+	pages := b.warnOfResolvedPages(resolvedCommand{Plan: &plan, From: plan.Channel})
 
 	if err := b.AddPlan(plan); err != nil {
 		b.chat.Log.Error("planned work was not kept", "error", err)
@@ -84,7 +84,7 @@ func (b *batch) noteExpected(
 
 	for _, plan := range b.ListPlans() {
 		applies := planCovers(plan, subject) && plan.Cluster == view.Target.Cluster && plan.Until.After(b.Now)
-		if !applies || b.refusePrivate(directive{Plan: &plan}, channel) != "" {
+		if !applies || b.refusePrivate(resolvedCommand{Plan: &plan}, channel) != "" {
 			continue
 		}
 

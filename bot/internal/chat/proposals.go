@@ -19,12 +19,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// An order that mutes is first put into words and stored, and its button carries out only what was stored.
+// A command that mutes is first put into words and stored, and its button carries out only what was stored.
 
 const (
 	// proposalLife is how long a proposal's button works.
@@ -35,13 +35,13 @@ const (
 	maxLabelName = 36
 
 	defaultSilence = time.Hour
-	defaultIgnore  = 7 * order.Daily
-	maxIgnore      = 90 * order.Daily
+	defaultIgnore  = 7 * command.Daily
+	maxIgnore      = 90 * command.Daily
 )
 
-// directive is an order with what it acts on: an incident, a plan, or for an override a group or topic.
-type directive struct {
-	order.Order
+// resolvedCommand is a command with what it acts on: an incident, a plan, or for an override a group or topic.
+type resolvedCommand struct {
+	command.Command
 	Incident string      `json:"incident,omitempty"`
 	Group    routing.Ref `json:"group,omitzero"`
 	// From is the channel in which it was typed, "" for a card's button.
@@ -56,9 +56,9 @@ type directive struct {
 	Silences []card.Matchers `json:"silences,omitempty"`
 }
 
-func (d directive) listRefs() []routing.Ref { return append([]routing.Ref{d.Group}, d.More...) }
+func (d resolvedCommand) listRefs() []routing.Ref { return append([]routing.Ref{d.Group}, d.More...) }
 
-// scene is what somebody could know of an incident when they gave an order.
+// scene is what somebody could know of an incident when they gave a command.
 type scene struct {
 	Occurrence int                `json:"occurrence"`
 	Urgency    diagnose.Urgency   `json:"urgency"`
@@ -69,7 +69,7 @@ func (ch *Chat) readScene(state incident.State) scene {
 	return scene{state.Occurrence, ch.Cards.ReadUrgency(state), inspect.ListSubjects(state)}
 }
 
-// covers reports whether an order given for this scene still holds: the incident has not fired again, become more
+// covers reports whether a command given for this scene still holds: the incident has not fired again, become more
 // urgent or gained a subject.
 func (s scene) covers(current scene) bool {
 	if s.Occurrence != current.Occurrence || current.Urgency.Exceeds(s.Urgency) {
@@ -82,7 +82,7 @@ func (s scene) covers(current scene) bool {
 
 // proposal is what the buttons of one message stand for. One of them can be carried out, once.
 type proposal struct {
-	Choices []directive `json:"choices"`
+	Choices []resolvedCommand `json:"choices"`
 	// Public says that everybody sees the message. Thread is its thread, if it answers a mention.
 	Public bool   `json:"public,omitempty"`
 	Thread string `json:"thread,omitempty"`
@@ -94,8 +94,8 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// offerChoices answers an order with the button that carries it out, or with a list of what it may be meant for.
-func (b *batch) offerChoices(to addressee, given order.Order, choices []directive) string {
+// offerChoices answers a command with the button that carries it out, or with a list of what it may be meant for.
+func (b *batch) offerChoices(to addressee, given command.Command, choices []resolvedCommand) string {
 	switch len(choices) {
 	case 0:
 		b.send(to, card.Sentence(explainNoFit(given)))
@@ -133,7 +133,7 @@ func (b *batch) offerChoices(to addressee, given order.Order, choices []directiv
 			label += say.Upper(string(given.Kind)) + " "
 		}
 		label += b.tagClusterOf(choice) + shortenForButton(cmp.Or(name, "the cluster"))
-		message.Buttons = append(message.Buttons, newOrderButton(label, verb, digest(to.id), strconv.Itoa(i)))
+		message.Buttons = append(message.Buttons, newCommandButton(label, verb, digest(to.id), strconv.Itoa(i)))
 	}
 
 	message.Details = []playbooks.Detail{list}
@@ -142,10 +142,10 @@ func (b *batch) offerChoices(to addressee, given order.Order, choices []directiv
 	return "choice"
 }
 
-// propose says what an order would do, above the button that confirms it. A job without a period gets two buttons:
+// propose says what a command would do, above the button that confirms it. A job without a period gets two buttons:
 // daily and weekly.
-func (b *batch) propose(to addressee, wanted directive) string {
-	message, problem := b.describeDirective(&wanted)
+func (b *batch) propose(to addressee, wanted resolvedCommand) string {
+	message, problem := b.describeResolvedCommand(&wanted)
 	if wanted.From != "" {
 		message = b.warnOfOtherTeams(message, wanted)
 		problem = cmp.Or(b.refusePrivate(wanted, wanted.From), problem)
@@ -161,15 +161,15 @@ func (b *batch) propose(to addressee, wanted directive) string {
 		verb = verbTake
 	}
 
-	choices := []directive{wanted}
-	if wanted.Kind == order.Job && wanted.Period == 0 {
-		choices = []directive{wanted, wanted}
-		choices[0].Period = order.Daily
-		choices[1].Period = order.Weekly
+	choices := []resolvedCommand{wanted}
+	if wanted.Kind == command.Job && wanted.Period == 0 {
+		choices = []resolvedCommand{wanted, wanted}
+		choices[0].Period = command.Daily
+		choices[1].Period = command.Weekly
 	}
 
 	for i, choice := range choices {
-		button := newOrderButton(b.labelDirective(choice), verb, digest(to.id), strconv.Itoa(i))
+		button := newCommandButton(b.labelResolvedCommand(choice), verb, digest(to.id), strconv.Itoa(i))
 		message.Buttons = append(message.Buttons, button)
 	}
 
@@ -178,7 +178,7 @@ func (b *batch) propose(to addressee, wanted directive) string {
 }
 
 // sendProposal stores the choices behind a message's buttons, and sends the message.
-func (b *batch) sendProposal(to addressee, message playbooks.Message, choices []directive) {
+func (b *batch) sendProposal(to addressee, message playbooks.Message, choices []resolvedCommand) {
 	stored := proposal{
 		Choices: choices,
 		Public:  to.envelope.URL == "" || to.envelope.Options.InChannel,

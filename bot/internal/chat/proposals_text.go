@@ -9,20 +9,20 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// The words of a proposal: what an order would do, and its button's label.
+// The words of a proposal: what a command would do, and its button's label.
 
-// describeDirective completes a directive and words what it would do, or says why it can't be done.
-func (b *batch) describeDirective(wanted *directive) (message playbooks.Message, problem string) {
+// describeResolvedCommand completes a resolved command and words what it would do, or says why it can't be done.
+func (b *batch) describeResolvedCommand(wanted *resolvedCommand) (message playbooks.Message, problem string) {
 	switch {
 	case wanted.UnreadTime != "":
 		problem = "I can't read the time in “" + cleanName(wanted.UnreadTime) + "”, so I did nothing. " +
 			"End the command with a length of time, such as for 4h or for 2 days."
-		if wanted.Kind == order.Ignore {
+		if wanted.Kind == command.Ignore {
 			problem += " " + explainIgnoringForGood(wanted.Group)
 		}
 		return message, problem
@@ -55,9 +55,9 @@ func (b *batch) describeDirective(wanted *directive) (message playbooks.Message,
 
 	wanted.Seen = b.chat.readScene(state)
 	switch wanted.Kind {
-	case order.Silence:
+	case command.Silence:
 		return b.chat.describeSilence(wanted, state)
-	case order.Resolve, order.NothingWrong:
+	case command.Resolve, command.NothingWrong:
 		text := "This closes " + b.chat.Cards.NameIncident(state) + " in your name."
 		if state.IsAiling() {
 			text += " I still measure trouble there."
@@ -68,17 +68,17 @@ func (b *batch) describeDirective(wanted *directive) (message playbooks.Message,
 		}
 
 		return card.Sentence(text + " If it gets worse, or is still Act now in an hour, the card opens again."), ""
-	case order.Acknowledge:
+	case command.Acknowledge:
 		return card.Sentence("This puts your name on " + b.chat.Cards.NameIncident(state) +
 			", and stops its repeated mentions."), ""
-	case order.Release, order.Job, order.Ignore, order.Undo, order.Maintenance:
+	case command.Release, command.Job, command.Ignore, command.Undo, command.Maintenance:
 	}
 
 	return card.Sentence("This leaves " + b.chat.Cards.NameIncident(state) + " to whoever is on call."), ""
 }
 
-// describeOverride is describeDirective for a job, or for a group or topic that is ignored or retired.
-func (ch *Chat) describeOverride(wanted *directive) (message playbooks.Message, problem string) {
+// describeOverride is describeResolvedCommand for a job, or for a group or topic that is ignored or retired.
+func (ch *Chat) describeOverride(wanted *resolvedCommand) (message playbooks.Message, problem string) {
 	for _, ref := range wanted.listRefs() {
 		if ch.Overrides.IsConfigured(ref) {
 			return message, "The configuration has a rule for " + ch.Cards.NameGroup(ref) +
@@ -87,7 +87,7 @@ func (ch *Chat) describeOverride(wanted *directive) (message playbooks.Message, 
 	}
 
 	group := ch.Cards.NameGroups(wanted.listRefs())
-	if wanted.Kind == order.Job {
+	if wanted.Kind == command.Job {
 		text := "This makes the pauses of " + group + " normal, and closes its card. " +
 			"It is an outage again when a run hangs, or is half a period overdue."
 		if wanted.Period == 0 {
@@ -120,7 +120,7 @@ func explainIgnoringForGood(ref routing.Ref) string {
 	return "Only " + ref.ConfigKey() + " in the configuration ignores a " + string(ref.Subject().Kind) + " for good."
 }
 
-func (ch *Chat) describeSilence(wanted *directive, state incident.State) (message playbooks.Message, problem string) {
+func (ch *Chat) describeSilence(wanted *resolvedCommand, state incident.State) (message playbooks.Message, problem string) {
 	lines, sets := ch.planSilence(state)
 	if len(lines) == 0 {
 		if ch.Silencer == nil {
@@ -138,8 +138,8 @@ func (ch *Chat) describeSilence(wanted *directive, state incident.State) (messag
 	return message, ""
 }
 
-// limitDuration sets how long the directive holds, and returns a sentence if that is less than was asked for.
-func (d *directive) limitDuration(usual, most time.Duration) (note string) {
+// limitDuration sets how long the resolved command holds, and returns a sentence if that is less than was asked for.
+func (d *resolvedCommand) limitDuration(usual, most time.Duration) (note string) {
 	if d.For > most {
 		note = say.Exactly(most) + " is the longest. "
 	}
@@ -147,8 +147,8 @@ func (d *directive) limitDuration(usual, most time.Duration) (note string) {
 	return note
 }
 
-// labelDirective is the text of the button that carries a directive out. Slack may cut it, so the names come last.
-func (b *batch) labelDirective(wanted directive) string {
+// labelResolvedCommand is the text of the button that carries a resolved command out. Slack may cut it, so the names come last.
+func (b *batch) labelResolvedCommand(wanted resolvedCommand) string {
 	var names []string
 	for _, ref := range wanted.listRefs() {
 		names = append(names, ref.Subject().Name)
@@ -164,22 +164,22 @@ func (b *batch) labelDirective(wanted directive) string {
 	}
 
 	switch wanted.Kind {
-	case order.Job:
+	case command.Job:
 		return say.Upper(say.Period(wanted.Period)) + ": " + name
-	case order.NothingWrong:
+	case command.NothingWrong:
 		return "Nothing is wrong with " + name
-	case order.Silence, order.Ignore:
+	case command.Silence, command.Ignore:
 		return say.Upper(string(wanted.Kind)) + " for " + say.Exactly(wanted.For) + ": " + name
-	case order.Maintenance:
+	case command.Maintenance:
 		covered := strings.Join(card.ListPlanned(*wanted.Plan), ", ")
 		return "Plan " + say.Exactly(wanted.For) + ": " + b.tagClusterOf(wanted) + covered
-	case order.Acknowledge, order.Release, order.Resolve, order.Undo:
+	case command.Acknowledge, command.Release, command.Resolve, command.Undo:
 	}
 
 	return say.Upper(string(wanted.Kind)) + " " + name
 }
 
-func (b *batch) tagClusterOf(wanted directive) string {
+func (b *batch) tagClusterOf(wanted resolvedCommand) string {
 	if wanted.Plan != nil {
 		return b.chat.Cards.TagCluster(wanted.Plan.Cluster)
 	}

@@ -73,8 +73,8 @@ func (b *batch) listShownIn(channel string) []incident.State {
 	})
 }
 
-// describeToGate returns the gate's request for an order: the incident, subjects and teams that it concerns.
-func (b *batch) describeToGate(wanted directive, channel string) gate.Request {
+// describeToGate returns the gate's request for a command: the incident, subjects and teams that it concerns.
+func (b *batch) describeToGate(wanted resolvedCommand, channel string) gate.Request {
 	request := gate.Request{Channel: channel}
 
 	if state, onCard := b.Incident(wanted.Incident); onCard {
@@ -96,19 +96,19 @@ func (b *batch) describeToGate(wanted directive, channel string) gate.Request {
 	return request
 }
 
-// listOtherTeams returns the teams that an order acts for, other than those of the channel in which it is given.
-func (b *batch) listOtherTeams(wanted directive, channel string) []routing.Team {
+// listOtherTeams returns the teams that a command acts for, other than those of the channel in which it is given.
+func (b *batch) listOtherTeams(wanted resolvedCommand, channel string) []routing.Team {
 	owners := b.chat.Gate.ListOwners(b.describeToGate(wanted, channel))
 	return slices.DeleteFunc(owners, func(team routing.Team) bool { return b.chat.Config().FindTeamChannel(team) == channel })
 }
 
-// refusePrivate says why an order can't be given in a channel, "" if it can.
-func (b *batch) refusePrivate(wanted directive, channel string) string {
+// refusePrivate says why a command can't be given in a channel, "" if it can.
+func (b *batch) refusePrivate(wanted resolvedCommand, channel string) string {
 	return b.refuse(b.describeToGate(wanted, channel))
 }
 
 // warnOfOtherTeams opens a proposal with the teams that it acts for.
-func (b *batch) warnOfOtherTeams(message playbooks.Message, wanted directive) playbooks.Message {
+func (b *batch) warnOfOtherTeams(message playbooks.Message, wanted resolvedCommand) playbooks.Message {
 	var names []string
 	for _, team := range b.listOtherTeams(wanted, wanted.From) {
 		names = append(names, team.Name)
@@ -123,10 +123,10 @@ func (b *batch) warnOfOtherTeams(message playbooks.Message, wanted directive) pl
 	return message
 }
 
-// actForTeams carries an order out, unless it concerns a private team elsewhere. Other teams that it concerns are told
-// in the incident's thread, or in their channel if the order causes no reply there.
+// actForTeams carries a command out, unless it concerns a private team elsewhere. Other teams that it concerns are told
+// in the incident's thread, or in their channel if the command causes no reply there.
 func (b *batch) actForTeams(
-	wanted directive, channel string, act func() (playbooks.Message, string),
+	wanted resolvedCommand, channel string, act func() (playbooks.Message, string),
 ) (playbooks.Message, string) {
 	if refusal := b.refusePrivate(wanted, channel); refusal != "" {
 		return card.Sentence(refusal), "not_allowed"
@@ -140,7 +140,7 @@ func (b *batch) actForTeams(
 		return message, result
 	}
 
-	// An order that mutes gets a reply in the thread anyway.
+	// A command that mutes gets a reply in the thread anyway.
 	state, ok := b.Incident(wanted.Incident)
 	if ok && !wanted.Kind.Mutes() && b.chat.Config().IsForeign(state, channel) {
 		b.SayInThread(state.ID, message)

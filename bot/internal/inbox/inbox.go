@@ -31,8 +31,8 @@ const (
 	Notice = "notice"
 	// PageSilence is a change in the silences on a page.
 	PageSilence = "page_silence"
-	// Orders is a command that holds orders.
-	Orders = "orders"
+	// GivenCommands is a slash command or a message that holds commands such as "ack".
+	GivenCommands = "orders"
 	// Expected is what somebody says is expected, and Resumed a retired group that reads again.
 	Expected = "expected"
 	Resumed  = "resumed"

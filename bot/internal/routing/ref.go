@@ -22,7 +22,7 @@ func (r Ref) Subject() incident.Subject {
 	return incident.Subject{Kind: incident.SubjectGroup, Name: r.Group}
 }
 
-// Describe returns its cluster, and the names by which an order may address it.
+// Describe returns its cluster, and the names by which a command may address it.
 func (r Ref) Describe() (cluster string, names []string) {
 	return r.Cluster, []string{r.Subject().Name}
 }

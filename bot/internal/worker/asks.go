@@ -49,9 +49,9 @@ type Ask struct {
 	Questions []question.Question `json:"questions,omitempty"`
 	// CheckRefusal is why its author may not add those logs to an incident, "" if they may.
 	CheckRefusal string `json:"check_refusal,omitempty"`
-	// Order is an order that has given an incident a thread of its own, and waits for that incident's first check. Only
+	// WaitingCommand is a command that has given an incident a thread of its own, and waits for that incident's first check. Only
 	// package chat reads it.
-	Order json.RawMessage `json:"order,omitempty"`
+	WaitingCommand json.RawMessage `json:"order,omitempty"`
 	// Intent and Logged are those of the command that asked.
 	Intent *intent.Intent      `json:"intent,omitempty"`
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`

@@ -183,7 +183,7 @@ func (b *Batch) SayInThread(id string, message playbooks.Message) {
 	}
 }
 
-// logMentions logs each mention, each change of the reason for or against one, and each order that mutes.
+// logMentions logs each mention, each change of the reason for or against one, and each command that mutes.
 func (b *Batch) logMentions(previous, state incident.State, happened []incident.Entry) {
 	log := b.w.Log.With("incident_id", state.ID)
 	mention := state.Mention

@@ -26,7 +26,7 @@ func TestBot(t *testing.T) {
 		"commands":  playCommands,
 		"thread":    playThread,
 		"logs":      playLogs,
-		"orders":    playOrders,
+		"orders":    playIncidentCommands,
 		"expected":  playExpected,
 		"teams":     playTeams,
 		"storm":     playStorm,

@@ -121,7 +121,7 @@ func playLogs(o *office) {
 	time.Sleep(2 * time.Minute)
 }
 
-func playOrders(o *office) {
+func playIncidentCommands(o *office) {
 	anna := o.anna()
 	card := o.startWithOutage()
 

@@ -145,8 +145,8 @@ const (
 	ActionPostmortem Action = "postmortem"
 	// ActionJob asks how often the card's group runs. It is behind More, and on the card of a group that may be a job.
 	ActionJob Action = "job"
-	// ActionOrder proposes, confirms or undoes a typed command. It may stand there several times.
-	ActionOrder Action = "order"
+	// ActionCommand proposes, confirms or undoes a typed command. It may stand there several times.
+	ActionCommand Action = "order"
 	// ActionYes and ActionNo answer the question of the card's step, to which ActionDone says "can't tell".
 	// ActionWithdraw takes the last answer back.
 	ActionYes      Action = "step_yes"

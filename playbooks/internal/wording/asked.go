@@ -292,11 +292,11 @@ func (a answerer) answerWithoutDiagnosis() reply {
 
 const (
 	questionExamples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
-	orderExamples    = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
+	commandExamples  = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
 )
 
 func (answerer) answerHelp() reply {
-	return replyWith("Ask me about this incident:", questionExamples, orderExamples)
+	return replyWith("Ask me about this incident:", questionExamples, commandExamples)
 }
 
 // answerUnknown answers a question that wasn't understood. Most of those ask about the cause or the step.

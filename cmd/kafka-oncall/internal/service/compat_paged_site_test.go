@@ -18,7 +18,7 @@ const (
 	shopOnCall  = slackdouble.OrdersGroup
 	shopMember  = slackdouble.OrdersUser
 
-	planOrder    = "maintenance billing and mailer for 45m"
+	planCommand  = "maintenance billing and mailer for 45m"
 	planDuration = 45 * time.Minute
 	shopNote     = "that was my release, dev is rolling it back"
 )

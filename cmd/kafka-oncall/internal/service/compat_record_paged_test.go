@@ -43,7 +43,7 @@ func (s *outageSite) serveAlertmanager() {
 func (s *outageSite) playPaged(server http.Handler) []incidentAccount {
 	s.shop.evictConsumers(s.began)
 
-	s.typeCommand(planOrder)
+	s.typeCommand(planCommand)
 	s.await("the offer to plan the work", func() bool { return s.pressInAnswer("Plan") })
 	s.await("the card of billing", func() bool { return s.listThreadOf("billing") != nil })
 	s.await("the team's mention", func() bool { return s.countMentionsOf(shopOnCall) > 0 })

@@ -121,7 +121,7 @@ func (s *outageSite) playAcknowledged(addr string) {
 
 func (s *outageSite) playTaught(server http.Handler) (changes []json.RawMessage) {
 	s.awaitMention()
-	s.typeCommand(jobOrder)
+	s.typeCommand(jobCommand)
 	s.await("the offer to make it a job", func() bool { return s.pressInAnswer("daily") })
 	s.await("the card to close", func() bool { return !s.cardOffers("acknowledge") })
 

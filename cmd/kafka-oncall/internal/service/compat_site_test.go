@@ -20,7 +20,7 @@ import (
 const (
 	releasesDir  = "../../testdata/releases"
 	onCall       = "U0ONCALL01"
-	jobOrder     = "billing is a nightly job"
+	jobCommand   = "billing is a nightly job"
 	webhookToken = "0123456789abcdef0123456789abcdef"
 )
 

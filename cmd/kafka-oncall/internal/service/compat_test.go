@@ -198,7 +198,7 @@ func (u *upgrade) continueTaught() {
 	u.expectOneThread()
 
 	// The double gives its first command the id of the recorded one, so this is a second delivery.
-	u.typeCommand(jobOrder)
+	u.typeCommand(jobCommand)
 	time.Sleep(time.Minute)
 	u.expect(len(u.listAnswers()) == 0, "no answer to a command that the release has answered")
 

@@ -71,8 +71,8 @@ func newClassroom(t *testing.T) *classroom {
 	return c
 }
 
-// order types a command and presses the first button of its answer.
-func (c *classroom) order(text string) {
+// confirmCommand types a command and presses the first button of its answer.
+func (c *classroom) confirmCommand(text string) {
 	c.service.Server.OnCommand(c.t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
 	time.Sleep(time.Second)
 	c.answer.mu.Lock()
@@ -120,7 +120,7 @@ func TestIgnoredGroupIsOnlyAnsweredByName(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newClassroom(t)
-		c.order("ignore nightly-x for 20 minutes")
+		c.confirmCommand("ignore nightly-x for 20 minutes")
 		c.wantTrouble("at once", false)
 		time.Sleep(15 * time.Minute)
 		c.wantTrouble("meanwhile", false)
@@ -136,7 +136,7 @@ func TestTaughtJobIsAnOutageWhenItsRunHangs(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newClassroom(t)
-		c.order("nightly-x is a nightly job")
+		c.confirmCommand("nightly-x is a nightly job")
 		c.wantTrouble("at once", false)
 		time.Sleep(20 * time.Minute)
 		c.wantTrouble("in its pause", false)
@@ -152,7 +152,7 @@ func TestTaughtJobIsAnOutageWhenOverdue(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newClassroom(t)
-		c.order("nightly-x is a nightly job")
+		c.confirmCommand("nightly-x is a nightly job")
 		time.Sleep(75 * time.Minute)
 		c.wantTrouble("late", false)
 		time.Sleep(10 * time.Minute)

@@ -286,7 +286,7 @@ func TestAnOutagePagesSoonAfterItsSilenceEnds(t *testing.T) {
 	})
 }
 
-func TestAnOrderReachesItsSubjectOnTheOverflowCard(t *testing.T) {
+func TestACommandReachesItsSubjectOnTheOverflowCard(t *testing.T) {
 	for _, order := range []struct {
 		text, button, answer string
 		ringing              []string

@@ -117,7 +117,7 @@ func TestSilenceThatNeedsNobodyGetsNoCard(t *testing.T) {
 			s.kafka.AddGroup("app-of-"+name, name, 1, 1000, time.Now())
 		}
 		s.serve()
-		s.order("ignore topic taught")
+		s.confirmCommand("ignore topic taught")
 		for _, name := range []string{"tmp-export", "taught", "unread", "nightly", "weekly"} {
 			s.kafka.PauseWrites(name, stops, stops.Add(15*time.Minute))
 		}
@@ -135,13 +135,13 @@ func TestIgnoredTopicLeavesItsCard(t *testing.T) {
 		s.stop("clicks", time.Hour)
 		s.stop("orders", time.Hour)
 		time.Sleep(8 * time.Minute)
-		s.order("ignore topic clicks")
+		s.confirmCommand("ignore topic clicks")
 		time.Sleep(2 * time.Minute)
 		s.wantCard("one ignored", false, "Topic orders has had no write")
-		s.order("ignore orders for 2 days")
+		s.confirmCommand("ignore orders for 2 days")
 		time.Sleep(2 * time.Minute)
 		s.wantCard("both ignored", false, "Topic orders is ignored")
-		s.order("undo") // the first of the list
+		s.confirmCommand("undo") // the first of the list
 		time.Sleep(3 * time.Minute)
 		if threads := s.channel.listThreads(); !strings.Contains(threads[len(threads)-1].last, "Topic clicks has had no write") {
 			t.Errorf("after the undo: %v", threads)

@@ -70,8 +70,8 @@ func (h *hearing) isIgnored(group string, s truth.Span) bool {
 	return slices.ContainsFunc(h.mutes, func(m mute) bool { return m.Kind == draw.Ignore && m.Group == group && m.Overlaps(s) })
 }
 
-// isClosedByOrder reports whether a card is grey because a responder has said so.
-func (h *hearing) isClosedByOrder(c card) bool {
+// isClosedByCommand reports whether a card is grey because a responder has said so.
+func (h *hearing) isClosedByCommand(c card) bool {
 	return c.isClosed && slices.ContainsFunc(h.mutes, func(m mute) bool {
 		return (m.Kind == draw.Resolve || m.Kind == draw.Ignore) && m.Thread == c.Thread && m.From <= c.At
 	})

@@ -29,8 +29,8 @@ func TestAnAnsweredOutageNeedsNoMention(t *testing.T) {
 		"Done stops no mention":          {[]Message{red}, act(3*minute, draw.PressDone, 0), Outages, true},
 		"the group is ignored":           {nil, act(-minute, draw.Ignore, time.Hour), Outages, false},
 		"it was ignored earlier":         {nil, act(-20*minute, draw.Ignore, 5*minute), Outages, true},
-		"an order closes the card":       {closed, act(4*minute, draw.Resolve, 0), CalmInOutage, false},
-		"it closes without an order":     {closed, act(4*minute, draw.Acknowledge, 0), CalmInOutage, true},
+		"a command closes the card":      {closed, act(4*minute, draw.Resolve, 0), CalmInOutage, false},
+		"it closes without a command":    {closed, act(4*minute, draw.Acknowledge, 0), CalmInOutage, true},
 	} {
 		run := truth.Run{Groups: []truth.Group{newGroup("orders01", draw.OneHung, stopped)}, Actions: []truth.Action{c.action}}
 		if failed := listFailedBars(Judge(run, c.transcript)); slices.Contains(failed, c.bar) != c.fails {

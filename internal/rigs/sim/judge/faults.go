@@ -129,7 +129,7 @@ func (h *hearing) findCalmCard(e *episode, o *outage) (_ card, at time.Duration,
 				now = c
 			}
 		}
-		if h.isClosedByOrder(now) || now.isPlanned || h.isIgnored(e.group.Name, truth.Span{From: at - noticing, To: at}) {
+		if h.isClosedByCommand(now) || now.isPlanned || h.isIgnored(e.group.Name, truth.Span{From: at - noticing, To: at}) {
 			continue
 		}
 		if now.colour != noCard && (now.colour < peak || now.colour == green && now.At > since && !now.IsEdit) {

@@ -140,7 +140,7 @@ func (a audit) listShownTroubles(c card, span truth.Span) []truth.Trouble {
 	return troubles
 }
 
-// followsAction reports whether somebody has just acted on a card or its groups, or an order of theirs has run out.
+// followsAction reports whether somebody has just acted on a card or its groups, or a command of theirs has run out.
 func (a audit) followsAction(c card) bool {
 	lately := truth.Span{From: c.At - nextCheck, To: c.At}
 

@@ -102,7 +102,7 @@ func (a audit) describeBreach(trouble truth.Trouble, at time.Duration) string {
 // shows reports whether a card stands for a trouble, even if that doesn't lead it.
 func (a audit) shows(c card, trouble truth.Trouble) bool {
 	switch {
-	case c.colour == green && !a.isClosedByOrder(c):
+	case c.colour == green && !a.isClosedByCommand(c):
 		return false
 	case trouble.Group != "":
 		isExplained := slices.ContainsFunc(a.episodes[trouble.Group], func(e *episode) bool {
@@ -116,7 +116,7 @@ func (a audit) shows(c card, trouble truth.Trouble) bool {
 	return truth.BrokerKinds[string(c.class)] == trouble.Kind
 }
 
-// needsNoCard reports whether an order, the bot's start or a mishap excuses the lack of a card at some time in a span.
+// needsNoCard reports whether a command, the bot's start or a mishap excuses the lack of a card at some time in a span.
 func (a audit) needsNoCard(trouble truth.Trouble, span truth.Span) bool {
 	lately := truth.Span{From: span.From - noticing, To: span.To}
 	if a.isIgnored(trouble.Group, lately) || a.isPlanned(trouble.Group, lately) {

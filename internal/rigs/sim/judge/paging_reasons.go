@@ -77,17 +77,17 @@ func (p paging) findGroup(s Subject) (g *truth.Group, isGroup bool) {
 	return g, isGroup && s.Label == GroupLabel
 }
 
-// isGroupMuted reports whether the subject's own responder has given an order that holds.
-func (p paging) isGroupMuted(s Subject, order draw.ActKind, at time.Duration) bool {
+// isGroupMuted reports whether the subject's own responder has given a command that holds.
+func (p paging) isGroupMuted(s Subject, command draw.ActKind, at time.Duration) bool {
 	return slices.ContainsFunc(p.mutes, func(m mute) bool {
-		return m.Kind == order && m.Has(at) && s == Subject{GroupLabel, m.Group}
+		return m.Kind == command && m.Has(at) && s == Subject{GroupLabel, m.Group}
 	})
 }
 
-// isCardMuted also takes another responder's order to a shared card, if that named the subject at the time.
-func (p paging) isCardMuted(s Subject, order draw.ActKind, at time.Duration) bool {
-	return p.isGroupMuted(s, order, at) || slices.ContainsFunc(p.mutes, func(m mute) bool {
-		return m.Kind == order && m.Has(at) && slices.Contains(p.findCardAt(m.Thread, m.From).groups, s.Name)
+// isCardMuted also takes another responder's command to a shared card, if that named the subject at the time.
+func (p paging) isCardMuted(s Subject, command draw.ActKind, at time.Duration) bool {
+	return p.isGroupMuted(s, command, at) || slices.ContainsFunc(p.mutes, func(m mute) bool {
+		return m.Kind == command && m.Has(at) && slices.Contains(p.findCardAt(m.Thread, m.From).groups, s.Name)
 	})
 }
 

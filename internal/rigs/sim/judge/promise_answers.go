@@ -43,7 +43,7 @@ func (p promises) checkAnswerAgrees(a truth.Action, answer Message) {
 	}
 }
 
-// checkMuteIsListed wants the asker's own silence or order in the list, with who gave it and until when.
+// checkMuteIsListed wants the asker's own silence or command in the list, with who gave it and until when.
 func (p promises) checkMuteIsListed(a truth.Action, list Message) {
 	for _, m := range p.mutes {
 		if m.By != a.By || m.Kind == draw.Acknowledge || !m.Has(a.At) || !m.Has(list.At) {

@@ -133,7 +133,7 @@ func TestPromises(t *testing.T) {
 		"green while cut off":          {betterIsMeasured, cutOff, acked},
 		"a crash loop is green":        {betterIsMeasured, crashing.with(edit(9*minute, "🟢 Group orders01", "crash loop")), crashing},
 		"red outlasts the outage":      {channelIsBounded, leftRed, acked},
-		"an order is undone":           {outageStaysRed, undone, undone.with(edit(8*minute, red, hang))},
+		"a command is undone":          {outageStaysRed, undone, undone.with(edit(8*minute, red, hang))},
 		"the old cause stays":          {causeTakesOver, twoFaults, takenOver.with(update)},
 		"a new cause without a reply":  {causeTakesOver, takenOver, takenOver.with(update)},
 		"a new cause with two replies": {causeTakesOver, takenOver.with(update, update), takenOver.with(update)},

@@ -18,7 +18,7 @@ type Message struct {
 	// ID is the same for a post and its edits, and Thread for a card and its replies.
 	ID, Thread     string
 	IsCard, IsEdit bool
-	// IsAnswer says that somebody asked for it, by a question, an order or a button. Their action has its ID.
+	// IsAnswer says that somebody asked for it, by a question, a command or a button. Their action has its ID.
 	IsAnswer bool
 	// IsPostmortem marks the answer whose lines are those of the postmortem's file.
 	IsPostmortem bool

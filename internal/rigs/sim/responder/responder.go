@@ -21,7 +21,7 @@ const (
 	glanceEvery = 10 * time.Second
 	// answerPatience is how long a responder waits for an answer.
 	answerPatience = 30 * time.Second
-	// mostMutes is how many a group can have: a plan, a silence, a closed card and an order to ignore it.
+	// mostMutes is how many a group can have: a plan, a silence, a closed card and a command to ignore it.
 	mostMutes = 4
 )
 
@@ -98,12 +98,12 @@ func (r responder) attempt(ctx context.Context, act draw.Act) (_ truth.Action, o
 	action.At = r.now()
 	switch {
 	case act.Kind == draw.Announce:
-		action.Thread, ok = "", r.order(ctx, fmt.Sprintf("maintenance %s for %dm", r.group, int(act.Lasts.Minutes())), "Plan ")
+		action.Thread, ok = "", r.confirmCommand(ctx, fmt.Sprintf("maintenance %s for %dm", r.group, int(act.Lasts.Minutes())), "Plan ")
 	case act.Kind == draw.AskForList:
 		action.Answer, ok = r.command(ctx, "list")
 	case !found:
 	case act.Kind == draw.Undo:
-		for n := 0; n < mostMutes && r.order(ctx, "undo", "Undo "); n++ { // the judge takes all of the group's for undone
+		for n := 0; n < mostMutes && r.confirmCommand(ctx, "undo", "Undo "); n++ { // the judge takes all of the group's for undone
 			ok = sleep(ctx, 3*time.Second) // its confirmation is no answer to the next command
 		}
 	case act.Kind == draw.AskForPostmortem:
@@ -134,11 +134,11 @@ func (r responder) answerOpenCard(ctx context.Context, act draw.Act, card judge.
 	case draw.AskInThread:
 		return r.mention(ctx, card, "what is the status?")
 	case draw.Silence:
-		return "", r.order(ctx, fmt.Sprintf("silence %s %dm", r.group, minutes), "Silence ")
+		return "", r.confirmCommand(ctx, fmt.Sprintf("silence %s %dm", r.group, minutes), "Silence ")
 	case draw.Ignore:
-		return "", r.order(ctx, fmt.Sprintf("ignore %s for %d minutes", r.group, minutes), "Ignore ")
+		return "", r.confirmCommand(ctx, fmt.Sprintf("ignore %s for %d minutes", r.group, minutes), "Ignore ")
 	case draw.Resolve:
-		return "", r.order(ctx, "resolve "+r.group, "Resolve ")
+		return "", r.confirmCommand(ctx, "resolve "+r.group, "Resolve ")
 	case draw.Expect:
 		length := map[int]string{10: "10 minutes", 30: "30 minutes", 60: "1 hour"}[minutes]
 		return "", r.clickAnywhere(ctx, card, "expected") && r.fillForm(ctx, map[string]string{"What does it cover?": r.group, "If planned work: for how long?": length})
@@ -196,8 +196,8 @@ func (r responder) fillForm(ctx context.Context, values map[string]string) bool 
 	return err == nil
 }
 
-// order types an order, and presses the button that the bot offers for this group.
-func (r responder) order(ctx context.Context, text, verb string) bool {
+// confirmCommand types a command, and presses the button that the bot offers for this group.
+func (r responder) confirmCommand(ctx context.Context, text, verb string) bool {
 	answer, _ := r.command(ctx, text)
 	for _, m := range r.slack.PrivateTo(r.user.ID, slackdouble.DefaultChannel) {
 		for _, b := range m.Buttons() {

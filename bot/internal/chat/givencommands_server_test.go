@@ -54,7 +54,7 @@ func TestTypedAcknowledgementActsAtOnce(t *testing.T) {
 	})
 }
 
-func TestOrderWithoutANameOffersTheChoices(t *testing.T) {
+func TestCommandWithoutANameOffersTheChoices(t *testing.T) {
 	bottest.AtDesk(t, nil, []string{"orders", "mail"}, func(t *testing.T, d *bottest.Desk) {
 		d.Press(bottest.DeskBob, d.Slash(bottest.DeskBob, "I'm on it"), "1. Acknowledge orders")
 		if d.State().AckedBy != "bob" {
@@ -70,7 +70,7 @@ func TestOrderWithoutANameOffersTheChoices(t *testing.T) {
 	})
 }
 
-func TestGroupsNamedLikeOrdersCanBeAskedAbout(t *testing.T) {
+func TestGroupsNamedLikeCommandsCanBeAskedAbout(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		for _, group := range []string{"ack", "job-runner"} {
@@ -126,7 +126,7 @@ func TestStaleButtonDoesNothing(t *testing.T) {
 	})
 }
 
-func TestOrdersCloseTheCardUntilUndone(t *testing.T) {
+func TestCommandsCloseTheCardUntilUndone(t *testing.T) {
 	behindMore := func(button string) func(*bottest.Desk) *slackdouble.Message {
 		return func(d *bottest.Desk) *slackdouble.Message {
 			d.Press(bottest.DeskAnna, d.Card(), "More")
@@ -228,14 +228,14 @@ func TestClosedCardKeepsAReleasedState(t *testing.T) {
 	})
 }
 
-func TestAThreadConfirmsAnOrderOnce(t *testing.T) {
+func TestAThreadConfirmsACommandOnce(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		before := len(d.Double.Thread(slackdouble.DefaultChannel, d.Card().TS))
 		d.Confirm(d.Mention(bottest.DeskAnna, "resolve"), "Resolve orders")
 		added := d.Double.Thread(slackdouble.DefaultChannel, d.Card().TS)[before:]
 		if len(added) != 2 {
-			t.Fatalf("%d messages, want the order and its confirmation", len(added))
+			t.Fatalf("%d messages, want the command and its confirmation", len(added))
 		}
 		d.WantText(added[1], "anna closed this as resolved")
 	})

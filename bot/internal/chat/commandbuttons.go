@@ -12,37 +12,37 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// orderVerb says what a button of [playbooks.ActionOrder] does. Its value is VERB.ID.DETAIL.
-type orderVerb string
+// commandVerb says what a button of [playbooks.ActionCommand] does. Its value is VERB.ID.DETAIL.
+type commandVerb string
 
 const (
-	// verbOffer proposes an order: an incident and the order's kind follow.
-	verbOffer orderVerb = "offer"
+	// verbOffer proposes a command: an incident and the command's kind follow.
+	verbOffer commandVerb = "offer"
 	// A proposal's id and the number of a choice follow these three. verbPick proposes that choice, verbConfirm carries
 	// it out, and verbTake carries it out only if it mutes nothing.
-	verbPick    orderVerb = "pick"
-	verbConfirm orderVerb = "confirm"
-	verbTake    orderVerb = "take"
+	verbPick    commandVerb = "pick"
+	verbConfirm commandVerb = "confirm"
+	verbTake    commandVerb = "take"
 	// verbUndo takes back what the list showed as muted: that entry's id follows.
-	verbUndo orderVerb = "undo"
+	verbUndo commandVerb = "undo"
 	// verbPage shows a page of the list in private, and verbTurn in place of a private one: its number follows.
-	verbPage orderVerb = "page"
-	verbTurn orderVerb = "turn"
+	verbPage commandVerb = "page"
+	verbTurn commandVerb = "turn"
 )
 
-func newOrderButton(label string, verb orderVerb, args ...string) playbooks.Button {
-	return playbooks.Button{Action: playbooks.ActionOrder, Label: label, Value: string(verb) + "." + strings.Join(args, ".")}
+func newCommandButton(label string, verb commandVerb, args ...string) playbooks.Button {
+	return playbooks.Button{Action: playbooks.ActionCommand, Label: label, Value: string(verb) + "." + strings.Join(args, ".")}
 }
 
-func splitOrderValue(value string) (verb orderVerb, id, detail string) {
+func splitCommandValue(value string) (verb commandVerb, id, detail string) {
 	first, rest, _ := strings.Cut(value, ".")
 	id, detail, _ = strings.Cut(rest, ".")
-	return orderVerb(first), id, detail
+	return commandVerb(first), id, detail
 }
 
 func (ch *Chat) canClose(state incident.State) bool {
@@ -58,14 +58,14 @@ func (ch *Chat) canOverrideTopic(state incident.State) bool {
 }
 
 func (b *batch) proposeJob(state incident.State, click slack.Click) string {
-	return b.proposeOnCard(privately(click.ID, click.ResponseURL), state.ID, order.Job)
+	return b.proposeOnCard(privately(click.ID, click.ResponseURL), state.ID, command.Job)
 }
 
-// proposeClosing answers with what an order that closes the card would do.
+// proposeClosing answers with what a command that closes the card would do.
 func (b *batch) proposeClosing(_ context.Context, click pressed) string {
-	_, id, detail := splitOrderValue(click.Value)
+	_, id, detail := splitCommandValue(click.Value)
 
-	kind := order.Kind(detail)
+	kind := command.Kind(detail)
 	_, isOffered := findAction(func(row action) bool { return kind != "" && row.proposes == kind })
 	if !isOffered {
 		return "unknown"
@@ -74,26 +74,26 @@ func (b *batch) proposeClosing(_ context.Context, click pressed) string {
 	return b.proposeOnCard(privately(click.ID, click.ResponseURL), id, kind)
 }
 
-// proposeOnCard proposes an order for an incident, or for one of its groups.
-func (b *batch) proposeOnCard(to addressee, id string, kind order.Kind) string {
+// proposeOnCard proposes a command for an incident, or for one of its groups.
+func (b *batch) proposeOnCard(to addressee, id string, kind command.Kind) string {
 	state, ok := b.Incident(id)
 	if !ok {
 		b.send(to, card.Sentence("That incident is closed."))
 		return "closed"
 	}
 
-	given := order.Order{Kind: kind}
+	given := command.Command{Kind: kind}
 	if kind.IsLesson() {
-		choices := b.chat.listOverrideChoices(typedOrder{Order: given}, []incident.State{state})
+		choices := b.chat.listOverrideChoices(givenCommand{Command: given}, []incident.State{state})
 		return b.offerChoices(to, given, choices)
 	}
 
-	return b.propose(to, directive{Order: given, Incident: id})
+	return b.propose(to, resolvedCommand{Command: given, Incident: id})
 }
 
 // pressProposal handles a button of a proposal, and replaces the proposal's message with the outcome.
 func (b *batch) pressProposal(ctx context.Context, click pressed) string {
-	verb, id, number := splitOrderValue(click.Value)
+	verb, id, number := splitCommandValue(click.Value)
 
 	var stored proposal
 	body, found, err := b.chat.Store.Proposal(ctx, id, b.Now.Add(-proposalLife))
@@ -140,8 +140,8 @@ func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 	return result
 }
 
-// carryOut does what a button said, unless the incident has changed so that the order would mean something else.
-func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message, string) {
+// carryOut does what a button said, unless the incident has changed so that the command would mean something else.
+func (b *batch) carryOut(click slack.Click, wanted resolvedCommand) (playbooks.Message, string) {
 	by := person{click.UserName, click.UserID}
 	if wanted.Kind.IsLesson() {
 		return b.carryOutOverride(wanted, by)
@@ -152,7 +152,7 @@ func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message
 
 	state, ok := b.Incident(wanted.Incident)
 	isOpen := ok && inspect.IsOpen(state)
-	isLocalSilence := wanted.Kind == order.Silence && len(wanted.Silences) == 0
+	isLocalSilence := wanted.Kind == command.Silence && len(wanted.Silences) == 0
 
 	switch {
 	case !isOpen, isLocalSilence && !state.IsAiling():
@@ -165,7 +165,7 @@ func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message
 	case !wanted.Kind.Mutes():
 		return b.setOwner(state, wanted.Kind, by)
 
-	case wanted.Kind == order.Silence:
+	case wanted.Kind == command.Silence:
 		end := b.Now.Add(wanted.For)
 		request := silenceRequest{id: click.ID, url: click.ResponseURL, by: by.String(), end: end, sets: wanted.Silences}
 		b.orderSilence(state, request)
@@ -178,7 +178,7 @@ func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message
 	}
 
 	reason := incident.AsResolved
-	if wanted.Kind == order.NothingWrong {
+	if wanted.Kind == command.NothingWrong {
 		reason = incident.AsNothingWrong
 	}
 
@@ -186,8 +186,8 @@ func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message
 	return by.announce("closed " + b.chat.Cards.NameIncident(state) + "."), "ok"
 }
 
-// carryOutOverride stores an override for each of a directive's groups or topics.
-func (b *batch) carryOutOverride(wanted directive, by person) (playbooks.Message, string) {
+// carryOutOverride stores an override for each of a resolved command's groups or topics.
+func (b *batch) carryOutOverride(wanted resolvedCommand, by person) (playbooks.Message, string) {
 	if _, problem := b.chat.describeOverride(&wanted); problem != "" { // the configuration may have changed since
 		return card.Sentence(problem), "refused"
 	}
@@ -196,7 +196,7 @@ func (b *batch) carryOutOverride(wanted directive, by person) (playbooks.Message
 	names := b.chat.Cards.NameGroups(wanted.listRefs())
 	done := "marked " + names + " as " + say.Job(wanted.Period) + "."
 
-	if wanted.Kind == order.Ignore {
+	if wanted.Kind == command.Ignore {
 		override.Until = b.Now.Add(wanted.For)
 		done = "has me ignore " + names + " for " + say.Exactly(wanted.For) + "."
 	}

@@ -1,4 +1,4 @@
-package order
+package command
 
 import (
 	"slices"
@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-func TestOrders(t *testing.T) {
-	for text, want := range map[string][]Order{
+func TestCommands(t *testing.T) {
+	for text, want := range map[string][]Command{
 		"ack, I'm on it":                                       {{Kind: Acknowledge}},
 		"don't worry, I’m on it":                               {{Kind: Acknowledge}},
 		"Ack. Who else is affected?":                           {{Kind: Acknowledge}},
@@ -63,7 +63,7 @@ func TestOrders(t *testing.T) {
 	}
 }
 
-func TestNoOrders(t *testing.T) {
+func TestNoCommands(t *testing.T) {
 	for _, text := range []string{
 		"", "don't ack", "do not silence this", "don't ack and resolve it", "never ignore orders", "I'm not on it", "this is not a job", "it isn't a nightly job",
 		"who acked?", "who is on it", "is it resolved?", "resolved", "should I silence it?", "should I wait, ack and sleep", "is this a job?", "what is a job", "ack?",
@@ -81,7 +81,7 @@ func TestNoOrders(t *testing.T) {
 func TestEveryPatternCompiles(t *testing.T) {
 	for _, p := range patterns {
 		if p.clause().MatchString("") {
-			t.Errorf("an empty clause is the order %v", p.kind)
+			t.Errorf("an empty clause is the command %v", p.kind)
 		}
 	}
 

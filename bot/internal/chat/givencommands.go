@@ -11,19 +11,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// takeOrders handles the orders of a command, once.
-func (b *batch) takeOrders(ctx context.Context, cmd ordered) {
+// takeGivenCommands handles the commands of a message, once.
+func (b *batch) takeGivenCommands(ctx context.Context, cmd givenCommands) {
 	if !b.Once(ctx, "command "+cmd.ID) {
 		return
 	}
 
 	b.checkRefusal = cmd.CheckRefusal
 
-	for _, given := range cmd.Orders {
+	for _, given := range cmd.Given {
 		kind := string(given.Kind)
 
 		// An edited message arrives again, and must not acknowledge or release a second time.
@@ -35,13 +35,13 @@ func (b *batch) takeOrders(ctx context.Context, cmd ordered) {
 		}
 
 		to := addressee{id: cmd.ID + " " + kind, envelope: envelopeFor(cmd.Command)}
-		result := b.takeOrder(ctx, cmd.Command, given, to)
+		result := b.takeGivenCommand(ctx, cmd.Command, given, to)
 		b.countCommand(cmd.ID, kind, result)
 	}
 
-	// A message in a thread may hold a question besides its orders.
-	isOnlyProposed := func(given typedOrder) bool { return given.Asked || given.Kind.Mutes() }
-	asksBesides := cmd.Question && !slices.ContainsFunc(cmd.Orders, isOnlyProposed)
+	// A message in a thread may hold a question besides its commands.
+	isOnlyProposed := func(given givenCommand) bool { return given.Asked || given.Kind.Mutes() }
+	asksBesides := cmd.Question && !slices.ContainsFunc(cmd.Given, isOnlyProposed)
 
 	here, inThread := b.findThreadIncident(ctx, cmd.Command, slack.Query{})
 	if inThread && asksBesides {
@@ -54,20 +54,20 @@ func (b *batch) takeOrders(ctx context.Context, cmd ordered) {
 func (b *batch) offerToAcknowledge(cmd slack.Command, state incident.State) {
 	if state.Mention.Reason == incident.MentionRepeat {
 		to := addressee{id: cmd.ID, envelope: envelopeFor(cmd)}
-		b.propose(to, directive{Order: order.Order{Kind: order.Acknowledge}, Incident: state.ID})
+		b.propose(to, resolvedCommand{Command: command.Command{Kind: command.Acknowledge}, Incident: state.ID})
 	}
 }
 
-func (b *batch) takeOrder(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
+func (b *batch) takeGivenCommand(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
 	if given.Refusal != "" {
 		b.send(to, card.Sentence(given.Refusal))
 		return "not_allowed"
 	}
-	return findOrder(given.Kind).takeOrder(b, ctx, cmd, given, to)
+	return findCommandAction(given.Kind).takeGivenCommand(b, ctx, cmd, given, to)
 }
 
-// takeUndoOrder shows the list, whose buttons say what each would undo.
-func (b *batch) takeUndoOrder(_ context.Context, cmd slack.Command, _ typedOrder, to addressee) string {
+// takeUndoCommand shows the list, whose buttons say what each would undo.
+func (b *batch) takeUndoCommand(_ context.Context, cmd slack.Command, _ givenCommand, to addressee) string {
 	message := b.listMessage(cmd.ChannelID)
 	summary := "I undid nothing yet. What I have muted is listed below, with its Undo. " + message.Summary.String()
 	message.Summary = playbooks.T(strings.TrimSpace(summary))
@@ -75,25 +75,25 @@ func (b *batch) takeUndoOrder(_ context.Context, cmd slack.Command, _ typedOrder
 	return "ok"
 }
 
-// takeGroupOrder proposes an override for a group or a topic.
-func (b *batch) takeGroupOrder(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
-	incidents := b.listAddressedIncidents(ctx, cmd, given.Order)
+// takeGroupCommand proposes an override for a group or a topic.
+func (b *batch) takeGroupCommand(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
+	incidents := b.listAddressedIncidents(ctx, cmd, given.Command)
 	choices := b.chat.listOverrideChoices(given, incidents)
-	return b.offerChoices(to, given.Order, setChannel(cmd.ChannelID, choices))
+	return b.offerChoices(to, given.Command, setChannel(cmd.ChannelID, choices))
 }
 
-// takeIncidentOrder acknowledges or releases at once where no doubt is left, and proposes all else.
-func (b *batch) takeIncidentOrder(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
+// takeIncidentCommand acknowledges or releases at once where no doubt is left, and proposes all else.
+func (b *batch) takeIncidentCommand(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
 	if b.splitFromOverflow(cmd, given, to) {
 		return "waits"
 	}
-	return b.takeOrderForCard(ctx, cmd, given, to)
+	return b.takeCommandForCard(ctx, cmd, given, to)
 }
 
-// takeOrderForCard is takeIncidentOrder once its subject has a card.
-func (b *batch) takeOrderForCard(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
-	incidents := b.listAddressedIncidents(ctx, cmd, given.Order)
-	incidents = findNamed(incidents, given.Order, func(state incident.State) (string, []string) {
+// takeCommandForCard is takeIncidentCommand once its subject has a card.
+func (b *batch) takeCommandForCard(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
+	incidents := b.listAddressedIncidents(ctx, cmd, given.Command)
+	incidents = findNamed(incidents, given.Command, func(state incident.State) (string, []string) {
 		return b.chat.Config().RefIn(state, "").Cluster, listNames(state)
 	})
 
@@ -102,22 +102,22 @@ func (b *batch) takeOrderForCard(ctx context.Context, cmd slack.Command, given t
 		return "no_fit"
 	}
 
-	if len(incidents) == 1 && !b.needsConfirmation(given.Order, incidents[0], cmd.ChannelID) {
+	if len(incidents) == 1 && !b.needsConfirmation(given.Command, incidents[0], cmd.ChannelID) {
 		message, result := b.setOwner(incidents[0], given.Kind, person{cmd.UserName, cmd.UserID})
 		b.send(to, message)
 		return result
 	}
 
-	var choices []directive
+	var choices []resolvedCommand
 	for _, state := range incidents {
-		choices = append(choices, directive{Order: given.Order, Incident: state.ID})
+		choices = append(choices, resolvedCommand{Command: given.Command, Incident: state.ID})
 	}
 
-	return b.offerChoices(to, given.Order, setChannel(cmd.ChannelID, choices))
+	return b.offerChoices(to, given.Command, setChannel(cmd.ChannelID, choices))
 }
 
-// needsConfirmation reports whether an order that fits one incident must still be confirmed with a button.
-func (b *batch) needsConfirmation(given order.Order, state incident.State, channel string) bool {
+// needsConfirmation reports whether a command that fits one incident must still be confirmed with a button.
+func (b *batch) needsConfirmation(given command.Command, state incident.State, channel string) bool {
 	if b.chat.Config().IsForeign(state, channel) {
 		return true
 	}
@@ -128,21 +128,21 @@ func (b *batch) needsConfirmation(given order.Order, state incident.State, chann
 	return !isMeantExactly(given, state)
 }
 
-// isMeantExactly reports whether an order names nothing, or one of an incident's subjects by its whole name.
-func isMeantExactly(given order.Order, state incident.State) bool {
+// isMeantExactly reports whether a command names nothing, or one of an incident's subjects by its whole name.
+func isMeantExactly(given command.Command, state incident.State) bool {
 	return given.Name == "" || slices.Contains(listNames(state), given.Name)
 }
 
-func setChannel(channel string, choices []directive) []directive {
+func setChannel(channel string, choices []resolvedCommand) []resolvedCommand {
 	for i := range choices {
 		choices[i].From = channel
 	}
 	return choices
 }
 
-// listAddressedIncidents lists the incidents that an order may be meant for. In a thread that is the thread's, unless
-// the order names something else.
-func (b *batch) listAddressedIncidents(ctx context.Context, cmd slack.Command, given order.Order) []incident.State {
+// listAddressedIncidents lists the incidents that a command may be meant for. In a thread that is the thread's, unless
+// the command names something else.
+func (b *batch) listAddressedIncidents(ctx context.Context, cmd slack.Command, given command.Command) []incident.State {
 	id, inThread, err := b.chat.Store.ThreadAt(ctx, cmd.ChannelID, cmd.ThreadTS)
 	if err != nil {
 		b.chat.Log.Error("it could not be seen which thread a command is in", "command_id", cmd.ID, "error", err)
@@ -166,20 +166,20 @@ func (b *batch) listAddressedIncidents(ctx context.Context, cmd slack.Command, g
 	return slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
 		cfg := b.chat.Config()
 		needsItsName := given.Name == "" && cfg.IsTeamChannel(cmd.ChannelID) && cfg.IsForeign(state, cmd.ChannelID)
-		takesOrders := inspect.IsOpen(state) && !state.Hidden && !state.Gathers()
+		takesCommands := inspect.IsOpen(state) && !state.Hidden && !state.Gathers()
 
-		return needsItsName || !takesOrders || !cfg.IsSpokenOf(state, cmd.ChannelID)
+		return needsItsName || !takesCommands || !cfg.IsSpokenOf(state, cmd.ChannelID)
 	})
 }
 
-// listOverrideChoices returns a directive for each group or topic that an override may be meant for.
-func (ch *Chat) listOverrideChoices(given typedOrder, incidents []incident.State) (choices []directive) {
+// listOverrideChoices returns a resolved command for each group or topic that an override may be meant for.
+func (ch *Chat) listOverrideChoices(given givenCommand, incidents []incident.State) (choices []resolvedCommand) {
 	var candidates []routing.Ref
 	for _, state := range incidents {
 		if !given.OfTopic {
 			candidates = append(candidates, ch.Config().ListGroups(state)...)
 		}
-		if given.Kind == order.Ignore {
+		if given.Kind == command.Ignore {
 			candidates = append(candidates, ch.Config().ListTopics(state)...)
 		}
 	}
@@ -188,34 +188,34 @@ func (ch *Chat) listOverrideChoices(given typedOrder, incidents []incident.State
 		candidates = append(candidates, given.Groups...)
 	}
 
-	for _, ref := range findNamed(candidates, given.Order, routing.Ref.Describe) {
-		isListed := slices.ContainsFunc(choices, func(choice directive) bool { return choice.Group == ref })
+	for _, ref := range findNamed(candidates, given.Command, routing.Ref.Describe) {
+		isListed := slices.ContainsFunc(choices, func(choice resolvedCommand) bool { return choice.Group == ref })
 		if !isListed {
-			choices = append(choices, directive{Order: given.Order, Group: ref, More: given.More})
+			choices = append(choices, resolvedCommand{Command: given.Command, Group: ref, More: given.More})
 		}
 	}
 
 	return choices
 }
 
-// listNames lists the names by which an order may address an incident.
+// listNames lists the names by which a command may address an incident.
 func listNames(state incident.State) (names []string) {
 	for _, subject := range inspect.ListSubjects(state) {
-		names = append(names, nameInOrders(subject))
+		names = append(names, nameInCommands(subject))
 	}
 	return names
 }
 
-// nameInOrders is "orders" for a group, and "broker 3" for a broker.
-func nameInOrders(subject incident.Subject) string {
+// nameInCommands is "orders" for a group, and "broker 3" for a broker.
+func nameInCommands(subject incident.Subject) string {
 	if subject.Kind == incident.SubjectBroker {
 		return subject.String()
 	}
 	return subject.Name
 }
 
-// explainNoFit says why an order has nothing to act on.
-func explainNoFit(given order.Order) string {
+// explainNoFit says why a command has nothing to act on.
+func explainNoFit(given command.Command) string {
 	what := "open incident"
 	if given.OfTopic {
 		what = "topic"
@@ -240,15 +240,15 @@ func explainNoFit(given order.Order) string {
 }
 
 // setOwner acknowledges or releases an incident, and returns the answer with the result for the metric.
-func (b *batch) setOwner(state incident.State, kind order.Kind, by person) (playbooks.Message, string) {
+func (b *batch) setOwner(state incident.State, kind command.Kind, by person) (playbooks.Message, string) {
 	switch {
 	case state.Phase == incident.Closed:
 		return card.Sentence("That incident is closed."), "closed"
-	case kind != order.Release && inspect.HasEnded(state):
+	case kind != command.Release && inspect.HasEnded(state):
 		return card.Sentence("That incident is over, so there is nothing to acknowledge."), "closed"
-	case kind == order.Release && state.AckedBy == "":
+	case kind == command.Release && state.AckedBy == "":
 		return card.Sentence("Nobody was on it any more."), "repeated"
-	case kind == order.Release:
+	case kind == command.Release:
 		b.Step(state, incident.Released{By: by.String()})
 		return by.announce("released " + b.chat.Cards.NameIncident(state) + "."), "ok"
 	case state.AckedBy != "":

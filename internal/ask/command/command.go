@@ -1,7 +1,7 @@
-// Package order reads the orders that people type: "ack", "silence orders 1h", "this is a nightly job".
-// A clause is an order only if all of it fits a pattern, and no typo is corrected: whatever else is
+// Package command reads the commands that people type: "ack", "silence orders 1h", "this is a nightly job".
+// A clause is a command only if all of it fits a pattern, and no typo is corrected: whatever else is
 // typed is a question. It is pure.
-package order
+package command
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Kind is what an order asks for. The set is closed.
+// Kind is what a command asks for. The set is closed.
 type Kind string
 
 // The kinds.
@@ -30,10 +30,10 @@ const (
 	Maintenance Kind = "maintenance"
 )
 
-// Mutes reports whether the order keeps the bot quiet about trouble that nobody has taken on.
+// Mutes reports whether the command keeps the bot quiet about trouble that nobody has taken on.
 func (k Kind) Mutes() bool { return k != Acknowledge && k != Release && k != Undo }
 
-// IsLesson reports whether the order is about a group, with or without an incident.
+// IsLesson reports whether the command is about a group, with or without an incident.
 func (k Kind) IsLesson() bool { return k == Job || k == Ignore }
 
 // The periods of a job.
@@ -42,13 +42,13 @@ const (
 	Weekly = 7 * Daily
 )
 
-// Order is one order as it was typed.
-type Order struct {
+// Command is one command as it was typed.
+type Command struct {
 	Kind Kind `json:"kind"`
 	// Name is a group, a topic or "broker 3"; empty for "this". Cluster is empty unless it was named.
 	Name    string `json:"name,omitempty"`
 	Cluster string `json:"cluster,omitempty"`
-	// OfTopic says that an order to ignore calls its subject a topic: a group may have the same name.
+	// OfTopic says that a command to ignore calls its subject a topic: a group may have the same name.
 	OfTopic bool `json:"of_topic,omitempty"`
 	// For is how long to silence or ignore, Period how often a job runs; 0 if that wasn't said.
 	For    time.Duration `json:"for,omitempty"`
@@ -57,7 +57,7 @@ type Order struct {
 	MoreNames string `json:"more_names,omitempty"`
 	// UnreadTime is a time that was given and isn't understood, such as "until Monday".
 	UnreadTime string `json:"unread_time,omitempty"`
-	// Asked says that it may not be meant as an order: somebody asked how to give it, or it ends a sentence about something else.
+	// Asked says that it may not be meant as a command: somebody asked how to give it, or it ends a sentence about something else.
 	Asked bool `json:"asked,omitempty"`
 }
 
@@ -76,7 +76,7 @@ const (
 	length = `(?P<time>(?:for (?:the next )?)?` + span + `)`
 )
 
-// whole compiles a pattern for a whole clause when it is first used: most runs of the program read no order.
+// whole compiles a pattern for a whole clause when it is first used: most runs of the program read no command.
 func whole(pattern string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?i)^(?:` + pattern + `)$`) })
 }
@@ -117,8 +117,8 @@ var (
 	weekly   = regexp.MustCompile(`(?i)(?:^| )(?:weekly|(?:every|each|once a) week)(?:$|[ ,.!])`)
 )
 
-// Read returns the orders in a text: the first that acknowledges or releases, and the first that mutes.
-func Read(text string) (orders []Order) {
+// Read returns the commands in a text: the first that acknowledges or releases, and the first that mutes.
+func Read(text string) (commands []Command) {
 	if len(text) > maxText {
 		return nil
 	}
@@ -133,26 +133,26 @@ func Read(text string) (orders []Order) {
 			if o.Kind == Job {
 				o.Period = readPeriod(text)
 			}
-			if !slices.ContainsFunc(orders, func(x Order) bool { return x.Kind.Mutes() == o.Kind.Mutes() }) {
-				orders = append(orders, o)
+			if !slices.ContainsFunc(commands, func(x Command) bool { return x.Kind.Mutes() == o.Kind.Mutes() }) {
+				commands = append(commands, o)
 			}
 		}
 	}
 
-	if len(orders) == 2 { // "ack orders and silence it"
-		a := &orders[0]
-		b := &orders[1]
+	if len(commands) == 2 { // "ack orders and silence it"
+		a := &commands[0]
+		b := &commands[1]
 		a.Name, b.Name = cmp.Or(a.Name, b.Name), cmp.Or(b.Name, a.Name)
 		a.Cluster, b.Cluster = cmp.Or(a.Cluster, b.Cluster), cmp.Or(b.Cluster, a.Cluster)
 	}
 
-	return orders
+	return commands
 }
 
-func readSentence(s string) (orders []Order) {
+func readSentence(s string) (commands []Command) {
 	body := strings.TrimRight(s, ".!?; ")
 	if o, ok := readIgnoredList(courtesy.ReplaceAllString(body, "")); ok && !strings.Contains(s, "?") {
-		return []Order{o}
+		return []Command{o}
 	}
 
 	clauses := comma.Split(body, -1)
@@ -168,25 +168,25 @@ func readSentence(s string) (orders []Order) {
 		case request.MatchString(clause):
 			clause = request.ReplaceAllString(clause, "")
 		case question || doubt.MatchString(clause):
-			return orders
+			return commands
 		}
 
 		for _, part := range and.Split(clause, -1) {
 			if o, ok := readClause(courtesy.ReplaceAllString(part, "")); ok {
 				o.Asked = asked || (unread && !o.Kind.Mutes() && !speaker.MatchString(part)) // "tell bob to look and ack"
-				orders = append(orders, o)
-			} else if n := len(orders) - 1; n >= 0 && orders[n].lacksTime() && someTime.MatchString(part) { // it may be that order's
-				orders[n].UnreadTime = part
+				commands = append(commands, o)
+			} else if n := len(commands) - 1; n >= 0 && commands[n].lacksTime() && someTime.MatchString(part) { // it may be that command's
+				commands[n].UnreadTime = part
 			} else if unread = unread || !interjection.MatchString(part); negation.MatchString(part) { // "don't ack and resolve it"
 				break
 			}
 		}
 	}
 
-	return orders
+	return commands
 }
 
-func (o Order) lacksTime() bool {
+func (o Command) lacksTime() bool {
 	return (o.Kind == Silence || o.Kind == Ignore) && o.For == 0 && o.UnreadTime == ""
 }
 
@@ -197,21 +197,21 @@ var (
 )
 
 // readIgnoredList reads "ignore a, b and c for 10 minutes", which has one time for all.
-func readIgnoredList(sentence string) (Order, bool) {
+func readIgnoredList(sentence string) (Command, bool) {
 	found := ignoredList().FindStringSubmatch(sentence)
 	if found == nil {
-		return Order{}, false
+		return Command{}, false
 	}
 
 	names := separator.Split(found[2], -1)
-	isOrder := func(name string) bool { _, ok := readClause(name); return ok } // "ignore orders and ack"
+	isCommand := func(name string) bool { _, ok := readClause(name); return ok } // "ignore orders and ack"
 	o, ok := readClause(strings.TrimSuffix(found[1], "s") + " " + names[0] + found[3])
 	o.MoreNames = strings.Join(names[1:], "\n")
 
-	return o, ok && o.Name == names[0] && !slices.ContainsFunc(names, isOrder)
+	return o, ok && o.Name == names[0] && !slices.ContainsFunc(names, isCommand)
 }
 
-func readClause(clause string) (Order, bool) {
+func readClause(clause string) (Command, bool) {
 	for _, p := range patterns {
 		found := p.clause().FindStringSubmatch(clause)
 		if found == nil {
@@ -223,7 +223,7 @@ func readClause(clause string) (Order, bool) {
 			parts[key] += found[i]
 		}
 
-		o := Order{Kind: p.kind, Name: strings.Trim(parts["name"], `"`), Cluster: strings.Trim(parts["cluster"], `"`)}
+		o := Command{Kind: p.kind, Name: strings.Trim(parts["name"], `"`), Cluster: strings.Trim(parts["cluster"], `"`)}
 		o.OfTopic = p.kind == Ignore && parts["topic"] != ""
 		if given := parts["time"]; given != "" {
 			if o.For = readSpan(given); o.For == 0 {
@@ -234,7 +234,7 @@ func readClause(clause string) (Order, bool) {
 		return o, true
 	}
 
-	return Order{}, false
+	return Command{}, false
 }
 
 var every = regexp.MustCompile(`(?i)\b(?:every (` + span + `)|(hourly|every hour))\b`)

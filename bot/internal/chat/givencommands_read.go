@@ -7,34 +7,34 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
 )
 
-// Orders are read, and their names resolved, as a command arrives. orders.go handles them in the worker.
+// Commands are read, and their names resolved, as their message arrives. givencommands.go handles them in the worker.
 
-// ordered is a command that holds orders, as it waits in the inbox.
-type ordered struct {
+// givenCommands is a message that holds commands such as "ack", as it waits in the inbox.
+type givenCommands struct {
 	slack.Command
-	Orders []typedOrder `json:"orders"`
+	Given []givenCommand `json:"orders"`
 	// CheckRefusal is why the author may not have an incident checked; see [batch].
 	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
-// typedOrder is an order together with what Slack and Kafka had to be asked for it, because the worker asks neither.
-type typedOrder struct {
-	order.Order
+// givenCommand is a command together with what Slack and Kafka had to be asked for it, because the worker asks neither.
+type givenCommand struct {
+	command.Command
 	// Refusal is why this person may not give it.
 	Refusal string `json:"refusal,omitempty"`
-	// Groups are the groups in Kafka that the order's name fits, or else the topics that it fits.
+	// Groups are the groups in Kafka that the command's name fits, or else the topics that it fits.
 	Groups []routing.Ref `json:"groups,omitempty"`
-	// More has one group or topic for each of the order's further names.
+	// More has one group or topic for each of the command's further names.
 	More []routing.Ref `json:"more,omitempty"`
 }
 
-// readOrders finds the orders in a command; ok is false for a question.
-func (ch *Chat) readOrders(ctx context.Context, cmd slack.Command) (event ordered, ok bool) {
-	orders := order.Read(cmd.Plain())
-	if len(orders) == 0 {
+// readGivenCommands finds the commands in a message; ok is false for a question.
+func (ch *Chat) readGivenCommands(ctx context.Context, cmd slack.Command) (event givenCommands, ok bool) {
+	commands := command.Read(cmd.Plain())
+	if len(commands) == 0 {
 		return event, false
 	}
 
@@ -51,23 +51,23 @@ func (ch *Chat) readOrders(ctx context.Context, cmd slack.Command) (event ordere
 	event.Command = ch.addUserName(ctx, cmd)
 	event.CheckRefusal = ch.refuseCheckInThread(ctx, cmd)
 
-	for _, given := range orders {
+	for _, given := range commands {
 		// "Can you ack?" may be a request, to the bot or to a colleague.
-		isInQuestion := cmd.Question && !slices.Contains(order.Read(cmd.Plain()+"?"), given)
+		isInQuestion := cmd.Question && !slices.Contains(command.Read(cmd.Plain()+"?"), given)
 		given.Asked = given.Asked || cmd.ToOthers || isInQuestion
 
 		fits := findFits(given, groups, topics)
-		resolved := typedOrder{
-			Order:   given,
-			Refusal: ch.refuseCommand(ctx, cmd, findOrder(given.Kind).right),
+		resolved := givenCommand{
+			Command: given,
+			Refusal: ch.refuseCommand(ctx, cmd, findCommandAction(given.Kind).right),
 			Groups:  fits[:min(len(fits), maxOffered+1)],
 		}
 		resolved.resolveMoreNames(groups, topics)
-		event.Orders = append(event.Orders, resolved)
+		event.Given = append(event.Given, resolved)
 	}
 
 	// A group may be called "ack" or "ignore". Then "ack" and "ignore lag" are questions about that group, unless the
-	// order has something else to act on.
+	// command has something else to act on.
 	words := strings.Fields(cmd.Plain())
 	isFirstWord := func(ref routing.Ref) bool { return ref.Group == words[0] }
 	mayBeQuestion := len(words) <= 2 && slices.ContainsFunc(groups, isFirstWord)
@@ -75,31 +75,31 @@ func (ch *Chat) readOrders(ctx context.Context, cmd slack.Command) (event ordere
 		return event, true
 	}
 
-	first := event.Orders[0]
+	first := event.Given[0]
 	if first.Name == "" {
 		return event, ch.threadCluster(ctx, cmd) != ""
 	}
 	return event, len(first.Groups) > 0
 }
 
-// findFits returns the groups that an order's name fits. Only "ignore" may mean topics instead.
-func findFits(given order.Order, groups, topics []routing.Ref) []routing.Ref {
+// findFits returns the groups that a command's name fits. Only "ignore" may mean topics instead.
+func findFits(given command.Command, groups, topics []routing.Ref) []routing.Ref {
 	fits := findNamed(groups, given, routing.Ref.Describe)
-	if given.Kind == order.Ignore && (given.OfTopic || len(fits) == 0) {
+	if given.Kind == command.Ignore && (given.OfTopic || len(fits) == 0) {
 		return findNamed(topics, given, routing.Ref.Describe)
 	}
 	return fits
 }
 
-// resolveMoreNames refuses an order with several names unless each fits one group or topic: no part of it may get lost.
-func (t *typedOrder) resolveMoreNames(groups, topics []routing.Ref) {
+// resolveMoreNames refuses a command with several names unless each fits one group or topic: no part of it may get lost.
+func (t *givenCommand) resolveMoreNames(groups, topics []routing.Ref) {
 	if t.MoreNames == "" || t.Refusal != "" {
 		return
 	}
 
 	names := append([]string{t.Name}, strings.Split(t.MoreNames, "\n")...)
 	for i, name := range names {
-		one := t.Order
+		one := t.Command
 		one.Name = name
 		fits := findFits(one, groups, topics)
 
@@ -115,9 +115,9 @@ func (t *typedOrder) resolveMoreNames(groups, topics []routing.Ref) {
 	}
 }
 
-// findNamed returns the candidates that have the order's name, or else those that have it as a part of theirs. Without
+// findNamed returns the candidates that have the command's name, or else those that have it as a part of theirs. Without
 // a name, everything in the order's cluster fits.
-func findNamed[T any](candidates []T, given order.Order, describe func(T) (cluster string, names []string)) []T {
+func findNamed[T any](candidates []T, given command.Command, describe func(T) (cluster string, names []string)) []T {
 	wanted := strings.ToLower(given.Name)
 	containsWanted := func(name string) bool { return strings.Contains(strings.ToLower(name), wanted) }
 
