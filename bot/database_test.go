@@ -27,7 +27,7 @@ import (
 
 // These tests write behind the server's back, to reach states that would take long to play.
 
-func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
+func TestEveryOverrideCanBeReachedAndUndone(t *testing.T) {
 	sample.SkipLong(t)
 	long := strings.Repeat("prod.payments.", 17)
 	var stopped []string
@@ -40,9 +40,9 @@ func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
 		d.Config.Clusters = append(d.Config.Clusters, bot.Cluster{Name: "secret", Channels: []string{"C9"}})
 		d.Up()
 		bottest.Pass(time.Second)
-		var rows []store.Lesson
+		var rows []store.Override
 		for i := range n + 1 {
-			l := ledger.Lesson{Cluster: "kafka-prod", Group: fmt.Sprintf("g%03d.%s", i, long), By: "anna", ByID: bottest.DeskAnna, At: time.Now(), Until: time.Now().Add(time.Hour)}
+			l := ledger.Override{Cluster: "kafka-prod", Group: fmt.Sprintf("g%03d.%s", i, long), By: "anna", ByID: bottest.DeskAnna, At: time.Now(), Until: time.Now().Add(time.Hour)}
 			if i == n {
 				l.Cluster = "secret"
 			}
@@ -50,11 +50,11 @@ func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			rows = append(rows, store.Lesson{Cluster: l.Cluster, Group: strconv.Quote(l.Group), Expires: l.Until, Body: body})
+			rows = append(rows, store.Override{Cluster: l.Cluster, Group: strconv.Quote(l.Group), Expires: l.Until, Body: body})
 		}
 		err := bot.EnvOf(d.Server).Store.Update(t.Context(), "teaching", func(tx *store.Tx) (err error) {
 			for _, row := range rows {
-				err = errors.Join(err, tx.SaveLesson(t.Context(), row))
+				err = errors.Join(err, tx.SaveOverride(t.Context(), row))
 			}
 			return err
 		})
@@ -74,13 +74,13 @@ func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
 			m = d.Private(bottest.DeskAnna)
 		}
 		d.Press(bottest.DeskAnna, m, bottest.ButtonsOf(m)[0])
-		if left := len(d.Pupil.Taught()); undoable != n || left != n {
+		if left := len(d.OverrideOracle.ListOverrides()); undoable != n || left != n {
 			t.Errorf("%d can be undone, and %d of %d are left after one was", undoable, left, n+1)
 		}
 	})
 }
 
-func TestLessonsOutliveARestartAndExpire(t *testing.T) {
+func TestOverridesOutliveARestartAndExpire(t *testing.T) {
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
 		d.WantText(d.Slash(bottest.DeskAnna, "ignore configured"), "configuration has a rule for group configured")
 		d.WantText(d.Slash(bottest.DeskAnna, "ignore reports forever"), "I did nothing", "ignores a group for good")
@@ -95,18 +95,18 @@ func TestLessonsOutliveARestartAndExpire(t *testing.T) {
 		restartAfter := func(wait time.Duration, want ...string) {
 			t.Helper()
 			d.Down()
-			d.Pupil.SetLessons(nil)
+			d.OverrideOracle.SetLessons(nil)
 			bottest.Pass(wait)
-			if d.Up(); !slices.Equal(d.Pupil.Taught(), want) {
-				t.Fatalf("after %s the lessons are %q, want %q", wait, d.Pupil.Taught(), want)
+			if d.Up(); !slices.Equal(d.OverrideOracle.ListOverrides(), want) {
+				t.Fatalf("after %s the overrides are %q, want %q", wait, d.OverrideOracle.ListOverrides(), want)
 			}
 			bottest.Pass(61 * time.Minute)
 		}
-		d.Pupil.Groups = []string{"job-runner"}
+		d.OverrideOracle.Groups = []string{"job-runner"}
 		restartAfter(time.Minute, "ack 168h0m0s", "job-runner 24h0m0s", "reports 3h0m0s")
 		restartAfter(memory.JobKept*2/3, "ack 168h0m0s", "job-runner 24h0m0s")
 		restartAfter(memory.JobKept*2/3, "job-runner 24h0m0s")
-		if rows, err := bot.EnvOf(d.Server).Store.Lessons(t.Context()); err != nil || len(rows) != 1 {
+		if rows, err := bot.EnvOf(d.Server).Store.Overrides(t.Context()); err != nil || len(rows) != 1 {
 			t.Errorf("%d rows are left, %v", len(rows), err)
 		}
 		for _, line := range []string{`"lesson taught" cluster=kafka-prod group=reports by=anna lesson=ignore until=`, `"lesson expired" cluster=kafka-prod group=ack`} {

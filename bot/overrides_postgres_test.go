@@ -14,15 +14,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// replica is a server that tells what it answers, and how many lessons it holds.
+// replica is a server that tells what it answers, and how many overrides it holds.
 type replica struct {
-	*bottest.Pupil
+	*bottest.OverrideOracle
 	server  *bot.Server
 	answers chan playbooks.Message
 	holds   chan int
 }
 
-func (r *replica) SetLessons(all []ledger.Lesson) { r.holds <- len(all) }
+func (r *replica) SetLessons(all []ledger.Override) { r.holds <- len(all) }
 
 func (r *replica) Respond(_ ctxT, _ string, m playbooks.Message, _ slack.ResponseOptions) error {
 	r.answers <- m
@@ -71,10 +71,10 @@ func newPostgresRig(t *testing.T) (*bottest.Rig, *playbooks.Set) {
 	return rig, words
 }
 
-func TestLessonsHoldOnBothReplicas(t *testing.T) {
+func TestOverridesHoldOnBothReplicas(t *testing.T) {
 	rig, words := newPostgresRig(t)
 	start := func() *replica {
-		r := &replica{Pupil: &bottest.Pupil{Oracle: rig.Oracle, Groups: []string{"orders"}}, answers: make(chan playbooks.Message, 100), holds: make(chan int, 100)}
+		r := &replica{OverrideOracle: &bottest.OverrideOracle{Oracle: rig.Oracle, Groups: []string{"orders"}}, answers: make(chan playbooks.Message, 100), holds: make(chan int, 100)}
 		var err error
 		if r.server, err = bot.New(rig.Config, bot.Deps{Collector: r, Poster: rig.Slack, Responder: r, Playbooks: words}); err == nil {
 			err = r.server.Start(t.Context())

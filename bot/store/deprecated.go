@@ -164,3 +164,36 @@ func (s *Store) SaveJournal(ctx context.Context, cluster string, at time.Time, r
 func (s *Store) WalkJournal(ctx context.Context, cluster string, since time.Time, visit func(page []byte) error) error {
 	return s.WalkChangeLog(ctx, cluster, since, visit)
 }
+
+// Lesson is the former name of [Override].
+//
+// Deprecated: use [Override].
+type Lesson = Override
+
+// Lessons is the former name of [Store.Overrides].
+//
+// Deprecated: use [Store.Overrides].
+func (s *Store) Lessons(ctx context.Context) ([]Override, error) {
+	return s.Overrides(ctx)
+}
+
+// SaveLesson is the former name of [Tx.SaveOverride].
+//
+// Deprecated: use [Tx.SaveOverride].
+func (t *Tx) SaveLesson(ctx context.Context, o Override) error {
+	return t.SaveOverride(ctx, o)
+}
+
+// RenewLesson is the former name of [Tx.RenewOverride].
+//
+// Deprecated: use [Tx.RenewOverride].
+func (t *Tx) RenewLesson(ctx context.Context, o Override, expires time.Time) error {
+	return t.RenewOverride(ctx, o, expires)
+}
+
+// DropLesson is the former name of [Tx.DropOverride].
+//
+// Deprecated: use [Tx.DropOverride].
+func (t *Tx) DropLesson(ctx context.Context, o Override) error {
+	return t.DropOverride(ctx, o)
+}

@@ -38,7 +38,7 @@ func asksAnyGroup(r diagnose.Request) bool {
 	return t.Fires() && r.Target == diagnose.Target{Cluster: r.Target.Cluster} && measure.Of(t.Expression, t.Labels, t.AlertName).Has(measure.Lag|measure.Rewind)
 }
 
-// listSurveyed lists the groups that neither the configuration nor a lesson ignores.
+// listSurveyed lists the groups that neither the configuration nor an override ignores.
 func (c *collection) listSurveyed() []string {
 	var ids []string
 	for id := range c.sweep.Groups {
@@ -52,7 +52,7 @@ func (c *collection) listSurveyed() []string {
 }
 
 func (c *collection) ignores(id string) bool {
-	return c.r.getPolicies().Find(id).Ignore || c.r.watcher.Lesson(id).Ignores(c.now())
+	return c.r.getPolicies().Find(id).Ignore || c.r.watcher.Override(id).Ignores(c.now())
 }
 
 func (c *collection) lostMembers(id string) bool {

@@ -128,10 +128,10 @@ func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (chang
 	return w.inner.SetPolicies(groups.convert(), topics.convert())
 }
 
-// SetLessons replaces what people have said of the groups and topics of its cluster, and returns the groups for which that changes
-// something. A lesson about a group that the configuration matches has no effect.
-func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
-	return w.inner.SetLessons(all)
+// SetOverrides replaces what people have said of the groups and topics of its cluster, and returns the groups for which that changes
+// something. An override about a group that the configuration matches has no effect.
+func (w *Watcher) SetOverrides(all []ledger.Override) (changed []string) {
+	return w.inner.SetOverrides(all)
 }
 
 // SetPlans replaces the planned work, with that which has just ended. A group's planned stop doesn't make it a job.
@@ -139,9 +139,9 @@ func (w *Watcher) SetPlans(all []ledger.Plan) {
 	w.inner.SetPlans(all)
 }
 
-// Lesson returns what people have said of a group, zero if nothing.
-func (w *Watcher) Lesson(group string) ledger.Lesson {
-	return w.unwrap().Lesson(group)
+// Override returns what people have said of a group, zero if nothing.
+func (w *Watcher) Override(group string) ledger.Override {
+	return w.unwrap().Override(group)
 }
 
 // IsConfigured reports whether one of the configuration's group policies matches a group.
@@ -154,7 +154,7 @@ func (w *Watcher) IsTopicConfigured(topic string) bool {
 	return w.inner.IsTopicConfigured(topic)
 }
 
-// IsIgnored reports whether the configuration or a lesson ignores a group.
+// IsIgnored reports whether the configuration or an override ignores a group.
 func (w *Watcher) IsIgnored(group string) bool {
 	return w.unwrap().IsIgnored(group)
 }

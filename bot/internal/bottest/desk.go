@@ -15,8 +15,8 @@ import (
 // Desk is a channel in which anna may give every command, and bob only those that mute nothing.
 type Desk struct {
 	*Real
-	Ward  *Ward
-	Pupil *Pupil
+	Ward           *Ward
+	OverrideOracle *OverrideOracle
 }
 
 // The people at a Desk. Only anna is an admin.
@@ -33,8 +33,8 @@ func AtDesk(t *testing.T, am *Silencer, stopped []string, do func(t *testing.T, 
 			Users:  []slackdouble.User{{ID: DeskAnna, Name: "anna"}, {ID: DeskBob, Name: "bob"}},
 			Groups: []slackdouble.Group{{ID: "S0ADMINS1", Handle: "admins", Users: []string{DeskAnna}}},
 		})
-		d := &Desk{r, NewWard(r.Oracle), &Pupil{Oracle: r.Oracle, Groups: append([]string{"ack", "configured", "job-runner", "reports"}, stopped...)}}
-		r.Alertmanager, r.Collector, r.Config.Rights.Silence = am, d.Pupil, []string{"S0ADMINS1"}
+		d := &Desk{r, NewWard(r.Oracle), &OverrideOracle{Oracle: r.Oracle, Groups: append([]string{"ack", "configured", "job-runner", "reports"}, stopped...)}}
+		r.Alertmanager, r.Collector, r.Config.Rights.Silence = am, d.OverrideOracle, []string{"S0ADMINS1"}
 		r.Config.Clusters, r.Config.Call.Who = []bot.Cluster{{Name: "kafka-prod", OpenThreads: true}}, []string{DeskBob}
 		r.Up()
 		defer r.Close()

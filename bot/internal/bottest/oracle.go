@@ -16,36 +16,36 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
-// Pupil is an oracle that lists its groups and takes lessons. Its configuration has a rule for the group "configured".
-type Pupil struct {
+// OverrideOracle is an oracle that lists its groups and takes overrides. Its configuration has a rule for the group "configured".
+type OverrideOracle struct {
 	*Oracle
-	state   sync.Mutex
-	Groups  []string
-	lessons []ledger.Lesson
+	state     sync.Mutex
+	Groups    []string
+	overrides []ledger.Override
 }
 
 // Names lists its groups.
-func (p *Pupil) Names(context.Context, string) diagnose.Names {
+func (p *OverrideOracle) Names(context.Context, string) diagnose.Names {
 	p.state.Lock()
 	defer p.state.Unlock()
 	return diagnose.Names{Groups: p.Groups, Topics: map[string]int{}}
 }
 
 // SetLessons takes what the bot hands over.
-func (p *Pupil) SetLessons(all []ledger.Lesson) {
+func (p *OverrideOracle) SetLessons(all []ledger.Override) {
 	p.state.Lock()
 	defer p.state.Unlock()
-	p.lessons = all
+	p.overrides = all
 }
 
 // IsConfigured has a rule only for the group "configured".
-func (p *Pupil) IsConfigured(_, group string) bool { return group == "configured" }
+func (p *OverrideOracle) IsConfigured(_, group string) bool { return group == "configured" }
 
-// Taught words the lessons that it holds.
-func (p *Pupil) Taught() (out []string) {
+// ListOverrides words the overrides that it holds.
+func (p *OverrideOracle) ListOverrides() (out []string) {
 	p.state.Lock()
 	defer p.state.Unlock()
-	for _, l := range p.lessons {
+	for _, l := range p.overrides {
 		out = append(out, fmt.Sprint(l.Group, " ", l.Period+max(0, l.Until.Sub(l.At))))
 	}
 	return out

@@ -167,7 +167,7 @@ func (b *batch) answerMessage(ask worker.Ask) playbooks.Message {
 
 	message = addChoices(ask, message)
 
-	overrides, _ := b.ReadLessons(b.chat.Loops.Context()) // the answer is right without them
+	overrides, _ := b.ReadOverrides(b.chat.Loops.Context()) // the answer is right without them
 	if override, ok := overrides[routing.Ref{Cluster: view.Target.Cluster, Group: view.Target.Group}]; ok {
 		line := append(playbooks.T("This group:"), b.chat.describeStoredOverride(override)...)
 		message.Footer = append(message.Footer, line)

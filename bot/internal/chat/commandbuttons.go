@@ -83,7 +83,7 @@ func (b *batch) proposeOnCard(to addressee, id string, kind command.Kind) string
 	}
 
 	given := command.Command{Kind: kind}
-	if kind.IsLesson() {
+	if kind.IsOverride() {
 		choices := b.chat.listOverrideChoices(givenCommand{Command: given}, []incident.State{state})
 		return b.offerChoices(to, given, choices)
 	}
@@ -143,7 +143,7 @@ func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 // carryOut does what a button said, unless the incident has changed so that the command would mean something else.
 func (b *batch) carryOut(click slack.Click, wanted resolvedCommand) (playbooks.Message, string) {
 	by := person{click.UserName, click.UserID}
-	if wanted.Kind.IsLesson() {
+	if wanted.Kind.IsOverride() {
 		return b.carryOutOverride(wanted, by)
 	}
 	if wanted.Plan != nil {
@@ -192,7 +192,7 @@ func (b *batch) carryOutOverride(wanted resolvedCommand, by person) (playbooks.M
 		return card.Sentence(problem), "refused"
 	}
 
-	override := ledger.Lesson{Period: wanted.Period, Retired: wanted.Retired, By: by.String(), ByID: by.id, At: b.Now}
+	override := ledger.Override{Period: wanted.Period, Retired: wanted.Retired, By: by.String(), ByID: by.id, At: b.Now}
 	names := b.chat.Cards.NameGroups(wanted.listRefs())
 	done := "marked " + names + " as " + say.Job(wanted.Period) + "."
 
@@ -210,7 +210,7 @@ func (b *batch) carryOutOverride(wanted resolvedCommand, by person) (playbooks.M
 		override.Group = ref.Group
 		override.Topic = ref.Topic
 
-		if err := b.Teach(override); err != nil {
+		if err := b.SaveOverride(override); err != nil {
 			b.chat.Log.Error("an override was not saved", "error", err)
 			return card.Sentence(notStored), "not_kept"
 		}

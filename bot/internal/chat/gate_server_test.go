@@ -133,7 +133,7 @@ func openGatedSite(t *testing.T) *gatedSite {
 	}
 
 	rig.Open(func(d *bot.Deps) {
-		d.Collector = &bottest.Pupil{Oracle: rig.Oracle, Groups: []string{"billing", "billing-export", "orders"}}
+		d.Collector = &bottest.OverrideOracle{Oracle: rig.Oracle, Groups: []string{"billing", "billing-export", "orders"}}
 		d.People, d.Forms = allBut{}, s
 		d.MCP = http.HandlerFunc(func(http.ResponseWriter, *http.Request) { s.passed.Add(1) })
 		d.Reload = func() error { s.passed.Add(1); return nil }

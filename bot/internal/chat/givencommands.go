@@ -219,7 +219,7 @@ func explainNoFit(given command.Command) string {
 	what := "open incident"
 	if given.OfTopic {
 		what = "topic"
-	} else if given.Kind.IsLesson() {
+	} else if given.Kind.IsOverride() {
 		what = "consumer group"
 	}
 
@@ -232,7 +232,7 @@ func explainNoFit(given command.Command) string {
 		return fmt.Sprintf("I know no %s that fits “%s”, so I did nothing. /kafka-diagnose list shows what is open.", what, named)
 	case given.OfTopic:
 		return "Which topic? Name it, for example: ignore topic payments for 2 days."
-	case given.Kind.IsLesson():
+	case given.Kind.IsOverride():
 		return "Which group? Name it, for example: ignore orders for 2 days, or: orders is a nightly job."
 	}
 

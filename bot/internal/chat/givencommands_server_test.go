@@ -120,8 +120,8 @@ func TestStaleButtonDoesNothing(t *testing.T) {
 		bottest.Pass(time.Hour)
 		d.Confirm(ignore, "Ignore for 7 days: orders")
 		d.WantText(d.Private(bottest.DeskAnna), "has expired")
-		if d.State().Dismissal != nil || d.Pupil.Taught() != nil || !strings.Contains(d.Log.String(), "result=stale") {
-			t.Errorf("dismissal %+v, lessons %q", d.State().Dismissal, d.Pupil.Taught())
+		if d.State().Dismissal != nil || d.OverrideOracle.ListOverrides() != nil || !strings.Contains(d.Log.String(), "result=stale") {
+			t.Errorf("dismissal %+v, overrides %q", d.State().Dismissal, d.OverrideOracle.ListOverrides())
 		}
 	})
 }
@@ -159,7 +159,7 @@ func TestCommandsCloseTheCardUntilUndone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 				m := c.give(d)
-				if d.State().Dismissal != nil || d.Pupil.Taught() != nil {
+				if d.State().Dismissal != nil || d.OverrideOracle.ListOverrides() != nil {
 					t.Fatal("it acts before the button is pressed")
 				}
 				d.Press(bottest.DeskAnna, m, c.button)
@@ -171,8 +171,8 @@ func TestCommandsCloseTheCardUntilUndone(t *testing.T) {
 				d.WantText(list, "No open incident. Muted: 1", "Group orders", c.listed, bottest.DeskAnna)
 				d.Confirm(list, "Undo 1: group orders")
 				bottest.Pass(time.Minute)
-				if d.WantText(d.Slash(bottest.DeskAnna, "list"), "Open incidents: 1", "Act now"); d.State().Dismissal != nil || d.Pupil.Taught() != nil {
-					t.Errorf("dismissal %+v, lessons %q", d.State().Dismissal, d.Pupil.Taught())
+				if d.WantText(d.Slash(bottest.DeskAnna, "list"), "Open incidents: 1", "Act now"); d.State().Dismissal != nil || d.OverrideOracle.ListOverrides() != nil {
+					t.Errorf("dismissal %+v, overrides %q", d.State().Dismissal, d.OverrideOracle.ListOverrides())
 				}
 			})
 		})

@@ -12,7 +12,7 @@ import (
 func TestListIsAHandover(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
-		d.Pupil.Groups = []string{"orders", "slow"}
+		d.OverrideOracle.Groups = []string{"orders", "slow"}
 		d.Ward.Stop("slow", diagnose.GroupWithoutMembers, 3*time.Minute)
 		d.Ward.Mu.Lock()
 		slow := d.Ward.Unwell["slow"]

@@ -50,7 +50,7 @@ const expireInAlertmanager = " It is in Alertmanager: expire it there."
 // listMutes lists all that is muted in the clusters that a channel may ask about: incidents first, then the rest by
 // name. With an error, the list lacks the overrides.
 func (b *batch) listMutes(ctx context.Context, channel string) ([]mute, error) {
-	overrides, err := b.ReadLessons(ctx)
+	overrides, err := b.ReadOverrides(ctx)
 
 	mutes := b.listIncidentMutes(overrides, channel)
 	mutes = append(mutes, b.listSubjectMutes(overrides, channel)...)
@@ -59,7 +59,7 @@ func (b *batch) listMutes(ctx context.Context, channel string) ([]mute, error) {
 }
 
 // listIncidentMutes lists the mutes of incidents. An incident may have two: the bot's own, and Alertmanager's.
-func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Lesson, channel string) (mutes []mute) {
+func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Override, channel string) (mutes []mute) {
 	for _, state := range b.ListOpen() {
 		if state.Hidden || state.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(state, channel) {
 			continue
@@ -93,7 +93,7 @@ func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Lesson, chann
 }
 
 // listSubjectMutes lists the mutes that belong to no incident, by name: silenced trouble, overrides and plans.
-func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Lesson, channel string) (mutes []mute) {
+func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Override, channel string) (mutes []mute) {
 	for trouble, silence := range b.ListSilencedTroubles() {
 		isShown := b.chat.Config().SpokenOf(trouble.Cluster, channel) &&
 			!b.chat.Config().HidesSubject(trouble.Cluster, trouble.Subject, channel)
@@ -114,7 +114,7 @@ func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Lesson, channe
 				how:     b.chat.describeStoredOverride(override),
 				cluster: override.Cluster,
 				command: resolvedCommand{Command: command.Command{Kind: command.Ignore}, Group: override.Ref()},
-				undo:    func(by string) { b.UndoLesson(override, by) },
+				undo:    func(by string) { b.UndoOverride(override, by) },
 			})
 		}
 	}
@@ -143,7 +143,7 @@ func describeSilencer(by string, until time.Time) playbooks.Rich {
 
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that an override closed is left out:
 // the override has its own entry.
-func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
+func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Override) (how playbooks.Rich) {
 	dismissal := state.Dismissal
 	isClosedByHand := dismissal != nil && !dismissal.ByRule && !inspect.HasEnded(state)
 
@@ -200,7 +200,7 @@ func describeAlertmanagerMutes(state incident.State) (how playbooks.Rich) {
 }
 
 // describeStoredOverride words an override, with who set it and when.
-func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
+func (ch *Chat) describeStoredOverride(override memory.Override) playbooks.Rich {
 	how := playbooks.Rich{{Text: " Ignored until "}, card.Dated(override.Until)}
 	if override.IsJob() {
 		how = playbooks.T(" " + say.Upper(say.Job(override.Period)) + " until that is undone")

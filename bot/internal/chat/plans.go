@@ -60,7 +60,7 @@ func describePlanned(plan ledger.Plan) playbooks.Rich {
 
 // noteExpected adds to an answer that its leading trouble is planned or retired, so that nobody undoes a colleague's work.
 func (b *batch) noteExpected(
-	message *playbooks.Message, view playbooks.View, overrides map[routing.Ref]memory.Lesson, channel string,
+	message *playbooks.Message, view playbooks.View, overrides map[routing.Ref]memory.Override, channel string,
 ) {
 	if view.Diagnosis == nil || !view.PlannedUntil.IsZero() || len(message.Next) == 0 {
 		return

@@ -46,7 +46,7 @@ type resolvedCommand struct {
 	Group    routing.Ref `json:"group,omitzero"`
 	// From is the channel in which it was typed, "" for a card's button.
 	From string `json:"from,omitempty"`
-	// More are the override's further groups. Retired is as in [ledger.Lesson].
+	// More are the override's further groups. Retired is as in [ledger.Override].
 	More    []routing.Ref `json:"more,omitempty"`
 	Retired bool          `json:"retired,omitempty"`
 	// Plan is the work that is announced, without its author and its times.

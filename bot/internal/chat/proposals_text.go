@@ -26,7 +26,7 @@ func (b *batch) describeResolvedCommand(wanted *resolvedCommand) (message playbo
 			problem += " " + explainIgnoringForGood(wanted.Group)
 		}
 		return message, problem
-	case wanted.Kind.IsLesson():
+	case wanted.Kind.IsOverride():
 		message, problem = b.chat.describeOverride(wanted)
 		if problem != "" {
 			return message, problem

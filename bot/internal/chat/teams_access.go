@@ -81,7 +81,7 @@ func (b *batch) describeToGate(wanted resolvedCommand, channel string) gate.Requ
 		request.Incident = &state
 	}
 
-	if wanted.Kind.IsLesson() {
+	if wanted.Kind.IsOverride() {
 		for _, ref := range wanted.listRefs() {
 			request.Teams = append(request.Teams, b.chat.Config().FindOwningTeam(ref.Cluster, ref.Subject()))
 		}

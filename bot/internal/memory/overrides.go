@@ -14,7 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
 )
 
-// Overrides hands the stored lessons and plans to the collector. The worker writes them.
+// Overrides hands the stored overrides and plans to the collector. The worker writes them.
 type Overrides struct {
 	Deps
 	// applying is held while they are handed over.
@@ -23,84 +23,84 @@ type Overrides struct {
 	plans atomic.Pointer[[]ledger.Plan]
 }
 
-// JobKept is how long a job's lesson outlives its group. Kafka deletes an empty group after a week, and the next run
+// JobKept is how long a job's override outlives its group. Kafka deletes an empty group after a week, and the next run
 // brings it back.
 const JobKept = 30 * 24 * time.Hour
 
-// Lesson is a lesson with the row that holds it.
-type Lesson struct {
-	ledger.Lesson
-	Row store.Lesson
+// Override is an override with the row that holds it.
+type Override struct {
+	ledger.Override
+	Row store.Override
 }
 
-// Ref names the group or topic that the lesson is about.
-func (l Lesson) Ref() routing.Ref {
-	return routing.Ref{Cluster: l.Cluster, Group: l.Group, Topic: l.Topic}
+// Ref names the group or topic that the override is about.
+func (o Override) Ref() routing.Ref {
+	return routing.Ref{Cluster: o.Cluster, Group: o.Group, Topic: o.Topic}
 }
 
-// LogAttrs say who taught what, and until when.
-func (l Lesson) LogAttrs() []any {
-	subject := l.Ref().Subject()
-	attrs := []any{"cluster", l.Cluster, string(subject.Kind), subject.Name, "by", l.By}
-	if l.IsJob() {
-		return append(attrs, "lesson", "job", "period", l.Period.String())
+// LogAttrs say who gave which override, and until when.
+func (o Override) LogAttrs() []any {
+	subject := o.Ref().Subject()
+	attrs := []any{"cluster", o.Cluster, string(subject.Kind), subject.Name, "by", o.By}
+	if o.IsJob() {
+		return append(attrs, "lesson", "job", "period", o.Period.String())
 	}
-	return append(attrs, "lesson", "ignore", "until", l.Until)
+	return append(attrs, "lesson", "ignore", "until", o.Until)
 }
 
-// IsConfigured reports whether the configuration has a rule for a group or topic. That wins over a lesson.
+// IsConfigured reports whether the configuration has a rule for a group or topic. That wins over an override.
 func (m *Overrides) IsConfigured(ref routing.Ref) bool {
 	if ref.Topic != "" {
 		ruler, ok := m.Collector.(collectorapi.TopicRuler)
 		return ok && ruler.IsTopicConfigured(ref.Cluster, ref.Topic)
 	}
 
-	taker, ok := m.Collector.(collectorapi.LessonTaker)
+	taker, ok := m.Collector.(collectorapi.OverrideTaker)
 	return ok && taker.IsConfigured(ref.Cluster, ref.Group)
 }
 
-// ReadLessons returns the lessons that hold, and those that have expired or can't be read.
-func (m *Overrides) ReadLessons(ctx context.Context) (holding, expired []Lesson, err error) {
-	rows, err := m.Store.Lessons(ctx)
+// ReadOverrides returns the overrides that hold, and those that have expired or can't be read.
+func (m *Overrides) ReadOverrides(ctx context.Context) (holding, expired []Override, err error) {
+	rows, err := m.Store.Overrides(ctx)
 	for _, row := range rows {
-		lesson := Lesson{Row: row}
-		decodeErr := json.Unmarshal(row.Body, &lesson.Lesson)
+		override := Override{Row: row}
+		decodeErr := json.Unmarshal(row.Body, &override.Override)
 
 		if decodeErr == nil && row.Expires.After(m.Now()) {
-			holding = append(holding, lesson)
+			holding = append(holding, override)
 		} else {
-			expired = append(expired, lesson)
+			expired = append(expired, override)
 		}
 	}
 
 	return holding, expired, err
 }
 
-// Apply hands the stored lessons and plans to the Collector.
+// Apply hands the stored overrides and plans to the Collector.
 func (m *Overrides) Apply(ctx context.Context) {
 	m.applying.Lock() // an older reading must not be handed over last
 	defer m.applying.Unlock()
 
 	m.applyPlans(ctx)
 
-	taker, ok := m.Collector.(collectorapi.LessonTaker)
+	taker, ok := m.Collector.(collectorapi.OverrideTaker)
 	if !ok {
 		return
 	}
 
-	holding, _, err := m.ReadLessons(ctx)
+	holding, _, err := m.ReadOverrides(ctx)
 	if err != nil {
 		m.Metrics.CountStoreError(err)
 		m.Log.Warn("the overrides for groups could not be read; those read before still hold", "error", err)
 		return
 	}
 
-	lessons := make([]ledger.Lesson, len(holding))
-	for i, lesson := range holding {
-		lessons[i] = lesson.Lesson
+	overrides := make([]ledger.Override, len(holding))
+	for i, override := range holding {
+		overrides[i] = override.Override
 	}
 
-	taker.SetLessons(lessons)
+	taker.SetLessons(overrides)
 }
 
 // Follow applies the overrides again and again. It runs on every replica, since one that stands by also serves the
@@ -121,9 +121,9 @@ func (m *Overrides) Follow(ctx context.Context) {
 	}
 }
 
-// Tidy removes the lessons that have expired, and renews those of jobs whose groups exist.
+// Tidy removes the overrides that have expired, and renews those of jobs whose groups exist.
 func (m *Overrides) Tidy(ctx context.Context) error {
-	holding, expired, err := m.ReadLessons(ctx)
+	holding, expired, err := m.ReadOverrides(ctx)
 	if err != nil {
 		return err
 	}
@@ -135,14 +135,14 @@ func (m *Overrides) Tidy(ctx context.Context) error {
 	}
 
 	err = m.Store.Update(ctx, "renewing and removing overrides", func(tx *store.Tx) error {
-		for _, lesson := range jobs {
-			if err := tx.RenewLesson(ctx, lesson.Row, newExpiry); err != nil {
+		for _, override := range jobs {
+			if err := tx.RenewOverride(ctx, override.Row, newExpiry); err != nil {
 				return err
 			}
 		}
 
-		for _, lesson := range expired {
-			if err := tx.DropLesson(ctx, lesson.Row); err != nil {
+		for _, override := range expired {
+			if err := tx.DropOverride(ctx, override.Row); err != nil {
 				return err
 			}
 		}
@@ -153,31 +153,31 @@ func (m *Overrides) Tidy(ctx context.Context) error {
 		return err
 	}
 
-	for _, lesson := range expired {
-		m.Log.Info("lesson expired", lesson.LogAttrs()...)
+	for _, override := range expired {
+		m.Log.Info("lesson expired", override.LogAttrs()...)
 	}
 
 	return nil
 }
 
-// listJobsToRenew returns the lessons of jobs whose groups exist, and to which newExpiry adds at least a day.
-func (m *Overrides) listJobsToRenew(ctx context.Context, lessons []Lesson, newExpiry time.Time) []Lesson {
-	var jobs []Lesson
+// listJobsToRenew returns the overrides of jobs whose groups exist, and to which newExpiry adds at least a day.
+func (m *Overrides) listJobsToRenew(ctx context.Context, overrides []Override, newExpiry time.Time) []Override {
+	var jobs []Override
 	groupsByCluster := map[string][]string{}
 
-	for _, lesson := range lessons {
-		if !lesson.IsJob() || newExpiry.Sub(lesson.Row.Expires) < 24*time.Hour {
+	for _, override := range overrides {
+		if !override.IsJob() || newExpiry.Sub(override.Row.Expires) < 24*time.Hour {
 			continue
 		}
 
-		groups, isListed := groupsByCluster[lesson.Cluster]
+		groups, isListed := groupsByCluster[override.Cluster]
 		if !isListed {
-			groups = m.listGroupNames(ctx, lesson.Cluster)
-			groupsByCluster[lesson.Cluster] = groups
+			groups = m.listGroupNames(ctx, override.Cluster)
+			groupsByCluster[override.Cluster] = groups
 		}
 
-		if slices.Contains(groups, lesson.Group) {
-			jobs = append(jobs, lesson)
+		if slices.Contains(groups, override.Group) {
+			jobs = append(jobs, override)
 		}
 	}
 

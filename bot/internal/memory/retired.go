@@ -30,18 +30,18 @@ func (m *Overrides) WatchRetired(ctx context.Context) {
 
 // reportResumed appends an event for each retired group that has read since its grace ended.
 func (m *Overrides) reportResumed(ctx context.Context, watcher collectorapi.ReaderWatcher) {
-	holding, _, _ := m.ReadLessons(ctx) // Apply logs an error
-	for _, lesson := range holding {
-		if !lesson.Retired {
+	holding, _, _ := m.ReadOverrides(ctx) // Apply logs an error
+	for _, override := range holding {
+		if !override.Retired {
 			continue
 		}
 
-		graceEnd := lesson.At.Add(RetirementGrace)
-		if !watcher.LastRead(lesson.Cluster, lesson.Group).After(graceEnd) {
+		graceEnd := override.At.Add(RetirementGrace)
+		if !watcher.LastRead(override.Cluster, override.Group).After(graceEnd) {
 			continue
 		}
 
-		if err := m.Inbox.Append(ctx, inbox.Resumed, lesson.Ref()); err != nil {
+		if err := m.Inbox.Append(ctx, inbox.Resumed, override.Ref()); err != nil {
 			m.Log.Warn("a retired group reads again, and that was not kept; trying again in a minute", "error", err)
 		}
 	}

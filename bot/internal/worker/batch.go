@@ -44,8 +44,8 @@ type Batch struct {
 	seenIDs map[string]bool
 	// asks are the questions that the batch changed, by id.
 	asks map[string]*Ask
-	// lessons are the overrides that the batch changed; zero where one was undone.
-	lessons map[routing.Ref]memory.Lesson
+	// overrides are those that the batch changed; zero where one was undone.
+	overrides map[routing.Ref]memory.Override
 	// plans are all plans once the batch has changed any, and nil until then.
 	plans *[]ledger.Plan
 }
@@ -77,11 +77,11 @@ type touchedIncident struct {
 
 func newBatch(w *Worker) *Batch {
 	return &Batch{
-		w:       w,
-		touched: map[string]*touchedIncident{},
-		seenIDs: map[string]bool{},
-		asks:    map[string]*Ask{},
-		lessons: map[routing.Ref]memory.Lesson{},
+		w:         w,
+		touched:   map[string]*touchedIncident{},
+		seenIDs:   map[string]bool{},
+		asks:      map[string]*Ask{},
+		overrides: map[routing.Ref]memory.Override{},
 	}
 }
 

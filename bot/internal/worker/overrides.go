@@ -15,65 +15,65 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// ReadLessons returns the overrides that hold, as the batch left them. The types call an override a lesson.
-func (b *Batch) ReadLessons(ctx context.Context) (map[routing.Ref]memory.Lesson, error) {
-	stored, _, err := b.w.Overrides.ReadLessons(ctx)
+// ReadOverrides returns the overrides that hold, as the batch left them.
+func (b *Batch) ReadOverrides(ctx context.Context) (map[routing.Ref]memory.Override, error) {
+	stored, _, err := b.w.Overrides.ReadOverrides(ctx)
 	if err != nil {
 		b.w.Log.Error("the overrides for groups could not be read", "error", err)
 		return nil, err
 	}
 
-	lessons := map[routing.Ref]memory.Lesson{}
-	for _, lesson := range stored {
-		lessons[lesson.Ref()] = lesson
+	overrides := map[routing.Ref]memory.Override{}
+	for _, override := range stored {
+		overrides[override.Ref()] = override
 	}
 
-	for ref, lesson := range b.lessons {
-		if lesson.At.IsZero() { // the batch has undone it
-			delete(lessons, ref)
+	for ref, override := range b.overrides {
+		if override.At.IsZero() { // the batch has undone it
+			delete(overrides, ref)
 		} else {
-			lessons[ref] = lesson
+			overrides[ref] = override
 		}
 	}
 
-	return lessons, nil
+	return overrides, nil
 }
 
-// Teach stores an override in place of the last one for its group or topic, and closes the cards of that.
-func (b *Batch) Teach(taught ledger.Lesson) error {
-	lesson := memory.Lesson{Lesson: taught}
+// SaveOverride stores an override in place of the last one for its group or topic, and closes the cards of that.
+func (b *Batch) SaveOverride(given ledger.Override) error {
+	override := memory.Override{Override: given}
 
-	body, err := json.Marshal(taught)
+	body, err := json.Marshal(given)
 	if err != nil {
-		return fmt.Errorf("encoding the override for %s: %w", lesson.Ref().Subject(), err)
+		return fmt.Errorf("encoding the override for %s: %w", override.Ref().Subject(), err)
 	}
 
 	// The name is quoted, as a group id may hold bytes that PostgreSQL's text can't.
-	lesson.Row = store.Lesson{Cluster: taught.Cluster, Group: strconv.Quote(taught.Group), Expires: taught.Until, Body: body}
-	if lesson.Topic != "" {
-		lesson.Row.Group = "topic " + strconv.Quote(lesson.Topic) // no group's key begins so
+	override.Row = store.Override{Cluster: given.Cluster, Group: strconv.Quote(given.Group), Expires: given.Until, Body: body}
+	if override.Topic != "" {
+		override.Row.Group = "topic " + strconv.Quote(override.Topic) // no group's key begins so
 	}
 
 	dismissal := incident.Dismissal{
 		Reason:  incident.AsIgnored,
-		By:      lesson.By,
-		ByID:    lesson.ByID,
-		Group:   lesson.Group,
-		Topic:   lesson.Topic,
-		Period:  lesson.Period,
-		Retired: lesson.Retired,
-		Until:   lesson.Until,
+		By:      override.By,
+		ByID:    override.ByID,
+		Group:   override.Group,
+		Topic:   override.Topic,
+		Period:  override.Period,
+		Retired: override.Retired,
+		Until:   override.Until,
 	}
-	if lesson.IsJob() {
-		lesson.Row.Expires = lesson.At.Add(memory.JobKept)
+	if override.IsJob() {
+		override.Row.Expires = override.At.Add(memory.JobKept)
 		dismissal.Reason = incident.AsJob
 	}
 
-	b.lessons[lesson.Ref()] = lesson
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, lesson.Row) })
-	b.announceOverride(func() { b.w.Log.Info("lesson taught", lesson.LogAttrs()...) })
+	b.overrides[override.Ref()] = override
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveOverride(ctx, override.Row) })
+	b.announceOverride(func() { b.w.Log.Info("lesson taught", override.LogAttrs()...) })
 
-	b.dismissCards(lesson.Ref(), dismissal)
+	b.dismissCards(override.Ref(), dismissal)
 	return nil
 }
 
@@ -94,14 +94,14 @@ func (b *Batch) dismissCards(ref routing.Ref, dismissal incident.Dismissal) {
 	}
 }
 
-// UndoLesson removes an override, and takes back what it did to cards.
-func (b *Batch) UndoLesson(lesson memory.Lesson, by string) {
-	b.lessons[lesson.Ref()] = memory.Lesson{}
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, lesson.Row) })
-	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(lesson.LogAttrs(), "undone_by", by)...) })
+// UndoOverride removes an override, and takes back what it did to cards.
+func (b *Batch) UndoOverride(override memory.Override, by string) {
+	b.overrides[override.Ref()] = memory.Override{}
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropOverride(ctx, override.Row) })
+	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(override.LogAttrs(), "undone_by", by)...) })
 
 	for _, state := range b.w.index.All() {
-		if state.Dismissal != nil && b.w.Config().RefOfDismissal(state) == lesson.Ref() {
+		if state.Dismissal != nil && b.w.Config().RefOfDismissal(state) == override.Ref() {
 			b.Step(state, incident.Unmuted{By: by})
 		}
 	}
@@ -117,8 +117,8 @@ func (b *Batch) announceOverride(log func()) {
 
 // endRetirement undoes the override that has retired a group, because the group is back.
 func (b *Batch) endRetirement(ctx context.Context, group routing.Ref) {
-	lessons, _ := b.ReadLessons(ctx) // an error is logged there, and the group's return will be reported again
-	if lesson := lessons[group]; lesson.Retired {
-		b.UndoLesson(lesson, "The return of "+b.w.Cards.NameGroup(group))
+	overrides, _ := b.ReadOverrides(ctx) // an error is logged there, and the group's return will be reported again
+	if override := overrides[group]; override.Retired {
+		b.UndoOverride(override, "The return of "+b.w.Cards.NameGroup(group))
 	}
 }

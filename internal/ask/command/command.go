@@ -33,8 +33,8 @@ const (
 // Mutes reports whether the command keeps the bot quiet about trouble that nobody has taken on.
 func (k Kind) Mutes() bool { return k != Acknowledge && k != Release && k != Undo }
 
-// IsLesson reports whether the command is about a group, with or without an incident.
-func (k Kind) IsLesson() bool { return k == Job || k == Ignore }
+// IsOverride reports whether the command is about a group, with or without an incident.
+func (k Kind) IsOverride() bool { return k == Job || k == Ignore }
 
 // The periods of a job.
 const (

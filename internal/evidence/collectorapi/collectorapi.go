@@ -42,10 +42,10 @@ type Remembering interface {
 	Spells() []ledger.Episode
 }
 
-// LessonTaker is what a Collector may also be: it judges groups by what people have said of them.
-type LessonTaker interface {
-	SetLessons(all []ledger.Lesson)
-	// IsConfigured reports whether the configuration has a rule for a group. That wins over a lesson.
+// OverrideTaker is what a Collector may also be: it judges groups by what people have said of them.
+type OverrideTaker interface {
+	SetLessons(all []ledger.Override)
+	// IsConfigured reports whether the configuration has a rule for a group. That wins over an override.
 	IsConfigured(cluster, group string) bool
 }
 
@@ -85,7 +85,7 @@ type All interface {
 	HabitLearner
 	Ignorer
 	ChangeLogKeeper
-	LessonTaker
+	OverrideTaker
 	NameLister
 	PlanTaker
 	ReaderWatcher

@@ -160,8 +160,8 @@ func (c *collector) Journals() map[string]*changelog.ChangeLog {
 	return map[string]*changelog.ChangeLog{clusterName: c.ChangeLog()}
 }
 
-func (c *collector) SetLessons(all []ledger.Lesson) {
-	c.Watcher.SetLessons(all)
+func (c *collector) SetLessons(all []ledger.Override) {
+	c.Watcher.SetOverrides(all)
 }
 
 func (c *collector) IsIgnored(_, group string) bool {

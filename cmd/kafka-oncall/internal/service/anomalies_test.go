@@ -155,7 +155,7 @@ func TestStallsThatAddUpGetACard(t *testing.T) {
 func TestLastingErrorBecomesATroubleUntilItEnds(t *testing.T) {
 	now, failing := synthetic.T0, true
 	l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), func() time.Time { return now })
-	l.lesson = new(collect.Watcher).Lesson
+	l.override = new(collect.Watcher).Override
 	l.collect = func(context.Context, diagnose.Request) diagnose.Evidence {
 		e := synthetic.World(synthetic.Stable(3)).Evidence()
 		if e.Target.Broker = nil; failing {

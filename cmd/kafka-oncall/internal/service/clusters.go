@@ -378,9 +378,9 @@ func (s *Clusters) Journals() map[string]*changelog.ChangeLog {
 }
 
 // SetLessons gives the watchers what people have said of groups.
-func (s *Clusters) SetLessons(all []ledger.Lesson) {
+func (s *Clusters) SetLessons(all []ledger.Override) {
 	for _, one := range s.byName {
-		one.scanner.forget(one.watcher.SetLessons(all))
+		one.scanner.forget(one.watcher.SetOverrides(all))
 	}
 }
 
@@ -394,7 +394,7 @@ func (s *Clusters) SetRules(clusters []config.Cluster) {
 	}
 }
 
-// IsIgnored reports whether clusters[].groups or a lesson ignores a group.
+// IsIgnored reports whether clusters[].groups or an override ignores a group.
 func (s *Clusters) IsIgnored(cluster, group string) bool {
 	one, ok := s.byName[cluster]
 	return ok && one.watcher.IsIgnored(group)

@@ -30,7 +30,7 @@ import (
 var releaseDir = flag.String("release", "", "folder with a release's binary kafka-oncall, named like the release")
 
 func TestRecordReleaseOutages(t *testing.T) {
-	kinds := []outageKind{acknowledgedOutage, watcherOutage, taughtOutage, pagedOutage, answeredOutage, escalatedOutage}
+	kinds := []outageKind{acknowledgedOutage, watcherOutage, overriddenOutage, pagedOutage, answeredOutage, escalatedOutage}
 	for _, kind := range kinds {
 		t.Run(string(kind)+"/sqlite", func(t *testing.T) {
 			t.Parallel()
@@ -77,8 +77,8 @@ func recordOutage(t *testing.T, kind outageKind, store database, name string) re
 		s.playAcknowledged(addr)
 	case watcherOutage:
 		s.awaitMention()
-	case taughtOutage:
-		recorded.Changes = s.playTaught(server)
+	case overriddenOutage:
+		recorded.Changes = s.playOverridden(server)
 	case pagedOutage:
 		recorded.Incidents = s.playPaged(server)
 	case answeredOutage:
@@ -119,7 +119,7 @@ func (s *outageSite) playAcknowledged(addr string) {
 	s.await("the acknowledgement", func() bool { return s.cardOffers("release") })
 }
 
-func (s *outageSite) playTaught(server http.Handler) (changes []json.RawMessage) {
+func (s *outageSite) playOverridden(server http.Handler) (changes []json.RawMessage) {
 	s.awaitMention()
 	s.typeCommand(jobCommand)
 	s.await("the offer to make it a job", func() bool { return s.pressInAnswer("daily") })

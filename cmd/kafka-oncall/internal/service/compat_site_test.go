@@ -38,8 +38,8 @@ const (
 	acknowledgedOutage outageKind = "acknowledged"
 	// watcherOutage has no alert, and nobody has answered its mention.
 	watcherOutage outageKind = "watcher"
-	// taughtOutage was found by the watcher, and closed by saying that its group is a job. The change log has changes.
-	taughtOutage outageKind = "taught"
+	// overriddenOutage was found by the watcher, and closed by saying that its group is a job. The change log has changes.
+	overriddenOutage outageKind = "taught"
 	// pagedOutage is planned work. Beside it, a team's group has an outage with a page, a pasted log and a note.
 	pagedOutage outageKind = "paged"
 	// answeredOutage is lag from a surge of writes. Somebody has answered the check on its card.
@@ -53,7 +53,7 @@ type recordedOutage struct {
 	// Began is when the script began, Stopped when the release had exited.
 	Began, Stopped time.Time
 	Messages       []*slackdouble.Message
-	// Changes is the release's own list of its change log, for taughtOutage.
+	// Changes is the release's own list of its change log, for overriddenOutage.
 	Changes []json.RawMessage `json:",omitempty"`
 	// Worsened is when the group of escalatedOutage stopped altogether.
 	Worsened time.Time `json:",omitzero"`
@@ -78,7 +78,7 @@ type outageSite struct {
 func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(slackdouble.Options) (*slackdouble.Server, error)) *outageSite {
 	s := &outageSite{t: t, kind: kind, began: time.Now().UTC(), kafka: scriptedkafka.New("127.0.0.1", kafkaPort, 4)}
 	s.kafka.CreateTopic("orders", 2, 50)
-	if kind == taughtOutage {
+	if kind == overriddenOutage {
 		s.kafka.CreateTopic("audit", 1, 0)
 	}
 
@@ -125,7 +125,7 @@ func (s *outageSite) startFault() {
 	}
 }
 
-// changeTopics makes the changes that the change log of taughtOutage holds.
+// changeTopics makes the changes that the change log of overriddenOutage holds.
 func (s *outageSite) changeTopics() {
 	s.kafka.CreateTopic("refunds", 3, 0)
 	s.kafka.CreateTopic("audit", 4, 0)

@@ -39,7 +39,7 @@ func continueOutages(t *testing.T, engine, extension string, mostReleases int, r
 	for kind, goOn := range map[outageKind]func(*upgrade){
 		acknowledgedOutage: (*upgrade).continueAcknowledged,
 		watcherOutage:      (*upgrade).continueWatched,
-		taughtOutage:       (*upgrade).continueTaught,
+		overriddenOutage:   (*upgrade).continueOverridden,
 		pagedOutage:        (*upgrade).continuePaged,
 		answeredOutage:     (*upgrade).continueAnswered,
 		escalatedOutage:    (*upgrade).continueEscalated,
@@ -101,7 +101,7 @@ func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store 
 	}
 
 	time.Sleep(time.Until(recorded.Stopped.Add(time.Minute)))
-	if kind == taughtOutage {
+	if kind == overriddenOutage {
 		u.changeTopics()
 		u.kafka.CreateTopic(topicOfDowntime, 1, 0)
 	}
@@ -190,8 +190,8 @@ func (u *upgrade) continueWatched() {
 // topicOfDowntime is created between the release's end and today's start. Only the stored readings show that it is new.
 const topicOfDowntime = "returns"
 
-// continueTaught shows that the change log goes on, and that the lesson is what keeps the bot from mentioning.
-func (u *upgrade) continueTaught() {
+// continueOverridden shows that the change log goes on, and that the override is what keeps the bot from mentioning.
+func (u *upgrade) continueOverridden() {
 	time.Sleep(twoRepeats)
 	u.expectChangeLog()
 	u.expect(u.countMentions() == u.mentions && !u.cardShows("🔴"), "a closed card and no mention while the job pauses")
@@ -209,7 +209,7 @@ func (u *upgrade) continueTaught() {
 		list += m.Terminal()
 	}
 	u.expect(strings.Contains(list, "daily job") && strings.Contains(list, slackdouble.DefaultUser), "the list to name the daily job, and who said so: "+list)
-	u.expect(u.pressInAnswer("Undo"), "a button that undoes the lesson")
+	u.expect(u.pressInAnswer("Undo"), "a button that undoes the override")
 	time.Sleep(10 * time.Minute)
 	u.expect(u.countMentions() > u.mentions, "a mention once the group is no job any more")
 }

@@ -55,7 +55,7 @@ type scanner struct {
 	cluster     string
 	suspects    func() collect.Suspicion
 	coverage    func() coverage.Cluster
-	lesson      func(group string) ledger.Lesson
+	override    func(group string) ledger.Override
 	isIgnored   func(group string) bool
 	plans       atomic.Pointer[[]ledger.Plan]
 	offered     atomic.Pointer[diagnose.Evidence]
@@ -139,7 +139,7 @@ func newScanner(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 	}
 
 	return &scanner{
-		cluster: c.name, suspects: c.watcher.Suspects, lesson: c.watcher.Lesson, collect: c.runner.Collect, limits: limits, now: now, log: log,
+		cluster: c.name, suspects: c.watcher.Suspects, override: c.watcher.Override, collect: c.runner.Collect, limits: limits, now: now, log: log,
 		isIgnored: c.watcher.IsIgnored, recall: c.runner.Recall, pace: pace.New(scannerParallel, slowDiagnosis),
 		cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally(), warmDesc: newWarmDesc(c.name),
 		coverage: c.watcher.Coverage, metrics: newCoverageMetrics(c.name), brokerDesc: newBrokerTroubleDesc(c.name), plannedDesc: newPlannedOutageDesc(c.name),
@@ -318,7 +318,7 @@ func (l *scanner) keep(x assessment) {
 	defer l.mu.Unlock()
 
 	c := l.cases[x.Subject]
-	if c == nil || (x.Subject != wholeCluster && l.isIgnored(x.Subject.Name)) { // a lesson or a rule came during the diagnosis
+	if c == nil || (x.Subject != wholeCluster && l.isIgnored(x.Subject.Name)) { // an override or a rule came during the diagnosis
 		delete(l.cases, x.Subject)
 		return
 	}
@@ -376,7 +376,7 @@ func (l *scanner) keep(x assessment) {
 	}
 }
 
-// forget drops what was found of groups before their lessons changed.
+// forget drops what was found of groups before their overrides changed.
 func (l *scanner) forget(groups []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -478,7 +478,7 @@ func (l *scanner) Collect(ch chan<- prometheus.Metric) {
 		name := strings.ToValidUTF8(t.Subject.Name, "\uFFFD") // a client chooses it
 
 		// A job is overdue only after one and a half periods.
-		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge+l.lesson(t.Subject.Name).Period*3/2
+		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge+l.override(t.Subject.Name).Period*3/2
 		if t.Subject.Kind != incident.SubjectGroup || retired || l.isGroupPlanned(t) || served[name] || len(served) == maxSeries {
 			continue
 		}

@@ -37,7 +37,7 @@ func TestOverdueJobHasASeriesAlthoughItHasLongBeenEmpty(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	for period, want := range map[time.Duration]int{0: 0, day: 1} {
 		l := newScanner(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
-		l.lesson = func(string) ledger.Lesson { return ledger.Lesson{Period: period} }
+		l.override = func(string) ledger.Override { return ledger.Override{Period: period} }
 		sub := l.listDue(collect.Suspicion{Groups: []collect.Suspect{{Group: "export"}}}, now)[0]
 		l.keep(assessment{Standing: incident.Standing{Subject: sub, State: diagnose.Unwell, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Since: now.Add(-37 * time.Hour)}}})
 		if n := testutil.CollectAndCount(l, incident.TroubleSeries); n != want {

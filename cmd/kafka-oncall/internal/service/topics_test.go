@@ -20,7 +20,7 @@ import (
 
 // topicSite is a new server whose topics have been written for weeks, and have a reader each.
 type topicSite struct {
-	classroom
+	overrideSite
 	kafka   *scriptedkafka.Cluster
 	readers map[string]*scriptedkafka.Group
 	cfg     config.Config
@@ -32,7 +32,7 @@ type topicSite struct {
 
 func newTopicSite(t *testing.T, topics ...string) *topicSite {
 	t.Helper()
-	s := &topicSite{classroom: classroom{t: t}, kafka: scriptedkafka.New("127.0.0.1", 9092, 1), readers: map[string]*scriptedkafka.Group{}}
+	s := &topicSite{overrideSite: overrideSite{t: t}, kafka: scriptedkafka.New("127.0.0.1", 9092, 1), readers: map[string]*scriptedkafka.Group{}}
 	for _, name := range topics {
 		s.kafka.CreateTopic(name, 2, 10)
 		s.readers[name] = s.kafka.AddGroup("app-of-"+name, name, 1, 1000, time.Now())

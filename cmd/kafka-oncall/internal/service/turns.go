@@ -76,7 +76,7 @@ func (l *scanner) sortByUrgency(due []incident.Subject) []incident.Subject {
 		switch c := l.cases[sub]; {
 		case sub == wholeCluster:
 			return 0, ""
-		case c == nil: // a lesson came
+		case c == nil: // an override came
 			return 4, ""
 		case c.symptom.only: // its incident asks for the cause too
 			return 2, ""

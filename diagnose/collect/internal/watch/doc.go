@@ -10,6 +10,5 @@
 // beside the rounds.
 //
 // A round is one turn of the watcher's loop, and a sweep is what it read of all groups. The basics are the state of
-// brokers, partitions, controllers and disks. A lesson is an override
-// that somebody gave in Slack.
+// brokers, partitions, controllers and disks.
 package watch

@@ -61,14 +61,14 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 	}
 }
 
-// isEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
+// isEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by an override.
 func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
 	group := gs.byID[id]
 	if group == nil || group.health == nil {
 		return gs.habits[id].hasEnded()
 	}
 
-	if _, hasLesson := gs.overrides.lessons[id]; hasLesson {
+	if _, hasOverride := gs.overrides.byGroup[id]; hasOverride {
 		return group.isExcused()
 	}
 

@@ -359,19 +359,19 @@ func (gs *watchedGroups) countEntries() int {
 	return entries
 }
 
-// excuseByLessons marks the groups as well that a new lesson excuses. Otherwise their health would change only with
+// excuseByOverrides marks the groups as well that a new override excuses. Otherwise their health would change only with
 // the next sample of their lag.
-func (gs *watchedGroups) excuseByLessons(changed []string) {
+func (gs *watchedGroups) excuseByOverrides(changed []string) {
 	for _, id := range changed {
 		group := gs.byID[id]
 		if group == nil {
 			continue
 		}
 
-		lesson := gs.overrides.lessons[id]
-		isBetweenRuns := lesson.IsJob() && !group.hasMembers()
+		override := gs.overrides.byGroup[id]
+		isBetweenRuns := override.IsJob() && !group.hasMembers()
 
-		if lesson.Ignores(gs.cfg.Now()) || isBetweenRuns {
+		if override.Ignores(gs.cfg.Now()) || isBetweenRuns {
 			group.health = &diagnose.Health{State: diagnose.Well}
 		}
 	}

@@ -62,18 +62,18 @@ func (gs *watchedGroups) habitOf(id string) diagnose.Habit {
 	learner := gs.habits[id]
 	habit := learner.evidence()
 
-	lesson := gs.overrides.lessons[id]
-	if !lesson.IsJob() {
+	override := gs.overrides.byGroup[id]
+	if !override.IsJob() {
 		return habit
 	}
 
 	habit.Brief = false
 
 	// Whoever called it a job has seen its last run, but not a later one that fell short.
-	failedSinceLesson := learner != nil && learner.Failed && !learner.IdleSince.Before(lesson.At)
-	if !failedSinceLesson {
+	failedSinceOverride := learner != nil && learner.Failed && !learner.IdleSince.Before(override.At)
+	if !failedSinceOverride {
 		// The learned pause may be longer, since it may include a weekend.
-		habit.RunPauseSeconds = max(habit.RunPauseSeconds, int(lesson.Period.Seconds()))
+		habit.RunPauseSeconds = max(habit.RunPauseSeconds, int(override.Period.Seconds()))
 	}
 
 	return habit

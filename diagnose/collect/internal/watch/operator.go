@@ -19,20 +19,20 @@ func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (chang
 		return nil
 	}
 
-	withChangedLesson := w.overrides.applyLessons()
-	w.groups.excuseByLessons(withChangedLesson)
+	withChangedOverride := w.overrides.applyGiven()
+	w.groups.excuseByOverrides(withChangedOverride)
 
 	return w.groups.comparePolicies(before)
 }
 
-// SetLessons replaces what people have said of the groups and topics of its cluster, and returns the groups for which
-// that changes something. A lesson about a group that the configuration matches has no effect.
-func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
+// SetOverrides replaces what people have said of the groups and topics of its cluster, and returns the groups for which
+// that changes something. An override about a group that the configuration matches has no effect.
+func (w *Watcher) SetOverrides(all []ledger.Override) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	changed = w.overrides.setLessons(all)
-	w.groups.excuseByLessons(changed)
+	changed = w.overrides.setGiven(all)
+	w.groups.excuseByOverrides(changed)
 
 	return changed
 }
@@ -46,16 +46,16 @@ func (w *Watcher) SetPlans(all []ledger.Plan) {
 	w.overrides.setPlans(all)
 }
 
-// Lesson returns what people have said of a group, zero if nothing.
-func (w *Watcher) Lesson(group string) ledger.Lesson {
+// Override returns what people have said of a group, zero if nothing.
+func (w *Watcher) Override(group string) ledger.Override {
 	if w == nil {
-		return ledger.Lesson{}
+		return ledger.Override{}
 	}
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.overrides.lessons[group]
+	return w.overrides.byGroup[group]
 }
 
 // IsConfigured reports whether one of the configuration's group policies matches a group.
@@ -63,7 +63,7 @@ func (w *Watcher) IsConfigured(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.overrides.groups.Find(group).overridesLessons()
+	return w.overrides.groups.Find(group).beatsOverrides()
 }
 
 // IsTopicConfigured reports whether one of the configuration's topic policies matches a topic.
@@ -74,7 +74,7 @@ func (w *Watcher) IsTopicConfigured(topic string) bool {
 	return w.overrides.topics.find(topic).Match != ""
 }
 
-// IsIgnored reports whether the configuration or a lesson ignores a group.
+// IsIgnored reports whether the configuration or an override ignores a group.
 func (w *Watcher) IsIgnored(group string) bool {
 	if w == nil {
 		return false
@@ -86,7 +86,7 @@ func (w *Watcher) IsIgnored(group string) bool {
 	return w.overrides.isIgnored(group, w.cfg.Now())
 }
 
-// IsTopicIgnored reports whether the configuration or a lesson ignores a topic.
+// IsTopicIgnored reports whether the configuration or an override ignores a topic.
 func (w *Watcher) IsTopicIgnored(topic string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -7,20 +7,20 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// overrides is what people have said of groups and topics: policies in the configuration, lessons and planned work.
-// The watcher's lock guards it.
+// overrides is what people have said of groups and topics: policies in the configuration, overrides given in Slack
+// and planned work. The watcher's lock guards it.
 type overrides struct {
 	cluster string
 
 	groups GroupPolicies
 	topics TopicPolicies
 
-	// allLessons include the overridden ones, as a lesson counts again when the policy that overrode it is removed.
-	allLessons []ledger.Lesson
-	// lessons are by group, and only about those that the configuration doesn't match.
-	lessons map[string]ledger.Lesson
-	// topicLessons are by topic.
-	topicLessons map[string]ledger.Lesson
+	// given has all overrides from Slack, as one counts again when the policy that beat it is removed.
+	given []ledger.Override
+	// byGroup has only those about groups that the configuration doesn't match.
+	byGroup map[string]ledger.Override
+	// byTopic has those about topics.
+	byTopic map[string]ledger.Override
 
 	// plans are the planned work that names groups of this cluster.
 	plans []ledger.Plan
@@ -31,45 +31,45 @@ func (o *overrides) setPolicies(groups GroupPolicies, topics TopicPolicies) {
 	o.topics = slices.Clone(topics)
 }
 
-// setLessons returns the groups for which the new lessons change something.
-func (o *overrides) setLessons(all []ledger.Lesson) (changed []string) {
-	o.allLessons = slices.Clone(all)
-	return o.applyLessons()
+// setGiven returns the groups for which the new overrides change something.
+func (o *overrides) setGiven(all []ledger.Override) (changed []string) {
+	o.given = slices.Clone(all)
+	return o.applyGiven()
 }
 
-// applyLessons picks the lessons that no policy overrides. It returns the groups for which that changes something.
-func (o *overrides) applyLessons() (changed []string) {
-	byGroup := map[string]ledger.Lesson{}
-	byTopic := map[string]ledger.Lesson{}
+// applyGiven picks the overrides that no policy beats. It returns the groups for which that changes something.
+func (o *overrides) applyGiven() (changed []string) {
+	byGroup := map[string]ledger.Override{}
+	byTopic := map[string]ledger.Override{}
 
-	for _, lesson := range o.allLessons {
-		if lesson.Cluster != o.cluster {
+	for _, override := range o.given {
+		if override.Cluster != o.cluster {
 			continue
 		}
 
 		switch {
-		case lesson.Topic != "":
-			byTopic[lesson.Topic] = lesson
-		case !o.groups.Find(lesson.Group).overridesLessons():
-			byGroup[lesson.Group] = lesson
+		case override.Topic != "":
+			byTopic[override.Topic] = override
+		case !o.groups.Find(override.Group).beatsOverrides():
+			byGroup[override.Group] = override
 		}
 	}
 
-	for id := range o.lessons {
+	for id := range o.byGroup {
 		if _, remains := byGroup[id]; !remains {
 			changed = append(changed, id)
 		}
 	}
 
-	for id, lesson := range byGroup {
-		previous := o.lessons[id]
-		if !previous.At.Equal(lesson.At) || previous.Period != lesson.Period {
+	for id, override := range byGroup {
+		previous := o.byGroup[id]
+		if !previous.At.Equal(override.At) || previous.Period != override.Period {
 			changed = append(changed, id)
 		}
 	}
 
-	o.lessons = byGroup
-	o.topicLessons = byTopic
+	o.byGroup = byGroup
+	o.byTopic = byTopic
 
 	return changed
 }
@@ -81,13 +81,13 @@ func (o *overrides) setPlans(all []ledger.Plan) {
 	})
 }
 
-// isIgnored reports whether the configuration or a lesson ignores a group.
+// isIgnored reports whether the configuration or an override ignores a group.
 func (o *overrides) isIgnored(id string, now time.Time) bool {
-	return o.groups.Find(id).Ignore || o.lessons[id].Ignores(now)
+	return o.groups.Find(id).Ignore || o.byGroup[id].Ignores(now)
 }
 
 func (o *overrides) isTopicIgnored(topic string, now time.Time) bool {
-	return o.topics.find(topic).Ignore || o.topicLessons[topic].Ignores(now)
+	return o.topics.find(topic).Ignore || o.byTopic[topic].Ignores(now)
 }
 
 // isPlannedSince reports whether a plan that names a group has lasted beyond a moment.

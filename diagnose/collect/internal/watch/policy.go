@@ -17,9 +17,9 @@ type GroupPolicy struct {
 	Kind   diagnose.ReaderKind
 }
 
-// overridesLessons reports whether lessons about the policy's groups have no effect. A policy that only states a kind
+// beatsOverrides reports whether overrides about the policy's groups have no effect. A policy that only states a kind
 // leaves them in force.
-func (p GroupPolicy) overridesLessons() bool { return p.Ignore || p.MaxLag != 0 }
+func (p GroupPolicy) beatsOverrides() bool { return p.Ignore || p.MaxLag != 0 }
 
 // GroupPolicies are tried in order.
 type GroupPolicies []GroupPolicy

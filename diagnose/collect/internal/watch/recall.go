@@ -201,7 +201,7 @@ func (w *Watcher) StillSince(group string, partition diagnose.TopicPartition, of
 	return known.rests.findStart(partition, offset)
 }
 
-// IsEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
+// IsEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by an override.
 func (w *Watcher) IsEmptyOnPurpose(id string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -78,7 +78,7 @@ func (g *watchedGroup) noteSteadiness(sample *sweep.Group, previous lagSample, i
 
 // showsStopped reports whether fresh samples prove that nobody reads a group's records.
 func (gs *watchedGroups) showsStopped(group *watchedGroup, now time.Time) bool {
-	// A lesson may have excused the group since its last sample.
+	// An override may have excused the group since its last sample.
 	if !group.steady.stoppedAfterStreak || group.isExcused() || !gs.areSamplesCurrent(group, now) {
 		return false
 	}

@@ -115,7 +115,7 @@ func (gs *watchedGroups) hasEndedOnPurpose(id string, group *watchedGroup, now t
 	case group.hasJustLostMember(now):
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		return false
-	case gs.overrides.lessons[id].IsJob():
+	case gs.overrides.byGroup[id].IsJob():
 		return false
 	}
 

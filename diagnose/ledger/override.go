@@ -2,8 +2,8 @@ package ledger
 
 import "time"
 
-// Lesson is what somebody has said of a group: that it is a job, or that it is to be ignored.
-type Lesson struct {
+// Override is what somebody has said of a group: that it is a job, or that it is to be ignored.
+type Override struct {
 	Cluster string `json:"cluster"`
 	Group   string `json:"group"`
 	// Topic is set in place of Group for a topic that is ignored.
@@ -21,7 +21,7 @@ type Lesson struct {
 }
 
 // IsJob reports whether the group was said to be a job.
-func (l Lesson) IsJob() bool { return l.Period > 0 }
+func (o Override) IsJob() bool { return o.Period > 0 }
 
 // Ignores reports whether the group is ignored at a moment.
-func (l Lesson) Ignores(now time.Time) bool { return now.Before(l.Until) }
+func (o Override) Ignores(now time.Time) bool { return now.Before(o.Until) }

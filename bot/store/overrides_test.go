@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestLessonsAfterAnUpgrade(t *testing.T) {
+func TestOverridesAfterAnUpgrade(t *testing.T) {
 	ctx, o := t.Context(), place(t)
 	s := open(t, o)
 	_, err := s.write.Exec("DROP TABLE lesson; DROP TABLE proposal; DROP TABLE first_start; DELETE FROM schema_version WHERE version = 7")
@@ -17,19 +17,19 @@ func TestLessonsAfterAnUpgrade(t *testing.T) {
 	if at, err := s.RecordStart(ctx, t0); err != nil || !at.IsZero() {
 		t.Errorf("a database of an earlier release has the first start %v, %v", at, err)
 	}
-	lesson := func(group, body string) Lesson {
-		return Lesson{Cluster: "main", Group: group, Expires: t0, Body: []byte(body)}
+	override := func(group, body string) Override {
+		return Override{Cluster: "main", Group: group, Expires: t0, Body: []byte(body)}
 	}
 	update(t, s, func(tx *Tx) error {
 		return errors.Join(
-			tx.SaveLesson(ctx, lesson("a", "old")), tx.SaveLesson(ctx, lesson("a", "new")),
-			tx.RenewLesson(ctx, lesson("a", "old"), t0.Add(time.Hour)), tx.DropLesson(ctx, lesson("a", "old")),
-			tx.SaveLesson(ctx, lesson("b", "job")), tx.RenewLesson(ctx, lesson("b", "job"), t0.Add(time.Hour)),
-			tx.SaveLesson(ctx, lesson("c", "undone")), tx.DropLesson(ctx, lesson("c", "undone")))
+			tx.SaveOverride(ctx, override("a", "old")), tx.SaveOverride(ctx, override("a", "new")),
+			tx.RenewOverride(ctx, override("a", "old"), t0.Add(time.Hour)), tx.DropOverride(ctx, override("a", "old")),
+			tx.SaveOverride(ctx, override("b", "job")), tx.RenewOverride(ctx, override("b", "job"), t0.Add(time.Hour)),
+			tx.SaveOverride(ctx, override("c", "undone")), tx.DropOverride(ctx, override("c", "undone")))
 	})
-	got, err := s.Lessons(ctx)
+	got, err := s.Overrides(ctx)
 	if err != nil || len(got) != 2 || string(got[0].Body) != "new" || !got[0].Expires.Equal(t0) || !got[1].Expires.Equal(t0.Add(time.Hour)) {
-		t.Errorf("%+v, %v; want a's new lesson as it was saved, and b's renewed", got, err)
+		t.Errorf("%+v, %v; want a's new override as it was saved, and b's renewed", got, err)
 	}
 }
 

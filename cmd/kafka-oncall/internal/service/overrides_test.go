@@ -37,15 +37,15 @@ func (a *lastAnswer) Respond(_ context.Context, _ string, m playbooks.Message, _
 // shortDays makes a job's day last an hour: even an idle server costs CPU for each minute.
 type shortDays struct{ *Clusters }
 
-func (s shortDays) SetLessons(all []ledger.Lesson) {
+func (s shortDays) SetLessons(all []ledger.Override) {
 	for i := range all {
 		all[i].Period /= 24
 	}
 	s.Clusters.SetLessons(all)
 }
 
-// classroom is a server whose group "nightly-x" has just lost its only consumer, and is reported for it.
-type classroom struct {
+// overrideSite is a server whose group "nightly-x" has just lost its only consumer, and is reported for it.
+type overrideSite struct {
 	t        *testing.T
 	group    *scriptedkafka.Group
 	service  *Service
@@ -56,23 +56,23 @@ type classroom struct {
 	mentions int
 }
 
-func newClassroom(t *testing.T) *classroom {
+func newOverrideSite(t *testing.T) *overrideSite {
 	t.Helper()
 	kafka := scriptedkafka.New("127.0.0.1", 9092, 1)
 	kafka.CreateTopic("events", 1, 10)
-	c := &classroom{t: t, group: kafka.AddGroup("nightly-x", "events", 1, 100_000, time.Now())}
+	c := &overrideSite{t: t, group: kafka.AddGroup("nightly-x", "events", 1, 100_000, time.Now())}
 	c.service = serveInMemory(t, loadScriptedConfig(t, time.Minute), kafka, func(d *bot.Deps) {
 		c.registry, d.Poster, d.Responder, d.Collector = d.Registry, &c.channel, &c.answer, shortDays{d.Collector.(*Clusters)}
 	})
 	time.Sleep(10 * time.Minute)
 	c.group.Leave(1)
 	time.Sleep(10 * time.Minute)
-	c.wantTrouble("before any lesson", true)
+	c.wantTrouble("before any override", true)
 	return c
 }
 
 // confirmCommand types a command and presses the first button of its answer.
-func (c *classroom) confirmCommand(text string) {
+func (c *overrideSite) confirmCommand(text string) {
 	c.service.Server.OnCommand(c.t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
 	time.Sleep(time.Second)
 	c.answer.mu.Lock()
@@ -83,7 +83,7 @@ func (c *classroom) confirmCommand(text string) {
 }
 
 // wantTrouble holds the mentions since its last call, the shipped rules' metric and the answer about the cluster to one story.
-func (c *classroom) wantTrouble(when string, want bool) {
+func (c *overrideSite) wantTrouble(when string, want bool) {
 	c.t.Helper()
 	mentions := 0
 	for _, th := range c.channel.listThreads() {
@@ -110,7 +110,7 @@ func (c *classroom) wantTrouble(when string, want bool) {
 	}
 }
 
-func (c *classroom) diagnose(group string) diagnose.Finding {
+func (c *overrideSite) diagnose(group string) diagnose.Finding {
 	e, err := c.service.clusters.Collect(c.t.Context(), diagnose.NewRequest(diagnose.Target{Group: group}, 0))
 	check(c.t, err)
 	return rules.Classify(e, diagnose.DefaultLimits()).Primary()
@@ -119,7 +119,7 @@ func (c *classroom) diagnose(group string) diagnose.Finding {
 func TestIgnoredGroupIsOnlyAnsweredByName(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
-		c := newClassroom(t)
+		c := newOverrideSite(t)
 		c.confirmCommand("ignore nightly-x for 20 minutes")
 		c.wantTrouble("at once", false)
 		time.Sleep(15 * time.Minute)
@@ -132,10 +132,10 @@ func TestIgnoredGroupIsOnlyAnsweredByName(t *testing.T) {
 	})
 }
 
-func TestTaughtJobIsAnOutageWhenItsRunHangs(t *testing.T) {
+func TestJobByOverrideIsAnOutageWhenItsRunHangs(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
-		c := newClassroom(t)
+		c := newOverrideSite(t)
 		c.confirmCommand("nightly-x is a nightly job")
 		c.wantTrouble("at once", false)
 		time.Sleep(20 * time.Minute)
@@ -148,10 +148,10 @@ func TestTaughtJobIsAnOutageWhenItsRunHangs(t *testing.T) {
 	})
 }
 
-func TestTaughtJobIsAnOutageWhenOverdue(t *testing.T) {
+func TestJobByOverrideIsAnOutageWhenOverdue(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
-		c := newClassroom(t)
+		c := newOverrideSite(t)
 		c.confirmCommand("nightly-x is a nightly job")
 		time.Sleep(75 * time.Minute)
 		c.wantTrouble("late", false)
