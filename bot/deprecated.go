@@ -17,3 +17,8 @@ type Diagnoser interface {
 //
 // Deprecated: use [DuplicateFinder].
 type Twins = DuplicateFinder
+
+// HabitLearner is the former name of [ScheduleLearner].
+//
+// Deprecated: use [ScheduleLearner].
+type HabitLearner = ScheduleLearner

@@ -34,11 +34,11 @@ type Forms interface {
 	Open(ctx context.Context, trigger string, f slack.Form) error
 }
 
-// HabitLearner is an optional interface of a Collector. It learns the groups' habits, and the server
+// ScheduleLearner is an optional interface of a Collector. It learns the groups' schedules, and the server
 // keeps them across restarts.
-type HabitLearner interface {
-	TakeHabits() []ledger.Habit
-	RestoreHabits([]ledger.Habit)
+type ScheduleLearner interface {
+	TakeHabits() []ledger.Schedule
+	RestoreHabits([]ledger.Schedule)
 }
 
 // Remembering is an optional interface of a Collector. It hands over what has unsettled consumer
@@ -96,11 +96,11 @@ type Identified interface {
 // The parts declare their own copies of these interfaces. They are found only by type assertions, so without these
 // checks a copy could drift from its original unnoticed.
 var (
-	_ collectorapi.HabitLearner = HabitLearner(nil)
-	_ collectorapi.Remembering  = Remembering(nil)
-	_ outbox.Deleter            = Deleter(nil)
-	_ outbox.DuplicateFinder    = DuplicateFinder(nil)
-	_ check.SilenceLister       = SilenceLister(nil)
-	_ check.SilenceExpirer      = SilenceExpirer(nil)
-	_ chat.Zoned                = Zoned(nil)
+	_ collectorapi.ScheduleLearner = ScheduleLearner(nil)
+	_ collectorapi.Remembering     = Remembering(nil)
+	_ outbox.Deleter               = Deleter(nil)
+	_ outbox.DuplicateFinder       = DuplicateFinder(nil)
+	_ check.SilenceLister          = SilenceLister(nil)
+	_ check.SilenceExpirer         = SilenceExpirer(nil)
+	_ chat.Zoned                   = Zoned(nil)
 )

@@ -43,3 +43,8 @@ const (
 //
 // Deprecated: it is no longer collected.
 const SignalPollIdle Signal = "client.poll_idle_ratio"
+
+// Habit is the former name of [Schedule].
+//
+// Deprecated: use [Schedule].
+type Habit = Schedule

@@ -314,7 +314,7 @@ type Group struct {
 	Streams []StreamsTopic `json:"streams,omitempty"`
 	// Locks are about the records that a share group hands out; only read of the target.
 	Locks *ShareLocks `json:"locks,omitempty"`
-	// MaxLagSeconds is how far behind the configuration lets it be; 0 = its habit decides.
+	// MaxLagSeconds is how far behind the configuration lets it be; 0 = its learned schedule decides.
 	MaxLagSeconds int `json:"max_lag_seconds,omitempty"`
 	// Kind is what the configuration says that its software is.
 	Kind ReaderKind `json:"kind,omitempty"`
@@ -322,14 +322,14 @@ type Group struct {
 	// group or topic that is asked about, and the reading is nil where it has none.
 	DiversionsReading *Reading    `json:"diversions_reading,omitempty"`
 	Diversions        []Diversion `json:"diversions,omitempty"`
-	// Habit is what a server has learned of it, across restarts.
-	Habit Habit `json:"habit,omitzero"`
+	// Habit is the schedule that a server has learned for it, across restarts.
+	Habit Schedule `json:"habit,omitzero"`
 	// Outages are the last times that the watcher saw the brokers fail it, oldest first.
 	Outages []GroupOutage `json:"outages,omitempty"`
 }
 
-// Habit is a group's usual pause between commits, and between its runs as a job; 0 = none is known.
-type Habit struct {
+// Schedule is a group's usual pause between commits, and between its runs as a job; 0 = none is known.
+type Schedule struct {
 	CommitPauseSeconds int `json:"commit_pause_seconds,omitempty"`
 	RunPauseSeconds    int `json:"run_pause_seconds,omitempty"`
 	// EarlierRunSeconds is how long the run before its last one was seen to last, across restarts.

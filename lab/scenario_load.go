@@ -224,7 +224,7 @@ func playUncleanElection(ctx context.Context, r *run) error {
 	return sleep(ctx, 10*time.Second)
 }
 
-// playSilentTopic backdates an hour of records, which gives the topic a habit at once.
+// playSilentTopic backdates an hour of records, which gives the topic a schedule at once.
 func playSilentTopic(ctx context.Context, r *run) error {
 	topic, err := r.createSubject(ctx, "invoices", nil, 1)
 	if err != nil {

@@ -199,7 +199,7 @@ func TestHaltedGroupDoesNotPassForWell(t *testing.T) {
 	row("progress", out{state: diagnose.Well, resumed: true}, func(x *Standing) { x.Traits.Offsets[0].Committed = 100 })
 	row("a learned pause", unknown, func(x *Standing) { x.Sign = pause })
 	row("an allowed pause", job, func(x *Standing) { x.Sign, x.Traits.Excused = pause, true })
-	row("a pause without a habit", job, func(x *Standing) { x.Sign.Kind = diagnose.SignBetweenRuns })
+	row("a pause without a schedule", job, func(x *Standing) { x.Sign.Kind = diagnose.SignBetweenRuns })
 }
 
 func TestUrgencyHoldsThroughHaltsLoopsAndBlindness(t *testing.T) {

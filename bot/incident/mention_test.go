@@ -149,19 +149,19 @@ func TestGroupThatClosedBeforeTheFirstStartMayBeAJob(t *testing.T) {
 	}
 }
 
-func TestClosedNormallyNeedsACommitJustBeforeAndNoHabit(t *testing.T) {
+func TestClosedNormallyNeedsACommitJustBeforeAndNoSchedule(t *testing.T) {
 	for name, c := range map[string]struct {
-		unread diagnose.UnreadGroup
-		habit  int
-		want   bool
+		unread   diagnose.UnreadGroup
+		schedule int
+		want     bool
 	}{
-		"closed":          {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start}, 0, true},
-		"killed":          {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-42 * s), Left: start}, 0, false},
-		"unknown":         {diagnose.UnreadGroup{LastCommit: start}, 0, false},
-		"a learned habit": {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start}, 3600, false},
-		"a pause before":  {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start, EmptyBeforeSeconds: 3600}, 0, false},
+		"closed":             {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start}, 0, true},
+		"killed":             {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-42 * s), Left: start}, 0, false},
+		"unknown":            {diagnose.UnreadGroup{LastCommit: start}, 0, false},
+		"a learned schedule": {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start}, 3600, false},
+		"a pause before":     {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start, EmptyBeforeSeconds: 3600}, 0, false},
 	} {
-		e := diagnose.Evidence{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{{ID: "a", Habit: diagnose.Habit{RunPauseSeconds: c.habit}}}}
+		e := diagnose.Evidence{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{{ID: "a", Habit: diagnose.Schedule{RunPauseSeconds: c.schedule}}}}
 		c.unread.Group = "a"
 		if e.Basics.Unread = []diagnose.UnreadGroup{c.unread}; ReadTraits(e, diagnose.Limits{}).ClosedNormally != c.want {
 			t.Errorf("%s: want %v", name, c.want)

@@ -57,7 +57,7 @@ type Traits struct {
 	// Moved is when any of its offsets last moved, zero if that is unknown.
 	Moved time.Time `json:"moved,omitzero"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
-	// committed until it left, and that it has no habit as a job.
+	// committed until it left, and that it has no schedule as a job.
 	Excused        bool `json:"excused,omitempty"`
 	ClosedNormally bool `json:"closed_normally,omitempty"`
 	// ServedSince is since when the watcher has seen the brokers serve the group, failovers aside. It is zero if they

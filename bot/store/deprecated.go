@@ -197,3 +197,17 @@ func (t *Tx) RenewLesson(ctx context.Context, o Override, expires time.Time) err
 func (t *Tx) DropLesson(ctx context.Context, o Override) error {
 	return t.DropOverride(ctx, o)
 }
+
+// Habits is the former name of [Store.Schedules].
+//
+// Deprecated: use [Store.Schedules].
+func (s *Store) Habits(ctx context.Context) ([][]byte, error) {
+	return s.Schedules(ctx)
+}
+
+// SaveHabit is the former name of [Tx.SaveSchedule].
+//
+// Deprecated: use [Tx.SaveSchedule].
+func (t *Tx) SaveHabit(ctx context.Context, cluster, group string, at time.Time, body []byte) error {
+	return t.SaveSchedule(ctx, cluster, group, at, body)
+}

@@ -114,7 +114,7 @@ func (s *Store) Clean(ctx context.Context, closedPhase string, before time.Time)
 			}
 		}
 
-		if err := t.forgetHabits(ctx, at); err != nil {
+		if err := t.forgetSchedules(ctx, at); err != nil {
 			return err
 		}
 		if err := t.forgetChangeLogs(ctx, at, maxChangeLogBytes); err != nil {

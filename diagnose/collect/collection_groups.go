@@ -177,7 +177,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 			g.ProtocolType = mem.ProtocolType
 			g.Snapshots = mem.Snapshots
 			g.Lag = mem.Lag
-			g.Habit = mem.Habit
+			g.Habit = mem.Schedule
 			committed = mem.Committed
 			g.Outages = mem.Outages
 		}

@@ -18,7 +18,7 @@ type GroupPolicy struct {
 	Match string `yaml:"match"`
 	// Ignore leaves them out of answers about the whole cluster and of the metrics on lag.
 	Ignore bool `yaml:"ignore"`
-	// MaxLag is how far behind they may be. It replaces their habit.
+	// MaxLag is how far behind they may be. It replaces their learned schedule.
 	MaxLag time.Duration `yaml:"max_lag"`
 	// Kind is their software, where its signs are missing or mislead.
 	Kind diagnose.ReaderKind `yaml:"kind"`

@@ -123,7 +123,7 @@ func (w *Watcher) RunChangeLog(ctx context.Context) {
 }
 
 // SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes
-// something. Samples and habits stay.
+// something. Samples and schedules stay.
 func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
 	return w.inner.SetPolicies(groups.convert(), topics.convert())
 }
@@ -159,14 +159,14 @@ func (w *Watcher) IsIgnored(group string) bool {
 	return w.unwrap().IsIgnored(group)
 }
 
-// TakeHabits hands over the habits that changed since the last call, to be stored.
-func (w *Watcher) TakeHabits() (out []ledger.Habit) {
-	return w.inner.TakeHabits()
+// TakeHabits hands over the schedules that changed since the last call, to be stored.
+func (w *Watcher) TakeHabits() (out []ledger.Schedule) {
+	return w.inner.TakeSchedules()
 }
 
-// RestoreHabits takes back the stored habits of its cluster.
-func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
-	w.inner.RestoreHabits(habits)
+// RestoreHabits takes back the stored schedules of its cluster.
+func (w *Watcher) RestoreHabits(schedules []ledger.Schedule) {
+	w.inner.RestoreSchedules(schedules)
 }
 
 // Spells hands over what has unsettled groups since the last call.

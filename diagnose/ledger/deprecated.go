@@ -4,3 +4,8 @@ package ledger
 //
 // Deprecated: use [Override].
 type Lesson = Override
+
+// Habit is the former name of [Schedule].
+//
+// Deprecated: use [Schedule].
+type Habit = Schedule

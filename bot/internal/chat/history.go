@@ -86,8 +86,8 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	}
 
 	message := playbooks.Message{Text: title, Title: boldText(title), Subject: asked.describeReading()}
-	if habit, ok := past.Habit(episodes, b.Now); ok && target.Group != "" {
-		message.Summary = playbooks.Parted(cleanName(habit.String()))
+	if schedule, ok := past.Habit(episodes, b.Now); ok && target.Group != "" {
+		message.Summary = playbooks.Parted(cleanName(schedule.String()))
 	}
 
 	message.Details = b.listDetails(ctx, target, found, episodes)

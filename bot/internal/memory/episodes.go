@@ -26,7 +26,7 @@ func NewEpisodes(deps Deps) *Episodes {
 }
 
 const (
-	// flushEvery is how often episodes and habits are written down.
+	// flushEvery is how often episodes and schedules are written down.
 	flushEvery = time.Minute
 	// rowsPerTransaction bounds one transaction, because alerts wait for it.
 	rowsPerTransaction = 100
@@ -52,21 +52,21 @@ func (l storeLock) Lock() { l <- struct{}{} }
 
 func (l storeLock) Unlock() { <-l }
 
-// Run writes down the groups' episodes and habits every minute.
+// Run writes down the groups' episodes and schedules every minute.
 func (m *Episodes) Run(ctx context.Context) {
 	if m.IsShared() {
 		m.buffer.discard(m.Collector) // the replica that worked until now has written them
 	}
 
-	habits := habitSync{Deps: m.Deps}
-	habits.run(ctx)
+	schedules := scheduleSync{Deps: m.Deps}
+	schedules.run(ctx)
 	for {
 		m.Loops.Sleep(ctx, flushEvery, nil)
 		if ctx.Err() != nil {
 			return
 		}
 
-		habits.run(ctx)
+		schedules.run(ctx)
 		if err := m.Flush(ctx); err != nil {
 			m.StoreHealth.NoteFailedWrite(err)
 			m.Log.Warn("what groups did was not written down, trying again in a minute",

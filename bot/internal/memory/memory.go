@@ -1,5 +1,5 @@
 // Package memory keeps what the collector knows across restarts, and hands it what people have said of their groups.
-// [Episodes] stores what groups went through and their habits, [ChangeLogs] what has changed in each cluster, and
+// [Episodes] stores what groups went through and their schedules, [ChangeLogs] what has changed in each cluster, and
 // [Overrides] jobs, ignored groups and planned work.
 package memory
 

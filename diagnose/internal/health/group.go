@@ -124,7 +124,7 @@ func (g *group) findSigns(rated []timeline.Partition) []diagnose.Sign {
 		signs = signs[abandoned : abandoned+1]
 	}
 
-	if g.mayHaveUnreadHabit() {
+	if g.mayHaveUnreadSchedule() {
 		for i := range signs {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
@@ -145,16 +145,16 @@ func (g *group) findSigns(rated []timeline.Partition) []diagnose.Sign {
 	return slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop(), g.findEndedSync())
 }
 
-// mayHaveUnreadHabit reports whether the group's history timed out, and might have shown a habit that excuses any sign.
-func (g *group) mayHaveUnreadHabit() bool {
+// mayHaveUnreadSchedule reports whether the group's history timed out, and might have shown a schedule that excuses any sign.
+func (g *group) mayHaveUnreadSchedule() bool {
 	if g.History.Status != diagnose.StatusTimeout || g.MaxLag != 0 || g.alerted() {
 		return false
 	}
 
-	// These two fields can only speak against a habit.
-	noHabit := diagnose.Habit{EarlierRunSeconds: g.Habit.EarlierRunSeconds, PlannedPause: g.Habit.PlannedPause}
+	// These two fields can only speak against a schedule.
+	noSchedule := diagnose.Schedule{EarlierRunSeconds: g.Habit.EarlierRunSeconds, PlannedPause: g.Habit.PlannedPause}
 
-	return g.Habit == noHabit
+	return g.Habit == noSchedule
 }
 
 // completeSigns adjusts each sign for what holds of the whole group: outages, its total lag, and being a standby.

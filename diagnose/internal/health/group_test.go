@@ -133,8 +133,8 @@ func TestGroup(t *testing.T) {
 		want  string
 	}{
 		{"keeps up", groupOf(service, flowing(5000, 1000, 1000)), "", "well nothing-to-do"},
-		{"habit not read in time", timedOut, "", "unknown unknown unread"},
-		{"habit not read in time, past its limit", limited(timedOut, 60), "", "unwell act-now unread"},
+		{"schedule not read in time", timedOut, "", "unknown unknown unread"},
+		{"schedule not read in time, past its limit", limited(timedOut, 60), "", "unwell act-now unread"},
 		{"commits without joining, and stopped", standalone, "", "unknown unknown unread"},
 		{"lag not readable", forbidden, "", "unknown unknown"},
 		{"one partition stuck", groupOf(service, stopped(400), flowing(3, 1, 1)), "", "unwell act-now stalled"},

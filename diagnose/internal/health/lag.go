@@ -234,11 +234,11 @@ func (g *group) judgeByPace(sign diagnose.Sign, waiting backlog) (_ diagnose.Sig
 	return sign, true
 }
 
-// allowLag returns how far behind a partition may be. A habit of rare commits explains lag; a slow batch only explains
+// allowLag returns how far behind a partition may be. A schedule of rare commits explains lag; a slow batch only explains
 // a pause.
 func (g *group) allowLag(p timeline.Partition) time.Duration {
-	if habit := max(p.PauseSeconds, g.Habit.CommitPauseSeconds); habit > 0 {
-		p.Pause = min(p.Pause, seconds(habit))
+	if schedule := max(p.PauseSeconds, g.Habit.CommitPauseSeconds); schedule > 0 {
+		p.Pause = min(p.Pause, seconds(schedule))
 	}
 
 	return p.StallTimeout()

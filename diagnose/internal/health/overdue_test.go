@@ -17,7 +17,7 @@ func TestAWeeklyJobIsOverdueBeforeItIsAbandoned(t *testing.T) {
 		e.Basics.Unread = []diagnose.UnreadGroup{{Group: "export", LastCommit: now.Add(-idle)}}
 		g := group{Timeline: &timeline.Timeline{},
 			Group: &diagnose.Group{ID: "export", ProtocolType: "consumer"},
-			role:  timeline.Role{Pause: 7 * day, IsHabit: true},
+			role:  timeline.Role{Pause: 7 * day, IsScheduled: true},
 			f:     &facts.Facts{Evidence: &e}, now: now, parts: []timeline.Partition{{Lag: 900}},
 		}
 		if got := g.findUnread(); len(got) != 1 || got[0].Kind != want {

@@ -178,7 +178,7 @@ func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 // findJobPause returns the usual pause between the group's runs, 0 if it is no job. A job that only a few runs have
 // shown is none if its last run lost a member: those runs don't show that it always ends so.
 func (g *group) findJobPause(lastRun timeline.Run) time.Duration {
-	if g.role.IsHabit {
+	if g.role.IsScheduled {
 		return g.role.Pause
 	}
 
@@ -212,7 +212,7 @@ func (g *group) wasBrief(stopped stop) bool {
 	ranOnce := len(stopped.runs) == 1 && (g.FromBirth || g.emptiedOnce())
 	isKnownSoftware := g.kind.ID != "" && g.kind.ID != diagnose.ReaderConsumer && !g.kind.ByHand
 
-	if g.role.IsHabit || isKnownSoftware || !ranOnce {
+	if g.role.IsScheduled || isKnownSoftware || !ranOnce {
 		return false
 	}
 
@@ -290,7 +290,7 @@ func (g *group) emptiedOnce() bool {
 }
 
 // failedIn says that a run left a partition stalled, or committed nothing of what waited for it. Such a run teaches
-// no habit.
+// no schedule.
 func (g *group) failedIn(run timeline.Run) bool {
 	if run.From.IsZero() {
 		return false

@@ -40,7 +40,7 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 
 		return Words{
 			Headline: who + " has committed nothing on " + where + " for " + span,
-			Detail:   describeHabit("It usually commits every", sign) + lag,
+			Detail:   describeSchedule("It usually commits every", sign) + lag,
 			Check:    logs + " since " + since,
 		}
 
@@ -66,11 +66,11 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 		}
 
 	case diagnose.SignBetweenRuns:
-		habit := describeHabit("I expect pauses of up to", sign)
+		schedule := describeSchedule("I expect pauses of up to", sign)
 
 		return Words{
 			Headline: who + " is between runs",
-			Detail:   "Its last run ended at " + since + ". " + habit + "Lag is " + say.Count(sign.Lag()) + ".",
+			Detail:   "Its last run ended at " + since + ". " + schedule + "Lag is " + say.Count(sign.Lag()) + ".",
 		}
 
 	case diagnose.SignAbandoned:
@@ -148,8 +148,8 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 	}
 }
 
-// describeHabit ends a sentence with a sign's usual pause, and a space after it. It is empty without such a pause.
-func describeHabit(beginning string, sign diagnose.Sign) string {
+// describeSchedule ends a sentence with a sign's usual pause, and a space after it. It is empty without such a pause.
+func describeSchedule(beginning string, sign diagnose.Sign) string {
 	if sign.HabitSeconds == 0 {
 		return ""
 	}

@@ -138,7 +138,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		}
 	}
 
-	if _, job := h.Sign(diagnose.SignBetweenRuns); job && sign.Kind == "" { // the read of its habit timed out
+	if _, job := h.Sign(diagnose.SignBetweenRuns); job && sign.Kind == "" { // the read of its schedule timed out
 		o.Urgency = diagnose.UrgencyUnknown
 	}
 

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
-// Only samples show a share group's progress. Their interval is no habit of the group, and their average no pace.
+// Only samples show a share group's progress. Their interval is no schedule of the group, and their average no pace.
 func TestShareGroupHasStoppedOrIsSlow(t *testing.T) {
 	const unseen = -1
 	for _, tc := range []struct {

@@ -210,7 +210,7 @@ func (l *loss) endedWithJobRun() bool {
 
 	// A short pause between runs may be a consumer that keeps failing.
 	role := past.findRole()
-	if !role.IsHabit && role.Pause < timeline.MinStallTimeout {
+	if !role.IsScheduled && role.Pause < timeline.MinStallTimeout {
 		return false
 	}
 

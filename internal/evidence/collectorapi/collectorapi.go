@@ -19,11 +19,11 @@ type Collector interface {
 	Collect(ctx context.Context, r diagnose.Request) (diagnose.Evidence, error)
 }
 
-// HabitLearner is what a Collector may also be: it learns the groups' habits, and the server
+// ScheduleLearner is what a Collector may also be: it learns the groups' schedules, and the server
 // keeps them across restarts.
-type HabitLearner interface {
-	TakeHabits() []ledger.Habit
-	RestoreHabits([]ledger.Habit)
+type ScheduleLearner interface {
+	TakeHabits() []ledger.Schedule
+	RestoreHabits([]ledger.Schedule)
 }
 
 // Ignorer is what a Collector may also be: it knows whether a group is ignored.
@@ -82,7 +82,7 @@ type Recaller interface {
 type All interface {
 	Budgeter
 	Collector
-	HabitLearner
+	ScheduleLearner
 	Ignorer
 	ChangeLogKeeper
 	OverrideTaker

@@ -39,7 +39,7 @@ func (t *Timeline) measureLastBatches(assigned []diagnose.PartitionProgress) las
 }
 
 // measureLastBatch returns how long a partition's owner took for the batch that it committed last. Full batches take
-// longer than the group's habit, which it formed while it kept up. The result is 0 unless the batch's records were
+// longer than the group's usual pause from the time when it kept up. The result is 0 unless the batch's records were
 // waiting when it began, and it ended within the rebalance timeout: a longer pause was an outage.
 func (t *Timeline) measureLastBatch(partition diagnose.PartitionProgress) time.Duration {
 	ended := partition.Still

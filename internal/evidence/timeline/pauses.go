@@ -108,8 +108,8 @@ func findCommitOf(samples []diagnose.LagPoint, total int64) (at time.Time, found
 
 // dropTopicPauses forgets the pause of a quiet partition whose owner has since read another to its end. That consumer
 // doesn't let records wait, so the pause was the topic's.
-func dropTopicPauses(partitions []Partition, habit diagnose.Habit) {
-	if habit.CommitPauseSeconds != 0 {
+func dropTopicPauses(partitions []Partition, schedule diagnose.Schedule) {
+	if schedule.CommitPauseSeconds != 0 {
 		return
 	}
 

@@ -25,7 +25,7 @@ type Run struct {
 }
 
 // FindJobPause returns the usual pause between a job's runs, 0 for a group that is no job. A job's pause is longer than
-// the runs before and after it: else a service's outage would become its habit.
+// the runs before and after it: else a service's outage would become its schedule.
 func FindJobPause(runs []Run) time.Duration {
 	var pauses []time.Duration
 
@@ -53,8 +53,8 @@ func FindJobPause(runs []Run) time.Duration {
 type Role struct {
 	// Pause is the usual time between a job's runs.
 	Pause time.Duration
-	// IsHabit says that the watcher has learned that over many runs, or somebody has said so. Else a few runs show it.
-	IsHabit bool
+	// IsScheduled says that the watcher has learned that over many runs, or somebody has said so. Else a few runs show it.
+	IsScheduled bool
 }
 
 // IsJob says that the group pauses between runs for longer than it runs.
@@ -62,17 +62,17 @@ func (r Role) IsJob() bool { return r.Pause > 0 }
 
 // FindRole tells a job from a service. unread has the last stay of an empty group, if that was looked up.
 func (t *Timeline) FindRole(unread diagnose.UnreadGroup) Role {
-	habit := t.group.Habit
-	if habit.RunPauseSeconds > 0 {
-		return Role{Pause: fromSeconds(habit.RunPauseSeconds), IsHabit: true}
+	schedule := t.group.Habit
+	if schedule.RunPauseSeconds > 0 {
+		return Role{Pause: fromSeconds(schedule.RunPauseSeconds), IsScheduled: true}
 	}
-	if habit.PlannedPause {
+	if schedule.PlannedPause {
 		return Role{}
 	}
 
-	// The records may no longer reach the hours for which a service ran before its outage, but the habit does.
+	// The records may no longer reach the hours for which a service ran before its outage, but the schedule does.
 	runs := t.CompleteRuns(unread)
-	if len(runs) > 0 && runs[len(runs)-1].PauseBefore < fromSeconds(habit.EarlierRunSeconds) {
+	if len(runs) > 0 && runs[len(runs)-1].PauseBefore < fromSeconds(schedule.EarlierRunSeconds) {
 		return Role{}
 	}
 

@@ -24,7 +24,7 @@ func Minutes(minutes float64) time.Duration {
 }
 
 // median sorts the durations and returns the one in the middle, 0 without any. Of two in the middle it takes the
-// shorter, so that one outage doesn't become a habit.
+// shorter, so that one outage doesn't become a schedule.
 func median(durations []time.Duration) time.Duration {
 	if len(durations) == 0 {
 		return 0

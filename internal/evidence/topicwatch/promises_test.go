@@ -171,7 +171,7 @@ func newHistory(t *testing.T, seed uint64, seen map[string]int) *history {
 	return h
 }
 
-// drawStops gives a topic a habit or none, a part in common outages, and stops of its own. They are in order and apart.
+// drawStops gives a topic a schedule or none, a part in common outages, and stops of its own. They are in order and apart.
 func (h *history) drawStops(outages []span) (stops []span) {
 	var all []span
 	if period := []time.Duration{0, 0, 0, aDay, aWeek}[h.r.IntN(5)]; period > 0 {

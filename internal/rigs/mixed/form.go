@@ -65,7 +65,7 @@ type settings struct {
 	clientID    bool          // franz-go only: the group's name, for a quota
 }
 
-// warmUp is long enough for a habit to have shown twice.
+// warmUp is long enough for a schedule to have shown twice.
 func (f form) warmUp(least, period stage.Seconds) stage.Seconds {
 	return max(least, 2*max(period, f.commits)+30)
 }

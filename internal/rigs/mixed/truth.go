@@ -20,7 +20,7 @@ type observed struct {
 // proof says how the observation contradicts the form, if it does.
 type proof func(observed) error
 
-// slack is how long a healthy consumer may leave a record uncommitted, beyond its habit.
+// slack is how long a healthy consumer may leave a record uncommitted, beyond its schedule.
 const slack stage.Seconds = 60
 
 // checkTruth finds healthy groups that a busy machine starved, and faults that didn't take.

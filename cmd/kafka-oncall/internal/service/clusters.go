@@ -353,18 +353,18 @@ func describeStoppedConnector(c collect.StoppedConnector) bot.Trouble {
 	return bot.Trouble{Found: c.Since, Standing: x}
 }
 
-// TakeHabits hands over the habits that changed since the last call.
-func (s *Clusters) TakeHabits() (all []ledger.Habit) {
+// TakeHabits hands over the schedules that changed since the last call.
+func (s *Clusters) TakeHabits() (all []ledger.Schedule) {
 	for _, one := range s.byName {
 		all = append(all, one.watcher.TakeHabits()...)
 	}
 	return all
 }
 
-// RestoreHabits gives stored habits back to the watchers.
-func (s *Clusters) RestoreHabits(habits []ledger.Habit) {
+// RestoreHabits gives stored schedules back to the watchers.
+func (s *Clusters) RestoreHabits(schedules []ledger.Schedule) {
 	for _, one := range s.byName {
-		one.watcher.RestoreHabits(habits)
+		one.watcher.RestoreHabits(schedules)
 	}
 }
 
@@ -400,7 +400,7 @@ func (s *Clusters) IsIgnored(cluster, group string) bool {
 	return ok && one.watcher.IsIgnored(group)
 }
 
-// SetPlans keeps planned work out of the metrics on which the shipped rules fire, and out of the groups' habits.
+// SetPlans keeps planned work out of the metrics on which the shipped rules fire, and out of the groups' schedules.
 func (s *Clusters) SetPlans(all []ledger.Plan) {
 	for _, one := range s.byName {
 		one.scanner.plans.Store(&all)

@@ -64,7 +64,7 @@ func (s *topicSite) addUnevenTopics(start, end time.Time) {
 	s.kafka.AddGroup("app-of-backfilled", "backfilled", 1, 1000, time.Now())
 }
 
-// A new server watches topics with daily and weekly habits, waves and backfills, and posts their outages and at most the holiday.
+// A new server watches topics with daily and weekly schedules, waves and backfills, and posts their outages and at most the holiday.
 // Days have their real length, so without -full-week it plays only the night before the holiday.
 func TestWeekOfTopics(t *testing.T) {
 	sample.NeedsAll(t)

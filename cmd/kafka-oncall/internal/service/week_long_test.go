@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
-// A server that knows no habits watches deploys, jobs and dead groups for a week, and posts only the faults.
+// A server that knows no schedules watches deploys, jobs and dead groups for a week, and posts only the faults.
 func TestWeek(t *testing.T) {
 	sample.NeedsAll(t)
 	size := weekSize{apps: 10, podServices: 2, jobs: 2, dead: 3, deploysPerDay: 4, flapsFor: 150 * time.Minute, watchInterval: 30 * time.Second}
@@ -19,7 +19,7 @@ func TestWeek(t *testing.T) {
 		size = weekSize{apps: 160, podServices: 10, jobs: 10, dead: 300, deploysPerDay: 40, flapsFor: scale(6 * day), watchInterval: 30 * time.Second}
 	}
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(3 * day) // to a Tuesday: jobs have a habit by the weekend, and a run after it
+		time.Sleep(3 * day) // to a Tuesday: jobs have a schedule by the weekend, and a run after it
 		w := newWeek(size)
 		ch := serveScripted(t, w.kafka, size.watchInterval)
 		w.scripts.Go(w.playDeploys)

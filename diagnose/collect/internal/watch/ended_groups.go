@@ -25,7 +25,7 @@ var generatedSuffix = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9
 	`[-_.][0-9a-z]*[0-9][0-9a-z]*$|` +
 	`[-_.][a-f]{8,}$`)
 
-// noteEndedGroups marks in their habits the groups that are empty on purpose, so that a restart of the bot doesn't
+// noteEndedGroups marks in their schedules the groups that are empty on purpose, so that a restart of the bot doesn't
 // take them for outages.
 func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 	var young []*watchedGroup
@@ -36,7 +36,7 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 	}
 
 	for id, group := range gs.byID {
-		learner := gs.habits[id]
+		learner := gs.schedules[id]
 		if learner == nil || group.last() == nil {
 			continue
 		}
@@ -65,7 +65,7 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
 	group := gs.byID[id]
 	if group == nil || group.health == nil {
-		return gs.habits[id].hasEnded()
+		return gs.schedules[id].hasEnded()
 	}
 
 	if _, hasOverride := gs.overrides.byGroup[id]; hasOverride {
@@ -74,7 +74,7 @@ func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
 
 	_, isBetweenRuns := group.health.Sign(diagnose.SignBetweenRuns)
 
-	return isBetweenRuns || gs.habits[id].hasEnded()
+	return isBetweenRuns || gs.schedules[id].hasEnded()
 }
 
 // wasBrief reports whether the watcher saw the group being created, having one consumer for some minutes, and

@@ -167,7 +167,7 @@ type RememberedGroup struct {
 	Protocol, ProtocolType string
 	Snapshots              []diagnose.GroupSnapshot
 	Lag                    []diagnose.LagPoint
-	Habit                  diagnose.Habit
+	Schedule               diagnose.Schedule
 	Outages                []diagnose.GroupOutage
 }
 
@@ -184,7 +184,7 @@ func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup,
 		ProtocolType: group.protocolType,
 		Snapshots:    group.listSnapshots(from, to),
 		Lag:          gs.addDensePoints(group, group.listLagPoints(from, to), to),
-		Habit:        gs.habitOf(id),
+		Schedule:     gs.scheduleOf(id),
 		Outages:      gs.brokers.outages.list(id, to),
 	}, true
 }

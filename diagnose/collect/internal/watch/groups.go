@@ -42,9 +42,9 @@ type watchedGroups struct {
 	brokers   *watchedBrokers
 
 	// began is when all brokers first listed their groups.
-	began  time.Time
-	byID   map[string]*watchedGroup
-	habits map[string]*habitLearner
+	began     time.Time
+	byID      map[string]*watchedGroup
+	schedules map[string]*scheduleLearner
 	// committedTopics has the topics of each group that commits without joining, since no assignment shows them.
 	committedTopics map[string][]string
 	// populated counts the groups with members, by coordinator.
@@ -72,7 +72,7 @@ func newWatchedGroups(
 		overrides: overrides,
 		brokers:   brokers,
 		byID:      map[string]*watchedGroup{},
-		habits:    map[string]*habitLearner{},
+		schedules: map[string]*scheduleLearner{},
 		episodes:  episodes{},
 	}
 }
@@ -210,7 +210,7 @@ func (gs *watchedGroups) applyLag(group *watchedGroup, sample *sweep.Group) {
 	}
 
 	group.noteRestingOffsets(sample.Commits, at)
-	gs.learnHabit(group, sample)
+	gs.learnSchedule(group, sample)
 	group.noteUnowned(sample, gs.brokers.lastTopo)
 
 	interval := gs.cfg.lagSampleInterval()
@@ -306,7 +306,7 @@ func (gs *watchedGroups) forget(now time.Time) {
 	for id, group := range gs.byID {
 		if group.missed >= goneAfter && group.missedAt.Before(cutoff) {
 			delete(gs.byID, id)
-			delete(gs.habits, id)
+			delete(gs.schedules, id)
 			gs.metrics.removeGroup(id)
 		}
 	}

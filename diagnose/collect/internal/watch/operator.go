@@ -7,7 +7,7 @@ import (
 )
 
 // SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that
-// changes something. Samples and habits stay.
+// changes something. Samples and schedules stay.
 func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

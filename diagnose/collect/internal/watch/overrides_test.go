@@ -37,18 +37,18 @@ func TestAGivenPeriodExcusesNoLaterRunThatFellShort(t *testing.T) {
 	const day = 24 * time.Hour
 	givenAt := time.Date(2026, 12, 15, 12, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
-		learned ledger.Habit
+		learned ledger.Schedule
 		want    time.Duration
 	}{
-		"nothing is learned":     {ledger.Habit{}, day},
-		"it fell short before":   {ledger.Habit{Failed: true, IdleSince: givenAt.Add(-time.Hour)}, day},
-		"it fell short since":    {ledger.Habit{Failed: true, IdleSince: givenAt.Add(time.Hour)}, 0},
-		"it rests for a weekend": {ledger.Habit{Runs: ledger.Rhythm{Usual: day}, IdleSince: givenAt.Add(3 * day), Weekdays: 0b0111110}, 3 * day},
+		"nothing is learned":     {ledger.Schedule{}, day},
+		"it fell short before":   {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(-time.Hour)}, day},
+		"it fell short since":    {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(time.Hour)}, 0},
+		"it rests for a weekend": {ledger.Schedule{Runs: ledger.Rhythm{Usual: day}, IdleSince: givenAt.Add(3 * day), Weekdays: 0b0111110}, 3 * day},
 	} {
 		w := newIdleWatcher(t, Config{})
-		w.groups.habits = map[string]*habitLearner{"job": {Habit: c.learned}}
+		w.groups.schedules = map[string]*scheduleLearner{"job": {Schedule: c.learned}}
 		w.overrides.byGroup = map[string]ledger.Override{"job": {Period: day, At: givenAt}}
-		if got := time.Duration(w.groups.habitOf("job").RunPauseSeconds) * time.Second; got != c.want {
+		if got := time.Duration(w.groups.scheduleOf("job").RunPauseSeconds) * time.Second; got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}

@@ -50,20 +50,20 @@ func (w *Watcher) Spells() []ledger.Episode {
 	return taken
 }
 
-// TakeHabits hands over the habits that changed since the last call, to be stored.
-func (w *Watcher) TakeHabits() (changed []ledger.Habit) {
+// TakeSchedules hands over the schedules that changed since the last call, to be stored.
+func (w *Watcher) TakeSchedules() (changed []ledger.Schedule) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.groups.takeHabits()
+	return w.groups.takeSchedules()
 }
 
-// RestoreHabits takes back the stored habits of its cluster.
-func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
+// RestoreSchedules takes back the stored schedules of its cluster.
+func (w *Watcher) RestoreSchedules(schedules []ledger.Schedule) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	w.groups.restoreHabits(habits)
+	w.groups.restoreSchedules(schedules)
 }
 
 // LastRead returns when a group was last seen with a member, or to commit. It is zero for one that never was.

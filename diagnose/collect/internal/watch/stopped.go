@@ -15,7 +15,7 @@ import (
 // steadily until it stopped, and have watched long enough to tell it from a job.
 
 const (
-	// steadySamples is how many samples of the lag in a row show a habit of committing often.
+	// steadySamples is how many samples of the lag in a row show that a group usually commits often.
 	steadySamples = 3
 	// idleLag is a lag that may rest for ever: it is what transaction markers leave.
 	idleLag = 10

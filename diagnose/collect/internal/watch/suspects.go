@@ -110,7 +110,7 @@ func (gs *watchedGroups) canDiagnose(id string, group *watchedGroup, now time.Ti
 
 func (gs *watchedGroups) hasEndedOnPurpose(id string, group *watchedGroup, now time.Time) bool {
 	switch {
-	case gs.habits[id].evidence().Replaced:
+	case gs.schedules[id].evidence().Replaced:
 		return true
 	case group.hasJustLostMember(now):
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
@@ -119,7 +119,7 @@ func (gs *watchedGroups) hasEndedOnPurpose(id string, group *watchedGroup, now t
 		return false
 	}
 
-	return group.wasBrief() || gs.habits[id].hasEnded()
+	return group.wasBrief() || gs.schedules[id].hasEnded()
 }
 
 // showsLagSign reports whether the last sample of its lag has a sign, and doesn't show the group healthy.
@@ -210,7 +210,7 @@ func (gs *watchedGroups) mayBeResting(group *watchedGroup) bool {
 		return false
 	}
 
-	commitsRarely := gs.habits[group.id].evidence().CommitPauseSeconds > 0
+	commitsRarely := gs.schedules[group.id].evidence().CommitPauseSeconds > 0
 	if commitsRarely {
 		return false
 	}

@@ -54,7 +54,7 @@ func TestWeekdayJobMayRestForTheWeekend(t *testing.T) {
 		"after Wednesday's":         {friday.Add(-2 * day), weekdays, day},
 		"one that runs on Saturday": {friday, 0b1111111, day},
 	} {
-		l := habitLearner{Habit: ledger.Habit{Runs: ledger.Rhythm{Last: day}, IdleSince: c.idle, Weekdays: c.days}}
+		l := scheduleLearner{Schedule: ledger.Schedule{Runs: ledger.Rhythm{Last: day}, IdleSince: c.idle, Weekdays: c.days}}
 		if got := l.expectedPause(); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
@@ -67,7 +67,7 @@ func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
 	}
 	w := newIdleWatcher(t, Config{})
 	w.groups.byID = map[string]*watchedGroup{"job": with(diagnose.SignBetweenRuns), "stopped": with(diagnose.SignUnread), "visitor": with(diagnose.SignUnread)}
-	w.groups.habits = map[string]*habitLearner{"visitor": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}}
+	w.groups.schedules = map[string]*scheduleLearner{"visitor": {Schedule: ledger.Schedule{Brief: true}}, "pod": {Schedule: ledger.Schedule{Replaced: true}}}
 	for id, want := range map[string]bool{"job": true, "visitor": true, "pod": true, "stopped": false, "unseen": false} {
 		if got := w.IsEmptyOnPurpose(id); got != want {
 			t.Errorf("%s: %v", id, got)
@@ -85,7 +85,7 @@ func TestAYoungGroupIsASuspectUntilItsLossIsJudged(t *testing.T) {
 	}
 	w := newIdleWatcher(t, Config{})
 	w.groups.byID = map[string]*watchedGroup{"just-now": emptied(time.Minute), "long-ago": emptied(time.Hour), "pod": emptied(time.Minute)}
-	w.groups.habits = map[string]*habitLearner{"just-now": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}}
+	w.groups.schedules = map[string]*scheduleLearner{"just-now": {Schedule: ledger.Schedule{Brief: true}}, "pod": {Schedule: ledger.Schedule{Replaced: true}}}
 	w.cfg.Now = func() time.Time { return now }
 	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "just-now" {
 		t.Errorf("suspects: %+v", got)

@@ -6,23 +6,23 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// learnHabit hands a sample of a group's lag to its learner.
-func (gs *watchedGroups) learnHabit(group *watchedGroup, sample *sweep.Group) {
+// learnSchedule hands a sample of a group's lag to its learner.
+func (gs *watchedGroups) learnSchedule(group *watchedGroup, sample *sweep.Group) {
 	snapshot := group.last()
 	if snapshot == nil || !sample.LagReading.OK() {
 		return
 	}
 
-	learner := gs.habits[group.id]
+	learner := gs.schedules[group.id]
 	if learner == nil {
-		learner = &habitLearner{Habit: ledger.Habit{Cluster: gs.cfg.Cluster, Group: group.id}}
-		gs.habits[group.id] = learner
+		learner = &scheduleLearner{Schedule: ledger.Schedule{Cluster: gs.cfg.Cluster, Group: group.id}}
+		gs.schedules[group.id] = learner
 	}
 
 	rebalanced := len(group.snapshots) > 1 && snapshot.At.After(learner.last.at)
 	planned := !learner.IdleSince.IsZero() && gs.overrides.isPlannedSince(group.id, learner.IdleSince)
 
-	next := habitSample{
+	next := scheduleSample{
 		at:         sample.Lag.At,
 		committed:  sample.Lag.CommittedTotal,
 		due:        sample.Lag.EndTotal - int64(len(sample.Commits)),
@@ -37,11 +37,11 @@ func (gs *watchedGroups) learnHabit(group *watchedGroup, sample *sweep.Group) {
 	}
 }
 
-// takeHabits returns the habits that changed since the last call.
-func (gs *watchedGroups) takeHabits() (changed []ledger.Habit) {
-	for _, learner := range gs.habits {
+// takeSchedules returns the schedules that changed since the last call.
+func (gs *watchedGroups) takeSchedules() (changed []ledger.Schedule) {
+	for _, learner := range gs.schedules {
 		if learner.changed {
-			changed = append(changed, learner.Habit)
+			changed = append(changed, learner.Schedule)
 			learner.changed = false
 		}
 	}
@@ -49,32 +49,32 @@ func (gs *watchedGroups) takeHabits() (changed []ledger.Habit) {
 	return changed
 }
 
-func (gs *watchedGroups) restoreHabits(habits []ledger.Habit) {
-	for _, habit := range habits {
-		if habit.Cluster == gs.cfg.Cluster {
-			gs.habits[habit.Group] = &habitLearner{Habit: habit}
+func (gs *watchedGroups) restoreSchedules(schedules []ledger.Schedule) {
+	for _, schedule := range schedules {
+		if schedule.Cluster == gs.cfg.Cluster {
+			gs.schedules[schedule.Group] = &scheduleLearner{Schedule: schedule}
 		}
 	}
 }
 
-// habitOf is a group's learned habit, with the period that somebody gave it.
-func (gs *watchedGroups) habitOf(id string) diagnose.Habit {
-	learner := gs.habits[id]
-	habit := learner.evidence()
+// scheduleOf is a group's learned schedule, with the period that somebody gave it.
+func (gs *watchedGroups) scheduleOf(id string) diagnose.Schedule {
+	learner := gs.schedules[id]
+	schedule := learner.evidence()
 
 	override := gs.overrides.byGroup[id]
 	if !override.IsJob() {
-		return habit
+		return schedule
 	}
 
-	habit.Brief = false
+	schedule.Brief = false
 
 	// Whoever called it a job has seen its last run, but not a later one that fell short.
 	failedSinceOverride := learner != nil && learner.Failed && !learner.IdleSince.Before(override.At)
 	if !failedSinceOverride {
 		// The learned pause may be longer, since it may include a weekend.
-		habit.RunPauseSeconds = max(habit.RunPauseSeconds, int(override.Period.Seconds()))
+		schedule.RunPauseSeconds = max(schedule.RunPauseSeconds, int(override.Period.Seconds()))
 	}
 
-	return habit
+	return schedule
 }

@@ -2,9 +2,9 @@ package ledger
 
 import "time"
 
-// Habit is what a watcher has learned of a group's rhythm, and what it needs to go on
+// Schedule is what a watcher has learned of a group's rhythm, and what it needs to go on
 // learning after a restart.
-type Habit struct {
+type Schedule struct {
 	Cluster string `json:"cluster"`
 	Group   string `json:"group"`
 	// Commits are the pauses between commits with lag, Runs those between a job's runs.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestHabitsAfterAnUpgrade(t *testing.T) {
+func TestSchedulesAfterAnUpgrade(t *testing.T) {
 	ctx, o := t.Context(), place(t)
 	s := open(t, o)
 	_, err := s.write.Exec("DROP TABLE habit; DELETE FROM schema_version WHERE version = 6")
@@ -15,10 +15,10 @@ func TestHabitsAfterAnUpgrade(t *testing.T) {
 	s = open(t, o)
 	update(t, s, func(tx *Tx) error {
 		return errors.Join(
-			tx.SaveHabit(ctx, "main", "job", t0, []byte("1")), tx.SaveHabit(ctx, "main", "job", t0, []byte("2")),
-			tx.SaveHabit(ctx, "main", "gone", t0.Add(-2*habitGrace), []byte("3")), tx.forgetHabits(ctx, t0.UnixMilli()))
+			tx.SaveSchedule(ctx, "main", "job", t0, []byte("1")), tx.SaveSchedule(ctx, "main", "job", t0, []byte("2")),
+			tx.SaveSchedule(ctx, "main", "gone", t0.Add(-2*scheduleGrace), []byte("3")), tx.forgetSchedules(ctx, t0.UnixMilli()))
 	})
-	if got, err := s.Habits(ctx); err != nil || len(got) != 1 || string(got[0]) != "2" {
+	if got, err := s.Schedules(ctx); err != nil || len(got) != 1 || string(got[0]) != "2" {
 		t.Errorf("%q, %v; want the job's latest", got, err)
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// A habit is what the manual calls a learned schedule: the usual pause between a job's runs, or between commits.
+// A learned schedule is the usual pause between a job's runs, or between commits.
 
 const (
-	// runRepeats is how many similar pauses between runs make a habit, if they come in a row.
+	// runRepeats is how many similar pauses between runs make a schedule, if they come in a row.
 	runRepeats = 2
 	// commitRepeats is the same for pauses between commits.
 	commitRepeats = 3
@@ -21,14 +21,14 @@ const (
 	weekend = 48 * time.Hour
 )
 
-// habitLearner learns one group's habit from samples of its lag. A pause counts only once
+// scheduleLearner learns one group's schedule from samples of its lag. A pause counts only once
 // the group has read everything that arrived during it, so that an outage isn't learned.
 // A sink whose partitions commit at different times shows no such pause, and needs a max_lag.
-type habitLearner struct {
-	ledger.Habit
-	// changed says that the habit has to be stored.
+type scheduleLearner struct {
+	ledger.Schedule
+	// changed says that the schedule has to be stored.
 	changed bool
-	last    habitSample
+	last    scheduleSample
 
 	// runSince is when the run under way began, zero between runs.
 	runSince time.Time
@@ -48,7 +48,7 @@ type habitLearner struct {
 	quickCommits int
 }
 
-type habitSample struct {
+type scheduleSample struct {
 	at time.Time
 	// committed is the sum of committed offsets.
 	committed int64
@@ -61,8 +61,8 @@ type habitSample struct {
 	planned bool
 }
 
-func (l *habitLearner) add(sample habitSample, interval time.Duration) {
-	before := l.Habit
+func (l *scheduleLearner) add(sample scheduleSample, interval time.Duration) {
+	before := l.Schedule
 
 	if sample.at.Sub(l.last.at) > gapFactor*interval {
 		l.resumeAfterGap(sample)
@@ -71,11 +71,11 @@ func (l *habitLearner) add(sample habitSample, interval time.Duration) {
 		l.learnCommits(sample)
 	}
 
-	// The store forgets habits that were not written for long, so one that is worth keeping is written daily.
+	// The store forgets schedules that were not written for long, so one that is worth keeping is written daily.
 	isNewDay := !l.last.at.IsZero() && sample.at.YearDay() != l.last.at.YearDay()
 	isWorthKeeping := l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded()
 
-	if l.Habit != before || (isNewDay && isWorthKeeping) {
+	if l.Schedule != before || (isNewDay && isWorthKeeping) {
 		l.changed = true
 	}
 
@@ -83,7 +83,7 @@ func (l *habitLearner) add(sample habitSample, interval time.Duration) {
 }
 
 // resumeAfterGap forgets what was under way before a gap in the samples. Only a pause in which nothing moved goes on.
-func (l *habitLearner) resumeAfterGap(sample habitSample) {
+func (l *scheduleLearner) resumeAfterGap(sample scheduleSample) {
 	l.runSince = time.Time{}
 	l.waitingSince = time.Time{}
 
@@ -94,7 +94,7 @@ func (l *habitLearner) resumeAfterGap(sample habitSample) {
 }
 
 // learnRuns learns the pause between a job's runs.
-func (l *habitLearner) learnRuns(sample habitSample) {
+func (l *scheduleLearner) learnRuns(sample scheduleSample) {
 	isActive := sample.hadMembers || sample.committed != l.last.committed
 	wasRunning := !l.runSince.IsZero()
 
@@ -114,7 +114,7 @@ func (l *habitLearner) learnRuns(sample habitSample) {
 	}
 }
 
-func (l *habitLearner) beginRun(sample habitSample) {
+func (l *scheduleLearner) beginRun(sample scheduleSample) {
 	l.runSince = sample.at
 	l.goal = l.last.due
 	l.startUnseen = l.last.hadMembers
@@ -127,13 +127,13 @@ func (l *habitLearner) beginRun(sample habitSample) {
 		l.IdleSince = time.Time{}
 	}
 
-	// A single pause this long would count as a habit at once. After a service's run it was an outage.
+	// A single pause this long would count as a schedule at once. After a service's run it was an outage.
 	if l.Served && l.pauseBefore >= nightly {
 		l.pauseBefore = 0
 	}
 }
 
-func (l *habitLearner) endRun(sample habitSample) {
+func (l *scheduleLearner) endRun(sample scheduleSample) {
 	lasted := sample.at.Sub(l.runSince)
 	l.noteRunLength(lasted)
 
@@ -154,7 +154,7 @@ func (l *habitLearner) endRun(sample habitSample) {
 	}
 }
 
-func (l *habitLearner) noteRunLength(lasted time.Duration) {
+func (l *scheduleLearner) noteRunLength(lasted time.Duration) {
 	wasOnlyRestart := l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinStallTimeout, l.lastRun)
 
 	switch {
@@ -170,7 +170,7 @@ func (l *habitLearner) noteRunLength(lasted time.Duration) {
 }
 
 // learnCommits learns the pause between the commits of a group that commits rarely.
-func (l *habitLearner) learnCommits(sample habitSample) {
+func (l *scheduleLearner) learnCommits(sample scheduleSample) {
 	moved := sample.committed != l.last.committed
 	if moved {
 		l.noteCommit(sample)
@@ -187,7 +187,7 @@ func (l *habitLearner) learnCommits(sample habitSample) {
 }
 
 // noteCommit judges the pause that a commit has ended.
-func (l *habitLearner) noteCommit(sample habitSample) {
+func (l *scheduleLearner) noteCommit(sample scheduleSample) {
 	pause := sample.at.Sub(l.waitingSince)
 	wasQuick := l.waitingSince.IsZero() || pause < timeline.MinStallTimeout
 	fellShort := sample.committed < l.last.due
@@ -212,13 +212,13 @@ func (l *habitLearner) noteCommit(sample habitSample) {
 	}
 }
 
-// evidence is the habit as a diagnosis gets it. It may be called on nil.
-func (l *habitLearner) evidence() diagnose.Habit {
+// evidence is the schedule as a diagnosis gets it. It may be called on nil.
+func (l *scheduleLearner) evidence() diagnose.Schedule {
 	if l == nil {
-		return diagnose.Habit{}
+		return diagnose.Schedule{}
 	}
 
-	habit := diagnose.Habit{
+	schedule := diagnose.Schedule{
 		CommitPauseSeconds: int(l.Commits.Usual.Seconds()),
 		PlannedPause:       l.Planned,
 		Replaced:           l.Replaced,
@@ -226,19 +226,19 @@ func (l *habitLearner) evidence() diagnose.Habit {
 	}
 
 	if l.runSince.IsZero() {
-		habit.EarlierRunSeconds = int(l.earlierRun.Seconds())
+		schedule.EarlierRunSeconds = int(l.earlierRun.Seconds())
 	}
 
 	if !l.Failed {
-		habit.RunPauseSeconds = int(l.expectedPause().Seconds())
+		schedule.RunPauseSeconds = int(l.expectedPause().Seconds())
 	}
 
-	return habit
+	return schedule
 }
 
 // expectedPause is the pause before a job's next run. A single pause of a night or more
 // counts, if it lay between two shorter runs.
-func (l *habitLearner) expectedPause() time.Duration {
+func (l *scheduleLearner) expectedPause() time.Duration {
 	pause := l.Runs.Usual
 	if pause == 0 && l.Runs.Last >= nightly {
 		pause = l.Runs.Last
@@ -259,14 +259,14 @@ func (l *habitLearner) expectedPause() time.Duration {
 }
 
 // spansWeekend reports whether a pause is the known daily one and a weekend.
-func (l *habitLearner) spansWeekend(pause time.Duration) bool {
+func (l *scheduleLearner) spansWeekend(pause time.Duration) bool {
 	return l.Runs.Last >= nightly && (pause-weekend-l.Runs.Last).Abs() < nightly/2
 }
 
 // hasEnded reports whether the group is empty on purpose: it was brief, or was replaced. It may be called on nil.
-func (l *habitLearner) hasEnded() bool { return l != nil && (l.Brief || l.Replaced) }
+func (l *scheduleLearner) hasEnded() bool { return l != nil && (l.Brief || l.Replaced) }
 
-func (l *habitLearner) setEnd(brief, replaced bool) {
+func (l *scheduleLearner) setEnd(brief, replaced bool) {
 	if brief != l.Brief || replaced != l.Replaced {
 		l.changed = true
 	}

@@ -9,7 +9,7 @@ import (
 
 // A letter is a minute: '.' no members, 'm' members without a commit, 'C' all is committed,
 // 'c' a little is, 'R' all is after a rebalance, '|' the server restarts.
-func TestHabitsAreLearnedOnlyFromHealthyRepetition(t *testing.T) {
+func TestSchedulesAreLearnedOnlyFromHealthyRepetition(t *testing.T) {
 	for name, tc := range map[string]struct {
 		minutes     string
 		commit, run int
@@ -27,7 +27,7 @@ func TestHabitsAreLearnedOnlyFromHealthyRepetition(t *testing.T) {
 		"evicted again and again":     {"CmmmmRmmmmRmmmmRmmmmR", 0, 0},
 		"falling behind":              {"Cmmmmcmmmmcmmmmc", 0, 0},
 	} {
-		l, s := &habitLearner{}, habitSample{at: time.Unix(1e9, 0)}
+		l, s := &scheduleLearner{}, scheduleSample{at: time.Unix(1e9, 0)}
 		for _, c := range tc.minutes {
 			s.at, s.due, s.hadMembers, s.rebalanced = s.at.Add(time.Minute), s.due+100, c != '.' && c != '|', c == 'R'
 			switch c {
@@ -36,20 +36,20 @@ func TestHabitsAreLearnedOnlyFromHealthyRepetition(t *testing.T) {
 			case 'c':
 				s.committed++
 			case '|':
-				l = &habitLearner{Habit: l.Habit}
+				l = &scheduleLearner{Schedule: l.Schedule}
 			}
 			l.add(s, time.Minute)
 		}
 		got := l.evidence()
-		got.EarlierRunSeconds = 0 // it is measured, and no habit
-		if want := (diagnose.Habit{CommitPauseSeconds: 60 * tc.commit, RunPauseSeconds: 60 * tc.run}); got != want {
+		got.EarlierRunSeconds = 0 // it is measured, and no schedule
+		if want := (diagnose.Schedule{CommitPauseSeconds: 60 * tc.commit, RunPauseSeconds: 60 * tc.run}); got != want {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
 	}
 }
 
-func TestOneLongOutageIsNoHabit(t *testing.T) {
-	l, s := &habitLearner{}, habitSample{at: time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)}
+func TestOneLongOutageIsNoSchedule(t *testing.T) {
+	l, s := &scheduleLearner{}, scheduleSample{at: time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)}
 	play := func(d time.Duration, up bool) {
 		for range int(d / time.Minute) {
 			s.at, s.due, s.hadMembers = s.at.Add(time.Minute), s.due+100, up
