@@ -171,7 +171,7 @@ func playBrokers(o *office) {
 	o.resolve(alerts)
 	time.Sleep(20 * time.Minute)
 
-	for _, name := range []string{"cache-thrash/live-4.4.0", "cache-thrash/after-restart"} {
+	for i, name := range []string{"cache-thrash/live-4.4.0", "cache-thrash/after-restart"} {
 		evidence := readCase(o.t, name)
 		o.collector.change(func() { o.collector.recorded = &evidence })
 
@@ -179,7 +179,9 @@ func playBrokers(o *office) {
 		alerts = append(alerts, o.fire(newAlert("KafkaFetchSessionErrors", labels{"broker_id": "3"}))...)
 		time.Sleep(2 * time.Minute)
 		anna.command("orders logs FETCH_SESSION_ID_NOT_FOUND")
-		anna.follow("Done")
+		if i == 0 { // afterwards the same card waits for that step
+			anna.follow("Done")
+		}
 		o.resolve(alerts)
 		time.Sleep(2 * time.Minute)
 	}
