@@ -6,9 +6,9 @@
 //	alerts       what an alert rule measures
 //	kafka        what is known of Kafka and its client libraries, whatever the cluster
 //	evidence     what is known of one cluster: its timelines, its change log and its evidence files
+//	corpus       recorded and generated cases, and their score
 //	ask          reads what people type
 //	report       an incident's steps and its postmortem
-//	corpus       recorded and generated cases, and their score
 //	slackdouble  stands in for Slack in the demo, in serve --local and in tests
 //	rigs         simulators, scorers and test helpers, which kafka-oncall never links
 //

@@ -36,7 +36,7 @@ type Table = richtext.Table
 // by them.
 type Cell = richtext.Cell
 
-// Action names what a button does. The set is closed.
+// Action names what a button does.
 type Action = richtext.Action
 
 // The actions.
@@ -53,7 +53,7 @@ const (
 	ActionChoose = richtext.ActionChoose
 	// ActionFiles puts the full lists and the evidence into the thread. It is behind More.
 	ActionFiles = richtext.ActionFiles
-	// ActionSilence and ActionWrongVerdict open a form. They are behind More.
+	// ActionSilence and ActionWrongVerdict open a form. They are behind More, and Silence on a card with room.
 	ActionSilence      = richtext.ActionSilence
 	ActionWrongVerdict = richtext.ActionWrongVerdict
 	// ActionPostmortem puts the postmortem into the thread. It is behind More.

@@ -15,12 +15,15 @@
 //
 // # The files
 //
-//   - playbook.go, set.go, load.go, extend.go, compile.go, site*.go: reading playbooks, and users' changes to them.
-//   - lint*.go: their mistakes.
+//   - playbook.go, set.go, load.go, built_in.go, shared.go, compile.go: reading playbooks.
+//   - extend.go, site*.go, preview.go: users' changes to them.
+//   - borrow.go, own_steps.go, renamed.go, retired.go: keeping users' older copies working.
+//   - lint*.go, settings.go: their mistakes.
 //   - next.go, branch.go, question.go, outcomes.go: choosing a step. worked.go and effect.go judge it afterwards.
 //   - shared_steps.go, poll_check.go, readerstep.go, changestep.go: the steps that no playbook holds.
-//   - values.go, *_facts.go: the facts that steps go by.
-//   - fill.go, template.go, command.go, diff.go, hazard.go, library.go: putting values into a step.
+//   - group_steps.go, logstep.go, delete_group.go, process_check.go, late_poll.go, longer_timeout.go: particular steps.
+//   - values.go, scope.go, *_facts.go: the facts that steps go by.
+//   - fill.go, template.go, command.go, shell.go, diff.go, hazard.go, library.go, spring.go: putting values into a step.
 //   - runbook*.go: the runbooks.
 //   - report.go, layout.go: the JSON report, and a user's own layout of a card.
 //   - api_*.go: the public names of internal/wording, which words cards, replies and answers, and of
@@ -31,21 +34,21 @@
 // A step has an id, a title, a safety level, a text, and a `verify` that says
 // how one sees that it worked. Everything else is optional:
 //
-//   - id: raise-slots
-//     title: Set max.incremental.fetch.session.cache.slots={slots_new} on all brokers
-//     safety: change-broker          # look, change-client, change-broker, restart
-//     when: slots_new > slots        # one comparison, or the name of a condition
-//     compute:
-//   - name: slots_new
-//     expr: max(1000, demand_consumers * 1.25 * 1.25)
-//     unit: count
-//     round: up 8                # up, down or nearest, and a multiple
-//     show: "{demand_consumers} × 1.25 × 1.25 = {slots_new.exact} → {slots_new}"
-//     text: …                        # `code`, **bold**, {fact} and links; nothing else is markup
-//     command: …                     # text facts in it are quoted, see [QuoteArgument]
-//     avoid: {text: …, why: …}       # the popular wrong fix; happened: true where the
-//     # reason tells what happened
-//     verify: {read: …, shows: …, wait: 6m}
+//	steps:
+//	  - id: raise-slots
+//	    title: Set max.incremental.fetch.session.cache.slots={slots_new} on all brokers
+//	    safety: change-broker          # look, change-client, change-broker, restart
+//	    when: slots_new > slots        # one comparison, or the name of a condition
+//	    compute:
+//	      - name: slots_new
+//	        expr: max(1000, demand_consumers * 1.25 * 1.25)
+//	        unit: count
+//	        round: up 8                # up, down or nearest, and a multiple
+//	        show: "{demand_consumers} × 1.25 × 1.25 = {slots_new.exact} → {slots_new}"
+//	    text: …                        # `code`, **bold**, {fact} and links; nothing else is markup
+//	    command: …                     # text facts in it are quoted, see QuoteArgument
+//	    avoid: {text: …, why: …}       # the popular wrong fix; happened: true if the reason tells what happened
+//	    verify: {read: …, shows: …, wait: 6m}
 //
 // A step that changes a setting or code shows that as a diff. Lines of the form name=value are
 // settings: they are said in the client's words, and the added ones are the step's command. A

@@ -121,7 +121,7 @@ type Cell struct {
 	Number *float64 `json:"number,omitempty"`
 }
 
-// Action names what a button does. The set is closed.
+// Action names what a button does.
 type Action string
 
 // The actions.
@@ -138,7 +138,7 @@ const (
 	ActionChoose Action = "choose"
 	// ActionFiles puts the full lists and the evidence into the thread. It is behind More.
 	ActionFiles Action = "files"
-	// ActionSilence and ActionWrongVerdict open a form. They are behind More.
+	// ActionSilence and ActionWrongVerdict open a form. They are behind More, and Silence on a card with room.
 	ActionSilence      Action = "silence"
 	ActionWrongVerdict Action = "wrong_verdict"
 	// ActionPostmortem puts the postmortem into the thread. It is behind More.
