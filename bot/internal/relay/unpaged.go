@@ -40,6 +40,8 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 	unpagedSince := map[Outage]time.Time{}
 	logged := map[Outage]bool{}
 
+	s.Loops.Sleep(ctx, unpagedEvery, nil) // the stored pages are still being loaded
+
 	for len(s.Pages.Pagers) > 0 && !s.Loops.Stopping(ctx) {
 		now := s.Now()
 		lasting := map[Outage]time.Time{}

@@ -74,6 +74,8 @@ func (c *collector) Collect(ctx context.Context, request diagnose.Request) (diag
 	}
 
 	request.Target.Cluster = clusterName
+	request.Routine = false // two readers date a waiting record side by side, and a routine check may reuse either's date
+
 	return sortEvidence(c.runner.Collect(ctx, request)), nil
 }
 
