@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -41,8 +42,13 @@ func describeSecondTrouble(view View, finding diagnose.Finding) Rich {
 	cardTellsLosses := finding.Class.Is(diagnose.TellsLosses) || finding.Class.Empties() || listsMembers
 	cardTellsWhoIsAway := cardTellsLosses && (!course.Kept || course.StillHangs)
 
+	// Until a second check confirms what ended a hang, its card still says that the consumer heartbeats.
 	losses := course.Losses
+	showsHang := finding.Class.Is(diagnose.Hangs) && !course.Kept
+
 	switch {
+	case showsHang && moment.Later(losses.Last, losses.Away.Since).After(view.Diagnosis.At):
+		return nil
 	case !losses.Away.Since.IsZero() && !cardTellsWhoIsAway:
 		if cardTellsLosses && losses.Away.Since.Equal(finding.Dropout().At) { // the card's own loss is no second trouble
 			return T(losses.Away.describeGroupSize())

@@ -69,3 +69,26 @@ func TestACardCountsItsLostConsumers(t *testing.T) {
 		t.Errorf("of a later loss: %q", got)
 	}
 }
+
+func TestACardDoesNotCallAConsumerBothHungAndLost(t *testing.T) {
+	hang := cardtest.DiagnoseHang("a")
+
+	for name, c := range map[string]struct {
+		lostAfter      time.Duration
+		isKept, isTold bool
+	}{
+		"the card is older than the loss":  {lostAfter: time.Second},
+		"the card tells the present":       {lostAfter: time.Second, isKept: true, isTold: true},
+		"another consumer was lost before": {lostAfter: -time.Minute, isTold: true},
+	} {
+		lostAt := hang.At.Add(c.lostAfter)
+		losses := Losses{Last: lostAt, Away: AwayConsumer{Name: "a-1", Since: lostAt, Members: 3, MembersBefore: 4}}
+
+		view := View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &hang}
+		view.Course = Course{Ailed: true, Kept: c.isKept, Losses: losses}
+
+		if got := describeSecondTrouble(view, hang.Primary()).String(); (got != "") != c.isTold {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
