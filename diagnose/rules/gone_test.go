@@ -117,3 +117,24 @@ func TestVerdictsOutliveTheirClients(t *testing.T) {
 		}
 	}
 }
+
+// A consumer died within a minute of its start. Ten minutes later, only snapshots show the group without it.
+func TestAYoungMembersLossStaysNoPollTimeout(t *testing.T) {
+	finding := classifyRecording(t, "join-in-oldest-record", asRecorded).Primary()
+
+	if finding.Class != diagnose.ProcessGone || mayBe(finding, diagnose.PollInterval) {
+		t.Errorf("%s, or %v", finding.Class, finding.Alternatives)
+	}
+}
+
+// Three static members died, and their sessions ended moments apart. Only one had a partition.
+func TestAnEmptiedGroupHasLostItsIdleMembersToo(t *testing.T) {
+	finding := classifyRecording(t, "all-dead-one-owner", asRecorded).Primary()
+
+	if want := "Group gamidar06 lost 3 consumers; I can't tell why"; finding.Headline != want {
+		t.Errorf("%q, want %q", finding.Headline, want)
+	}
+	if owner := "127.6.0.5"; !strings.Contains(finding.Summary, owner) {
+		t.Errorf("%q doesn't name the partition's owner, %s", finding.Summary, owner)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
@@ -23,6 +24,9 @@ const (
 	joinDuration = 5 * time.Second
 	// autoCommitInterval is the default of auto.commit.interval.ms.
 	autoCommitInterval = 5 * time.Second
+	// commitRarity is how many lengths of a span commits must lie apart for one in that span to mean something. Among
+	// frequent commits, one falls into any span.
+	commitRarity = 5
 )
 
 // declaredPollLimit is the member's max.poll.interval.ms as its record gives it, or 0. aiokafka sends its session
@@ -62,6 +66,10 @@ func (l *loss) returnedWithoutPollTimeout() bool {
 // findLastJoin returns when the member joined last. A KIP-848 member keeps its id through an eviction.
 func (l *loss) findLastJoin() time.Time {
 	joined := l.joined
+	if joined.IsZero() {
+		joined = l.findLastAbsence()
+	}
+
 	if l.history.isClassic() {
 		return joined
 	}
@@ -74,6 +82,17 @@ func (l *loss) findLastJoin() time.Time {
 	}
 
 	return joined
+}
+
+// findLastAbsence returns when the group was last seen before the member came, zero if it never was. Snapshots still
+// show that once the records from before its join have left the window.
+func (l *loss) findLastAbsence() time.Time {
+	first := l.findFirstListing()
+	if first <= 0 {
+		return time.Time{}
+	}
+
+	return l.history.listings[first-1].Until
 }
 
 // fetchedWithinPollLimit reports whether the member committed records that were written less than
@@ -202,11 +221,29 @@ func (l *loss) exceededPollLimitWhileCommitting() bool {
 		return true
 	}
 
-	// Among frequent commits, one falls into any span.
-	const rarity = 5
-	commits := l.listCommitTimes()
+	commitsRarely := l.usualCommitInterval() >= commitRarity*lastPoll.Length()
+	if commitsRarely && slices.ContainsFunc(l.listCommitTimes(), lastPoll.Holds) {
+		return true
+	}
 
-	return slices.ContainsFunc(commits, lastPoll.Holds) && l.usualCommitInterval() >= rarity*lastPoll.Length()
+	return l.committedByTimerAfter(lastPoll)
+}
+
+// committedByTimerAfter reports whether one of the member's few commits came when librdkafka's timer would commit the
+// batch that ended with a poll.
+func (l *loss) committedByTimerAfter(poll timeline.Span) bool {
+	if library, _ := l.findLibrary(); library != diagnose.LibraryLibrdkafka {
+		return false
+	}
+
+	// librdkafka doesn't wait for a heartbeat to check its poll limit, so it can't have polled early in the span.
+	due := timeline.Span{From: poll.From.Add(l.defaultHeartbeatInterval()), To: poll.To.Add(autoCommitInterval)}
+
+	commits := l.listCommitTimes()
+	first := slices.IndexFunc(commits, due.Holds)
+
+	// Only the pace since then counts: the member may have committed often before it slowed down.
+	return first >= 0 && facts.MedianGap(commits[first:]) >= commitRarity*due.Length()
 }
 
 // keepsLeavingInBatch reports whether the same client went twice in a row from what can be a long batch, and came back

@@ -51,6 +51,16 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	if index < 0 {
 		index = max(0, slices.IndexFunc(lost, (*loss).isBackOnItsHost))
 	}
+
+	// So would an idle one that went a moment later, as the group emptied.
+	evicted, wasEvicted := s.findSign(diagnose.SignMembersLost)
+	isEvicted := func(l *loss) bool { return wasEvicted && l.droppedBy.Equal(evicted.Since) }
+
+	emptiedByEviction := s.countMembers() == 0 && slices.ContainsFunc(lost, isEvicted)
+	if emptiedByEviction && !isEvicted(lost[index]) {
+		index = slices.IndexFunc(lost, isEvicted)
+	}
+
 	described := lost[index]
 
 	outcome := diagnose.Outcome{Urgency: diagnose.Today} // only its urgency is used, which describeState may raise
@@ -106,8 +116,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 
 	// That the group is empty now doesn't explain an eviction, so its candidates keep a finding of their own.
-	evicted, wasEvicted := s.findSign(diagnose.SignMembersLost)
-	if wasEvicted && s.countMembers() == 0 && evicted.Since.Equal(described.droppedBy) {
+	if emptiedByEviction {
 		symptom.Headline = symptom.Odd
 		symptom.Urgency = evicted.Urgency
 	}
