@@ -3,6 +3,8 @@ package wording
 import "github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 
 // The parts of a message, under the names that package playbooks has for them too.
+//
+//nolint:revive // Each is documented in richtext.
 type (
 	Button   = richtext.Button
 	Cell     = richtext.Cell
