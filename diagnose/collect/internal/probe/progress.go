@@ -91,6 +91,9 @@ func (pr *Prober) ReadEnds(
 		}
 	}
 
+	// This reads what the goroutines below write, so it comes first.
+	noTransaction, mayHaveTransaction := pr.shared.recallStableEnds(e, all)
+
 	parts := cluster.ByLeader(topo, all)
 	var wg source.Group
 	var ends map[diagnose.TopicPartition]int64
@@ -99,7 +102,9 @@ func (pr *Prober) ReadEnds(
 		e.starts, failed[0] = cluster.AskLeaders(ctx, parts, pr.askStarts(), cluster.PickOffset)
 	})
 	wg.Go(func() { e.misdated = pr.findPostdatedTopics(ctx, parts, now) })
-	wg.Go(func() { e.stable, failed[1] = pr.readStableEnds(ctx, topo, e, all) })
+	wg.Go(func() {
+		e.stable, failed[1] = cluster.AskLeaders(ctx, cluster.ByLeader(topo, mayHaveTransaction), pr.askStableEnds(e), cluster.PickOffset)
+	})
 	wg.Go(func() {
 		pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched)))
 	})
@@ -108,6 +113,7 @@ func (pr *Prober) ReadEnds(
 	})
 	wg.Wait()
 	maps.Copy(e.end, ends)
+	maps.Copy(e.stable, noTransaction)
 	maps.Copy(e.failed, topo.Silent)
 
 	for _, f := range failed {
@@ -215,13 +221,13 @@ func (e *LogEnds) mayHaveLoneRecord(g *sweep.Group, withLosses []string) bool {
 
 // readReasons finds out how late a group is, and what may hold it.
 func (pr *Prober) readReasons(ctx context.Context, topo *cluster.Topology, e *LogEnds, groups []*sweep.Group, parts map[int32]map[string][]int32) {
+	smallLags := cluster.ByLeader(topo, pr.listSmallLags(e, groups)) // before dateUnread adds to what it reads
+
 	var wg source.Group
 	wg.Go(func() { pr.dateUnread(ctx, topo, e, groups) })
 	wg.Go(func() { pr.recheckEnds(ctx, topo, e, groups) })
 	wg.Go(func() { pr.readTransactions(ctx, topo, e) })
-	wg.Go(func() {
-		e.markerWriters = pr.countMarkerWriters(ctx, cluster.ByLeader(topo, pr.listSmallLags(e, groups)))
-	})
+	wg.Go(func() { e.markerWriters = pr.countMarkerWriters(ctx, smallLags) })
 	wg.Go(func() { e.topics = pr.readRetention(ctx, topo, parts) })
 	wg.Go(func() { e.quotas, e.quotaReading = pr.readQuotas(ctx, topo, groups, e.at) })
 	wg.Wait()

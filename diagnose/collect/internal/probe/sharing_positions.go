@@ -2,7 +2,6 @@ package probe
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
@@ -54,25 +52,21 @@ func (s *sharedLogs) isEndUsable(partition diagnose.TopicPartition, log *knownLo
 	}
 }
 
-// readStableEnds takes the log's end for the stable one where no transaction can matter, and asks about the rest.
-func (pr *Prober) readStableEnds(
-	ctx context.Context, topo *cluster.Topology, e *LogEnds, partitions []diagnose.TopicPartition,
-) (map[diagnose.TopicPartition]int64, map[int32]outcome.Failure) {
-	stable := map[diagnose.TopicPartition]int64{}
-	var unknown []diagnose.TopicPartition
+// recallStableEnds takes the log's end for the stable one where no transaction can matter, and lists the rest.
+func (s *sharedLogs) recallStableEnds(
+	e *LogEnds, partitions []diagnose.TopicPartition,
+) (stable map[diagnose.TopicPartition]int64, unknown []diagnose.TopicPartition) {
+	stable = map[diagnose.TopicPartition]int64{}
 
 	for _, partition := range partitions {
-		if pr.shared.rulesOutTransaction(e, partition) {
+		if s.rulesOutTransaction(e, partition) {
 			stable[partition] = e.end[partition]
 		} else {
 			unknown = append(unknown, partition)
 		}
 	}
 
-	answers, failed := cluster.AskLeaders(ctx, cluster.ByLeader(topo, unknown), pr.askStableEnds(e), cluster.PickOffset)
-	maps.Copy(stable, answers)
-
-	return stable, failed
+	return stable, unknown
 }
 
 // rulesOutTransaction reports whether none was open a moment ago, and a newer one can't be what holds the group: it
