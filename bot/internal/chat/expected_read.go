@@ -98,14 +98,18 @@ func (ch *Chat) keepExpectedForm(ctx context.Context, submission slack.Submissio
 	return ch.Inbox.Append(ctx, inbox.Expected, expected)
 }
 
-// checkExpectedForm shows a mistake in the names beside their field. It reports none if Kafka was too slow to list
-// its names.
+// checkExpectedForm shows a mistake in the names beside their field. If Kafka was too slow to list its names, only
+// their syntax is checked.
 func (ch *Chat) checkExpectedForm(ctx context.Context, submission slack.Submission, metadata formState) slack.FieldErrors {
-	expected := ch.readExpectedForm(ctx, submission, metadata)
-	if expected.Problem == "" || ctx.Err() != nil {
+	problem := ch.readExpectedForm(ctx, submission, metadata).Problem
+	if problem != "" && ctx.Err() != nil {
+		_, problem = parseCovers(submission.Values[fieldCovers])
+	}
+
+	if problem == "" {
 		return nil
 	}
-	return slack.FieldErrors{fieldCovers: expected.Problem}
+	return slack.FieldErrors{fieldCovers: problem}
 }
 
 func (ch *Chat) readExpectedForm(ctx context.Context, submission slack.Submission, metadata formState) expectation {
@@ -151,14 +155,13 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 		return plan, "A name there looks like a secret, and I know no group or topic of that name."
 	}
 
-	names, unread := command.ReadNames(text)
-	if unread != "" {
-		return plan, "I can't read “" + cleanName(unread) + "” there. " +
-			"Write names such as: orders, billing-*, topic clicks, broker 3."
+	names, problem := parseCovers(text)
+	if problem != "" {
+		return plan, problem
 	}
 
 	var known diagnose.Names
-	for _, candidate := range ch.listKnown(ctx, channel).Clusters {
+	for _, candidate := range ch.listNames(ctx, channel).Clusters {
 		if candidate.Name == plan.Cluster {
 			known = candidate.Names
 		}
@@ -197,4 +200,14 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 
 	plan.Whole = names.Whole
 	return ch.Config().ScopePlan(plan, known.Groups, channel), ""
+}
+
+func parseCovers(text string) (_ command.Names, problem string) {
+	names, unread := command.ReadNames(text)
+	if unread != "" {
+		return names, "I can't read “" + cleanName(unread) + "” there. " +
+			"Write names such as: orders, billing-*, topic clicks, broker 3."
+	}
+
+	return names, ""
 }

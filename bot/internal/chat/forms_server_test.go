@@ -1,6 +1,7 @@
 package chat_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,9 +13,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 func TestSilence(t *testing.T) {
@@ -230,4 +233,28 @@ func TestRightsAreChecked(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "rights.silence[0]") || !strings.Contains(err.Error(), "rights.silence[1]") || strings.Contains(err.Error(), "[2]") {
 		t.Errorf("%v", err)
 	}
+}
+
+func TestAFormsCheckThatRunsOutOfTimeRefusesOnlyBadSyntax(t *testing.T) {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Open(func(d *bot.Deps) { d.Collector = bottest.NamingOracle{Oracle: r.Oracle} })
+		r.Begin()
+		defer r.Stop()
+
+		expired, cancel := context.WithTimeout(t.Context(), 0)
+		defer cancel()
+
+		check := func(covers string) string {
+			form := slack.Submission{Form: string(playbooks.ActionExpected), State: "{}", Values: map[string]string{"covers": covers}}
+			return r.Server.CheckForm(expired, form)["covers"]
+		}
+
+		if got := check("broker three"); !strings.Contains(got, "I can't read “three”") {
+			t.Errorf("a broker without a number gets %q", got)
+		}
+		if got := check("orders"); got != "" {
+			t.Errorf("a name that Kafka had no time to list gets %q", got)
+		}
+	})
 }

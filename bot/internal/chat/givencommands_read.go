@@ -39,7 +39,7 @@ func (ch *Chat) readGivenCommands(ctx context.Context, cmd slack.Command) (event
 	}
 
 	var groups, topics []routing.Ref
-	for _, cluster := range ch.listKnown(ctx, cmd.ChannelID).Clusters {
+	for _, cluster := range ch.listNames(ctx, cmd.ChannelID).Clusters {
 		for _, id := range cluster.Groups {
 			groups = append(groups, routing.Ref{Cluster: cluster.Name, Group: id})
 		}

@@ -148,9 +148,21 @@ func (ch *Chat) threadCluster(ctx context.Context, cmd slack.Command) string {
 	return state.Cluster
 }
 
-// listKnown gathers the names of the clusters that a channel may ask about.
+// listKnown gathers all that free words may refer to. Its first call compiles every playbook.
 func (ch *Chat) listKnown(ctx context.Context, channel string) intent.Known {
-	known := intent.Known{Terms: intent.ListTerms(ch.Config().Playbooks), Playbooks: ch.Config().Playbooks, Now: ch.Now().UTC()}
+	now := ch.Now().UTC()
+
+	known := ch.listNames(ctx, channel)
+	known.Playbooks = ch.Config().Playbooks
+	known.Terms = intent.ListTerms(known.Playbooks)
+	known.Now = now
+
+	return known
+}
+
+// listNames gathers the names of the clusters that a channel may ask about.
+func (ch *Chat) listNames(ctx context.Context, channel string) intent.Known {
+	var known intent.Known
 	for _, cluster := range ch.Config().Clusters {
 		if ch.Config().SpokenOf(cluster.Name, channel) {
 			known.Clusters = append(known.Clusters, intent.Cluster{Name: cluster.Name})

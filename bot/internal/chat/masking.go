@@ -48,7 +48,7 @@ func (ch *Chat) maskAroundNames(ctx context.Context, text, channel string) strin
 		return text
 	}
 
-	clusters := ch.listKnown(ctx, channel).Clusters
+	clusters := ch.listNames(ctx, channel).Clusters
 	isKnown := func(name string) bool {
 		for _, cluster := range clusters {
 			if _, isTopic := cluster.Topics[name]; isTopic || slices.Contains(cluster.Groups, name) {

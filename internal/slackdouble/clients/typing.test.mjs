@@ -35,8 +35,8 @@ test("a long log is read to its end, and the answer's thread opens", async () =>
 test("a form shows what the bot refuses, and keeps what was typed", async () => {
   await send("/kafka-diagnose maintenance");
   const covers = page.getByLabel("What does it cover?");
-  await covers.fill("broker 99 <b>");
+  await covers.fill("broker <b>");
   await page.getByRole("button", { name: "Save" }).click();
   await page.locator("dialog label .problem").waitFor();
-  assert.equal(await covers.inputValue(), "broker 99 <b>");
+  assert.equal(await covers.inputValue(), "broker <b>");
 });
