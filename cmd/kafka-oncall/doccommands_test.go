@@ -178,6 +178,9 @@ func (s *docSite) run(t *testing.T, args []string) result {
 	case "restore":
 		cli(t, nil, nil, "backup", args[len(args)-1])
 	case "serve":
+		// Without GOGC, serve would leave this process collecting garbage all the time, in all later tests too.
+		a.env = []string{"GOGC=100"}
+
 		if slices.Contains(args, "--local") {
 			args = append(args, "--listen", s.listen)
 		}
