@@ -1,5 +1,5 @@
 // Command loglines finds the log statements and error texts of source trees and says
-// which of them package logs knows. It is how diagnose/logs/testdata/lines.tsv grows when
+// which of them package logs knows. It is how tools/loglines/lines.tsv grows when
 // a client has a new version:
 //
 //	go run ./tools/loglines java@4.2.0=DIR java@3.9.2=DIR 'librdkafka@2.15.0=DIR'
