@@ -36,6 +36,8 @@ func listWordings(playbook Playbook) []string {
 }
 
 func TestAutoCommitIsTurnedOffBeforeRecordsAreHandedOn(t *testing.T) {
+	t.Parallel()
+
 	turnsItOff := regexp.MustCompile(`\{auto_commit_off\}|enable\.auto\.commit=false|ack-mode=manual`)
 	found := 0
 

@@ -172,6 +172,8 @@ func TestADiffIsInTheClientsWords(t *testing.T) {
 }
 
 func TestLintOfBranchesAndDiffs(t *testing.T) {
+	t.Parallel()
+
 	if problems := Lint(loadBranched(t), rules.Rules()); len(problems) > 0 {
 		t.Fatal(Problems(problems))
 	}

@@ -76,6 +76,8 @@ func checkReply(t *testing.T, m Message) {
 
 // Whatever was found: the card fits a phone, and the first reply is short.
 func TestCardsAreShort(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
 		v := set.Fill(View{

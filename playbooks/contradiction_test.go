@@ -38,6 +38,8 @@ var qualifiedIn = map[diagnose.Class][]remedy.Remedy{
 }
 
 func TestNoAnswerContradictsItself(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	diagnoses := diagnoseStoredMatrix(t)
 	maps.Copy(diagnoses, corpus(t))

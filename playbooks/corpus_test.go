@@ -128,6 +128,8 @@ func TestEveryCorpusCaseHasItsWords(t *testing.T) {
 // One case of each class is kept word for word, to be read when a text changes. What is ruled
 // out reads alike within a family, so only its first class keeps that list.
 func TestCorpusCards(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	names, err := listCases("*/*")
 	if err != nil || len(names) == 0 {

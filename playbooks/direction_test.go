@@ -39,6 +39,8 @@ func withScaled(d diagnose.Diagnosis, f diagnose.Finding, times float64) diagnos
 }
 
 func TestAdvisedSettingsMoveTheRightWay(t *testing.T) {
+	t.Parallel()
+
 	set, seen := defaultSet(t), map[string]int{}
 	for name, whole := range corpus(t) {
 		for _, f := range whole.Findings {

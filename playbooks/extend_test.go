@@ -40,6 +40,8 @@ func loadFolder(t *testing.T, folder fs.FS) *Set {
 const newStep = "id: ours, title: Call us, text: We know., safety: look"
 
 func TestAnExtensionPlacesSteps(t *testing.T) {
+	t.Parallel()
+
 	for changes, want := range map[string]string{
 		"steps: [{" + newStep + "}]":                              "ours end-the-pause longer",
 		"steps: [{" + newStep + ", before: longer}]":              "end-the-pause ours longer",
@@ -88,6 +90,8 @@ func TestAClassExtendsAnother(t *testing.T) {
 }
 
 func TestAnUnchangedCopyChangesNoCard(t *testing.T) {
+	t.Parallel()
+
 	builtIn := defaultSet(t)
 	copied, _ := fs.Sub(embedded, "data")
 	printed := fstest.MapFS{}
@@ -123,6 +127,8 @@ func TestAnUnchangedCopyChangesNoCard(t *testing.T) {
 }
 
 func TestMistakesInAnExtensionNameItsLine(t *testing.T) {
+	t.Parallel()
+
 	const head = "extends: poll-interval\nsteps:\n"
 
 	for _, test := range []struct{ text, place, want string }{

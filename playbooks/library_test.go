@@ -79,6 +79,8 @@ var javaNames = regexp.MustCompile(`(^|[^.\w])(session\.timeout\.ms|heartbeat\.i
 // Every step of every verdict of the corpus, said for each library: no name that it
 // does not have, unless the text says that it is Java's.
 func TestStepsSpeakTheLibrarysWords(t *testing.T) {
+	t.Parallel()
+
 	set, seen := defaultSet(t), map[string]bool{}
 	diagnoses := corpus(t)
 	for _, name := range slices.Sorted(maps.Keys(diagnoses)) {

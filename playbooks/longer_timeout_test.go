@@ -59,6 +59,8 @@ func explainRefusal(text string, step Step, facts values) string {
 
 // Each finding is also taken as that of librdkafka and of a library that wasn't recognised.
 func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	pairs := 0
 

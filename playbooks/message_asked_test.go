@@ -55,6 +55,8 @@ func viewIn(set *Set, d diagnose.Diagnosis, phase string) View {
 
 // One case of each class and urgency, in each phase. All kinds are asked of one case a family.
 func TestAnswersNeverContradictTheCard(t *testing.T) {
+	t.Parallel()
+
 	sample.SkipLong(t)
 	set, seen := defaultSet(t), map[[2]string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(corpus(t))) {

@@ -9,6 +9,8 @@ import (
 const moreWords = 330
 
 func TestMoreIsShort(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
 		m := More(set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))

@@ -271,6 +271,8 @@ func TestFactsOutrankAnAnswer(t *testing.T) {
 }
 
 func TestNoStepSearchesForAPastedLine(t *testing.T) {
+	t.Parallel()
+
 	files, _ := filepath.Glob(matrixPlay + "*/client.log.gz")
 	searched := 0
 

@@ -158,6 +158,8 @@ func (c recordedEviction) diagnose(t *testing.T) diagnose.Diagnosis {
 }
 
 func TestRecordedEvictionsGetTheirTriggerAndStep(t *testing.T) {
+	t.Parallel()
+
 	for _, c := range recordedEvictions {
 		t.Run(c.name, func(t *testing.T) {
 			d := c.diagnose(t)

@@ -90,6 +90,8 @@ func TestARollbackLeadsOnlyIfItsReleaseShortenedTheExpiredTimer(t *testing.T) {
 }
 
 func TestARollbackNeverAnswersAQuestion(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	release := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeAssignor, Before: "range", After: "sticky"}
 	checked := 0

@@ -109,6 +109,8 @@ func TestAnIncidentsRunbook(t *testing.T) {
 }
 
 func TestIncidentRunbooksHaveTheirStepsOnly(t *testing.T) {
+	t.Parallel()
+
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
 		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)

@@ -57,6 +57,8 @@ func TestAChangeToThePollTimeoutReachesStaticMembers(t *testing.T) {
 }
 
 func TestOneCommandServesEveryRestartAndCostsNoStep(t *testing.T) {
+	t.Parallel()
+
 	builtIn := defaultSet(t)
 	byCluster := builtIn.WithSite(Site{Commands: restartingWith("shopctl restart")})
 	byPod := builtIn.WithSite(Site{Commands: restartingWith("shopctl restart {pod}")})
@@ -84,6 +86,8 @@ func TestOneCommandServesEveryRestartAndCostsNoStep(t *testing.T) {
 }
 
 func TestEveryCauseHasAPreviewWithAUsersStep(t *testing.T) {
+	t.Parallel()
+
 	var files []string
 	for _, rule := range rules.Rules() {
 		files = append(files, "extends: "+string(rule.Class)+"\nsteps: [{"+newStep+`, when: cluster == "prod"}]`)

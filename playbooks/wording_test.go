@@ -29,6 +29,8 @@ func TestCountsOfOneReadAsOne(t *testing.T) {
 }
 
 func TestNoCaseMiscountsOne(t *testing.T) {
+	t.Parallel()
+
 	miscounted := regexp.MustCompile(`\b[Aa]ll 1 |(^|[^f] )1 (consumer|member|reader|group|record|partition|session|task)(s| are| were| have)\b|of 1 [a-z]+s? are\b`)
 	set := defaultSet(t)
 	for name, d := range corpus(t) {

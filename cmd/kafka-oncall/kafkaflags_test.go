@@ -78,10 +78,16 @@ func TestCheckOfManagedServices(t *testing.T) {
 		}, "Everything is fine", exitQuiet},
 		{func(w *world) { w.edit("selector:", "http_client: {sigv4: {}}, selector:") }, "prometheus.sigv4", exitUsage},
 	}) {
-		w := newWorld(t)
-		tc.seed(w)
-		if out, code := w.check(); code != tc.code || !strings.Contains(strings.Join(strings.Fields(out), " "), tc.want) {
-			t.Errorf("exit code %d, want %d and %q:\n%s", code, tc.code, tc.want, out)
-		}
+		t.Run(tc.want, func(t *testing.T) {
+			t.Parallel()
+
+			w := newWorld(t)
+			tc.seed(w)
+
+			out, code := w.check()
+			if code != tc.code || !strings.Contains(strings.Join(strings.Fields(out), " "), tc.want) {
+				t.Errorf("exit code %d, want %d and %q:\n%s", code, tc.code, tc.want, out)
+			}
+		})
 	}
 }
