@@ -3,13 +3,18 @@
 package testgc
 
 import (
+	"flag"
 	"os"
 	"runtime/debug"
 )
 
 // Relax collects garbage less often, unless GOGC is set. Call it from TestMain.
+// Benchmarks keep Go's default, since collecting is part of what they measure.
 func Relax() {
-	if os.Getenv("GOGC") == "" {
+	flag.Parse()
+	runsBenchmarks := flag.Lookup("test.bench").Value.String() != ""
+
+	if os.Getenv("GOGC") == "" && !runsBenchmarks {
 		debug.SetGCPercent(800)
 		debug.SetMemoryLimit(1 << 30)
 	}
