@@ -322,7 +322,7 @@ func (s *runningSite) mapAlerts(receivers map[string][]string, clusters ...strin
 	file, database := s.configure(clusters...)
 	ctx, stop := context.WithCancel(s.t.Context())
 	var serving sync.WaitGroup
-	serving.Go(func() { run(ctx, []string{"serve", "--config", file}, nil, io.Discard, s.t.Output(), nil) })
+	serving.Go(func() { run(ctx, []string{"serve", "--config", file}, nil, io.Discard, s.t.Output(), noGCTuning) })
 	defer serving.Wait()
 	defer stop()
 	db, err := sql.Open("sqlite", "file:"+database+"?mode=ro")

@@ -11,6 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 )
 
+const pollTimeoutLine = "2026-11-30 02:16:03 WARN [Consumer clientId=c-1, groupId=orders] consumer poll timeout has expired.\n"
+
 func TestLocalNeedsOnlyABroker(t *testing.T) {
 	t.Parallel()
 	b := startLocalBot(t, []string{config.EnvConfig + "=no-such-file"}, "--bootstrap-server", newWorld(t).startKafka())
@@ -30,7 +32,7 @@ func TestLocalNeedsOnlyABroker(t *testing.T) {
 	b.do(pageAction{Text: "/kafka-diagnose\nmaintenance"})
 	b.await("form", "<form")
 
-	b.do(pageAction{Text: strings.Repeat("INFO polling\n", 2000) + docLog})
+	b.do(pageAction{Text: strings.Repeat("INFO polling\n", 2000) + pollTimeoutLine})
 	paste := b.find(`data-shortcut=.* data-ts="(.*?)"`, b.await("fragment", "pasted.log"))
 	b.await("fragment?thread="+paste, "max.poll.interval.ms")
 }
@@ -208,7 +210,7 @@ func TestLocalSaysWhyItCannotStart(t *testing.T) {
 		{local + " --page " + taken, exitFailed, "another port with --page"},
 		{local, exitFailed, "Kafka can't be reached at " + closed},
 	} {
-		got := cli(t, nil, nil, strings.Fields(c.command)...)
+		got := cli(t, nil, noGCTuning, strings.Fields(c.command)...)
 		if got.code != c.code || !strings.Contains(got.stderr, c.want) {
 			t.Errorf("%s: %+v, want %d and %q", c.command, got, c.code, c.want)
 		}

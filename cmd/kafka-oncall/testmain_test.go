@@ -2,15 +2,21 @@ package main
 
 import (
 	"flag"
+	"log"
 	"net"
 	"os"
 	"runtime"
+	"runtime/metrics"
 	"strconv"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 )
+
+// noGCTuning is the environment for a serve in the tests' own process. Without GOGC,
+// serve would leave all other tests collecting garbage all the time.
+var noGCTuning = []string{"GOGC=100"}
 
 // TestMain lets the test's own binary be the program.
 func TestMain(m *testing.M) {
@@ -21,7 +27,20 @@ func TestMain(m *testing.M) {
 	nosync.Install()
 	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: dialEmptyDNS}
 	allowMoreParallelTests()
-	os.Exit(m.Run())
+
+	gcPercent := readGCPercent()
+	m.Run()
+
+	if readGCPercent() != gcPercent {
+		log.Fatal("a test has tuned the garbage collector: run serve with noGCTuning")
+	}
+}
+
+func readGCPercent() uint64 {
+	samples := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	metrics.Read(samples)
+
+	return samples[0].Value.Uint64()
 }
 
 // allowMoreParallelTests lifts the default of one test for each core: the tests of check mostly wait.
