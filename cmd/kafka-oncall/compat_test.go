@@ -15,7 +15,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
-const releasesDir = "testdata/releases"
+const (
+	releasesDir  = "testdata/releases"
+	firstRelease = "eed97f24"
+)
 
 // forEachFixture runs a subtest for each file of any release that matches.
 func forEachFixture(t *testing.T, pattern string, test func(t *testing.T, file string)) {
@@ -29,6 +32,17 @@ func forEachFixture(t *testing.T, pattern string, test func(t *testing.T, file s
 			test(t, file)
 		})
 	}
+}
+
+// forEachOverlay is forEachFixture for slow tests of the releases' playbooks.
+// Its sample is the first release, whose playbooks differ the most from today's.
+func forEachOverlay(t *testing.T, test func(t *testing.T, file string)) {
+	if sample.IsWhole() {
+		forEachFixture(t, "playbooks.zip", test)
+		return
+	}
+
+	test(t, filepath.Join(releasesDir, firstRelease, "playbooks.zip"))
 }
 
 func noError(t *testing.T, err error) {
@@ -80,7 +94,7 @@ var referenceEnv = []string{"SLACK_BOT_TOKEN=xoxb-1", "SLACK_APP_TOKEN=xapp-1", 
 func TestCompatOverlay(t *testing.T) {
 	sample.SkipLong(t)
 	t.Parallel()
-	forEachFixture(t, "playbooks.zip", func(t *testing.T, file string) {
+	forEachOverlay(t, func(t *testing.T, file string) {
 		archive, err := zip.OpenReader(file)
 		noError(t, err)
 		defer archive.Close()

@@ -170,7 +170,7 @@ func TestLinksOfPlaybooksLeadToTheManual(t *testing.T) {
 
 // Copies of the playbooks of 8b889a59 and earlier have no conditions in words.
 func TestCompatOldPlaybooksReadAsRunbooks(t *testing.T) {
-	forEachFixture(t, "playbooks.zip", func(t *testing.T, file string) {
+	forEachOverlay(t, func(t *testing.T, file string) {
 		archive, err := zip.OpenReader(file)
 		if err != nil {
 			t.Fatal(err)

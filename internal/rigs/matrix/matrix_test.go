@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // loadKeptPlays returns the recorded plays of the matrix.
@@ -35,7 +36,9 @@ func loadKeptPlays(t *testing.T) []Run {
 }
 
 func TestMatrixReplay(t *testing.T) {
-	for _, play := range loadKeptPlays(t) {
+	plays := loadKeptPlays(t)
+
+	for _, play := range plays[:sample.Size(len(plays), 1)] {
 		score, err := play.Score()
 		if err != nil {
 			t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build long || postgres
+
 package service
 
 import (

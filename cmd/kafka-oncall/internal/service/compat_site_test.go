@@ -1,3 +1,5 @@
+//go:build long || postgres
+
 package service
 
 import (
@@ -18,10 +20,9 @@ import (
 )
 
 const (
-	releasesDir  = "../../testdata/releases"
-	onCall       = "U0ONCALL01"
-	jobCommand   = "billing is a nightly job"
-	webhookToken = "0123456789abcdef0123456789abcdef"
+	releasesDir = "../../testdata/releases"
+	onCall      = "U0ONCALL01"
+	jobCommand  = "billing is a nightly job"
 )
 
 // The faults of answeredOutage and escalatedOutage wait until the release has seen what is usual.

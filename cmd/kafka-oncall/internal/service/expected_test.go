@@ -1,3 +1,5 @@
+//go:build long
+
 package service
 
 import (
@@ -5,11 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-)
-
-const (
-	whatIsIt, whatItCovers = "What is it?", "What does it cover?"
-	planLength, planLosses = "If planned work: for how long?", "If planned work: leaderless partitions, rejected writes and lost data"
 )
 
 func TestMaintenanceCoversOnlyWhatWasNamed(t *testing.T) {

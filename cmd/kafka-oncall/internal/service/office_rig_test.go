@@ -17,6 +17,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
+const (
+	whatIsIt, whatItCovers = "What is it?", "What does it cover?"
+	planLength, planLosses = "If planned work: for how long?", "If planned work: leaderless partitions, rejected writes and lost data"
+)
+
 // office is a server between a scripted Kafka and the Slack double, where anna is on call. Its groups, orders and
 // billing, have been healthy for ten minutes.
 type office struct {

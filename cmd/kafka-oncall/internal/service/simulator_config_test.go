@@ -11,6 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
+const webhookToken = "0123456789abcdef0123456789abcdef"
+
 // opener is what opens threads in a simulated run.
 type opener string
 
