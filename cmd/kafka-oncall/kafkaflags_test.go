@@ -60,25 +60,26 @@ func TestKafkaFlags(t *testing.T) {
 func TestCheckOfManagedServices(t *testing.T) {
 	awstest.Isolate(t)
 	for _, tc := range sample.Every(4, []struct {
+		name string
 		seed func(*world)
 		want string
 		code int
 	}{
-		{func(w *world) { w.edit("    prometheus:", "#") }, "No Prometheus is set", exitQuiet},
-		{func(w *world) { w.drop = "kafka_(server|network)" }, "no broker metrics", exitQuiet},
-		{func(w *world) { w.edit(`cluster="prod"`, `cluster="prd"`) }, "other brokers'", exitFailed},
-		{func(w *world) {
+		{"Kafka alone", func(w *world) { w.edit("    prometheus:", "#") }, "No Prometheus is set", exitQuiet},
+		{"exporter alone", func(w *world) { w.drop = "kafka_(server|network)" }, "no broker metrics", exitQuiet},
+		{"wrong selector", func(w *world) { w.edit(`cluster="prod"`, `cluster="prd"`) }, "other brokers'", exitFailed},
+		{"client properties", func(w *world) {
 			w.kafka = acls("")
 			w.write("client.properties", clientProperties)
 			w.edit(`["KAFKA"]`, `["KAFKA"], command_config: client.properties`)
 		}, "ssl.truststore.password: has no effect", exitQuiet},
-		{func(w *world) {
+		{"signed requests", func(w *world) {
 			w.prometheus = awstest.RequireSignature("aps", awstest.UserKey, w.monitoring())
 			w.edit("selector:", "sigv4: {region: "+awstest.Region+"}, selector:")
 		}, "Everything is fine", exitQuiet},
-		{func(w *world) { w.edit("selector:", "http_client: {sigv4: {}}, selector:") }, "prometheus.sigv4", exitUsage},
+		{"misplaced key", func(w *world) { w.edit("selector:", "http_client: {sigv4: {}}, selector:") }, "prometheus.sigv4", exitUsage},
 	}) {
-		t.Run(tc.want, func(t *testing.T) {
+		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 
 			w := newWorld(t)
