@@ -1,14 +1,11 @@
 package groups
 
 import (
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // What shows that a session ran out, and what paused the process.
@@ -16,41 +13,6 @@ import (
 // stoppingThrottleShare is the share of throttled CPU periods that stops a process for a
 // session timeout by itself.
 const stoppingThrottleShare = 0.9
-
-// newGCView sums the collectors that stop the application. Concurrent ones
-// (ZGC and Shenandoah cycles, G1's concurrent phase, CMS) run beside it: with
-// them the sum would overstate the pauses.
-func newGCView(l *loss) gcView {
-	client, _ := l.pickClient()
-	if client == nil || !client.Signals[diagnose.SignalGC].Usable() {
-		return gcView{}
-	}
-
-	metric := client.Signals[diagnose.SignalGC]
-	seconds := 0.0
-	counted := false
-
-	for _, series := range metric.Series {
-		collector := strings.ToLower(series.Labels["gc"])
-		if strings.Contains(collector, "cycle") || strings.Contains(collector, "concurrent") {
-			continue
-		}
-
-		growth, known := measureCounterGrowth(facts.Finite(series.Samples), l.silentSince(), l.droppedBy)
-		if !known {
-			return gcView{}
-		}
-
-		seconds += growth
-		counted = true
-	}
-
-	spent := time.Duration(seconds * float64(time.Second))
-	path := "clients[" + client.ClientID + "]." + string(diagnose.SignalGC)
-	words := say.Seconds(spent) + " of garbage collection while it was silent"
-
-	return gcView{known: counted, spent: spent, cite: facts.Cite(path, words, metric.Reading)}
-}
 
 // rejoinWithin is how soon a running client is back once its late heartbeat is rejected (measured: 0.2 to 0.6 s).
 const rejoinWithin = time.Second

@@ -1,0 +1,146 @@
+package groups
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+)
+
+// newGCView reads how long the lost member's JVM collected garbage while the member was silent.
+func newGCView(l *loss) gcView {
+	client, _ := l.pickClient()
+	if client == nil {
+		return gcView{}
+	}
+
+	spent, known := measureGC(client, l.silentSince(), l.droppedBy)
+	if !known {
+		return gcView{}
+	}
+
+	words := say.Seconds(spent) + " of garbage collection while it was silent"
+
+	return gcView{known: true, spent: spent, cite: citeClient(client, diagnose.SignalGC, words)}
+}
+
+// citeClient returns a citation of one of a client's signals.
+func citeClient(client *diagnose.Client, signal diagnose.Signal, words string) diagnose.Citation {
+	return facts.Cite("clients["+client.ClientID+"]."+string(signal), words, client.Signals[signal].Reading)
+}
+
+// gcKind is what one series of garbage collection counts. Micrometer and OpenTelemetry split a collector's time by
+// action or cause, and the JMX exporter doesn't.
+type gcKind struct{ collector, action, cause string }
+
+// gcSplit tells the exporters of one JVM apart by the labels that they split its time by.
+type gcSplit struct{ byAction, byCause bool }
+
+// measureGC returns how long a client's JVM stood still for garbage collection: from its last scrape at or before
+// from, to its first at or after to. That may be one pause or many. known is false without both scrapes, or if the
+// process restarted between them.
+func measureGC(client *diagnose.Client, from, to time.Time) (spent time.Duration, known bool) {
+	metric := client.Signals[diagnose.SignalGC]
+	before, after, isCovered := findScrapesAround(client, from, to)
+	if !metric.Usable() || !isCovered {
+		return 0, false
+	}
+
+	secondsByKind := map[gcKind]float64{}
+	for _, series := range metric.Series {
+		kind := gcKind{collector: series.Labels["gc"], action: series.Labels["action"], cause: series.Labels["cause"]}
+		samples := facts.Finite(series.Samples)
+
+		isOfEarlierProcess := len(samples) == 0 || samples[len(samples)-1].T.Before(before.Add(-sameScrape))
+		if kind.isConcurrent() || isOfEarlierProcess {
+			continue
+		}
+
+		// The target was scraped without this series, so no such collection had run yet.
+		if kind.isCreatedAtFirstUse() && samples[0].T.After(before.Add(sameScrape)) {
+			samples = startAtZero(samples, before, after)
+		}
+
+		growth, isKnown := measureCounterGrowth(samples, from, to)
+		if !isKnown {
+			return 0, false
+		}
+
+		// The JMX exporter without rules serves each collector under two names.
+		secondsByKind[kind] = max(secondsByKind[kind], growth)
+	}
+
+	return sumCollections(secondsByKind), len(secondsByKind) > 0
+}
+
+// isConcurrent reports whether the collector runs beside the application, as the cycles of ZGC and Shenandoah, G1's
+// concurrent phase and CMS do. Its time is no pause.
+func (k gcKind) isConcurrent() bool {
+	collector := strings.ToLower(k.collector)
+
+	return strings.Contains(collector, "cycle") || strings.Contains(collector, "concurrent")
+}
+
+// isCreatedAtFirstUse reports whether the series is one of Micrometer or OpenTelemetry, which appears with the first
+// collection of its kind.
+func (k gcKind) isCreatedAtFirstUse() bool { return k.action != "" }
+
+// startAtZero gives a counter that appeared after the scrape before the value 0 there, and at the scrape after if it
+// appeared later still.
+func startAtZero(samples facts.Chain, before, after time.Time) facts.Chain {
+	zeros := facts.Chain{{T: before}}
+	if samples[0].T.After(after.Add(sameScrape)) {
+		zeros = append(zeros, diagnose.Sample{T: after})
+	}
+
+	return append(zeros, samples...)
+}
+
+// sumCollections adds up the kinds of collection. Where two exporters serve one JVM, each has all of its time.
+func sumCollections(secondsByKind map[gcKind]float64) time.Duration {
+	bySplit := map[gcSplit]time.Duration{}
+	for kind, seconds := range secondsByKind {
+		split := gcSplit{byAction: kind.action != "", byCause: kind.cause != ""}
+		bySplit[split] += time.Duration(seconds * float64(time.Second))
+	}
+
+	var longest time.Duration
+	for _, spent := range bySplit {
+		longest = max(longest, spent)
+	}
+
+	return longest
+}
+
+// sameScrape is how far apart the samples of one scrape may be. An agent that pushes them dates each by itself.
+const sameScrape = time.Second
+
+// findScrapesAround returns a client's last scrape at or before from, and its first at or after to.
+func findScrapesAround(client *diagnose.Client, from, to time.Time) (before, after time.Time, found bool) {
+	for _, scraped := range listScrapes(client) {
+		if !scraped.After(from) {
+			before = scraped
+		} else if !scraped.Before(to) {
+			return before, scraped, !before.IsZero()
+		}
+	}
+
+	return time.Time{}, time.Time{}, false
+}
+
+// listScrapes returns the times at which any of a client's signals was sampled, in order.
+func listScrapes(client *diagnose.Client) []time.Time {
+	var scrapes []time.Time
+	for _, metric := range client.Signals {
+		for _, series := range metric.Series {
+			scrapes = append(scrapes, sampleTimes(series.Samples)...)
+		}
+	}
+
+	slices.SortFunc(scrapes, time.Time.Compare)
+
+	return slices.CompactFunc(scrapes, time.Time.Equal)
+}
