@@ -3,7 +3,9 @@ package bench
 import (
 	"encoding/json"
 	"fmt"
+	"net"
 	"os/exec"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -45,10 +47,33 @@ func (s shape) writeScript(rounds int) scriptedkafka.BigScript {
 	}
 }
 
-func serveBigGroup(b *testing.B, script scriptedkafka.BigScript, start time.Time) (bootstrap string) {
+func serveBigGroup(b *testing.B, script scriptedkafka.BigScript, start time.Time) *countingListener {
 	ln, port := listen(b)
-	go scriptedkafka.NewBigGroup(script, port, start).Serve(ln)
-	return ln.Addr().String()
+	broker := &countingListener{Listener: ln}
+	go scriptedkafka.NewBigGroup(script, port, start).Serve(broker)
+
+	return broker
+}
+
+// countingListener counts the requests that a scripted broker answers, which it does with one write each.
+type countingListener struct {
+	net.Listener
+	answers atomic.Int64
+}
+
+func (l *countingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return countingConn{conn, &l.answers}, err
+}
+
+type countingConn struct {
+	net.Conn
+	writes *atomic.Int64
+}
+
+func (c countingConn) Write(p []byte) (int, error) {
+	c.writes.Add(1)
+	return c.Conn.Write(p)
 }
 
 // groupCost is what one program has spent on one shape.
@@ -93,7 +118,7 @@ func compareDiagnoses(b *testing.B, programs []string) {
 func measureDiagnosis(b *testing.B, program string, s shape) groupCost {
 	script := s.writeScript(5)
 	age := script.FindLoss(script.Rounds-1) + 20*time.Second
-	bootstrap := serveBigGroup(b, script, time.Now().Add(-age))
+	bootstrap := serveBigGroup(b, script, time.Now().Add(-age)).Addr().String()
 
 	// With --watch it lives on, so that its memory can be read. That of an ended child includes its parent's.
 	p := &process{cmd: exec.Command(program, "diagnose", "--bootstrap", bootstrap, "--group", scriptedkafka.BigGroupID,
@@ -147,12 +172,15 @@ func compareServers(b *testing.B, programs []string) {
 func measureServers(b *testing.B, programs []string, s shape) []groupCost {
 	script := s.writeScript(4)
 	began := time.Now()
-	bootstrap := serveBigGroup(b, script, began.Add(-script.FindLoss(1)-30*time.Second))
 
+	var brokers []*countingListener
 	var servers []*process
 	var startUp []time.Duration
 	for _, program := range programs {
-		server := serveWatching(b, program, "c", []string{bootstrap}, "", "watch: {open_threads: true}")
+		broker := serveBigGroup(b, script, began.Add(-script.FindLoss(1)-30*time.Second))
+		brokers = append(brokers, broker)
+
+		server := serveWatching(b, program, "c", []string{broker.Addr().String()}, "", "watch: {open_threads: true}")
 		servers = append(servers, server)
 		startUp = append(startUp, server.cpu(b))
 	}
@@ -162,6 +190,7 @@ func measureServers(b *testing.B, programs []string, s shape) []groupCost {
 	for i, server := range servers {
 		cost := groupCost{shape: s, cpu: server.cpu(b) - startUp[i], mostMB: server.mostMB(b)}
 		reached := server.findMilestones("Group " + scriptedkafka.BigGroupID)
+		cost.said.addNumber("  requests", "%.0f", float64(brokers[i].answers.Load()), "–")
 		cost.said.addText("  from its start to a card", describeWaits(began, reached.card), "≤ one sample after the peer")
 		costs = append(costs, cost)
 

@@ -212,6 +212,11 @@ var lookAlikes = map[Class][]Alike{
 		{StuckPartition, "the consumer's other partitions move, or it is still in the group after max.poll.interval.ms."},
 		{PollInterval, "the batch took too long, and the consumer has left the group."},
 	},
+	NearEviction: {
+		{SlowBatch, "the poll still runs, and records wait on all of the consumer's partitions."},
+		{PollInterval, "the poll took the whole limit, and the consumer has left the group."},
+		{SessionTimeout, "the pause outlasted the session, and the consumer was evicted."},
+	},
 	UnownedPartition: {
 		{GroupWithoutMembers, "the group has no consumer at all."},
 		{StuckPartition, "a consumer has the partition, but its committed offset doesn't move."},

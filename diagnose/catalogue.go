@@ -82,6 +82,7 @@ const (
 	StrayCommits        Class = "stray-commits"
 	DuplicateStaticID   Class = "duplicate-static-id"
 	RebalanceStorm      Class = "rebalance-storm"
+	NearEviction        Class = "near-eviction"
 	CrashLoop           Class = "crash-loop"
 	OffsetOutOfRange    Class = "offset-out-of-range"
 	OffsetRewound       Class = "offset-rewound"
@@ -203,6 +204,7 @@ func Catalogue() []Entry {
 		{StrayCommits, FamilyOther, "Commits from outside the group", "a non-member commits offsets, and the coordinator rejects them with UNKNOWN_MEMBER_ID", 42, Today, measure.Consumers | measure.RequestErrors},
 		{DuplicateStaticID, FamilyEvictionTrigger, "Duplicate group.instance.id", "two processes share a group.instance.id and fence each other (FENCED_INSTANCE_ID)", 60, Today, measure.Consumers},
 		{RebalanceStorm, FamilyOther, "Rebalance storm", "the group rebalances again and again, although no member is evicted", 55, Today, measure.Consumers},
+		{NearEviction, FamilyOther, "Close to an eviction", "a poll took over half of max.poll.interval.ms, or a GC pause over a third of the session timeout", 37, CanWait, measure.Membership},
 
 		// A group's progress.
 		{CrashLoop, FamilyStandstill, "Consumer crash loop", "each consumer of a partition dies at the same offset, often at a poison pill", 67, ActNow, measure.Consumers},

@@ -435,6 +435,7 @@ func sortedGroup(g Group) Group {
 		return cmp.Or(comparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
 	})
 
+	g.LostMembers = sortedMemberOffsets(g.LostMembers)
 	g.Lag = Ordered(g.Lag, func(a, b LagPoint) int { return a.At.Compare(b.At) })
 	g.Progress = sortedProgress(g.Progress)
 	g.Streams = sortedStreams(g.Streams)

@@ -307,6 +307,8 @@ type Group struct {
 	Settings map[string]Setting `json:"settings,omitempty"`
 	// History is the group's log in __consumer_offsets.
 	History GroupHistory `json:"history"`
+	// LostMembers has the sampled offsets of the members that have gone, where History can't be read.
+	LostMembers []MemberOffsets `json:"lost_members,omitempty"`
 	// Lag holds the total over time, oldest first.
 	LagReading Reading    `json:"lag_reading"`
 	Lag        []LagPoint `json:"lag,omitempty"`
@@ -320,6 +322,9 @@ type Group struct {
 	MaxLagSeconds int `json:"max_lag_seconds,omitempty"`
 	// Kind is what the configuration says that its software is.
 	Kind ReaderKind `json:"kind,omitempty"`
+	// SessionTimeoutMS and MaxPollIntervalMS are what the configuration says of its consumers; 0 = not stated.
+	SessionTimeoutMS  int32 `json:"session_timeout_ms,omitempty"`
+	MaxPollIntervalMS int32 `json:"max_poll_interval_ms,omitempty"`
 	// Diversions are the retry and dead-letter topics of what it reads, sorted. They are only read of the
 	// group or topic that is asked about, and the reading is nil where it has none.
 	DiversionsReading *Reading    `json:"diversions_reading,omitempty"`

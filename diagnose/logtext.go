@@ -140,6 +140,8 @@ type LogFinding struct {
 	// the program that wrote it, or of an error the frame that threw it, where the log says so.
 	Line   int64  `json:"line,omitempty"`
 	Source string `json:"source,omitempty"`
+	// LastLine is the highest line number, where there are several lines. It orders lines whose stamps can't.
+	LastLine int64 `json:"last_line,omitempty"`
 	// Sample is the earliest line, cut, without control characters or secrets.
 	Sample string `json:"sample,omitempty"`
 	// GivenAt is when somebody gave the lines as evidence about the group; zero for other lines.

@@ -123,6 +123,8 @@ const (
 	// SignalGC counts seconds spent in garbage collection by the client's JVM, one
 	// series a collector (label gc). Concurrent collectors are among them.
 	SignalGC Signal = "client.gc_seconds"
+	// SignalClientStart is the start of the client's process, unix seconds, gauge.
+	SignalClientStart Signal = "client.process_start"
 )
 
 // MBean is the JMX attribute that a broker signal comes from.
@@ -226,5 +228,5 @@ var brokerSignals = slices.Sorted(maps.Keys(brokerMBeans))
 
 // ClientSignals lists every client signal in the order of their names.
 func ClientSignals() []Signal {
-	return slices.Sorted(slices.Values([]Signal{SignalPollMax, SignalLastPoll, SignalLastHeartbeat, SignalRebalances, SignalGC}))
+	return slices.Sorted(slices.Values([]Signal{SignalPollMax, SignalLastPoll, SignalLastHeartbeat, SignalRebalances, SignalGC, SignalClientStart}))
 }

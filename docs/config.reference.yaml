@@ -153,6 +153,8 @@ clusters:
       - {match: "connect-s3-*", max_lag: 2h}
       # The software behind the group, if the bot guesses wrong. See docs/kafka.md.
       - {match: "fraud-*", kind: job}
+      # The consumers' timers, for where the bot may not read __consumer_offsets. See docs/kafka.md.
+      - {match: "billing-*", session_timeout: 30s, max_poll_interval: 2m}
     # Topics by pattern whose silence or fall of writes gets no card. See docs/alerts.md.
     topics:
       - {match: "*-retry", ignore: true}

@@ -57,7 +57,7 @@ const (
 // those that raise them stand apart by more than the window of 60 s.
 func groupScenarios() []scenario {
 	return []scenario{
-		{name: "session-timeout", class: diagnose.SessionTimeout, steps: []string{"find-the-pause", "ask-about-a-restart", "find-the-process"}},
+		{name: "session-timeout", class: diagnose.SessionTimeout, steps: []string{"find-the-pause", "ask-about-the-log", "ask-about-a-restart"}},
 		{name: "poll-interval", class: diagnose.PollInterval, steps: []string{"more-time", "one-slow-record", "find-the-blocked-call"}, cut: true},
 		{name: "process-gone", class: diagnose.ProcessGone, steps: []string{"find-why-it-died"}},
 		{name: "rolling-deploy", class: diagnose.RollingDeploy, steps: []string{"nothing-to-do"}, unposted: true},

@@ -67,6 +67,8 @@ const (
 	ActionYes      = richtext.ActionYes
 	ActionNo       = richtext.ActionNo
 	ActionWithdraw = richtext.ActionWithdraw
+	// ActionChoice answers it with one of the step's choices. It may stand there several times.
+	ActionChoice = richtext.ActionChoice
 	// ActionSkip passes over the card's step.
 	ActionSkip = richtext.ActionSkip
 	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a
@@ -98,6 +100,9 @@ type Step = richtext.Step
 
 // Question is what a check asks in place of Done.
 type Question = richtext.Question
+
+// Choice is one of several answers to a step's question.
+type Choice = richtext.Choice
 
 // Clean makes a text from outside fit for one line: control and direction
 // characters become spaces, runs of spaces one, and what is longer than n

@@ -29,8 +29,8 @@ func showCandidates(set *Set, d diagnose.Diagnosis, answers map[string]diagnose.
 func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
 	for name, parts := range map[string][]string{
 		"kafkajs-heartbeat": {"consumer's own log", "Session timeout.", "A handler ran longer", "heartbeat()", "Rebalance timeout."},
-		"java-heartbeat":    {"poll timeout has expired", "Session timeout.", "has a gap", "more heap", "Only if the process lived"},
-		"commit-failed":     {"If yes:", "If no:", "Session timeout.", "Rebalance timeout."},
+		"java-heartbeat":    {"poll timeout has expired", "If gap:", "more heap", "Rebalance timeout."},
+		"commit-failed":     {"If poll timeout:", "If failed requests:", "If gap:", "Rebalance timeout."},
 		"error-70":          {"has just restarted", "None is needed", "every 120 s", "max.incremental.fetch.session.cache.slots"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,14 +61,14 @@ func TestWholeLogsWithoutAReasonGetTheFixThatCures(t *testing.T) {
 	}
 }
 
-func TestCandidatesFollowTheAnswerAboutAPollTimeout(t *testing.T) {
+func TestCandidatesFollowTheAnswerAboutTheLog(t *testing.T) {
 	set := defaultSet(t)
 	d := diagnoseLogFile(t, "commit-failed")
 
-	for answer, fixes := range map[diagnose.Answer]int{diagnose.Unknown: 2, diagnose.No: 2, diagnose.Yes: 0} {
-		got := showCandidates(set, d, map[string]diagnose.Answer{pollCheckID: answer})
+	for sign, fixes := range map[logSign]int{signUnknown: 1, signGap: 1, signFailedRequests: 0, signPollTimeout: 0} {
+		got := showCandidates(set, d, answers{sign.toChoice().ID: diagnose.Yes})
 		if strings.Count(got, "Fix:") != fixes || strings.Contains(got, "Poll timeout.") {
-			t.Errorf("after %q, want %d fixes, and none for a poll timeout:\n%s", answerWords[answer], fixes, got)
+			t.Errorf("after %s, want %d fixes, and none for a poll timeout:\n%s", sign, fixes, got)
 		}
 	}
 }

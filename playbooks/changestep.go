@@ -54,7 +54,7 @@ func placeRollback(steps []Step, finding diagnose.Finding, hadPollTimeout bool) 
 		return len(steps)
 	}
 
-	beginsWithSharedStep := len(steps) > 0 && (steps[0].ID == pollCheckID || wording.IsReaderStep(steps[0].ID))
+	beginsWithSharedStep := len(steps) > 0 && (steps[0].ID == logQuestionID || wording.IsReaderStep(steps[0].ID))
 
 	switch {
 	case hadPollTimeout || namesExpiredTimer(finding):

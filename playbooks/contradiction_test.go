@@ -15,15 +15,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
-// causesAskedAbout has the cause that a Yes would show, by the name of the question or the id of its step.
+// causesAskedAbout has the cause that a Yes would show, by the name of the question or the id of a choice.
 var causesAskedAbout = map[string]diagnose.Class{
-	pollCheckID:         diagnose.PollInterval,
-	"logs_poll_timeout": diagnose.PollInterval,
+	signPollTimeout.toChoice().ID: diagnose.PollInterval,
+	"logs_poll_timeout":           diagnose.PollInterval,
 }
 
 // postponedBy has what a step's Don't forbids only until that step is done, by the step's id.
 var postponedBy = map[string][]remedy.Remedy{
-	pollCheckID:            {{Action: remedy.Raise, Setting: diagnose.SettingSessionTimeout}},
+	logQuestionID:          {{Action: remedy.Raise, Setting: diagnose.SettingSessionTimeout}},
 	"find-the-slow-call":   {{Action: remedy.AddConsumers}},
 	"stuck-consumers":      {{Action: remedy.RestartGroup}},
 	"look-at-the-reader":   {{Action: remedy.RestartGroup}},
@@ -90,7 +90,7 @@ func diagnoseStoredMatrix(t *testing.T) map[string]diagnose.Diagnosis {
 	return diagnoses
 }
 
-// walkAnswers visits each card that some series of Done, Yes, No and Can't tell leads to.
+// walkAnswers visits each card that some series of Done, answers and Can't tell leads to.
 func walkAnswers(set *Set, v View, done []string, visit func(v View, done []string)) {
 	v = set.Fill(v, done)
 	if v.Step == nil {
@@ -106,9 +106,9 @@ func walkAnswers(set *Set, v View, done []string, visit func(v View, done []stri
 		return
 	}
 
-	for _, answer := range []diagnose.Answer{diagnose.Yes, diagnose.No} {
+	for _, possible := range listAnswers(*v.Step) {
 		answered := v
-		answered.Situation.Answers = answers{v.Step.ID: answer}
+		answered.Situation.Answers = answers{possible.id: possible.answer}
 		maps.Copy(answered.Situation.Answers, v.Situation.Answers)
 
 		walkAnswers(set, answered, done, visit)
@@ -119,7 +119,10 @@ func walkAnswers(set *Set, v View, done []string, visit func(v View, done []stri
 func listExcludedQuestions(set *Set, v View) []string {
 	finding := v.Diagnosis.Primary()
 
-	open := []diagnose.Class{causesAskedAbout[v.Step.ID]}
+	var open []diagnose.Class
+	for _, choice := range v.Step.Choices {
+		open = append(open, causesAskedAbout[choice.ID])
+	}
 	for _, def := range set.byClass.get(v.Step.Playbook).Steps {
 		if def.ID == v.Step.ID && def.Asks != nil {
 			open = append(open, causesAskedAbout[def.Asks.Name])
@@ -164,14 +167,13 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 
 	isLifted := len(postponedBy[v.Step.ID]) > 0 && len(Answer(v).Avoid) == 0
 	if v.Step.Question != nil && !isLifted {
-		afterYes := set.listStepsAfter(*v.Step, diagnose.Yes, v, done)
-		afterNo := set.listStepsAfter(*v.Step, diagnose.No, v, done)
-
-		check("after Yes", pickOutcomeSteps(afterYes, afterNo), qualified)
-		check("after No", pickOutcomeSteps(afterNo, afterYes), qualified)
+		for i, picked := range set.pickStepsOfAnswers(*v.Step, v, done) {
+			check("after "+listAnswers(*v.Step)[i].label, picked, qualified)
+		}
 	}
 
-	check("later", set.listStepsAfter(*v.Step, diagnose.Unknown, v, done), slices.Concat(qualified, postponedBy[v.Step.ID]))
+	cantTell := possibleAnswer{id: v.Step.ID}
+	check("later", set.listStepsAfter(*v.Step, cantTell, v, done), slices.Concat(qualified, postponedBy[v.Step.ID]))
 
 	return found
 }

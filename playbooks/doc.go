@@ -146,6 +146,10 @@
 // place of `compute` and gives slots_new with all that it is made from. They fit
 // only the clients that were counted, so the built-in steps use the fact slots_needed.
 //
+// `uses` may also name a step of shared/group_steps.yaml, or one of a built-in playbook, as in
+// `uses: poll-interval/more-time`. That step fills in the keys that this one lacks. A playbook's
+// step comes without its `when`, `unless`, `if` and `was`.
+//
 // A value with its own `when` is left out where the condition does not hold, and
 // its `otherwise` says what is missing.
 //
@@ -177,10 +181,13 @@
 // rebalance timeout of their own, write that as rebalance.timeout.ms. A step that allows pauses
 // of over two minutes names the max_lag that keeps the bot from reporting them.
 //
-// While the fact poll_timeout_open is yes, a built-in playbook begins with a search of the
-// consumer's log for a poll timeout, and any step that raises the session begins with "If".
-// After a Yes, the steps of poll-interval take the place of the playbook's. shared/steps.yaml has
-// that search, and the other steps that no playbook holds.
+// While the fact poll_timeout_open is yes, any step that raises the session begins with "If". Then,
+// and while a session timeout's reason is open, a built-in playbook begins with a question about
+// the consumer's log, which has up to four [Choice]s. After a poll timeout, the steps are those of
+// poll-interval. After a restart, failed requests or a gap they are those of session-timeout, where
+// the fact log_shows has the answer, unless the playbook's own steps fit it. The answer also settles
+// the questions named restarted and log_has_gap. shared/steps.yaml has that question, and the other
+// steps that no playbook holds.
 //
 // A file with `extends` changes a playbook by the ids of its steps and branches, as
 // docs/custom-playbooks.md shows. With another `class` too, the result is that class's playbook,

@@ -102,7 +102,7 @@ func TestAnOpenPollTimeoutIsCheckedFirst(t *testing.T) {
 			d.Findings[0].Class = class
 
 			steps := defaultSet(t).Steps(d)
-			if steps[0].ID != pollCheckID || !strings.Contains(steps[0].Title, line) {
+			if steps[0].ID != logQuestionID || !strings.Contains(steps[0].View.Tells.String(), line) {
 				t.Errorf("%q, %s: the first step is %q", library, class, steps[0].Title)
 			}
 
@@ -127,7 +127,11 @@ func TestRulesSayWhenAPollTimeoutIsOpen(t *testing.T) {
 		_, hasReturned := finding.Fact("return_seconds")
 		hasSameFix := finding.Class == diagnose.RebalanceTimeout && hasReturned
 
-		if !isAboutALoss || !isOpen || hasSameFix {
+		// A pause of the whole process has to end, whichever timer it overran.
+		reason, _ := finding.Fact("reason")
+		hasPaused := reason.Text == "froze" || reason.Text == "gc"
+
+		if !isAboutALoss || !isOpen || hasSameFix || hasPaused {
 			continue
 		}
 

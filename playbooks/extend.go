@@ -81,7 +81,7 @@ func (m *merger) mergeFile(changes *strictyaml.Node) {
 	for _, entry := range changes.Children {
 		switch entry.Key {
 		case "steps":
-			m.mergeSteps(m.book, entry)
+			m.mergeSteps(m.findHomeOfNewSteps(changes), entry)
 		case "branches":
 			for _, change := range m.listIdentified(entry) {
 				m.mergeBranch(change)
@@ -92,6 +92,17 @@ func (m *merger) mergeFile(changes *strictyaml.Node) {
 	if changes.Get("runbook").Get("order") == nil {
 		m.pruneOrder()
 	}
+}
+
+// findHomeOfNewSteps returns where a file's new steps go if they name no place: the top level, or the end of a playbook
+// that a release had without branches.
+func (m *merger) findHomeOfNewSteps(changes *strictyaml.Node) *strictyaml.Node {
+	lastID, wasFlat := lastBranchOfFlat[diagnose.Class(changes.Get("extends").Text())]
+	if last, exists := branchItems.findIn(m.book, lastID); wasFlat && exists {
+		return last.node
+	}
+
+	return m.book
 }
 
 // pruneOrder takes the dropped steps out of the runbook's order.

@@ -70,10 +70,11 @@ func readOwnCode(t *testing.T) string {
 func TestFactsAreRead(t *testing.T) {
 	set, provided, read := defaultSet(t), map[string]string{}, map[string]bool{}
 	for _, r := range rules.Rules() {
-		own := set.byClass.get(r.Class).names()
+		book := set.byClass.get(r.Class)
+		own := book.names()
 		for _, f := range r.Provides {
 			provided[f.Name] = string(r.Class)
-			read[f.Name] = read[f.Name] || own[f.Name] || readElsewhere[f.Name] != ""
+			read[f.Name] = read[f.Name] || own[f.Name] || f.Name == book.DecideBy || readElsewhere[f.Name] != ""
 		}
 	}
 

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
@@ -25,10 +26,49 @@ var readGroupSteps = sync.OnceValue(func() []StepDef {
 	return file.Steps
 })
 
-// withGroupStep gives a step the keys that it lacks from the shared step that it names in `uses`.
+// readBuiltInSteps returns the steps of a built-in playbook, without the keys that place them in that playbook. It
+// returns none for an unknown class.
+func readBuiltInSteps(class string) []StepDef {
+	name := "data/" + class + ".yaml"
+
+	file, err := embedded.ReadFile(name)
+	if err != nil {
+		return nil
+	}
+
+	var book Playbook
+	if _, problems := strictyaml.Decode(name, file, &book); len(problems) > 0 {
+		return nil // it extends another playbook
+	}
+
+	steps := book.Steps
+	for _, branch := range book.Branches {
+		steps = append(steps, branch.Steps...)
+	}
+
+	for i := range steps {
+		step := &steps[i]
+		step.Was = nil
+		step.When = ""
+		step.Unless = ""
+		step.If = ""
+	}
+
+	return steps
+}
+
+// withGroupStep gives a step the keys that it lacks from the step that it names in `uses`: a shared one, or one of a
+// built-in playbook, as in poll-interval/more-time.
 func (s StepDef) withGroupStep() StepDef {
 	shared := readGroupSteps()
-	index := slices.IndexFunc(shared, func(def StepDef) bool { return def.ID == s.Uses })
+	id := s.Uses
+
+	if class, stepID, isOfPlaybook := strings.Cut(s.Uses, "/"); isOfPlaybook {
+		shared = readBuiltInSteps(class)
+		id = stepID
+	}
+
+	index := slices.IndexFunc(shared, func(def StepDef) bool { return def.ID == id })
 	if index < 0 {
 		return s
 	}

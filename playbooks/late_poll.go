@@ -38,6 +38,8 @@ const (
 	usualBatch = 500
 	// defaultPollLimit is that of every library which has one, in seconds. It stands in for a limit that isn't known.
 	defaultPollLimit = 300.0
+	// longestUsualPoll is more seconds than a consumer is usually given for a poll.
+	longestUsualPoll = 3600
 )
 
 // latePoll is what is known of a poll that exceeded its limit, in seconds and records. Zero is unknown.
@@ -59,7 +61,7 @@ type latePoll struct {
 	// finished says that the work of the late poll has ended. hung says that a person saw the opposite, or that a
 	// database or service is down.
 	finished, hung bool
-	// exited says that the process's log ends with a fatal error.
+	// exited says that the process's log ends with a fatal error. That may be the kill that ended a hang.
 	exited bool
 
 	cameBack, repeats, urgent, isEmpty bool
@@ -120,7 +122,7 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 
 	// A hung process lives too, so only its return shows that the work ended.
 	wentOn := lived && (poll.cameBack || poll.fromLogOnly)
-	poll.finished = wentOn || poll.exited || poll.measured > 0 || facts.has("late_work_ended")
+	poll.finished = wentOn || poll.measured > 0 || facts.has("late_work_ended")
 
 	return poll
 }
@@ -188,7 +190,7 @@ func (p latePoll) mayBeOneRecord() bool {
 // mayHaveMoreTime reports whether a longer limit can be advised without asking whether the consumer hung.
 func (p latePoll) mayHaveMoreTime() bool {
 	switch {
-	case p.measured > p.guessLimit() && p.hasWorkedInTime() && !p.repeats: // one long stall is no measure for a limit
+	case p.isOneLongStall():
 		return false
 	case p.finished, p.isOneRecordTooSlow() && p.perRecord > 0: // commits have measured such records
 		return true
@@ -197,6 +199,14 @@ func (p latePoll) mayHaveMoreTime() bool {
 	default:
 		return false
 	}
+}
+
+// isOneLongStall reports whether the measured poll is an exception, and so no measure for a limit. A log alone doesn't
+// show whether other polls were in time.
+func (p latePoll) isOneLongStall() bool {
+	isUnusual := p.hasWorkedInTime() || (p.fromLogOnly && p.measured > longestUsualPoll)
+
+	return p.measured > p.guessLimit() && isUnusual && !p.repeats
 }
 
 // hangs reports whether the member is still away, and not worth waiting for. Under a short limit it is likelier to have
@@ -208,7 +218,7 @@ func (p latePoll) hangs() bool {
 	if p.isSinkTask { // a task that has failed needs a restart as well
 		return p.isAway && (isBacklogKnown || p.hung)
 	}
-	if !p.isAway || p.cameBack || p.finished || p.hasShortLimit() {
+	if !p.isAway || p.cameBack || p.finished || p.exited || p.hasShortLimit() {
 		return false
 	}
 

@@ -47,10 +47,10 @@ func TestARecordedPollTimeoutBeginsWithItsFix(t *testing.T) {
 			evidence: matrixPlay + "librdkafka-static-slow-record/full",
 			want:     "find-the-blocked-call",
 		},
-		"the same, and its log has the poll's error": {
+		"the same, and its log shows a poll of 90 s": {
 			evidence: matrixPlay + "librdkafka-static-slow-record/full",
 			log:      matrixPlay + "librdkafka-static-slow-record/client.log.gz",
-			want:     "more-time max.poll.interval.ms=110000",
+			want:     "more-time max.poll.interval.ms=180000",
 		},
 		"aiokafka needs 7 minutes for a record, and its limit is in no record": {
 			evidence: recordings + "long-record-with-log",
@@ -93,7 +93,7 @@ func TestARecordedPollTimeoutBeginsWithItsFix(t *testing.T) {
 
 // The young sink has committed too seldom to show its rhythm, so a minute of records looks like a backlog.
 func TestAHungSinkGetsOnlyStepsForConnect(t *testing.T) {
-	want := []string{"restart-the-task", "find-the-blocked-call", "limit-the-connectors-call", "tell-them-apart", afterLastQuestionID}
+	want := []string{"restart-the-task", "find-the-blocked-call", "limit-the-connectors-call", logQuestionID, withoutLogID}
 
 	for _, name := range []string{"sink-hangs", "young-sink-hangs"} {
 		d := recordedEviction{evidence: recordings + name}.diagnose(t)
@@ -263,12 +263,12 @@ func TestSpringGetsThePropertyThatItsReaderUses(t *testing.T) {
 	}
 }
 
-func TestAnUndecidedLossGoesOnFromThePollChecksAnswer(t *testing.T) {
+func TestAnUndecidedLossGoesOnFromItsLog(t *testing.T) {
 	d := recordedEviction{evidence: matrixPlay + "java-static-slow-batch/restricted"}.diagnose(t)
 
-	for answer, want := range map[diagnose.Answer]string{diagnose.Yes: "find-the-blocked-call", diagnose.No: "look-for-another-reason"} {
-		if view := answerStep(t, defaultSet(t), d, pollCheckID, answer); view.Step.ID != want {
-			t.Errorf("%s leads to %v", answerWords[answer], collectIDs(view.Steps))
+	for sign, want := range map[logSign]string{signPollTimeout: "find-the-blocked-call", signFailedRequests: "look-at-the-network"} {
+		if view := chooseSign(t, defaultSet(t), d, sign); view.Step.ID != want {
+			t.Errorf("%s leads to %v", sign, collectIDs(view.Steps))
 		}
 	}
 }
@@ -288,9 +288,9 @@ func TestAnUndecidedLossThatRepeatsGetsMoreTimeUnlessItHung(t *testing.T) {
 	evidence.Watcher = diagnose.Watcher{} // a slow survivor may then have delayed the record of each drop
 
 	d := rules.Classify(evidence, diagnose.DefaultLimits())
-	wasSlow := Situation{Answers: answers{pollCheckID: diagnose.Yes, "find-the-blocked-call": diagnose.No}}
+	wasSlow := Situation{Answers: answers{signPollTimeout.toChoice().ID: diagnose.Yes, "find-the-blocked-call": diagnose.No}}
 
-	step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: wasSlow}, []string{pollCheckID, "find-the-blocked-call"}).Step
+	step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: wasSlow}, []string{logQuestionID, "find-the-blocked-call"}).Step
 	if !strings.HasPrefix(step.View.Command, "max.poll.interval.ms=110000") {
 		t.Errorf("got %q", step.Title)
 	}

@@ -51,7 +51,7 @@ func TestTheAnswerThatItDidNotHangLeadsToMoreTime(t *testing.T) {
 			}
 
 			checked++
-			next := set.listStepsAfter(*view.Step, diagnose.No, view, done)[0]
+			next := set.listStepsAfter(*view.Step, possibleAnswer{id: view.Step.ID, answer: diagnose.No}, view, done)[0]
 			isDown := view.Situation.Answers["check-what-they-call"] == diagnose.Yes
 
 			if next.ID != "more-time" && next.ID != "one-slow-record" && !isDown {

@@ -105,7 +105,7 @@ func TestJavasKIP848StatesTellTheTimersApart(t *testing.T) {
 	}
 
 	slowLink := diagnoseLogsAlone(t, "java-848-slow-link", "client")
-	if slowLink.Primary().Class != diagnose.SessionTimeout || slices.Contains(listStepIDs(t, slowLink), pollCheckID) {
+	if slowLink.Primary().Class != diagnose.SessionTimeout || slices.Contains(listStepIDs(t, slowLink), logQuestionID) {
 		t.Errorf("a slow link:\n%s", show(Answer(view(t, slowLink))))
 	}
 }

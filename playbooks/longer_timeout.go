@@ -324,7 +324,7 @@ func (t *longerTimeout) addMaxLag() {
 		"or I report them as outages. Allow more if records queue up behind them. Remove the line to go back.")
 }
 
-// putUnderPollCheck makes a longer session depend on the answer of [playbook.findPollCheck].
+// putUnderPollCheck makes a longer session depend on what the consumer's log shows.
 func (t *longerTimeout) putUnderPollCheck() {
 	title := slices.Clone(t.step.title)
 	isUnanswered := t.facts.isPollTimeoutOpen() && !t.facts.has("poll_timeout_not_logged")

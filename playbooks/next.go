@@ -68,7 +68,7 @@ func (s *Set) Fill(v View, done []string) View {
 }
 
 // listSteps numbers the playbook's steps that apply, together with those that no playbook holds: the first step for a
-// kind of reader, the search for a poll timeout, the step about a change, and the one after a last question.
+// kind of reader, the question about a consumer's log, the step about a change, and the one after a last question.
 func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
 	s = s.forOwnerOf(diagnosis)
 	wording.ExtraFactsOf(&situation).Team = s.team
@@ -87,7 +87,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 	}
 
 	steps := book.fillSteps(diagnosis, situation)
-	s.replaceProcessCheck(steps, diagnosis, situation)
+	steps = s.replaceProcessCheck(steps, diagnosis, situation)
 	steps = s.continueWithCrashLoop(steps, diagnosis, situation)
 
 	readerStep, hasReaderStep := book.findReaderStep(diagnosis)
@@ -101,7 +101,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 		}
 	}
 
-	steps, hadPollTimeout := s.addPollCheck(steps, book, diagnosis, situation)
+	steps, hadPollTimeout := s.addLogQuestion(steps, book, diagnosis, situation)
 	steps = addChangeStep(steps, diagnosis, hadPollTimeout)
 	steps = book.addStepAfterLastQuestion(steps, diagnosis)
 
@@ -136,7 +136,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 // prepareFacts returns all that the playbook's steps can go by.
 func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situation) (values, settledAnswers) {
 	facts := collectFacts(situation, diagnosis)
-	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
+	facts.takeLogAnswer(diagnosis, situation)
 
 	// Typed facts go by people's answers, and may answer further questions themselves.
 	b.addAnswers(facts, b.settleQuestions(facts, situation.Answers))

@@ -3,8 +3,10 @@ package playbooks
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
@@ -14,21 +16,79 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 		return richtext.Outcomes{}
 	}
 
-	afterYes := s.listStepsAfter(asking, diagnose.Yes, v, done)
-	afterNo := s.listStepsAfter(asking, diagnose.No, v, done)
-	ifYes := pickOutcomeSteps(afterYes, afterNo)
-	ifNo := pickOutcomeSteps(afterNo, afterYes)
+	var outcomes richtext.Outcomes
+	var groups []outcomeGroup
 
-	yes := wording.DescribeOutcome(ifYes)
-	no := wording.DescribeOutcome(ifNo)
+	answers := listAnswers(asking)
+	isWarnedOf := func(other Step) bool { return warnsOfStep(asking, other) }
 
-	lines := []Rich{richtext.JoinSentences(richtext.InBold("If yes:"), yes), richtext.JoinSentences(richtext.InBold("If no:"), no)}
-	if yes.String() == no.String() {
-		lines = []Rich{richtext.JoinSentences(richtext.InBold("Either way:"), yes)}
+	for i, picked := range s.pickStepsOfAnswers(asking, v, done) {
+		outcomes.LiftWarning = outcomes.LiftWarning || slices.ContainsFunc(picked, isWarnedOf)
+		groups = addOutcome(groups, answers[i].label, wording.DescribeOutcome(picked))
 	}
 
-	isWarnedOf := func(other Step) bool { return warnsOfStep(asking, other) }
-	return richtext.Outcomes{Lines: lines, LiftWarning: slices.ContainsFunc(slices.Concat(ifYes, ifNo), isWarnedOf)}
+	for _, group := range groups {
+		heading := "If " + strings.Join(group.labels, " or ") + ":"
+		if len(groups) == 1 {
+			heading = "Either way:"
+		}
+
+		outcomes.Lines = append(outcomes.Lines, richtext.JoinSentences(richtext.InBold(heading), group.description))
+	}
+
+	return outcomes
+}
+
+// pickStepsOfAnswers returns the steps to name for each of [listAnswers].
+func (s *Set) pickStepsOfAnswers(asking Step, v View, done []string) (picked [][]Step) {
+	var following [][]Step
+	for _, answer := range listAnswers(asking) {
+		following = append(following, s.listStepsAfter(asking, answer, v, done))
+	}
+
+	for i, steps := range following {
+		others := slices.Concat(following[:i], following[i+1:])
+		picked = append(picked, pickOutcomeSteps(steps, slices.Concat(others...)))
+	}
+
+	return picked
+}
+
+// possibleAnswer is an answer to a step's question, with the id under which it would be given.
+type possibleAnswer struct {
+	label, id string
+	answer    diagnose.Answer
+}
+
+func listAnswers(asking Step) []possibleAnswer {
+	if len(asking.Choices) == 0 {
+		return []possibleAnswer{{label: "yes", id: asking.ID, answer: diagnose.Yes}, {label: "no", id: asking.ID, answer: diagnose.No}}
+	}
+
+	var answers []possibleAnswer
+	for _, choice := range asking.Choices {
+		answers = append(answers, possibleAnswer{label: say.Lower(choice.Label), id: choice.ID, answer: diagnose.Yes})
+	}
+
+	return answers
+}
+
+// outcomeGroup has the answers that lead to the same steps.
+type outcomeGroup struct {
+	labels      []string
+	description Rich
+}
+
+func addOutcome(groups []outcomeGroup, label string, description Rich) []outcomeGroup {
+	for i := range groups {
+		if groups[i].description.String() == description.String() {
+			groups[i].labels = append(groups[i].labels, label)
+
+			return groups
+		}
+	}
+
+	return append(groups, outcomeGroup{labels: []string{label}, description: description})
 }
 
 func warnsOfStep(s, other Step) bool {
@@ -42,14 +102,14 @@ func warnsOfStep(s, other Step) bool {
 }
 
 // pickOutcomeSteps returns the first of the steps that an answer leads to. If that only looks, the change to the client
-// that follows it is added, provided that the other answer doesn't lead there too.
-func pickOutcomeSteps(steps, afterOtherAnswer []Step) []Step {
+// that follows it is added, provided that no other answer leads there too.
+func pickOutcomeSteps(steps, afterOtherAnswers []Step) []Step {
 	if len(steps) < 2 || steps[0].MayFix() || steps[0].Question != nil {
 		return richtext.First(1, steps)
 	}
 
 	fix := steps[1]
-	isShared := slices.ContainsFunc(afterOtherAnswer, func(st Step) bool { return st.ID == fix.ID })
+	isShared := slices.ContainsFunc(afterOtherAnswers, func(st Step) bool { return st.ID == fix.ID })
 	if fix.Safety != ChangeClient || isShared {
 		return steps[:1]
 	}
@@ -58,11 +118,11 @@ func pickOutcomeSteps(steps, afterOtherAnswer []Step) []Step {
 }
 
 // listStepsAfter returns the steps that the card would offer after an answer, with the steps before the question done.
-func (s *Set) listStepsAfter(asking Step, answer diagnose.Answer, v View, done []string) []Step {
+func (s *Set) listStepsAfter(asking Step, answer possibleAnswer, v View, done []string) []Step {
 	situation := v.Situation
 	situation.Answers = map[string]diagnose.Answer{}
 	maps.Copy(situation.Answers, v.Situation.Answers)
-	situation.Answers[asking.ID] = answer
+	situation.Answers[answer.id] = answer.answer
 
 	passed := slices.Clone(done)
 	for _, st := range v.Steps {

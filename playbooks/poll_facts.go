@@ -106,7 +106,7 @@ func listPollFacts() []typedFact {
 	}
 
 	for i := range facts {
-		facts[i].classes = []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic}
+		facts[i].classes = []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.NearEviction}
 	}
 
 	return facts

@@ -18,25 +18,31 @@ const (
 // stepAfterProcessAnswer has the session timeout's step for each answer to "Is it running?".
 var stepAfterProcessAnswer = map[diagnose.Answer]string{diagnose.Yes: "dump-the-process", diagnose.No: "start-the-process"}
 
-// replaceProcessCheck puts the step that follows from the answer in the place of a dead process's check.
-func (s *Set) replaceProcessCheck(steps []Step, diagnosis diagnose.Diagnosis, situation Situation) {
-	nextID, isAnswered := stepAfterProcessAnswer[situation.Answers[processQuestionID]]
+// replaceProcessCheck puts the step that follows from an answer in the place of a dead process's check.
+func (s *Set) replaceProcessCheck(steps []Step, diagnosis diagnose.Diagnosis, situation Situation) []Step {
 	check := slices.IndexFunc(steps, func(st Step) bool { return st.ID == processCheckID })
-	if !isAnswered || check < 0 {
-		return
+	if check < 0 {
+		return steps
 	}
 
-	book := s.byClass.get(diagnose.SessionTimeout)
-	if book == nil {
-		return
+	wanted := []string{stepAfterProcessAnswer[situation.Answers[processQuestionID]]}
+	if hasChosenRestart(diagnosis, situation) {
+		wanted = []string{"start-the-process", "end-the-crashes"}
 	}
 
-	for _, next := range book.fillSteps(diagnosis, situation) {
-		if next.ID == nextID {
-			next.Playbook = steps[check].Playbook
-			steps[check] = next
+	for _, next := range s.borrowSteps(diagnose.SessionTimeout, diagnosis, situation) {
+		if slices.Contains(wanted, next.ID) {
+			repeatsIt := func(later Step) bool { return later.Title == next.Title }
+
+			return slices.Concat(steps[:check], []Step{next}, slices.DeleteFunc(steps[check+1:], repeatsIt))
 		}
 	}
+
+	return steps
+}
+
+func hasChosenRestart(diagnosis diagnose.Diagnosis, situation Situation) bool {
+	return readLogAnswer(factsOf(diagnosis), diagnosis.Primary(), situation.Answers).sign == signRestart
 }
 
 // continueWithCrashLoop has a crash loop's steps follow the answer that a process has ended, where sessions keep running
@@ -48,21 +54,13 @@ func (s *Set) continueWithCrashLoop(steps []Step, diagnosis diagnose.Diagnosis, 
 		return steps
 	}
 
-	hasEnded := situation.Answers[restartQuestionID] == diagnose.Yes || situation.Answers[processQuestionID] == diagnose.No
+	isSaidToHaveEnded := situation.Answers[restartQuestionID] == diagnose.Yes || situation.Answers[processQuestionID] == diagnose.No
+	hasEnded := isSaidToHaveEnded || hasChosenRestart(diagnosis, situation)
 	if !hasEnded || findProcessFate(factsOf(diagnosis)) == fateLived { // a log or a counter outranks the answer
 		return steps
 	}
 
-	book := s.byClass.get(diagnose.CrashLoop)
-	if book == nil {
-		return steps
-	}
-
 	steps = slices.DeleteFunc(steps, func(st Step) bool { return st.ID != restartQuestionID && st.ID != processQuestionID })
-	for _, next := range book.fillSteps(diagnosis, situation) {
-		next.Playbook = finding.Class
-		steps = append(steps, next)
-	}
 
-	return steps
+	return append(steps, s.borrowSteps(diagnose.CrashLoop, diagnosis, situation)...)
 }

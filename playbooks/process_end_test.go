@@ -39,9 +39,9 @@ func TestALivingProcessIsNotCalledDead(t *testing.T) {
 		// change is a line of the step's diff.
 		change string
 	}{
-		{"blocked-handler", diagnose.ActNow, nil, "ask-about-a-restart", ""},
-		{"blocked-handler", diagnose.ActNow, answers{restartQuestionID: diagnose.No}, "outlast-the-handler", "sessionTimeout: 90000"},
-		{"blocked-handler", diagnose.ActNow, answers{restartQuestionID: diagnose.Unknown}, "unblock-the-heartbeats", ""},
+		{"blocked-handler", diagnose.ActNow, nil, logQuestionID, ""},
+		{"blocked-handler", diagnose.ActNow, answers{signGap.toChoice().ID: diagnose.Yes}, "outlast-the-handler", "sessionTimeout: 90000"},
+		{"blocked-handler", diagnose.ActNow, answers{logQuestionID: diagnose.Unknown, restartQuestionID: diagnose.Unknown}, "unblock-the-heartbeats", ""},
 		{"blocked-callback-with-log", diagnose.ActNow, nil, "outlast-the-handler", "session_timeout_ms=80000"},
 		{"slow-restore", diagnose.ActNow, answers{restartQuestionID: diagnose.No}, "outlast-the-handler", "sessionTimeout"},
 		{"frozen-then-exited", diagnose.Today, nil, "find-the-process", ""},
@@ -84,7 +84,7 @@ func TestAnUnseenCrashLoopKeepsItsUrgencyAndGetsItsSteps(t *testing.T) {
 		t.Fatalf("%s (%s): %s", lead.Class, lead.Urgency, lead.Headline)
 	}
 
-	given := answers{restartQuestionID: diagnose.Yes}
+	given := answers{signRestart.toChoice().ID: diagnose.Yes}
 	if step := findStepAfterAnswers(t, d, given); step.ID != "read-its-last-lines" {
 		t.Errorf("after a restart, the step is %s", step.ID)
 	}
@@ -158,9 +158,9 @@ func followEveryAnswer(t *testing.T, d diagnose.Diagnosis, given answers, done [
 		return true
 	}
 
-	for _, answer := range []diagnose.Answer{diagnose.Yes, diagnose.No, diagnose.Unknown} {
+	for _, possible := range append(listAnswers(*step), possibleAnswer{id: step.ID}) {
 		answered := maps.Clone(given)
-		answered[step.ID] = answer
+		answered[possible.id] = possible.answer
 
 		if !followEveryAnswer(t, d, answered, done) {
 			t.Errorf("%s: nothing follows %v, with the answers %v", d.Primary().Headline, done, answered)

@@ -113,7 +113,7 @@ func (b *playbook) addStepAfterLastQuestion(steps []Step, diagnosis diagnose.Dia
 // settledAnswer is a Yes or a No.
 type settledAnswer struct {
 	answer diagnose.Answer
-	// stepID is the step at which a person gave it. It is empty where the facts did.
+	// stepID is the step at which a person gave it. It is empty where the facts did, or the answer about the log.
 	stepID string
 }
 
@@ -133,12 +133,15 @@ func (b *playbook) settleQuestions(facts values, given map[string]diagnose.Answe
 		name := st.def.Asks.Name
 		_, isSettled := settled[name]
 		answer := richtext.FindAnswer(given, st.def.ID, b.listFormerIDs(st.def))
+		implied := facts.findImpliedAnswer(name)
 
 		switch {
 		case isMet(st.asks.yesWhen, facts):
 			settled[name] = settledAnswer{answer: diagnose.Yes}
 		case isMet(st.asks.noWhen, facts):
 			settled[name] = settledAnswer{answer: diagnose.No}
+		case implied != diagnose.Unknown:
+			settled[name] = settledAnswer{answer: implied}
 		case !isSettled && answer != diagnose.Unknown:
 			settled[name] = settledAnswer{answer: answer, stepID: st.def.ID}
 		}

@@ -104,16 +104,7 @@ func listBranchings() []branching {
 		{blocked, "find-the-blocked-call", "limit-the-call", "one-slow-record", "limit-the-call"},
 		{evicted(diagnose.PollInterval, confirmed), "find-the-blocked-call", "limit-the-call", "one-slow-record", "try-smaller-batches"},
 		{evicted(diagnose.PollInterval, confirmed, txt("batches", "full")), "rule-out-a-hang", "limit-the-call", "more-time", "more-time"},
-		{evicted(diagnose.PollInterval, likely), "tell-them-apart", "move-work-off", "look-for-another-reason", "move-work-off"},
 
-		{
-			evicted(diagnose.SessionTimeout, likely, txt("poll_timeout_open", "yes")),
-			pollCheckID, "find-the-blocked-call", restartQuestion, restartQuestion,
-		},
-		{
-			evicted(diagnose.SessionTimeout, likely, txt("poll_timeout_open", "yes"), secondsFact("away_seconds", 90)),
-			pollCheckID, "find-the-blocked-call", "find-the-process", "find-the-process",
-		},
 		{
 			evicted(diagnose.SessionTimeout, likely, secondsFact("away_seconds", 90)),
 			"find-the-process", "dump-the-process", "start-the-process", "find-the-pause",
@@ -134,7 +125,7 @@ func listBranchings() []branching {
 			"look-at-the-newcomer", "warm-up-first", "look-for-a-pause", "warm-up-first",
 		},
 		{returned(diagnose.JoinSyncRace, secondsFact("delta_seconds", 50)), restartQuestion, "end-the-crashes", "look-for-a-pause", "look-for-a-pause"},
-		{returned(diagnose.SickLeader), "look-at-the-leader", "cheaper-assignment", "outlast-the-stall", "cheaper-assignment"},
+		{returned(diagnose.SickLeader), "look-at-the-leader", "end-the-crashes", "outlast-the-stall", "cheaper-assignment"},
 		{returned(diagnose.RebalanceTimeout), restartQuestion, "dump-its-threads", "more-time-to-rejoin", "dump-its-threads"},
 		{
 			returned(diagnose.RebalanceTimeout, secondsFact("rebalance_timeout_seconds", 30)),
@@ -190,7 +181,9 @@ func TestEveryQuestionHasItsBranchesTested(t *testing.T) {
 
 		for _, def := range book.Steps {
 			isIt := func(c branching) bool { return c.step == def.ID && c.diagnosis.Primary().Class == book.Class }
-			if def.Asks != nil && !slices.ContainsFunc(tested, isIt) {
+			isAskedWithChoices := book.Class == diagnose.PollInterval && def.ID == confirmPollID
+
+			if def.Asks != nil && !isAskedWithChoices && !slices.ContainsFunc(tested, isIt) {
 				t.Errorf("%s: %s", book.Class, def.ID)
 			}
 		}
@@ -228,19 +221,19 @@ func TestAnAnswerJustifiesNoSkip(t *testing.T) {
 	}
 }
 
-func TestThePollChecksAnswerDecidesOnALongerSession(t *testing.T) {
+func TestTheLogDecidesOnALongerSession(t *testing.T) {
 	d := withFacts(withLibrary(livedThroughPause(), diagnose.LibraryJava), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
 
-	for answer, want := range map[diagnose.Answer]string{diagnose.Yes: "", diagnose.No: "As a stopgap", diagnose.Unknown: "If it wasn't a poll timeout"} {
+	for sign, want := range map[logSign]string{signPollTimeout: "", signGap: "As a stopgap", signUnknown: "If it wasn't a poll timeout"} {
 		got := ""
-		for _, step := range answerStep(t, defaultSet(t), d, pollCheckID, answer).Steps {
+		for _, step := range defaultSet(t).listSteps(d, Situation{Answers: answers{sign.toChoice().ID: diagnose.Yes}}) {
 			if advisedSession.MatchString(step.Title) {
 				got, _, _ = strings.Cut(step.Title, ",")
 			}
 		}
 
 		if got != want {
-			t.Errorf("%s: the longer session begins with %q, want %q", answerWords[answer], got, want)
+			t.Errorf("%s: the longer session begins with %q, want %q", sign, got, want)
 		}
 	}
 
@@ -293,7 +286,8 @@ func TestNoStepSearchesForAPastedLine(t *testing.T) {
 
 			searched++
 			for _, step := range defaultSet(t).Steps(d) {
-				if strings.HasPrefix(step.Title, "Search") && strings.Contains(step.Title, "for "+line) {
+				searches := strings.HasPrefix(step.Title, "Search") && strings.Contains(step.Title, "for "+line)
+				if searches || strings.Contains(step.View.Tells.String(), "log "+line) {
 					t.Errorf("%s, %s: %s", filepath.Base(pair), step.Playbook, step.Title)
 				}
 			}
@@ -345,7 +339,7 @@ func TestAPastedCrashNamesItsRecord(t *testing.T) {
 	}{
 		"the committed offset": {nameRecord(partition, committed), "read-the-record", "handle-the-record"},
 		"a later one":          {nameRecord(partition, committed+1), "read-the-logged-record", "handle-the-record"},
-		"another partition":    {nameRecord("other-"+partition, committed), restartQuestion, "unblock-the-heartbeats"},
+		"another partition":    {nameRecord("other-"+partition, committed), logQuestionID, "unblock-the-heartbeats"},
 		"no offset":            {exception + "\n", "read-the-record", afterLastQuestionID},
 	} {
 		file := filepath.Join(t.TempDir(), "client.log")

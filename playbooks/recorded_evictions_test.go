@@ -47,7 +47,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "slow-restore",
 		class:    diagnose.SessionTimeout,
 		headline: "session timeout",
-		first:    "ask-about-a-restart",
+		first:    logQuestionID,
 		cure:     "unblock-the-heartbeats",
 	},
 	{

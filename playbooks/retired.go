@@ -56,6 +56,13 @@ var retiredConditions = map[diagnose.Class][]string{
 	diagnose.ProcessReplaced: {"ends_repeatedly"},
 }
 
+// lastBranchOfFlat has the playbooks that got their branches after a release, with the branch in which all their paths
+// end. A user's new step came last in them, and stays there.
+var lastBranchOfFlat = map[diagnose.Class]string{
+	diagnose.LagStableGroup: "capacity",
+	diagnose.EpochMismatch:  "recurring",
+}
+
 // retiredTypes has a value of the right type for each retired fact that the playbook may name.
 func (b *playbook) retiredTypes() map[string]any {
 	types := map[string]any{}

@@ -77,24 +77,33 @@ func (c exampleClient) fitSessionToProtocol(fix string, protocol groupProtocol) 
 func (s *Set) summariseCandidates(v View) []Rich {
 	facts := factsOf(*v.Diagnosis)
 
-	// After a Yes the cause is known, and the steps are its own.
-	loggedPollTimeout, _ := facts.answerPollCheck(v.Situation.Answers[pollCheckID])
-	if loggedPollTimeout == diagnose.Yes {
+	// With an answer the cause is known, and the steps are its own. Only a gap has further causes, in a rebalance.
+	answer := readLogAnswer(facts, v.Diagnosis.Primary(), v.Situation.Answers)
+	if answer.sign != signUnknown && answer.sign != signGap {
 		return nil
 	}
 
-	// The check for a poll timeout has that cause's sign, and leads to its fix.
-	hasPollCheck := slices.ContainsFunc(v.Steps, func(st Step) bool { return st.ID == pollCheckID })
+	// The question about the log has the signs of these causes, and leads to their fixes.
+	asksAboutLog := answer.sign == signGap || slices.ContainsFunc(v.Steps, func(st Step) bool { return st.ID == logQuestionID })
+	isAskedAbout := func(class diagnose.Class) bool {
+		return class.Trigger() == diagnose.PollInterval || class == diagnose.SessionTimeout || class == diagnose.ProcessGone
+	}
 
 	room := maxCandidates
-	if hasPollCheck {
-		room--
+	if asksAboutLog {
+		room = 1
 	}
 
 	var lines []Rich
-	for _, client := range s.listCandidates(v.Diagnosis.Primary(), facts) {
+	for rank, client := range s.listCandidates(v.Diagnosis.Primary(), facts) {
 		class := client.book.Class
-		if class.Trigger() == diagnose.PollInterval && (hasPollCheck || loggedPollTimeout == diagnose.No) {
+		isDenied := class.Trigger() == diagnose.PollInterval && answer.deniesPollTimeout
+
+		// Beside the question, even a cause that the measurements make unlikely would read as the likeliest one.
+		isUnranked := answer.sign == signGap || v.Diagnosis.Primary().Basis == diagnose.BasisLogs
+		isRare := rank > 1 && (!isUnranked || class == diagnose.RollingDeploy)
+
+		if isDenied || (asksAboutLog && (isAskedAbout(class) || isRare)) {
 			continue
 		}
 

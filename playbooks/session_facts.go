@@ -43,6 +43,13 @@ func listSessionFacts() []typedFact {
 
 	return []typedFact{
 		{
+			name:    logSignFact,
+			words:   []string{string(signPollTimeout), string(signRestart), string(signFailedRequests), string(signGap), string(signUnknown)},
+			meaning: "The answer to the card's question about the evicted consumer's log.",
+			classes: []diagnose.Class{diagnose.SessionTimeout},
+			derive:  deriveWord(func(facts values) string { return cmp.Or(string(facts.logSign()), string(signUnknown)) }),
+		},
+		{
 			name:    "process_fate",
 			words:   []string{fateLived, fateEnded, fateUnknown},
 			meaning: "Whether the evicted consumer's process lived through its eviction.",
@@ -126,11 +133,19 @@ func roundUpToTen(n float64) float64 { return math.Ceil(n/10) * 10 }
 func findProcessFate(facts values) string {
 	inLog := facts["process_log"].Text
 	isSameProcess := facts["same_process"].Text
+	sign := facts.logSign()
+
+	// The log of a process that was killed just stops too.
+	nobodyReturned := facts.has("away_seconds") && !facts.has("longest_silence_seconds") && !facts.has("loop_seconds")
 
 	switch {
 	case inLog == "ended", inLog == "restarted", isSameProcess == "no", facts["reason"].Text == "crash":
 		return fateEnded
 	case inLog == "lived", isSameProcess == "yes", facts.has("session_timeout_logged"), facts.has("process_in_log"):
+		return fateLived
+	case sign == signRestart:
+		return fateEnded
+	case sign == signFailedRequests, sign == signGap && !nobodyReturned:
 		return fateLived
 	default:
 		return fateUnknown
@@ -150,12 +165,14 @@ func findSilenceCause(facts values) string {
 	profile := clientlib.Lookup(libraryOf(facts))
 	keptPolling := facts.has("metrics_cover_drop") && facts["stall_seconds"].Number < findShortestEvictingPause(facts)
 
-	switch {
+	switch sign := facts.logSign(); {
+	case sign == signFailedRequests:
+		return silenceNetwork
 	case facts["process_fate"].Text == fateEnded && !facts.has("session_timeout_logged"):
 		return silenceRestarted
 	case profile.IsKnown() && profile.HandlerCanBlockHeartbeats():
 		return silenceHandler
-	case keptPolling, facts["process_in_log"].Text == "ran":
+	case keptPolling && sign != signGap, facts["process_in_log"].Text == "ran":
 		return silenceNetwork
 	default:
 		return silencePaused

@@ -13,7 +13,7 @@ import (
 
 const restartQuestion = "ask-about-a-restart"
 
-// pressOnToFix answers No to each question, and returns the first step that changes something.
+// pressOnToFix answers Gap or No to each question, and returns the first step that changes something.
 func pressOnToFix(t *testing.T, d diagnose.Diagnosis) (fix Step, presses int) {
 	t.Helper()
 
@@ -30,7 +30,9 @@ func pressOnToFix(t *testing.T, d diagnose.Diagnosis) (fix Step, presses int) {
 		}
 
 		done = append(done, step.ID)
-		if step.Question != nil {
+		if len(step.Choices) > 0 {
+			view.Situation.Answers[signGap.toChoice().ID] = diagnose.Yes
+		} else if step.Question != nil {
 			view.Situation.Answers[step.ID] = diagnose.No
 		}
 	}
@@ -158,7 +160,7 @@ func TestADiffForAnUnknownLibraryHasTheOtherNames(t *testing.T) {
 func TestAHandlerThatMayHangGetsNoHeartbeats(t *testing.T) {
 	away := evicted(diagnose.SessionTimeout, diagnose.Likely, txt("library", "kafkajs"), secondsFact("away_seconds", 90))
 
-	if ids := listStepIDs(t, away); !slices.Equal(ids, []string{"find-the-process", "limit-the-handler"}) {
+	if ids := listStepIDs(t, away); !slices.Equal(ids, []string{logQuestionID, "find-the-process", "limit-the-handler"}) {
 		t.Errorf("the steps are %v", ids)
 	}
 }
@@ -175,8 +177,8 @@ func TestLibrdkafkaGetsNoSessionThatItMayRefuse(t *testing.T) {
 func TestRepeatedFreezesAreNotSearchedForAPollTimeout(t *testing.T) {
 	d := recordedEviction{evidence: secondPlay + "sarama-frozen/full"}.diagnose(t)
 
-	if ids := listStepIDs(t, d); ids[0] != restartQuestion {
-		t.Errorf("the steps are %v", ids)
+	if first := defaultSet(t).Steps(d)[0]; len(first.Choices) == 0 || slices.Contains(first.Choices, signPollTimeout.toChoice()) {
+		t.Errorf("the first step is %s, with %v", first.ID, first.Choices)
 	}
 }
 

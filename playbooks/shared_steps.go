@@ -13,7 +13,7 @@ var insertedStepsFile []byte
 
 // insertedSteps are those that [Set.listSteps] puts among a playbook's own.
 type insertedSteps struct {
-	pollCheck, loggedError, afterLastQuestion step
+	logQuestion, withoutLog, loggedError, afterLastQuestion step
 
 	byReader map[diagnose.ReaderKind]step
 	byChange map[string]step
@@ -21,7 +21,8 @@ type insertedSteps struct {
 
 var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 	var file struct {
-		PollCheck         StepDef                         `yaml:"poll_check"`
+		LogQuestion       StepDef                         `yaml:"log_question"`
+		WithoutLog        StepDef                         `yaml:"without_log"`
 		LoggedError       StepDef                         `yaml:"logged_error"`
 		AfterLastQuestion StepDef                         `yaml:"after_last_question"`
 		Readers           map[diagnose.ReaderKind]StepDef `yaml:"readers"`
@@ -36,7 +37,8 @@ var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 	}
 
 	steps := insertedSteps{
-		pollCheck:         compile("poll_check", file.PollCheck),
+		logQuestion:       compile("log_question", file.LogQuestion),
+		withoutLog:        compile("without_log", file.WithoutLog),
 		loggedError:       compile("logged_error", file.LoggedError),
 		afterLastQuestion: compile("after_last_question", file.AfterLastQuestion),
 		byReader:          map[diagnose.ReaderKind]step{},

@@ -87,9 +87,9 @@ func TestNoAnswerIsADeadEnd(t *testing.T) {
 			}
 
 			asked[view.Step.ID] = true
-			for answer, word := range answerWords {
+			for _, answer := range append(listAnswers(*view.Step), possibleAnswer{label: "can't tell", id: view.Step.ID}) {
 				if len(set.listStepsAfter(*view.Step, answer, view, done)) == 0 {
-					t.Errorf("%s: no step follows %q at %s, after %v", name, word, view.Step.ID, view.Situation.Answers)
+					t.Errorf("%s: no step follows %q at %s, after %v", name, answer.label, view.Step.ID, view.Situation.Answers)
 				}
 			}
 		})
@@ -129,8 +129,8 @@ func TestLogsThatNameNobodyGetTheirSteps(t *testing.T) {
 		t.Errorf("a session timeout begins with %s", got)
 	}
 
-	afterNo := answerStep(t, defaultSet(t), diagnoseLogFile(t, "commit-failed"), pollCheckID, diagnose.No)
-	if afterNo.Step.Title != "Read what the consumer logged just before it was lost" {
-		t.Errorf("a failed commit without a poll timeout gets %q", afterNo.Step.Title)
+	afterGap := chooseSign(t, defaultSet(t), diagnoseLogFile(t, "commit-failed"), signGap)
+	if afterGap.Step.Title != "Find and end the pause of the consumer" {
+		t.Errorf("a failed commit after a gap gets %q", afterGap.Step.Title)
 	}
 }

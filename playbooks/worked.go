@@ -21,7 +21,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 
 	// The steps that listSteps inserts have no verify condition. A user's playbook may hold one of them itself.
 	_, followsAnswer := s.findStepAfterAnswer(id)
-	isShared := isPollCheckStep(id) || wording.IsReaderStep(id) || id == afterLastQuestionID
+	isShared := isLogQuestionStep(id) || wording.IsReaderStep(id) || id == afterLastQuestionID
 	isInserted := !isInPlaybook && (followsAnswer || isShared)
 	if wording.IsAboutChange(id) || isInserted {
 		return isRuledOut(fresh, c), nil

@@ -66,16 +66,19 @@ func (m *move) showsRestart(standing Standing, course Course) bool {
 	})
 
 	hasHung := slices.ContainsFunc([]diagnose.Class{state.cause().Class, course.BeganWith, course.StoppedBy}, isHang)
-	replacesHungMember := hasHung && !standing.Lost.After(recovered) && !standing.wasLostAtDeadline(course)
+	replacesHungMember := hasHung && !standing.Lost.After(recovered) && !standing.mayBeLostAtDeadline(course)
 
 	return isDeploy || followsStep || replacesHungMember
 }
 
-// wasLostAtDeadline reports whether a loss without a known cause came just as the poll limit ran out for the stall. A
-// member that doesn't leave by itself is dropped a session later.
-func (s Standing) wasLostAtDeadline(course Course) bool {
-	late := s.Lost.Sub(course.Began) - s.Traits.pollLimit()
-	return !s.Class.Decides() && late > -sameEviction && late < s.Traits.sessionTimeout()+sameEviction
+// mayBeLostAtDeadline reports whether a loss without a known cause may have come as the poll limit ran out for the
+// stall. A member that doesn't leave by itself is dropped a session later.
+func (s Standing) mayBeLostAtDeadline(course Course) bool {
+	pollLimit := s.Traits.findTimeout(diagnose.SettingPollInterval)
+	late := s.Lost.Sub(course.Began) - pollLimit
+	isDue := late > -sameEviction && late < s.Traits.sessionTimeout()+sameEviction
+
+	return !s.Class.Decides() && (isDue || pollLimit == 0)
 }
 
 // isHang reports whether a class is about a consumer that runs and doesn't get on, in a batch or in a rebalance.
@@ -101,7 +104,7 @@ func (s Standing) wasLostInDeploy(diagnosis diagnose.Diagnosis) bool {
 // hung consumer as one more eviction. The first eviction is never that kill. A loop is real while it does harm, and once
 // the group has read between two evictions and a process survived.
 func (c Course) accountsForLoop(standing Standing) bool {
-	if !standing.isLooping() || standing.mayHaveStopped() || standing.IsUrgent() {
+	if !standing.isLooping() || standing.ExceedsRestart || standing.mayHaveStopped() || standing.IsUrgent() {
 		return false
 	}
 
@@ -264,11 +267,13 @@ func (s *State) isAboutEarlierLosses(finding diagnose.Finding, standing Standing
 	return s.hasShown(isSameLoss) && standing.Evicted.Before(s.findNamedAt())
 }
 
-// isSymptomOf reports whether the card shows only a symptom, or an open question, of the eviction that a finding names.
+// isSymptomOf reports whether the card shows only a symptom, or an open question, of the eviction that a finding tells.
 // That eviction takes the card at once, however the group is doing: it may read for a moment between two stalls.
 func (s *State) isSymptomOf(finding diagnose.Finding, standing Standing) bool {
 	cause := s.cause()
-	isHarmfulEviction := finding.Family == diagnose.FamilyEvictionTrigger && finding.Urgency != diagnose.CanWait
+	endsHangUnexplained := cause.Class == diagnose.SlowBatch && eviction.IsUnexplained(finding) && !standing.Evicted.IsZero()
+	isEviction := finding.Family == diagnose.FamilyEvictionTrigger || endsHangUnexplained
+	isHarmfulEviction := isEviction && finding.Urgency != diagnose.CanWait
 
 	switch {
 	case !isHarmfulEviction, finding.Subject != cause.Subject, standing.isConsequence():
@@ -290,9 +295,10 @@ func isNextStall(cause, finding diagnose.Finding, standing Standing) bool {
 	return endedStall && finding.Class == diagnose.SlowBatch && !standing.Mended.After(cause.Dropout().At)
 }
 
-// isOwnEviction reports whether the diagnosis of a group that is well names the eviction that its card is about.
+// isOwnEviction reports whether the diagnosis of a group that is well tells the eviction that its card is about.
 func isOwnEviction(cause, finding diagnose.Finding, standing Standing) bool {
-	isEvictionOfGroup := finding.Family == diagnose.FamilyEvictionTrigger && cause.Subject == finding.Subject
+	isStillUnexplained := eviction.IsUnexplained(finding) && cause.Class == diagnose.Undecided && !standing.Evicted.IsZero()
+	isEvictionOfGroup := (finding.Family == diagnose.FamilyEvictionTrigger || isStillUnexplained) && cause.Subject == finding.Subject
 	if !isEvictionOfGroup || standing.isConsequence() {
 		return false
 	}
@@ -376,13 +382,15 @@ func (s *State) advisedClass() diagnose.Class {
 }
 
 // IsCatchingUp reports whether the group reads again after an outage, so that the steps to end the outage are no longer
-// needed. It is false after an eviction, whose steps also keep it from coming back.
+// needed. It is false after an eviction or a near miss, whose steps also keep it from coming back.
 func (s State) IsCatchingUp() bool {
 	course := s.LeadStanding().Course
 	showsEarlierCause := s.Kept && s.Present == nil
 	readsAgain := !course.Resumed.IsZero() && !course.Halt.isActive()
+	cause := s.cause()
+	isAboutEviction := eviction.IsTold(cause) || cause.Class == diagnose.NearEviction
 
-	return showsEarlierCause && readsAgain && s.cause().Family != diagnose.FamilyEvictionTrigger
+	return showsEarlierCause && readsAgain && !isAboutEviction
 }
 
 // Knows reports whether the card already accounts for the leading finding in a diagnosis of one of its groups. That is
@@ -401,10 +409,12 @@ func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 }
 
 // HasEvidenceForChanges reports whether the latest diagnosis supports the steps that change something. Steps against an
-// eviction need no such support, as they rest on that past event.
+// eviction or a near miss need no such support, as they rest on that past event.
 func (s State) HasEvidenceForChanges() bool {
 	wasCurrentUntilBlind := s.IsBlind() && s.Latest == nil
 	isCurrent := !s.Kept || s.Present != nil || wasCurrentUntilBlind
+	cause := s.cause()
+	isPastEvent := cause.Class.Is(diagnose.TellsLosses) || cause.Class == diagnose.NearEviction || eviction.IsUnexplained(cause)
 
-	return isCurrent || s.cause().Class.Is(diagnose.TellsLosses) || !s.Lead.isGroup()
+	return isCurrent || isPastEvent || !s.Lead.isGroup()
 }

@@ -77,11 +77,20 @@ func (s *State) isDoneForCard(step Done) bool {
 	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
 }
 
-// isForSameSilence reports whether a step was for a session timeout that checks have since put down to a dead process.
-// That is the same loss, so what somebody has found out about it still holds.
+// isForSameSilence reports whether a step was for a loss that checks have since given another class. What somebody has
+// found in the consumer's log still holds, and so does all about a session timeout that is put down to a dead process.
 func (s *State) isForSameSilence(step Done) bool {
 	isRenamed := step.Class == diagnose.SessionTimeout && s.advisedClass() == diagnose.ProcessGone
-	return isRenamed && step.Subject == s.Lead && step.At.After(s.Advised().Primary().Dropout().At)
+	mayStillHold := isRenamed || step.isChoice()
+
+	if !mayStillHold || s.Advised() == nil {
+		return false
+	}
+
+	lost := s.Advised().Primary().Dropout().At
+	isAboutLoss := isRenamed || !lost.IsZero()
+
+	return isAboutLoss && step.Subject == s.Lead && step.At.After(lost)
 }
 
 // fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. There
@@ -94,7 +103,7 @@ func (s *State) fellShort(d Done) bool {
 // apply records the step, unless the button was for another verdict or was pressed twice.
 func (e StepDone) apply(m *move) {
 	state := &m.state
-	_, wasAsked := state.FindOpenQuestion(e.Step)
+	_, wasAsked := state.FindOpenQuestion(FindAskingStep(e.Step))
 
 	if state.Diagnosis == nil || (state.advisedClass() != e.Class && !wasAsked) {
 		return

@@ -2,12 +2,22 @@ package incident
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // A step may ask a question, and the answer picks the playbook's branch. It is only somebody's word, so it never
 // changes the urgency.
+
+// FindAskingStep returns the id of the step that an id belongs to. A choice among several answers is stored as a Yes
+// under STEP/CHOICE.
+func FindAskingStep(id string) string {
+	step, _, _ := strings.Cut(id, "/")
+	return step
+}
+
+func (d Done) isChoice() bool { return FindAskingStep(d.Step) != d.Step }
 
 // Answers returns the answers that hold for the card's playbook, by the id of the step that asked.
 func (s State) Answers() map[string]diagnose.Answer {
@@ -77,7 +87,7 @@ func (m *move) noteQuestion(asked Question) {
 // FindOpenQuestion returns a question that the card has asked in this occurrence, unless it has an answer.
 func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
 	isAnswered := slices.ContainsFunc(slices.Concat(s.Done, s.Skipped), func(done Done) bool {
-		return done.Step == step && s.isOfOccurrence(done) && done.WithdrawnBy == ""
+		return FindAskingStep(done.Step) == step && s.isOfOccurrence(done) && done.WithdrawnBy == ""
 	})
 
 	i := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Step == step })

@@ -262,7 +262,15 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 	case isOwnEviction(cause, finding, standing) && !forgetsLoop(cause, finding): // it says that the member is back
 		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
 		m.shown = standing.Course.Stopped.IsZero()
+	case isEndOfLongPoll(cause, finding):
+		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
+		m.shown = true
 	case standing.LacksHungMember(): // the card stays open for that consumer, but the outage is over
 		m.reviseUrgency(diagnose.Today)
 	}
+}
+
+// isEndOfLongPoll reports whether the batch that a card took for a hang has finished, close to its consumer's eviction.
+func isEndOfLongPoll(cause, finding diagnose.Finding) bool {
+	return cause.Class == diagnose.SlowBatch && finding.Class == diagnose.NearEviction && finding.Subject == cause.Subject
 }

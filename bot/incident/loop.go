@@ -39,6 +39,9 @@ var backlogOf = map[diagnose.Batches]diagnose.Answer{
 func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 	s.Repeats = s.Class.Is(diagnose.ProcessDied) && diagnosis.Primary().Dropout().Period > 0
 
+	consumers := countMembersBefore(diagnosis.Primary())
+	s.ExceedsRestart = consumers > 0 && int(countLosses(diagnosis.Primary())) > 2*consumers
+
 	for _, finding := range diagnosis.Findings {
 		if finding.Subject != s.Subject.String() {
 			continue

@@ -55,6 +55,8 @@ type Standing struct {
 	Period time.Duration `json:"period,omitempty"`
 	// Repeats says that the leading finding is a loop of processes that die.
 	Repeats bool `json:"repeats,omitempty"`
+	// ExceedsRestart says that it has lost more members than one fault of all its consumers and their restart explain.
+	ExceedsRestart bool `json:"exceeds_restart,omitempty"`
 	// Backlog says whether a member that exceeded its poll limit had a backlog.
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	// MembersBeforeHang is the group's former size, while a consumer that was evicted at its poll limit stays away.
@@ -198,8 +200,8 @@ func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits T
 			// Kafka Streams sends no LeaveGroup when it closes, so there a process that is gone is a deploy.
 		case mayBeDeploy && lost.Since.IsZero() && finding.Dropout().Period == 0:
 			// No member fell silent, and the loss doesn't repeat.
-		case finding.Class == diagnose.ProcessReplaced && diagnosis.HistoryFrom.IsZero():
-			// In samples alone, any deploy whose pods overlap looks like this.
+		case finding.Class == diagnose.ProcessReplaced && diagnosis.HistoryFrom.IsZero() && lost.Since.IsZero():
+			// Without a stall, any deploy whose pods overlap looks like this in samples.
 		case finding.Family == diagnose.FamilyEvictionTrigger:
 			at = moment.Later(moment.Later(lost.Since, finding.Dropout().At), at)
 		case finding.Class == diagnose.CrashLoop:

@@ -129,7 +129,10 @@ func TestOnlyAnAbnormalLossIsAnEviction(t *testing.T) {
 	row("another group's", time.Time{}, func(c *in) { c.f.Subject = "group b" })
 	row("a process is gone", start, func(c *in) { c.f.Class = diagnose.ProcessGone })
 	row("a process is replaced", start, func(c *in) { c.f.Class = diagnose.ProcessReplaced })
-	row("replaced, by samples alone", time.Time{}, func(c *in) { c.f.Class, c.history = diagnose.ProcessReplaced, time.Time{} })
+	row("replaced after a stall, by samples alone", start, func(c *in) { c.f.Class, c.history = diagnose.ProcessReplaced, time.Time{} })
+	row("replaced without a stall, by samples alone", time.Time{}, func(c *in) {
+		c.f.Class, c.history, c.health.Signs = diagnose.ProcessReplaced, time.Time{}, nil
+	})
 	row("a timeout, by samples alone", start, func(c *in) { c.history = time.Time{} })
 	row("Streams times out", start, func(c *in) { c.traits.Streams, c.f.Alternatives = true, deploy })
 	row("Streams is gone", time.Time{}, func(c *in) { c.traits.Streams, c.f.Class = true, diagnose.ProcessGone })

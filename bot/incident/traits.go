@@ -115,11 +115,6 @@ func (t Traits) sessionTimeout() time.Duration {
 	return cmp.Or(t.findTimeout(diagnose.SettingSessionTimeout), 45*time.Second)
 }
 
-// pollLimit returns the group's max.poll.interval.ms, or else its default.
-func (t Traits) pollLimit() time.Duration {
-	return cmp.Or(t.findTimeout(diagnose.SettingPollInterval), 5*time.Minute)
-}
-
 // findTimeout returns 0 for a setting that wasn't read.
 func (t Traits) findTimeout(name string) time.Duration {
 	for _, setting := range t.Settings {

@@ -145,6 +145,9 @@ func needsKafka4(operation, resource string) bool {
 	return operation == "DescribeConfigs" && resource == "group"
 }
 
+const withoutOffsetsTopic = "Without it, serve and diagnose --watch estimate an eviction's trigger from the offsets. " +
+	"The consumers' metrics, or their timeouts under groups in my configuration, make that surer"
+
 func (f *findings) reportRefusal(site Site, principal string, r refusal, patterns []diagnose.ResourcePattern) {
 	var names []string
 	for _, p := range patterns {
@@ -156,6 +159,10 @@ func (f *findings) reportRefusal(site Site, principal string, r refusal, pattern
 	}
 
 	what := fmt.Sprintf("I can't see %s: %s has no ACL to %s %s", r.describeLoss(), principal, r.operation, say.Some(names, len(names)))
+	if r.operation == "Read" {
+		what += ". " + withoutOffsetsTopic
+	}
+
 	list := "kafka-acls.sh " + site.Admin + " --list"
 	switch r.remedy {
 	case remedyGrant:
@@ -197,7 +204,7 @@ func (r refusal) nameIAMAction() string {
 func (r refusal) describeLoss() string {
 	switch {
 	case r.operation == "Read":
-		return "who left a group, and when"
+		return "consumers' timeouts, and when they committed"
 	case r.resource == "group" && r.operation == "Describe":
 		return "consumer groups"
 	case r.resource == "group":

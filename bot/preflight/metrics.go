@@ -14,6 +14,8 @@ import (
 
 const withoutMetrics = "I can't see fetch sessions, request errors or broker restarts"
 
+const withClientMetrics = "If it scrapes Java consumers too, I can tell GC, a freeze, the network and a crash apart, and warn before an eviction."
+
 // checkMetrics proves that each cluster's metrics are there, complete, and its own.
 func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.Evidence) {
 	all := make([]*findings, len(s.Sites))
@@ -28,7 +30,7 @@ func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.
 		}
 
 		if site.Prometheus.URL == "" {
-			all[i].add(Warning, "No Prometheus is set, so "+withoutMetrics, "Groups, lag, partitions and disks are read from Kafka. For the rest, set "+site.nameSetting("prometheus.url", "--prometheus")+".")
+			all[i].add(Warning, "No Prometheus is set, so "+withoutMetrics, "Groups, lag, partitions and disks are read from Kafka. For the rest, set "+site.nameSetting("prometheus.url", "--prometheus")+". "+withClientMetrics)
 			continue
 		}
 

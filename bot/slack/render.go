@@ -226,13 +226,13 @@ func nextTexts(m playbooks.Message) []string {
 	return out
 }
 
-// listOutcomes sets each answer to the step's question in a line of its own. Together they have the room of one step.
+// listOutcomes sets each answer to the step's question in a line of its own, with half the room of a step.
 func listOutcomes(outcomes []playbooks.Rich) string {
-	const mostAnswers = 2
+	const mostAnswers = 4
 
 	var text string
 	for _, outcome := range outcomes[:min(len(outcomes), mostAnswers)] {
-		text = joinLines(text, "• "+rich(outcome, maxNext/mostAnswers))
+		text = joinLines(text, "• "+rich(outcome, maxNext/2))
 	}
 
 	return text
@@ -378,6 +378,9 @@ func countCommonStart(a, b []rune) (n int) {
 // opaque is what action names and button values look like: ids, no text.
 var opaque = regexp.MustCompile(`^[A-Za-z0-9._:=+/@-]*$`)
 
+// repeatableActions may stand in one message several times.
+var repeatableActions = []playbooks.Action{playbooks.ActionChoose, playbooks.ActionChoice, playbooks.ActionCommand}
+
 // numbered parts an action that stands there several times from its number.
 const numbered = ":"
 
@@ -392,7 +395,7 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 
 	for _, b := range tellApart(list) {
 		id := string(b.Action)
-		if b.Action == playbooks.ActionChoose || b.Action == playbooks.ActionCommand {
+		if slices.Contains(repeatableActions, b.Action) {
 			id += numbered + strconv.Itoa(len(out))
 		}
 

@@ -428,7 +428,7 @@ func TestCheckFindsTheFault(t *testing.T) {
 				r.Brokers = []kmsg.MetadataResponseBroker{{NodeID: 7, Host: "kafka-7.invalid", Port: 9092}}
 			}
 		}, "Broker 7 can't be reached at its advertised address, kafka-7.invalid:9092: no such host", "set advertised.listeners on broker 7"},
-		{"Kafka: may not read offsets", func(w *world) { w.without("Read topic") }, "I can't see who left a group, and when: User:bot has no ACL to Read topic __consumer_offsets", "--command-config admin.properties --add --allow-principal User:bot --operation Read --topic __consumer_offsets"},
+		{"Kafka: may not read offsets", func(w *world) { w.without("Read topic") }, "I can't see consumers' timeouts, and when they committed: User:bot has no ACL to Read topic __consumer_offsets", "--command-config admin.properties --add --allow-principal User:bot --operation Read --topic __consumer_offsets"},
 		{"Kafka: may not see groups", func(w *world) { w.without("Describe group") }, "I can't see consumer groups", "--operation Describe --group '*'"},
 		{"Kafka: may not see topics", func(w *world) { w.without("Describe topic") }, "I can't see topics and lag", "--operation Describe --topic '*'"},
 		{"Kafka: may not read topics' settings", func(w *world) { w.without("DescribeConfigs topic") }, "which partitions refuse writes", "--operation DescribeConfigs --topic '*'"},

@@ -274,7 +274,12 @@ func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagn
 
 	if why := metricsMissing(c.Prometheus, e.Metrics); why != "" {
 		// The card says it among all that is missing.
-		_, _ = fmt.Fprintf(a.stderr, "%s What follows rests on Kafka alone.\n\n", why)
+		sources := "Kafka alone"
+		if len(e.Clients) > 0 {
+			sources = "Kafka and the consumers' metrics"
+		}
+
+		_, _ = fmt.Fprintf(a.stderr, "%s What follows rests on %s.\n\n", why, sources)
 	}
 
 	if err := ctx.Err(); err != nil {

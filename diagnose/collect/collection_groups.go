@@ -120,6 +120,8 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		policy := c.r.getPolicies().Find(id)
 		g.MaxLagSeconds = int(policy.MaxLag.Seconds())
 		g.Kind = policy.Kind
+		g.SessionTimeoutMS = int32(policy.SessionTimeout.Milliseconds())   //nolint:gosec // it is at most a day
+		g.MaxPollIntervalMS = int32(policy.MaxPollInterval.Milliseconds()) //nolint:gosec // it is at most a day
 		why := outcome.Skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
@@ -206,6 +208,10 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 	}
 
 	c.addSwept(&g, swept)
+	if len(g.Snapshots) > 0 {
+		g.LostMembers = c.r.watcher.RecallLostMembers(id, g.Snapshots[len(g.Snapshots)-1], c.q.At)
+	}
+
 	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && c.q.Target.Group == id {
 		g.Settings = c.r.cfg.Kafka.prober.ReadGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}

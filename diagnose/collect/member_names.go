@@ -23,7 +23,15 @@ type memberNames struct {
 }
 
 func (c *collection) pickClientIDs() memberNames {
-	return c.pickNames(func(m diagnose.RecordMember) string { return m.ClientID })
+	ids := c.pickNames(func(m diagnose.RecordMember) string { return m.ClientID })
+
+	// Where nothing shows the former members of an empty group, Java's default id may still find their metrics.
+	hasNoPast := c.r.watcher == nil && len(c.groups) == 1 && !c.groups[0].History.Usable()
+	if ids.all == 0 && hasNoPast && c.groups[0].Usable() {
+		return memberNames{picked: []string{"consumer-" + c.groups[0].ID + "-1"}, all: 1}
+	}
+
+	return ids
 }
 
 // pickNames collects one name of the groups' members, present and past. Of too many, it picks those that went last.

@@ -279,6 +279,8 @@ type GroupPast struct {
 	// them by SilentAt. A consumer that is closed commits until it leaves.
 	Silent   int
 	SilentAt time.Time
+	// LosingOwners are the partitions that stand at one record, while one owner after the other is lost.
+	LosingOwners []diagnose.TopicPartition
 }
 
 // LastMember is who went last, when at the latest, and how, in words.

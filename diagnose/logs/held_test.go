@@ -65,7 +65,7 @@ var pasted = map[string]func(line string, width int) (whole, wrapped string){
 
 // told is what a finding says, without how it was written.
 func told(f diagnose.LogFinding) diagnose.LogFinding {
-	f.Sample, f.Source, f.Line = "", "", 0
+	f.Sample, f.Source, f.Line, f.LastLine = "", "", 0, 0
 	f.Detail = strings.ReplaceAll(f.Detail, " ", "")
 	return f
 }

@@ -142,6 +142,7 @@ func (t *tally) count(line diagnose.LogFinding) *diagnose.LogFinding {
 	t.Low = min(before.Low, line.Low)
 	t.High = max(before.High, line.High)
 	t.Last = before.Last
+	t.LastLine = max(before.Line, before.LastLine, line.Line)
 
 	if line.Last.After(before.Last) {
 		t.Last = line.Last

@@ -73,7 +73,7 @@ var alertTopics = map[string]alertTopic{
 	"group: lag": {[3]string{`kafka_consumergroup_lag > 1000`, `kafka_burrow_partition_lag > 1000`, "TooLargeConsumerGroupLag"},
 		lostMembers + notReading, unserved + refused + "cache-thrash misrouted-sessions stray-commits application-error connect-task-failed anomaly", ""},
 	"group: members": {[3]string{`kafka_consumergroup_members < 2`, `increase(kafka_consumer_coordinator_rebalance_total[10m]) > 3`, "GroupMemberLost"},
-		lostMembers + "rolling-deploy", unserved + refused + "restart-burst misrouted-sessions stray-commits slow-batch streams-not-ready offset-out-of-range application-error connect-task-failed", "rolling-deploy restart-burst"},
+		lostMembers + "rolling-deploy", unserved + refused + "restart-burst misrouted-sessions stray-commits slow-batch near-eviction streams-not-ready offset-out-of-range application-error connect-task-failed", "rolling-deploy restart-burst"},
 	"group: rewound": {[3]string{`delta(kafka_consumergroup_current_offset[5m]) < 0`, `delta(kafka_burrow_partition_current_offset[1m]) < 0`, "OffsetDecreased"},
 		"offset-rewound group-metadata-lost", "offset-out-of-range kafka-unreachable unclean-election", ""},
 }

@@ -88,6 +88,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = dropPaused(f.Facts, findings)
 	findings = explainSigns(f.Facts, rules, findings)
 	findings = raiseCauses(findings)
+	findings = dropOvertakenWarnings(findings)
 
 	// Without a finding the answer is quiet or undecided. A firing alert gets its answer in step 10.
 	foundNothing := len(findings) == 0
@@ -194,7 +195,7 @@ func weighLog(f *groups.Membership, findings []diagnose.Finding, foundNothing bo
 		return findings
 	case wasGiven:
 		return leadWithGivenLog(f.Facts, findings)
-	case foundNothing || findings[0].Urgency == diagnose.NothingToDo:
+	case foundNothing || findings[0].Urgency == diagnose.NothingToDo || isWarning(findings[0]):
 		return addLoggedTrouble(f, findings, foundNothing)
 	default:
 		return findings

@@ -31,6 +31,11 @@ func TestWhatWasSeenIsNotHeldOut(t *testing.T) {
 	}
 }
 
+// undecidedCases have a right answer that their evidence doesn't show. The score counts them as missed.
+var undecidedCases = map[string]string{
+	"poll-interval/busy-no-offsets": "it has only the group's total lag, once a minute, which a freeze raises alike",
+}
+
 // TestCorpus judges every case: the truth and the near misses.
 func TestCorpus(t *testing.T) {
 	sample.SkipLong(t)
@@ -41,6 +46,12 @@ func TestCorpus(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			d := Classify(c.Ev, diagnose.DefaultLimits())
 			p := d.Primary()
+			if why, isUndecided := undecidedCases[c.Name]; isUndecided {
+				if p.Class != diagnose.Undecided || p.Alternatives[0].Class != c.Primary {
+					t.Errorf("%s, but the answer is %s with %v", why, p.Class, p.Alternatives)
+				}
+				return
+			}
 			if p.Class != c.Primary {
 				t.Errorf("primary is %s (%s), want %s: %s", p.Class, p.Confidence, c.Primary, p.Summary)
 			}

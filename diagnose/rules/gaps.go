@@ -88,7 +88,12 @@ func describeGaps(gaps []gap) string {
 
 // listGapFacts returns the facts that name the most useful missing source and, if known, how to make it readable.
 func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
+	group := f.Group(f.Evidence.Target.Group)
+	seesOnlyPresentMembers := group != nil && group.Usable() && group.History.Known() == diagnose.StatusForbidden && !f.Evidence.Basics.Past
+
 	switch {
+	case seesOnlyPresentMembers && f.Evidence.Watcher.Known() == diagnose.StatusSkipped:
+		return []diagnose.Fact{diagnose.FactText("lacks", "watcher")}
 	case f.Evidence.HidesBrokers():
 		gaps = slices.DeleteFunc(slices.Clone(gaps), func(g gap) bool { return g.need == diagnose.NeedBrokerMetrics })
 		if len(gaps) == 0 {

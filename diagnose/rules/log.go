@@ -106,7 +106,12 @@ func findLoggedTrouble(e *diagnose.Evidence, harmlessToo bool) []diagnose.Findin
 func addLoggedTrouble(f *groups.Membership, measured []diagnose.Finding, harmlessToo bool) []diagnose.Finding {
 	logged := findLoggedTrouble(f.Evidence, harmlessToo)
 	subject := f.TargetSubject()
-	if len(logged) == 0 || f.Evidence.Target.Group == "" || !f.HealthOf(subject).Healthy() {
+
+	// A group that is well now may still have lost a member that nothing saw.
+	group := f.Group(f.Evidence.Target.Group)
+	hidesItsPast := group != nil && !group.History.Usable() && !f.Evidence.Watcher.Usable()
+
+	if len(logged) == 0 || f.Evidence.Target.Group == "" || !f.HealthOf(subject).Healthy() || hidesItsPast {
 		return append(logged, measured...)
 	}
 

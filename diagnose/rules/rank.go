@@ -141,12 +141,12 @@ func countCitedPaths(f diagnose.Finding) int {
 
 // leadsOnSubject reports whether a goes before b on the same subject: later trouble before an eviction that is over,
 // then several members lost alike before a single one, then a confirmed finding, then a cause before the losses that
-// its rule Precedes.
+// its rule Precedes. A warning keeps its place, however certain it is.
 func leadsOnSubject(a, b diagnose.Finding) bool {
 	if supersedesEviction(a, b) || supersedesEviction(b, a) {
 		return supersedesEviction(a, b)
 	}
-	if relevanceOf(a) != relevanceOf(b) {
+	if relevanceOf(a) != relevanceOf(b) || isWarning(a) || isWarning(b) {
 		return false
 	}
 	if outnumbersSingleLoss(a, b) || outnumbersSingleLoss(b, a) {

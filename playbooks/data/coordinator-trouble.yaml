@@ -20,6 +20,7 @@ steps:
     safety: look
     if: the coordinator froze
     when: kind == "frozen"
+    unless: has(brokers_hidden)
     text: >-
       Members were evicted when the broker resumed after its pause. A frozen virtual machine, or CPU throttling
       of the broker's container, can cause such a pause too.
@@ -42,6 +43,7 @@ steps:
     safety: look
     if: the coordinator had just started
     when: kind == "started"
+    unless: has(brokers_hidden)
     text: >-
       After loading its groups, a coordinator gives each member one session timeout to send a heartbeat.
       {returned_members} of {lost_members} are back.
@@ -56,6 +58,7 @@ steps:
     safety: look
     if: the coordinator was overloaded
     when: kind == "overloaded"
+    unless: has(brokers_hidden)
     text: >-
       Heartbeats took over a second there. Check its request queue and network threads too, and which client sends most
       requests.
@@ -68,6 +71,7 @@ steps:
     safety: look
     if: several groups of this coordinator lost members together
     when: kind == "several groups"
+    unless: has(brokers_hidden)
     text: >-
       Groups that lost members in the same second: {groups}. Look for a pause in its log and metrics, a lost
       connection to the controller, or a network fault on its side.
@@ -90,6 +94,18 @@ steps:
       read: The group's membership.
       shows: No member is evicted.
       wait: 10m
+  - id: ask-the-provider
+    title: Check your provider's status page, and ask its support about broker {broker} at {dropped_at}
+    tells: Only they can see that broker.
+    safety: look
+    if: a service such as Confluent Cloud runs the brokers
+    when: has(brokers_hidden)
+    text: Name the cluster and the groups that lost members, which are {groups}. Maintenance may have restarted the broker.
+    avoid: *notclients
+    general:
+      title: Check your provider's status page, and ask its support
+      text: Name the cluster, the time and the groups that lost members. Maintenance may have restarted the broker.
+    verify: *well
   - id: see-them-return
     title: Check that all consumers are back
     safety: look

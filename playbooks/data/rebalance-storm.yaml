@@ -100,6 +100,7 @@ steps:
     safety: look
     if: the consumers' log doesn't tell
     was: [read-the-reasons-first]
+    when: not has(brokers_hidden)
     unless: changed != "unknown"
     text: The coordinator writes such a line for each rebalance. Its reason names the member and what it asked for.
     kip848:

@@ -15,6 +15,7 @@ runbook:
   order: [nothing-to-do, wait-for-members, finish-the-deploy, see-them-return]
 conditions:
   all_came_back: missing_members <= 0 and (has(static_restarts) or not has(stalled_at))
+  came_back_as_if_removed: has(may_be_removal) and missing_members <= 0
   static_ids_would_help: >-
     missing_members <= 0 and not has(instance_id) and not (has(library) and library in ["kafka-go", "kafkajs"])
     and (not has(session_max_seconds) or return_seconds < session_max_seconds)
@@ -32,6 +33,19 @@ steps:
       read: The members of the group.
       shows: No further member stalls.
       wait: 30m
+  - id: ask-who-did-it
+    title: Ask whether somebody restarted the consumers at {first_leave_at}
+    tells: If nobody did, look for a tool that removes members.
+    safety: look
+    if: all consumers left at once, and came back within seconds
+    when: came_back_as_if_removed
+    text: A restart shows in a consumer's log. A removed consumer logs UNKNOWN_MEMBER_ID instead, and joins again.
+    general:
+      title: Ask whether somebody restarted the consumers
+    verify:
+      read: The members of the group.
+      shows: Their number stays the same.
+      wait: 10m
   - id: nothing-to-do
     was: [nothing-to-do-static]
     title: Nothing to do

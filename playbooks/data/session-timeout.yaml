@@ -19,7 +19,7 @@ runbook:
     process lived through it, raise `session.timeout.ms`.
   libraries:
     - for: [kafkajs]
-      sign: A handler ran longer than `session.timeout.ms`, and kafkajs sends no heartbeats meanwhile.
+      sign: A handler ran longer than `session.timeout.ms`, and kafkajs sends no heartbeats meanwhile. One slow record is enough.
       fix: >-
         Call `heartbeat()` every few seconds while a slow handler works, and split synchronous work. If the handlers are
         quick, check CPU throttling and the network.
@@ -57,7 +57,13 @@ conditions:
     process_fate == "unknown" and (not has(away_seconds) or has(longest_silence_seconds) or has(loop_seconds))
   process_lived: process_fate == "lived" or restarted == "no"
   fix_is_known: is_running == "no" or reason in ["gc", "throttled"]
-  runs_outside_the_group: is_running == "yes" and has(away_seconds)
+  log_has_told: log_shows != "unknown"
+  runs_outside_the_group: >-
+    has(away_seconds) and
+    (is_running == "yes" or (log_shows == "gap" and not has(longest_silence_seconds) and not has(loop_seconds)))
+  needs_a_start: >-
+    is_running == "no" or
+    (log_shows in ["restart", "gap"] and has(away_seconds) and not has(longest_silence_seconds) and not has(loop_seconds))
   nothing_shows_a_pause: is_running == "no" and not has(reason) and process_fate != "lived"
   silence_ended: has(return_seconds) or has(longest_silence_seconds) or process_fate == "lived" or basis == "logs"
   handler_is_not_stuck: >-
@@ -80,6 +86,7 @@ steps:
     remedy: wait
   - id: find-the-process
     when: nobody_returned
+    unless: log_has_told
     if: the consumer hasn't come back
     title: Check whether `{who}`{on_host} is running
     text: A process that has ended looks the same to Kafka as one that is paused.
@@ -94,27 +101,27 @@ steps:
       shows: It is back, or its replacement is.
       condition: holds("process-gone")
       wait: 5m
+  - id: dump-the-process
+    when: runs_outside_the_group
+    if: its process runs, and hasn't come back
+    title: Find and end what holds `{who}`{on_host}, with {stack_dump}
+    tells: Check GC and CPU throttling too. If it hangs or has exited, restart it.
+    text: A stopped process has state T in `ps`. If it can't connect to the brokers, a restart won't help.
+    safety: look
+    remedy: dump-threads
+    verify: &back {read: The members of the group., shows: "It is back, or its replacement is.", wait: 5m}
   - id: start-the-process
-    when: is_running == "no"
+    when: needs_a_start
     if: its process has ended
-    title: Start `{who}`{on_host}, and end what paused or killed it
+    title: Unless it was stopped on purpose, start `{who}`{on_host}, and end what paused or killed it
     tells: After a rejected commit, check GC and CPU throttling. After exit code 137, memory.
-    text: Its last log lines say which it was. If somebody stopped it on purpose, leave it stopped.
+    text: Its last log lines say which it was.
     safety: restart
     remedy: restart-consumer
     avoid:
       remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Failover would take longer.
-    verify: &back {read: The members of the group., shows: "It is back, or its replacement is.", wait: 5m}
-  - id: dump-the-process
-    when: runs_outside_the_group
-    if: its process runs, and hasn't come back
-    title: Find and end what holds `{who}`{on_host}, with {stack_dump}
-    tells: Check GC and CPU throttling too. If it hangs, restart it afterwards.
-    text: A stopped process has state T in `ps`. If it can't connect to the brokers, a restart won't help.
-    safety: look
-    remedy: dump-threads
     verify: *back
   - id: ask-about-a-restart
     uses: ask-about-a-restart

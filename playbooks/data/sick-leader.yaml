@@ -58,12 +58,17 @@ steps:
           - session.timeout.ms={session_now_ms}
           + session.timeout.ms={session_needed_ms}
           + requestTimeout: {session_needed_ms}  // in new Kafka()
+  - id: end-the-crashes
+    uses: end-the-crashes
+    when: restarted == "yes"
+    if: the leader's process has restarted or exited
   - id: restart-the-leader
     remedy: restart-consumer
     title: Restart only the group leader
     safety: restart
     if: the group leader has rejoined, and hangs again
     when: has(return_seconds)
+    unless: restarted == "yes"
     text: >-
       It is back after {return_seconds}. If it hangs again at the next rebalance, restart this process alone, after the
       thread dump. Another member leads then.

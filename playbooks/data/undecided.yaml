@@ -3,8 +3,8 @@ meaning: Several causes with different fixes remain, or too little evidence coul
 impact: It is unknown until the cause is found.
 runbook:
   first: >-
-    Read what the card says that the bot couldn't see, or what would tell the causes apart. If a poll timeout is among
-    them, search the consumer's log for it before you change any timeout.
+    Read what the card says that the bot couldn't see, or what would tell the causes apart. If a consumer was lost, read
+    its log before you change any timeout: it shows a poll timeout, a restart, failed requests or a gap.
   example:
     session_now_ms: 10000
     session_needed_ms: 60000
@@ -155,16 +155,6 @@ steps:
     uses: longer-session
     if: *one-timeout
     when: process_lived
-  - id: look-for-another-reason
-    title: Read what `{who}`{on_host} logged just before it was lost
-    tells: A gap suggests a freeze; failed requests, the network; a start, a restart.
-    safety: look
-    if: a lost consumer logged no poll timeout
-    when: has(poll_timeout_not_logged)
-    text: >-
-      After a freeze, check its GC log and CPU throttling. After failed requests, check the network to the coordinator.
-      After a restart, its last lines say why it ended. Give me those lines for exact steps.
-    verify: {read: The log of this client., shows: You know why it was lost., wait: 10m}
   - id: follow-the-sign
     title: Check {decides}
     safety: look
@@ -181,6 +171,7 @@ steps:
       condition: not holds("undecided")
       wait: 3m
   - id: get-what-decides
+    was: [look-for-another-reason]
     title: Check {decides}
     safety: look
     if: something odd was seen, and several causes are left

@@ -1,19 +1,31 @@
 # The steps that no playbook holds, because they serve many causes. The code decides where each stands.
 # Incidents store a step's id, so it never changes.
 
-# Comes first while a poll timeout is possible, although another cause leads. A Yes leads to poll-interval's steps.
-poll_check:
-  id: rule-out-a-poll-timeout
-  if: it may have been a poll timeout
-  title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`{poll_log_needs}
+# Comes first while the reason for a loss is open. log_answer.go has its four answers, and `yes` words Can't tell.
+log_question:
+  id: ask-about-the-log
+  if: the reason for its eviction is open
+  title: Read `{who}`'s log{on_host} around {dropped_at}
+  tells: Poll timeouts log `{poll_timeout_line}`{poll_log_needs}; freezes can too.
   text: >-
-    It proves nothing after a freeze, or in a failed commit's stock text. {line_limits}Give me that log for exact steps.
+    {line_limits}A restart is an exit or a new start. Failed requests are timeouts and disconnects, while it goes on logging.
+    A gap is a log that pauses, or just stops. Give me that log for exact steps.
   safety: look
   asks:
-    question: Did it log that?
-    yes: the consumer logged a poll timeout
-    no: the consumer logged no poll timeout
-  verify: {read: The log of this client., shows: You know which of the two it was., wait: 10m}
+    question: What does it show? The first that fits counts.
+    yes: the consumer's log shows why it was lost
+    no: the consumer's log doesn't show why it was lost
+  verify: {read: The log of this client., shows: You know why it was lost., wait: 10m}
+
+# Follows Can't tell to that question, unless the playbook goes on with a check of its own.
+without_log:
+  id: look-without-the-log
+  if: its log doesn't tell
+  title: Check `{who}`{on_host} for a restart, long GC or CPU throttling around {dropped_at}
+  tells: Raise no timeout on a guess, because that prolongs every hang or crash.
+  text: If you can't read its log, ask its owners for it. Give me that log for exact steps.
+  safety: look
+  verify: {read: The metrics of its process., shows: You know why it was lost., wait: 10m}
 
 # Follows a question that would otherwise be the last step, so that every answer leads somewhere.
 after_last_question:

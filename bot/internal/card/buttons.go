@@ -14,23 +14,36 @@ import (
 // buttonsInRow is how many buttons Slack shows side by side. More has all that find no room.
 const buttonsInRow = 5
 
-// listCardButtons returns one row: the owner's button, the step's, as many others as fit, and More. offered are the
+// listCardButtons returns one row: the owner's button, the step's, as many others as fit, and More. The answers to a
+// question that a log can settle get a row of their own above it, so that there is room for Paste log. offered are the
 // buttons that the playbooks gave the card.
 func (w *Writer) listCardButtons(state incident.State, view playbooks.View, offered []playbooks.Button) []playbooks.Button {
-	var row, spare, more []playbooks.Button
+	asks := view.Step != nil && view.Step.Question != nil && slices.ContainsFunc(offered, isStepAction)
+	hasChoices := asks && len(view.Step.Choices) > 0
+	takesLog := hasChoices || wantsLog(state) || (asks && state.Cause().Class.Is(diagnose.TellsLosses))
+	hasAnswerRow := hasChoices || (asks && takesLog && w.HasForms)
+
+	var answers, row, spare, more []playbooks.Button
 	for _, button := range offered {
 		// A step's buttons carry its number and id: a card may be a minute behind its diagnosis.
-		button.Value = state.ID + "." + strconv.Itoa(len(state.DoneSteps()))
-		if isStepAction(button) {
-			button.Value += "." + view.Step.ID
+		value := state.ID + "." + strconv.Itoa(len(state.DoneSteps()))
+		switch {
+		case button.Action == playbooks.ActionChoice:
+			value += "." + button.Value
+		case isStepAction(button):
+			value += "." + view.Step.ID
 		}
+
+		button.Value = value
 
 		switch {
 		case button.Action == playbooks.ActionMore:
 			more = append(more, button)
 		case button.Action == playbooks.ActionLookAgain:
 			spare = append(spare, button)
-		case button.Action == playbooks.ActionDone && view.Step.Question == nil:
+		case hasAnswerRow && isStepAction(button):
+			answers = append(answers, button)
+		case button.Action == playbooks.ActionDone && !asks:
 			skip := playbooks.Button{
 				Action:   playbooks.ActionSkip,
 				Label:    "Skip",
@@ -43,21 +56,27 @@ func (w *Writer) listCardButtons(state incident.State, view playbooks.View, offe
 		}
 	}
 
-	spare = append(w.listSpareButtons(state), spare...)
+	spare = append(w.listSpareButtons(state, takesLog), spare...)
 	room := max(0, buttonsInRow-len(row)-len(more))
 
-	return slices.Concat(row, spare[:min(room, len(spare))], more)
+	row = slices.Concat(row, spare[:min(room, len(spare))], more)
+	if hasAnswerRow && len(row) > 0 {
+		row[0].NewRow = true
+	}
+
+	return append(answers, row...)
 }
 
 // isStepAction reports whether a button marks the card's step as done, or answers its question.
 func isStepAction(button playbooks.Button) bool {
 	return button.Action == playbooks.ActionDone ||
 		button.Action == playbooks.ActionYes ||
-		button.Action == playbooks.ActionNo
+		button.Action == playbooks.ActionNo ||
+		button.Action == playbooks.ActionChoice
 }
 
 // listSpareButtons returns the buttons that stand on the card if it has room, the most useful first.
-func (w *Writer) listSpareButtons(state incident.State) (spare []playbooks.Button) {
+func (w *Writer) listSpareButtons(state incident.State, takesLog bool) (spare []playbooks.Button) {
 	if state.Diagnosis == nil || state.Dismissal != nil || !inspect.IsOpen(state) {
 		return nil
 	}
@@ -72,7 +91,7 @@ func (w *Writer) listSpareButtons(state incident.State) (spare []playbooks.Butto
 
 	// A group without members is more often planned than a case for a log.
 	isEmptyGroup := state.Cause().Class == diagnose.GroupWithoutMembers
-	if wantsLog(state) && !isEmptyGroup {
+	if takesLog && !isEmptyGroup {
 		spare = append(spare, playbooks.Button{
 			Action: playbooks.ActionPasteLog, Label: PasteLogLabel, Value: state.ID, Describe: PasteLogHint,
 		})

@@ -67,6 +67,7 @@ func listActions() []action {
 		{button: playbooks.ActionSkip, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
 		{button: playbooks.ActionYes, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
 		{button: playbooks.ActionNo, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
+		{button: playbooks.ActionChoice, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
 		{button: playbooks.ActionAcknowledge, right: gate.ToAcknowledge, press: onCard((*batch).acknowledge)},
 		{button: playbooks.ActionRelease, right: gate.ToAcknowledge, press: onCard((*batch).release)},
 		{button: playbooks.ActionMore, press: (*batch).showMore},

@@ -47,6 +47,7 @@ var gatedActions = map[string]gated{
 	"button " + string(playbooks.ActionSkip):         {group: mayMarkSteps},
 	"button " + string(playbooks.ActionYes):          {group: mayMarkSteps},
 	"button " + string(playbooks.ActionNo):           {group: mayMarkSteps},
+	"button " + string(playbooks.ActionChoice):       {group: mayMarkSteps},
 	"button " + string(playbooks.ActionWithdraw):     {group: mayMarkSteps},
 	"button " + string(playbooks.ActionAcknowledge):  {group: mayAcknowledge},
 	"button " + string(playbooks.ActionRelease):      {group: mayAcknowledge},

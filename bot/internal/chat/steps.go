@@ -14,13 +14,20 @@ import (
 // markStep marks the step that the button was made for as done, skipped or answered.
 func (b *batch) markStep(state incident.State, click slack.Click) string {
 	// The value is INCIDENT.COUNT.STEP. COUNT is how many steps were done when the button was made. Cards of earlier
-	// releases name no step.
+	// releases name no step, and a choice's button names the choice.
 	_, rest, _ := strings.Cut(click.Value, ".")
-	number, shown, _ := strings.Cut(rest, ".")
+	number, named, _ := strings.Cut(rest, ".")
+	shown := incident.FindAskingStep(named)
+
+	choice, isChoice := playbooks.LookupChoice(named)
+	if isChoice != (click.Action == playbooks.ActionChoice) {
+		b.tell(click.ID, click.ResponseURL, "I don't know that answer, so I marked nothing.")
+		return "repeated"
+	}
 
 	done := state.DoneSteps()
 	if answer, isLate := b.findLateAnswer(state, shown, click); isLate {
-		b.Step(state, answer)
+		b.Step(state, withChoice(answer, choice))
 		return "ok"
 	}
 
@@ -45,14 +52,25 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 		return "repeated"
 	}
 
-	b.Step(state, newStepDone(state, open[i], click))
+	b.Step(state, withChoice(newStepDone(state, open[i], click), choice))
 	return "ok"
 }
 
-// findLateAnswer returns the event for a Yes or No to a question that a check has taken off the card meanwhile.
+// withChoice returns the event as a Yes under the id of the choice, if one was made.
+func withChoice(done incident.StepDone, choice playbooks.Choice) incident.StepDone {
+	if choice.ID != "" {
+		done.Step = choice.ID
+		done.Answer = diagnose.Yes
+		done.Found = choice.Found
+	}
+
+	return done
+}
+
+// findLateAnswer returns the event for an answer to a question that a check has taken off the card meanwhile.
 func (b *batch) findLateAnswer(state incident.State, stepID string, click slack.Click) (_ incident.StepDone, found bool) {
 	asked, isOpen := state.FindOpenQuestion(stepID)
-	isAnswer := click.Action == playbooks.ActionYes || click.Action == playbooks.ActionNo
+	isAnswer := click.Action == playbooks.ActionYes || click.Action == playbooks.ActionNo || click.Action == playbooks.ActionChoice
 	isAsked := func(step playbooks.Step) bool { return step.ID == stepID }
 
 	if !isOpen || !isAnswer || slices.ContainsFunc(b.chat.Cards.View(state).Steps, isAsked) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
@@ -51,7 +52,7 @@ func (g *group) hasJustBegunRun() bool {
 
 // newStallSign sums up those of some resting partitions that have stalled. Until the first has, the sign is left open.
 func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition) diagnose.Sign {
-	if stalled := filterPartitions(parts, timeline.Partition.IsOutage); len(stalled) > 0 {
+	if stalled := filterPartitions(parts, g.isOutage); len(stalled) > 0 {
 		parts = stalled
 	}
 
@@ -81,11 +82,25 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition)
 		sign = withUrgency(sign, diagnose.Today)
 	}
 
+	if slices.ContainsFunc(parts, g.keepsLosingOwners) {
+		return sign
+	}
+
 	if !first.IsOutage() && first.OutlastsUsualBatch() {
 		return withUrgency(sign, diagnose.Today)
 	}
 
 	return g.deferSign(sign, first.OutageAt())
+}
+
+func (g *group) isOutage(p timeline.Partition) bool { return p.IsOutage() || g.keepsLosingOwners(p) }
+
+// keepsLosingOwners reports whether one owner after the other is lost at the partition's next record. Neither a long
+// batch nor a deploy excuses that wait, whatever ends them.
+func (g *group) keepsLosingOwners(p timeline.Partition) bool {
+	return slices.ContainsFunc(g.f.Past, func(past facts.GroupPast) bool {
+		return past.Group == g.ID && slices.Contains(past.LosingOwners, p.TopicPartition)
+	})
 }
 
 // stillConsumes reports whether an offset moves, or a member has nothing that waits for it. An idle partition

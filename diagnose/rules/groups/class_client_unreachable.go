@@ -20,7 +20,7 @@ var clientUnreachable = lossCause{
 	cause:           describeUnansweredHeartbeats,
 	describeCheck:   describeSilenceCheck,
 	missing: func(l *loss) []string {
-		if l.silence.known {
+		if l.silence.known || l.stall.isSampled {
 			return nil
 		}
 		return []string{"how long it was silent: its commits were not read"}

@@ -33,6 +33,7 @@ var coordinatorTrouble = lossCause{
 			{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
 			pollLimitSpec(),
 			protocolSpec(),
+			hiddenBrokersSpec(),
 			{Name: "returned_members", Unit: diagnose.UnitCount, Meaning: "how many of them are back"},
 		},
 	},
@@ -183,6 +184,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 
 	lost.addPollLimit(&values)
 	values.Text("protocol", commonProtocol(lost))
+	l.history.addHiddenBrokers(&values)
 
 	if l.wasLostInOutage() {
 		values.Count("returned_members", max(0, len(lost)-countMissingAfterOutage(lost)))

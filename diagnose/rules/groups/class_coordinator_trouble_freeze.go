@@ -177,6 +177,7 @@ func (s *groupHistory) buildFreezeOutcome(gap scrapeGap, evictions freezeEvictio
 	values.Text("groups", groupNames)
 	values.Time("dropped_at", gap.to)
 	values.Count("returned_members", evictions.relisted)
+	s.addHiddenBrokers(&values)
 
 	noCommits := facts.Cite(
 		diagnose.PathOfGroup(s.group.ID, "history.commits"),

@@ -106,7 +106,7 @@ func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
 	}
 
-	sites := s.findCrashSites()
+	sites := s.listCrashSites()
 	if len(sites) == 0 {
 		return diagnose.Excluded("no stuck partition keeps losing its consumer")
 	}
@@ -119,6 +119,20 @@ func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 	}
 
 	return s.buildCrashLoopOutcome(sites)
+}
+
+// listCrashSites is findCrashSites, cached.
+func (s *groupHistory) listCrashSites() []crashSite {
+	if !s.group.Progress.Usable() {
+		return nil
+	}
+
+	return s.lossCache.crashSites.get(s.findCrashSites)
+}
+
+// isAtCrashSite reports whether the member is one of the owners that a stuck partition keeps losing.
+func (l *loss) isAtCrashSite() bool {
+	return slices.ContainsFunc(l.history.listCrashSites(), func(site crashSite) bool { return slices.Contains(site.lost, l) })
 }
 
 // findCrashSites returns the partitions on which consumers crash: most crashes first, and among equals the one where

@@ -129,11 +129,11 @@ func listSuspectedCrashFacts(l *loss) []diagnose.Fact {
 
 // findSuspectedCrashSite returns the partition of the member's group that has lost its consumer most often.
 func (l *loss) findSuspectedCrashSite() (_ crashSite, found bool) {
-	if l.isFromLogOnly() || !l.history.group.Progress.Usable() {
+	if l.isFromLogOnly() {
 		return crashSite{}, false
 	}
 
-	sites := l.history.findCrashSites()
+	sites := l.history.listCrashSites()
 	if len(sites) == 0 {
 		return crashSite{}, false
 	}

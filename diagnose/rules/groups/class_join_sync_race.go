@@ -214,6 +214,11 @@ func (l *loss) mayHaveJustJoined() bool {
 		return l.syncDeadline(l.sessionTimeout()).isDue() && l.rejoin == nil && !l.isLongGone()
 	}
 
+	// A member that has committed since the last rebalance had finished joining.
+	if rebalance, _ := l.findLastSampledRebalance(); l.stall.Commit.To.After(rebalance.To) {
+		return false
+	}
+
 	// By snapshots, it is enough that the loss came within a rebalance timeout of the member's first one, or soon after
 	// another member joined.
 	first := l.findFirstListing()

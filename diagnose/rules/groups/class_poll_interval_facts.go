@@ -18,7 +18,7 @@ func batchSpecs() []diagnose.FactSpec {
 			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
 		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread when it stopped, the fewest of its evictions, where batches is full"},
 		diagnose.FactSpec{Name: "longest_poll_seconds", Unit: diagnose.UnitSeconds, Optional: true,
-			Meaning: "the longest time between two polls that both happened, by its own metrics, where that exceeds the limit"},
+			Meaning: "the longest time between two polls that both happened, by its own metrics or its log, where that exceeds the limit"},
 		diagnose.FactSpec{Name: "raised_poll_limit_seconds", Unit: diagnose.UnitSeconds, Optional: true,
 			Meaning: "max.poll.interval.ms of the present members, where that has been raised since the eviction"},
 		diagnose.FactSpec{Name: "worked_before", Unit: diagnose.UnitText, Optional: true,
@@ -48,7 +48,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 		if unread, behind := l.measureBacklog(); behind == diagnose.Yes {
 			backlogs = append(backlogs, unread)
 		}
-		if l.rejoin != nil && (l.silence.known || l.commitsVisible()) {
+		if l.rejoin != nil && (l.silence.known || l.stall.isUnusual() || l.commitsVisible()) {
 			slowest = max(slowest, l.rejoin.at.Sub(l.lastActive()))
 		}
 		if l.rejoin != nil && l.mayHaveCommittedInBatch() { // its last commit came long after its last poll
@@ -67,6 +67,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 	}
 
 	if len(p.losses) > 0 {
+		lossScope(p.losses).addLongestPoll(&values, p.lastLoss())
 		p.lastLoss().addPollTimes(&values)
 	}
 
@@ -78,19 +79,27 @@ func (p loop) batchFacts() []diagnose.Fact {
 	return values
 }
 
-// addPollTimes adds what is known of the member's late poll, and of the limit that has applied since.
-func (l *loss) addPollTimes(values *facts.Values) {
-	if l.client.longestPoll > cmp.Or(l.pollLimit(), defaultPollLimit) {
-		values.Seconds("longest_poll_seconds", l.client.longestPoll)
+// addLongestPoll adds the longest late poll, by the members' logs and by the metrics of the last one lost.
+func (lost lossScope) addLongestPoll(values *facts.Values, last *loss) {
+	longest := lost.measureLoggedPoll()
+	if last.client.longestPoll > cmp.Or(last.pollLimit(), defaultPollLimit) {
+		longest = max(longest, last.client.longestPoll)
 	}
 
+	if longest > 0 {
+		values.Seconds("longest_poll_seconds", longest)
+	}
+}
+
+// addPollTimes adds what is known of the member's late poll, and of the limit that has applied since.
+func (l *loss) addPollTimes(values *facts.Values) {
 	if l.pollLimit() == 0 {
 		return
 	}
 
 	values.Time("polled_at", l.polledAt())
 
-	if l.history.commits.HasWorkedBy(l.member.ID, l.polledAt().Add(pollSlack), l.droppedBy) {
+	if l.history.commits.HasWorkedBy(l.member.ID, l.polledAt().Add(pollSlack), l.droppedBy) || !l.stall.Commit.To.IsZero() {
 		values.Text("worked_before", "yes")
 	}
 

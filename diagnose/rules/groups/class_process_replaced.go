@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -111,12 +112,13 @@ func (l *loss) wentAtSessionEnd() bool {
 // That is another process, since one that froze takes a new id only after its eviction. No record of a classic group
 // lists both, so without snapshots the only sign is a rebalance that was under way before the session ended.
 func (l *loss) findWaitingSuccessor() {
-	if l.lastListing < 0 || !l.wentAtSessionEnd() {
+	stalledForSession := l.stall.isSampled && !l.wentAmidLeaderStall() && l.likelySessionDeadline().isDue()
+	if l.lastListing < 0 || (!l.wentAtSessionEnd() && !stalledForSession) {
 		return
 	}
 
 	for i, listed := range l.history.listings[:l.lastListing+1] {
-		if !listed.From.After(l.silence.lastCommit) {
+		if !listed.From.After(moment.Later(l.silence.lastCommit, l.stall.start.From)) {
 			continue
 		}
 

@@ -39,6 +39,7 @@ func rebalanceStormRule() diagnose.Rule {
 			{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
 			possibleLibrariesSpec(),
 			{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor", Optional: true},
+			hiddenBrokersSpec(),
 		},
 	}
 }
@@ -217,6 +218,7 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 	values.Library(s.findLibrary())
 	values.Text("possible_libraries", s.describePossibleLibraries())
 	values.Text("assignor", s.lastAssignor())
+	s.addHiddenBrokers(&values)
 
 	times := say.Plural(rebalances.count, "time", "times")
 	outcome := diagnose.Outcome{

@@ -100,10 +100,10 @@ func (l *loss) rebalanceWasShort() bool {
 	return survivorsRejoinedSoon && !snapshotsShowLongWait
 }
 
-// wentWithoutRebalanceWait reports whether a classic member with an unknown rebalance timeout was in a settled group in one
+// wentWithoutRebalanceWait reports whether a member with an unknown rebalance timeout was in a settled group in one
 // snapshot, and gone in the next.
 func (l *loss) wentWithoutRebalanceWait() bool {
-	if !l.history.isClassic() || l.rebalanceTimeout() > 0 || l.lastListing < 0 {
+	if l.rebalanceTimeout() > 0 || l.lastListing < 0 {
 		return false
 	}
 

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -47,6 +48,23 @@ func describeLeaveReasonCheck(l *loss) string {
 // start (measured: a removed member is back within a second).
 func (l *loss) rejoinedAtOnce() bool {
 	return l.rejoin != nil && !l.rejoin.elsewhere && l.rejoin.at.Sub(l.droppedBy) <= 5*time.Second
+}
+
+// wasBackWithAllOthers reports whether one record dropped all members of a classic group at their work, and one of them
+// rejoined at once. That is the trace of a removal where no counter tells. A very quick restart leaves it too.
+func (l *loss) wasBackWithAllOthers() bool {
+	allWentTogether := l.history.isClassic() && l.record >= 0 && l.together > 1 && l.survivors == 0
+	if !allWentTogether || !l.leftRightAfterCommit() || l.oldIDUse.answer != diagnose.Unknown {
+		return false
+	}
+
+	// Where members come and go all the time, some go together by chance.
+	wentJustBefore := func(other *loss) bool {
+		return other.record < l.record && l.droppedBy.Sub(other.droppedBy) < time.Minute
+	}
+	cameBackAtOnce := func(other *loss) bool { return other.record == l.record && other.rejoinedAtOnce() }
+
+	return slices.ContainsFunc(l.history.losses, cameBackAtOnce) && !slices.ContainsFunc(l.history.losses, wentJustBefore)
 }
 
 // leftInOneRequest reports whether fewer LeaveGroup requests came than members were dropped at the same moment. Clients

@@ -27,6 +27,7 @@ var rollingDeploy = lossCause{
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "first_leave_at", Unit: diagnose.UnitTime, Meaning: "when the first member left"},
 			diagnose.FactSpec{Name: "stalled_at", Unit: diagnose.UnitTime, Meaning: "the last commit of a lone member that stalled before it left", Optional: true},
+			diagnose.FactSpec{Name: "may_be_removal", Unit: diagnose.UnitText, Meaning: "yes when a removal by an admin fits as well as a restart", Optional: true},
 			diagnose.FactSpec{Name: "missing_members", Unit: diagnose.UnitCount, Meaning: "members still missing, 0 when all are back"},
 			diagnose.FactSpec{Name: "static_restarts", Unit: diagnose.UnitCount, Meaning: "static members that took their id over within the session timeout: nobody left", Optional: true},
 		),
@@ -166,12 +167,20 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 		outcome.Hedged = true
 	}
 
-	mayBeRemoval := past.noisyErrors && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded
+	removal := last.decision.assessmentOf(diagnose.RemovedByAdmin).fit
+	mayBeRemoval := removal >= fits || (past.noisyErrors && removal != excluded)
 	if mayBeRemoval && !wasScaled && !last.isWorker() {
 		outcome.Past = past.title() + " had a clean rebalance"
 		outcome.Headline = outcome.Past + "; " + allBack
 		outcome.Summary = "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
 		outcome.NamesOpen = true
+
+		if removal >= fits { // removed members commit no more, and somebody should know who did it
+			outcome.Summary = "All left at once, and came back within seconds. Either they were restarted, or an admin " +
+				"removed them and their last records were processed twice."
+			outcome.Urgency = diagnose.CanWait
+			outcome.Facts = append(outcome.Facts, diagnose.FactYes("may_be_removal", true))
+		}
 	}
 
 	if wasScaled {

@@ -23,9 +23,9 @@ func (l *loss) findSilenceReason() silenceReason {
 	minSilence := l.minSilenceToExpire()
 
 	switch {
-	case l.logsCrash():
+	case l.logsCrash(), l.client.trouble == wasRestarted && !l.isStatic():
 		return reasonCrash
-	case l.gc.known && minSilence > 0 && l.gc.spent >= minSilence:
+	case l.gc.known && minSilence > 0 && l.gc.spent >= minSilence, l.client.trouble == collectedGarbage:
 		return reasonGC
 	case l.pod.throttled >= stoppingThrottleShare:
 		return reasonThrottled
@@ -33,7 +33,7 @@ func (l *loss) findSilenceReason() silenceReason {
 		return reasonFroze
 	case l.restartOutlastedSession():
 		return reasonRestart
-	case l.logsLostConnection():
+	case l.logsLostConnection(), l.client.trouble == lostItsNetwork:
 		return reasonNetwork
 	default:
 		return reasonUnknown

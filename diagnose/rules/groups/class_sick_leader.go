@@ -229,9 +229,34 @@ func (l *loss) wasNeverAssigned() bool {
 	return !slices.ContainsFunc(l.history.listings[first:l.dropListing+1], listing.IsSettled)
 }
 
+// wasRestartedInRebalance reports whether the member's client joined again and again from its host, in one rebalance
+// that still listed the member. A process that stalls sends no JoinGroup, so those were its successors. A single
+// newcomer may be a scale-up.
+func (l *loss) wasRestartedInRebalance() bool {
+	const minRestarts = 2
+
+	past := l.history
+	client := keyOfClientOnHost(l.member)
+	restarts := 0
+
+	for i := l.lastListing; i > 0 && past.listings[i-1].Has(l.member.ID) && !past.listings[i].IsSettled(); i-- {
+		isSameClient := func(id string) bool { return keyOfClientOnHost(past.listings[i].Member(id)) == client }
+		if slices.ContainsFunc(past.newMembers[i], isSameClient) {
+			restarts++
+		}
+	}
+
+	return restarts >= minRestarts
+}
+
 // sawLeaderStall reports whether the group was seen to wait for an assignment that didn't come.
 func (l *loss) sawLeaderStall() bool {
-	return l.groupWaitedForAssignment() || l.ledUnfinishedRebalance() || l.wasLostInEndlessRebalance()
+	return l.groupWaitedForAssignment() || (l.wentInUnfinishedRebalance() && !l.wasRestartedInRebalance())
+}
+
+// wentInUnfinishedRebalance reports whether the member led a rebalance that never ended, or was one of several that it lost.
+func (l *loss) wentInUnfinishedRebalance() bool {
+	return l.ledUnfinishedRebalance() || l.wasLostInEndlessRebalance()
 }
 
 // skippedGeneration reports whether the record that drops the member skips a generation: a rebalance never

@@ -21,7 +21,7 @@ var departureClues = []clue{
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.RemovedByAdmin},
 	},
 	{
-		says:     "it sent no LeaveGroup, but some clients send none at a poll timeout",
+		says:     "the coordinator got no LeaveGroup for it",
 		seen:     func(l *loss) bool { return l.sentNoLeave() && l.mayHavePolledLateWithoutLeaving() },
 		excludes: []diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin},
 	},
@@ -40,6 +40,11 @@ var departureClues = []clue{
 		says:  "all members went at once",
 		seen:  func(l *loss) bool { return l.together > 1 && l.survivors == 0 },
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
+	},
+	{
+		says: "all members went at once right after their commits, and one was back sooner than most processes start",
+		seen: (*loss).wasBackWithAllOthers,
+		fits: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
 		says:     "a clean shutdown would have committed first",
@@ -138,7 +143,7 @@ var departureClues = []clue{
 	},
 	{
 		says:   "what it did before it was evicted isn't visible",
-		seen:   func(l *loss) bool { return !l.sentNoLeave() && (!l.silence.known || l.silence.idle) },
+		seen:   func(l *loss) bool { return !l.sentNoLeave() && !l.hasBusySilence() && l.client.trouble != wasRestarted },
 		doubts: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{

@@ -32,6 +32,7 @@ func TestEveryClueCounts(t *testing.T) {
 	}
 	count(weighed(t))
 	count(listRecordedLosses(t))
+	count(listLossesWithOtherSources(t))
 	dirs, err := filepath.Glob(evidencetest.Path("corpus", "*", "*", "case.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -46,6 +47,25 @@ func TestEveryClueCounts(t *testing.T) {
 	for i := range idle {
 		t.Errorf("no verdict needs %q", clueTable[i].says)
 	}
+}
+
+// listLossesWithOtherSources returns those of a sampled deploy whose session timeout is stated, and of admins' removals
+// without the brokers' counters.
+func listLossesWithOtherSources(t *testing.T) []*loss {
+	t.Helper()
+
+	deploy := evidencetest.ReadPacked(t, "../testdata/sampled-deploy.json.gz")
+	deploy.Groups[0].SessionTimeoutMS = 45_000
+	all := lossesOf(deploy)
+
+	removals, _ := filepath.Glob(evidencetest.Path("corpus", "removed-by-admin", "*", "case.json"))
+	for _, path := range removals {
+		removal := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, filepath.Dir(path))).Ev
+		removal.Brokers = nil
+		all = append(all, lossesOf(removal)...)
+	}
+
+	return all
 }
 
 // listRecordedLosses returns the losses of the rules' recordings and of the matrix of clients, with each of their logs.

@@ -53,6 +53,12 @@ var rebalanceClues = []clue{
 		doubts: []diagnose.Class{diagnose.ProcessReplaced},
 	},
 	{
+		says:   "it fell silent as it got a record at which another owner was lost too",
+		seen:   (*loss).expiredAtSameRecord,
+		fits:   []diagnose.Class{diagnose.SessionTimeout},
+		doubts: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
 		says:     "its own log has a rejected heartbeat, and no rejected SyncGroup",
 		seen:     func(l *loss) bool { return !l.isFromLogOnly() && l.logsRejectedHeartbeat() && !l.logsLateSync() },
 		assumes:  heartbeatsAfterSync,
@@ -167,16 +173,22 @@ var rebalanceClues = []clue{
 	},
 	{
 		says:   "it led a rebalance that never ended, and nobody of the group committed meanwhile",
-		seen:   (*loss).ledUnfinishedRebalance,
+		seen:   func(l *loss) bool { return l.ledUnfinishedRebalance() && !l.wasRestartedInRebalance() },
 		fits:   []diagnose.Class{diagnose.SickLeader},
 		doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.ProcessReplaced}, noHeartbeats...),
 	},
 
 	{
 		says:   "it never got an assignment, like others: their rebalances never ended",
-		seen:   (*loss).wasLostInEndlessRebalance,
+		seen:   func(l *loss) bool { return l.wasLostInEndlessRebalance() && !l.wasRestartedInRebalance() },
 		fits:   []diagnose.Class{diagnose.SickLeader},
 		doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.ProcessReplaced}, noHeartbeats...),
+	},
+	{
+		says:   "its client joined again and again from its host, while a rebalance that never ended still listed it",
+		seen:   func(l *loss) bool { return l.wentInUnfinishedRebalance() && l.wasRestartedInRebalance() },
+		fits:   []diagnose.Class{diagnose.ProcessReplaced},
+		doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout}, noHeartbeats...),
 	},
 	{
 		says: "a rebalance before it was evicted never ended",

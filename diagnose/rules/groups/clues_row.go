@@ -48,6 +48,11 @@ const (
 	heartbeatsAfterSync       assumption = "it sends heartbeats only after its SyncGroup"
 	rebalancesHaveACause      assumption = "only a member that joins or leaves starts a rebalance"
 	triesItsOldID             assumption = "it tries its old id before it takes a new one"
+	hasUsualTimers            assumption = "its timeouts are the defaults"
+	survivesItsRecords        assumption = "its records don't crash or freeze it"
+	closesPromptly            assumption = "it closes soon after its last commit"
+	isScrapedWhileItRuns      assumption = "a process that runs answers its scrapes"
+	stopsHeartbeatsForItsPoll assumption = "nothing but the late poll stopped its heartbeats"
 	keepsItsAddress           assumption = "a running process keeps its address"
 )
 

@@ -79,7 +79,7 @@ var timingClues = []clue{
 		seen: func(l *loss) bool {
 			pollTimerWasRunning := l.pollDeadline().isTooEarly() || l.polledUntilSilent()
 			isNoPollTimeout := pollTimerWasRunning || (l.lacksPollLimit() && l.wasSilentForSession())
-			if !isNoPollTimeout || l.sessionDeadline().isMissed() {
+			if !isNoPollTimeout || l.sessionDeadline().isMissed() || l.stall.isSampled {
 				return false
 			}
 
@@ -150,11 +150,6 @@ var timingClues = []clue{
 		seen:   func(l *loss) bool { return l.defaultPollDeadline().isDue() || l.stalledEquallyTwice() },
 		fits:   []diagnose.Class{diagnose.PollInterval},
 		doubts: []diagnose.Class{diagnose.RollingDeploy},
-	},
-	{
-		says: "its partitions' lag grew for longer than a usual session timeout while it was a member",
-		seen: (*loss).stalledPastUsualSession,
-		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says:     "it was evicted one session timeout after its max.poll.interval.ms ({silence})",

@@ -11,8 +11,8 @@
 // Begin at groups.go, which has the order of the work and the list of rules. A file's prefix names its part:
 //
 //	history   what is known of a group; history.go has the type
-//	source    what one source saw: the group's records (source_timeline.go), the brokers' counters
-//	          (source_signals.go), the coordinator, the client's metrics, pods, logs and an exporter
+//	source    what one source saw: the group's records (source_timeline.go), samples of its offsets (source_offsets.go),
+//	          the brokers' counters (source_signals.go), the coordinator, the client's metrics, pods, logs and an exporter
 //	loss      one lost member (loss.go), and what follows from the sources: its silence, timeouts and return
 //	clues     the table, the type of its rows (clues_row.go), and how they are weighed (clues_weigh.go)
 //	loop      evictions that repeat, and their card
@@ -26,7 +26,7 @@
 //   - A class gets a file class_NAME.go. A way to lose a member is a lossCause (class.go), as in
 //     class_process_gone.go. It is listed in clues_weigh.go, and needs clues. Any other class is listed in [Rules],
 //     as that of class_stray_commits.go is.
-//   - A clue is a row in clues_departure.go, clues_timing.go, clues_rebalance.go or clues_log.go.
+//   - A clue is a row in clues_departure.go, clues_timing.go, clues_samples.go, clues_rebalance.go or clues_log.go.
 //   - A source gets a file source_NAME.go. What it saw of a lost member is a view (loss_views.go), which clues read.
 //   - A sentence about one class stands in that class's file, and a clue's in its row. The headline and summary
 //     about lost members are put together in finding_card.go, and those of a loop in loop_card.go. The steps are

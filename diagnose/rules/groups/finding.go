@@ -126,7 +126,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Blind = l.history.listUnreadSources(l)
 		outcome.Decides = w.describeCheck(l)
 
-		if l.logsFormerCoordinator() {
+		if l.logsFormerCoordinator() && !l.history.facts.Evidence.HidesBrokers() {
 			outcome.Decides = fmt.Sprintf("The log of broker %d, which didn't answer this consumer.", l.findSilentBroker())
 		}
 	case l.awaitsRejoin():
@@ -202,11 +202,6 @@ func (w *lossCause) listGroupAlternatives(l *loss) []diagnose.Alternative {
 		if _, isSuspected := l.findSuspectedCrashSite(); isSuspected {
 			return []diagnose.Alternative{{Class: diagnose.CrashLoop, Because: "one partition keeps losing its consumer, whose process may have ended"}}
 		}
-	}
-
-	restsOnLag := w.Class == diagnose.PollInterval && !l.history.group.History.Usable()
-	if restsOnLag && l.history.countMembers() == 0 {
-		return []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 	}
 
 	return nil
@@ -298,6 +293,8 @@ func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 		cites = append(cites, l.citeLastCommit())
 	}
 
+	cites = append(cites, l.citeStall())
+
 	for _, counter := range [...]signalView{l.leave, l.oldIDUse} {
 		if counter.answer != diagnose.Unknown || !l.history.noisyErrors {
 			cites = append(cites, counter.cite)
@@ -320,6 +317,9 @@ func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 // citeRejoin cites the member's return, which must exist.
 func (l *loss) citeRejoin() diagnose.Citation {
 	words := "it " + l.nameReturn() + " after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
+	if l.isFromClientOnly() {
+		words = "it was back by " + say.Clock(l.rejoin.at) // scrapes date neither moment
+	}
 	if l.rejoin.elsewhere {
 		words += ", on another host"
 	}
@@ -337,7 +337,7 @@ func (l *loss) listMissingEvidence(cause *lossCause) []string {
 		return nil
 	}
 
-	var missing []string
+	missing := noteTimersUnknown(l, cause)
 	if !l.history.baselineKnown() {
 		missing = append(missing, "earlier members: no record from before the window, and I had not watched all of it")
 	}
@@ -406,9 +406,15 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	values.Text("client_id", l.member.ClientID)
 	values.Text("instance_id", l.member.InstanceID)
 	values.Library(l.findLibraryForSteps())
+	values.Text("possible_libraries", l.describePossibleLibraries())
 	values.Text("framework", l.findFramework())
 	values.Time("dropped_at", l.droppedBy)
 	values.Count("lost_members", len(lost))
+
+	if w.causedByBatch {
+		lost.addLongestPoll(&values, l)
+	}
+
 	outcome.Facts = slices.Concat(values, l.listAdviceFacts(outcome.Alternatives), lost.listLogFacts())
 
 	return outcome

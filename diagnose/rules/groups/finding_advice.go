@@ -40,10 +40,17 @@ func (l *loss) makesPollCheckNeedless() bool {
 	// More time to rejoin is a longer poll limit too, so the answer wouldn't change the fix.
 	wasOnlyLate := l.decision.is(diagnose.RebalanceTimeout) && l.rejoin != nil && l.isPollTimeoutUnlikely()
 
-	return wouldHaveLeft || wasOnlyLate || l.restartOutlastedSession() || l.keepsGoingAtSessionEnd()
+	hadOtherTrouble := l.client.trouble != noTrouble && l.client.trouble != stoppedPolling
+	metricsShowWhy := hadOtherTrouble && l.isPollTimeoutUnlikely()
+
+	return wouldHaveLeft || wasOnlyLate || metricsShowWhy || l.restartOutlastedSession() || l.keepsGoingAtSessionEnd()
 }
 
 func (l *loss) isPollTimeoutUnlikely() bool {
+	if l.isStatic() {
+		return l.decision.assessmentOf(diagnose.PollIntervalStatic).fit == unlikely
+	}
+
 	return l.decision.assessmentOf(diagnose.PollInterval).fit == unlikely
 }
 
@@ -65,14 +72,16 @@ func includesPollTimeout(alternatives []diagnose.Alternative) bool {
 	})
 }
 
-// PollCheckSpecs are the facts of an undecided finding about a lost member: who it is, and what the steps need if it
-// may have had a poll timeout, or has one timeout for its session and its rebalances.
+// PollCheckSpecs are the facts of an undecided finding about a lost member: who it is, what its log shows, and what
+// the steps need once somebody has read that log.
 func PollCheckSpecs() []diagnose.FactSpec {
 	names := []string{
 		"poll_timeout_open", "poll_timeout_logged", "member", "who", "host", "library",
 		"session_timeout_seconds", "session_max_seconds", "longest_silence_seconds", "same_process",
 		"client_id", "poll_limit_seconds", "poll_timeout_not_logged", "protocol",
-		"possible_libraries", "late_work_ended", "dependency_errors",
+		"possible_libraries", "late_work_ended", "dependency_errors", "dropped_at",
+		"session_timeout_logged", "process_log", "process_in_log", "log_gap_seconds",
+		"logged_batch_records", "logged_poll_limit_seconds", "logged_session_seconds",
 	}
 	specs := slices.DeleteFunc(lossSpecs(), func(spec diagnose.FactSpec) bool {
 		return !slices.Contains(names, spec.Name)
@@ -81,7 +90,7 @@ func PollCheckSpecs() []diagnose.FactSpec {
 	return append(makeOptional(specs), diagnose.FactSpec{
 		Name:     "came_back",
 		Unit:     diagnose.UnitText,
-		Meaning:  "yes or no: whether the member that may have had a poll timeout has rejoined",
+		Meaning:  "yes or no: whether the lost member has rejoined",
 		Optional: true,
 	}, diagnose.FactSpec{
 		Name:     "keeps_returning",
@@ -107,33 +116,30 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	values.Text("library", string(library))
 	values.Text("possible_libraries", l.describePossibleLibraries())
 	values.Text("protocol", l.protocol())
+	values.Time("dropped_at", l.droppedBy)
 
-	if l.outlastedItsOnlyTimeout() {
-		lost := lossScope{l}
-		values.Seconds("session_timeout_seconds", l.sessionTimeout())
-		values.Seconds("session_max_seconds", l.longestSession())
-		values.Seconds("longest_silence_seconds", longestSilence(lost))
-		values.Text("same_process", lost.describeSameProcess())
-	}
-
-	if l.hasPollTimeoutLine() {
-		values.Text("poll_timeout_logged", "yes")
-	}
-
-	return values
-}
-
-// addLatePollFacts adds what a poll timeout's steps need, once somebody has found one in the log.
-func (l *loss) addLatePollFacts(values *facts.Values) {
-	values.Text("client_id", l.member.ClientID)
-	lossScope{l}.addPollLimit(values)
-	*values = append(*values, lossScope{l}.listLateWorkFacts()...)
+	lost := lossScope{l}
+	values.Text("same_process", lost.describeSameProcess())
 
 	if l.rejoin != nil || l.wasReplaced() {
 		values.Text("came_back", "yes")
 	} else {
 		values.Text("came_back", "no")
 	}
+
+	if l.outlastedItsOnlyTimeout() {
+		values.Seconds("session_timeout_seconds", l.sessionTimeout())
+		values.Seconds("session_max_seconds", l.longestSession())
+		values.Seconds("longest_silence_seconds", longestSilence(lost))
+	}
+
+	return append(values, lost.listLogFacts()...)
+}
+
+// addLatePollFacts adds what a poll timeout's steps need, once somebody has found one in the log.
+func (l *loss) addLatePollFacts(values *facts.Values) {
+	values.Text("client_id", l.member.ClientID)
+	lossScope{l}.addPollLimit(values)
 
 	// After a longer absence, somebody has probably restarted it.
 	isBackSoon := l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) <= l.pollLimit()

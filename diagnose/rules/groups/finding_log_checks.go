@@ -1,6 +1,9 @@
 package groups
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose"
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
 
 // These functions tell people which log line to look for, in the words of the member's library or its coordinator.
 
@@ -72,4 +75,21 @@ func (l *loss) addBrokersLine(check, words string) string {
 	}
 
 	return check + " Or search the broker's for “" + words + "”."
+}
+
+// hiddenBrokersSpec is the fact that keeps a playbook from sending people to a broker that they can't look at.
+func hiddenBrokersSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "brokers_hidden",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes on a service whose users can't read its brokers' logs or metrics",
+		Optional: true,
+	}
+}
+
+// addHiddenBrokers adds the value of [hiddenBrokersSpec].
+func (s *groupHistory) addHiddenBrokers(values *facts.Values) {
+	if s.facts.Evidence.HidesBrokers() {
+		values.Text("brokers_hidden", "yes")
+	}
 }

@@ -42,7 +42,9 @@ func (lost lossScope) listProcessFacts() facts.Values {
 
 	for _, l := range lost {
 		fate := l.readProcessLog()
-		if fate == fateUnknown {
+
+		// A hung process lives too, and the lines that show its life may be older than the hang.
+		if fate == fateUnknown || (fate == fateLived && l.logEndsInLatePoll()) {
 			continue
 		}
 

@@ -17,7 +17,7 @@ var (
 // fillPlaceholders replaces each {name} in a sentence with this loss's value. It drops the parentheses around a
 // value that is unknown.
 func (l *loss) fillPlaceholders(sentence string) string {
-	return bracket.ReplaceAllStringFunc(sentence, func(bracketed string) string {
+	return bracket.ReplaceAllStringFunc(l.namePollSetting(sentence), func(bracketed string) string {
 		allKnown := true
 		filled := placeholder.ReplaceAllStringFunc(bracketed, func(braced string) string {
 			value := l.formatPlaceholder(braced[1 : len(braced)-1])
@@ -45,6 +45,8 @@ func (l *loss) formatPlaceholder(name string) string {
 		if l.silence.known {
 			return l.silence.format()
 		}
+	case "stall":
+		return l.formatStall()
 	case "session":
 		if l.sessionTimeout() > 0 {
 			return say.Seconds(l.sessionTimeout())

@@ -204,6 +204,10 @@ func (lost lossScope) formatCount() string {
 		return "at least " + say.Plural(n, "consumer", "consumers")
 	}
 
+	if n > 0 && lost[0].logsAsWorker() {
+		return say.Fitting(n, "a Connect worker", say.Count(n)+" Connect workers")
+	}
+
 	return say.Fitting(n, "a consumer", say.Count(n)+" consumers")
 }
 
@@ -225,6 +229,9 @@ func (lost lossScope) keepLatest() lossScope {
 
 // citeDrop cites the first record or snapshot that no longer lists the member.
 func (l *loss) citeDrop() diagnose.Citation {
+	if l.isFromClientOnly() {
+		return l.lapse
+	}
 	if l.dropListing < 0 {
 		path := fmt.Sprintf("watcher.losses[%d]", l.watcherLoss)
 		words := fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.droppedAfter), say.Clock(l.droppedBy))

@@ -49,6 +49,8 @@ func NewMembership(f *facts.Facts) *Membership {
 
 // dateAllLosses works out for each lost member when it fell silent and when it was dropped.
 func (s *groupHistory) dateAllLosses() {
+	s.measureStalls()
+
 	for _, l := range s.losses {
 		l.measureSilence()
 		l.backdateSession()
@@ -112,6 +114,7 @@ func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 	s.addWatcherLosses()
 	s.earlier = s.earlier[max(0, len(s.earlier)-max(maxEarlier, s.countMembers())):]
 	s.findRejoins()
+	s.addClientLosses()
 	slices.SortStableFunc(s.losses, compareLossesByDroppedBy)
 
 	return s
@@ -154,7 +157,7 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 
 	for _, l := range s.losses {
 		looksEvicted := l.fellSilent() || l.letRecordsWait() || l.exceededTimeoutWithRecords() || l.isRepeatedEviction()
-		if !looksEvicted {
+		if !looksEvicted && !l.isSampledEviction() {
 			continue
 		}
 
@@ -163,6 +166,10 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 			summary.Silent++
 			summary.SilentAt = l.droppedBy
 		}
+	}
+
+	for _, site := range s.listCrashSites() {
+		summary.LosingOwners = append(summary.LosingOwners, site.TopicPartition)
 	}
 
 	return summary
@@ -204,6 +211,7 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: streamsNotReadyRule(), Judge: bind(judgeStreams), Signs: stopped},
 		{Rule: shareLockShortRule(), Judge: bind(judgeShareLocks), Signs: lagging},
 		{Rule: rebalanceStormRule(), Judge: bind(judgeStorms), Signs: churning},
+		{Rule: nearEvictionRule(), Judge: bind(judgeNearEvictions)},
 		{Rule: lagStableGroupRule(), Judge: bind(judgeLagStableGroup), Signs: lagging},
 	}
 
@@ -239,5 +247,7 @@ func (l *loss) readSources() {
 	l.coordinator = newCoordinatorView(l)
 	l.pod = newPodView(l)
 	l.gc = newGCView(l)
+
 	l.logLines = l.findLogLines()
+	l.adoptLoggedTimeouts()
 }

@@ -186,6 +186,8 @@ type lossCache struct {
 	atCoordinator   lazy[coordinatorLosses]
 	repeated        lazy[repeatedEvictions]
 	syncedAsLeader  lazy[[]*loss]
+	crashSites      lazy[[]crashSite]
+	lostAtRecord    lazy[map[unreadRecord][]*loss]
 	logsHeldBack    lazy[bool]
 }
 

@@ -42,7 +42,7 @@ func (s *groupHistory) adoptCommonestCauses() {
 		for _, l := range chain {
 			isExcluded := l.decision.assessmentOf(model.decision.class()).fit == excluded
 			isOther := !l.decision.is(model.decision.class())
-			showsOwnCause := l.decision.is(diagnose.RollingDeploy) || l.neverWokeUp() || l.decision.contradiction.isSet()
+			showsOwnCause := l.decision.is(diagnose.RollingDeploy) || l.neverWokeUp() || l.decision.contradiction.isSet() || l.committedUntilItLeft()
 
 			if isOther && !isExcluded && !showsOwnCause {
 				l.adoptCauseOf(model)
@@ -131,7 +131,7 @@ func (l *loss) canShareCauseOf(other *loss) bool {
 	}
 
 	// Without a clue for that cause, both members must have been silent for about as long.
-	if l.assignedAt().IsZero() {
+	if l.assignedAt().IsZero() && !l.stall.isEviction() {
 		return false
 	}
 
@@ -243,7 +243,7 @@ func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 // lastProgress is when the member last committed a new offset, zero if it never did.
 func (l *loss) lastProgress() time.Time {
 	if !l.silence.known {
-		return time.Time{}
+		return l.stall.Commit.From
 	}
 	return l.silence.lastCommit.Add(-l.timeWithoutProgress())
 }

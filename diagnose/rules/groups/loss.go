@@ -27,6 +27,8 @@ type loss struct {
 	record int
 	// watcherLoss is the index into Watcher.Losses, -1 when the watcher has none.
 	watcherLoss int
+	// lapse cites the client's metrics, where only they show the loss.
+	lapse diagnose.Citation
 	// joined is the end of the join phase that made it a member; zero when it
 	// was a member as far back as is visible.
 	joined time.Time
@@ -47,7 +49,9 @@ type loss struct {
 	// committed before it was dropped.
 	standstill standstill
 
+	// silence comes from its commits. Where those can't be read, stall comes from samples of its offsets.
 	silence silence
+	stall   stall
 	// leave is what the coordinator's LeaveGroup requests say: whether it left by itself.
 	leave signalView
 	// oldIDUse is what the coordinator's UNKNOWN_MEMBER_ID errors say: whether its member id was used after the
@@ -106,7 +110,9 @@ func (l *loss) mayHaveUsedOldID() bool {
 }
 
 // isFromLogOnly reports whether a log is the only evidence of the loss.
-func (l *loss) isFromLogOnly() bool { return l.dropListing < 0 && l.watcherLoss < 0 }
+func (l *loss) isFromLogOnly() bool {
+	return l.dropListing < 0 && l.watcherLoss < 0 && !l.isFromClientOnly()
+}
 
 // timeSinceDrop is the time from the drop to now.
 func (l *loss) timeSinceDrop() time.Duration { return max(0, l.history.facts.At().Sub(l.droppedBy)) }

@@ -34,6 +34,9 @@ func (p loop) findBacklog() diagnose.Answer {
 // measureBacklog returns how many records were unread when the member's partitions stopped, and whether that is more
 // than usually arrives between two of its commits.
 func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
+	if l.stall.isSampled {
+		return l.measureSampledBacklog()
+	}
 	if !l.history.commits.HasLastOffsets(l.member.ID, l.droppedBy) {
 		return 0, diagnose.Unknown
 	}

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
@@ -59,6 +61,10 @@ func spanAround(at time.Time, before, after time.Duration) timeline.Span {
 // dateLastSignOfLife returns when the member was last at work: at its last commit, or up to one commit interval later.
 // The coordinator of a classic group also renews a session at the end of each rebalance.
 func (l *loss) dateLastSignOfLife() timeline.Span {
+	if l.stall.isSampled {
+		return l.stall.start
+	}
+
 	var renewed time.Time
 	if l.history.isClassic() {
 		renewed = l.assignedAt()
@@ -98,6 +104,10 @@ func (l *loss) noticeDelay() time.Duration {
 // sessionDeadline is when the session ran out, if the member's heartbeats stopped when its work did.
 func (l *loss) sessionDeadline() deadline {
 	session := l.sessionTimeout()
+	if l.stall.isSampled {
+		return l.sampledSessionDeadline(session)
+	}
+
 	start := l.dateLastSignOfLife()
 	if session == 0 || start.From.IsZero() {
 		return deadline{}
@@ -121,6 +131,61 @@ func (l *loss) sessionDeadline() deadline {
 	return end
 }
 
+// sampledSessionDeadline is the deadline of a session that lasts so long, by the samples of the member's offsets.
+func (l *loss) sampledSessionDeadline(session time.Duration) deadline {
+	if session == 0 {
+		return deadline{}
+	}
+
+	return l.newSampledDeadline(l.stall.start, session-l.defaultHeartbeatInterval(), session)
+}
+
+// sampledPollDeadline is the deadline of such a max.poll.interval.ms, by the samples of the member's offsets.
+func (l *loss) sampledPollDeadline(limit time.Duration) deadline {
+	if limit == 0 || l.crawled() { // commits from within a batch date no poll
+		return deadline{}
+	}
+
+	// A timer commits a record that is still being processed, so there no lag shows when the batch began.
+	start := l.stall.start
+	if !l.mayCommitByTimer() {
+		start.From = moment.Later(start.From, l.stall.Drained)
+	} else if !start.From.IsZero() {
+		start.From = start.From.Add(-autoCommitInterval)
+	}
+
+	least, most := limit, limit+l.defaultHeartbeatInterval()
+	if l.isStatic() {
+		least += l.likelySession() - l.defaultHeartbeatInterval()
+	}
+	if l.isStatic() || l.sentNoLeave() || l.mayStaySilentAtPollLimit() {
+		most += l.likelySession()
+	}
+
+	return l.newSampledDeadline(start, least, most)
+}
+
+// newSampledDeadline is [loss.newDeadline] for a drop that is dated to an interval. Only a stall shows that the timer
+// ran at all.
+func (l *loss) newSampledDeadline(start timeline.Span, least, most time.Duration) deadline {
+	var end deadline
+	if !start.From.IsZero() && !start.To.IsZero() {
+		end.Span = timeline.Span{From: start.From.Add(least), To: start.To.Add(most)}
+	}
+
+	switch {
+	case !start.From.IsZero() && l.droppedBy.Before(start.From.Add(least)):
+		end.timing = tooEarly
+	case !l.stall.isEviction() || !l.stall.isUnusual():
+	case l.droppedAfter.After(start.To.Add(most)):
+		end.timing = outlived
+	case !start.From.IsZero():
+		end.timing = due
+	}
+
+	return end
+}
+
 // stayedSilentPast reports whether the member had records to commit for clearly longer than a session, and didn't.
 // Without a known commit interval that takes two sessions.
 func (l *loss) stayedSilentPast(session time.Duration) bool {
@@ -139,6 +204,9 @@ func (l *loss) pollDeadline() deadline {
 		return deadline{}
 	}
 
+	if l.stall.isSampled {
+		return l.sampledPollDeadline(l.rebalanceTimeout())
+	}
 	if l.mayBeAiokafka() {
 		return l.defaultPollDeadline()
 	}
@@ -235,6 +303,7 @@ func (l *loss) listBatchStarts() []timeline.Span {
 		starts = append(starts,
 			spanAround(lastPoll, pollSlack, l.defaultHeartbeatInterval()),
 			spanAround(lastPoll, l.commitAfterPoll(), max(interval, l.defaultHeartbeatInterval())))
+		starts = append(starts, l.listStartsBeforeLateCommit()...)
 
 	case l.silence.commit >= 0: // it may have committed since the records were read
 		return nil
@@ -268,6 +337,25 @@ func (l *loss) listStartsBySlowCommits() []timeline.Span {
 	}
 
 	return starts
+}
+
+// listStartsBeforeLateCommit returns when a member that hung can have got its batch, if its last commit came late. The
+// slow work had begun by then, when that commit was due. An error handler commits so, before it backs off.
+func (l *loss) listStartsBeforeLateCommit() []timeline.Span {
+	commits := l.listCommitTimes()
+	if len(commits) < rhythm.MinRequests || !l.outlivedSession() {
+		return nil
+	}
+
+	inTime := commits[:len(commits)-1]
+	lastInTime := inTime[len(inTime)-1]
+	usual := facts.MedianGap(inTime)
+
+	if l.silence.lastCommit.Sub(lastInTime) <= timeline.UsualPauses*usual {
+		return nil
+	}
+
+	return []timeline.Span{spanAround(lastInTime, pollSlack, usual)}
 }
 
 // commitAfterPoll is how long after its last poll a member may still have committed. Java commits inside poll; a timer

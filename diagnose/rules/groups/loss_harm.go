@@ -42,9 +42,11 @@ func (l *loss) showsEviction() bool {
 	switch {
 	case l.usedOldID(), len(l.logLines) > 0, l.returnedUnderItsID(), l.rejoinedOnExpiry(): // its process lived on
 		return true
+	case l.client.trouble.showsLife():
+		return true
 	case l.pod.cause != "" && l.pod.cause != "Completed": // its pod failed
 		return true
-	case l.keepsFailing(), l.isRepeatedEviction():
+	case l.keepsFailing(), l.isRepeatedEviction(), l.isAtCrashSite():
 		return true
 	default:
 		return l.mayHaveCommittedInBatch() || l.outlastedShortPollLimit()
@@ -67,6 +69,7 @@ func (l *loss) wasStoppedWithoutLeave() bool {
 
 	// A shorter silence may be a rebalance that waited for another member.
 	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinStallTimeout
+	hung = hung || (l.stall.isEviction() && l.stall.Waiting.Length() >= timeline.MinStallTimeout)
 
 	if !mayHaveStopped || hung {
 		return false
@@ -84,7 +87,11 @@ func (l *loss) wasStoppedWithoutLeave() bool {
 func (l *loss) wasReplacedElsewhere() bool {
 	const minLifetime = 3 * time.Minute
 
-	if l.droppedBy.Sub(l.joined) < minLifetime {
+	joined := l.joined
+	if l.stall.isEviction() {
+		joined = l.findLastAbsence()
+	}
+	if l.droppedBy.Sub(joined) < minLifetime {
 		return false
 	}
 
@@ -262,8 +269,21 @@ func (l *loss) letRecordsWait() bool {
 	return l.keptRecordsWaiting() == diagnose.Yes
 }
 
+// isSampledEviction reports whether a member whose commits can't be read was evicted, whatever the trigger: it had
+// stalled, it came back under its id, or its own metrics show why.
+func (l *loss) isSampledEviction() bool {
+	if l.history.hasRecords() || l.decision.is(diagnose.RollingDeploy) {
+		return false
+	}
+
+	return l.stall.isEviction() || (l.stall.isSampled && l.returnedUnderItsID()) || l.client.trouble != noTrouble
+}
+
 // keptRecordsWaiting reports whether records waited for the member for long enough to show that it wasn't simply closed.
 func (l *loss) keptRecordsWaiting() diagnose.Answer {
+	if l.stall.isSampled {
+		return l.stall.keptRecordsWaiting
+	}
 	if l.silence.waited != diagnose.Yes {
 		return l.silence.waited
 	}

@@ -3,6 +3,7 @@ package groups
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -17,7 +18,7 @@ func lateWorkSpecs() []diagnose.FactSpec {
 		{
 			Name:     "late_work_ended",
 			Unit:     diagnose.UnitText,
-			Meaning:  "yes where one of the lost members has logged its rejected commit, or the error of its late poll",
+			Meaning:  "yes where one of the lost members has logged its rejected commit, or the error of its late poll, after its last poll timeout",
 			Optional: true,
 		},
 		{
@@ -47,23 +48,165 @@ func (lost lossScope) listLateWorkFacts() facts.Values {
 	return values
 }
 
-// logsEndOfLateWork reports whether the thread that polls wrote a line after the eviction. That holds even if the
-// process has restarted since. A library's own threads also write during a hang.
+// logsEndOfLateWork reports whether the thread that polls wrote a line after the consumer's last poll timeout, or after
+// its eviction if the log has no such timeout. That holds even if the process has restarted since.
 func (l *loss) logsEndOfLateWork() bool {
+	if timeout, isLogged := l.findLastPollTimeout(); isLogged {
+		_, hasEnded := l.findLineAfter(timeout, l.listLinesOfItsClient(isFromPollingThread))
+
+		return hasEnded
+	}
+
+	// A member that only stops its heartbeats is evicted a session after its poll timeout.
+	since := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession) - exactWithin)
+
 	return l.anyLogLine(func(line diagnose.LogFinding) bool {
-		if line.By == "broker" || clientlib.MayBeFromBackground(line.Sample) {
-			return false
+		return isFromPollingThread(line) && (l.isFromLogOnly() || line.MayBeWithin(since, l.history.facts.At().Add(time.Minute)))
+	})
+}
+
+// logEndsInLatePoll reports whether nothing in the log shows that the consumer went on after its last poll timeout.
+func (l *loss) logEndsInLatePoll() bool {
+	timeout, isLogged := l.findLastPollTimeout()
+	if !isLogged || !l.logsPollLimit() {
+		return false
+	}
+
+	_, hasRejoined := l.findLineAfter(timeout, l.listOwnJoins())
+
+	return !hasRejoined && !l.logsEndOfLateWork()
+}
+
+// isFromPollingThread reports whether a line about an eviction is written only once the application's work has ended. A
+// library's own threads also write during a hang.
+func isFromPollingThread(line diagnose.LogFinding) bool {
+	if line.By == "broker" || clientlib.MayBeFromBackground(line.Sample) {
+		return false
+	}
+
+	switch line.Kind {
+	case diagnose.LogCommitFailed, diagnose.LogCommitNotSent, diagnose.LogAutoCommitFailed, diagnose.LogPollOvershoot:
+		return true
+	case diagnose.LogMemberUnknown:
+		return line.Request == diagnose.LogRequestOffsetCommit
+	default:
+		return line.Kind == diagnose.LogPollTimeout && clientlib.IsPollError(line.Sample)
+	}
+}
+
+// findLastPollTimeout returns the last line that the consumer wrote as its limit ran out, at this loss or a later one.
+func (l *loss) findLastPollTimeout() (_ diagnose.LogFinding, found bool) {
+	if !l.hasPollTimeoutLine() {
+		return diagnose.LogFinding{}, false
+	}
+
+	kind := diagnose.LogPollTimeout
+	if l.profile().Library == diagnose.LibraryAiokafka {
+		kind = diagnose.LogLeaveSent
+	}
+
+	timeouts := l.listLinesOfItsClient(func(line diagnose.LogFinding) bool { return line.Kind == kind && !isFromPollingThread(line) })
+	if len(timeouts) == 0 {
+		return diagnose.LogFinding{}, false
+	}
+
+	return slices.MaxFunc(timeouts, func(a, b diagnose.LogFinding) int { return lastMomentOf(a).compare(lastMomentOf(b)) }), true
+}
+
+// listLinesOfItsClient returns the matching lines that the member's consumer wrote at any time, since slow work may end
+// long after the loss.
+func (l *loss) listLinesOfItsClient(matches func(diagnose.LogFinding) bool) []diagnose.LogFinding {
+	lossLine, hasLossLine := l.findOwnLossLine()
+
+	var lines []diagnose.LogFinding
+	for i, line := range l.history.facts.Evidence.LogText.Findings {
+		if !matches(line) || line.By == "broker" || line.IsFromOtherProcess(lossLine) {
+			continue
 		}
 
-		switch line.Kind {
-		case diagnose.LogCommitFailed, diagnose.LogPollOvershoot:
-			return true
-		case diagnose.LogMemberUnknown:
-			return line.Request == diagnose.LogRequestOffsetCommit
-		default:
-			return line.Kind == diagnose.LogPollTimeout && clientlib.IsPollError(line.Sample)
+		isAttributed := line.Client != "" || !line.GivenAt.IsZero()
+		if slices.Contains(l.logLines, i) || (isAttributed && l.mayBeOwnLine(line, hasLossLine)) {
+			lines = append(lines, line)
 		}
-	})
+	}
+
+	return lines
+}
+
+// findLineAfter returns the first of some lines that the process wrote after a poll timeout. What a new process writes
+// says nothing about the old one's work.
+func (l *loss) findLineAfter(timeout diagnose.LogFinding, candidates []diagnose.LogFinding) (_ logMoment, found bool) {
+	timedOut := lastMomentOf(timeout)
+
+	var later []logMoment
+	for _, lines := range candidates {
+		if moment, isLater := findMomentAfter(lines, timedOut); isLater && !lines.IsFromOtherProcess(timeout) {
+			later = append(later, moment)
+		}
+	}
+
+	if len(later) == 0 {
+		return logMoment{}, false
+	}
+
+	next := slices.MinFunc(later, logMoment.compare)
+
+	isBetween := func(start diagnose.LogFinding) bool {
+		started := firstMomentOf(start)
+		started.hasZone = next.hasZone // the outline keeps no text to tell that by
+
+		return started.isAfter(timedOut) && next.isAfter(started)
+	}
+
+	return next, !slices.ContainsFunc(l.listOwnLines(diagnose.LogConsumerStarted), isBetween)
+}
+
+// measureLoggedPoll returns the longest late poll that a log shows for one of the members, or 0.
+func (lost lossScope) measureLoggedPoll() (longest time.Duration) {
+	for _, l := range lost {
+		longest = max(longest, l.measureLoggedPoll())
+	}
+
+	return longest
+}
+
+// measureLoggedPoll returns how long the consumer's last late poll took by its log, or 0.
+func (l *loss) measureLoggedPoll() time.Duration {
+	overrun := l.measureLoggedOverrun()
+	if overrun < time.Second { // an exception has no stamp of its own, and gets that of the line above
+		return 0
+	}
+
+	limit := cmp.Or(l.pollLimit(), time.Duration(l.findLoggedSettings().MaxPollIntervalMS)*time.Millisecond)
+
+	switch {
+	case limit > 0:
+		return limit + overrun
+	case overrun >= defaultPollLimit: // the unknown limit is the smaller part
+		return defaultPollLimit + overrun
+	default:
+		return 0
+	}
+}
+
+// measureLoggedOverrun returns the time from the consumer's last poll timeout to the end of its work, or 0.
+func (l *loss) measureLoggedOverrun() time.Duration {
+	timeout, isLogged := l.findLastPollTimeout()
+	if !isLogged {
+		return 0
+	}
+
+	ended, hasEnded := l.findLineAfter(timeout, l.listLinesOfItsClient(isFromPollingThread))
+	if !hasEnded {
+		return 0
+	}
+
+	// A commit after a rejoin is about later work.
+	if rejoined, hasRejoined := l.findLineAfter(timeout, l.listOwnJoins()); hasRejoined && ended.isAfter(rejoined) {
+		return 0
+	}
+
+	return ended.measureSince(lastMomentOf(timeout))
 }
 
 // findDependencyErrors returns the index of the log's repeated errors of a database or service, if the member has logged

@@ -76,6 +76,21 @@ func (l *loss) findFramework() string {
 	return ""
 }
 
+// logsAsWorker reports whether the member's own lines are those of a Connect worker.
+func (l *loss) logsAsWorker() bool {
+	return l.anyLogLine(func(line diagnose.LogFinding) bool { return workerMarks.MatchString(line.Sample) })
+}
+
+// namePollSetting puts a Connect worker's setting into a sentence about a poll timeout: a worker's poll timer is its
+// rebalance timeout.
+func (l *loss) namePollSetting(sentence string) string {
+	if !l.logsAsWorker() {
+		return sentence
+	}
+
+	return strings.ReplaceAll(sentence, string(clientlib.PollLimit), "rebalance.timeout.ms")
+}
+
 // describeLibrary names the library and what shows it: franz-go, by its client id.
 func (l *loss) describeLibrary() string {
 	lib, by := l.findLibrary()
@@ -135,8 +150,28 @@ func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 		return ""
 	}
 
-	return line.Library(l.member.ClientID)
+	return l.findWriterByPattern(line)
 }
+
+// findWriterByPattern returns the library among whose patterns a line was found. The Python libraries share theirs.
+func (l *loss) findWriterByPattern(line diagnose.LogFinding) diagnose.Library {
+	library := line.Library(l.member.ClientID)
+	if library == diagnose.LibraryKafkaPython {
+		return ""
+	}
+
+	return library
+}
+
+// hasPythonLine reports whether the member has logged a line of kafka-python or aiokafka.
+func (l *loss) hasPythonLine() bool {
+	return l.anyLogLine(func(line diagnose.LogFinding) bool {
+		return line.Library("") == diagnose.LibraryKafkaPython || pythonError.MatchString(line.Sample)
+	})
+}
+
+// pythonError matches a broker's error as both Python libraries print it.
+var pythonError = regexp.MustCompile(`\[Error \d+\] \w+Error`)
 
 // listLoggedLibraries returns the libraries whose own wording appears in the loss's log lines, or in its group's lines
 // about heartbeats.
@@ -145,13 +180,13 @@ func (l *loss) listLoggedLibraries() []diagnose.Witness {
 	for _, i := range slices.Concat(l.logLines, l.text.Only(diagnose.LogHeartbeatRebal)) {
 		line := l.history.facts.Evidence.LogText.Findings[i]
 
-		library := cmp.Or(l.findWriter(line), line.Library(l.member.ClientID))
+		library := cmp.Or(l.findWriter(line), l.findWriterByPattern(line))
 		if library != "" && library != diagnose.LibraryJava { // others copy Java's words
 			witnesses = append(witnesses, diagnose.Witness{Library: library, By: "its log"})
 		}
 	}
 
-	// Most of aiokafka's lines read like kafka-python's, so one in its own words decides.
+	// Old versions of aiokafka raise kafka-python's errors, so a line in its own words decides.
 	if slices.ContainsFunc(witnesses, func(w diagnose.Witness) bool { return w.Library == diagnose.LibraryAiokafka }) {
 		return slices.DeleteFunc(witnesses, func(w diagnose.Witness) bool { return w.Library == diagnose.LibraryKafkaPython })
 	}

@@ -55,7 +55,7 @@ func possibleLibrariesSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "possible_libraries",
 		Unit:     diagnose.UnitText,
-		Meaning:  "the client libraries that the format of the subscription leaves, with spaces between them",
+		Meaning:  "the client libraries that the format of the subscription or the log's words leave, with spaces between them",
 		Optional: true,
 	}
 }
@@ -69,10 +69,13 @@ func joinLibraries(libraries []diagnose.Library) string {
 	return strings.Join(names, " ")
 }
 
-// listPossibleLibraries returns those that fit both the member's subscription and the cause of its loss. It is empty
-// if any may.
+// listPossibleLibraries returns those that fit the member's subscription, or else its log, and the cause of its loss.
+// It is empty if any may.
 func (l *loss) listPossibleLibraries() []diagnose.Library {
 	possible := l.recognizeSubscription()
+	if len(possible) == 0 && l.hasPythonLine() {
+		possible = []diagnose.Library{diagnose.LibraryKafkaPython, diagnose.LibraryAiokafka}
+	}
 
 	if l.decision.is(diagnose.PollInterval) || l.decision.is(diagnose.PollIntervalStatic) {
 		lacksPollTimer := func(library diagnose.Library) bool { return !clientlib.Lookup(library).MayHavePollTimer() }

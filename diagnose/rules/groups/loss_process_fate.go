@@ -24,11 +24,13 @@ func (lost lossScope) describeSameProcess() string {
 func (l *loss) processLived() bool {
 	keptItsID := l.rejoin != nil && l.rejoin.sameID
 
-	return keptItsID || l.usedOldID() || l.client.ranOn
+	return keptItsID || l.usedOldID() || l.client.ranOn || l.client.trouble.showsLife()
 }
 
 func (l *loss) processEnded() bool {
-	return l.restartedElsewhere() || (l.pod.ended == diagnose.Yes && !l.processLived())
+	wasSeenToEnd := l.pod.ended == diagnose.Yes || l.client.trouble == wasRestarted
+
+	return l.restartedElsewhere() || (wasSeenToEnd && !l.processLived())
 }
 
 // showsEnd reports whether anything shows that the member's process ended, or at least closed its consumer.
@@ -37,7 +39,7 @@ func (l *loss) showsEnd() bool {
 	wouldHaveKeptID := l.protocol() == "consumer" && l.rejoin != nil && !l.rejoin.sameID
 	lostInstanceID := slices.Contains(l.history.replaced, l) // a static member's restart within its session
 	wasSucceeded := l.decision.is(diagnose.ProcessReplaced) || lostInstanceID
-	hasNewProcess := wasSucceeded || l.rejoinedFromOtherHost() || wouldHaveKeptID
+	hasNewProcess := wasSucceeded || l.rejoinedFromOtherHost() || wouldHaveKeptID || l.client.trouble == wasRestarted
 
 	return hasClosed || hasNewProcess || l.neverWokeUp() || l.pod.ended == diagnose.Yes
 }

@@ -225,6 +225,8 @@ func (l *loss) silentSince() time.Time {
 	switch {
 	case l.silence.known:
 		return l.silence.lastCommit
+	case l.stall.isUnusual(): // an idle time before the first unread record is no silence
+		return moment.Later(l.stall.start.From, l.stall.Waiting.From.Add(-coarseInterval))
 	case !l.joined.IsZero():
 		return l.joined
 	default:

@@ -354,19 +354,6 @@ func TestBusyAlive(t *testing.T) {
 	}
 }
 
-func TestPickClientByHost(t *testing.T) {
-	l := &loss{member: diagnose.RecordMember{ClientID: "orders", Host: "/10.0.0.2"}, history: &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{Clients: []diagnose.Client{
-		{ClientID: "orders", Instance: "10.0.0.1:9404"}, {ClientID: "orders", Instance: "10.0.0.2:9404"}, {ClientID: "billing", Instance: "10.0.0.2:9405"},
-	}}}}}}
-	if c, why := l.pickClient(); c == nil || c.Instance != "10.0.0.2:9404" {
-		t.Errorf("picked %+v (%s), want the one on the member's host", c, why)
-	}
-	l.member.Host = "/10.0.0.3"
-	if c, why := l.pickClient(); c != nil || !strings.Contains(why, "2 clients share the id orders") {
-		t.Errorf("picked %+v (%q), want none: the id is shared", c, why)
-	}
-}
-
 func TestTimePerRecord(t *testing.T) {
 	// 150 records every 5 s on three partitions.
 	const each = 5 * time.Second / 150

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"math"
 	"strconv"
 	"time"
 
@@ -37,6 +38,22 @@ func (l *loss) sessionTimeout() time.Duration { return millis(l.member.SessionTi
 // rebalanceTimeout is how long the coordinator waits for the member to rejoin, 0 if no source shows it. Java and
 // librdkafka set it to max.poll.interval.ms.
 func (l *loss) rebalanceTimeout() time.Duration { return millis(l.member.RebalanceTimeoutMS) }
+
+// adoptLoggedTimeouts takes the member's timeouts from its log, where no record has them. A KIP-848 client logs a
+// session timeout that it doesn't use.
+func (l *loss) adoptLoggedTimeouts() {
+	if l.history.hasRecords() {
+		return
+	}
+
+	logged := l.findLoggedSettings()
+	if logged.MaxPollIntervalMS > 0 && logged.MaxPollIntervalMS <= math.MaxInt32 {
+		l.member.RebalanceTimeoutMS = int32(logged.MaxPollIntervalMS)
+	}
+	if logged.SessionTimeoutMS > 0 && logged.SessionTimeoutMS <= math.MaxInt32 && l.history.isClassic() {
+		l.member.SessionTimeoutMS = int32(logged.SessionTimeoutMS)
+	}
+}
 
 // shortestSession is the default group.min.session.timeout.ms.
 const shortestSession = 6 * time.Second

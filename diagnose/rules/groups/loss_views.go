@@ -110,7 +110,9 @@ type clientView struct {
 	// ranOn says that its scrapes went on without a gap past the drop, and their values changed. A gateway serves a
 	// dead process's last values for ever.
 	ranOn bool
-	cite  diagnose.Citation
+	// trouble is what its metrics show without a timeout to compare them with.
+	trouble clientTrouble
+	cite    diagnose.Citation
 }
 
 // coordinatorView says how the coordinator was while a member was lost. A coordinator

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -48,6 +47,15 @@ func newClientView(l *loss) clientView {
 	view.scrapedAfterRejoin = l.rejoin != nil && len(clientSamples(client, diagnose.SignalPollMax, l.rejoin.at, to)) > 0
 	view.ranOn = view.scrapedWhileSilent && view.scrapeGap == 0 && anyMetricChanged(client, l.droppedBy, to)
 
+	var troubleCite diagnose.Citation
+	if view.trouble, troubleCite = l.findClientTrouble(client); troubleCite.Path != "" {
+		view.cite = troubleCite
+	}
+
+	if view.trouble == wasRestarted { // the later scrapes are another process's
+		view = clientView{known: true, trouble: wasRestarted, cite: view.cite}
+	}
+
 	if view.cite.Path == "" && view.scrapeGap == 0 {
 		return clientView{why: "the client's poll metrics have no samples around the eviction"}
 	}
@@ -69,37 +77,6 @@ func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	}
 
 	return from, to
-}
-
-// pickClient finds the client behind the member: by client id, and by host where several share that id. If it finds
-// none, it says why.
-func (l *loss) pickClient() (_ *diagnose.Client, why string) {
-	clients := l.history.facts.Evidence.Clients
-	host := hostOf(l.member)
-
-	var sameID, sameHost []*diagnose.Client
-	for i := range clients {
-		client := &clients[i]
-		if client.ClientID != l.member.ClientID {
-			continue
-		}
-
-		sameID = append(sameID, client)
-		if host != "" && strings.HasPrefix(client.Instance, host) {
-			sameHost = append(sameHost, client)
-		}
-	}
-
-	switch {
-	case len(sameID) == 0:
-		return nil, "no client metrics of " + l.member.ClientID
-	case len(sameID) == 1:
-		return sameID[0], ""
-	case len(sameHost) == 1:
-		return sameHost[0], ""
-	default:
-		return nil, fmt.Sprintf("%d clients share the id %s", len(sameID), l.member.ClientID)
-	}
 }
 
 // clientSamples returns the samples of all series of a client's signal in a span, in the order of time.
@@ -205,6 +182,10 @@ func (l *loss) processFroze() diagnose.Answer {
 	minFreeze := l.minSilenceToExpire()
 
 	switch {
+	case minFreeze <= 0 && l.client.trouble.isPause():
+		return diagnose.Yes
+	case minFreeze <= 0 && l.client.trouble == lostItsNetwork:
+		return diagnose.No
 	case !l.client.known || minFreeze <= 0:
 		return diagnose.Unknown
 	case l.ranWithoutPolling():

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -19,12 +20,26 @@ func newGCView(l *loss) gcView {
 
 	spent, known := measureGC(client, l.silentSince(), l.droppedBy)
 	if !known {
-		return gcView{}
+		return l.findEarlierGCView()
 	}
 
 	words := say.Seconds(spent) + " of garbage collection while it was silent"
 
 	return gcView{known: true, spent: spent, cite: citeClient(client, diagnose.SignalGC, words)}
+}
+
+// findEarlierGCView returns the collection that evicted the same client before, if it hasn't been scraped since this
+// loss. A JVM answers no scrape while it collects.
+func (l *loss) findEarlierGCView() gcView {
+	previous := l.findPreviousLoss()
+	if previous == nil || previous.client.trouble != collectedGarbage || l.rejoin != nil {
+		return gcView{}
+	}
+
+	view := previous.gc
+	view.cite.Value = say.Seconds(view.spent) + " of garbage collection at its eviction before"
+
+	return view
 }
 
 // citeClient returns a citation of one of a client's signals.
@@ -43,13 +58,24 @@ type gcSplit struct{ byAction, byCause bool }
 // from, to its first at or after to. That may be one pause or many. known is false without both scrapes, or if the
 // process restarted between them.
 func measureGC(client *diagnose.Client, from, to time.Time) (spent time.Duration, known bool) {
+	byKind := measureCollections(client, from, to)
+
+	return sumCollections(byKind), len(byKind) > 0
+}
+
+// measureCollections is [measureGC] for each kind of collection. It is empty where that is unknown.
+func measureCollections(client *diagnose.Client, from, to time.Time) map[gcKind]time.Duration {
 	metric := client.Signals[diagnose.SignalGC]
-	before, after, isCovered := findScrapesAround(client, from, to)
-	if !metric.Usable() || !isCovered {
-		return 0, false
+	if !metric.Usable() {
+		return nil
 	}
 
-	secondsByKind := map[gcKind]float64{}
+	before, after, isCovered := findScrapesAround(client, from, to)
+	if !isCovered {
+		return nil
+	}
+
+	byKind := map[gcKind]time.Duration{}
 	for _, series := range metric.Series {
 		kind := gcKind{collector: series.Labels["gc"], action: series.Labels["action"], cause: series.Labels["cause"]}
 		samples := facts.Finite(series.Samples)
@@ -66,14 +92,14 @@ func measureGC(client *diagnose.Client, from, to time.Time) (spent time.Duration
 
 		growth, isKnown := measureCounterGrowth(samples, from, to)
 		if !isKnown {
-			return 0, false
+			return nil
 		}
 
 		// The JMX exporter without rules serves each collector under two names.
-		secondsByKind[kind] = max(secondsByKind[kind], growth)
+		byKind[kind] = max(byKind[kind], time.Duration(growth*float64(time.Second)))
 	}
 
-	return sumCollections(secondsByKind), len(secondsByKind) > 0
+	return byKind
 }
 
 // isConcurrent reports whether the collector runs beside the application, as the cycles of ZGC and Shenandoah, G1's
@@ -100,11 +126,11 @@ func startAtZero(samples facts.Chain, before, after time.Time) facts.Chain {
 }
 
 // sumCollections adds up the kinds of collection. Where two exporters serve one JVM, each has all of its time.
-func sumCollections(secondsByKind map[gcKind]float64) time.Duration {
+func sumCollections(byKind map[gcKind]time.Duration) time.Duration {
 	bySplit := map[gcSplit]time.Duration{}
-	for kind, seconds := range secondsByKind {
+	for kind, spent := range byKind {
 		split := gcSplit{byAction: kind.action != "", byCause: kind.cause != ""}
-		bySplit[split] += time.Duration(seconds * float64(time.Second))
+		bySplit[split] += spent
 	}
 
 	var longest time.Duration
@@ -120,15 +146,19 @@ const sameScrape = time.Second
 
 // findScrapesAround returns a client's last scrape at or before from, and its first at or after to.
 func findScrapesAround(client *diagnose.Client, from, to time.Time) (before, after time.Time, found bool) {
-	for _, scraped := range listScrapes(client) {
-		if !scraped.After(from) {
-			before = scraped
-		} else if !scraped.Before(to) {
-			return before, scraped, !before.IsZero()
+	for _, metric := range client.Signals {
+		for _, series := range metric.Series {
+			for _, sample := range series.Samples {
+				if !sample.T.After(from) {
+					before = moment.Later(before, sample.T)
+				} else if !sample.T.Before(to) {
+					after = moment.EarliestKnown(after, sample.T)
+				}
+			}
 		}
 	}
 
-	return time.Time{}, time.Time{}, false
+	return before, after, !before.IsZero() && !after.IsZero()
 }
 
 // listScrapes returns the times at which any of a client's signals was sampled, in order.

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -124,7 +125,7 @@ func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 
 // distanceFromLastSession returns how long before or after the member's last session a line was written; 0 within it.
 func (l *loss) distanceFromLastSession(line diagnose.LogFinding) time.Duration {
-	sessionBegan := l.droppedAfter.Add(-l.sessionTimeout())
+	sessionBegan := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession))
 
 	return max(0, sessionBegan.Sub(line.Last), line.First.Sub(l.droppedBy))
 }

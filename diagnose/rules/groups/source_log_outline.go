@@ -267,7 +267,7 @@ func (l *loss) findTimeBeforePollTimeout(lossLine diagnose.LogFinding) (since ti
 
 	clocksAgree := !l.isFromLogOnly() && lossLine.Last.Sub(l.droppedBy).Abs() < 10*time.Minute
 	if since.IsZero() && clocksAgree {
-		return l.droppedAfter.Add(-l.sessionTimeout())
+		return l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession))
 	}
 
 	return since

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -132,6 +133,9 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	if !s.isClassic() && merged.SessionTimeoutMS == 0 {
 		merged.SessionTimeoutMS = s.serverSession()
 	}
+
+	merged.SessionTimeoutMS = cmp.Or(merged.SessionTimeoutMS, s.group.SessionTimeoutMS)
+	merged.RebalanceTimeoutMS = cmp.Or(merged.RebalanceTimeoutMS, s.group.MaxPollIntervalMS)
 
 	return merged
 }

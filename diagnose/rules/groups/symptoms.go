@@ -75,6 +75,15 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		text = say.Upper(stated) + ", but " + measured + ". " + text
 	}
 
+	// The sentence about its offsets follows the one that names the member.
+	switch offsets := described.describeStall(); {
+	case offsets == "":
+	case len(lost) > 1:
+		text = say.Upper(offsets) + ". " + text
+	default:
+		text += " " + say.Upper(offsets) + "."
+	}
+
 	if len(lost) > 1 {
 		which := "The last one"
 		if index > 0 {
@@ -92,10 +101,16 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 
 	oldest := lost[len(lost)-1]
+	repetition := lost.listRepetitionFacts()
 
 	headline := s.title() + " lost " + whom + "; I can't tell why"
-	if lost.lookRetired() {
+	switch {
+	case len(repetition) > 0:
+		headline = s.title() + " keeps losing consumers; I can't tell why"
+	case lost.lookRetired():
 		headline = s.title() + ": " + whom + " left, maybe in a deploy or a scale-down"
+	case lost.lookRestarted():
+		headline = s.title() + ": " + whom + " left, maybe in a restart or a scale-down"
 	}
 
 	symptom := facts.Symptom{
@@ -110,7 +125,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		Facts:      append(described.listPollCheckFacts(), diagnose.FactTime("first_at", oldest.droppedBy)),
 	}
 
-	symptom.Facts = append(symptom.Facts, lost.listRepetitionFacts()...)
+	symptom.Facts = append(symptom.Facts, repetition...)
 	if lost.followRecovery() {
 		symptom.Facts = append(symptom.Facts, diagnose.FactYes("after_recovery", true))
 	}
@@ -132,10 +147,22 @@ func (lost lossScope) lookRetired() bool {
 	})
 }
 
+// lookRestarted reports whether no member kept records waiting, and one was seen to commit until it left.
+func (lost lossScope) lookRestarted() bool {
+	isNoDeploy := func(l *loss) bool { return !l.mayBeCausedBy(diagnose.RollingDeploy) }
+
+	return lost.areHarmless() && slices.ContainsFunc(lost, (*loss).committedUntilItLeft) && !slices.ContainsFunc(lost, isNoDeploy)
+}
+
 // listCandidates is listAlternatives for an undecided loss. A card names only the first two, so the rebalance timeout
 // comes second if a rebalance was seen to wait for the member.
 func (l *loss) listCandidates() []diagnose.Alternative {
 	all := l.listAlternatives()
+
+	deploy := slices.IndexFunc(all, func(a diagnose.Alternative) bool { return a.Class == diagnose.RollingDeploy })
+	if deploy > 0 && l.committedUntilItLeft() {
+		return slices.Concat(all[deploy:deploy+1], all[:deploy], all[deploy+1:])
+	}
 
 	i := slices.IndexFunc(all, func(a diagnose.Alternative) bool { return a.Class == diagnose.RebalanceTimeout })
 	if i <= 1 || l.lastListing < 0 || l.measureTimeInRebalance() == 0 {
@@ -302,6 +329,13 @@ func (f *Membership) findErrorsWithoutLossAt(broker *facts.Broker) (_ facts.Symp
 		symptom.Odd = withUnknownPast.title() + " may have lost a consumer"
 		symptom.Text = rejection + ", and I can't see the group's earlier members"
 		symptom.Under = broker.Subject()
+
+		latePoll := diagnose.Alternative{Class: diagnose.PollInterval, Because: "a member may have committed after its poll timeout"}
+		symptom.Candidates = slices.Insert(symptom.Candidates, 1, latePoll)
+
+		if f.Evidence.Watcher.Known() == diagnose.StatusSkipped && !f.Evidence.Basics.Past {
+			symptom.Facts = append(symptom.Facts, diagnose.FactText("lacks", "watcher"))
+		}
 	}
 	if hasNeighbours {
 		symptom.Urgency = diagnose.UrgencyUnknown

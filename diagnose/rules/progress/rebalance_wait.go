@@ -92,13 +92,12 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ProcessGone, Because: "the group also waits for a dead consumer, until its session timeout"}}
 	}
 
-	lostSince := func(p facts.GroupPast) bool {
-		return p.Group == t.g.ID && p.Last != nil && p.Last.At.After(first.unread.Still)
-	}
-
-	if slices.ContainsFunc(t.f.Past, lostSince) {
+	if t.lostMemberSince(first.unread.Still) {
 		o.Missing = append(o.Missing, "whether it hangs, or has inherited a batch that was too slow for the member that was lost")
 	}
+
+	t.addUnseenPollTimeout(&o)
+
 	if limit, _ := t.findPollLimit(m); limit > 0 && began.Add(limit).After(now) {
 		o.Summary += " At " + say.Clock(began.Add(limit)) + " the coordinator evicts it."
 	}

@@ -64,6 +64,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
+	t.addUnseenPollTimeout(&o)
 
 	for _, b := range busy[:min(len(busy), diagnose.MaxMembers)] {
 		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: hostOf(b.Member), State: "no commit for " + say.Ago(now.Sub(t.findStop(b)))})
@@ -121,6 +122,20 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	}
 
 	return o
+}
+
+func (t *table) lostMemberSince(since time.Time) bool {
+	return slices.ContainsFunc(t.f.Past, func(past facts.GroupPast) bool {
+		return past.Group == t.g.ID && past.Last != nil && past.Last.At.After(since)
+	})
+}
+
+// addUnseenPollTimeout names the loop that a stall may belong to, where the records of an earlier loss weren't read.
+func (t *table) addUnseenPollTimeout(o *diagnose.Outcome) {
+	if !t.g.History.Usable() && t.lostMemberSince(t.f.From()) {
+		const because = "the member that was lost before may have exceeded max.poll.interval.ms on the same records"
+		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.PollInterval, Because: because})
+	}
 }
 
 // readsOnAfter reports whether a partition is still read after others have stopped. One that keeps up may have no lag.

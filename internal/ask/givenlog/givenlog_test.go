@@ -79,7 +79,7 @@ func TestLinesDecideTheTriggerThatKafkaLeavesOpen(t *testing.T) {
 		headline   string
 	}{
 		"poll-interval-java":         {diagnose.PollInterval, diagnose.Confirmed, "it exceeded max.poll.interval.ms"},
-		"poll-interval-librdkafka":   {diagnose.PollInterval, diagnose.Confirmed, "it exceeded max.poll.interval.ms"},
+		"poll-interval-librdkafka":   {diagnose.PollInterval, diagnose.Confirmed, "it exceeded max.poll.interval.ms (90 s)"},
 		"join-sync-race-broker":      {diagnose.JoinSyncRace, diagnose.Confirmed, "it stalled between JoinGroup and SyncGroup"},
 		"session-timeout-java":       {diagnose.SessionTimeout, diagnose.Likely, "no heartbeat within the session timeout"},
 		"session-timeout-librdkafka": {diagnose.SessionTimeout, diagnose.Likely, "no heartbeat within the session timeout"},

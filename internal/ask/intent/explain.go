@@ -82,7 +82,7 @@ func summariseMainCauses(found Found, set *playbooks.Set, library diagnose.Libra
 	var summaries []playbooks.Detail
 	others := playbooks.Detail{Title: "Other causes"}
 
-	for _, class := range putUsualCauseFirst(found, set) {
+	for _, class := range found.Classes {
 		book, _ := set.Show(class)
 		isSymptom := slices.Contains(slices.Concat(book.Symptoms.Names, book.Symptoms.Errors, book.Symptoms.Alerts), found.Term)
 		isMain := len(book.Symptoms.Names) > 0

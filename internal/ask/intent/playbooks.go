@@ -106,6 +106,8 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 		found = findByLogLine(line, set)
 	}
 
+	found.Classes = putUsualCauseFirst(found, set)
+
 	return found
 }
 

@@ -21,3 +21,14 @@ func IsOver(finding diagnose.Finding) bool {
 	_, isLasting := FindReturn(finding)
 	return isLasting && finding.Family == diagnose.FamilyEvictionTrigger
 }
+
+// IsUnexplained reports whether a finding is about a lost member that did harm, and names no trigger.
+func IsUnexplained(finding diagnose.Finding) bool {
+	isUndecidedLoss := finding.Class == diagnose.Undecided && !finding.Dropout().At.IsZero()
+	return isUndecidedLoss && finding.Urgency.Exceeds(diagnose.CanWait)
+}
+
+// IsTold reports whether a finding is about an eviction, with its trigger or without.
+func IsTold(finding diagnose.Finding) bool {
+	return finding.Family == diagnose.FamilyEvictionTrigger || IsUnexplained(finding)
+}

@@ -12,10 +12,17 @@ import (
 func Shift(e *diagnose.Evidence, by time.Duration) {
 	shift(reflect.ValueOf(e).Elem(), by)
 	for i := range e.Brokers {
-		for _, s := range e.Brokers[i].Signals[diagnose.SignalProcessStart].Series {
-			for k := range s.Samples {
-				s.Samples[k].V += by.Seconds()
-			}
+		shiftStarts(e.Brokers[i].Signals[diagnose.SignalProcessStart], by)
+	}
+	for i := range e.Clients {
+		shiftStarts(e.Clients[i].Signals[diagnose.SignalClientStart], by)
+	}
+}
+
+func shiftStarts(metric diagnose.Metric, by time.Duration) {
+	for _, series := range metric.Series {
+		for k := range series.Samples {
+			series.Samples[k].V += by.Seconds()
 		}
 	}
 }

@@ -35,32 +35,6 @@ func (t *Timeline) FindLowestLag(from, to time.Time) (lowest int64, samples int)
 	return lowest, samples
 }
 
-// MeasureUnreadShare returns which share of the records that were written before a moment added to the lag, and over
-// which span that was measured. The span reaches back one sample, and further as far as the longest allows. It is 0
-// if nothing was written, or no sample follows the moment.
-func (t *Timeline) MeasureUnreadShare(before time.Time, longest time.Duration) (share float64, span time.Duration) {
-	samples := t.group.Lag
-	next := slices.IndexFunc(samples, func(p diagnose.LagPoint) bool { return p.At.After(before) })
-	if !t.group.LagReading.Usable() || next < 2 {
-		return 0, 0
-	}
-
-	first := samples[next-2]
-	last := samples[next-1]
-	if last.EndTotal <= first.EndTotal {
-		return 0, 0
-	}
-
-	for _, earlier := range slices.Backward(samples[:next-2]) {
-		if last.At.Sub(earlier.At) > longest || earlier.EndTotal >= last.EndTotal {
-			break
-		}
-		first = earlier
-	}
-
-	return float64(last.Total-first.Total) / float64(last.EndTotal-first.EndTotal), last.At.Sub(first.At)
-}
-
 // MeasureSeriesTrend is [MeasureTrend] for an exporter's series of a group's lag.
 func MeasureSeriesTrend(series []diagnose.Sample, from, now time.Time) (_ Trend, isRecent bool) {
 	var group diagnose.Group

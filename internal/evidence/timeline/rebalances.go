@@ -92,6 +92,14 @@ func holdSamePartitions(a, b diagnose.RecordMember) bool {
 		return true
 	}
 
-	isNew := func(partition diagnose.TopicPartition) bool { return !slices.Contains(a.Partitions, partition) }
-	return len(a.Partitions) == len(b.Partitions) && !slices.ContainsFunc(b.Partitions, isNew)
+	if len(a.Partitions) != len(b.Partitions) {
+		return false
+	}
+
+	wasHeld := make(map[diagnose.TopicPartition]bool, len(a.Partitions))
+	for _, partition := range a.Partitions {
+		wasHeld[partition] = true
+	}
+
+	return !slices.ContainsFunc(b.Partitions, func(partition diagnose.TopicPartition) bool { return !wasHeld[partition] })
 }

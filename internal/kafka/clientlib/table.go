@@ -22,7 +22,7 @@ var profiles = map[diagnose.Library]Profile{
 	diagnose.LibraryKafkaJS:     kafkaJS,
 }
 
-// recognitionOrder has aiokafka before kafka-python, whose error classes it copies.
+// recognitionOrder has aiokafka before kafka-python, whose error classes its old versions import.
 var recognitionOrder = []diagnose.Library{
 	diagnose.LibraryJava, diagnose.LibraryLibrdkafka, diagnose.LibrarySarama, diagnose.LibraryKafkaGo,
 	diagnose.LibraryAiokafka, diagnose.LibraryKafkaPython, diagnose.LibraryKafkaJS, diagnose.LibraryFranzGo,
@@ -294,10 +294,17 @@ var kafkaPython = Profile{
 	Log: Log{
 		PollTimeout:    Line{Words: "poll timeout has expired", Otherwise: "in 2.0: poll expired", Needs: pythonLogging, OwnTimer: true},
 		SessionTimeout: Line{Words: "Heartbeat session expired", Needs: pythonLogging, OwnTimer: true},
-		marks: regexp.MustCompile(
-			`\bkafka\.(?:errors\b|conn\b|coordinator(?:\.heartbeat|\.consumer)?:)|\[Error \d+\] \w+Error|KafkaTimeoutError|NoBrokersAvailable`),
+		marks:          regexp.MustCompile(kafkaPythonLoggers + `|` + kafkaPythonWords),
 	},
 }
+
+// aiokafka has copied kafka-python's errors, such as "[Error 25] UnknownMemberIdError", and many of its lines. It has none of these.
+const (
+	kafkaPythonLoggers = `\bkafka\.(?:errors|conn)\b|(?:^|[^\w.])kafka\.coordinator(?:\.(?:base|consumer|heartbeat))?(?:$|[^\w.])`
+	kafkaPythonWords   = `Heartbeat poll expired|poll timeout has expired.*max_poll_interval_ms|Heartbeat session expired, marking|` +
+		`Heartbeat: local member_id|Leaving consumer group|Auto offset commit failed for group|is rebalancing; rejoining|` +
+		`lost membership; forcibly|due to fenced id error|group membership out of date`
+)
 
 const prepareCallbacks = "First check the rebalance callbacks, which then get only the partitions that move."
 
@@ -331,7 +338,8 @@ var aiokafka = Profile{
 	Log: Log{
 		PollTimeout:    Line{Words: "LeaveGroup request succeeded", Needs: "level INFO"},
 		SessionTimeout: Line{Words: "member_id was not recognized"},
-		marks:          regexp.MustCompile(`aiokafka\.|Heartbeat session expired - marking|Heartbeat failed: local member_id`),
+		marks: regexp.MustCompile(`aiokafka\.|Heartbeat session expired - marking|Heartbeat failed: local member_id|` +
+			`OffsetCommit failed for group \S+ due to group error|Auto offset commit failed: |LeaveGroup request succeeded`),
 	},
 }
 

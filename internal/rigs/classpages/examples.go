@@ -42,6 +42,7 @@ var preferred = map[diagnose.Class]string{
 	"unowned-partition":     "second-service",
 	"group-without-members": "mixed-3101-017-stopped",
 	"lag-stable-group":      "live-writes-rose",
+	"near-eviction":         "lab-4.4.0-short-limit",
 	"offset-out-of-range":   "live-below-start",
 	"open-transaction":      "live-forgotten",
 	"poll-interval":         "loop-2-rejoining",

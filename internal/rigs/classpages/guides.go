@@ -35,6 +35,7 @@ var backgrounds = map[diagnose.Class]string{
 	"join-sync-race":        joinAndSync,
 	"leaking-client":        sessionEvictions + " A session is *stale* once its client no longer uses it.",
 	"misrouted-sessions":    fetchSessions,
+	"near-eviction":         pollLimit + " " + heartbeats,
 	"open-transaction": "The *last stable offset* of a partition is where its oldest unfinished transaction begins. That transaction is one of two kinds:\n\n" +
 		"- An **open** transaction is one that its producer hasn't committed or aborted yet. The transaction coordinator aborts it after `transaction.timeout.ms`, so it ends by itself.\n" +
 		"- A **hanging** transaction is one that the coordinator will never end, for example because it has lost track of the transaction. The partition stays blocked until you abort the transaction yourself.",

@@ -77,6 +77,7 @@ var legends = map[diagnose.Class]string{
 	"no-coordinator":        "`audit` is the name of a consumer group.",
 	"offset-out-of-range":   "both the consumer group and its topic are named `ingest`. `ingest-0` is partition 0 of that topic.",
 	"offset-rewound":        "`search` is a consumer group, and `products-0` is partition 0 of the topic `products`.",
+	"near-eviction":         "`quotes` is a consumer group, and `consumer-quotes-1` is the client id of its consumers.",
 	"open-transaction": "`audit` is a consumer group, and `transfers-1` is partition 1 of the topic `transfers`. " +
 		"`ledger-writer` is the transactional id of a producer that writes there.",
 	"partitions-offline":   "`payments-2` is partition 2 of the topic `payments`.",

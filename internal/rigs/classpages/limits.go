@@ -56,6 +56,11 @@ var limits = map[diagnose.Class][]string{
 		"The bot connects a broker's request errors to a group only in about their first 15 minutes. A question about one group doesn't consider the stalls of other groups.",
 		"Producers that share a `transactional.id` were recognised only while they fenced each other every 30 s.",
 	},
+	diagnose.NearEviction: {
+		"It needs the [metrics of Java consumers](../alerts.md#warnings-before-an-eviction). Without them the bot can't warn, and its answer doesn't say so.",
+		"A process counts only if it is scraped at a member's address, or if its client id is Java's default, which names the group.",
+		"If the bot can't read a timeout, it compares with the default and says so. It then misses a poll or a pause that is close to a shorter one.",
+	},
 	diagnose.RestartBurst: {
 		"For up to a scrape after a broker's restart, the bot can't see that broker's errors, and may tell you to run `check`.",
 		"Without Prometheus, the bot misses a broker's first restart if that falls between two samples.",

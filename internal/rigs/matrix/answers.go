@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // clientLog is all that the lab answers a card's questions from. It begins with the first episode.
@@ -47,6 +48,23 @@ func (l clientLog) answer(name string) diagnose.Answer {
 		return decide(false, heldSyncLine.MatchString(log))
 	}
 	return diagnose.Unknown
+}
+
+// choose returns the first of a step's choices that the log shows. The lab slows links but cuts none, so a consumer
+// that lived to notice its loss without a poll timeout counts as one with a gap.
+func (l clientLog) choose(choices []playbooks.Choice) (_ playbooks.Choice, fits bool) {
+	shown := map[string]bool{
+		"Poll timeout": l.answer("logs_poll_timeout") == diagnose.Yes,
+		"Restart":      l.answer("restarted") == diagnose.Yes,
+		"Gap":          l.answer("restarted") == diagnose.No,
+	}
+
+	for _, choice := range choices {
+		if shown[choice.Label] {
+			return choice, true
+		}
+	}
+	return playbooks.Choice{}, false
 }
 
 func decide(showsYes, showsNo bool) diagnose.Answer {

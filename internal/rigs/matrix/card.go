@@ -45,13 +45,17 @@ func (c pressedCard) press(step *playbooks.Step, answer diagnose.Answer) pressed
 	return c
 }
 
-// findQuestionName also searches the poll timeout's playbook, to which a Yes can lead from any other.
-func (c pressedCard) findQuestionName(step *playbooks.Step) string {
-	if step.ID == "rule-out-a-poll-timeout" { // no playbook holds it
-		return "logs_poll_timeout"
-	}
+// choose presses the button of one of a step's choices.
+func (c pressedCard) choose(choice playbooks.Choice) pressedCard {
+	c.done = append(slices.Clone(c.done), choice.ID)
+	c.answers = maps.Clone(c.answers)
+	c.answers[choice.ID] = diagnose.Yes
+	return c
+}
 
-	for _, class := range []diagnose.Class{step.Playbook, diagnose.PollInterval} {
+// findQuestionName also searches the playbooks to which a choice can lead from any other.
+func (c pressedCard) findQuestionName(step *playbooks.Step) string {
+	for _, class := range []diagnose.Class{step.Playbook, diagnose.PollInterval, diagnose.SessionTimeout} {
 		book, _ := c.books.Show(class)
 		for _, def := range book.Steps {
 			if def.ID == step.ID && def.Asks != nil {
@@ -70,6 +74,13 @@ func (c pressedCard) follow(log clientLog) ([]Press, *playbooks.Step) {
 		step := c.findStep()
 		if step == nil || step.MayFix() {
 			return presses, step
+		}
+
+		if choice, fits := log.choose(step.Choices); fits {
+			presses = append(presses, Press{Step: step.ID, Asked: step.Question.Text, Button: choice.Label})
+			c = c.choose(choice)
+
+			continue
 		}
 
 		answer := diagnose.Unknown
@@ -93,13 +104,16 @@ func (c pressedCard) listReachableSteps() []*playbooks.Step {
 	}
 
 	answers := []diagnose.Answer{diagnose.Unknown}
-	if step.Question != nil {
+	if step.Question != nil && len(step.Choices) == 0 {
 		answers = append(answers, diagnose.Yes, diagnose.No)
 	}
 
 	steps := []*playbooks.Step{step}
 	for _, answer := range answers {
 		steps = append(steps, c.press(step, answer).listReachableSteps()...)
+	}
+	for _, choice := range step.Choices {
+		steps = append(steps, c.choose(choice).listReachableSteps()...)
 	}
 	return steps
 }

@@ -4,25 +4,8 @@ import "slices"
 
 // knownToMislead lists the weakened recordings whose card misleads, by the reason.
 var knownToMislead = map[string][]string{
-	"Only the coordinator's error counters tell an admin's removal from a close, or under KIP-848 from an eviction.": {
-		"removed-by-admin/lab-4.4.0 without Prometheus",
+	"Under KIP-848, only the coordinator's error counters tell an admin's removal from an eviction.": {
 		"removed-by-admin/lab-4.4.0-java-848-1 without Prometheus",
-		"removed-by-admin/run-removed-by-admin-3.7.2-franz-go-bi6i-after without Prometheus",
-		"removed-by-admin/run-removed-by-admin-3.7.2-java-bh24-after without Prometheus",
-		"removed-by-admin/run-removed-by-admin-3.9.2-java-bfrz-after without Prometheus",
-		"removed-by-admin/run-removed-by-admin-3.9.2-librdkafka-bijh-after without Prometheus",
-		"removed-by-admin/run-removed-by-admin-3.9.2-librdkafka-bijh-during without Prometheus",
-		"removed-by-admin/run-removed-by-admin-4.4.0-franz-go-bgv9-after without Prometheus",
-		"removed-by-admin/run-removed-by-admin-4.4.0-franz-go-bgv9-during without Prometheus",
-	},
-	"The rejected requests that show the removal may be those of the neighbour's consumers.": {
-		"removed-by-admin/run-removed-by-admin-3.7.2-franz-go-bi6i-after during a neighbour's deploy",
-		"removed-by-admin/run-removed-by-admin-3.7.2-java-bh24-after during a neighbour's deploy",
-		"removed-by-admin/run-removed-by-admin-3.9.2-java-bfrz-after during a neighbour's deploy",
-		"removed-by-admin/run-removed-by-admin-3.9.2-librdkafka-bijh-after during a neighbour's deploy",
-		"removed-by-admin/run-removed-by-admin-3.9.2-librdkafka-bijh-during during a neighbour's deploy",
-		"removed-by-admin/run-removed-by-admin-4.4.0-franz-go-bgv9-after during a neighbour's deploy",
-		"removed-by-admin/run-removed-by-admin-4.4.0-franz-go-bgv9-during during a neighbour's deploy",
 	},
 	"The group kept its members through its coordinator's freeze, and nothing else shows that freeze.": {
 		"seed-2/java-frozen-coordinator/full without the watcher",
@@ -46,7 +29,9 @@ var knownToMislead = map[string][]string{
 	},
 	"A broker's restart or gap in its scrapes falls near the loss, and only commits show that it didn't matter.": {
 		"rolling-deploy/run-rolling-deploy-3.9.2-librdkafka-biq6-during without the offsets topic",
-		"session-timeout/stable-90s-4.4.0 without the offsets topic",
+	},
+	"Without records, consumers that are killed while they wait in a rebalance seem to hold it up.": {
+		"killed-in-rebalance without the offsets topic",
 	},
 	"A late rebalance callback passes the poll limit too, and the log says only that.": {
 		"seed-1/java-848-late-in-callback/full+log without the offsets topic",
@@ -60,10 +45,14 @@ var knownToMislead = map[string][]string{
 	},
 	"Samples of lag date a stall too roughly, so another timer fits, or an earlier eviction leads.": {
 		"poll-interval/kip848-records-4.4.0 without the offsets topic",
-		"session-timeout/killed-after-a-pause without the offsets topic",
 		"crash-after-poll-timeout without the offsets topic",
-		"killed-after-idling-later without the offsets topic",
-		"seed-2/franz-go-late-in-handler/full without the offsets topic",
+	},
+	"Without its timers, a poll limit near 45 s looks like the default session timeout. The card asks before any change.": {
+		"seed-2/spring-retries/restricted+log without the log",
+	},
+	"Nothing dates the lost member's stall, so the next stall leads, whose first step warns of a restart.": {
+		"sampled-slow-batches without earlier snapshots",
+		"streams without the offsets topic",
 	},
 	"Both deadlines are due, and without the LeaveGroup counter the commoner poll timeout leads, under a neutral headline.": {
 		"rebalance-timeout/run-rebalance-timeout-4.4.0-java-ben2-during without Prometheus",

@@ -9,13 +9,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 // With a source or the consumer's name taken away, or beside a neighbour's deploy, the answer about a lost member may get
 // less sure. But its card states no other trigger, doesn't turn green, and doesn't forbid the fix. That it lists the
-// truth as an alternative is no excuse.
+// truth as an alternative is no excuse. At most 1 % may fail, each with a known reason.
 func TestLessEvidenceNeverMisleadsTheCard(t *testing.T) {
 	t.Parallel()
 
@@ -58,6 +59,10 @@ func TestLessEvidenceNeverMisleadsTheCard(t *testing.T) {
 	}
 
 	t.Logf("%d of %d answers mislead", failed, tried)
+
+	if sample.IsWhole() && 100*failed > tried {
+		t.Error("that is more than 1 %")
+	}
 }
 
 // cause is what a card states about a lost member. The timers have the matrix's names.

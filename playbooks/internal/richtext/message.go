@@ -152,6 +152,8 @@ const (
 	ActionYes      Action = "step_yes"
 	ActionNo       Action = "step_no"
 	ActionWithdraw Action = "answer_withdrawn"
+	// ActionChoice answers it with one of the step's choices. It may stand there several times.
+	ActionChoice Action = "step_choice"
 	// ActionSkip passes over the card's step.
 	ActionSkip Action = "step_skipped"
 	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a

@@ -22,13 +22,15 @@ type Step struct {
 	Wait time.Duration `json:"-"`
 	// Question is set where the next step depends on what this one finds.
 	Question *Question `json:"-"`
+	// Choices answer the question in place of Yes and No, where it has any.
+	Choices []Choice `json:"-"`
 
 	traits Traits
 }
 
 // Traits are what a playbook says of a step beyond its public fields.
 type Traits struct {
-	// Was are the ids that the step had in earlier releases.
+	// Was are the ids that the step had in earlier releases, and those of its choices.
 	Was []string
 	// Does are the remedies that the step has people do, and WarnsOf those that its Don't is about.
 	Does, WarnsOf []remedy.Remedy
@@ -87,11 +89,22 @@ const (
 
 // Question is what a check asks in place of Done.
 type Question struct {
-	// Text can be answered with yes or no: "Is the database or service slow?"
+	// Text can be answered with yes or no, unless the step has choices: "Is the database or service slow?"
 	Text string
 	// Yes and No are the answers as clauses that stand alone: "the database or service is slow".
 	Yes, No string
 }
+
+// Choice is one of several answers to a step's question.
+type Choice struct {
+	// ID is the step's id, [ChoiceMark] and a name. To choose it, give Yes as the answer for this id.
+	ID string
+	// Label is for its button, and Found is the answer as a clause that stands alone.
+	Label, Found string
+}
+
+// ChoiceMark parts a step's id from the name of one of its choices.
+const ChoiceMark = "/"
 
 // Words says what a safety level means, for people.
 func (s Safety) Words() string {

@@ -1,12 +1,17 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
 const describeMore = "Show me the steps and what was ruled out"
+
+// longestHint is what Slack allows for the description of a button.
+const longestHint = 75
 
 // listButtons returns the buttons of an incident's card. One that would do nothing is not shown.
 func listButtons(view View) []Button {
@@ -27,7 +32,7 @@ func listButtons(view View) []Button {
 	}
 
 	for i := range buttons {
-		buttons[i].Value = view.IncidentID
+		buttons[i].Value = cmp.Or(buttons[i].Value, view.IncidentID)
 	}
 
 	return buttons
@@ -62,19 +67,13 @@ func listOwnerButtons(view View) []Button {
 
 // listStepButtons returns Done for the card's step, or the answers to its question.
 func listStepButtons(view View) []Button {
-	const longestHint = 75
-
 	step := shownStep(view)
 	if step == nil || view.withholdsStep() {
 		return nil
 	}
 
-	if asked := view.Step.Question; asked != nil {
-		return []Button{
-			{Action: ActionYes, Label: "Yes", Describe: Clean("Say that "+asked.Yes, longestHint)},
-			{Action: ActionNo, Label: "No", Describe: Clean("Say that "+asked.No, longestHint)},
-			{Action: ActionDone, Label: "Can't tell", Describe: "Say that you can't tell, and show the next step"},
-		}
+	if view.Step.Question != nil {
+		return listAnswerButtons(*view.Step)
 	}
 
 	hint := fmt.Sprintf("Mark step %d, %s, as done and show the next one", step.Number, step.Title)
@@ -84,4 +83,23 @@ func listStepButtons(view View) []Button {
 		Primary:  !view.awaitsOwner(),
 		Describe: Clean(hint, longestHint),
 	}}
+}
+
+// listAnswerButtons returns a button for each answer to a step's question. That of a choice has its id as the value.
+func listAnswerButtons(step Step) []Button {
+	describe := func(found string) string { return Clean("Say that "+found, longestHint) }
+
+	var buttons []Button
+	for _, choice := range step.Choices {
+		buttons = append(buttons, Button{Action: richtext.ActionChoice, Label: choice.Label, Value: choice.ID, Describe: describe(choice.Found)})
+	}
+
+	if len(buttons) == 0 {
+		buttons = []Button{
+			{Action: ActionYes, Label: "Yes", Describe: describe(step.Question.Yes)},
+			{Action: ActionNo, Label: "No", Describe: describe(step.Question.No)},
+		}
+	}
+
+	return append(buttons, Button{Action: ActionDone, Label: "Can't tell", Describe: "Say that you can't tell, and show the next step"})
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -17,7 +18,6 @@ import (
 func tellKeptCause(card *Message, view View, urgency mark, who string) {
 	course := view.Course
 	finding := primary(view)
-	isEviction := finding.Family == diagnose.FamilyEvictionTrigger
 
 	headline := cmp.Or(finding.Past, finding.Headline)
 	summary := describePresent(view)
@@ -25,7 +25,7 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 	// A check that sees nothing only puts the headline into the past tense. That of topics names the unseen ones.
 	isUnseen := (course.Blind || course.BehindBrokers) && finding.Past != "" && finding.Class != diagnose.TopicSilent
 
-	if !isUnseen && (course.Outlasted || (!course.Well && !isEviction)) {
+	if !isUnseen && (course.Outlasted || (!course.Well && finding.Family != diagnose.FamilyEvictionTrigger)) {
 		headline, summary = describeLastingTrouble(view, who)
 		summary = richtext.JoinSentences(summary, describeCauseDoubt(course, finding))
 	}
@@ -35,8 +35,8 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 		summary = richtext.JoinSentences(summary, T("I can't tell that cause from "+Clean(lookAlike.Text, richtext.MaxLine)+"."))
 	}
 
-	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
-	mayStartLoop := isEviction && len(view.StepsDone) == 0
+	// An eviction that nobody has acted on may be the first of a loop, so it keeps the headline.
+	mayStartLoop := eviction.IsTold(finding) && len(view.StepsDone) == 0
 	looksHealthy := course.Well && !course.Flapping
 	if looksHealthy && course.isAboutLead(finding) && !mayStartLoop {
 		headline = who + " looks healthy again"

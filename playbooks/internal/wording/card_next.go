@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -23,8 +24,9 @@ func shownStep(view View) *StepView {
 	}
 
 	mayBeUnfixed := !course.Fix.wasMade() || view.wasOnlyRestarted()
-	isUnfixedEviction := finding.Family == diagnose.FamilyEvictionTrigger && mayBeUnfixed
-	if course.hasRecovered() && isUnfixedEviction && Urgency(finding) != diagnose.ActNow {
+	preventsEviction := finding.Class == diagnose.NearEviction && view.Step.Safety != Look
+	isUnfixedEviction := (eviction.IsTold(finding) || preventsEviction) && mayBeUnfixed
+	if course.needsNobodyNow() && isUnfixedEviction && Urgency(finding) != diagnose.ActNow {
 		return &view.Step.View
 	}
 
@@ -128,7 +130,7 @@ func describeTiming(view View) string {
 	if view.Course.hasRecovered() && view.wasOnlyRestarted() {
 		return "if its last restart brought no fix, "
 	}
-	if view.Course.hasRecovered() {
+	if view.Course.hasRecovered() || (view.Course.needsNobodyNow() && !view.isCheckingFix()) {
 		return "in working hours, "
 	}
 

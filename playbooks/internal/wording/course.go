@@ -153,6 +153,11 @@ func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }
 // hasRecovered reports whether trouble was measured to be over.
 func (c Course) hasRecovered() bool { return !c.Recovered.IsZero() }
 
+// needsNobodyNow reports whether trouble is over, or looks so without any change that the card waits for.
+func (c Course) needsNobodyNow() bool {
+	return c.hasRecovered() || (c.Kept && c.Well && !c.Fix.wasMade())
+}
+
 // hasOpenTrouble reports whether trouble was measured, and isn't known to be over.
 func (c Course) hasOpenTrouble() bool { return c.Ailed && !c.hasRecovered() }
 

@@ -18,6 +18,12 @@ func DescribeQuestion(st Step, situation Situation) Rich {
 
 	question := richtext.InBold(st.Question.Text)
 
+	for _, choice := range st.Choices {
+		if situation.Answers[choice.ID] == diagnose.Yes {
+			return richtext.JoinSentences(question, T(choice.Label+": "+choice.Found+"."))
+		}
+	}
+
 	switch richtext.FindAnswer(situation.Answers, st.ID, richtext.TraitsOf(&st).Was) {
 	case diagnose.Yes:
 		return richtext.JoinSentences(question, T("Yes: "+st.Question.Yes+"."))

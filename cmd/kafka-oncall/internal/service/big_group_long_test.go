@@ -45,8 +45,14 @@ func wantQuietLoopCard(t *testing.T, script scriptedkafka.BigScript) {
 		t.Fatalf("want one thread and no mention: %v", threads)
 	}
 
+	// The script's poll limit is no default, so samples alone don't tell it from a long session.
+	want := "keeps losing consumers: they probably exceeded max.poll.interval.ms"
+	if script.DeniesOffsets {
+		want = "keeps losing consumers; I can't tell why"
+	}
+
 	card := threads[0].last
-	if !strings.Contains(card, "keeps losing consumers: they probably exceeded max.poll.interval.ms") {
+	if !strings.Contains(card, want) {
 		t.Errorf("the card doesn't name the loop: %s", card)
 	}
 	if strings.Contains(card, "Nothing was committed for") || strings.Contains(card, "I see no commits") {

@@ -209,7 +209,7 @@ func (p *Client) clients(cs []oneClient, base diagnose.Reading, at time.Time, rn
 	for _, c := range cs {
 		cl := diagnose.Client{ClientID: c.id, Instance: instanceOf(c.target.labels), Signals: map[diagnose.Signal]diagnose.Metric{}}
 		for _, sig := range diagnose.ClientSignals() {
-			if sig == diagnose.SignalGC {
+			if sig == diagnose.SignalGC || sig == diagnose.SignalClientStart {
 				continue // addGC
 			}
 

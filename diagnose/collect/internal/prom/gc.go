@@ -26,7 +26,10 @@ const gcHint = "The JMX exporter as an agent in the consumer's JVM serves jvm_gc
 
 var gcInName = regexp.MustCompile(`^java_lang_(.+)_CollectionTime$`)
 
-// addGC reads the collection times of the clients' processes: one query, joined
+// processStartSeries is served by the JMX exporter, Micrometer and Prometheus's own clients.
+const processStartSeries = "process_start_time_seconds"
+
+// addGC reads the collection times and starts of the clients' processes: one query, joined
 // by the scrape target.
 func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs []oneClient, out []diagnose.Client) {
 	var instances []string
@@ -42,16 +45,28 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 		return
 	}
 
-	sel := oneOfValues(gcSeries, "instance", instances).and(p.set.client)
+	sel := oneOfValues(gcSeries+"|"+processStartSeries, "instance", instances).and(p.set.client)
 	a := p.ask(ctx, sel.overRange(rng), at)
 	a.reading.Link = p.link(sel, at, rng)
 
 	for i, c := range cs {
 		m := diagnose.Metric{Reading: a.reading}
+		starts := diagnose.Metric{Reading: a.reading}
+
 		for _, stream := range a.matrix {
-			if s, ok := gcOf(c.target.labels, stream); ok {
-				m.Series = append(m.Series, s)
+			series, isOwn := gcOf(c.target.labels, stream)
+
+			switch {
+			case !isOwn:
+			case stream.Metric[model.MetricNameLabel] == processStartSeries:
+				starts.Series = append(starts.Series, diagnose.Series{Samples: series.Samples})
+			default:
+				m.Series = append(m.Series, series)
 			}
+		}
+
+		if len(starts.Series) == 0 && starts.Status == diagnose.StatusOK {
+			starts.Status = diagnose.StatusNotExported
 		}
 
 		if len(m.Series) == 0 && m.Status == diagnose.StatusOK {
@@ -60,6 +75,7 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 		}
 
 		out[i].Signals[diagnose.SignalGC] = m
+		out[i].Signals[diagnose.SignalClientStart] = starts
 	}
 }
 

@@ -183,39 +183,10 @@ func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup,
 		Protocol:     group.protocol,
 		ProtocolType: group.protocolType,
 		Snapshots:    group.listSnapshots(from, to),
-		Lag:          gs.addDensePoints(group, group.listLagPoints(from, to), to),
+		Lag:          group.listLagPoints(from, to),
 		Schedule:     gs.scheduleOf(id),
 		Outages:      gs.brokers.outages.list(id, to),
 	}, true
-}
-
-// addDensePoints adds to a group's lag the dense points that lead up to its losses, until a moment.
-func (gs *watchedGroups) addDensePoints(group *watchedGroup, lag []diagnose.LagPoint, until time.Time) []diagnose.LagPoint {
-	for sample := range group.dense.all() {
-		if !sample.at().After(until) && gs.leadsUpToLoss(group.id, sample.at(), until) {
-			lag = append(lag, sample.point())
-		}
-	}
-
-	slices.SortFunc(lag, func(a, b diagnose.LagPoint) int { return a.At.Compare(b.At) })
-
-	return lag
-}
-
-// leadsUpToLoss reports whether a moment lies shortly before one of a group's losses, or in the round after it. Losses
-// after until don't count.
-func (gs *watchedGroups) leadsUpToLoss(group string, at, until time.Time) bool {
-	for _, loss := range gs.losses {
-		if loss.Group != group || loss.By.After(until) {
-			continue
-		}
-
-		if loss.By.Sub(at) < history.Margin && at.Sub(loss.By) < gs.cfg.Interval {
-			return true
-		}
-	}
-
-	return false
 }
 
 func (gs *watchedGroups) rankByLosses(broker *int32, span history.Span) (ranked []history.Suspect, covered bool) {

@@ -56,8 +56,8 @@ type watchedGroup struct {
 	lagReading diagnose.Reading
 	// committedPartitions is the number of partitions that the last point of lag sums.
 	committedPartitions int
-	// dense are the points between those of lag. They are sampled only where the offsets topic is closed.
-	dense lagLog
+	// members has each member's offsets. It is nil unless the offsets topic is closed.
+	members *memberLogs
 	// rests are the partitions that were behind at the last sample, sorted.
 	rests restingOffsets
 	// arrivals are nil unless a partition is minutes behind.
@@ -254,7 +254,6 @@ func (g *watchedGroup) addLag(point diagnose.LagPoint, partitions int, reading d
 	hasNewPartitions := partitions > g.committedPartitions
 	if hasNewPartitions && point.Total > previous.total() {
 		g.lag = lagLog{}
-		g.dense = lagLog{}
 	}
 
 	if reading.OK() || hasNewPartitions {
@@ -289,6 +288,10 @@ func (g *watchedGroup) forget(cutoff time.Time) {
 
 	g.snapshots = slices.Delete(g.snapshots, 0, expired)
 	g.lag.forget(cutoff)
+
+	if g.members != nil && g.members.forget(cutoff) {
+		g.members = nil
+	}
 }
 
 // countEntries is how much memory the group's changes hold, see [countMemberEntries]. The first snapshot doesn't

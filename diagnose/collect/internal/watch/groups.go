@@ -285,14 +285,15 @@ func (gs *watchedGroups) noteRecordedLosses(lostAt map[string]time.Time) {
 	}
 }
 
-// takeDensePoints moves each group's lag from a sweep into its dense points, and drops the points before keepFrom.
-func (gs *watchedGroups) takeDensePoints(swept *sweep.Sweep, keepFrom time.Time) {
+// takeDenseSample notes which offsets rest in a sweep between two samples of the lag, and keeps the sweep from counting
+// as such a sample.
+func (gs *watchedGroups) takeDenseSample(swept *sweep.Sweep) {
+	swept.Ends = nil
+
 	for id, sample := range swept.Groups {
 		group := gs.byID[id]
 		if group != nil && sample.LagReading.Usable() {
 			group.noteRestingOffsets(sample.Commits, sample.Lag.At)
-			group.dense.add(packLag(sample.Lag))
-			group.dense.forget(keepFrom)
 		}
 
 		sample.LagReading = outcome.Skipped("not asked for")

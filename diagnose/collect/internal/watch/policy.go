@@ -15,10 +15,12 @@ type GroupPolicy struct {
 	Ignore bool
 	MaxLag time.Duration
 	Kind   diagnose.ReaderKind
+
+	SessionTimeout, MaxPollInterval time.Duration
 }
 
 // beatsOverrides reports whether overrides about the policy's groups have no effect. A policy that only states a kind
-// leaves them in force.
+// or timers leaves them in force.
 func (p GroupPolicy) beatsOverrides() bool { return p.Ignore || p.MaxLag != 0 }
 
 // GroupPolicies are tried in order.

@@ -147,6 +147,24 @@ func (w *Watcher) RecallGroup(id string, from, to time.Time) (RememberedGroup, b
 	return w.groups.recall(id, from, to)
 }
 
+// RecallLostMembers returns the sampled offsets of the members that a group had lost by a moment. present is its
+// newest snapshot.
+func (w *Watcher) RecallLostMembers(id string, present diagnose.GroupSnapshot, by time.Time) []diagnose.MemberOffsets {
+	if w == nil {
+		return nil
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	group := w.groups.byID[id]
+	if group == nil {
+		return nil
+	}
+
+	return group.members.listLost(present, by)
+}
+
 // RecallListing is a group as it was last listed. One that never was is taken for a classic consumer group.
 func (w *Watcher) RecallListing(id string) sweep.Listing {
 	assumed := sweep.Listing{ID: id, Protocol: sweep.ProtocolClassic, ProtocolType: "consumer"}

@@ -52,6 +52,7 @@ func (w *Watcher) Look(ctx context.Context) {
 	}
 
 	w.applySweep(swept)
+	w.noteMemberOffsets(swept)
 	w.followOutages(swept, swept.At)
 	w.noteEnds(swept)
 	w.changeLog.NoteSweep(swept, true)
@@ -83,8 +84,7 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	}
 
 	// A dense round reads the commits between two samples of the lag, because the offsets topic can't be read.
-	// Only this goroutine adds or removes groups, so counting them needs no lock.
-	isDense := round.between && w.follower.IsClosed(w.poller.topo) && len(w.groups.byID) <= maxDenseGroups
+	isDense := round.between && w.samplesDensely(w.poller.topo)
 	if isDense {
 		inUse := func(group sweep.Listing) bool { return group.State != groupstate.Empty || w.hasChanged(group) }
 		want.Describe = inUse
@@ -99,7 +99,7 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	}
 
 	if isDense {
-		w.keepDensePoints(swept)
+		w.takeDenseSample(swept)
 	}
 	if round.full {
 		w.caches.countDemand(swept)
@@ -133,15 +133,29 @@ func (w *Watcher) haveBrokersChanged(topo *cluster.Topology) bool {
 	return w.brokers.haveChanged(topo)
 }
 
-// keepDensePoints moves the commits of a dense round into the memory, so that the sweep doesn't count as a sample of
-// the lag. They stand in for a closed offsets topic, and only time a stall and a lost member's silence.
-func (w *Watcher) keepDensePoints(swept *sweep.Sweep) {
-	swept.Ends = nil
+// samplesDensely reports whether the commits are read in every round. Only the goroutine of the rounds adds or removes
+// groups, so counting them needs no lock.
+func (w *Watcher) samplesDensely(topo *cluster.Topology) bool {
+	return w.follower.IsClosed(topo) && len(w.groups.byID) <= maxDenseGroups
+}
+
+func (w *Watcher) takeDenseSample(swept *sweep.Sweep) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.groups.takeDenseSample(swept)
+}
+
+// noteMemberOffsets follows each member's offsets, where they stand in for a closed offsets topic.
+func (w *Watcher) noteMemberOffsets(swept *sweep.Sweep) {
+	if !w.samplesDensely(swept.Topology) {
+		return
+	}
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	w.groups.takeDensePoints(swept, swept.At.Add(-w.follower.Retention()))
+	w.groups.noteMemberOffsets(swept, swept.At.Add(-w.follower.Retention()))
 }
 
 // followGap updates the last gap in the watch after a round. swept is nil if the round got no metadata.

@@ -28,6 +28,7 @@ const lostMetric = "kafka_oncall_group_member_lost_total"
 func TestWatcherSeesAMemberDie(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
+		f.Commit("orders", "t", 4, 0)
 		f.Member("orders", "t")
 		f.Commit("idle", "t", 4, 0)
 		f.WaitStable("orders", 1)
@@ -78,13 +79,13 @@ func TestWatcherSeesAMemberDie(t *testing.T) {
 		if !known || len(mem.Lag) < 6 {
 			t.Fatalf("memory of the group: %+v", mem)
 		}
-		// There is no offsets topic here, so samples have to time the member's silence.
-		for i, p := range mem.Lag[1:] {
-			if gap := p.At.Sub(mem.Lag[i].At); !p.At.After(l.By) && gap > 11*time.Second {
-				t.Errorf("no sample for %s before %s", gap, p.At)
-			}
-		}
 		last := mem.Snapshots[len(mem.Snapshots)-1]
+
+		// There is no offsets topic here, so samples have to time the member's silence.
+		lost := w.RecallLostMembers("orders", last, time.Now())
+		if len(lost) != 1 || lost[0].ID != l.MemberID || l.By.Sub(lost[0].SampledUntil()) > 11*time.Second {
+			t.Errorf("the offsets of the member that was lost by %s are %+v", l.By, lost)
+		}
 		if len(mem.Snapshots[0].Members) != 2 || len(last.Members) != 1 || last.State != "Stable" {
 			t.Errorf("snapshots %+v", mem.Snapshots)
 		}

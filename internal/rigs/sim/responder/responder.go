@@ -158,10 +158,18 @@ func (r responder) answerOpenCard(ctx context.Context, act draw.Act, card judge.
 
 // answerStep presses Done. Where the step asks a question it gives any answer, as the model has no dependencies to check.
 func (r responder) answerStep(card judge.Glance, act draw.Act) bool {
-	answers := []string{"step_yes", "step_no", buttons[draw.PressDone]}
-	answer := answers[int(act.At.Seconds())%len(answers)]
+	done := buttons[draw.PressDone]
+	answers := []string{"step_yes", "step_no", done}
+	choices := []string{"Poll timeout", "Restart", "Failed requests", "Gap"}
+	second := int(act.At.Seconds())
 
-	return r.click(card.Thread, answer) == nil || r.click(card.Thread, buttons[draw.PressDone]) == nil
+	for _, button := range []string{answers[second%len(answers)], choices[second%len(choices)], done} {
+		if r.click(card.Thread, button) == nil {
+			return true
+		}
+	}
+
+	return false
 }
 
 // clickAnywhere presses a button on the card, or else under More.

@@ -86,7 +86,7 @@ func serveRequests(conn io.ReadWriteCloser, isUp func() bool, answer func(kmsg.R
 		if resp == nil {
 			continue
 		}
-		out = encodeResponse(out, req, resp, correlationID)
+		out = encodeResponse(out, req, withoutHiddenTopics(resp), correlationID)
 		if _, err := conn.Write(out); err != nil {
 			return
 		}

@@ -95,7 +95,7 @@ func (c *Large) serveConn(conn net.Conn, broker int32) {
 		if err != nil {
 			return
 		}
-		out := encodeResponse(nil, req, c.answer(req, broker), correlationID)
+		out := encodeResponse(nil, req, withoutHiddenTopics(c.answer(req, broker)), correlationID)
 		c.meter.count(kmsg.Key(req.Key()), len(req.AppendTo(nil))+len(out))
 		answers <- answer{time.Now().Add(time.Duration(c.roundTrip.Load())), out}
 	}

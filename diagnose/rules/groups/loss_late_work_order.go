@@ -1,0 +1,94 @@
+package groups
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+)
+
+// One log may have two clocks: librdkafka stamps its lines with Unix time, and the application its own with local time.
+
+// logMoment is when a single line was written, by its stamp and by its place.
+type logMoment struct {
+	at      time.Time
+	hasZone bool
+	givenAt time.Time
+	line    int64
+}
+
+func firstMomentOf(lines diagnose.LogFinding) logMoment {
+	return logMoment{at: lines.First, hasZone: logcause.HasExactStamp(lines), givenAt: lines.GivenAt, line: lines.Line}
+}
+
+func lastMomentOf(lines diagnose.LogFinding) logMoment {
+	moment := firstMomentOf(lines)
+	moment.at = lines.Last
+	moment.line = max(lines.Line, lines.LastLine)
+
+	return moment
+}
+
+func (m logMoment) sharesClockWith(other logMoment) bool {
+	return !m.at.IsZero() && !other.at.IsZero() && m.hasZone == other.hasZone
+}
+
+// compare orders two lines by their stamps where those are of one clock, and else as they were given.
+func (m logMoment) compare(other logMoment) int {
+	byPlace := cmp.Or(m.givenAt.Compare(other.givenAt), cmp.Compare(m.line, other.line))
+	if !m.sharesClockWith(other) {
+		return byPlace
+	}
+
+	return cmp.Or(m.at.Compare(other.at), byPlace)
+}
+
+func (m logMoment) isAfter(other logMoment) bool { return m.compare(other) > 0 }
+
+// measureSince returns the time since an earlier line, or 0 if either has no stamp. Where the stamps may be in
+// different zones, it is the shortest time that fits them.
+func (m logMoment) measureSince(earlier logMoment) time.Duration {
+	const zoneStep = 30 * time.Minute
+
+	if m.at.IsZero() || earlier.at.IsZero() {
+		return 0
+	}
+
+	elapsed := m.at.Sub(earlier.at)
+	isInOneZone := elapsed >= 0 && elapsed < time.Hour // no zone is closer to UTC than that
+	if m.sharesClockWith(earlier) || isInOneZone {
+		return elapsed
+	}
+
+	return (elapsed%zoneStep + zoneStep) % zoneStep
+}
+
+// findMomentAfter returns the first of a finding's lines after a moment. Where the finding doesn't tell which that was,
+// the result has the place of its last line, and no time.
+func findMomentAfter(lines diagnose.LogFinding, since logMoment) (_ logMoment, found bool) {
+	first := firstMomentOf(lines)
+	last := lastMomentOf(lines)
+
+	switch {
+	case first.isAfter(since):
+		return first, true
+	case !last.isAfter(since):
+		return logMoment{}, false
+	case lines.Count == 2:
+		return last, true
+	}
+
+	episodes := lines.ListEpisodes()
+	i := slices.IndexFunc(episodes, func(episode diagnose.LogEpisode) bool { return episode.Last.After(since.at) })
+
+	next := last
+	next.at = time.Time{}
+
+	if last.sharesClockWith(since) && i >= 0 && episodes[i].First.After(since.at) {
+		next.at = episodes[i].First
+	}
+
+	return next, true
+}

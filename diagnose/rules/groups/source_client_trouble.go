@@ -1,0 +1,193 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+)
+
+// A client's metrics show what its process did around a loss, whatever its timeouts are. Each trouble has a pattern of
+// its own, and must reach over the moment of the drop.
+
+// clientTrouble is what went wrong in a process.
+type clientTrouble int
+
+const (
+	noTrouble clientTrouble = iota
+	wasRestarted
+	collectedGarbage
+	wasFrozen
+	stoppedPolling
+	lostItsNetwork
+)
+
+// isPause reports whether the whole process stood still.
+func (t clientTrouble) isPause() bool { return t == collectedGarbage || t == wasFrozen }
+
+// showsLife reports whether the process that had the trouble has outlived it.
+func (t clientTrouble) showsLife() bool { return t != noTrouble && t != wasRestarted }
+
+// clearDelay is longer than a healthy client's time between two polls or heartbeats, and no longer than the shortest
+// session that a library has by default.
+const clearDelay = 10 * time.Second
+
+// findClientTrouble returns the first trouble that fits. It cites those that the longest poll doesn't show.
+func (l *loss) findClientTrouble(client *diagnose.Client) (clientTrouble, diagnose.Citation) {
+	from, to := l.clientMetricsSpan()
+	longestPoll, _ := findPeak(client, diagnose.SignalPollMax, from, to, time.Millisecond, "%s")
+	ages := listClientAges(client)
+
+	if started, found := l.findRestart(client); found {
+		return wasRestarted, citeClient(client, diagnose.SignalClientStart, "its process was started anew at "+say.Clock(started))
+	}
+
+	switch {
+	case l.pausedForGC(client, longestPoll):
+		return collectedGarbage, diagnose.Citation{}
+	case l.sentHeartbeatsWithoutPolling(ages, longestPoll):
+		return stoppedPolling, diagnose.Citation{}
+	case l.missedScrapesAtDrop(client, longestPoll):
+		return wasFrozen, diagnose.Citation{}
+	}
+
+	// After a late poll, the polls are fresh again before the heartbeats are.
+	if age, found := l.findStaleHeartbeat(ages); found && longestPoll < clearDelay {
+		words := "last heartbeat " + say.Seconds(age) + " ago, while it went on polling"
+
+		return lostItsNetwork, citeClient(client, diagnose.SignalLastHeartbeat, words)
+	}
+
+	return noTrouble, diagnose.Citation{}
+}
+
+// findRestart returns when a new process began behind the same scrape target, if the old one was last scraped before
+// the member stalled. Without a stall, that is a plain restart.
+func (l *loss) findRestart(client *diagnose.Client) (started time.Time, found bool) {
+	hasStalled := l.stall.isEviction() || (l.missedCommits() && !l.leftRightAfterCommit())
+	if !hasStalled || l.sentLeave() {
+		return time.Time{}, false
+	}
+
+	stopped := l.dateLastSignOfLife()
+	latest := l.history.facts.At()
+	if l.rejoin != nil {
+		latest = l.rejoin.at
+	}
+
+	starts := clientSamples(client, diagnose.SignalClientStart, time.Time{}, l.history.facts.At())
+	for i := 1; i < len(starts); i++ {
+		started = time.UnixMilli(int64(starts[i].V * 1000)).UTC()
+
+		isNewProcess := starts[i].V-starts[i-1].V > clockSkew.Seconds()
+		if isNewProcess && started.After(stopped.From) && started.Before(latest) {
+			return started, !starts[i-1].T.After(stopped.To.Add(clockSkew))
+		}
+	}
+
+	return time.Time{}, false
+}
+
+// pausedForGC reports whether garbage collection took most of the time in which the member stood still.
+func (l *loss) pausedForGC(client *diagnose.Client, longestPoll time.Duration) bool {
+	spent, known := measureGC(client, l.silentSince(), l.droppedBy)
+	stoodStill := max(longestPoll, l.stall.Waiting.Length())
+
+	return known && stoodStill >= clearDelay && spent >= max(clearDelay, stoodStill*2/3)
+}
+
+// missedScrapesAtDrop reports whether the process answered no scrape when the member was dropped, and then showed a
+// poll that was about as long as that gap.
+func (l *loss) missedScrapesAtDrop(client *diagnose.Client, longestPoll time.Duration) bool {
+	scrapes := listScrapes(client)
+	interval := facts.MedianGap(scrapes)
+	gap := longestOverlappingGap(scrapes, l.droppedAfter, l.droppedBy)
+
+	return missesScrape(gap, interval) && longestPoll >= max(clearDelay, gap-2*interval) && longestPoll <= gap+interval
+}
+
+func missesScrape(gap, interval time.Duration) bool { return interval > 0 && 2*gap > 3*interval }
+
+// clientAges are how old a client's last poll and last heartbeat were at one scrape.
+type clientAges struct {
+	at              time.Time
+	poll, heartbeat time.Duration
+	// followsGap says that the scrape before was missed. A JVM that has just woken may have sent a heartbeat, and not
+	// polled yet.
+	followsGap bool
+}
+
+// listClientAges returns the scrapes that have both ages. A client that has sent no heartbeat yet reports -1.
+func listClientAges(client *diagnose.Client) (ages []clientAges) {
+	polls := slices.Concat(facts.Chains(client.Signals[diagnose.SignalLastPoll])...)
+	heartbeats := slices.Concat(facts.Chains(client.Signals[diagnose.SignalLastHeartbeat])...)
+	interval := facts.MedianGap(sampleTimes(polls))
+
+	for i, poll := range polls {
+		k := slices.IndexFunc(heartbeats, func(heartbeat diagnose.Sample) bool { return heartbeat.T.Sub(poll.T).Abs() <= sameScrape })
+		if k < 0 || poll.V < 0 || heartbeats[k].V < 0 {
+			continue
+		}
+
+		ages = append(ages, clientAges{
+			at:         poll.T,
+			poll:       time.Duration(poll.V * float64(time.Second)),
+			heartbeat:  time.Duration(heartbeats[k].V * float64(time.Second)),
+			followsGap: i > 0 && missesScrape(poll.T.Sub(polls[i-1].T), interval),
+		})
+	}
+
+	return ages
+}
+
+// sentHeartbeatsWithoutPolling reports whether heartbeats went on during a poll that lasted until the drop.
+func (l *loss) sentHeartbeatsWithoutPolling(ages []clientAges, longestPoll time.Duration) bool {
+	return slices.ContainsFunc(ages, func(age clientAges) bool {
+		polled := age.at.Add(-age.poll)
+		if age.followsGap || age.poll-age.heartbeat < clearDelay || l.droppedBy.Sub(polled) < clearDelay {
+			return false
+		}
+
+		return age.at.After(l.droppedBy) || polled.Add(longestPoll).After(l.droppedAfter)
+	})
+}
+
+// findStaleHeartbeat returns how old the last heartbeat was at a scrape near the drop, if the client still polled then.
+// A member that waits in a rebalance sends none either.
+func (l *loss) findStaleHeartbeat(ages []clientAges) (age time.Duration, found bool) {
+	if len(ages) == 0 || l.wait.at >= 0 || l.sentLeave() {
+		return 0, false
+	}
+
+	usual := make([]time.Duration, len(ages))
+	for i, scraped := range ages {
+		usual[i] = scraped.heartbeat
+	}
+
+	slices.Sort(usual)
+	stale := max(clearDelay, 3*usual[len(usual)/2])
+
+	for _, scraped := range ages {
+		isNearDrop := scraped.at.Add(-scraped.heartbeat).Before(l.droppedBy) && l.droppedAfter.Sub(scraped.at) < defaultSession
+		if isNearDrop && scraped.poll < clearDelay && scraped.heartbeat >= stale {
+			age = max(age, scraped.heartbeat)
+		}
+	}
+
+	return age, age > 0
+}
+
+// pollOutlastedDrop reports whether the client's metrics show a poll timeout, although its limit is unknown. A blocked
+// callback in a rebalance looks the same.
+func (l *loss) pollOutlastedDrop() bool {
+	if l.client.trouble != stoppedPolling || l.rebalanceTimeout() > 0 {
+		return false
+	}
+
+	wentInRebalance := l.wait.at >= 0 || l.heldUpRebalanceForLong()
+	mayHaveBlockedRebalance := wentInRebalance && (!l.stall.isSampled || l.stalledWithRebalance())
+
+	return !mayHaveBlockedRebalance && !l.sawLeaderStall()
+}

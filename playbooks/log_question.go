@@ -1,0 +1,204 @@
+package playbooks
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+)
+
+// A poll timeout, a crash, a network failure and a pause look alike to Kafka, and each has another fix. The consumer's
+// log tells them apart, so one question about it comes first, whichever class leads.
+
+const (
+	logQuestionID = "ask-about-the-log"
+	// withoutLogID follows Can't tell.
+	withoutLogID = "look-without-the-log"
+
+	// In a poll timeout's own playbook, the question takes the place of these steps.
+	confirmPollID   = "tell-them-apart"
+	anotherReasonID = "look-for-another-reason"
+	// formerPollCheckID asked only about a poll timeout. Incidents may have stored its answer.
+	formerPollCheckID = "rule-out-a-poll-timeout"
+)
+
+// isLogQuestionStep reports whether an id is one that comes with the question, or did in an earlier release.
+func isLogQuestionStep(id string) bool {
+	return slices.Contains([]string{logQuestionID, withoutLogID, formerPollCheckID, "dump-the-late-consumer", "shorten-the-polls"}, id)
+}
+
+// addLogQuestion puts the question among a class's steps while it is needed, and the steps for its answer after it.
+func (s *Set) addLogQuestion(steps []Step, book *playbook, diagnosis diagnose.Diagnosis, situation Situation) (_ []Step, hadPollTimeout bool) {
+	finding := diagnosis.Primary()
+	facts := factsOf(diagnosis)
+
+	isHarmless := Urgency(finding) == diagnose.NothingToDo
+	if isHarmless || !book.takesSharedStep(logQuestionID) || !book.takesSharedStep(formerPollCheckID) {
+		return steps, false
+	}
+
+	answer := readLogAnswer(facts, finding, situation.Answers)
+	if answer.sign == signUnknown && !answer.isNeeded {
+		return steps, false
+	}
+
+	isOwnPollTimeout := finding.Class.Trigger() == diagnose.PollInterval
+
+	var before []Step
+	if isOwnPollTimeout {
+		place := slices.IndexFunc(steps, book.givesWayToLogQuestion)
+		if place < 0 && !answer.isChosen {
+			return steps, false
+		}
+
+		before = slices.Clone(steps[:max(0, place)])
+		steps = slices.DeleteFunc(steps[len(before):], book.givesWayToLogQuestion)
+	}
+
+	hadPollTimeout = answer.sign == signPollTimeout && !isOwnPollTimeout
+	switch {
+	case hadPollTimeout:
+		steps = s.listPollTimeoutSteps(diagnosis, situation)
+	case answer.sign.contradicts(finding.Class):
+		steps = slices.Concat(s.borrowSteps(diagnose.SessionTimeout, diagnosis, situation), book.keepUsersSteps(steps))
+	}
+
+	if !answer.isChosen && !answer.isNeeded {
+		return slices.Concat(before, steps), hadPollTimeout
+	}
+
+	return slices.Concat(before, book.askAboutLog(answer, facts, diagnosis, steps)), hadPollTimeout
+}
+
+// givesWayToLogQuestion reports whether a step asks what the question does. One that a user has reworded stays.
+func (b *playbook) givesWayToLogQuestion(filled Step) bool {
+	written, _ := b.findStep(filled.ID)
+
+	return (filled.ID == confirmPollID || filled.ID == anotherReasonID) && !written.isOwn
+}
+
+// keepUsersSteps returns the steps that a user has added or reworded.
+func (b *playbook) keepUsersSteps(steps []Step) []Step {
+	return richtext.Without(steps, func(filled Step) bool {
+		written, _ := b.findStep(filled.ID)
+
+		return !written.isOwn
+	})
+}
+
+// askAboutLog puts the question before the steps. Without an answer, the next step is one that only looks.
+func (b *playbook) askAboutLog(answer logAnswer, facts values, diagnosis diagnose.Diagnosis, steps []Step) []Step {
+	question, applies := b.fillLogQuestion(answer, facts, diagnosis.Connection)
+	if !applies {
+		return steps
+	}
+
+	// An undecided finding's own steps would ask for the log again.
+	goesOnSafely := len(steps) > 0 && !steps[0].MayFix() && (b.Class != diagnose.Undecided || steps[0].Question != nil)
+	if answer.isChosen || goesOnSafely {
+		return slices.Insert(steps, 0, question)
+	}
+
+	look, _ := loadInsertedSteps().withoutLog.withTimeOfLoss(facts).fill(facts, b, diagnosis.Connection) // it needs no further fact
+
+	return slices.Insert(steps, 0, question, look)
+}
+
+func (b *playbook) fillLogQuestion(answer logAnswer, facts values, conn diagnose.Connection) (Step, bool) {
+	question := loadInsertedSteps().logQuestion.in(libraryOf(facts), facts.protocol()).withTimeOfLoss(facts)
+
+	var pollLineLimits Rich
+	if slices.Contains(answer.possible, signPollTimeout) {
+		pollLineLimits = facts.describePollLineLimits()
+	} else {
+		question.tells = nil // it is about the poll timeout's line
+	}
+
+	question.text = question.text.insert(map[string]Rich{"line_limits": pollLineLimits})
+
+	filled, applies := question.fill(facts, b, conn)
+
+	// Can't tell to a former step was said of the same log. After a No, the rest of the question is still open.
+	traits := richtext.TraitsOf(&filled)
+	if !answer.deniesPollTimeout {
+		traits.Was = []string{formerPollCheckID, confirmPollID}
+	}
+
+	for _, sign := range answer.possible {
+		filled.Choices = append(filled.Choices, sign.toChoice())
+		traits.Was = append(traits.Was, sign.toChoice().ID)
+	}
+
+	return filled, applies
+}
+
+// withTimeOfLoss returns a step that does without the time where it is unknown, as it may be in a log.
+func (st step) withTimeOfLoss(facts values) step {
+	if !facts.has("dropped_at") {
+		st.title = st.title.insert(map[string]Rich{"dropped_at": T("its eviction")})
+	}
+
+	return st
+}
+
+// describePollLineLimits says when a poll timeout's line, or its absence, proves nothing.
+func (v values) describePollLineLimits() Rich {
+	text := T("If a frozen process logs that as it wakes, it counts as a gap. A failed commit's stock text proves nothing. ")
+
+	for _, other := range v.listPossibleProfiles(clientlib.Profile.MayHavePollTimer) {
+		if line := other.Log.PollTimeout; !line.OwnTimer {
+			text = append(text,
+				Span{Text: other.Name + " logs only "},
+				Span{Text: line.Words, Style: Code},
+				Span{Text: ", as it does at a shutdown, and nothing for a static member. "})
+		}
+	}
+
+	return text
+}
+
+func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
+	finding := diagnosis.Primary()
+	isStatic := func(other diagnose.Alternative) bool { return other.Class == diagnose.PollIntervalStatic }
+
+	class := diagnose.PollInterval
+	if slices.ContainsFunc(finding.Alternatives, isStatic) {
+		class = diagnose.PollIntervalStatic
+	}
+
+	// The answer has settled the cause, so no warning depends on it any more.
+	finding.Alternatives = nil
+	diagnosis.Findings = append([]diagnose.Finding{finding}, diagnosis.Findings[1:]...)
+
+	return s.borrowSteps(class, diagnosis, situation)
+}
+
+// borrowSteps fills a class's playbook from another class's finding. The steps count as the finding's, since they have
+// worked when it is gone.
+func (s *Set) borrowSteps(class diagnose.Class, diagnosis diagnose.Diagnosis, situation Situation) []Step {
+	book := s.byClass.get(class)
+	if book == nil {
+		return nil
+	}
+
+	steps := book.fillSteps(diagnosis, situation)
+	for i := range steps {
+		steps[i].Playbook = diagnosis.Primary().Class
+	}
+
+	return steps
+}
+
+// findStepAfterAnswer returns a step that another class may have offered after an answer.
+func (s *Set) findStepAfterAnswer(id string) (step, bool) {
+	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.SessionTimeout, diagnose.CrashLoop} {
+		if book := s.byClass.get(class); book != nil {
+			if found, exists := book.findStep(id); exists {
+				return found, true
+			}
+		}
+	}
+
+	return step{}, false
+}
