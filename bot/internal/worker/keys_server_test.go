@@ -101,7 +101,7 @@ func TestRepeatedLossesWithoutACauseHoldTheirCard(t *testing.T) {
 
 		for range 10 {
 			bottest.Pass(time.Minute)
-			d.WantText(d.Card(), "🟠 Group gamid lost a consumer")
+			d.WantText(d.Card(), "🟠 Group gamid keeps losing consumers")
 		}
 	})
 }
