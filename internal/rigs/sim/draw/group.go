@@ -71,6 +71,9 @@ type Group struct {
 	// ClosesSilently says that a consumer that closes doesn't tell the coordinator, as in Kafka Streams.
 	ClosesSilently bool
 
+	// Overtime is how much longer than [End] it runs. No seed draws any.
+	Overtime time.Duration
+
 	// Events are in order of time.
 	Events []Event
 	// Acts are in order of time. Only [Scenario.WithResponders] draws any.

@@ -86,13 +86,14 @@ func (t Traffic) String() string {
 // ListEnds returns each partition's end offset at each second of the run. Producers write once a second, and
 // every partition has one record from the start, so that every client has an offset to commit.
 func (g Group) ListEnds() [][]int64 {
-	rates := make([]float64, End/time.Second+1)
+	end := End + g.Overtime
+	rates := make([]float64, end/time.Second+1)
 	for s := 1; s < len(rates); s++ {
 		rates[s] = g.Traffic.findRate(time.Duration(s) * time.Second)
 	}
 	for _, e := range g.Events {
 		if e.Kind == Backlog || e.Kind == WritesRise {
-			for s := e.At / time.Second; s < min(e.End(), End)/time.Second; s++ {
+			for s := e.At / time.Second; s < min(e.End(), end)/time.Second; s++ {
 				rates[s] += e.Rate
 			}
 		}

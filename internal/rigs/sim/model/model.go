@@ -117,7 +117,7 @@ func (g *group) play() {
 			g.At(a.From, func() { g.loseCoordinator(a) })
 		}
 	}
-	for s := range int(draw.End/time.Second) + 1 {
+	for s := range int((draw.End+g.Overtime)/time.Second) + 1 {
 		g.RunUntil(time.Duration(s) * time.Second)
 		g.truth.ProcessCounts, g.truth.MemberCounts = append(g.truth.ProcessCounts, g.processes), append(g.truth.MemberCounts, g.members)
 		for p, told := range g.truth.Partitions {
