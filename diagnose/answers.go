@@ -133,6 +133,11 @@ type Finding struct {
 	// Rivals is a sentence on the alternatives, where the summary leaves them out because the
 	// headline voices the doubt.
 	Rivals string `json:"rivals,omitempty"`
+	// Repeats is a sentence on how often the loss has happened, and to whom. It is empty the first time.
+	Repeats string `json:"repeats,omitempty"`
+	// Answers are those that people gave about this trouble. Carried are those about an earlier loss like it.
+	Answers []GivenAnswer `json:"answers,omitempty"`
+	Carried []GivenAnswer `json:"carried_answers,omitempty"`
 	// Aside says that it does not touch what was asked: it is true, and stands
 	// behind what does.
 	Aside bool `json:"-"`

@@ -2,7 +2,7 @@ package diagnose
 
 import "time"
 
-// Earlier is what an incident has learnt in its earlier checks, and what one window of evidence no longer shows.
+// Earlier is what the server has learnt in earlier checks, and what one window of evidence no longer shows.
 // It is part of the evidence so that a recording replays to the same diagnosis.
 type Earlier struct {
 	// Began is when the incident's trouble did. A change after that is no cause of it.
@@ -13,6 +13,51 @@ type Earlier struct {
 	Causes []EarlierCause `json:"causes,omitempty"`
 	// Rates are the target group's before its lag began to grow.
 	Rates *EarlierRates `json:"rates,omitempty"`
+	// Groups have the past of the groups in the evidence, sorted by id.
+	Groups []EarlierGroup `json:"groups,omitempty"`
+}
+
+// EarlierGroup is what a group's episodes and its last incident say about it.
+type EarlierGroup struct {
+	ID string `json:"id"`
+	// Losses are those that checks have judged in the last days, oldest first.
+	Losses []EarlierLoss `json:"losses,omitempty"`
+	// Recovered is when it was measured to be healthy again. It is zero while its incident goes on.
+	Recovered time.Time `json:"recovered,omitzero"`
+	// Redeployed is when a deploy ended its evictions. Fixed says that the advised change was seen, or has worked.
+	Redeployed time.Time `json:"redeployed,omitzero"`
+	Fixed      bool      `json:"fixed,omitempty"`
+	// Unresolved is the loss on its card, while that leaves something to do. It has no citations.
+	Unresolved *Finding `json:"unresolved,omitempty"`
+	// MembersBefore is its size before that loss, where the consumer hadn't returned by the last check.
+	MembersBefore int `json:"members_before,omitempty"`
+	// Answers are those that people gave on its card, oldest first.
+	Answers []GivenAnswer `json:"answers,omitempty"`
+}
+
+// EarlierLoss is one or several times that a group lost consumers for one cause. A loop of evictions is one time.
+type EarlierLoss struct {
+	Class Class     `json:"class"`
+	Times int       `json:"times"`
+	First time.Time `json:"first,omitzero"`
+	Last  time.Time `json:"last,omitzero"`
+	// Consumer and Host are empty where they differed.
+	Consumer string `json:"consumer,omitempty"`
+	Host     string `json:"host,omitempty"`
+	// Lived says whether the process went on after its eviction, the last time that metrics or a log showed that.
+	Lived Answer `json:"lived,omitzero"`
+}
+
+// GivenAnswer is what somebody found in a playbook's check.
+type GivenAnswer struct {
+	// Step is the id of the step that asked, or of the choice.
+	Step   string `json:"step"`
+	Answer Answer `json:"answer,omitzero"`
+	// Found words the answer as a clause.
+	Found string    `json:"found,omitempty"`
+	At    time.Time `json:"at"`
+	// About is the loss that was asked about. For other trouble, it has only the class.
+	About EarlierLoss `json:"about"`
 }
 
 // EarlierCause is a cause with the time at which it was named.
@@ -29,4 +74,16 @@ type EarlierRates struct {
 	// WritesRose and ReadsFell say which of the two changed then.
 	WritesRose bool `json:"writes_rose,omitempty"`
 	ReadsFell  bool `json:"reads_fell,omitempty"`
+}
+
+// EarlierOf returns what is remembered of a group. It is zero if nothing is.
+func (e *Evidence) EarlierOf(group string) EarlierGroup {
+	if e.Earlier != nil {
+		for _, earlier := range e.Earlier.Groups {
+			if earlier.ID == group {
+				return earlier
+			}
+		}
+	}
+	return EarlierGroup{}
 }

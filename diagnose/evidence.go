@@ -80,7 +80,7 @@ type Evidence struct {
 	Connect Connect `json:"connect,omitzero"`
 	// Changes are those of the last hours that may touch the target; nil in older recordings.
 	Changes *Changes `json:"changes,omitempty"`
-	// Earlier is set where the diagnosis is a later check of an incident.
+	// Earlier is set where the server remembers something of the target.
 	Earlier *Earlier `json:"earlier,omitempty"`
 	// Silence answers [Request.Silence].
 	Silence *Silence `json:"silence,omitempty"`

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
@@ -64,6 +65,9 @@ type latePoll struct {
 	// exited says that the process's log ends with a fatal error. That may be the kill that ended a hang.
 	exited bool
 
+	// happenedBefore says that the server remembers earlier poll timeouts, and finishedBefore that their work ended.
+	happenedBefore, finishedBefore bool
+
 	cameBack, repeats, urgent, isEmpty bool
 	workedBefore, redeployed           bool
 	isAway, isSinkTask, isWorker       bool
@@ -94,10 +98,12 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		isWorker:        facts["framework"].Text == "connect-worker",
 		mayRestart:      !slices.Contains(facts.readerKind().Never, remedy.RestartConsumer),
 		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers") || facts.has("keeps_returning"),
+		happenedBefore:  facts.has(eviction.FactTimes),
+		finishedBefore:  facts.has(eviction.FactLivedBefore),
 		urgent:          facts["urgency"].Text == string(diagnose.ActNow),
 		isEmpty:         facts.has("members") && facts["members"].Number == 0,
 		workedBefore:    facts.has("worked_before"),
-		redeployed:      facts.has("deployed_at") && !facts.has("loop_seconds"),
+		redeployed:      facts.has("deployed_at") && !facts.has("loop_seconds") && !facts.has(eviction.FactOver),
 		ruledOut:        facts.has("poll_timeout_not_logged") && !facts.has("poll_timeout_logged"),
 		hasAlternatives: facts.has("alternatives"),
 		fromLogOnly:     facts["basis"].Text == diagnose.BasisLogs,
@@ -194,6 +200,8 @@ func (p latePoll) mayHaveMoreTime() bool {
 		return false
 	case p.finished, p.isOneRecordTooSlow() && p.perRecord > 0: // commits have measured such records
 		return true
+	case p.finishedBefore && !p.exited && !p.hangs():
+		return true
 	case p.hasShortLimit(): // a healthy call can exceed it, and a hang would then cost only a minute
 		return !p.hasWorkedInTime() || (p.cameBack && (p.repeats || !p.hasAlternatives))
 	default:
@@ -206,7 +214,7 @@ func (p latePoll) mayHaveMoreTime() bool {
 func (p latePoll) isOneLongStall() bool {
 	isUnusual := p.hasWorkedInTime() || (p.fromLogOnly && p.measured > longestUsualPoll)
 
-	return p.measured > p.guessLimit() && isUnusual && !p.repeats
+	return p.measured > p.guessLimit() && isUnusual && !p.repeats && !p.happenedBefore
 }
 
 // hangs reports whether the member is still away, and not worth waiting for. Under a short limit it is likelier to have

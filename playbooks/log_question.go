@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -33,7 +34,7 @@ func (s *Set) addLogQuestion(steps []Step, book *playbook, diagnosis diagnose.Di
 	finding := diagnosis.Primary()
 	facts := factsOf(diagnosis)
 
-	isHarmless := Urgency(finding) == diagnose.NothingToDo
+	isHarmless := Urgency(finding) == diagnose.NothingToDo && !eviction.HasRecovered(finding)
 	if isHarmless || !book.takesSharedStep(logQuestionID) || !book.takesSharedStep(formerPollCheckID) {
 		return steps, false
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
@@ -15,7 +16,8 @@ import (
 // and whose id is not in done. ok is false when there is none: no playbook, or
 // everything is done.
 func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
-	return findFirstOpen(s.Steps(d), done)
+	progress := s.findProgress(d, Situation{}, done)
+	return findFirstOpen(s.listSteps(d, progress.situation), progress.done)
 }
 
 func findFirstOpen(steps []Step, done []string) (*Step, bool) {
@@ -30,7 +32,9 @@ func findFirstOpen(steps []Step, done []string) (*Step, bool) {
 // Steps returns the steps that apply to the primary finding, in order, with
 // their values filled in. A diagnosis from logs alone has few values. Where that leaves no
 // step, the steps are those that would decide the cause.
-func (s *Set) Steps(d diagnose.Diagnosis) []Step { return s.listSteps(d, Situation{}) }
+func (s *Set) Steps(d diagnose.Diagnosis) []Step {
+	return s.listSteps(d, s.findProgress(d, Situation{}, nil).situation)
+}
 
 // Fill returns v with the step to show next, all steps and the impact set from
 // its diagnosis. done are the ids of the steps already done. Without a
@@ -48,6 +52,9 @@ func (s *Set) Fill(v View, done []string) View {
 	}
 
 	s = s.forOwnerOf(*v.Diagnosis)
+	progress := s.findProgress(*v.Diagnosis, v.Situation, done)
+	v.Situation, done = progress.situation, progress.done
+
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
 	if v.Step != nil {
@@ -82,7 +89,8 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 	}
 
 	book := s.byClass.get(finding.Class)
-	if book == nil {
+	_, isFixed := finding.Fact(eviction.FactFixed)
+	if book == nil || isFixed {
 		return nil
 	}
 

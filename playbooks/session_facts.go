@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -137,6 +138,8 @@ func findProcessFate(facts values) string {
 
 	// The log of a process that was killed just stops too.
 	nobodyReturned := facts.has("away_seconds") && !facts.has("longest_silence_seconds") && !facts.has("loop_seconds")
+	isBack := facts.has("return_seconds") || facts.has("longest_silence_seconds")
+	isSaidToHaveEnded := facts["is_running"].Text == "no" || facts["restarted"].Text == "yes"
 
 	switch {
 	case inLog == "ended", inLog == "restarted", isSameProcess == "no", facts["reason"].Text == "crash":
@@ -146,6 +149,10 @@ func findProcessFate(facts values) string {
 	case sign == signRestart:
 		return fateEnded
 	case sign == signFailedRequests, sign == signGap && !nobodyReturned:
+		return fateLived
+	case isBack && facts["is_running"].Text == "yes":
+		return fateLived
+	case isBack && facts.has(eviction.FactLivedBefore) && !isSaidToHaveEnded:
 		return fateLived
 	default:
 		return fateUnknown

@@ -28,6 +28,8 @@ type Done struct {
 	Question string          `json:"question,omitempty"`
 	Answer   diagnose.Answer `json:"answer,omitzero"`
 	Found    string          `json:"found,omitempty"`
+	// Loss is the one that the question was about. It is zero for other trouble.
+	Loss diagnose.EarlierLoss `json:"loss,omitzero"`
 	// WithdrawnBy is who took the answer back, which opens the step again.
 	WithdrawnBy string `json:"withdrawn_by,omitempty"`
 	// Occurrence, Subject and Urgency, together with Class, describe the trouble that the step was for.
@@ -74,6 +76,10 @@ func (s State) DoneSteps() []string {
 // isDoneForCard reports whether a step is done for the playbook that the card shows.
 func (s *State) isDoneForCard(step Done) bool {
 	isOfPlaybook := s.isOfOccurrence(step) && (step.Class == s.advisedClass() || s.isForSameSilence(step))
+	if step.Loss.Times > 0 {
+		isOfPlaybook = s.isAboutShownLoss(step) || (isOfPlaybook && !s.showsSeparateLoss(step))
+	}
+
 	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
 }
 
@@ -134,6 +140,10 @@ func (e StepDone) apply(m *move) {
 	step.Answer = e.Answer
 	step.Found = e.Found
 	step.Subject = state.leadSubject()
+	if loss := state.describeShownLoss(); e.Question != "" && loss.Times > 0 {
+		step.Loss = loss
+	}
+
 	step.Urgency = state.urgency()
 	step.Before = state.LeadStanding().describeMeasure(*state.Advised(), e.Class)
 	state.Done = append(state.Done, step)

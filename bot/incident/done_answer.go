@@ -5,10 +5,11 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
 // A step may ask a question, and the answer picks the playbook's branch. It is only somebody's word, so it never
-// changes the urgency.
+// changes the urgency. An answer about a lost consumer holds for that loss, and is carried over to its repeats.
 
 // FindAskingStep returns the id of the step that an id belongs to. A choice among several answers is stored as a Yes
 // under STEP/CHOICE.
@@ -30,7 +31,82 @@ func (s State) Answers() map[string]diagnose.Answer {
 	return answers
 }
 
-// LastAnswer returns the step with the newest of the [State.Answers].
+// describeShownLoss describes the finding that the card's steps are for.
+func (s *State) describeShownLoss() diagnose.EarlierLoss {
+	if s.Advised() == nil {
+		return diagnose.EarlierLoss{}
+	}
+	return eviction.Describe(s.Advised().Primary())
+}
+
+func (s *State) isAboutShownLoss(answer Done) bool {
+	return answer.Subject == s.Lead && eviction.IsSameLoss(answer.Loss, s.describeShownLoss())
+}
+
+// showsSeparateLoss reports whether the card has gone on to a later loss than an answer's, other than in a loop.
+func (s *State) showsSeparateLoss(answer Done) bool {
+	isLater := s.describeShownLoss().First.After(answer.At)
+	return isLater && s.LeadStanding().Course.Period == 0
+}
+
+// isCarried reports whether Done[i] is the last word on its question, and was said of an earlier loss like the card's.
+func (s *State) isCarried(i int) bool {
+	answer := s.Done[i]
+	isSettled := answer.Answer != diagnose.Unknown && answer.WithdrawnBy == ""
+	if !isSettled || answer.Subject != s.Lead || s.isDoneForCard(answer) {
+		return false
+	}
+
+	return !s.isSuperseded(i) && eviction.Repeats(s.describeShownLoss(), answer.Loss)
+}
+
+// isSuperseded reports whether somebody has since answered the same question about the same consumer.
+func (s *State) isSuperseded(i int) bool {
+	answer := s.Done[i]
+
+	return slices.ContainsFunc(s.Done[i+1:], func(later Done) bool {
+		isSameConsumer := later.Loss.Consumer == answer.Loss.Consumer && later.Loss.Host == answer.Loss.Host
+		return isSameConsumer && FindAskingStep(later.Step) == FindAskingStep(answer.Step)
+	})
+}
+
+// CarriedAnswers returns the answers about earlier losses that the card's loss repeats, oldest first. The playbooks
+// decide whether they count.
+func (s State) CarriedAnswers() []diagnose.GivenAnswer {
+	var answers []diagnose.GivenAnswer
+	for i, answer := range s.Done {
+		if s.isCarried(i) {
+			answers = append(answers, answer.toGiven(answer.Loss))
+		}
+	}
+	return answers
+}
+
+// listGivenAnswers returns the answers that may hold in a fresh diagnosis of the leading group.
+func (s *State) listGivenAnswers() []diagnose.GivenAnswer {
+	shown := s.describeShownLoss()
+
+	var answers []diagnose.GivenAnswer
+	for i, answer := range s.Done {
+		isAboutLoss := answer.Loss.Times > 0
+
+		switch {
+		case answer.Question == "", answer.WithdrawnBy != "", answer.Subject != s.Lead:
+		case s.isDoneForCard(answer) && (shown.Times > 0 || !s.hasRecovered()):
+			answers = append(answers, answer.toGiven(shown))
+		case isAboutLoss && !s.isSuperseded(i):
+			answers = append(answers, answer.toGiven(answer.Loss))
+		}
+	}
+
+	return answers
+}
+
+func (d Done) toGiven(about diagnose.EarlierLoss) diagnose.GivenAnswer {
+	return diagnose.GivenAnswer{Step: d.Step, Answer: d.Answer, Found: d.Found, At: d.At, About: about}
+}
+
+// LastAnswer returns the step with the newest of the [State.Answers] and the [State.CarriedAnswers].
 func (s State) LastAnswer() (_ Done, found bool) {
 	if i := s.findLastAnswer(); i >= 0 {
 		return s.Done[i], true
@@ -40,7 +116,7 @@ func (s State) LastAnswer() (_ Done, found bool) {
 
 func (s *State) findLastAnswer() int {
 	for i := len(s.Done) - 1; i >= 0; i-- {
-		if s.Done[i].Question != "" && s.isDoneForCard(s.Done[i]) {
+		if s.Done[i].Question != "" && (s.isDoneForCard(s.Done[i]) || s.isCarried(i)) {
 			return i
 		}
 	}

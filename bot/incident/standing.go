@@ -188,7 +188,7 @@ func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits T
 	lost, _ := health.Sign(diagnose.SignMembersLost)
 
 	for _, finding := range diagnosis.Findings {
-		if finding.Subject != health.Subject || finding.Urgency == diagnose.CanWait {
+		if finding.Subject != health.Subject || finding.Urgency == diagnose.CanWait || finding.IsOver() {
 			continue
 		}
 

@@ -16,7 +16,7 @@ import (
 
 // full writes a month of groups that are all as restless as may be kept: as many
 // episodes each, with as many names, as there is room for.
-func full(t testing.TB, groups int) (path string, s *store.Store) {
+func full(t testing.TB, groups int, areJudged bool) (path string, s *store.Store) {
 	t.Helper()
 	path = filepath.Join(t.TempDir(), "db")
 	s, err := store.Open(t.Context(), store.Options{Path: path})
@@ -24,7 +24,7 @@ func full(t testing.TB, groups int) (path string, s *store.Store) {
 		t.Fatal(err)
 	}
 	for g := range groups {
-		err := s.Update(t.Context(), "filling", func(tx *store.Tx) error { return fillGroup(t.Context(), tx, g) })
+		err := s.Update(t.Context(), "filling", func(tx *store.Tx) error { return fillGroup(t.Context(), tx, g, areJudged) })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,7 +32,7 @@ func full(t testing.TB, groups int) (path string, s *store.Store) {
 	return path, s
 }
 
-func fillGroup(ctx context.Context, tx *store.Tx, g int) error {
+func fillGroup(ctx context.Context, tx *store.Tx, g int, areJudged bool) error {
 	group := fmt.Sprintf("payments-service.settlements-%04d", g)
 	for n := range ledger.MostOfGroup {
 		at := seven.Add(time.Duration(n)*9*time.Hour + time.Duration(g)*time.Second)
@@ -42,6 +42,13 @@ func fillGroup(ctx context.Context, tx *store.Tx, g int) error {
 		}
 		e := ledger.Of(losses, nil)
 		e.Rebalances, e.Class = 14, diagnose.PollInterval
+		if areJudged {
+			e.Judged = []diagnose.EarlierLoss{
+				{Class: diagnose.SessionTimeout, Times: 2, First: at, Last: at},
+				{Class: diagnose.PollInterval, Times: 3, First: at, Last: at},
+				{Class: diagnose.PollInterval, Times: 1, First: at, Last: at, Consumer: losses[0].ClientID, Host: losses[0].Host},
+			}
+		}
 		e.Still = &ledger.Still{Topic: fmt.Sprint("payments.settlements.", g%300), Partition: 3, Since: at, Until: at.Add(time.Hour)}
 		row, err := Pack(ledger.Episode{Cluster: "production", Group: group, Broker: int32(g % 9), From: at, To: at.Add(time.Hour), Events: e})
 		if err != nil {
@@ -65,15 +72,18 @@ func megabytes(t testing.TB, path string) float64 {
 	return float64(sum) / 1e6
 }
 
-// 2,000 groups may take 200 MB in a month, even if none of them ever settles.
+// 2,000 groups may take 200 MB in a month, even if none of them ever settles, and 300 MB if checks judge every episode.
 func TestALedgerIsSmall(t *testing.T) {
 	groups := sample.Size(50, 15)
-	path, s := full(t, groups)
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if got, most := megabytes(t, path), 200.0/2000*float64(groups); got > most {
-		t.Errorf("%d restless groups take %.1f MB, at most %.1f may be", groups, got, most)
+
+	for areJudged, bound := range map[bool]float64{false: 200, true: 300} {
+		path, s := full(t, groups, areJudged)
+		if err := s.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if got, most := megabytes(t, path), bound/2000*float64(groups); got > most {
+			t.Errorf("%d restless groups take %.1f MB, at most %.1f may be", groups, got, most)
+		}
 	}
 }
 
@@ -83,7 +93,7 @@ func BenchmarkHistory(b *testing.B) {
 	if testing.Short() {
 		groups = 101 // the queries name group 100
 	}
-	path, s := full(b, groups)
+	path, s := full(b, groups, true)
 	if err := s.Close(); err != nil {
 		b.Fatal(err)
 	}

@@ -24,7 +24,7 @@ type Spell struct {
 	Body   []byte
 }
 
-// maxEpisodes bounds the table to 200 MB at the very most, see TestALedgerIsSmall. The newest
+// maxEpisodes bounds the table to about 350 MB at the very most, see TestALedgerIsSmall. The newest
 // are kept.
 // 2,000 groups take about 15 MB if 280 deploy daily and 20 keep rebalancing, and 150 MB if all keep rebalancing.
 const maxEpisodes = 200_000

@@ -279,6 +279,8 @@ type GroupPast struct {
 	// them by SilentAt. A consumer that is closed commits until it leaves.
 	Silent   int
 	SilentAt time.Time
+	// IsOver says that all its losses came before its last recovery, and that it is still healthy.
+	IsOver bool
 	// LosingOwners are the partitions that stand at one record, while one owner after the other is lost.
 	LosingOwners []diagnose.TopicPartition
 }

@@ -53,6 +53,8 @@ type Events struct {
 	Still *Still `json:"standstill,omitempty"`
 	// Class is the last cause that a diagnosis named. A harmless one or a phase doesn't replace it.
 	Class diagnose.Class `json:"class,omitempty"`
+	// Judged are the losses as diagnoses explained them, oldest first.
+	Judged []diagnose.EarlierLoss `json:"judged,omitempty"`
 }
 
 // Bare reports whether nothing has happened: it only names the cause of what did.
@@ -143,6 +145,8 @@ func Add(episodes []Episode, s Episode) []Episode {
 // Join makes one episode of two of the same group, the earlier first.
 func Join(a, b Episode) Episode {
 	out := a
+	out.Judged = addJudged(a.Judged, b.Judged, mostJudged)
+
 	if b.Bare() {
 		out.Class = pickCause(a.Class, b.Class)
 		return out

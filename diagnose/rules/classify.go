@@ -47,6 +47,9 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 		})
 	}
 
+	recallLoss(f.Facts, &diagnosis)
+	addEarlier(f.Facts, diagnosis.Findings)
+
 	if e.Basics.Past && !e.Mistyped() {
 		tellAsPast(f.Facts, &diagnosis)
 	}
@@ -85,6 +88,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = addRepeatedStalls(f.Facts, findings, stalls)
 
 	// Step 2: health sets the minimum urgency.
+	endRecoveredLosses(f.Facts, findings)
 	findings = dropPaused(f.Facts, findings)
 	findings = explainSigns(f.Facts, rules, findings)
 	findings = raiseCauses(findings)
@@ -174,6 +178,7 @@ func orderFindings(f *groups.Membership, rules []facts.Rule, answers tally, find
 	findings = applySettleRules(findings)
 	findings = rankFindings(findings)
 	findings = requireHarm(f.Facts, findings)
+	findings = placeRecoveredLosses(findings)
 	noteHealthyTarget(f, answers, findings)
 
 	// Step 6: the first finding must be as urgent as the health.

@@ -85,11 +85,25 @@ func View(state incident.State, words *playbooks.Set, now time.Time) playbooks.V
 		}
 	}
 
-	if answer, found := state.LastAnswer(); found && answer.Answer != diagnose.Unknown {
-		view.LastAnswer = describeAnswer(answer)
+	view = advice.Fill(view, state, words)
+	view.LastAnswer = describeLastAnswer(state, view.Situation)
+
+	return view
+}
+
+// describeLastAnswer words the answer that has picked the step. One about an earlier loss may not have counted.
+func describeLastAnswer(state incident.State, situation playbooks.Situation) playbooks.Rich {
+	answer, found := state.LastAnswer()
+	if !found || situation.Answers[answer.Step] == diagnose.Unknown {
+		return nil
 	}
 
-	return advice.Fill(view, state, words)
+	line := describeAnswer(answer)
+	if slices.ContainsFunc(situation.Carried, func(carried diagnose.GivenAnswer) bool { return carried.Step == answer.Step }) {
+		line = append(line, playbooks.Span{Text: " (about the loss at "}, playbooks.Span{Time: answer.Loss.Last}, playbooks.Span{Text: ")"})
+	}
+
+	return line
 }
 
 func nameFirstAlert(state incident.State) string {

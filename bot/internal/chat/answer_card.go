@@ -24,6 +24,11 @@ func measuresOnly(state incident.State, target diagnose.Target) bool {
 		return false
 	}
 
+	// The incident's own diagnosis doesn't recall a consumer that was lost before its window.
+	if !state.LeadStanding().Missing.At.IsZero() {
+		return false
+	}
+
 	return !state.Gathers() && len(state.Common()) == 0
 }
 
@@ -53,24 +58,4 @@ func (b *batch) listJustEnded(ask worker.Ask) (ended []playbooks.OpenIncident) {
 	}
 
 	return ended
-}
-
-// isFixedAlready reports whether an answer leads with losses for which their group's card has seen the fix. Its step
-// would advise that change a second time.
-func (b *batch) isFixedAlready(view playbooks.View) bool {
-	if len(view.EndedIncidents) == 0 || !view.Diagnosis.Primary().Class.Is(diagnose.TellsLosses) {
-		return false
-	}
-
-	// An answer about a cluster or a topic has the step of the group that leads it.
-	diagnosis := *view.Diagnosis
-	diagnosis.Target.Group, _ = subjects.GroupName(diagnosis.Primary().Subject)
-
-	state, ok := b.FindAbout(view.Target.Cluster, incident.Subject{Kind: incident.SubjectGroup, Name: diagnosis.Target.Group})
-	if !ok || state.IsAiling() {
-		return false
-	}
-
-	wasFixed := state.Fix.ChangesSetting() || !state.Fix.At.IsZero()
-	return wasFixed && state.Knows(diagnosis, diagnosis.At)
 }

@@ -143,16 +143,12 @@ func (b *batch) answerView(ask worker.Ask) playbooks.View {
 
 	if !ask.Logs && (ask.Look != "" || ask.Incident != "") {
 		shown := b.listShownIn(ask.Channel)
-		view.OpenIncidents = b.chat.listOpenIncidents(context.Background(), shown, target, ask.Diagnosis)
+		view.OpenIncidents = b.chat.ListOpenIncidents(context.Background(), shown, target, ask.Diagnosis)
 	}
 
 	redacted, isPrivate := b.chat.Config().HidePrivateLead(view.Diagnosis, ask.Channel)
 	if isPrivate && !ask.Logs && !logLeads {
 		view.Diagnosis = &redacted
-		return view
-	}
-
-	if b.isFixedAlready(view) {
 		return view
 	}
 

@@ -138,12 +138,14 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 
 	ask.Look = "ask " + ask.ID
 	job := check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Request: request, Log: b.offerLog(*ask, request)}
+	job.Earlier = &diagnose.Earlier{}
 
 	if hasIncident && query.Since == 0 && state.Lead == inspect.SubjectOf(ask.Target) { // both go by the same beginning and logs
 		job.Earlier = b.RecallEarlier(state)
 		job.Lines = state.ListGivenLines()
 	}
 
+	job.Earlier.Groups = b.RecallGroups(ask.Target, cmd.ChannelID)
 	b.AddJob(job)
 
 	return "ok"

@@ -13,9 +13,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
+// ListOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
-func (ch *Chat) listOpenIncidents(
+func (ch *Chat) ListOpenIncidents(
 	ctx context.Context, all []incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis,
 ) (open []playbooks.OpenIncident) {
 	for _, state := range all {
@@ -65,11 +65,8 @@ func concerns(state incident.State, target diagnose.Target, diagnosis *diagnose.
 	return worker.Starves(state, diagnosis) || worker.IsFedBy(state, target)
 }
 
-// ReadOpenIncidents is listOpenIncidents for callers outside the worker. It reads the store, because only the worker
-// may use the index of incidents.
-func (ch *Chat) ReadOpenIncidents(
-	ctx context.Context, target diagnose.Target, diagnosis *diagnose.Diagnosis,
-) ([]playbooks.OpenIncident, error) {
+// ReadIncidents returns those that aren't closed. It reads the store, because only the worker may use the index.
+func (ch *Chat) ReadIncidents(ctx context.Context) ([]incident.State, error) {
 	rows, err := ch.Store.Incidents(ctx, string(incident.Closed))
 	if err != nil {
 		return nil, err
@@ -82,5 +79,5 @@ func (ch *Chat) ReadOpenIncidents(
 		}
 	}
 
-	return ch.listOpenIncidents(ctx, all, target, diagnosis), nil
+	return all, nil
 }

@@ -130,7 +130,7 @@ func (b *batch) readBackground(ctx context.Context, state incident.State) playbo
 	}
 
 	shown := b.listShownIn(b.chat.Config().ChannelOf(state))
-	for _, open := range b.chat.listOpenIncidents(ctx, shown, diagnose.Target{Cluster: state.Cluster}, nil) {
+	for _, open := range b.chat.ListOpenIncidents(ctx, shown, diagnose.Target{Cluster: state.Cluster}, nil) {
 		if other, ok := b.Incident(open.ID); ok && open.ID != state.ID {
 			for _, subject := range slices.Concat(other.Subjects, other.Joined) {
 				known.Others[subject.String()] = open

@@ -123,7 +123,7 @@ func (s *Scheduler) Diagnose(
 	default:
 		evidence, err = s.collect(ctx, job)
 		evidence = givenlog.Attach(evidence, job.Lines)
-		evidence.Earlier = job.Earlier
+		evidence.Earlier = s.recallEarlier(ctx, job, evidence)
 	}
 	if err != nil {
 		return evidence, diagnosis, err

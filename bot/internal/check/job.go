@@ -31,7 +31,7 @@ type Job struct {
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 	// Logs is the message to read instead of a cluster.
 	Logs *slack.Shortcut `json:"logs,omitempty"`
-	// Earlier is what the incident's earlier checks have found. It is added to the evidence.
+	// Earlier is what incidents know of the target's past. It is added to the evidence.
 	Earlier *diagnose.Earlier `json:"earlier,omitempty"`
 	// Turns are the ids of the incident's evidence that should outlast this job's.
 	Turns []string `json:"turns,omitempty"`

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -42,7 +43,13 @@ func (a *api) serveDiagnosis(w http.ResponseWriter, r *http.Request) (any, error
 	ctx, cancel := context.WithTimeout(r.Context(), timeout)
 	defer cancel()
 
-	job := check.Job{Purpose: check.PurposeAPI, Request: request}
+	incidents, err := a.server.Chat.ReadIncidents(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	earlier := diagnose.Earlier{Groups: incident.RecallGroups(incidents, request.Target)}
+	job := check.Job{Purpose: check.PurposeAPI, Request: request, Earlier: &earlier}
 	evidence, diagnosis, err := a.server.Checks.Diagnose(ctx, job)
 	if r.Context().Err() != nil {
 		return nil, clientError{http.StatusServiceUnavailable, "Stopped before the answer was there. Ask again."}
@@ -61,9 +68,9 @@ func (a *api) serveDiagnosis(w http.ResponseWriter, r *http.Request) (any, error
 	}
 
 	report := playbooks.NewReport(diagnosis, a.server.Config().Playbooks, nil)
-	report.OpenIncidents, err = a.server.Chat.ReadOpenIncidents(r.Context(), request.Target, &diagnosis)
+	report.OpenIncidents = a.server.Chat.ListOpenIncidents(r.Context(), incidents, request.Target, &diagnosis)
 
-	return report, err
+	return report, nil
 }
 
 // readQuestion reads what a request asks to have diagnosed. One without a body asks about the whole cluster.

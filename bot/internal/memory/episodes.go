@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/collectorapi"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
@@ -227,14 +229,20 @@ func (m *Episodes) condenseGroup(ctx context.Context, group store.EpisodeQuery) 
 func (m *Episodes) NoteCause(diagnosis diagnose.Diagnosis) {
 	finding := diagnosis.Primary()
 	group, ok := subjects.GroupName(finding.Subject)
-	if !ok || !finding.Class.Decides() {
+	isHarmfulLoss := eviction.IsTold(finding) && finding.Urgency.Exceeds(diagnose.CanWait)
+	if !ok || eviction.HasRecovered(finding) || (!finding.Class.Decides() && !isHarmfulLoss) {
 		return
 	}
 
-	at := finding.At
-	if at.IsZero() {
-		at = m.Now()
+	var events ledger.Events
+	if finding.Class.Decides() {
+		events.Class = finding.Class
 	}
+	if loss := eviction.Describe(finding); isHarmfulLoss && loss.Times > 0 {
+		events.Judged = []diagnose.EarlierLoss{loss}
+	}
+
+	at := cmp.Or(finding.At, finding.Dropout().At, m.Now())
 
 	m.buffer.mu.Lock()
 	defer m.buffer.mu.Unlock()
@@ -244,7 +252,7 @@ func (m *Episodes) NoteCause(diagnosis diagnose.Diagnosis) {
 		Group:   group,
 		From:    at,
 		To:      at,
-		Events:  ledger.Events{Class: finding.Class},
+		Events:  events,
 	})
 }
 
@@ -268,6 +276,14 @@ func (m *Episodes) ListOfGroup(ctx context.Context, cluster, group string, since
 
 	slices.Reverse(episodes)
 	return episodes, nil
+}
+
+// ListLosses returns a group's losses that checks have judged lately, the oldest first.
+func (m *Episodes) ListLosses(ctx context.Context, cluster, group string) ([]diagnose.EarlierLoss, error) {
+	episodes, err := m.ListOfGroup(ctx, cluster, group, m.Now().Add(-past.Lately))
+	slices.Reverse(episodes)
+
+	return ledger.ListJudged(episodes), err
 }
 
 // ListOfTarget returns what groups did since a moment, the newest first. By the target, these are one group, the groups

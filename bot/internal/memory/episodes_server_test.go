@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Each night at ten past two the same consumer is lost. The third time the thread says so,
+// Each night at ten past two the same consumer is lost. Each thread points to the last, and the history says so,
 // although the bot was restarted every day.
 func TestTheSameConsumerEachNight(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
@@ -19,9 +19,6 @@ func TestTheSameConsumerEachNight(t *testing.T) {
 		const said = "that only 10.2.7.31 (pay-a) left the group"
 		for night := range 3 {
 			r.Start()
-			if strings.Contains(r.Slack.Thread(), said) {
-				t.Fatalf("said before night %d:\n%s", night+1, r.Slack.Thread())
-			}
 			r.Oracle.Lose("orders", "10.2.7.31")
 			r.Oracle.Lose("other", "10.2.7.32")
 			a := bottest.Alert{Name: "KafkaGroupMemberLost", Labels: map[string]string{"group": "orders"}, Starts: time.Now()}
@@ -36,15 +33,15 @@ func TestTheSameConsumerEachNight(t *testing.T) {
 			bottest.Pass(23*time.Hour + 30*time.Minute)
 		}
 		defer r.Stop()
-		want := "Third time in 7 days " + said + ", always between 2000-01-03T02:00:00Z and 2000-01-03T03:00:00Z.\n"
-		if got := r.Slack.Thread(); strings.Count(got, want) != 1 || strings.Count(got, "The same happened") != 1 {
-			t.Errorf("the thread doesn't say once: %s\n%s", want, got)
+		want := "Third time in 7 days " + said + ", always between 02:00 UTC"
+		if got := r.Slack.Thread(); strings.Count(got, "The same happened") != 2 {
+			t.Errorf("the later threads don't point to the earlier ones:\n%s", got)
 		}
 
 		r.Command("c1", "history group orders")
 		bottest.Pass(time.Second)
 		m := r.Slack.Answers[0].Message
-		if got := m.Summary.String(); !strings.HasPrefix(got, "Third time in 7 days") {
+		if got := m.Summary.String(); !strings.HasPrefix(got, want) {
 			t.Errorf("history begins with %q", got)
 		}
 		var lines []string

@@ -3,7 +3,6 @@ package worker
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
@@ -13,8 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// noteRecurrence replies to a first verdict if the trouble keeps coming back: the group loses the same consumer time and
-// again, or the subject has had the same cause before. That calls for another remedy than a first time does.
+// noteRecurrence replies to a first verdict if its subject has had the same cause in another thread, and links that.
 func (b *Batch) noteRecurrence(ctx context.Context, touched *touchedIncident) {
 	state := touched.state
 	finding := state.Diagnosis.Primary()
@@ -38,21 +36,13 @@ func (b *Batch) noteRecurrence(ctx context.Context, touched *touchedIncident) {
 		return summary.ID == state.ID || summary.Class != finding.Class
 	})
 
-	text := b.describeHabit(ctx, state, finding.Class)
-	linkText := "Last time"
-	if text == "" && len(earlier) > 0 {
-		text = describeEarlier(earlier)
-		linkText = "Its thread"
-	}
-	if text == "" {
+	if len(earlier) == 0 {
 		return
 	}
 
-	message := playbooks.Remark(b.w.Cards.View(state), text)
-	if len(earlier) > 0 {
-		if link := b.LinkTo(ctx, earlier[0].ID); link != "" {
-			message.Summary = append(message.Summary, playbooks.Span{Text: " "}, playbooks.Span{Text: linkText, URL: link})
-		}
+	message := playbooks.Remark(b.w.Cards.View(state), describeEarlier(earlier))
+	if link := b.LinkTo(ctx, earlier[0].ID); link != "" {
+		message.Summary = append(message.Summary, playbooks.Span{Text: " "}, playbooks.Span{Text: "Its thread", URL: link})
 	}
 
 	touched.replies = append(touched.replies, reply{message: message})
@@ -65,24 +55,4 @@ func describeEarlier(earlier []past.Summary) string {
 		text += " and " + playbooks.Count(more, "more time") + " in the last 7 days"
 	}
 	return text + "."
-}
-
-// describeHabit says that a group always loses the same consumer, if it has just done so again. Otherwise it is "".
-func (b *Batch) describeHabit(ctx context.Context, state incident.State, class diagnose.Class) string {
-	if state.Subjects[0].Kind != incident.SubjectGroup || !class.Empties() {
-		return ""
-	}
-
-	episodes, err := b.w.Episodes.ListOfGroup(ctx, state.Cluster, state.Subjects[0].Name, b.Now.Add(-past.Lately))
-	if err != nil {
-		b.w.Log.Warn("what the group did before can't be told", "incident_id", state.ID, "error", err)
-		return ""
-	}
-
-	habit, ok := past.Habit(episodes, b.Now)
-	if !ok || b.Now.Sub(episodes[0].To) > time.Hour {
-		return ""
-	}
-
-	return habit.String()
 }

@@ -219,5 +219,34 @@ func (b *Batch) AddJob(job check.Job) {
 
 // RecallEarlier returns what a check of an incident has to know of the past.
 func (b *Batch) RecallEarlier(state incident.State) *diagnose.Earlier {
-	return state.Earlier(b.w.index.FindLastRecovery(state))
+	earlier := state.Earlier(b.w.index.FindLastRecovery(state))
+	if target, _ := state.Target(); target.Group != "" {
+		earlier.Groups = b.RecallGroups(target, state.Owner().Channel)
+	}
+
+	// An incident keeps its own cause, and needs to see when a diagnosis no longer finds it.
+	for i := range earlier.Groups {
+		earlier.Groups[i].Unresolved = nil
+	}
+
+	return earlier
+}
+
+// RecallGroups returns what incidents know of a target's groups, as far as a channel may hear of it.
+func (b *Batch) RecallGroups(target diagnose.Target, channel string) []diagnose.EarlierGroup {
+	states := b.w.index.ListAbout(target.Cluster, routing.Ref{Group: target.Group}.Subject())
+	if target.Group == "" {
+		states = b.w.index.All()
+	}
+
+	for i, indexed := range states {
+		states[i], _ = b.Incident(indexed.ID)
+	}
+
+	cfg := b.w.Config()
+	states = slices.DeleteFunc(states, func(state incident.State) bool { return cfg.FindTeamOf(state).IsHiddenFrom(channel) })
+
+	return slices.DeleteFunc(incident.RecallGroups(states, target), func(group diagnose.EarlierGroup) bool {
+		return cfg.HidesSubject(target.Cluster, routing.Ref{Group: group.ID}.Subject(), channel)
+	})
 }

@@ -42,6 +42,7 @@ func NewMembership(f *facts.Facts) *Membership {
 
 	f.Past = m.summarizePasts()
 	f.Health = health.Measure(f)
+	m.markRecoveredGroups()
 	f.GroupErrors = health.FindGroupErrors(f)
 
 	return m

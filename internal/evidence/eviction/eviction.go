@@ -25,7 +25,7 @@ func IsOver(finding diagnose.Finding) bool {
 // IsUnexplained reports whether a finding is about a lost member that did harm, and names no trigger.
 func IsUnexplained(finding diagnose.Finding) bool {
 	isUndecidedLoss := finding.Class == diagnose.Undecided && !finding.Dropout().At.IsZero()
-	return isUndecidedLoss && finding.Urgency.Exceeds(diagnose.CanWait)
+	return isUndecidedLoss && (finding.Urgency.Exceeds(diagnose.CanWait) || finding.IsOver())
 }
 
 // IsTold reports whether a finding is about an eviction, with its trigger or without.

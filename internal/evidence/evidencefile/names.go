@@ -103,9 +103,13 @@ var fields = map[string]treatment{
 	"SubscriptionFormat.UserData": kept, "SubscriptionFormat.Rack": kept,
 	"ClientQuota.Key": kept, "StreamsTopic.Role": kept, "ExportedGroup.Exporter": kept, "ExportedGroup.Doubt": text, "StateSpan.State": kept,
 	"Change.Key": kept, "Change.Before": value, "Change.After": value,
+	"Finding.Past": text, "Alternative.Because": text, "GivenAnswer.Step": kept, "GivenAnswer.Found": text,
 	"FailedConnector.Exception": kept, "FailedConnector.Message": dropped,
 	"LogGaps.AmbiguousDate": kept, "LogFinding.Cause": kept, "LogFinding.By": kept, "LogFinding.Level": kept, "LogFinding.Source": kept, "LogFinding.Detail": text, "LogFinding.Sample": dropped,
 }
+
+// keptFacts are the facts of a remembered finding whose texts are the rules' own words.
+var keptFacts = []string{"protocol", "library", "possible_libraries", "framework", "reason", "batches", "process_log", "process_in_log", "end_reason"}
 
 // keptLabels are labels whose values are no names.
 var keptLabels = []string{"alertname", "severity", "error", "version", "request", "reason", "gc", "listener", "quantile", "le", shippedrule.Label}
@@ -164,6 +168,14 @@ func (n *Names) field(v reflect.Value, field string, pass treatment) {
 		if pass == name && treatAs == name {
 			for i := range content {
 				content[i] = n.as(content[i])
+			}
+		}
+
+	case []diagnose.Fact:
+		for i, fact := range content {
+			isOwnWord := fact.Text == "yes" || fact.Text == "no" || slices.Contains(keptFacts, fact.Name)
+			if pass == name && fact.Unit == diagnose.UnitText && !isOwnWord {
+				content[i].Text = n.as(fact.Text)
 			}
 		}
 

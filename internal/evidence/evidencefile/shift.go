@@ -41,6 +41,13 @@ func shift(v reflect.Value, by time.Duration) {
 			return
 		}
 
+		if fact, ok := reflect.TypeAssert[*diagnose.Fact](v.Addr()); ok {
+			if at, err := time.Parse(time.RFC3339, fact.Text); err == nil && fact.Unit == diagnose.UnitTime {
+				*fact = diagnose.FactTime(fact.Name, at.Add(by))
+			}
+			return
+		}
+
 		for i := range v.NumField() {
 			shift(v.Field(i), by)
 		}

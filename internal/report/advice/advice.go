@@ -45,7 +45,7 @@ func ChoosePlaybooks(st incident.State, set *playbooks.Set) *playbooks.Set {
 func findBasis(st incident.State) (*diagnose.Diagnosis, playbooks.Situation) {
 	advised := st.Advised()
 	latest := st.LatestDiagnosis()
-	situation := playbooks.Situation{Answers: st.Answers()}
+	situation := playbooks.Situation{Answers: st.Answers(), Carried: st.CarriedAnswers()}
 	situation.Recovered = st.Stage() == incident.StageSeemsOver || st.Stage() == incident.StageOver
 
 	if advised == nil || !latest.At.After(advised.At) {

@@ -22,6 +22,7 @@ func Answer(v View) Message { return richtext.WithTimes(buildAnswer(v), v.now())
 func buildAnswer(view View) Message {
 	view.Watched = false // a question gets no further checks
 	view.lacksButtons = true
+	view = view.withPast()
 	answer := BuildCard(view)
 	answer.Buttons = nil
 

@@ -36,14 +36,15 @@ func newSurvey(view View) survey {
 	isListed := map[string]bool{}
 
 	for _, finding := range findings {
-		if !isAboutNamedGroup(finding) || !needsAttention(finding.Urgency) || isListed[finding.Subject] {
+		isOver := eviction.HasRecovered(finding)
+		if !isAboutNamedGroup(finding) || isListed[finding.Subject] || (!needsAttention(finding.Urgency) && !isOver) {
 			continue
 		}
 
 		isListed[finding.Subject] = true
 		_, isOpen := findOpenTrouble(view, finding.Subject)
 
-		if !isOpen && hasRegainedMembers(diagnosis, finding.Subject) {
+		if isOver || (!isOpen && hasRegainedMembers(diagnosis, finding.Subject)) {
 			groups.recovered = append(groups.recovered, finding)
 		} else {
 			groups.troubled = append(groups.troubled, finding)
@@ -92,7 +93,7 @@ func findOpenTrouble(view View, subject string) (_ OpenIncident, found bool) {
 }
 
 // hasRegainedMembers reports whether a group is measured to be well, and its only trouble was the loss of members
-// that are back.
+// that are back. It stands in for a recovery where no incident has measured one, as in the terminal.
 func hasRegainedMembers(diagnosis diagnose.Diagnosis, group string) bool {
 	isWell := slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool {
 		return h.Subject == group && h.State == diagnose.Well && len(h.Signs) == 0
@@ -283,7 +284,7 @@ func surveyDetail(view View, limit int) []Detail {
 	}
 
 	for _, finding := range richtext.First(limit, groups.recovered) {
-		lines = append(lines, T("Recovered: "+headlineInSentence(finding)))
+		lines = append(lines, T("Recovered: "+namePast(finding)))
 	}
 
 	if n := len(groups.recovered) - limit; n > 0 {

@@ -22,6 +22,9 @@ func tellCourse(card *Message, view View, finding diagnose.Finding) {
 	tellStage(card, view, finding)
 	qualifySummary(card, view, finding)
 
+	if finding.Repeats != "" && !course.Fix.Confirmed && !course.Retired {
+		card.Summary = richtext.JoinSentences(card.Summary, T(Clean(finding.Repeats, maxSummary)))
+	}
 	if !course.hasRecovered() && !course.Well && !course.Retired {
 		card.Summary = richtext.JoinSentences(card.Summary, course.Company.describeRebalances())
 	}
@@ -50,6 +53,7 @@ func tellStage(card *Message, view View, finding diagnose.Finding) {
 		tellCommonOutage(card, view, urgency)
 	case course.Brokers > 0 && Urgency(finding) != diagnose.ActNow:
 		tellRollingRestart(card, view)
+	case view.tellsRecoveredLoss(): // the finding says so itself
 	case course.hasRecovered():
 		tellRecovery(card, view, urgency, who)
 	case course.Kept:

@@ -9,7 +9,10 @@ import (
 // stands alone.
 type Situation struct {
 	// Answers are what people found in their checks, by the id of the step that asked. Unknown is "can't tell".
+	// Where it is nil, Answers and Carried are those of the leading finding.
 	Answers map[string]diagnose.Answer
+	// Carried are answers about an earlier loss like this one. playbooks.Set.Fill drops them unless they pick the step.
+	Carried []diagnose.GivenAnswer
 	// Now is set where that diagnosis is an earlier one.
 	Now *Present
 	// Recovered says that the trouble is over, so that a stopgap comes too late.

@@ -1,0 +1,108 @@
+package incident
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+)
+
+// maxRecalledGroups bounds the groups whose past goes into a question about a topic, a broker or the cluster.
+const maxRecalledGroups = 50
+
+// RecallGroups returns what incidents know of the groups that a target may include, sorted by id. A group's incident
+// that goes on counts before those that have ended, and then the one that has ended last.
+func RecallGroups(states []State, target diagnose.Target) []diagnose.EarlierGroup {
+	byID := map[string]diagnose.EarlierGroup{}
+
+	for _, state := range states {
+		for _, standing := range state.Standings {
+			group := standing.Subject
+			isAsked := cmp.Or(standing.Cluster, state.Cluster) == target.Cluster && cmp.Or(target.Group, group.Name) == group.Name
+			if !isAsked || !group.isGroup() || !standing.Course.Ailed || state.Dismissal != nil {
+				continue
+			}
+
+			recalled := state.recallGroup(standing)
+			if known, isKnown := byID[group.Name]; !isKnown || compareByRecovery(recalled, known) < 0 {
+				byID[group.Name] = recalled
+			}
+		}
+	}
+
+	groups := slices.SortedFunc(maps.Values(byID), func(a, b diagnose.EarlierGroup) int {
+		return cmp.Or(compareByRecovery(a, b), cmp.Compare(a.ID, b.ID))
+	})
+	groups = groups[:min(len(groups), maxRecalledGroups)]
+	slices.SortFunc(groups, func(a, b diagnose.EarlierGroup) int { return cmp.Compare(a.ID, b.ID) })
+
+	return groups
+}
+
+func compareByRecovery(a, b diagnose.EarlierGroup) int {
+	if a.Recovered.IsZero() || b.Recovered.IsZero() {
+		return a.Recovered.Compare(b.Recovered)
+	}
+	return b.Recovered.Compare(a.Recovered)
+}
+
+// ListAbout returns the incidents that are about a subject.
+func (b *Index) ListAbout(cluster string, sub Subject) []State {
+	var states []State
+	for _, id := range b.bySubject[subjectKey{cluster, sub}] {
+		states = append(states, b.byID[id])
+	}
+	return states
+}
+
+func (s *State) recallGroup(standing Standing) diagnose.EarlierGroup {
+	group := diagnose.EarlierGroup{ID: standing.Subject.Name, Recovered: s.findRecovery(standing)}
+	group.Fixed = s.Fix.ChangesSetting() || !s.Fix.At.IsZero()
+	group.Redeployed = s.Fix.Mended
+
+	if s.Advised() == nil || s.Advised().Primary().Subject != standing.Subject.String() {
+		return group
+	}
+
+	cause := s.Advised().Primary()
+	group.Answers = s.listGivenAnswers()
+
+	isMissing := !standing.Missing.At.IsZero() && standing.Missing.At.Sub(cause.Dropout().At).Abs() < sameEviction
+	if isMissing {
+		group.MembersBefore = standing.Missing.MembersBefore
+	}
+
+	isDealtWith := group.Fixed || standing.Retired || slices.ContainsFunc(s.Done, func(step Done) bool {
+		return s.isOfOccurrence(step) && step.Wait > 0
+	})
+	if eviction.IsTold(cause) && !cause.IsOver() && (isMissing || !isDealtWith) {
+		group.Unresolved = &diagnose.Finding{
+			Class:        cause.Class,
+			Family:       cause.Family,
+			Confidence:   cause.Confidence,
+			Past:         cmp.Or(cause.Past, cause.Headline),
+			Alternatives: cause.Alternatives,
+			Scope:        cause.Scope,
+			Facts:        cause.Facts,
+			Reader:       cause.Reader,
+		}
+	}
+
+	return group
+}
+
+// findRecovery returns a moment before which all of a group's losses are over. It is zero while its card waits for it.
+func (s *State) findRecovery(standing Standing) time.Time {
+	switch {
+	case s.hasRecoveredAlone(standing) && !standing.LacksHungMember():
+		return standing.Course.WellSince
+	case s.Gone.IsZero() || !s.hasRecovered():
+		return time.Time{}
+	}
+
+	// The check that ended the trouble may have missed a loss of its last seconds.
+	return s.Gone.Add(-sameEviction)
+}

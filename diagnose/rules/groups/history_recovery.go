@@ -1,0 +1,52 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+)
+
+// markRecoveredGroups takes the losses that a recovery has followed out of their groups' health. A firing alert is
+// still answered with them.
+func (f *Membership) markRecoveredGroups() {
+	evidence := f.Evidence
+	if evidence.Trigger.Fires() || evidence.Basics.Past {
+		return
+	}
+
+	changesHealth := false
+	for i, past := range f.histories {
+		if !past.hasRecovered() {
+			continue
+		}
+
+		summary := &f.Past[i]
+		changesHealth = changesHealth || summary.Silent > 0
+		summary.IsOver = true
+		summary.Silent = 0
+	}
+
+	if changesHealth {
+		f.Health = health.Measure(f.Facts)
+	}
+}
+
+// hasRecovered reports whether the group has had no trouble since its incident ended.
+func (s *groupHistory) hasRecovered() bool {
+	recovered := s.facts.Evidence.EarlierOf(s.group.ID).Recovered
+	if recovered.IsZero() || !s.group.Progress.Usable() {
+		return false
+	}
+
+	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))
+	hasTrouble := slices.ContainsFunc(groupHealth.Signs, func(sign diagnose.Sign) bool {
+		return sign.Kind != diagnose.SignMembersLost && sign.State != diagnose.Recovering
+	})
+	hasNewLoss := slices.ContainsFunc(s.losses, func(l *loss) bool {
+		return l.droppedBy.After(recovered) && !l.decision.is(diagnose.RollingDeploy)
+	})
+
+	return !hasTrouble && !hasNewLoss && groupHealth.State != diagnose.HealthUnknown
+}
