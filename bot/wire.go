@@ -101,6 +101,7 @@ func (s *Server) wire(deps Deps) {
 	s.wireDiagnosis(deps)
 	s.wireChat(deps, cards, access)
 
+	sampler, _ := deps.Collector.(Sampler)
 	s.worker = worker.New(worker.Deps{
 		Env:       s.env,
 		Clusters:  s.clusters,
@@ -112,6 +113,7 @@ func (s *Server) wire(deps Deps) {
 		Checks:    s.checks,
 		Episodes:  s.episodes,
 		Overrides: s.overrides,
+		Sampler:   sampler,
 		Real:      deps.Real,
 		After:     deps.After,
 	})

@@ -23,20 +23,29 @@ func (m *move) noteBrokerElsewhere() {
 	state.BrokerElsewhere = isElsewhere
 }
 
-// leadWithSparedGroup puts the group first, if such a broker leads although it doesn't touch the group.
-func (m *move) leadWithSparedGroup(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
+// leaveOutOfflineBroker gives a group's card the group's own findings, where an offline broker leads that is for another
+// card: one that stops no client while the group is unwell, or one that spares the group and has its card.
+func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
 	state := &m.state
-	leading := diagnosis.Primary()
-	if !sparesGroup(leading, traits) || !m.isBrokerElsewhere(leading) || state.cause().Class == diagnose.BrokerDown {
+	broker := diagnosis.Primary()
+	if !state.Lead.isGroup() || broker.Class != diagnose.BrokerDown {
 		return diagnosis
 	}
 
 	group := state.Lead.String()
-	if i := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == group }); i >= 0 {
-		return withLead(diagnosis, i)
-	}
+	standing := Assess(diagnosis, state.Lead, traits)
+	own := listIndexes(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == group })
 
-	if state.Ailed() || Assess(diagnosis, state.Lead, traits).State != diagnose.Well {
+	hasOwnTrouble := slices.ContainsFunc(own, func(i int) bool { return isTrouble(diagnosis.Findings[i]) })
+	isBesideTrouble := broker.Urgency != diagnose.ActNow && standing.Sign.State == diagnose.Unwell && hasOwnTrouble
+	isSpared := sparesGroup(broker, traits) && m.isBrokerElsewhere(broker) && state.cause().Class != diagnose.BrokerDown
+
+	switch {
+	case !isBesideTrouble && !isSpared:
+		return diagnosis
+	case len(own) > 0:
+		return leadWithOwn(diagnosis, own)
+	case state.Ailed() || standing.State != diagnose.Well:
 		return diagnosis
 	}
 

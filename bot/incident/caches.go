@@ -86,14 +86,24 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	return true
 }
 
-// staysWithCache reports whether a finding is the full cache that the card shows, and keeps the headline against other
-// brokers' caches. After a restart, a cache that overflowed is only near its limit until it evicts again.
-func (s *State) staysWithCache(finding diagnose.Finding) bool {
+// keepToShownCache takes other brokers' caches out of the card's own findings, while the one that it shows is still
+// full. After a restart that one is only near its limit until it evicts again, and a diagnosis doesn't know its past.
+func (s *State) keepToShownCache(diagnosis diagnose.Diagnosis, own []int) []int {
 	cause := s.cause()
-	isShown := cause.Class.Is(diagnose.FullCache) && finding.Subject == cause.Subject
-	hasOverflowed := overflows(finding.Class) || s.hasShown(overflows)
 
-	return isShown && isStillFullCache(finding) && !finding.IsEnding() && hasOverflowed
+	isShownCache := func(i int) bool {
+		finding := diagnosis.Findings[i]
+		hasOverflowed := overflows(finding.Class) || s.hasShown(overflows)
+		return finding.Subject == cause.Subject && isStillFullCache(finding) && !finding.IsEnding() && hasOverflowed
+	}
+	if !cause.Class.Is(diagnose.FullCache) || !slices.ContainsFunc(own, isShownCache) {
+		return own
+	}
+
+	return slices.DeleteFunc(slices.Clone(own), func(i int) bool {
+		finding := diagnosis.Findings[i]
+		return isAboutFetchSessions(finding) && finding.Subject != cause.Subject && finding.Urgency != diagnose.ActNow
+	})
 }
 
 // isBystander reports whether a card of full caches has a mild finding only because it looks at all brokers. No alert

@@ -358,8 +358,14 @@ func TestFullCachesKeepTheRulesOrderShortOfAnOutage(t *testing.T) {
 			{Class: diagnose.FollowerChurn, Subject: "broker 1", Urgency: urgency},
 		}}
 
-		if got := new(State).leadWithWorst(ranked, []int{0, 1}).Primary().Subject; got != want {
+		own := []int{0, 1}
+		if got := leadWithOwn(ranked, own).Primary().Subject; got != want {
 			t.Errorf("beside churn that is %s, %s leads, want %s", urgency, got, want)
+		}
+
+		leading := Standing{State: diagnose.Unwell, Urgency: diagnose.CanWait}
+		if got := leading.raiseToWorst(ranked, own).Urgency; got != urgency {
+			t.Errorf("beside churn that is %s, the card is %s", urgency, got)
 		}
 	}
 }

@@ -273,7 +273,8 @@ func (s *State) isSymptomOf(finding diagnose.Finding, standing Standing) bool {
 	cause := s.cause()
 	endsHangUnexplained := cause.Class == diagnose.SlowBatch && eviction.IsUnexplained(finding) && !standing.Evicted.IsZero()
 	isEviction := finding.Family == diagnose.FamilyEvictionTrigger || endsHangUnexplained
-	isHarmfulEviction := isEviction && finding.Urgency != diagnose.CanWait
+	endsHang := cause.Class.Is(diagnose.Hangs) && isHang(finding.Class) // however well the group has taken that
+	isHarmfulEviction := isEviction && (finding.Urgency != diagnose.CanWait || endsHang)
 
 	switch {
 	case !isHarmfulEviction, finding.Subject != cause.Subject, standing.isConsequence():

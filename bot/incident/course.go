@@ -110,7 +110,8 @@ func (m *move) recordStanding(standing Standing) Standing {
 	}
 
 	hasChanged := standing.State != before.State || standing.Sign.Kind != before.Sign.Kind
-	m.requestEditIf(standing.Course.Ailed && hasChanged)
+	staysInLull := state.IsBetweenFlaps() && standing.State != diagnose.Unwell
+	m.requestEditIf(standing.Course.Ailed && hasChanged && !staysInLull)
 
 	hasJustEased := standing.Course.Eased && !before.Course.Eased
 	if standing.stopsForNewCause(before.Course) || (hasJustEased && !state.Flapping) {

@@ -52,7 +52,7 @@
 //	event.go        the events; effects.go has the effects, and decision.go what may become of an alert
 //	stage.go        the stages, and the ways between them
 //	episode.go      the recovery, and the relapse; flaps.go tells one more flap from another outage
-//	look.go         when the next check is made; target.go says what it diagnoses
+//	look.go         when the next check is made; target.go says what it diagnoses, and pace.go when both slow down
 //	happened.go     the timeline's entries; span.go dates an occurrence
 //	deprecated.go   former names
 //
@@ -83,7 +83,8 @@
 //	roll.go         what a broker's restart excuses; consequence.go says what only follows from a group's trouble
 //	cause.go        what a finding is about, and which groups have stopped for one cause
 //	takeover.go     how a new cause takes the card; colour.go keeps its colour steady
-//	emptied.go      the death of the last consumer leads, in place of an earlier eviction
+//	own.go          which of its own findings leads
+//	emptied.go      whether an eviction explains an empty group
 //	turn.go         which checks changed the cause or the colour, so that their evidence is kept
 //	others.go       several groups on one card; alongside.go groups whose troubles began together
 //	outage.go       what an outage of brokers did to groups; broker_elsewhere.go one that is on another owner's card

@@ -13,7 +13,7 @@ import (
 func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	earlier := &diagnose.Earlier{Recovered: moment.Later(recovered, s.EndedBefore)}
 
-	if s.hasRecovered() || s.isBetweenFlaps() { // trouble that is found now is a relapse, with a beginning of its own
+	if s.hasRecovered() || s.IsBetweenFlaps() { // trouble that is found now is a relapse, with a beginning of its own
 		earlier.Recovered = moment.Later(cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince), earlier.Recovered)
 		return earlier
 	}

@@ -1,8 +1,6 @@
 package incident
 
 import (
-	"slices"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
@@ -22,18 +20,4 @@ func (s Standing) wasEmptiedAfter(eviction diagnose.Finding) bool {
 	emptied := moment.Later(s.Evicted, s.Sign.Since)
 
 	return isEmpty && emptied.Sub(evicted) > restartAfter
-}
-
-// leadWithLastDeath returns a diagnosis in which the death that emptied a group leads, in place of an earlier eviction.
-func leadWithLastDeath(diagnosis diagnose.Diagnosis, standing Standing) diagnose.Diagnosis {
-	lead := diagnosis.Primary()
-	if !standing.wasEmptiedAfter(lead) {
-		return diagnosis
-	}
-
-	isLaterDeath := func(f diagnose.Finding) bool {
-		return f.Class == diagnose.ProcessGone && f.Subject == lead.Subject && f.Dropout().At.After(lead.Dropout().At)
-	}
-
-	return withLead(diagnosis, slices.IndexFunc(diagnosis.Findings, isLaterDeath))
 }

@@ -64,6 +64,8 @@ func (m *move) followHealth(e Examined) {
 		m.requestEdit()
 	}
 
+	m.noteLull()
+
 	// The reply about a confirmed fix stands for the one about the end, so it goes first.
 	m.followFix(e)
 	if recovers {
@@ -91,7 +93,7 @@ func (m *move) isStillUnwell(standing Standing) bool {
 }
 
 // hasEnded reports whether trouble that is found now would be a relapse.
-func (s *State) hasEnded() bool { return s.hasRecovered() || s.isBetweenFlaps() }
+func (s *State) hasEnded() bool { return s.hasRecovered() || s.IsBetweenFlaps() }
 
 func (m *move) endWatcherAlerts() {
 	for alert := range m.state.firing() {

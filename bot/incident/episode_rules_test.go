@@ -57,7 +57,7 @@ func TestRecoveryEndsTheTroubleAndIsToldOnce(t *testing.T) {
 	}
 	d := &diagnose.Diagnosis{}
 	row := varyOutcome(t, func() (State, out) {
-		return State{Occurrence: 2, Since: at(-2 * h), Diagnosis: d, Flapping: true, Known: Known{Occurrence: 2},
+		return State{Occurrence: 2, Since: at(-2 * h), Diagnosis: d, Flapping: true, Lull: at(-h), Known: Known{Occurrence: 2},
 				Alerts: []Alert{{Firing: true, Watcher: true}, {Firing: true}}, Standings: []Standing{{Course: Course{Ailed: true, Wells: 2, WellSince: at(-h)}}}},
 			out{start, false, true, true, []Alert{{Watcher: true, EndsAt: start}, {Firing: true}}, []Effect{Say{Line: LineResolved, Lasted: 2 * h, Occurrence: 2, Now: d}}}
 	}, func(st State) out {
@@ -89,7 +89,7 @@ func TestSubjectHasToStayWellForLongEnough(t *testing.T) {
 		return in{State{Since: at(-h), Diagnosis: new(diagnosis(diagnose.CacheNearLimit, diagnose.Likely, 0))}, Standing{Course: Course{Ailed: true, Wells: 2, WellSince: start}}}
 	}, func(c in) out {
 		c.s.Standings = []Standing{c.x}
-		return out{slices.ContainsFunc(c.s.listAiled(), (&move{state: c.s, now: start}).isStillUnwell), c.s.isBetweenFlaps()}
+		return out{slices.ContainsFunc(c.s.listAiled(), (&move{state: c.s, now: start}).isStillUnwell), c.s.IsBetweenFlaps()}
 	})
 	row("well twice", out{}, nil)
 	row("well once", out{unwell: true}, func(c *in) { c.x.Course.Wells = 1 })

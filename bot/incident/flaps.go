@@ -87,7 +87,27 @@ func (m *move) reviewFlapping() {
 	}
 }
 
-// isBetweenFlaps reports whether only its flapping keeps the card open.
-func (s *State) isBetweenFlaps() bool {
-	return s.Flapping && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return !x.HasRecovered() })
+// noteLull notes that a flap is over. The lull lasts until trouble is measured again, whatever checks can't tell
+// meanwhile, so that the next flap counts as an occurrence.
+func (m *move) noteLull() {
+	state := &m.state
+	if state.Lull.IsZero() && state.IsAiling() && state.IsBetweenFlaps() {
+		state.Lull = m.now
+		m.requestEdit()
+	}
+}
+
+// IsBetweenFlaps reports whether only its flapping keeps the card open.
+func (s State) IsBetweenFlaps() bool {
+	isUnrecovered := func(x Standing) bool { return !x.HasRecovered() }
+	isUnwell := func(x Standing) bool { return x.State == diagnose.Unwell }
+
+	switch {
+	case !s.Flapping:
+		return false
+	case s.Lull.IsZero():
+		return !slices.ContainsFunc(s.listAiled(), isUnrecovered)
+	}
+
+	return !slices.ContainsFunc(s.listAiled(), isUnwell)
 }

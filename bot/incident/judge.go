@@ -97,8 +97,7 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 // judgeDiagnosis decides what the card shows after a check.
 func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.adoptGroup(diagnosis.Primary())
-	diagnosis = m.state.leadWithUnwellGroup(diagnosis, traits)
-	diagnosis = m.leadWithSparedGroup(diagnosis, traits)
+	diagnosis = m.leaveOutOfflineBroker(diagnosis, traits)
 
 	switch {
 	case m.state.Diagnosis == nil:
@@ -119,18 +118,19 @@ func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.nameCause(verdict{diagnosis: diagnosis})
 
 	// Strays wait for the second check, as this card may yet be merged into another.
+	var own []int
 	if state.hasClusterCause() {
-		own, _ := m.sortFindings(diagnosis)
+		own, _ = m.sortFindings(diagnosis)
 		m.followTroubles(diagnosis, traits, own)
-		diagnosis = state.leadWithWorst(diagnosis, own)
 	}
 
-	m.showFirstVerdict(diagnosis, m.assessLead(diagnosis, traits))
+	shown := leadWithOwn(diagnosis, own)
+	m.showFirstVerdict(shown, m.assessLead(shown, traits).raiseToWorst(diagnosis, own))
 	state.FirstAt = m.now
 	m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true}) // dropped if the card still waits in the outbox
 }
 
-// judgeTroubles judges a card of brokers, topics or connectors. It shows the worst of its own troubles, and sees to it
+// judgeTroubles judges a card of brokers, topics or connectors. It shows the first of its own troubles, and sees to it
 // that the others have a card.
 func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
@@ -142,8 +142,9 @@ func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 	own = slices.Sorted(slices.Values(slices.Concat(own, guests)))
 	m.returnToCache()
 
-	diagnosis = state.leadWithWorst(diagnosis, own)
-	standing := state.assessTroubles(diagnosis, traits, len(own) > 0)
+	ranked := diagnosis
+	diagnosis = leadWithOwn(ranked, state.keepToShownCache(ranked, own))
+	standing := state.assessTroubles(diagnosis, traits, len(own) > 0).raiseToWorst(ranked, own)
 
 	finding := diagnosis.Primary()
 	findsNothing := !finding.Class.Decides() && !isOfGroup(finding)
@@ -223,8 +224,6 @@ func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing)
 // judgeOpen puts the latest diagnosis on an open card, unless it shows only a consequence of the card's cause, its
 // remedy, its recovery or a gap in the evidence. The urgency is always that of the lead's standing.
 func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
-	diagnosis = leadWithLastDeath(diagnosis, standing)
-
 	state := &m.state
 	cause := state.cause()
 	finding := diagnosis.Primary()

@@ -117,7 +117,7 @@ func (m *move) findEarliestWantedCheck() time.Time {
 	wanted := []time.Time{
 		state.CheckBy(),
 		state.Mention.At,
-		state.LastLook.Add(state.healthInterval()),
+		moment.Later(state.LastLook, state.PutOff).Add(state.healthInterval()),
 		state.LeadStanding().findVerdictDue(),
 	}
 	wanted = append(wanted, m.wantedChecks...)

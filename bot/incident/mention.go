@@ -39,6 +39,12 @@ type Mention struct {
 	At time.Time `json:"at,omitzero"`
 }
 
+// Call is a mention that was made, with the outages that the card had then.
+type Call struct {
+	At      time.Time `json:"at,omitzero"`
+	Outages []string  `json:"outages,omitempty"`
+}
+
 // Known is the trouble that people know of, from a mention or because they answered the card.
 // An acknowledgement, a silence and a dismissal hold for that, and for nothing else.
 type Known struct {
@@ -149,6 +155,7 @@ func (s *State) readsBetweenEvictions() bool {
 // mentionIfDue decides on the mention and makes it, unless a check is under way that may change the decision.
 func (m *move) mentionIfDue() {
 	state := &m.state
+	m.extendLastMention()
 	state.Mention = m.decideMention()
 
 	switch state.Mention.Reason {
@@ -167,6 +174,28 @@ func (m *move) mentionIfDue() {
 			state.Calls = 0
 		}
 	}
+}
+
+// mentionCovers is how long people who were mentioned are on their way to the card.
+const mentionCovers = time.Minute
+
+// extendLastMention lets a recent mention that nobody has answered stand for a new phase of the same outages.
+func (m *move) extendLastMention() {
+	state := &m.state
+	last := state.Unanswered
+	if m.now.Sub(last.At) >= mentionCovers || m.decideMention().Reason != MentionNew {
+		return
+	}
+
+	outages := state.listOutages()
+	isOther := func(name string) bool { return !slices.Contains(last.Outages, name) }
+	if len(outages) == 0 || slices.ContainsFunc(outages, isOther) {
+		return
+	}
+
+	state.markTroubleKnown(last.At)
+	state.Called = last.At
+	state.Unanswered = last
 }
 
 // mentionPeople mentions people in a reply. That reply replaces this event's other replies that would repeat the card.
@@ -188,6 +217,7 @@ func (m *move) mentionPeople() {
 
 	state.markTroubleKnown(m.now)
 	state.Called = m.now
+	state.Unanswered = Call{At: m.now, Outages: state.listOutages()}
 	if !state.isAlerting() {
 		state.Calls++
 	}
@@ -237,6 +267,7 @@ func (s *State) urgency() diagnose.Urgency {
 
 // markTroubleKnown notes that people know the card as it is now.
 func (s *State) markTroubleKnown(now time.Time) {
+	s.Unanswered = Call{}
 	s.Known = Known{
 		At:         now,
 		Occurrence: s.Occurrence,

@@ -33,6 +33,34 @@ func (w *world) wantMention(reason MentionReason, mentions int) {
 	}
 }
 
+func TestAnOutagesNextPhaseGetsNoSecondMentionWithinAMinute(t *testing.T) {
+	for name, c := range map[string]struct {
+		after    time.Duration
+		answer   Event
+		mentions int
+	}{
+		"after 20 seconds":         {20 * s, nil, 0},
+		"after a minute":           {m, nil, 1},
+		"after an acknowledgement": {20 * s, Acknowledged{By: "ana"}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, KindLag)
+			w.stop(diagnose.PollInterval, diagnose.SignUnread)
+			w.wantMention(MentionRepeat, 1)
+			if c.answer != nil {
+				w.step(c.answer)
+			}
+
+			w.said = nil
+			w.s.Known.Outages = nil // as when its loop has eased for one check
+			w.now = w.now.Add(c.after)
+			w.step(LookAsked{})
+
+			w.wantMention(MentionRepeat, c.mentions)
+		})
+	}
+}
+
 func TestAcknowledgementHoldsForTheSameTroubleOnly(t *testing.T) {
 	type trouble struct {
 		class diagnose.Class

@@ -152,19 +152,6 @@ func (m *move) adoptLoss(standing Standing) Standing {
 	return standing
 }
 
-// leadWithUnwellGroup puts the finding on an unwell group first, if an offline broker leads that stops no client. A
-// diagnosis ranks any cause before an open question, but that broker is for another card.
-func (s *State) leadWithUnwellGroup(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
-	leading := diagnosis.Primary()
-	isBesideGroup := s.Lead.isGroup() && leading.Class == diagnose.BrokerDown && leading.Urgency != diagnose.ActNow
-	if !isBesideGroup || Assess(diagnosis, s.Lead, traits).Sign.State != diagnose.Unwell {
-		return diagnosis
-	}
-
-	isOfLead := func(f diagnose.Finding) bool { return f.Subject == s.Lead.String() && isTrouble(f) }
-	return withLead(diagnosis, slices.IndexFunc(diagnosis.Findings, isOfLead))
-}
-
 // leaveCardToBrokers moves the leading group to a card of its own, and reports whether it did. That happens if its card
 // has become that of a broker's outage, and its trouble turns out to be no consequence of that. Keys can't do
 // this: a card sorts findings by them only once no group leads it.

@@ -192,13 +192,16 @@ func (m *move) syncSilence(muted []Muted) {
 
 	hasOtherEnd := longest.Until.Sub(known.Until).Abs() > time.Second && longest.Until.After(m.now)
 	isUnmuted := func(a Alert) bool { return a.AtSender == SenderTells }
+	seemsExpired := !known.Local && longest.Until.IsZero() && m.state.hasFiring(isUnmuted)
 
 	switch {
 	case isSilenced && hasOtherEnd:
 		m.state.Silence = &Silence{By: longest.By, Until: longest.Until, Posted: known.Posted, Outgrown: known.Outgrown}
 		m.requestEdit()
 		m.setTimer(TimerSilence, longest.Until)
-	case !known.Local && longest.Until.IsZero() && m.state.hasFiring(isUnmuted):
+	case seemsExpired && known.Posted: // those alerts may have come after it, so a check looks for the silence itself
+		m.checkWithin(0)
+	case seemsExpired:
 		m.endSilence(LineLoud)
 	}
 }

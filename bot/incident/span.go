@@ -21,7 +21,10 @@ func (s State) Span() (from, to time.Time) {
 			continue
 		}
 
-		from = moment.EarliestKnown(from, alert.StartsAt)
+		firesSinceEarlierFlap := s.Occurrence > 1 && alert.Watcher && alert.StartsAt.Before(s.EndedBefore)
+		if !firesSinceEarlierFlap {
+			from = moment.EarliestKnown(from, alert.StartsAt)
+		}
 		if !alert.EndsAt.After(s.Ended) {
 			to = moment.Later(alert.EndsAt, to)
 		}

@@ -134,6 +134,7 @@ func TestWhichEvictionReplacesASymptom(t *testing.T) {
 		{"one before the stall", g(diagnose.SlowBatch, diagnose.PollInterval).with(lostLongAgo), false},
 		{"the kill of the hung member", g(diagnose.SlowBatch, diagnose.ProcessGone).remedy(), false},
 		{"a harmless loss", g(diagnose.SlowBatch, diagnose.SessionTimeout).urgency(diagnose.CanWait), false},
+		{"a poll timeout that has done no more harm", g(diagnose.SlowBatch, diagnose.PollInterval).urgency(diagnose.CanWait), true},
 		{"another group's", g(diagnose.SlowBatch, diagnose.PollInterval).about("group b"), false},
 		{"the card has a cause", g(diagnose.CrashLoop, diagnose.PollInterval), false},
 	})

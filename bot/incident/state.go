@@ -33,8 +33,9 @@ type State struct {
 	Occurrence int  `json:"occurrence" life:"thread"`
 	// EndedBefore is when the previous occurrence was over, on this card or on another.
 	EndedBefore time.Time `json:"ended_before,omitzero" life:"thread"`
-	// Edited is when the card was last written.
-	Edited time.Time `json:"edited,omitzero" life:"thread"`
+	// Edited is when the card was last written, and Reworded when more than its figures changed.
+	Edited   time.Time `json:"edited,omitzero" life:"thread"`
+	Reworded time.Time `json:"reworded,omitzero" life:"thread"`
 
 	// Subjects are what the incident is about. Joined are further subjects, whose alerts it explains.
 	Subjects  []Subject `json:"subjects" life:"thread"`
@@ -72,6 +73,8 @@ type State struct {
 	Called time.Time `json:"called,omitzero" life:"thread"`
 	// Calls counts the mentions of one outage that came while no alert fired.
 	Calls int `json:"calls,omitempty" life:"thread"`
+	// Unanswered is the last mention, until somebody answers the card.
+	Unanswered Call `json:"unanswered,omitzero" life:"thread"`
 	// Mention says why people are mentioned next, or aren't.
 	Mention Mention `json:"mention,omitzero" life:"thread"`
 	// Outages are its subjects that are Act now, each with the decision on it.
@@ -113,6 +116,8 @@ type State struct {
 	// Relapses counts the occurrences in a row that began soon after the one before ended.
 	Relapses int  `json:"relapses,omitempty" life:"occurrence"`
 	Flapping bool `json:"flapping,omitempty" life:"occurrence"`
+	// Lull is since when only the flapping keeps the card open.
+	Lull time.Time `json:"lull,omitzero" life:"occurrence"`
 	// Flaps is what the trouble of those occurrences was like.
 	Flaps Flaps `json:"flaps,omitzero" life:"occurrence"`
 	// Peak is the highest severity rank that fired in this occurrence.
@@ -172,6 +177,8 @@ type State struct {
 	Present *diagnose.Diagnosis `json:"present,omitempty" life:"check"`
 	// Rival is the cause that takes the card if the next diagnosis agrees.
 	Rival Cause `json:"rival,omitzero" life:"check"`
+	// PutOff is when a check was last left out, because the watcher had seen no change.
+	PutOff time.Time `json:"put_off,omitzero" life:"check"`
 	// Trouble is why the latest diagnosis failed.
 	Trouble string `json:"trouble,omitempty" life:"check"`
 }

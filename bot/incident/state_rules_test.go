@@ -12,8 +12,8 @@ import (
 
 func TestFieldsLiveAsLongAsTheirTrouble(t *testing.T) {
 	for life, want := range map[lifetime]string{
-		oneOccurrence: "Since Ended Gone Over ToldOver HasEndReply Latest Origin Urgency Planned Waking Woken Troubles Slots Questions Relapses Flapping Flaps Peak Diagnosis Was Conclusion Standings Carried Alongside Restarted Fix BrokerFindings CacheElsewhere BrokerElsewhere Displaced RetiredBy Logs Plan Overrun Dismissal",
-		oneCheck:      "Kept Present Rival Trouble",
+		oneOccurrence: "Since Ended Gone Over ToldOver HasEndReply Latest Origin Urgency Planned Waking Woken Troubles Slots Questions Relapses Flapping Lull Flaps Peak Diagnosis Was Conclusion Standings Carried Alongside Restarted Fix BrokerFindings CacheElsewhere BrokerElsewhere Displaced RetiredBy Logs Plan Overrun Dismissal",
+		oneCheck:      "Kept Present Rival PutOff Trouble",
 	} {
 		var got []string
 		for _, i := range fieldsByLife[life] {

@@ -120,16 +120,16 @@ func (m *move) requestEditIf(changed bool) {
 	}
 }
 
-// figuresEvery is the least time between two edits that change only figures.
-const figuresEvery = time.Minute
-
-// refreshCard edits the card: at once if words changed, and once a minute for figures alone. The evidence
+// refreshCard edits the card: at once if words changed, and now and then for figures alone. The evidence
 // in the thread stays as it is until the conclusion changes.
 func (m *move) refreshCard() {
 	state := &m.state
+	if m.needsEdit {
+		state.Reworded = m.now
+	}
 
 	hasNewFigures := m.checked && !m.awaitsCheck && !state.isOver()
-	m.requestEditIf(hasNewFigures && m.now.Sub(state.Edited) >= figuresEvery)
+	m.requestEditIf(hasNewFigures && state.areFiguresDue(m.now))
 	if !m.needsEdit || m.staysAsItEnded() {
 		return
 	}

@@ -14,9 +14,11 @@ func TestCardIsEditedAndTimersRing(t *testing.T) {
 	row("another conclusion", edited+"details Conclusion.Cause.Class=slow-batch", func(c sketch) { c.checked, c.Conclusion.Class = true, diagnose.Undecided })
 	row("not sooner", "", func(c sketch) { c.checked, c.Edited = true, at(-59*s) })
 	row("not after the end", "", func(c sketch) { c.checked, c.Phase = true, Resolved })
-	row("only the card", edited, func(c sketch) { c.needsEdit = true })
-	row("no details without a verdict", edited, func(c sketch) { c.requestEdit(); c.Diagnosis = nil })
-	row("just posted", "root Edited=0s stale", func(c sketch) { c.needsEdit, c.effects = true, []Effect{OpenRoot{}} })
+	row("ever more rarely", "", func(c sketch) { c.checked, c.Since, c.Edited = true, at(-h), at(-5*m) })
+	row("but twice an hour", edited, func(c sketch) { c.checked, c.Since, c.Edited = true, at(-24*h), at(-30*m) })
+	row("only the card", edited+"Reworded=0s", func(c sketch) { c.needsEdit = true })
+	row("no details without a verdict", edited+"Reworded=0s", func(c sketch) { c.requestEdit(); c.Diagnosis = nil })
+	row("just posted", "root Edited=0s Reworded=0s stale", func(c sketch) { c.needsEdit, c.effects = true, []Effect{OpenRoot{}} })
 	sketchActs(t, func(c sketch) { c.Dismissal = &Dismissal{} }, func(x *move) {
 		for _, l := range []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired, LineLoud} {
 			x.reply(Say{Line: l})

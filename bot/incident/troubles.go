@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -192,59 +191,6 @@ func (m *move) noteTroubles(finding diagnose.Finding, mark func(*Trouble)) {
 		trouble.Urgent = trouble.Urgent || finding.Urgency == diagnose.ActNow
 		mark(trouble)
 	}
-}
-
-// leadWithWorst returns a diagnosis that the worst of the card's own findings leads.
-func (s *State) leadWithWorst(diagnosis diagnose.Diagnosis, own []int) diagnose.Diagnosis {
-	if len(own) == 0 {
-		return diagnosis
-	}
-
-	worst := slices.MinFunc(own, func(i, k int) int {
-		a, b := diagnosis.Findings[i], diagnosis.Findings[k]
-		if !isTrouble(a) || !isTrouble(b) {
-			return countTrue(isTrouble(b)) - countTrue(isTrouble(a))
-		}
-
-		return cmp.Or(
-			diagnose.ByUrgency(rankUrgency(a), rankUrgency(b)),
-			s.findArrival(b).Compare(s.findArrival(a)),
-			countTrue(a.IsOver())-countTrue(b.IsOver()),
-			countTrue(s.staysWithCache(b))-countTrue(s.staysWithCache(a)),
-		)
-	})
-
-	return withLead(diagnosis, worst)
-}
-
-// rankUrgency returns the urgency by which a finding competes for the headline. Short of an outage all full caches count
-// alike, because the rules have put first the one whose step cures the most.
-func rankUrgency(finding diagnose.Finding) diagnose.Urgency {
-	urgency := urgencyOf(finding)
-	if kindOf(finding) == troubleCache && urgency == diagnose.Today {
-		return diagnose.CanWait
-	}
-	return urgency
-}
-
-// withLead is withFirst for a finding that the card is to show, whichever alert fires.
-func withLead(diagnosis diagnose.Diagnosis, i int) diagnose.Diagnosis {
-	if i > 0 {
-		diagnosis = withFirst(diagnosis, i)
-		diagnosis.Findings[0].Unrelated = false
-	}
-	return diagnosis
-}
-
-// findArrival returns when a guest's trouble began, and zero for any other. Of troubles that are equally urgent, the
-// newest guest leads: people haven't heard of it.
-func (s *State) findArrival(finding diagnose.Finding) time.Time {
-	for _, trouble := range s.Troubles {
-		if trouble.Guest && trouble.Kind != troubleCache && hasKey(finding, trouble.Key) {
-			return trouble.Since
-		}
-	}
-	return time.Time{}
 }
 
 // assessTroubles returns the standing of a card of brokers or topics, which is well only if all of its troubles are

@@ -77,6 +77,7 @@ func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnos
 	case isSameClass && state.LeadStanding().isLooping() && !state.Called.IsZero(): // the loop has had its mention
 	case isMoreUrgent(cause, finding) && !state.Flapping:
 		m.reply(Say{Line: LineWorse, Was: state.Diagnosis, Now: diagnosis, Broadcast: true})
+	case state.Flapping && slices.Contains(state.Flaps.Causes, finding.Class.Timeout()): // each flap goes this way
 	case isRestart(cause) && isRestart(finding): // it is the next broker's turn
 	case isSameCache && finding.Class == diagnose.CacheNearLimit: // the cache refills
 	case cacheslots.AreTooFew(cause) && cacheslots.AreTooFew(finding): // the step is still to add slots

@@ -139,10 +139,13 @@ func countCitedPaths(f diagnose.Finding) int {
 	return len(seen)
 }
 
-// leadsOnSubject reports whether a goes before b on the same subject: later trouble before an eviction that is over,
-// then several members lost alike before a single one, then a confirmed finding, then a cause before the losses that
-// its rule Precedes. A warning keeps its place, however certain it is.
+// leadsOnSubject reports whether a goes before b on the same subject: the death of the last consumer, then later
+// trouble before an eviction that is over, then several members lost alike before a single one, then a confirmed
+// finding, then a cause before the losses that its rule Precedes. A warning keeps its place, however certain it is.
 func leadsOnSubject(a, b diagnose.Finding) bool {
+	if emptiedGroupAfter(a, b) || emptiedGroupAfter(b, a) {
+		return emptiedGroupAfter(a, b)
+	}
 	if supersedesEviction(a, b) || supersedesEviction(b, a) {
 		return supersedesEviction(a, b)
 	}

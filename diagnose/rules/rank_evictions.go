@@ -52,6 +52,19 @@ func isEvictionForToday(f diagnose.Finding) bool {
 	return f.Family == diagnose.FamilyEvictionTrigger && f.Urgency == diagnose.Today && relevanceOf(f) == answersQuestion
 }
 
+// emptiedGroupAfter reports whether a group's last consumer died well after an eviction. The group then needs its
+// consumers started, and the steps against the eviction don't help.
+func emptiedGroupAfter(death, eviction diagnose.Finding) bool {
+	members, isCounted := death.Fact("members")
+	isOutage := isCounted && members.Number == 0 && death.Urgency == diagnose.ActNow
+	hasEmptiedGroup := death.Class == diagnose.ProcessGone && isOutage
+
+	evicted := eviction.Dropout().At
+	needsOtherSteps := eviction.Family == diagnose.FamilyEvictionTrigger && !eviction.Class.Is(diagnose.ProcessDied)
+
+	return hasEmptiedGroup && needsOtherSteps && !evicted.IsZero() && death.Dropout().At.Sub(evicted) > time.Minute
+}
+
 // supersedesEviction reports whether a finding is later trouble than an eviction that is over, and so leads. It is a
 // cause of its own, as the eviction's effects were dropped before.
 func supersedesEviction(f, eviction diagnose.Finding) bool {

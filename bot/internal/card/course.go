@@ -123,6 +123,7 @@ func fillRecovery(course *playbooks.Course, state incident.State, lead incident.
 // fillOngoingTrouble adds to a course how trouble stands that isn't over.
 func fillOngoingTrouble(course *playbooks.Course, state incident.State, lead incident.Standing) {
 	course.Blind = state.IsBlind()
+	course.BetweenFlaps = state.IsBetweenFlaps()
 	course.LastMeasured = playbooks.Figures(lead.Course.LastMeasured)
 	course.Losses = describeLosses(state)
 
@@ -134,7 +135,7 @@ func fillOngoingTrouble(course *playbooks.Course, state incident.State, lead inc
 	}
 	allAreWell := !slices.ContainsFunc(state.Standings, isNotWellYet)
 	course.StillHangs = allAreWell && lead.LacksHungMember()
-	course.Well = allAreWell && !state.IsRefillingCache() && !course.StillHangs
+	course.Well = course.BetweenFlaps || (allAreWell && !state.IsRefillingCache() && !course.StillHangs)
 
 	if halt := lead.Course.Halt; halt.Kind != "" {
 		course.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)

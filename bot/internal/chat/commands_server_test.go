@@ -358,7 +358,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		root := r.Slack.Roots()[0]
 		r.Click("k1", playbooks.ActionDone, bottest.FindButton(root.Post.Message, playbooks.ActionDone).Value)
 		bottest.Pass(time.Second)
-		if got := root.Post.Message.Summary.String(); !strings.Contains(got, "I'll know by ") {
+		if got := root.Post.Message.Next.String(); !strings.Contains(got, "your last step") {
 			t.Errorf("the card doesn't wait for the step: %s", got)
 		}
 

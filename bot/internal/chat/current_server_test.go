@@ -106,10 +106,10 @@ func TestOnlyAFixThatWasJudgedCountsAsATry(t *testing.T) {
 		slowDown(d)
 		d.Press(bottest.DeskAnna, d.Card(), "No")
 		d.Press(bottest.DeskAnna, d.Card(), "Done → next")
-		d.WantText(d.Card(), "I'll know by", "meanwhile, find")
+		d.WantText(d.Card(), "meanwhile, find")
 
 		d.Press(bottest.DeskAnna, d.Card(), "Skip")
-		d.WantText(d.Card(), "🔴", "I'll know by", "wait for your last step to take effect", "Expected: ")
+		d.WantText(d.Card(), "🔴", "wait for your last step to take effect", "Expected: ")
 
 		bottest.Pass(time.Until(d.State().CheckBy()) + 5*time.Minute)
 		for viewCard(d).Step != nil {

@@ -84,7 +84,7 @@ func (s *Scheduler) expireSilences(ctx context.Context, job Job) {
 	finishJob(ctx, s, job, inbox.Expired, result)
 }
 
-// isSilenceGone reports whether the silence on an incident's pages has been expired in Alertmanager. It is false where
+// isSilenceGone reports whether the bot's silence for an incident has been expired in Alertmanager. It is false where
 // that can't be told.
 func (s *Scheduler) isSilenceGone(ctx context.Context, job Job) bool {
 	lister, ok := s.Asker.(SilenceLister)

@@ -27,7 +27,7 @@ type Job struct {
 	// Silence is set where Alertmanager has to make silences, and Expiry where it has to end them.
 	Silence *SilenceOrder `json:"silence,omitempty"`
 	Expiry  *ExpiryOrder  `json:"expiry,omitempty"`
-	// SilencedUntil is the end of a silence on the incident's pages, which somebody may have expired in Alertmanager.
+	// SilencedUntil is the end of the bot's silence for the incident, which somebody may have expired in Alertmanager.
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 	// Logs is the message to read instead of a cluster.
 	Logs *slack.Shortcut `json:"logs,omitempty"`

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
 )
@@ -103,8 +104,23 @@ func (b *Batch) fireTimer(timer store.Timer) {
 	defer b.recoverPanic("timer")
 
 	if state, ok := b.Incident(timer.Incident); ok {
-		b.Step(state, incident.TimerDue{Timer: incident.TimerKind(timer.Kind), Seq: timer.Seq})
+		b.Step(state, b.w.makeTimerEvent(state, timer))
 	}
+}
+
+// makeTimerEvent adds to a check's timer whether the watcher has seen the incident's group change.
+func (w *Worker) makeTimerEvent(state incident.State, timer store.Timer) incident.Event {
+	kind := incident.TimerKind(timer.Kind)
+	checksGroup := kind == incident.TimerLook && state.Lead.Kind == incident.SubjectGroup
+
+	if checksGroup && w.Sampler != nil {
+		health := w.Sampler.ReadSteadyHealth(state.Cluster, state.Lead.Name, state.LastLook)
+		if health != diagnose.HealthUnknown {
+			return incident.SamplesUnchanged{Seq: timer.Seq, State: health}
+		}
+	}
+
+	return incident.TimerDue{Timer: kind, Seq: timer.Seq}
 }
 
 // closeExpired fires the close timers that were due before an event came, and returns the

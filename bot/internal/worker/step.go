@@ -148,7 +148,7 @@ func (b *Batch) makeCheckJob(state incident.State, look incident.Look) check.Job
 		Others:        state.Others(),
 		OnlyOthers:    state.Gathers(),
 		Lines:         state.ListGivenLines(),
-		SilencedUntil: findPageSilenceEnd(state),
+		SilencedUntil: findPostedSilenceEnd(state),
 		Earlier:       b.RecallEarlier(state),
 		Turns:         state.Turns,
 	}

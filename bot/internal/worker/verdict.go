@@ -28,7 +28,7 @@ func (b *Batch) takeVerdict(ctx context.Context, verdict check.Verdict) {
 
 // applyVerdict steps an incident with the result of its check, and does what follows for other incidents and teams.
 func (b *Batch) applyVerdict(ctx context.Context, state incident.State, verdict check.Verdict) {
-	if verdict.Unsilenced && findPageSilenceEnd(state).Equal(verdict.Job.SilencedUntil) {
+	if verdict.Unsilenced && findPostedSilenceEnd(state).Equal(verdict.Job.SilencedUntil) {
 		state = b.Step(state, incident.SilenceExpired{})
 	}
 
@@ -194,10 +194,10 @@ func (w *Worker) listBeginnings(state incident.State) []incident.Beginning {
 	})
 }
 
-// findPageSilenceEnd returns the end of the silence that Alertmanager holds only for an incident's pages, zero without
-// one. Checks ask whether that silence is still there, because nothing else does.
-func findPageSilenceEnd(state incident.State) time.Time {
-	if silence := state.Silence; silence != nil && silence.Posted && silence.Local {
+// findPostedSilenceEnd returns the end of the silence that the bot has made in Alertmanager for an incident, zero without
+// one. Checks ask whether that silence is still there.
+func findPostedSilenceEnd(state incident.State) time.Time {
+	if silence := state.Silence; silence != nil && silence.Posted {
 		return silence.Until
 	}
 	return time.Time{}

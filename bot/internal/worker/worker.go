@@ -22,6 +22,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // Chat handles what people have sent, inside the worker's batch. Package chat imports this one, so bot hands it in.
@@ -30,6 +31,11 @@ type Chat interface {
 	TakeEvent(ctx context.Context, b *Batch, it store.Item) error
 	// AnswerVerdict answers those who waited for a diagnosis, after their incident has taken it in.
 	AnswerVerdict(ctx context.Context, b *Batch, v check.Verdict)
+}
+
+// Sampler is bot.Sampler.
+type Sampler interface {
+	ReadSteadyHealth(cluster, group string, since time.Time) diagnose.HealthState
 }
 
 // Deps are a Worker's neighbours.
@@ -45,6 +51,8 @@ type Deps struct {
 	Checks    *check.Scheduler
 	Episodes  *memory.Episodes
 	Overrides *memory.Overrides
+	// Sampler is nil without a watcher.
+	Sampler Sampler
 
 	// Real and After mean what they do in bot.Deps.
 	Real  func(time.Duration) time.Duration

@@ -63,10 +63,6 @@ func BuildCard(view View) Message {
 	if timing := describeTiming(view); timing != "" && len(card.Next) > 0 {
 		card.Next = prefixStep(timing, card.Next)
 	}
-	if promisesStepResult(view, finding) {
-		promise := "I'll know by " + say.Clock(view.CheckBy) + " whether it is better after your last step."
-		card.Summary = richtext.JoinSentences(card.Summary, T(promise))
-	}
 	if view.withholdsStep() {
 		card.Next = describeWait(view)
 	}
@@ -76,14 +72,6 @@ func BuildCard(view View) Message {
 
 	card.Text = buildNotification(view, card)
 	return card
-}
-
-// promisesStepResult reports whether the card says by when the result of the last step will be known.
-func promisesStepResult(view View, finding diagnose.Finding) bool {
-	if view.Course.Well || view.Course.isCommonOutage() {
-		return false
-	}
-	return view.awaitsLastStep() && !awaitsEviction(view, finding)
 }
 
 // Looking is the card before the first verdict, or when there can be none.

@@ -20,6 +20,10 @@ func buildAlsoLine(view View, diagnosis diagnose.Diagnosis) Rich {
 		diagnosis = dropOtherFindings(diagnosis, func(f diagnose.Finding) bool {
 			return !view.isOnCard(f) || (areLossesTold && f.Class.Is(diagnose.TellsLosses))
 		})
+
+		if slices.ContainsFunc(diagnosis.Findings[1:], view.givesColour) {
+			diagnosis = dropOtherFindings(diagnosis, func(f diagnose.Finding) bool { return !view.givesColour(f) })
+		}
 	}
 
 	if diagnosis.ErrorNote == "" {
@@ -41,12 +45,18 @@ func dropOtherFindings(diagnosis diagnose.Diagnosis, drop func(diagnose.Finding)
 }
 
 // isOnCard reports whether an incident's card names a further finding. One about another subject stands there only if
-// it shares the card's cause, or is an outage that a calmer card would hide.
+// it shares the card's cause, gives the card its colour, or is an outage that a calmer card would hide.
 func (v View) isOnCard(finding diagnose.Finding) bool {
 	cause := primary(v)
 	isWorse := finding.Urgency == diagnose.ActNow && Urgency(cause) != diagnose.ActNow
 
-	return v.isOwnSubject(finding) || finding.Class == cause.Class || isWorse
+	return v.isOwnSubject(finding) || finding.Class == cause.Class || v.givesColour(finding) || isWorse
+}
+
+// givesColour reports whether a card has the urgency of a further finding, as the leading one is calmer.
+func (v View) givesColour(finding diagnose.Finding) bool {
+	leading := v.Diagnosis.Primary()
+	return !isGroupSubject(leading.Subject) && finding.Urgency == v.Urgency && v.Urgency.Exceeds(Urgency(leading))
 }
 
 // listOthers returns the findings beside the first that are worth a mention, those to act on now first.

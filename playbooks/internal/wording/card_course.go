@@ -52,10 +52,23 @@ func tellStage(card *Message, view View, finding diagnose.Finding) {
 		tellRollingRestart(card, view)
 	case course.hasRecovered():
 		tellRecovery(card, view, urgency, who)
+	case course.BetweenFlaps:
+		tellLull(card, view, urgency)
 	case course.Kept:
 		tellKeptCause(card, view, urgency, who)
 	case course.BrokerElsewhere && !view.hasEnded():
 		tellBrokerElsewhere(card, view, urgency)
+	}
+}
+
+// tellLull writes the card of flapping trouble that is over for now. It has no figures, which would go out of date.
+func tellLull(card *Message, view View, urgency mark) {
+	finding := primary(view)
+	card.Title = makeTitle(urgency, cmp.Or(finding.Past, finding.Headline))
+	card.Summary = T("It is over for now.")
+
+	if len(card.Next) == 0 && !view.isPlanned() {
+		card.Next = T("read the logs from " + say.Clock(view.Since) + ", when it last began.")
 	}
 }
 

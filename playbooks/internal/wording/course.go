@@ -56,8 +56,8 @@ type Course struct {
 
 	// AckedUntil is until when a relapse after the recovery keeps the acknowledgement; zero without one.
 	AckedUntil time.Time
-	// Flapping says that the trouble keeps coming back.
-	Flapping bool
+	// Flapping says that the trouble keeps coming back, and BetweenFlaps that it is over for now.
+	Flapping, BetweenFlaps bool
 	// Retired says that the incident ended because the group is abandoned or deleted. RetiredBy is who silenced
 	// it until the group has members again.
 	Retired   bool
@@ -155,7 +155,7 @@ func (c Course) hasRecovered() bool { return !c.Recovered.IsZero() }
 
 // needsNobodyNow reports whether trouble is over, or looks so without any change that the card waits for.
 func (c Course) needsNobodyNow() bool {
-	return c.hasRecovered() || (c.Kept && c.Well && !c.Fix.wasMade())
+	return c.hasRecovered() || c.BetweenFlaps || (c.Kept && c.Well && !c.Fix.wasMade())
 }
 
 // hasOpenTrouble reports whether trouble was measured, and isn't known to be over.

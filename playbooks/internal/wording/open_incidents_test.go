@@ -33,10 +33,10 @@ func TestAnAnswerGivesTheStepOfItsSubjectsCard(t *testing.T) {
 	}
 }
 
-func TestACardSaysUntilWhenItChecksAStep(t *testing.T) {
+func TestACardPromisesNoTimeWhileItChecksAStep(t *testing.T) {
 	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", StepView{Do: T("Read its log")})
 	v.Checking, v.CheckBy, v.Step.Safety = true, v.now().Add(2*time.Minute), Look
-	if m := Root(v); m.Next.String() != "meanwhile, read its log." || !strings.Contains(m.Summary.String(), "I'll know by "+v.CheckBy.Format("15:04")) {
+	if m := Root(v); m.Next.String() != "meanwhile, read its log." || strings.Contains(show(m), v.CheckBy.Format("15:04")) {
 		t.Error(show(m))
 	}
 	v.Step.Safety = Restart

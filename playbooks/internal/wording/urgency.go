@@ -56,7 +56,8 @@ func chooseMark(view View, finding diagnose.Finding) mark {
 	// Trouble that isn't known to be over is never green.
 	urgency := Urgency(finding)
 	wouldLookCalm := course.hasOpenTrouble() && !urgency.Exceeds(diagnose.UrgencyUnknown)
-	if wouldLookCalm || (course.Flapping && course.Well) {
+	isCalmFlap := course.Flapping && (course.Well || urgency == diagnose.CanWait)
+	if wouldLookCalm || isCalmFlap {
 		urgency = diagnose.Today
 	}
 

@@ -35,6 +35,7 @@ type Clusters struct {
 var (
 	_ collectorapi.All = (*Clusters)(nil)
 	_ bot.Reporter     = (*Clusters)(nil)
+	_ bot.Sampler      = (*Clusters)(nil)
 )
 
 // cluster is one cluster with its clients.
@@ -282,6 +283,15 @@ func (s *Clusters) Spells() (all []ledger.Episode) {
 		all = append(all, s.byName[name].watcher.Spells()...)
 	}
 	return all
+}
+
+// ReadSteadyHealth implements bot.Sampler.
+func (s *Clusters) ReadSteadyHealth(cluster, group string, since time.Time) diagnose.HealthState {
+	one, ok := s.byName[cluster]
+	if !ok {
+		return diagnose.HealthUnknown
+	}
+	return one.scanner.readSteadyHealth(group, since)
 }
 
 // Reports tells what is in trouble in each cluster.

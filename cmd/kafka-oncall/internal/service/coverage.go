@@ -100,6 +100,35 @@ func (t faultTally) explains(gap coverage.Gap, now time.Time) bool {
 	return false
 }
 
+// readSteadyHealth returns what the samples say of a group, if they have said nothing else since a moment.
+func (l *scanner) readSteadyHealth(group string, since time.Time) diagnose.HealthState {
+	if l.isIgnored(group) {
+		return diagnose.HealthUnknown
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	isFresh := !l.completed.IsZero() && l.now().Sub(l.sampled.At) < overdueAfter
+	isUnseen := slices.ContainsFunc(l.sampled.Groups.Unseen, func(gap coverage.Gap) bool { return gap.Name == group })
+	if !isFresh || isUnseen || l.cases[wholeCluster] != nil {
+		return diagnose.HealthUnknown
+	}
+
+	suspected := l.cases[incident.Subject{Kind: incident.SubjectGroup, Name: group}]
+	if suspected == nil {
+		return diagnose.Well
+	}
+
+	sign := suspected.suspect.Sign
+	standsStill := sign == diagnose.SignStalled || sign == diagnose.SignUnread
+	if standsStill && suspected.changed.Before(since) {
+		return diagnose.Unwell
+	}
+
+	return diagnose.HealthUnknown
+}
+
 // measureCoverage takes from what the samples show the suspects that no diagnosis has judged. The scanner is locked.
 func (l *scanner) measureCoverage(now time.Time) coverage.Cluster {
 	out := l.sampled

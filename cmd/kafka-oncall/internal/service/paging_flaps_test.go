@@ -11,13 +11,7 @@ import (
 // flapOrders has one consumer miss its poll limit and return, every 28 minutes.
 func (c *company) flapOrders(times int) {
 	for range times {
-		c.orders.Hang(1)
-		time.Sleep(5 * time.Minute)
-		c.orders.Leave(1)
-		c.orders.Hang(0)
-
-		time.Sleep(30 * time.Second)
-		c.orders.Join(1)
+		c.evictOnce()
 		time.Sleep(22*time.Minute + 30*time.Second)
 	}
 }
@@ -32,6 +26,10 @@ func (c *company) countWakings() (mentions, rings int) {
 		}
 	}
 
+	return mentions, strings.Count(strings.Join(c.logCriticalPages().list(), " "), "rings")
+}
+
+func (c *company) logCriticalPages() *pagerLog {
 	var log pagerLog
 	for _, sent := range c.pager.ListNotifications(pageRoute) {
 		if sent.GroupLabels["severity"] == "critical" {
@@ -39,7 +37,7 @@ func (c *company) countWakings() (mentions, rings int) {
 		}
 	}
 
-	return mentions, strings.Count(strings.Join(log.list(), " "), "rings")
+	return &log
 }
 
 // wantWakings wants so many mentions, and as many rings, while something plays.

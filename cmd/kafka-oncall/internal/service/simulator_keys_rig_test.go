@@ -37,6 +37,8 @@ type brokerPlay struct {
 	alerts []postedAlert
 	// change adjusts the story before it is played.
 	change func(*draw.Story)
+	// watch runs beside the server.
+	watch func(service *Service, storePath string)
 }
 
 type writtenFault struct {
@@ -130,7 +132,7 @@ func (p brokerPlay) play(t *testing.T) []playedThread {
 	var messages []judge.Message
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		ctx, cancel := context.WithDeadline(t.Context(), start.Add(draw.StoryEnd))
+		ctx, cancel := context.WithDeadline(t.Context(), start.Add(story.End()))
 		defer cancel()
 
 		server := &simulatedBot{t: t, start: start, running: make(chan *Service, 1)}
@@ -156,6 +158,9 @@ func (p brokerPlay) play(t *testing.T) []playedThread {
 		service, _ := startServer(t, cfg, scriptedkafka.NewReplay(run.Cluster, start), p.writeFaults)
 		server.running <- service
 
+		if p.watch != nil {
+			playing.Go(func() { p.watch(service, cfg.Server.Store) })
+		}
 		for _, alert := range p.alerts {
 			playing.Go(func() { alert.play(server) })
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	fullWeek = flag.Bool("full-week", false, "play TestWeek at the size of docs/maintainers/bench.md, and all days of TestWeekOfTopics")
+	fullWeek = flag.Bool("full-week", false, "play TestWeek at the size of docs/maintainers/bench.md, all days of TestWeekOfTopics, and three days of lasting trouble")
 	// Even an idle server costs CPU for each minute. But only whole days have a weekend that it knows of.
 	dayLength = flag.Duration("day", 3*time.Hour, "the length of a day in TestWeek, a divisor of 24h")
 )

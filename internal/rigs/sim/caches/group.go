@@ -42,7 +42,7 @@ func (w *world) startGroup(drawn draw.StoryGroup, number int) *group {
 		SessionTimeout: draw.SessionTimeout, RebalanceTimeout: draw.MaxPollInterval,
 	}}
 
-	ends := make([]int64, draw.StoryEnd/time.Second+1)
+	ends := make([]int64, w.story.End()/time.Second+1)
 	for second := range ends {
 		ends[second] = int64(second)
 	}
@@ -56,7 +56,7 @@ func (w *world) startGroup(drawn draw.StoryGroup, number int) *group {
 	}
 
 	w.grow(g, drawn.Members)
-	for at := time.Duration(1+number) * time.Second; at < draw.StoryEnd; at += commitInterval {
+	for at := time.Duration(1+number) * time.Second; at < w.story.End(); at += commitInterval {
 		w.At(at+step, func() { g.commit(w.Now) })
 	}
 	return g

@@ -71,7 +71,7 @@ func Play(story draw.Story) Run {
 		w.At(e.At, func() { w.inject(e) })
 	}
 
-	for now := time.Duration(0); now <= draw.StoryEnd; now += step {
+	for now := time.Duration(0); now <= story.End(); now += step {
 		w.RunUntil(now)
 		if now%time.Second == 0 {
 			w.placeClients()

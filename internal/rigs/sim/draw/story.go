@@ -41,7 +41,12 @@ type Story struct {
 	// Events and Questions are in order of time.
 	Events    []StoryEvent
 	Questions []Question
+	// Overtime is how long the brokers and clients go on after [StoryEnd].
+	Overtime time.Duration
 }
+
+// End returns until when a story is played.
+func (s Story) End() time.Duration { return StoryEnd + s.Overtime }
 
 // StoryGroup is a healthy consumer group that is the only reader of its topic.
 type StoryGroup struct {
