@@ -104,7 +104,11 @@ func (m *move) noteAdvisedChange() {
 	}
 
 	wasRaised := fix.ChangesSetting()
-	fix.Mended = m.state.findLastRedeploy()
+	endedWithRedeploy := !fix.Mended.IsZero() && fix.Mended.Before(m.state.Gone)
+	if !endedWithRedeploy { // else a later restart is no part of this story
+		fix.Mended = m.state.findLastRedeploy()
+	}
+
 	fix.Now = cmp.Or(traits.findSetting(fix.Of, fix.Setting), fix.Now) // a broker that is away can't be read
 	m.requestEditIf(wasRaised != fix.ChangesSetting())
 
@@ -137,15 +141,22 @@ func (m *move) confirmFix(e Examined) {
 	}
 }
 
-// showsChange reports whether somebody has changed something: a setting was raised, the consumers were deployed, or a
-// person says so. A consumer that merely left and came back may have been evicted, or scaled away.
+// showsChange reports whether somebody has changed something, and no further loss followed: a setting was raised, the
+// consumers were deployed, or a person says so. A consumer that merely left and came back may have been evicted, or
+// scaled away.
 func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
-	if s.Fix.ChangesSetting() || diagnosis.Changes == nil { // without a change log, nothing speaks against it
+	lead := s.LeadStanding()
+	from := moment.Later(s.Since, lead.Evicted.Add(-lead.Course.evictionGrace()))
+
+	switch {
+	case s.Fix.ChangesSetting():
+		return lead.Mended.IsZero() || !lead.Mended.Before(from)
+	case diagnosis.Changes == nil: // without a change log, nothing speaks against the redeploy
 		return true
 	}
 
-	changes := changelog.ListChangesBetween(diagnosis, s.Since, diagnosis.At)
-	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 }
+	changes := changelog.ListChangesBetween(diagnosis, from, diagnosis.At)
+	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 && !step.At.Before(from) }
 	isDeploy := func(change diagnose.Change) bool {
 		mayBeEvictions := len(change.Names) == 0 && change.Joined < change.Left // a deploy brings all of them back
 		return changelog.IsDeploy(change) && !mayBeEvictions

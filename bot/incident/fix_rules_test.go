@@ -93,3 +93,34 @@ func TestHowLongAFaultMustStayAway(t *testing.T) {
 		{"not recovered since", mended(h, 0).with(func(c *verdictScene) { c.lead().Course.Wells = 1 }), false},
 	})
 }
+
+func TestFixedNeedsAChangeThatNoLossFollowed(t *testing.T) {
+	loop := func(changes ...diagnose.Change) *verdictScene {
+		return fixScene("100").with(func(c *verdictScene) {
+			c.state.Since = at(-h)
+			c.lead().Evicted = at(-10 * m)
+			c.d.At = start
+			c.d.Changes = &diagnose.ChangeReport{Changes: diagnose.Changes{List: changes}}
+		})
+	}
+	deploy := func(ago time.Duration) diagnose.Change {
+		return diagnose.Change{Kind: diagnose.ChangeNewHosts, From: at(-ago), To: at(-ago)}
+	}
+	done := func(ago time.Duration) func(*verdictScene) {
+		return func(c *verdictScene) { c.state.Done = []Done{{Occurrence: 1, Wait: m, At: at(-ago)}} }
+	}
+	raised := func(ago time.Duration) func(*verdictScene) {
+		return func(c *verdictScene) { c.state.Fix.Now, c.lead().Mended = "200", at(-ago) }
+	}
+
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.showsChange(c.d) }, []verdictRow{
+		{"nothing was changed", loop(), false},
+		{"a deploy after the last loss", loop(deploy(9 * m)), true},
+		{"one whose old consumer timed out", loop(deploy(11 * m)), true},
+		{"one that the loop outlived", loop(deploy(20 * m)), false},
+		{"a step after the last loss", loop().with(done(9 * m)), true},
+		{"a step that the loop outlived", loop().with(done(20 * m)), false},
+		{"a limit that was raised after it", loop().with(raised(9 * m)), true},
+		{"a raise that the loop outlived", loop().with(raised(20 * m)), false},
+	})
+}

@@ -13,6 +13,7 @@ func (s *State) UnmarshalJSON(data []byte) error {
 	type stored State
 	err := json.Unmarshal(data, (*stored)(s))
 	s.upgrade()
+	s.recallFlaps()
 	s.maskPeoplesText()
 	return err
 }
@@ -54,6 +55,22 @@ func (s *State) upgrade() {
 	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
 		s.markTroubleKnown(s.LastLook)
 	}
+}
+
+// recallFlaps derives what the flaps were like for an incident of a release that didn't store that. Its next flap would
+// otherwise count as another outage, and ring again.
+func (s *State) recallFlaps() {
+	if !s.Flapping || len(s.Flaps.Causes) > 0 {
+		return
+	}
+
+	for _, entry := range s.History {
+		s.Flaps.Causes = appendNew(s.Flaps.Causes, entry.Class.Timeout())
+	}
+
+	lead := s.LeadStanding()
+	s.Flaps.Extent = max(lead.Course.Extent, s.Known.Extents[lead.outageName()])
+	s.Flaps.Longest = flappingEndsAfter / 2 // those releases allowed each flap that long
 }
 
 // findCitedBroker returns a broker's name if a finding cites it. Findings of earlier releases, and of programs written
