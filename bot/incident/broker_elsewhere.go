@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -11,6 +12,28 @@ import (
 // isBrokerElsewhere reports whether a group's check has found an offline broker that another owner's card holds.
 func (m *move) isBrokerElsewhere(finding diagnose.Finding) bool {
 	return m.state.Lead.isGroup() && finding.Class == diagnose.BrokerDown && hasKey(finding, m.elsewhere.ofOtherOwners...)
+}
+
+// handOverOutage gives the brokers' owner a card for an outage that a team's check has found before any alert did.
+func (m *move) handOverOutage(diagnosis diagnose.Diagnosis) {
+	isOutage := func(f diagnose.Finding) bool { return f.Class == diagnose.BrokerDown && f.Urgency == diagnose.ActNow }
+
+	i := slices.IndexFunc(diagnosis.Findings, isOutage)
+	if i < 0 || !m.state.Lead.isGroup() || !m.elsewhere.BrokersHaveOtherOwner {
+		return
+	}
+
+	outage := diagnosis.Findings[i]
+	m.elsewhere.ofOtherOwners = slices.Concat(m.elsewhere.ofOtherOwners, listKeys(outage))
+
+	left := cmp.Or(readDeparture(outage), m.now.Add(-failoverPatience))
+	switch wait := left.Add(failoverPatience).Sub(m.now); {
+	case m.elsewhere.OpensThreads, m.elsewhere.has(outage): // the watcher reports it, or something has
+	case wait > 0:
+		m.checkWithin(wait)
+	default:
+		m.addEffect(TroubleFound{Key: listKeys(outage)[0], Headline: outage.Headline, Urgency: outage.Urgency})
+	}
 }
 
 // noteBrokerElsewhere sets [State.BrokerElsewhere]. It changes the card's words, and no mention or page.

@@ -97,6 +97,7 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 // judgeDiagnosis decides what the card shows after a check.
 func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.adoptGroup(diagnosis.Primary())
+	m.handOverOutage(diagnosis)
 	diagnosis = m.leaveOutOfflineBroker(diagnosis, traits)
 
 	switch {

@@ -39,10 +39,11 @@ type Mention struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// Call is a mention that was made, with the outages that the card had then.
+// Call is a mention that was made, with the outages and the leading group that the card had then.
 type Call struct {
 	At      time.Time `json:"at,omitzero"`
 	Outages []string  `json:"outages,omitempty"`
+	Lead    Subject   `json:"lead,omitzero"`
 }
 
 // Known is the trouble that people know of, from a mention or because they answered the card.
@@ -188,7 +189,7 @@ func (m *move) extendLastMention() {
 	}
 
 	outages := state.listOutages()
-	isOther := func(name string) bool { return !slices.Contains(last.Outages, name) }
+	isOther := func(name string) bool { return !slices.Contains(last.Outages, name) && name != last.Lead.String() }
 	if len(outages) == 0 || slices.ContainsFunc(outages, isOther) {
 		return
 	}
@@ -217,7 +218,7 @@ func (m *move) mentionPeople() {
 
 	state.markTroubleKnown(m.now)
 	state.Called = m.now
-	state.Unanswered = Call{At: m.now, Outages: state.listOutages()}
+	state.Unanswered = Call{At: m.now, Outages: state.listOutages(), Lead: state.Lead}
 	if !state.isAlerting() {
 		state.Calls++
 	}

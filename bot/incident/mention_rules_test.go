@@ -80,7 +80,7 @@ func TestFirstReasonThatFitsDecidesAMention(t *testing.T) {
 }
 
 func TestDueMentionIsCarriedOut(t *testing.T) {
-	const called = " say:call +say.Now Called=0s Unanswered.At=0s Unanswered.Outages#1 "
+	const called = " say:call +say.Now Called=0s Unanswered.At=0s Unanswered.Outages#1 Unanswered.Lead.Kind=group Unanswered.Lead.Name=a "
 	const call = called + "Mention.Reason=not_acknowledged Mention.At=15m0s stale "
 	const first = call + sketchLearnt + "say.Reason=new_outage say.Outage=group_a "
 	row := sketchActs(t, nil, (*move).mentionIfDue)

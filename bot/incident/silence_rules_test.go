@@ -26,3 +26,14 @@ func TestSilenceBeginsAndEnds(t *testing.T) {
 	row("it has members", "", func(c sketch) { c.g().Sign.Kind = diagnose.SignStalled })
 	row("one of several", "", func(c sketch) { c.g().Course.Stopped = start; c.addGroup("b").Course.Stopped = start })
 }
+
+// Alertmanager notifies of the card's alert, which came after the silence was made for an earlier one.
+func TestAPostedSilenceOutlastsItsAlerts(t *testing.T) {
+	row := sketchActs(t, func(c sketch) {
+		c.Silence = &Silence{By: "bo", Until: at(h)}
+		c.a().AtSender = SenderTells
+	}, func(x *move) { x.syncSilence(nil) })
+
+	row("somebody else's has been expired", "-Silence stale say:silence_over +say.Silence", nil)
+	row("the bot's own ends by its id", "", func(c sketch) { c.Silence.Posted = true })
+}

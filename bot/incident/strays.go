@@ -21,6 +21,8 @@ type Elsewhere struct {
 	HasEarlier bool
 	// OpensThreads says that trouble may get a card without an alert. The caller sets it.
 	OpensThreads bool
+	// BrokersHaveOtherOwner says that this card can't reach the brokers' owner. The caller sets it.
+	BrokersHaveOtherOwner bool
 }
 
 // has reports whether a finding's trouble is left to another card.

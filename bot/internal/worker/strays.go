@@ -16,9 +16,15 @@ func (w *Worker) findElsewhere(state incident.State) incident.Elsewhere {
 	opensThreads := slices.ContainsFunc(w.Config().Clusters, func(cluster routing.Cluster) bool {
 		return cluster.Name == state.Cluster && cluster.OpenThreads
 	})
-	_, isSilenced := w.silencedTroubles[SilencedTrouble{state.Cluster, incident.Subject{Kind: incident.SubjectCluster}}]
+	brokers := incident.Subject{Kind: incident.SubjectCluster}
+	_, isSilenced := w.silencedTroubles[SilencedTrouble{state.Cluster, brokers}]
 
 	elsewhere.OpensThreads = opensThreads && !isSilenced
+
+	owner := state.Owner()
+	hasOtherOwner := owner.Channel != "" && w.Config().FindOwner(state.Cluster, brokers) != owner
+	elsewhere.BrokersHaveOtherOwner = hasOtherOwner && !isSilenced
+
 	return elsewhere
 }
 

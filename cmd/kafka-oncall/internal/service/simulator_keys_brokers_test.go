@@ -264,3 +264,17 @@ func TestKeysARollLeavesTheThrashingOnItsCard(t *testing.T) {
 	threads[0].wantCard(8*minute, forGood, "🟡 Broker 3", "+ max.incremental.fetch.session.cache.slots")
 	threads[0].wantNever(0, "🟠", "Other brokers restart", "why it restarted")
 }
+
+// Only the group's alert fires at first. The brokers' comes three minutes later.
+func TestKeysAnOutageThatATeamsCheckFindsReachesTheBrokersOwner(t *testing.T) {
+	scenario := newTroubledGroup(draw.Event{Kind: draw.TooSlow, Work: 400 * time.Millisecond, Lasts: 30 * minute})
+	scenario.Groups[0].ReplicationFactor = 1
+	scenario.BrokerEvents = []draw.Event{{Kind: draw.BrokerOutage, Broker: 2, At: troubleAt + 15*minute, Lasts: 10 * minute}}
+
+	threads := playThreads(t, scenario, byAlerts)
+
+	wantThreads(t, threads, 2)
+	threads[1].wantCard(17*minute, 24*minute, "🔴 Broker 2 is offline")
+	threads[1].wantMention(true)
+	threads[1].wantCard(30*minute, 30*minute, "🟢")
+}
