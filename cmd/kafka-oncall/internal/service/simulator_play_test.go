@@ -28,6 +28,8 @@ import (
 const (
 	shippedRules = "../../../../deploy/prometheus/rules-bot.yaml"
 	pagerURL     = "http://127.0.0.1:9093"
+	// otherChannel gets no cards.
+	otherChannel = "C0OTHER01"
 )
 
 // simulate plays a scenario, and lets a server with teams and a pager watch it in fake time.
@@ -84,7 +86,8 @@ func serveTrace(t *testing.T, cluster *trace.Cluster, by opener) (*simulatedBot,
 	start := time.Now()
 	time.Sleep(draw.LeadIn + 370*time.Millisecond) // out of step with the producers, which write at whole seconds
 
-	slack, err := slackdouble.StartInMemory(slackdouble.Options{Users: responder.ListUsers()})
+	channels := []slackdouble.Channel{{ID: slackdouble.DefaultChannel, Name: "kafka-alerts"}, {ID: otherChannel, Name: "other"}}
+	slack, err := slackdouble.StartInMemory(slackdouble.Options{Users: responder.ListUsers(), Channels: channels})
 	check(t, err)
 	t.Cleanup(slack.Close)
 

@@ -1,0 +1,260 @@
+//go:build long
+
+package service
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+)
+
+const (
+	firstConsumer = "consumer-billing00-1 on 10.0.0.2"
+	askedIfItHung = "Did it hang for good?"
+	longerLimit   = "max.poll.interval.ms=600000"
+)
+
+// slowRecords has one record take 330 s at each of these times. The consumer returns by itself.
+func slowRecords(times ...time.Duration) (events []draw.Event) {
+	for _, at := range times {
+		events = append(events, draw.Event{Kind: draw.LongRecord, At: at, Lasts: 6 * minute, Work: 330 * time.Second})
+	}
+	return events
+}
+
+func freeze(member int, at, lasts time.Duration) draw.Event {
+	return draw.Event{Kind: draw.Freezes, Member: member, At: at, Count: 1, Lasts: 5 * minute, Pause: lasts}
+}
+
+func TestPastRepetitionAloneShowsNoEndOfTheWork(t *testing.T) {
+	const apart = 28 * minute
+	scenario := newJavaGroups(1, slowRecords(0, apart, 2*apart, 3*apart, 4*apart, 5*apart)...)
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(12 * minute)
+		p.wantAgreement("🟢", askedIfItHung)
+		p.readCard().wantNone("This has happened")
+
+		for n := 3; n <= 6; n++ {
+			p.waitUntil(time.Duration(n-1)*apart + 12*minute)
+			p.wantAgreement(askedIfItHung, fmt.Sprintf("This has happened %d times since 01:05 UTC, always to %s.", n, firstConsumer))
+		}
+	})
+}
+
+func TestPastALogOfLastNightDecidesTonightsTimeout(t *testing.T) {
+	const night = 24 * time.Hour
+	const client = "[Consumer clientId=consumer-billing00-1, groupId=billing00] "
+	const log = "2000-01-01 01:05:00,900 WARN " + client + "consumer poll timeout has expired. This means the time between " +
+		"subsequent calls to poll() was longer than the configured max.poll.interval.ms\n" +
+		"2000-01-01 01:05:31,000 INFO " + client + "Failing OffsetCommit request since the consumer is not part of an active group\n" +
+		"2000-01-01 01:05:31,100 INFO " + client + "(Re-)joining group\n" +
+		"2000-01-01 01:05:34,000 INFO " + client + "Successfully joined group with generation Generation{generationId=9}"
+
+	followAsOnCall(t, newJavaGroups(1, slowRecords(0, night)...), func(p *attendant) {
+		p.waitUntil(6*minute + 30*time.Second)
+		first := p.readCard()
+		first.want(askedIfItHung)
+
+		_, err := p.slack.Mention(slackdouble.DefaultUser, slackdouble.DefaultChannel, first.Thread, log)
+		check(t, err)
+		p.waitUntil(12 * minute)
+		p.readCard().want(longerLimit)
+
+		p.stopBotUntil(night - 15*minute)
+		p.waitUntil(night + 12*minute)
+
+		p.wantAgreement("This has happened twice since 2000-01-01 01:05 UTC", "went on by itself", longerLimit)
+		if p.readCard().Thread == first.Thread {
+			t.Error("the first night's thread was still open")
+		}
+	})
+}
+
+func TestPastNamesTheConsumerThatFreezesEachHour(t *testing.T) {
+	const pause = 70 * time.Second
+	scenario := newJavaGroups(1, freeze(0, 0, pause), freeze(0, time.Hour, pause), freeze(0, 2*time.Hour, pause), freeze(1, 3*time.Hour, pause))
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(2*time.Hour + 2*minute)
+		p.wantAgreement("🟠", "This has happened 3 times since 01:00 UTC, always to "+firstConsumer)
+
+		p.waitUntil(3*time.Hour + 2*minute)
+		p.wantAgreement("🟠", "This has happened 4 times since 01:00 UTC.")
+	})
+}
+
+func TestPastNamesAPodThatStaysAway(t *testing.T) {
+	const missing = "It has 1 of its 2 consumers: consumer-billing00-1 on 10.0.0.3 has been gone since 01:00 UTC."
+
+	followAsOnCall(t, newJavaGroups(1, draw.Event{Kind: draw.OneDead, Member: 1, Lasts: 30 * minute}), func(p *attendant) {
+		for _, at := range []time.Duration{3 * minute, 7 * minute, 12 * minute, 25 * minute} {
+			p.waitUntil(at)
+			p.wantAgreement("check whether consumer-billing00-1 on 10.0.0.3 is running")
+		}
+		p.ask("group " + p.group).want(missing)
+
+		p.waitUntil(35 * minute)
+		p.ask("group " + p.group).wantNone("has been gone")
+	})
+}
+
+func TestPastKeepsTheCauseOfConsumersThatStayAway(t *testing.T) {
+	for kind, words := range map[draw.Kind][]string{
+		draw.AllDead: {"🔴", "lost 2 consumers", "is running"},
+		draw.OneHung: {"max.poll.interval.ms", firstConsumer},
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			followAsOnCall(t, newJavaGroups(1, draw.Event{Kind: kind, Lasts: forGood}), func(p *attendant) {
+				for _, at := range []time.Duration{9 * minute, 13 * minute, 25 * minute} {
+					p.waitUntil(at)
+					p.wantAgreement(words...)
+				}
+			})
+		})
+	}
+}
+
+func TestPastTellsLoopsThatADeployEndedAsOver(t *testing.T) {
+	scenario := newJavaGroups(2,
+		draw.Event{Kind: draw.Freezes, Member: 1, Count: 4, Pause: 70 * time.Second, Lasts: 8 * minute},
+		draw.Event{Kind: draw.RollingDeploy, At: 8 * minute, Lasts: 30 * time.Second, Pause: 5 * time.Second},
+	)
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(12*minute + 30*time.Second)
+		p.wantAgreement("🟢", "has recovered", "Earlier, group billing00 lost", "if its last restart brought no fix")
+		p.ask("").want("🟢 Cluster prod: 2 of 2 groups have recovered")
+
+		p.waitUntil(16 * minute)
+		p.wantAgreement("🟢")
+		p.readCard().want("Fixed")
+		p.ask("group "+p.group).wantNone("Next:", "working hours")
+	})
+}
+
+func TestPastARecoveryExplainsNoLaterLoss(t *testing.T) {
+	scenario := newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 7*minute, 70*time.Second))
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(6 * minute)
+		p.wantAgreement("🟢", "has recovered")
+
+		p.waitUntil(7*minute + 50*time.Second)
+		answer := p.ask("group " + p.group)
+		answer.want("🟠")
+		answer.wantNone("has recovered —")
+	})
+}
+
+func TestPastAnAnswerHoldsWhenItsConsumerReturns(t *testing.T) {
+	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 150*time.Second)), func(p *attendant) {
+		p.waitUntil(100 * time.Second)
+		p.press("Can't tell")
+		p.readCard().want("Is it running?")
+		p.press("Yes")
+
+		for _, at := range []time.Duration{200 * time.Second, 8 * minute, 20 * minute} {
+			p.waitUntil(at)
+			p.wantAgreement("find and end the pause of "+firstConsumer, "said that the consumer's process is running")
+		}
+	})
+}
+
+func TestPastAnAnswerCarriesOverToARepeat(t *testing.T) {
+	const later = 8 * time.Hour
+
+	followAsOnCall(t, newJavaGroups(1, slowRecords(0, later)...), func(p *attendant) {
+		p.waitUntil(7 * minute)
+		p.press("No")
+		p.waitUntil(12 * minute)
+		p.wantAgreement("🟢", longerLimit, "said that the work was only slow")
+
+		p.stopBotUntil(later - 15*minute)
+		p.waitUntil(later + 6*minute)
+		p.readCard().want(longerLimit, "Undo answer")
+
+		p.waitUntil(later + 12*minute)
+		p.wantAgreement(longerLimit, "said that the work was only slow (about the loss at 01:05 UTC)")
+	})
+}
+
+func TestPastACarriedAnswerCanBeUndone(t *testing.T) {
+	followAsOnCall(t, newJavaGroups(1, slowRecords(0, 28*minute)...), func(p *attendant) {
+		p.waitUntil(7 * minute)
+		p.press("No")
+
+		p.waitUntil(34 * minute)
+		p.readCard().wantNone(askedIfItHung)
+		p.press("Undo answer")
+		p.readCard().want(askedIfItHung)
+
+		p.waitUntil(40 * minute)
+		p.wantAgreement(askedIfItHung)
+	})
+}
+
+func TestPastAsksAgainBeforeARestartOrForAnotherConsumer(t *testing.T) {
+	const pause = 70 * time.Second
+
+	for name, c := range map[string]struct {
+		events   []draw.Event
+		answer   string
+		question string
+	}{
+		"the step is a restart":    {slowRecords(0, 28*minute), "Yes", askedIfItHung},
+		"another consumer is lost": {[]draw.Event{freeze(0, 4*minute, pause), freeze(1, 32*minute, pause)}, "Gap", "What does it show?"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			followAsOnCall(t, newJavaGroups(1, c.events...), func(p *attendant) {
+				p.waitUntil(7 * minute)
+				p.press(c.answer)
+				p.readCard().wantNone(c.question)
+
+				p.waitUntil(40 * minute)
+				p.wantAgreement(c.question)
+				p.readCard().wantNone("said that")
+			})
+		})
+	}
+}
+
+func TestPastReachesTheAPIButNoOtherTeamsChannel(t *testing.T) {
+	const token = "a-token-that-is-long-enough-for-the-api"
+
+	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 20*minute, 70*time.Second)), func(p *attendant) {
+		p.waitUntil(26 * minute)
+		p.askIn(otherChannel, "").want("has recovered", "This has happened twice")
+
+		server := &p.bot.cfg.Server
+		server.APITokens = []slack.Secret{token}
+		for i := range server.Teams {
+			if team := &server.Teams[i]; team.Name == "shop" {
+				team.Private, team.Channel = true, slackdouble.DefaultChannel
+			}
+		}
+
+		p.stopBotUntil(26*minute + 30*time.Second)
+		p.waitUntil(29 * minute)
+		p.ask("").want("has recovered", "This has happened twice")
+		p.askIn(otherChannel, "").wantNone("has recovered", "This has happened", "consumer-billing00-1")
+
+		request := httptest.NewRequest(http.MethodPost, "/api/v1/diagnose", strings.NewReader(`{"group": "billing00"}`))
+		request.Header.Set("Authorization", "Bearer "+token)
+		answer := httptest.NewRecorder()
+		p.bot.ServeHTTP(answer, request)
+
+		for _, want := range []string{"Group billing00 has recovered", "this has happened twice", "ask-about-the-log"} {
+			if !strings.Contains(answer.Body.String(), want) {
+				p.t.Errorf("the API's answer lacks %q: %s", want, answer.Body)
+			}
+		}
+	})
+}
