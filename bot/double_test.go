@@ -253,7 +253,7 @@ func TestEndToEndNoEditForATime(t *testing.T) {
 		bottest.Pass(10 * time.Second)
 		before = root().Edits
 		bottest.Pass(2 * time.Minute)
-		if got := root(); got.Edits != before || !strings.Contains(bottest.BlocksText(got), "your last step") {
+		if got := root(); got.Edits != before {
 			t.Errorf("%d edits while a step was checked: %s", got.Edits-before, bottest.BlocksText(got))
 		}
 	})

@@ -12,6 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/command"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 )
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
@@ -77,6 +79,11 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 		if cmd.Intent.ErrorName.IsAboutFetchSessions() { // a group's check doesn't read the fetch session cache
 			b.diagnoseErrorInThread(ctx, cmd, here)
 		}
+
+	case inThread && cmd.asksMeaningOfTerm():
+		verb = "question"
+		result = string(question.Meaning)
+		b.reply(cmd.Command, intent.Explain(cmd.Intent.Term, b.chat.Config().Playbooks))
 
 	case inThread && cmd.asksCauseOfError():
 		if cmd.saysMoreThanTheError() {

@@ -150,13 +150,15 @@ func TestAQuestionAfterTheEndGetsANewCheck(t *testing.T) {
 func TestAQuestionThatWasNotUnderstoodIsNoNote(t *testing.T) {
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		d.Mention(bottest.DeskAnna, "does anybody know where the pager rota for march lives?")
-		answer := d.Mention(bottest.DeskAnna, "ben is rolling my release back")
+		request := d.Mention(bottest.DeskAnna, "Show me the lag per partition")
+		d.WantText(request, "What I found:", "Next: ", "Keep as a note")
+
+		remark := d.Mention(bottest.DeskAnna, "ben is rolling my release back")
+		d.Press(bottest.DeskAnna, remark, "Keep as a note")
+		d.Press(bottest.DeskAnna, remark, "Keep as a note")
 
 		if notes := d.State().Notes; len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "ben is") {
 			t.Errorf("the notes are %+v", notes)
-		}
-		if buttons := bottest.ButtonsOf(answer); len(buttons) > 0 {
-			t.Errorf("a note is answered with the buttons %q", buttons)
 		}
 	})
 }

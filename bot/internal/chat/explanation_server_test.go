@@ -37,7 +37,7 @@ func TestQuestionsOnThrashingGetTheCauseAndTheCalculation(t *testing.T) {
 	wantAnswers(t, diagnoseCase(t, "cache-thrash/after-restart"), map[string][]string{
 		"is this a restart burst or thrashing?": {"\n" + cause, noBurst, calculation},
 		"why 10000?":                            {cause, noBurst, calculation},
-		"where does that number come from?":     {"I'm not sure what you ask.", cause, noBurst, calculation},
+		"where does that number come from?":     {"I'm not sure what you mean.", cause, calculation},
 		"why? and is it a burst?":               {noBurst, calculation},
 		"how many slots do I need?":             {"slots=10000", calculation},
 	})
@@ -77,7 +77,7 @@ func TestQuestionsOnAnEvictionGetItsTrigger(t *testing.T) {
 
 	wantAnswers(t, diagnoseCase(t, "session-timeout/live-3.9.2"), map[string][]string{
 		"poll timeout, session timeout or sync race?": want,
-		"which trigger was it?":                       want,
+		"which trigger was it?":                       {"Trigger: session timeout", "Next: "},
 		"is this a restart burst or thrashing?":       append(want, "a lost fetch session evicts no consumer"),
 		"was it a session timeout or a poll timeout?": append(want, "\nGroup payments-b9lp lost a consumer"),
 	})

@@ -34,6 +34,14 @@ func (c typed) asksCauseOfError() bool {
 	return !reading.AsksMeaning && reading.Verb == intent.Diagnose && reading.Refused == ""
 }
 
+// asksMeaningOfTerm reports whether a command only asks what an error or a setting means. Those have pages of their own.
+func (c typed) asksMeaningOfTerm() bool {
+	asked := question.Read(c.Text, question.Thread{}).Sure
+	asksOnlyMeaning := len(asked) == 1 && asked[0].Kind == question.Meaning
+
+	return c.Intent != nil && c.Intent.OnlyExplains() && (c.Intent.AsksMeaning || asksOnlyMeaning)
+}
+
 // saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the
 // timeline, or a question such as "is data lost?".
 func (c typed) saysMoreThanTheError() bool {

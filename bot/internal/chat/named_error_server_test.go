@@ -1,7 +1,6 @@
 package chat_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -47,11 +46,6 @@ func TestAnErrorInAThreadGetsItsOwnDiagnosis(t *testing.T) {
 			if got != want {
 				t.Errorf("%q looks for %q, want %q", text, got, want)
 			}
-		}
-
-		incident := r.ListOpen()[0]
-		if !strings.Contains(fmt.Sprint(incident.Notes), "we are seeing lots of") {
-			t.Errorf("the remark wasn't kept: %+v", incident.Notes)
 		}
 	})
 }

@@ -31,19 +31,51 @@ func (b *batch) keepNote(state incident.State, by person, text string) string {
 	return "I noted that for the timeline, the handover and the postmortem."
 }
 
-// answerRemark keeps a statement as a note. A question that wasn't understood is answered, and not kept.
+// answerRemark answers words that weren't understood. They may be a note or a request, so their author decides. What
+// somebody says that they did is a note at once.
 func (b *batch) answerRemark(cmd slack.Command, state incident.State, read question.Reading) {
 	text := cmd.Plain()
+	author := person{cmd.UserName, cmd.UserID}
 
-	if cmd.Question || question.IsAsked(text) {
+	switch {
+	case cmd.Question || question.IsAsked(text):
 		b.answerUnclear(cmd, state, read)
+		return
+	case slices.ContainsFunc(read.Sure, func(q question.Question) bool { return q.Kind == question.Did }):
+		b.replyWithNote(cmd, state, author, text)
 		return
 	}
 
-	words := b.keepNote(state, person{cmd.UserName, cmd.UserID}, text)
+	message := card.Sentence("Is the rest of that a note for the handover and the postmortem?")
+	if len(read.Sure) == 0 {
+		message = b.describeUnclear(state)
+	}
+
+	offers := listQuestionOffers(read)
+	if state.Phase != incident.Closed {
+		note := &offeredNote{By: author.name, ByID: author.id, Text: secret.Mask(text)}
+		offers = slices.Insert(offers, 0, offer{Label: keepAsNote, Note: note})
+	}
+
+	b.reply(cmd, b.addOffers(message, cmd, offers...))
+}
+
+const keepAsNote = "Keep as a note"
+
+// offeredNote is a remark that becomes its author's note once somebody presses its button.
+type offeredNote struct {
+	By   string `json:"by"`
+	ByID string `json:"by_id"`
+	Text string `json:"text"`
+}
+
+// replyWithNote keeps a note, and says so.
+func (b *batch) replyWithNote(cmd slack.Command, state incident.State, by person, text string) {
+	words := b.keepNote(state, by, text)
 	if state.Mention.Reason == incident.MentionRepeat {
 		words += " A note doesn't stop the mentions: Acknowledge does."
 	}
+
 	b.reply(cmd, card.Sentence(words))
 }
 

@@ -23,6 +23,7 @@ type offer struct {
 	// Question is about the incident in whose thread it was offered.
 	Question *question.Question `json:"question,omitempty"`
 	Intent   *intent.Intent     `json:"intent,omitempty"`
+	Note     *offeredNote       `json:"note,omitempty"`
 	// Postmortem is an incident's id.
 	Postmortem string `json:"postmortem,omitempty"`
 }
@@ -81,12 +82,19 @@ func (b *batch) takeOffer(ctx context.Context, click slack.Click, id, number str
 	}
 
 	state, ok := b.findThreadIncident(ctx, again, slack.Query{})
-	if !ok || chosen.Question == nil {
+
+	switch {
+	case ok && chosen.Question != nil:
+		b.answerInThread(ctx, again, state, []question.Question{*chosen.Question})
+	case !ok || chosen.Note == nil:
 		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
+	case b.Once(ctx, "note "+id):
+		b.replyWithNote(again, state, person{chosen.Note.By, chosen.Note.ByID}, chosen.Note.Text)
+	default:
+		b.tell(click.ID, click.ResponseURL, "I have that note already.")
 	}
 
-	b.answerInThread(ctx, again, state, []question.Question{*chosen.Question})
 	return "ok"
 }
 
@@ -109,8 +117,8 @@ func askWhich(unread string) playbooks.Message {
 	return card.Sentence("I'm not sure what you mean by “" + cleanName(unread) + "”. Is it one of these?")
 }
 
-// answerUnclear answers a question in a thread that wasn't understood. It explains the cause, unless the rest of the
-// message has asked for that, and offers the nearest questions.
+// answerUnclear answers a question in a thread that wasn't understood. It gives the cause and the step, unless the rest
+// of the message has asked for them, and offers the nearest questions.
 func (b *batch) answerUnclear(cmd slack.Command, state incident.State, read question.Reading) {
 	isExplained := slices.ContainsFunc(read.Sure, func(q question.Question) bool {
 		return q.Kind == question.Why || q.Kind == question.Suspect || q.Kind == question.Unknown
@@ -118,14 +126,10 @@ func (b *batch) answerUnclear(cmd slack.Command, state incident.State, read ques
 
 	message := askWhich("")
 	if !isExplained {
-		unknown := []question.Question{{Kind: question.Unknown}}
-		message = playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, unknown)
+		message = b.describeUnclear(state, read.Nearest...)
 	}
 
-	var offers []offer
-	for _, q := range read.Nearest {
-		offers = append(offers, offer{Label: q.Label(), Question: &q})
-	}
+	offers := listQuestionOffers(read)
 
 	switch {
 	case len(offers) > 0:
@@ -135,6 +139,23 @@ func (b *batch) answerUnclear(cmd slack.Command, state incident.State, read ques
 	default:
 		b.reply(cmd, message)
 	}
+}
+
+// describeUnclear gives the cause and the step, and the evidence too if the nearest questions name a cause.
+func (b *batch) describeUnclear(state incident.State, nearest ...question.Question) playbooks.Message {
+	unknown := question.Question{Kind: question.Unknown}
+	for _, q := range nearest {
+		unknown.Classes = append(unknown.Classes, q.Classes...)
+	}
+
+	return playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, []question.Question{unknown})
+}
+
+func listQuestionOffers(read question.Reading) (offers []offer) {
+	for _, q := range read.Nearest {
+		offers = append(offers, offer{Label: q.Label(), Question: &q})
+	}
+	return offers
 }
 
 // offerVerbs answers an unclear command with how it was read, and with what else can be asked about its subject.

@@ -15,7 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// takeThreadMessage answers the questions in a message in an incident's thread, and keeps what else it says as a note.
+// takeThreadMessage answers the questions in a message in an incident's thread, and offers to keep the rest as a note.
 // It returns the kind of the first question. named are subjects that the text is known to name.
 func (b *batch) takeThreadMessage(
 	ctx context.Context, cmd slack.Command, state incident.State, named ...incident.Subject,

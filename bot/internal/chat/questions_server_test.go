@@ -31,7 +31,8 @@ func TestQuestionsInAThread(t *testing.T) {
 			{"what now?", step},
 			{"status", "— "},
 			{"help", "Ask me about this incident: can I sleep?"},
-			{"<!channel> sing a song", "I noted that"},
+			{"<!channel> sing a song", step},
+			{"What is UNKNOWN_MEMBER_ID?", "UNKNOWN_MEMBER_ID"},
 			{"playbook cache-thrash", "Fetch session cache thrashing"},
 		} {
 			if got := r.Ask(c.text, root.TS, c.text); c.want == "" || !strings.Contains(got, c.want) || strings.Contains(got, "<!channel>") {

@@ -305,7 +305,12 @@ func (a answerer) answerUnknown() reply {
 		return replyWith("I don't know how to answer that. Try:", questionExamples)
 	}
 
-	return a.explainCause("I'm not sure what you ask. What I found:", a.stateCause())
+	const lead = "I'm not sure what you mean. What I found:"
+	if len(a.Classes) > 0 {
+		return a.explainCause(lead, a.stateCause())
+	}
+
+	return a.stateCauseAndStep(lead, a.stateCause())
 }
 
 // confirm opens a sentence with yes or no, unless the question is an open one. holds is the answer to the question's

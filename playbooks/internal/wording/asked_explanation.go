@@ -14,6 +14,15 @@ import (
 
 // explainCause puts the card's step with its calculation, the evidence and the other causes below a direct answer.
 func (a answerer) explainCause(lead ...string) reply {
+	return a.stateCauseAndStep(lead...).
+		andList(TitleWhy, a.listEvidence(maxAnswered)).
+		andList(alternativesLabel(a.finding), richtext.First(MaxReasons, alternativeLines(a.finding))).
+		andList("Also found", a.listFoundRivals()).
+		andList(a.titleRuledOut(), a.listRuledOut())
+}
+
+// stateCauseAndStep follows a lead that names the cause with its trigger and the card's step.
+func (a answerer) stateCauseAndStep(lead ...string) reply {
 	answer := a.addCalculatedStep(replyWith(lead...))
 
 	// A headline such as "its process froze" doesn't say which timeout ran out.
@@ -21,11 +30,7 @@ func (a answerer) explainCause(lead ...string) reply {
 		answer.details.addLine("Trigger:", T(say.Lower(NameClass(trigger))+" (diagnosis "+string(a.finding.Confidence)+")"))
 	}
 
-	return answer.
-		andList(TitleWhy, a.listEvidence(maxAnswered)).
-		andList(alternativesLabel(a.finding), richtext.First(MaxReasons, alternativeLines(a.finding))).
-		andList("Also found", a.listFoundRivals()).
-		andList(a.titleRuledOut(), a.listRuledOut())
+	return answer
 }
 
 // addCalculatedStep returns the answer with the card's step, and how its number came about.

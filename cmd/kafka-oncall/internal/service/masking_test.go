@@ -62,7 +62,7 @@ func TestPeoplesTextIsMaskedBeforeItIsStored(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
 		card := c.pageForOrders()
 
-		c.sayAsBen(card, "```panic: dial "+pastedAddress+": too many clients already```")
+		c.click(ben, c.sayAsBen(card, "```panic: dial "+pastedAddress+": too many clients already```"), "Keep as a note")
 		c.wantText(c.ask(anna, kafkaChannel, "list"), "panic: dial postgres://", "@db:5432/shop: too many clients")
 		c.wantSecretNeverStored("a note")
 

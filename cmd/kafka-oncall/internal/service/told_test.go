@@ -27,7 +27,8 @@ func TestNotesAndSkippedStepsReachTheHandoverAndThePostmortem(t *testing.T) {
 		time.Sleep(4 * time.Minute)
 		card := o.card("orders")
 		for _, remark := range []string{"heads up, billing is doing a backfill on the same database", "going home, [ask ben](http://x.example) <b>now</b>"} {
-			o.wantText(o.say(card, remark), "I noted that", "A note doesn't stop the mentions")
+			o.press(o.say(card, remark), "Keep as a note")
+			o.wantText(o.lastReply(card), "I noted that", "A note doesn't stop the mentions")
 		}
 		o.wantText(o.say(card, "oom killed, started it again"), "I noted that")
 		o.press(o.card("orders"), "Skip")

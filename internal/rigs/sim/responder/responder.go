@@ -143,9 +143,12 @@ func (r responder) answerOpenCard(ctx context.Context, act draw.Act, card judge.
 		length := map[int]string{10: "10 minutes", 30: "30 minutes", 60: "1 hour"}[minutes]
 		return "", r.clickAnywhere(ctx, card, "expected") && r.fillForm(ctx, map[string]string{"What does it cover?": r.group, "If planned work: for how long?": length})
 	case draw.HandOver:
-		if _, ok := r.mention(ctx, card, judge.HandoverNote); !ok {
+		offer, ok := r.mention(ctx, card, judge.HandoverNote)
+		if !ok || r.click(offer, "Keep as a note") != nil {
 			return "", false
 		}
+		sleep(ctx, 2*time.Second)
+
 		return r.command(ctx, "list")
 	case draw.PressDone:
 		return "", r.answerStep(card, act)
