@@ -145,6 +145,8 @@ func (a API) refused(ctx context.Context, resp *http.Response, body string) *tro
 	switch code := resp.StatusCode; {
 	case strings.Contains(body, "HTTP request to an HTTPS server"):
 		return &trouble{a.Name + " speaks https there, not http", "Set " + at + " to " + strings.Replace(a.shown(), "http://", "https://", 1) + "."}
+	case code == http.StatusUnauthorized && strings.Contains(body, "no org id"):
+		return &trouble{a.Name + ` wants a tenant: it answers "no org id"`, "Set X-Scope-OrgID under " + a.Key + ".http_client.http_headers."}
 	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return &trouble{fmt.Sprintf("%s refuses access (%d)", a.Name, code), "Set " + a.Key + ".http_client: basic_auth or authorization, with the password in a file."}
 	case code >= 300 && code < 400:

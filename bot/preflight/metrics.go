@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 const withoutMetrics = "I can't see fetch sessions, request errors or broker restarts"
@@ -44,6 +45,7 @@ func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.
 			all[i].clock("Prometheus", ahead)
 			seen[i] = site.Collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: site.Name}})
 			all[i].metrics(ctx, site, seen[i])
+			all[i].reportPartialAnswer(ctx, site, seen[i])
 		})
 	}
 
@@ -96,6 +98,47 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 		f.fine(fmt.Sprintf("%s (%s)", say.Plural(whole, "broker", "brokers"), e.Metrics.Dialect))
 	}
 }
+
+// reportPartialAnswer names the warning with which Thanos answers while a store is down, and the needed series that
+// its answer lacks.
+func (f *findings) reportPartialAnswer(ctx context.Context, site Site, e diagnose.Evidence) {
+	var isPartial bool
+	var missing []string
+
+	for _, signal := range diagnose.BrokerSignals() {
+		for _, broker := range e.Brokers {
+			metric := broker.Signals[signal]
+			isPartial = isPartial || metric.Status == diagnose.StatusPartial
+
+			if _, isNeeded := needed[signal]; isNeeded && metric.Status == diagnose.StatusPartial && len(metric.Series) == 0 {
+				missing = appendOnce(missing, cmp.Or(signal.MBean().Name, signal.MBean().Attribute, string(signal)))
+			}
+		}
+	}
+
+	if !isPartial {
+		return
+	}
+
+	var answer struct {
+		Warnings []string `json:"warnings"`
+	}
+	_, _ = site.Prometheus.get(ctx, "/api/v1/query?query=count(up)", &answer) // without it, the warning goes unquoted
+
+	state := Warning
+	what := "Prometheus gives only a partial answer"
+	if len(answer.Warnings) > 0 {
+		what += fmt.Sprintf(", with the warning %q", playbooks.Clean(answer.Warnings[0], maxWarning))
+	}
+	if len(missing) > 0 {
+		state = Fault
+		what += ". It lacks " + say.List(missing)
+	}
+
+	f.add(state, what, "Under Thanos, one of its stores is down. Start that, and run this again.")
+}
+
+const maxWarning = 300
 
 // inspectSignals says whether a broker's metrics have ended, and why a query for one failed.
 func inspectSignals(b diagnose.Broker) (stale bool, failure string) {

@@ -14,7 +14,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/deploy"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 const settings = "https://api.slack.com/apps"
@@ -100,65 +99,6 @@ func (f *findings) scopes(has []string) {
 		f.add(Fault, "The Slack app lacks "+say.Plural(len(missing), "scope", "scopes")+": "+say.List(missing),
 			"Paste deploy/slack/manifest.yaml under App Manifest in "+settings+", and install the app again.")
 	}
-}
-
-// channel posts where alerts will go, and takes it back.
-func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel string) {
-	if e, ok := errors.AsType[*slack.ChannelError](sender.Reach(ctx, channel)); ok {
-		f.add(Fault, e.Problem, e.Fix+".")
-		return
-	}
-
-	posted, err := postTrial(ctx, sender, channel, "")
-	switch {
-	case errors.Is(err, slack.ErrChannel):
-		f.add(Fault, "I can't post in "+channel, "Check the channel's id, type /invite @kafka-oncall there, and check who may post.")
-		return
-	case f.limited(err, "try to post in "+channel):
-		return
-	case err != nil:
-		f.add(Fault, fmt.Sprintf("I can't post in %s: %s", channel, err), "Run this again; if it stays so, look at the app's settings in "+settings+".")
-		return
-	}
-
-	reply, replyErr := postTrial(ctx, sender, channel, posted.TS)
-	if replyErr == nil { // first, or the root would leave a stub behind
-		err = sender.Delete(ctx, reply.Channel, reply.TS)
-	}
-
-	if err = errors.Join(err, sender.Delete(ctx, posted.Channel, posted.TS)); err != nil {
-		f.add(Warning, "I posted a test message in "+channel+" and couldn't delete it", "Delete it by hand.")
-	}
-
-	switch {
-	case errors.Is(replyErr, slack.ErrNoThreads):
-		f.add(Warning, "Threads are off in "+channel+": mentions go into the channel, and evidence and other replies are left out",
-			"Allow replies under the channel's Settings, Posting permissions, or configure another channel.")
-	case f.limited(replyErr, "try to reply in "+channel):
-	case replyErr != nil:
-		f.add(Fault, fmt.Sprintf("I can't reply in %s, and mentions are replies: %s", channel, replyErr), "Check who may reply under the channel's Settings, Posting permissions, and run this again.")
-	case err == nil:
-		f.fine("posted in " + channel + ", replied, and deleted both")
-	}
-}
-
-// postTrial posts a test message, into a thread if one is named.
-func postTrial(ctx context.Context, sender *slack.Sender, channel, thread string) (slack.Posted, error) {
-	const trial = "Trying whether I can post here. I delete this at once."
-	post := slack.Post{Channel: channel, ThreadTS: thread, IncidentID: "check", Message: playbooks.Message{Text: trial, Title: playbooks.T(trial)}}
-	posted, err := sender.Send(ctx, post)
-
-	for range 3 { // the running bot may have posted in this very second
-		var retry *slack.RetryError
-		if !errors.As(err, &retry) || retry.Ambiguous || retry.After > 2*time.Second {
-			break
-		}
-
-		time.Sleep(retry.After)
-		posted, err = sender.Send(ctx, post)
-	}
-
-	return posted, err
 }
 
 // checkAudiences proves that a mention would notify those whom it names.

@@ -26,6 +26,8 @@ type Post struct {
 	Seq        int64  `json:"seq"`
 	// May is asked at the last moment whether this is still to be sent; nil = yes.
 	May func() bool `json:"-"`
+	// Refused is told Slack's error if it refuses the blocks, before the message goes out in a simpler form. It may be nil.
+	Refused func(code string) `json:"-"`
 }
 
 // Posted is where a message ended up.

@@ -78,6 +78,10 @@ func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
 	}
 
 	posted, err := s.sendJoining(ctx, p, render(m))
+	if refusedBlocks(err) && p.Refused != nil {
+		p.Refused(ErrorCode(err))
+	}
+
 	if refusedBlocks(err) && len(m.Own) > 0 {
 		s.metrics.degraded.Inc()
 		s.log.WarnContext(ctx, "slack refused a card in your own layout; it's sent in the usual one", "incident_id", p.IncidentID, "seq", p.Seq, "error", err)

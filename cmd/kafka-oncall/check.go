@@ -22,8 +22,9 @@ to fix it: Kafka's listeners and ACLs, each cluster's metrics, alert rules,
 Alertmanager's route, Slack, clocks and storage. It also shows which group goes
 to which team, and which receiver each team's outages page. It takes seconds.
 
-It only reads, except for a message and a reply in each Slack channel that alerts go
-to, which it deletes at once. Run it where the bot will run, as the same user.
+It only reads, except for a sample card in each Slack channel that alerts go to. It
+edits and deletes that at once, and mentions nobody. Run it where the bot will run,
+as the same user.
 
 With --bootstrap-server and no --config, only Kafka and its metrics are checked.
 

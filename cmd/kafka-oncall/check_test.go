@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -46,6 +47,8 @@ type world struct {
 	drop, rules string
 	// silent is how long ago the last sample was scraped.
 	silent time.Duration
+	// warning is added to each of Prometheus's results.
+	warning string
 	// pages replace answers of Prometheus and Alertmanager, by their paths.
 	prometheus, alertmanager http.Handler
 	pages                    map[string]string
@@ -173,11 +176,23 @@ func (w *world) monitoring() http.Handler {
 	if _, err := st.Load(strings.NewReader(text.String())); err != nil {
 		w.t.Fatal(err)
 	}
-	return w.paged(promstore.NewServer(st, time.Now), map[string]string{
+	return w.paged(w.warn(promstore.NewServer(st, time.Now)), map[string]string{
 		"/api/v1/rules":         w.rules,
 		"/api/v1/alertmanagers": `{"status":"success","data":{"activeAlertmanagers":[{"url":"http://am"}]}}`,
 		"/api/v1/status/config": `{"status":"success","data":{"yaml":"global: {}"}}`,
 		"/api/v1/targets":       `{"status":"success","data":{"activeTargets":[{"labels":{"job":"kafka"},"scrapeUrl":"http://b1:7071/metrics","lastError":"connection refused","health":"down"}]}}`,
+	})
+}
+
+func (w *world) warn(next http.Handler) http.Handler {
+	if w.warning == "" {
+		return next
+	}
+
+	return http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		next.ServeHTTP(answer, r)
+		_, _ = io.WriteString(rw, strings.Replace(answer.Body.String(), "{", fmt.Sprintf(`{"warnings":[%q],`, w.warning), 1))
 	})
 }
 
@@ -312,7 +327,7 @@ func TestCheckFindsNoFault(t *testing.T) {
 			w.edit("call: {who: [S0ONCALL1]}\n", "")
 			w.route("match: {cluster: prod}, call: [S0ONCALL1]")
 		}, "routes alerts to receiver"},
-		{"mentions reach everybody", func(*world) {}, "replied, and deleted both"},
+		{"mentions reach everybody", func(*world) {}, "found, edited and deleted it"},
 		{"on-call has joined since the bot last asked", func(w *world) { w.bot("ready\nmentions: The person @ben is not in channel C0ALERTS1\n", "") }, "all whom I mention are in their channels"},
 		{"a replica stands by", func(w *world) { w.bot("ready, standing by: another replica works\n", "") }, "standing by: another replica works"},
 		{"the bot runs elsewhere", func(w *world) {
@@ -444,6 +459,11 @@ func TestCheckFindsTheFault(t *testing.T) {
 			mux.Handle("/{$}", http.RedirectHandler("/prom/graph", http.StatusFound))
 			w.prometheus = mux
 		}, "Prometheus isn't at", "/prom."},
+		{"Prometheus: Mimir without a tenant", func(w *world) { w.prometheus = page(401, "no org id\n") }, "wants a tenant", "X-Scope-OrgID"},
+		{"Prometheus: Thanos without one of its stores", func(w *world) {
+			w.drop = "errors"
+			w.warning = "store s2: connection refused"
+		}, `with the warning "store s2: connection refused". It lacks ErrorsPerSec`, "one of its stores is down"},
 		{"Prometheus: behind a password", func(w *world) { w.prometheus = page(401, "") }, "Prometheus refuses access (401)", "basic_auth or authorization"},
 		{"Prometheus: a login page", func(w *world) { w.prometheus = page(200, "<html>") }, "Something else than Prometheus answers", "proxy"},
 		{"Prometheus: its clock", func(w *world) { w.prometheus = late(w.monitoring()) }, "This machine's clock is 60 min ahead of Prometheus", "NTP"},
@@ -503,6 +523,13 @@ func TestCheckFindsTheFault(t *testing.T) {
 		{"threads: a route on another severity", func(w *world) { w.openThreads(); w.route(`match_re: {severity: "page|p1"}`) }, "can't match routes[0], which asks for severity", "critical or warning"},
 		{"threads: a route on an alert's name", func(w *world) { w.openThreads(); w.route("match: {alertname: KafkaLag}") }, "can't match routes[0], which asks for alertname", "Add a route"},
 
+		{"Slack: blocks are refused", func(w *world) {
+			w.after = func(s *slackdouble.Server) {
+				s.Inject(slackdouble.Fault{Method: "chat.postMessage", Word: "invalid_blocks"})
+			}
+		}, "(invalid_blocks), so I would post cards as plain text", "report this"},
+		{"Slack: edits are refused", func(w *world) { w.after = refuses("chat.update", "edit_window_closed") }, "I can't edit my card", "allow message editing"},
+		{"Slack: the history is hidden", func(w *world) { w.after = refuses("conversations.history", "missing_scope") }, "I may post a message twice", "install the app again"},
 		{"Slack: revoked", func(w *world) { w.after = refuses("auth.test", "token_revoked") }, "Slack has revoked the bot token", "Install the app again"},
 		{"Slack: unknown token", func(w *world) { w.write("bot.token", "xoxb-other") }, "Slack refuses the bot token", "xoxb-"},
 		{"Slack: tokens mixed up", func(w *world) { w.write("app.token", "xoxb-double") }, "app_token does not start with xapp-", "connections:write"},

@@ -238,6 +238,10 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 		return failed("%w", err)
 	}
 
+	if _, isLive := col.(*clusterReader); isLive {
+		a.printMissingACLs(ctx, cluster, d)
+	}
+
 	if notKept != nil {
 		return failed("%s: %w", f.record, notKept)
 	}

@@ -9,6 +9,9 @@ display_information:
   description: Diagnoses Kafka alerts and posts the next playbook step
   background_color: "#1d3a4f"
 features:
+  app_home: # so that the command also works in the app's own conversation
+    messages_tab_enabled: true
+    messages_tab_read_only_enabled: false
   bot_user:
     display_name: kafka-oncall
     always_online: true

@@ -347,7 +347,7 @@ func (f *Facts) NeedReading(n diagnose.Need, subject string) diagnose.Reading {
 	case diagnose.NeedBrokerMetrics:
 		return FirstUnusable(f.Evidence.Metrics.Reading, f.Evidence.Cluster.Reading)
 	case diagnose.NeedAdmin, diagnose.NeedSlots, diagnose.NeedDemand:
-		return FirstUnusable(f.Evidence.Cluster.Reading, f.Evidence.GroupsReading)
+		return FirstUnusable(f.Evidence.Cluster.Reading, f.readGroupList())
 	case diagnose.NeedWatcher:
 		return f.Evidence.Watcher.Reading
 	case diagnose.NeedClientMetrics:
@@ -361,6 +361,21 @@ func (f *Facts) NeedReading(n diagnose.Need, subject string) diagnose.Reading {
 	default:
 		return f.Evidence.GroupsReading
 	}
+}
+
+// readGroupList returns the reading of the list of groups. Kafka leaves out what a client may not describe, so an empty
+// list beside no topics and a refusal on the cluster is a refusal too.
+func (f *Facts) readGroupList() diagnose.Reading {
+	list := f.Evidence.GroupsReading
+	basics := &f.Evidence.Basics
+
+	seesNothing := list.Status == diagnose.StatusEmpty && basics.Partitions.Total == 0
+	if seesNothing && basics.DisksReading.Status == diagnose.StatusForbidden {
+		list.Status = diagnose.StatusForbidden
+		list.Hint = "the ACLs that kafka-oncall check prints"
+	}
+
+	return list
 }
 
 // groupNeedReading finds the readings that a group has of its own.

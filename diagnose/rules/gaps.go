@@ -22,6 +22,11 @@ type gap struct {
 	sentence bool
 }
 
+// isRefusedByKafka reports whether an ACL is missing without which no other source helps.
+func (g gap) isRefusedByKafka() bool {
+	return g.need == diagnose.NeedAdmin && g.reading.Known() == diagnose.StatusForbidden
+}
+
 func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 	var out []gap
 	for _, n := range o.Blind {
@@ -99,7 +104,7 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 		if len(gaps) == 0 {
 			return []diagnose.Fact{diagnose.FactText("lacks", "client-logs")}
 		}
-	case f.Evidence.Metrics.Known() == diagnose.StatusSkipped:
+	case f.Evidence.Metrics.Known() == diagnose.StatusSkipped && !slices.ContainsFunc(gaps, gap.isRefusedByKafka):
 		return []diagnose.Fact{diagnose.FactText("lacks", "prometheus")}
 	}
 

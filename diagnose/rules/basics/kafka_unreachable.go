@@ -30,7 +30,7 @@ func kafkaUnreachableRule() facts.Rule {
 
 // faultWords say what each way of failing leaves open.
 var faultWords = map[diagnose.ConnectionFault]string{
-	diagnose.ConnectionRefused: "Nothing listens there, so Kafka doesn't hang: it has stopped, or I am turned away.",
+	diagnose.ConnectionRefused: "Nothing is listening on that port.",
 	diagnose.ConnectionDropped: "Not even a connection comes about: the host is down, or the network drops my packets.",
 	diagnose.ConnectionHung:    "The port accepts connections, so a process is there: Kafka hangs, or a proxy before it can't reach it.",
 }

@@ -33,6 +33,8 @@ func checkAtStart(ctx context.Context, sources preflight.Setup) ([]preflight.Res
 		}
 	}
 
+	lines = append(lines, "With no broker at hand, `kafka-oncall demo` plays recorded incidents.")
+
 	return nil, errors.New(strings.Join(lines, "\n"))
 }
 

@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net"
-	"net/http"
 	"os"
 	"slices"
 	"strconv"
@@ -56,81 +55,6 @@ func (pr *Prober) CheckAccess(ctx context.Context, now func() time.Time) diagnos
 	out.CheckpointTopic = topo.FindCheckpointTopic()
 
 	return out
-}
-
-// explainDoors finds out what is behind an address that doesn't let the bot in.
-func (pr *Prober) explainDoors(ctx context.Context, all []diagnose.Address) {
-	var wg source.Group
-	for i := range all {
-		if said := all[i].Said; said != "" && !strings.HasPrefix(said, outcome.NoCredentials) {
-			wg.Go(func() {
-				pr.explainDoor(ctx, &all[i])
-				all[i].Hint = outcome.FitHint(pr.client.Config, all[i].Hint)
-			})
-		}
-	}
-
-	wg.Wait()
-}
-
-func (pr *Prober) explainDoor(ctx context.Context, a *diagnose.Address) {
-	offered, err := pr.client.Hello(ctx, a.Address, false)
-	if err != nil {
-		_, err = pr.client.Hello(ctx, a.Address, true)
-		switch {
-		case err == nil && pr.client.Config.TLS.Enabled:
-			a.Said = "it doesn't speak TLS"
-			a.Hint = outcome.HintTLSOff
-		case err == nil, !pr.client.Config.TLS.Enabled && strings.Contains(err.Error(), "remote error: tls: "): // it wants a certificate
-			a.Said = "it wants TLS"
-			a.Hint = outcome.HintTLSOn
-		case webServer(ctx, a.Address):
-			a.Said = "a web server answers there, not Kafka"
-			a.Hint = "check the port"
-		}
-
-		return
-	}
-
-	ours := strings.ToUpper(strings.TrimSpace(pr.client.Config.SASL.Mechanism))
-	switch {
-	case len(offered) == 0 && ours != "":
-		a.Said = "it takes no login"
-		a.Hint = outcome.HintSASLOff
-	case len(offered) == 0:
-	case ours == "":
-		a.Said = "it wants a login by SASL"
-		a.Hint = outcome.HintSASLOn + strings.Join(offered, " or ")
-	case slices.Contains(offered, ours) && ours == readkafka.MechanismIAM:
-		a.Said = "it refuses the IAM login"
-		a.Hint = "allow kafka-cluster:Connect on the cluster in the IAM policy"
-	case slices.Contains(offered, ours):
-		a.Said = "it refuses the login of " + principal(pr.client.Config)
-		a.Hint = outcome.HintLogin
-	default:
-		a.Said = "it doesn't take " + ours
-		a.Hint = "set sasl.mechanism to " + strings.Join(offered, " or ")
-	}
-}
-
-// webServer says whether something at an address speaks HTTP: the ports of Prometheus and of
-// exporters are mistaken for Kafka's.
-func webServer(ctx context.Context, address string) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/", nil)
-	if err != nil {
-		return false
-	}
-
-	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
-	if err != nil {
-		return false
-	}
-
-	_ = resp.Body.Close()
-	return true
 }
 
 // brokerAddresses asks each broker something small, where it says it is.

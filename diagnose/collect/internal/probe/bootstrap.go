@@ -17,6 +17,9 @@ import (
 // maxAddresses bounds the bootstrap servers that an answer names.
 const maxAddresses = 5
 
+// explainWithin bounds what a diagnosis spends on a port that takes connections. One that hangs takes all of it.
+const explainWithin = 1500 * time.Millisecond
+
 // ExplainBootstrap says how each bootstrap server answered, nil when one of them did as
 // Kafka does.
 func (pr *Prober) ExplainBootstrap(ctx context.Context) []diagnose.Address {
@@ -24,7 +27,14 @@ func (pr *Prober) ExplainBootstrap(ctx context.Context) []diagnose.Address {
 	if slices.ContainsFunc(all, func(a diagnose.Address) bool { return a.Said == "" }) {
 		return nil
 	}
-	return all[:min(maxAddresses, len(all))]
+
+	ctx, cancel := context.WithTimeout(ctx, explainWithin)
+	defer cancel()
+
+	all = all[:min(maxAddresses, len(all))]
+	pr.explainDoors(ctx, all)
+
+	return all
 }
 
 // probeBootstrap says how each bootstrap server answered, with nothing said where it did as

@@ -35,6 +35,21 @@ func answering(text string, hangUp bool) func() (net.Conn, error) {
 	}
 }
 
+// answeringLine is a server that answers once it has read the first line of a request for a page.
+func answeringLine(text string) func() (net.Conn, error) {
+	return func() (net.Conn, error) {
+		ours, theirs := net.Pipe()
+		go func() {
+			request := make([]byte, 1024)
+			if n, _ := theirs.Read(request); strings.HasPrefix(string(request[:n]), "GET ") {
+				_, _ = io.WriteString(theirs, text)
+			}
+			_, _ = io.Copy(io.Discard, theirs)
+		}()
+		return ours, nil
+	}
+}
+
 // Each address tells what its connection said and what to check, without a secret and
 // in good time.
 func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
@@ -46,10 +61,11 @@ func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
 	}{
 		{"nobody listens", kafkatest.Refuse, "connection refused", "port", 500 * time.Millisecond},
 		{"wrong name", func() (net.Conn, error) { return nil, &net.OpError{Op: "dial", Err: &net.DNSError{IsNotFound: true}} }, "no such host", "DNS", 500 * time.Millisecond},
-		{"a web server", answering("HTTP/1.1 400 Bad Request\r\n\r\n", true), "it isn't Kafka", "port", 500 * time.Millisecond},
+		{"a web server", answering("HTTP/1.1 400 Bad Request\r\n\r\n", true), "a web server answers there", "port", 500 * time.Millisecond},
 		{"a TLS listener", answering("\x15\x03\x03\x00\x02\x02\x46", true), "it wants TLS", outcome.HintTLSOn, 500 * time.Millisecond},
 		{"hangs up", answering("", true), "closed the connection at once", "tls and sasl", 500 * time.Millisecond},
-		{"silent", answering("", false), "no answer in 2 s", "firewall", 2 * time.Second},
+		{"silent", answering("", false), "no answer in 2 s", "firewall", 2*time.Second + explainWithin},
+		{"a web server that waits for a line", answeringLine("HTTP/1.1 200 OK\r\n\r\n"), "a web server answers there", "port", 2 * time.Second},
 		{"packets are dropped", func() (net.Conn, error) { return nil, &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded} }, "no answer", "firewall", 3 * time.Second},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -66,7 +82,7 @@ func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
 				if took := time.Since(start); took > tc.within {
 					t.Errorf("took %s, want at most %s", took, tc.within)
 				}
-				if open := tc.hint == outcome.HintTLSOn || tc.name == "a web server" || tc.name == "hangs up"; len(got) == 1 && got[0].Open != open {
+				if open := tc.hint == outcome.HintTLSOn || strings.HasPrefix(tc.name, "a web server") || tc.name == "hangs up"; len(got) == 1 && got[0].Open != open {
 					t.Errorf("open: %v, want %v", got[0].Open, open)
 				}
 				faults := map[string]diagnose.ConnectionFault{"nobody listens": diagnose.ConnectionRefused, "silent": diagnose.ConnectionHung, "packets are dropped": diagnose.ConnectionDropped}

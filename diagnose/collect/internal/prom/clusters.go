@@ -194,7 +194,7 @@ func overlap(a, b *target) bool {
 }
 
 // onceEach drops targets that are a second scrape of a process that is there
-// already, so that nothing counts double.
+// already, so that nothing counts double. The fullest stays, as one of two replicas of Prometheus may have stopped.
 func onceEach(ts []*target) []*target {
 	var out []*target
 	for _, t := range ts {
@@ -202,12 +202,24 @@ func onceEach(ts []*target) []*target {
 			return t.resolved && o.resolved && t.id == o.id && overlap(t, o) && t.sameProcess(o)
 		}
 
-		if !slices.ContainsFunc(out, double) {
+		switch i := slices.IndexFunc(out, double); {
+		case i < 0:
 			out = append(out, t)
+		case t.countSamples() > out[i].countSamples():
+			out[i] = t
 		}
 	}
 
 	return out
+}
+
+func (t *target) countSamples() (samples int) {
+	for _, all := range t.found {
+		for _, one := range all {
+			samples += len(one.series.Samples)
+		}
+	}
+	return samples
 }
 
 func clipAll(values []string) []string {

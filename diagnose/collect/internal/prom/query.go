@@ -105,6 +105,8 @@ func explainAPI(e *v1.Error, status int) (diagnose.Status, string, string) {
 		return diagnose.StatusTimeout, "Prometheus gave up on the query because it took too long", ""
 	case status >= 300 && status < 400:
 		return diagnose.StatusFailed, "The configured address leads to another one (" + code + ")", "Write that address into prometheus.url. Passwords don't follow to another host."
+	case status == http.StatusUnauthorized && strings.Contains(e.Detail, "no org id"):
+		return diagnose.StatusForbidden, "Mimir wants a tenant (" + code + ", no org id)", "Set X-Scope-OrgID under prometheus.http_client.http_headers."
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
 		return diagnose.StatusForbidden, "Prometheus refused access (" + code + ")", "Check prometheus.http_client (basic_auth, authorization, tls_config)."
 	case status == http.StatusBadGateway, status == http.StatusServiceUnavailable:
@@ -115,6 +117,8 @@ func explainAPI(e *v1.Error, status int) (diagnose.Status, string, string) {
 		return diagnose.StatusFailed, "There is no Prometheus API at the configured address (" + code + ")", "Check prometheus.url and its path."
 	case e.Type == v1.ErrExec && strings.Contains(e.Msg, "too many samples"):
 		return diagnose.StatusFailed, "The query needs more samples than Prometheus allows", "Narrow prometheus.selector, or raise --query.max-samples."
+	case e.Type == v1.ErrExec && strings.Contains(e.Msg, "err-mimir-max-"):
+		return diagnose.StatusFailed, "The query exceeds a limit of your Mimir tenant", "Narrow prometheus.selector, or raise the limit that Mimir's log names."
 	case e.Type == v1.ErrBadResponse && status < 300:
 		return diagnose.StatusFailed, "The answer does not come from a Prometheus API (a proxy's page?)", "Check prometheus.url and prometheus.http_client."
 	case e.Type == v1.ErrBadData, e.Type == v1.ErrExec:

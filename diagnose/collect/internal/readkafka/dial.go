@@ -15,17 +15,20 @@ func (c *Client) Dial(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 
-	dial := c.dialer
-	if dial == nil {
-		dial = new(net.Dialer).DialContext
-	}
-
-	conn, err := dial(ctx, "tcp", address)
+	conn, err := c.DialPlain(ctx, "tcp", address)
 	if err != nil {
 		return err
 	}
 
 	return conn.Close()
+}
+
+// DialPlain opens a connection as the client does, but without TLS or a login.
+func (c *Client) DialPlain(ctx context.Context, network, address string) (net.Conn, error) {
+	if c.dialer != nil {
+		return c.dialer(ctx, network, address)
+	}
+	return new(net.Dialer).DialContext(ctx, network, address)
 }
 
 // AskAnew asks a broker for a setting on a new connection, where no earlier request can hold the
