@@ -19,9 +19,8 @@ var (
 		"session-timeout", "client-unreachable", "process-gone", "process-replaced", "join-sync-race", "sick-leader",
 		"rebalance-timeout", "rebalance-storm", "crash-loop",
 	}
-	progressClasses = []class{
-		"stuck-partition", "slow-batch", "unowned-partition", "hot-partition", "lag-stable-group",
-	}
+	lagClasses      = []class{"hot-partition", "lag-stable-group"}
+	progressClasses = slices.Concat(lagClasses, []class{"stuck-partition", "slow-batch", "unowned-partition"})
 )
 
 func (c colour) String() string { return [...]string{"missing", "green", "yellow", "orange", "red"}[c] }
@@ -79,16 +78,19 @@ func listGroupTroubles(groups []string, kinds ...truth.TroubleKind) (troubles []
 	return troubles
 }
 
-var number = regexp.MustCompile(`\b\d[\d,]*`)
+// backlog matches the present lag, which still drains after a card has ended. The peak before it is history.
+var backlog = regexp.MustCompile(`([Ll]ag is (?:at least |down from [\d,]+ to )?)\d(?:[\d,]*\d)?(?: \(oldest record: [^)]*\))?`)
+
+func dropBacklog(text string) string { return backlog.ReplaceAllString(text, "${1}N") }
 
 // findAddedSentence returns the first sentence that an earlier version lacks. Buttons and small print don't count,
-// and neither do figures below the headline, such as a backlog that drains.
+// and neither does the figure of its backlog.
 func (c card) findAddedSentence(earlier card) (_ string, found bool) {
 	if !strings.HasPrefix(earlier.Lines[0], c.Lines[0]) {
 		return c.Lines[0], true
 	}
 
-	known := number.ReplaceAllString(strings.Join(earlier.Lines, "\n"), "")
+	known := dropBacklog(strings.Join(earlier.Lines, "\n"))
 
 	for _, line := range c.Lines[1:] {
 		if strings.HasPrefix(line, smallPrint) || strings.HasPrefix(line, "[ ") {
@@ -96,7 +98,7 @@ func (c card) findAddedSentence(earlier card) (_ string, found bool) {
 		}
 
 		for _, sentence := range sentenceEnd.Split(line, -1) {
-			if !strings.Contains(known, number.ReplaceAllString(sentence, "")) {
+			if !strings.Contains(known, dropBacklog(sentence)) {
 				return sentence, true
 			}
 		}

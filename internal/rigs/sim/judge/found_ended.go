@@ -116,11 +116,18 @@ func (a audit) isRelapse(earlier []card, next card) bool {
 	return slices.ContainsFunc(has, func(trouble truth.Trouble) bool { return slices.Contains(had, trouble) })
 }
 
+// slowReading is the part of a group's progress that is no stall. Only relapses tell the two apart: a poll timeout
+// ends a hang, and says nothing of a group that reads too slowly.
+const slowReading truth.TroubleKind = "lag"
+
 // listShownTroubles returns those of a card's playbook, and what diagnoses found of its groups in a span.
 func (a audit) listShownTroubles(c card, span truth.Span) []truth.Trouble {
 	troubles := c.listTroubles()
 	if c.findSubject().Group == "" {
 		return troubles
+	}
+	if slices.Contains(lagClasses, c.class) {
+		troubles = listGroupTroubles(c.groups, slowReading)
 	}
 
 	for _, diagnosis := range a.Diagnoses {
@@ -130,6 +137,9 @@ func (a audit) listShownTroubles(c card, span truth.Span) []truth.Trouble {
 
 		progress := truth.Trouble{Subject: diagnosis.Target, Kind: truth.Progress}
 		if diagnosis.Troubles[progress] == truth.Present {
+			if diagnosis.IsOnlyBehind {
+				progress.Kind = slowReading
+			}
 			troubles = append(troubles, progress)
 		}
 		if diagnosis.Evicted > span.From-evictionShown {

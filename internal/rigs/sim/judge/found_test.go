@@ -65,7 +65,11 @@ func TestABrokersCardIsHeldToItsDiagnoses(t *testing.T) {
 		"another broker reopens it":   {[]Message{opened, ended, edit(30*minute, "🔴 Broker 2", "disk full")}, []Bar{EndedCardsRest}},
 		"another kind reopens it":     {[]Message{opened, ended, edit(30*minute, "🔴 Broker 3", "broker down")}, []Bar{EndedCardsRest}},
 		"its backlog drains":          {[]Message{opened, end(12*minute, "Lag is 1,200."), end(13*minute, "Lag is 9.")}, nil},
-		"it gains a sentence":         {[]Message{opened, ended, end(30*minute, "It doesn't explain this.")}, []Bar{EndedCardsRest}},
+		"another figure changes":      {[]Message{opened, end(12*minute, "It lost 2."), end(13*minute, "It lost 3.")}, []Bar{EndedCardsRest}},
+		"the peak of its lag changes": {
+			[]Message{opened, end(12*minute, "Lag is down from 80 to 9."), end(13*minute, "Lag is down from 70 to 9.")}, []Bar{EndedCardsRest},
+		},
+		"it gains a sentence": {[]Message{opened, ended, end(30*minute, "It doesn't explain this.")}, []Bar{EndedCardsRest}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			run := truth.Run{Diagnoses: diagnoseEachMinute(fullDisk, 10*minute, truth.Absent)}
@@ -81,6 +85,27 @@ func TestABrokersCardIsHeldToItsDiagnoses(t *testing.T) {
 	t.Run("over within its wait", func(t *testing.T) {
 		wantBrokenRules(t, truth.Run{Diagnoses: diagnoseEachMinute(fullDisk, 2*minute, truth.Absent)}, nil)
 	})
+}
+
+func TestAPollTimeoutsCardReopensOnlyForALossOrAStall(t *testing.T) {
+	ended := edit(12*minute, "🟢 Group orders01", "poll interval")
+	ended.Lines = append(ended.Lines, "· cluster prod · 01:00 UTC to 01:11 UTC")
+
+	for playbook, want := range map[string][]Bar{
+		"poll interval":   nil,
+		"slow batch":      nil,
+		"session timeout": nil,
+		"slow consumers":  {EndedCardsRest},
+		"hot partition":   {EndedCardsRest},
+	} {
+		t.Run(playbook, func(t *testing.T) {
+			run := newStalledRun()
+			run.Diagnoses = diagnoseEachMinute(stall, 10*minute, truth.Absent)
+
+			opened, reopened := post(0, "🔴 Group orders01", "poll interval"), edit(30*minute, "🟠 Group orders01", playbook)
+			wantBrokenRules(t, run, []Message{opened, ended, reopened}, want...)
+		})
+	}
 }
 
 func newStalledRun() truth.Run {

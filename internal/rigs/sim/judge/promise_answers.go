@@ -26,13 +26,15 @@ func (p promises) findAnswer(a truth.Action) (_ Message, found bool) {
 
 // checkAnswerAgrees wants an answer red if and only if a card of its group is, then or by its next check.
 func (p promises) checkAnswerAgrees(a truth.Action, answer Message) {
-	// A fresh diagnosis may lead with an outage of brokers, which has a card and a wait of its own.
-	if a.Kind == draw.AskByCommand && len(readCard(answer, nil).listBrokerTroubles()) > 0 {
+	shown := readCard(answer, nil)
+	isRed := shown.colour == red
+
+	// An outage of brokers has a card and a wait of its own, so its answer may be redder than the group's card.
+	if isRed && a.Kind == draw.AskByCommand && len(shown.listBrokerTroubles()) > 0 {
 		return
 	}
 
 	around := truth.Span{From: a.At - editDelay, To: answer.At + nextCheck}
-	isRed := readCard(answer, nil).colour == red
 	agreeing := p.listCards(around, func(c card) bool {
 		return c.Thread == a.Thread && (c.colour == red) == isRed || isRed && c.colour == red && slices.Contains(c.groups, a.Group)
 	})

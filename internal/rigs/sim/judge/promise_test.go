@@ -146,6 +146,10 @@ func TestPromises(t *testing.T) {
 		},
 		"an answer is calmer": {messagesAgree, acked.withAnswer(draw.AskByCommand, "🟢 Group orders01"), acked.withAnswer(draw.AskByCommand, red)},
 		"no answer comes":     {messagesAgree, acked.withActions(act(6*minute, draw.PressMore, 0)), acked.withAnswer(draw.PressMore, red)},
+		"an answer that leads with a broker is calmer": {
+			messagesAgree, acked.withAnswer(draw.AskByCommand, "🟠 Broker 2 is offline", "· playbook: broker down"),
+			acked.withAnswer(draw.AskByCommand, "🔴 Broker 2 is offline", "· playbook: broker down"),
+		},
 		"a silence is listed": {
 			mutesAreListed, silenceTold.withAnswer(draw.AskForList, "• 1. Group orders01: Silenced until 01:08."),
 			silenceTold.withAnswer(draw.AskForList, "• 1. Group orders01: Silenced by ben until 01:08."),
