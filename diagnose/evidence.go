@@ -333,6 +333,9 @@ type Group struct {
 	Habit Schedule `json:"habit,omitzero"`
 	// Outages are the last times that the watcher saw the brokers fail it, oldest first.
 	Outages []GroupOutage `json:"outages,omitempty"`
+	// StoppedWith counts the other groups that the watcher saw stop committing when this one did. It is 0 where they
+	// are too few to matter, or the group is known to pause together with others.
+	StoppedWith int `json:"stopped_with,omitempty"`
 }
 
 // Schedule is a group's usual pause between commits, and between its runs as a job; 0 = none is known.
@@ -347,6 +350,8 @@ type Schedule struct {
 	Replaced bool `json:"replaced,omitempty"`
 	// Brief says that its only consumer left within minutes of its creation.
 	Brief bool `json:"brief,omitempty"`
+	// InSeries says that it has ended like earlier short-lived groups whose generated names have the same stem.
+	InSeries bool `json:"in_series,omitempty"`
 }
 
 // Seen says that the evidence holds a trace of the group: a look, a record, a commit.

@@ -182,6 +182,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 			g.Habit = mem.Schedule
 			committed = mem.Committed
 			g.Outages = mem.Outages
+			g.StoppedWith = mem.StoppedWith
 		}
 	}
 

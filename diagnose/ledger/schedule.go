@@ -25,6 +25,21 @@ type Schedule struct {
 	// Brief says that it is empty after a life of minutes, Replaced that a successor took its topics over.
 	Brief    bool `json:"brief,omitempty"`
 	Replaced bool `json:"replaced,omitempty"`
+	// InSeries says that it has ended like earlier short-lived groups whose generated names have the same stem.
+	InSeries bool `json:"in_series,omitempty"`
+	// PausedWithOthers is when it last went on by itself, after it had stopped committing together with other groups.
+	PausedWithOthers time.Time `json:"paused_with_others,omitzero"`
+	// Life is kept only for a group with a generated name.
+	Life Life `json:"life,omitzero"`
+}
+
+// Life is the span in which a group was seen to have members.
+type Life struct {
+	From time.Time `json:"from"`
+	// To is zero while it has members.
+	To time.Time `json:"to,omitzero"`
+	// Partial says that the span isn't one whole run: its beginning or its end wasn't seen, or the group came back.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Rhythm learns a pause from its repetition, so that an outage never becomes the usual one.

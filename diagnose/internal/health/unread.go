@@ -103,6 +103,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	isAbandoned := idle >= max(abandonedAfter, 3*g.role.Pause) && !stopped.failed
 
 	wasBrief := g.wasBrief(stopped)
+	endedAsUsual := g.Habit.InSeries && !g.endedInFailure(stopped)
 
 	switch {
 	case exceedsMaxLag, g.hasBrokenItsPace(stopped, idle):
@@ -125,9 +126,13 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 
 		return withUrgency(sign, diagnose.NothingToDo)
 
-	case isAbandoned, g.Habit.Replaced:
+	case isAbandoned, g.Habit.Replaced, endedAsUsual && g.History.Usable():
 		sign.Kind = diagnose.SignAbandoned
 		return withUrgency(sign, diagnose.NothingToDo)
+
+	case endedAsUsual:
+		// Only its commits would show that it closed normally.
+		return withUrgency(sign, diagnose.UrgencyUnknown)
 
 	case g.assignsItself() && sign.HabitSeconds == 0:
 		// A tool has set the offsets, or the reader's earlier commits were compacted.

@@ -12,13 +12,17 @@ import (
 const (
 	// defaultPollLimit says nothing about a consumer's batches, as nobody chose it.
 	defaultPollLimit = 5 * time.Minute
-	// longestPollLimit is the longest that is taken at its word. A longer one mostly turns the timer off, and a
+	// LongestPollLimit is the longest that is taken at its word. A longer one mostly turns the timer off, and a
 	// hang would go unreported for that long. A group with longer batches needs a max_lag.
-	longestPollLimit = 15 * time.Minute
+	LongestPollLimit = 15 * time.Minute
 )
 
 // markDeclaredBatches gives a resting partition the poll limit that its owner chose, if that owner may be in one batch.
 func (t *Timeline) markDeclaredBatches(partitions []Partition) {
+	if t.group.StoppedWith > 0 { // long batches don't begin in several groups at once
+		return
+	}
+
 	// A consumer sends its poll limit as its rebalance timeout.
 	limits := map[string]time.Duration{}
 	record, _ := history.LastRecord(t.group)
@@ -38,7 +42,7 @@ func (t *Timeline) markDeclaredBatches(partitions []Partition) {
 		}
 
 		limit := limits[partition.Owner]
-		if limit <= MinStallTimeout || limit == defaultPollLimit || limit > longestPollLimit {
+		if limit <= MinStallTimeout || limit == defaultPollLimit || limit > LongestPollLimit {
 			continue
 		}
 

@@ -9,7 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
-// A group may be empty on purpose: it was brief, as a console consumer's is, or a deploy has replaced it by a new one.
+// A group may be empty on purpose: it was brief, as a console consumer's is, it was one of a series of runs, or a
+// deploy has replaced it by a new one.
 
 const (
 	// successorLead is how long before a pod's end its successor may start.
@@ -41,6 +42,10 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 			continue
 		}
 
+		if group.hasGeneratedName && learner.noteLife(group) {
+			gs.noteSeries(learner, now)
+		}
+
 		if group.hasMembers() || group.commitsWithoutJoining() {
 			learner.setEnd(false, false)
 			continue
@@ -55,9 +60,16 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 		replaced := successor >= 0
 		learner.setEnd(learner.Brief || group.wasBrief(), replaced)
 
-		if replaced {
-			young[successor].isSuccessor = true
+		if !replaced {
+			continue
 		}
+
+		// The run after a gap takes over no duty, so its own end is no failed deploy.
+		next := young[successor]
+		isNextRun := (learner.Brief || learner.InSeries) && next.createdAt.Sub(group.lastRead) >= leastGap
+
+		next.hasPredecessor = true
+		next.isSuccessor = !isNextRun
 	}
 }
 
@@ -107,7 +119,7 @@ func (g *watchedGroup) commitsWithoutJoining() bool {
 
 // isReplacedBy reports whether a new group with the same stem of its name took over all topics of this one when it ended.
 func (g *watchedGroup) isReplacedBy(next *watchedGroup) bool {
-	if next == g || next.isSuccessor || !next.createdAt.After(g.createdAt) {
+	if next == g || next.hasPredecessor || !next.createdAt.After(g.createdAt) {
 		return false
 	}
 
@@ -115,8 +127,8 @@ func (g *watchedGroup) isReplacedBy(next *watchedGroup) bool {
 		return false
 	}
 
-	stem := generatedSuffix.ReplaceAllString(g.id, "")
-	if stem == g.id || stem != generatedSuffix.ReplaceAllString(next.id, "") {
+	stem := cutGeneratedSuffix(g.id)
+	if stem == g.id || stem != cutGeneratedSuffix(next.id) {
 		return false
 	}
 

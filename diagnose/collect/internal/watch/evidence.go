@@ -169,6 +169,7 @@ type RememberedGroup struct {
 	Lag                    []diagnose.LagPoint
 	Schedule               diagnose.Schedule
 	Outages                []diagnose.GroupOutage
+	StoppedWith            int
 }
 
 func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup, bool) {
@@ -186,6 +187,7 @@ func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup,
 		Lag:          group.listLagPoints(from, to),
 		Schedule:     gs.scheduleOf(id),
 		Outages:      gs.brokers.outages.list(id, to),
+		StoppedWith:  gs.countStoppedWith(id, to),
 	}, true
 }
 

@@ -73,6 +73,8 @@ func (w *Watcher) noteJudgements(judgements []judgement) {
 	for _, judged := range judgements {
 		w.groups.noteJudgement(judged)
 	}
+
+	w.groups.noteCommonStops(judgements)
 }
 
 func (gs *watchedGroups) noteJudgement(judged judgement) {

@@ -47,6 +47,8 @@ type watchedGroups struct {
 	schedules map[string]*scheduleLearner
 	// committedTopics has the topics of each group that commits without joining, since no assignment shows them.
 	committedTopics map[string][]string
+	// commonStops has the groups that have stopped together with others.
+	commonStops map[string]commonStop
 	// populated counts the groups with members, by coordinator.
 	populated map[int32]int
 
@@ -74,6 +76,8 @@ func newWatchedGroups(
 		byID:      map[string]*watchedGroup{},
 		schedules: map[string]*scheduleLearner{},
 		episodes:  episodes{},
+
+		commonStops: map[string]commonStop{},
 	}
 }
 
@@ -152,7 +156,7 @@ func (gs *watchedGroups) findOrAdd(id string) *watchedGroup {
 		return nil
 	}
 
-	group := &watchedGroup{id: id, firstListed: gs.brokers.lastAnswer}
+	group := &watchedGroup{id: id, hasGeneratedName: hasGeneratedName(id), firstListed: gs.brokers.lastAnswer}
 	if !gs.began.IsZero() {
 		group.createdAt = gs.brokers.lastAnswer
 	}
@@ -309,6 +313,7 @@ func (gs *watchedGroups) forget(now time.Time) {
 		if group.missed >= goneAfter && group.missedAt.Before(cutoff) {
 			delete(gs.byID, id)
 			delete(gs.schedules, id)
+			delete(gs.commonStops, id)
 			gs.metrics.removeGroup(id)
 		}
 	}

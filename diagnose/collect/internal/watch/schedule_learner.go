@@ -73,7 +73,8 @@ func (l *scheduleLearner) add(sample scheduleSample, interval time.Duration) {
 
 	// The store forgets schedules that were not written for long, so one that is worth keeping is written daily.
 	isNewDay := !l.last.at.IsZero() && sample.at.YearDay() != l.last.at.YearDay()
-	isWorthKeeping := l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded()
+	remembersPause := sample.at.Sub(l.PausedWithOthers) < commonPauseKept
+	isWorthKeeping := l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded() || remembersPause
 
 	if l.Schedule != before || (isNewDay && isWorthKeeping) {
 		l.changed = true
@@ -223,6 +224,7 @@ func (l *scheduleLearner) evidence() diagnose.Schedule {
 		PlannedPause:       l.Planned,
 		Replaced:           l.Replaced,
 		Brief:              l.Brief,
+		InSeries:           l.InSeries,
 	}
 
 	if l.runSince.IsZero() {
@@ -263,8 +265,9 @@ func (l *scheduleLearner) spansWeekend(pause time.Duration) bool {
 	return l.Runs.Last >= nightly && (pause-weekend-l.Runs.Last).Abs() < nightly/2
 }
 
-// hasEnded reports whether the group is empty on purpose: it was brief, or was replaced. It may be called on nil.
-func (l *scheduleLearner) hasEnded() bool { return l != nil && (l.Brief || l.Replaced) }
+// hasEnded reports whether the group is empty on purpose: it was brief, one of a series, or was replaced. It may be
+// called on nil.
+func (l *scheduleLearner) hasEnded() bool { return l != nil && (l.Brief || l.InSeries || l.Replaced) }
 
 func (l *scheduleLearner) setEnd(brief, replaced bool) {
 	if brief != l.Brief || replaced != l.Replaced {

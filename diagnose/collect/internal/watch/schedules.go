@@ -68,6 +68,7 @@ func (gs *watchedGroups) scheduleOf(id string) diagnose.Schedule {
 	}
 
 	schedule.Brief = false
+	schedule.InSeries = false
 
 	// Whoever called it a job has seen its last run, but not a later one that fell short.
 	failedSinceOverride := learner != nil && learner.Failed && !learner.IdleSince.Before(override.At)

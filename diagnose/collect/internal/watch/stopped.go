@@ -69,11 +69,14 @@ func (g *watchedGroup) noteSteadiness(sample *sweep.Group, previous lagSample, i
 	steady.commits = new(sample.Commits)
 
 	if !steady.stoppedAfterStreak {
-		// The last commit falls between the last steady sample and the next. A partition that had no lag then rests
-		// from the sample after that.
-		stoppedAfter := g.health.Signs[0].Since.Sub(time.UnixMilli(steady.untilMS))
-		steady.stoppedAfterStreak = stoppedAfter <= interval*5/2
+		steady.stoppedAfterStreak = steady.endedRightBefore(g.health.Signs[0].Since, interval)
 	}
+}
+
+// endedRightBefore reports whether the group committed steadily until a stop. The last commit falls between the last
+// steady sample and the next. A partition that had no lag then rests from the sample after that.
+func (s steadiness) endedRightBefore(stop time.Time, interval time.Duration) bool {
+	return stop.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
 }
 
 // showsStopped reports whether fresh samples prove that nobody reads a group's records.

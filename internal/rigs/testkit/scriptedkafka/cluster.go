@@ -7,6 +7,7 @@
 package scriptedkafka
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -23,6 +24,8 @@ const (
 	CommitInterval = 30 * time.Second
 	// SessionTimeout is how long a script should wait between [Group.Hang] and [Group.Leave] for a crash.
 	SessionTimeout = 45 * time.Second
+	// defaultPollLimit is Kafka's default of max.poll.interval.ms.
+	defaultPollLimit = 5 * time.Minute
 	// commitPhases spreads the groups' commits over the interval.
 	commitPhases = 6
 	// compactAfter is how often the offsets topic is compacted, and the least age of what is removed.
@@ -143,6 +146,8 @@ type Group struct {
 	readAt      time.Time
 	metadataKey string
 	commitKeys  []string
+	// pollLimit is its members' max.poll.interval.ms, 0 for the default.
+	pollLimit time.Duration
 	// refusal is the error code with which requests about it are answered.
 	refusal int16
 	// One that never joins commits up to behind records before the end.
@@ -222,6 +227,14 @@ func (g *Group) Hang(n int) {
 	})
 }
 
+// SetPollLimit has the members join again with another max.poll.interval.ms. Only a script evicts them.
+func (g *Group) SetPollLimit(limit time.Duration) {
+	g.change(func(now time.Time) {
+		g.pollLimit = limit
+		g.rebalance(now)
+	})
+}
+
 // Delete removes the group, as the expiry of its offsets does.
 func (g *Group) Delete() {
 	g.change(func(now time.Time) {
@@ -282,7 +295,7 @@ func (g *Group) rebalance(at time.Time) {
 		}
 		m.assignment = (&kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: g.topic, Partitions: m.partitions}}}).AppendTo(nil)
 		v.Protocol, v.Leader = new("range"), new(g.members[0].id)
-		v.Members = append(v.Members, m.describeInRecord(5*time.Minute))
+		v.Members = append(v.Members, m.describeInRecord(cmp.Or(g.pollLimit, defaultPollLimit)))
 	}
 	g.record(g.metadataKey, v.AppendTo(nil), at)
 }
