@@ -418,7 +418,7 @@ func (s *Standing) countWells(before Standing) {
 		course.WellSince = s.At
 		course.Wells = 1
 	case s.At.Sub(course.WellSince) < shortestRecovery: // too soon to count as another
-	case course.Wells == 1 && s.isTooLateToRecover(before):
+	case course.Wells == 1 && (s.AwaitsSync || s.isTooLateToRecover(before)):
 	default:
 		course.Wells++
 	}

@@ -61,6 +61,8 @@ type Standing struct {
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	// MembersBeforeHang is the group's former size, while a consumer that was evicted at its poll limit stays away.
 	MembersBeforeHang int `json:"members_before_hang,omitempty"`
+	// AwaitsSync says that a consumer was dropped for a missing SyncGroup, and the next one still may be.
+	AwaitsSync bool `json:"awaits_sync,omitempty"`
 	// Missing is zero unless the group is short of a consumer that it has lost.
 	Missing Missing `json:"missing,omitzero"`
 	// Rebalances counts the rebalances of a group that keeps having them.
@@ -136,6 +138,10 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	s.Rebalances = countRebalances(diagnosis, health.Subject)
 	s.MembersBeforeHang = countMembersBeforeHang(diagnosis, health.Subject)
 	s.Missing = findMissing(diagnosis, health.Subject)
+	s.AwaitsSync = slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
+		_, isDue := f.Fact("sync_due_at")
+		return isDue && f.Subject == health.Subject
+	})
 	s.BrokersDown = slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
 		return f.Class.Is(diagnose.CutsOffClients)
 	})

@@ -20,6 +20,7 @@ var joinSyncRace = lossCause{
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "joined_at", Unit: diagnose.UnitTime, Meaning: "when it joined"},
 			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
+			diagnose.FactSpec{Name: "sync_due_at", Unit: diagnose.UnitTime, Meaning: "when the next member would be dropped, while one that has joined since is not known to have sent its SyncGroup", Optional: true},
 		),
 	},
 	timer:         joinTimer,
@@ -77,7 +78,42 @@ func listUnfinishedJoinFacts(l *loss) []diagnose.Fact {
 	values.Time("joined_at", l.joined)
 	values.Seconds("pending_seconds", l.timeAsMember())
 
+	if due, isPending := l.findNextSyncDeadline(); isPending {
+		values.Time("sync_due_at", due)
+	}
+
 	return values
+}
+
+// findNextSyncDeadline returns when the next member would be dropped, if one that has joined since this loss hasn't been
+// seen to send its SyncGroup. The group looks stable until then, and each rebalance starts the timer anew.
+func (l *loss) findNextSyncDeadline() (due time.Time, isPending bool) {
+	past := l.history
+
+	lastRebalance, found := history.LastRecord(past.group)
+	if !found || l.lastListing < 0 {
+		return due, false
+	}
+
+	mayLackSync := func(member diagnose.RecordMember) bool {
+		if past.listings[l.lastListing].Has(member.ID) || history.HasLed(past.group, member.ID) {
+			return false
+		}
+
+		return len(past.commits.ListRequestTimes(member.ID, past.facts.At())) == 0
+	}
+	if !slices.ContainsFunc(lastRebalance.Members, mayLackSync) {
+		return due, false
+	}
+
+	timeout := l.rebalanceTimeout()
+	if l.sentNoHeartbeat() {
+		timeout = l.sessionTimeout()
+	}
+
+	due = lastRebalance.At.Add(timeout)
+
+	return due, past.facts.At().Before(due.Add(exactWithin))
 }
 
 // citeUnfinishedJoin cites that the member never committed, and that its SyncGroup was rejected, as far as either was seen.
