@@ -303,7 +303,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	fenced := s.measureFencing()
 
 	switch {
-	case !fenced.known:
+	case !fenced.known && !s.showsPlainRestarts():
 		return diagnose.Outcome{
 			Answer:  diagnose.Unknown,
 			Because: "a static member's id was replaced, and whether the old one was fenced is not visible",
@@ -313,8 +313,6 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 		return diagnose.Excluded("the process that had the instance id still runs: it was fenced")
 	}
 
-	coordinator := s.coordinator()
-	noneFenced := describeNoErrors(coordinator, "FENCED_INSTANCE_ID", s.facts.From(), fencedSignals...)
 	headline := say.Upper(restarted.formatCount()) + " of group " + s.group.ID + " restarted without a rebalance"
 
 	outcome := diagnose.Outcome{
@@ -324,7 +322,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 		Summary:   "No record is lost or late.",
 		Scope:     restarted.toScope(),
 		Facts:     restarted.listFacts(),
-		Citations: []diagnose.Citation{restarted.citeMembers(), coordinator.Cite(diagnose.SignalCommitFenced, noneFenced)},
+		Citations: []diagnose.Citation{restarted.citeMembers()},
 	}
 
 	missing := max(0, s.countMembersBefore()-s.countMembers())
@@ -337,13 +335,19 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	}
 	outcome.Missing = append(outcome.Missing, s.noteLagUnknown()...)
 
-	if fenced.foreign > 0 {
-		outcome.Citations = outcome.Citations[:1] // without the one that says that nobody was fenced
+	switch {
+	case fenced.foreign > 0:
 		outcome.Decides = "whether a consumer of this group logs FENCED_INSTANCE_ID"
 		outcome.Alternatives = []diagnose.Alternative{{
 			Class:   diagnose.DuplicateStaticID,
 			Because: "its coordinator fences somebody, but that didn't begin with these restarts",
 		}}
+	case fenced.known:
+		coordinator := s.coordinator()
+		noneFenced := describeNoErrors(coordinator, "FENCED_INSTANCE_ID", s.facts.From(), fencedSignals...)
+		outcome.Citations = append(outcome.Citations, coordinator.Cite(diagnose.SignalCommitFenced, noneFenced))
+	default:
+		outcome.Missing = append(outcome.Missing, "whether the old process was fenced")
 	}
 
 	// Without a record, the member may as well have been evicted and have come back between two snapshots.

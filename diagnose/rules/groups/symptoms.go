@@ -205,15 +205,15 @@ func (s *groupHistory) findMissingMembers() []facts.Symptom {
 	}}
 }
 
-// findUnexplainedTakeovers returns a symptom if a static member's id changed, unless it is known that nobody was
-// fenced. A restart and a duplicate instance id look the same otherwise.
+// findUnexplainedTakeovers returns a symptom if a static member's id changed, unless that is known to have been a
+// restart. A duplicate instance id looks the same otherwise.
 func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 	if len(s.replaced) == 0 {
 		return nil
 	}
 
 	fenced := s.measureFencing()
-	if fenced.known && fenced.own == 0 {
+	if fenced.own == 0 && (fenced.known || s.showsPlainRestarts()) {
 		return nil
 	}
 
@@ -234,7 +234,8 @@ func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 	}
 
 	urgency := diagnose.Today
-	if fenced.own == 0 && s.wereReplacedInTurn() {
+	looksLikeDeploy := s.wereReplacedOnceEach() && (len(s.replaced) > 1 || s.isMeasuredWell())
+	if fenced.own == 0 && looksLikeDeploy {
 		urgency = diagnose.CanWait
 	}
 
@@ -251,17 +252,6 @@ func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 		By:         []diagnose.Class{diagnose.RollingDeploy, diagnose.DuplicateStaticID},
 		Decides:    "whether a client logs FENCED_INSTANCE_ID: then two processes share the id",
 	}}
-}
-
-// wereReplacedInTurn reports whether several static members were replaced once each, as in a deploy. Two processes
-// that share an id take it from each other again and again.
-func (s *groupHistory) wereReplacedInTurn() bool {
-	instances := map[string]bool{}
-	for _, l := range s.replaced {
-		instances[l.member.InstanceID] = true
-	}
-
-	return len(instances) > 1 && len(instances) == len(s.replaced)
 }
 
 // findErrorsWithoutLoss returns a symptom for each broker in scope that answers UNKNOWN_MEMBER_ID although no

@@ -1,0 +1,54 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+)
+
+// A static member's restart and a duplicate group.instance.id leave the same record. The coordinator's count of
+// FENCED_INSTANCE_ID tells them apart. This file says when the group's own history is enough.
+
+// takeBackWithin is how long a supervisor may take to restart a fenced process, which then takes its id back.
+const takeBackWithin = timeline.MinStallTimeout
+
+// showsPlainRestarts reports whether each instance id changed hands once, and no second process competes for it.
+func (s *groupHistory) showsPlainRestarts() bool {
+	mayHaveRival := func(l *loss) bool {
+		isKept := l.timeSinceDrop() >= takeBackWithin && s.isMeasuredWell()
+		return l.record < 0 || !(l.hadEndedBeforeTakeover() || isKept)
+	}
+
+	return s.wereReplacedOnceEach() && !slices.ContainsFunc(s.replaced, mayHaveRival)
+}
+
+// hadEndedBeforeTakeover reports whether a static member's process was gone when the next one took its id. A process
+// that is fenced commits until then.
+func (l *loss) hadEndedBeforeTakeover() bool {
+	if !l.history.isClassic() { // under KIP-848 the coordinator refuses an id that is in use
+		return true
+	}
+
+	requests := l.listCommitTimes()
+	interval := rhythm.FindLongestInterval(requests)
+
+	return interval > 0 && l.droppedBy.Sub(requests[len(requests)-1]) > 2*interval+clockSkew
+}
+
+// wereReplacedOnceEach reports whether no instance id changed hands twice. Two processes that share an id take it from
+// each other again and again.
+func (s *groupHistory) wereReplacedOnceEach() bool {
+	instances := map[string]bool{}
+	for _, l := range s.replaced {
+		instances[l.member.InstanceID] = true
+	}
+
+	return len(instances) == len(s.replaced)
+}
+
+func (s *groupHistory) isMeasuredWell() bool {
+	return s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Well
+}
