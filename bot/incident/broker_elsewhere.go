@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -13,6 +14,28 @@ func (m *move) isBrokerElsewhere(finding diagnose.Finding) bool {
 	return m.state.Lead.isGroup() && finding.Class == diagnose.BrokerDown && hasKey(finding, m.elsewhere.ofOtherOwners...)
 }
 
+// handOverOutage gives the brokers' owner a card for an outage that a team's check has found before any alert did.
+func (m *move) handOverOutage(diagnosis diagnose.Diagnosis) {
+	isOutage := func(f diagnose.Finding) bool { return f.Class == diagnose.BrokerDown && f.Urgency == diagnose.ActNow }
+
+	i := slices.IndexFunc(diagnosis.Findings, isOutage)
+	if i < 0 || !m.state.Lead.isGroup() || !m.elsewhere.BrokersHaveOtherOwner {
+		return
+	}
+
+	outage := diagnosis.Findings[i]
+	m.elsewhere.ofOtherOwners = slices.Concat(m.elsewhere.ofOtherOwners, listKeys(outage))
+
+	left := cmp.Or(readDeparture(outage), m.now.Add(-failoverPatience))
+	switch wait := left.Add(failoverPatience).Sub(m.now); {
+	case m.elsewhere.OpensThreads, m.elsewhere.has(outage): // the watcher reports it, or something has
+	case wait > 0:
+		m.checkWithin(wait)
+	default:
+		m.addEffect(TroubleFound{Key: listKeys(outage)[0], Headline: outage.Headline, Urgency: outage.Urgency})
+	}
+}
+
 // noteBrokerElsewhere sets [State.BrokerElsewhere]. It changes the card's words, and no mention or page.
 func (m *move) noteBrokerElsewhere() {
 	state := &m.state
@@ -23,20 +46,29 @@ func (m *move) noteBrokerElsewhere() {
 	state.BrokerElsewhere = isElsewhere
 }
 
-// leadWithSparedGroup puts the group first, if such a broker leads although it doesn't touch the group.
-func (m *move) leadWithSparedGroup(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
+// leaveOutOfflineBroker gives a group's card the group's own findings, where an offline broker leads that is for another
+// card: one that stops no client while the group is unwell, or one that spares the group and has its card.
+func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
 	state := &m.state
-	leading := diagnosis.Primary()
-	if !sparesGroup(leading, traits) || !m.isBrokerElsewhere(leading) || state.cause().Class == diagnose.BrokerDown {
+	broker := diagnosis.Primary()
+	if !state.Lead.isGroup() || broker.Class != diagnose.BrokerDown {
 		return diagnosis
 	}
 
 	group := state.Lead.String()
-	if i := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == group }); i >= 0 {
-		return withLead(diagnosis, i)
-	}
+	standing := Assess(diagnosis, state.Lead, traits)
+	own := listIndexes(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == group })
 
-	if state.Ailed() || Assess(diagnosis, state.Lead, traits).State != diagnose.Well {
+	hasOwnTrouble := slices.ContainsFunc(own, func(i int) bool { return isTrouble(diagnosis.Findings[i]) })
+	isBesideTrouble := broker.Urgency != diagnose.ActNow && standing.Sign.State == diagnose.Unwell && hasOwnTrouble
+	isSpared := sparesGroup(broker, traits) && m.isBrokerElsewhere(broker) && state.cause().Class != diagnose.BrokerDown
+
+	switch {
+	case !isBesideTrouble && !isSpared:
+		return diagnosis
+	case len(own) > 0:
+		return leadWithOwn(diagnosis, own)
+	case state.Ailed() || standing.State != diagnose.Well:
 		return diagnosis
 	}
 
