@@ -18,6 +18,7 @@ var readElsewhere = map[string]string{
 	"unread":                    "the step that deletes offsets",
 	"offsets":                   "its way back",
 	"first_joined_at":           "the trouble's onset",
+	"sync_due_at":               "the incident, whose recovery waits for it",
 	"certain":                   "the order of findings",
 	"after_recovery":            "the same",
 	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])",
