@@ -178,8 +178,12 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 		if removal >= fits { // removed members commit no more, and somebody should know who did it
 			outcome.Summary = "All left at once, and came back within seconds. Either they were restarted, or an admin " +
 				"removed them and their last records were processed twice."
-			outcome.Urgency = diagnose.CanWait
 			outcome.Facts = append(outcome.Facts, diagnose.FactYes("may_be_removal", true))
+
+			outcome.Urgency = diagnose.CanWait
+			if past.noisyErrors { // other groups' errors raise no alarm about this one
+				outcome.Urgency = diagnose.UrgencyUnknown
+			}
 		}
 	}
 
