@@ -36,11 +36,9 @@ func hasRecovered(f *facts.Facts, group string) bool {
 func endRecoveredLosses(f *facts.Facts, findings []diagnose.Finding) {
 	for i, finding := range findings {
 		earlier := findEarlier(f, finding.Subject)
-		if !hasRecovered(f, earlier.ID) || !eviction.IsLoss(finding) {
-			continue
-		}
+		isHarmfulLoss := eviction.IsLoss(finding) && finding.Urgency != diagnose.NothingToDo
 
-		if finding.Urgency != diagnose.NothingToDo && finding.Dropout().Period == 0 {
+		if isHarmfulLoss && hasRecovered(f, earlier.ID) {
 			findings[i] = tellAsOver(f, finding, earlier)
 		}
 	}

@@ -27,8 +27,14 @@ func addRepeats(f *facts.Facts, finding *diagnose.Finding, earlier diagnose.Earl
 	didHarm := finding.Urgency.Exceeds(diagnose.CanWait) || finding.IsOver()
 
 	before := slices.DeleteFunc(slices.Clone(earlier.Losses), func(other diagnose.EarlierLoss) bool {
-		return other.Class != loss.Class || other.Last.After(loss.Last) || eviction.IsSameLoss(other, loss)
+		return other.Class != loss.Class || (other.First.After(loss.Last) && !eviction.IsSameLoss(other, loss))
 	})
+
+	// Only the newest can be this time. Records that reach further back may show the others as a slow loop.
+	if newest := len(before) - 1; newest >= 0 && eviction.IsSameLoss(before[newest], loss) {
+		before = before[:newest]
+	}
+
 	if loss.Times == 0 || !didHarm || len(before) == 0 {
 		return
 	}

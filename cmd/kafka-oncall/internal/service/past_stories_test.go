@@ -140,6 +140,14 @@ func TestPastTellsLoopsThatADeployEndedAsOver(t *testing.T) {
 	})
 }
 
+func TestPastHoldsInAWiderWindow(t *testing.T) {
+	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 20*minute, 70*time.Second)), func(p *attendant) {
+		p.waitUntil(27 * minute)
+		p.readCard().want("🟢")
+		p.ask("group "+p.group+" since 40m").want("🟢", "This has happened twice since 01:00 UTC", "What does it show?")
+	})
+}
+
 func TestPastARecoveryExplainsNoLaterLoss(t *testing.T) {
 	scenario := newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 7*minute, 70*time.Second))
 
