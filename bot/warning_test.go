@@ -38,7 +38,13 @@ func fireOnGroup(r *bottest.Rig, name, group string) bottest.Alert {
 	return alert
 }
 
-func readCard(r *bottest.Rig) string { return bottest.AllWords(r.Slack.Roots()[0].Post.Message) }
+// readCard holds Slack's lock, as the card may be edited again.
+func readCard(r *bottest.Rig) (words string) {
+	card := r.Slack.Roots()[0]
+	r.Slack.Set(func(*bottest.TinySlack) { words = bottest.AllWords(card.Post.Message) })
+
+	return words
+}
 
 // wantCard checks that there is one card, which has these words, its step included.
 func wantCard(t *testing.T, r *bottest.Rig, words ...string) {

@@ -24,6 +24,8 @@ type Facts struct {
 	// Past is what the rules about brokers know of the groups' members; whoever works
 	// those out fills it in.
 	Past []GroupPast
+	// LosingOwners has, by group id, the partitions that stand at one record while one owner after the other is lost.
+	LosingOwners map[string][]diagnose.TopicPartition
 	// Health is what was measured before any rule ran, worst first.
 	Health []diagnose.Health
 	// GroupErrors has, by group id, the broker's error that fits an unhealthy group best.
@@ -281,8 +283,6 @@ type GroupPast struct {
 	SilentAt time.Time
 	// IsOver says that all its losses came before its last recovery, and that it is still healthy.
 	IsOver bool
-	// LosingOwners are the partitions that stand at one record, while one owner after the other is lost.
-	LosingOwners []diagnose.TopicPartition
 }
 
 // LastMember is who went last, when at the latest, and how, in words.

@@ -141,7 +141,7 @@ func unreachable(e diagnose.Evidence, fault diagnose.ConnectionFault) diagnose.E
 
 func TestConnectionFaultsAreToldApart(t *testing.T) {
 	for fault, want := range map[diagnose.ConnectionFault][2]string{
-		diagnose.ConnectionRefused: {"Nothing listens", "network"},
+		diagnose.ConnectionRefused: {"Nothing is listening", "network"},
 		diagnose.ConnectionDropped: {"the host is down", "network"},
 		diagnose.ConnectionHung:    {"Kafka hangs", "process"},
 	} {

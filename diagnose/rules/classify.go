@@ -176,6 +176,7 @@ func classifyUnknownSubject(f *groups.Membership, outcome diagnose.Outcome) diag
 func orderFindings(f *groups.Membership, rules []facts.Rule, answers tally, findings []diagnose.Finding) []diagnose.Finding {
 	// Steps 3 to 5: some findings yield, and all are sorted.
 	findings = applySettleRules(findings)
+	findings = raiseLastDeaths(findings)
 	findings = rankFindings(findings)
 	findings = requireHarm(f.Facts, findings)
 	findings = placeRecoveredLosses(findings)

@@ -56,13 +56,25 @@ func isEvictionForToday(f diagnose.Finding) bool {
 // consumers started, and the steps against the eviction don't help.
 func emptiedGroupAfter(death, eviction diagnose.Finding) bool {
 	members, isCounted := death.Fact("members")
-	isOutage := isCounted && members.Number == 0 && death.Urgency == diagnose.ActNow
-	hasEmptiedGroup := death.Class == diagnose.ProcessGone && isOutage
+	isOutage := death.Urgency == diagnose.ActNow || eviction.Urgency == diagnose.ActNow
+	hasEmptiedGroup := death.Class == diagnose.ProcessGone && isCounted && members.Number == 0 && isOutage
 
 	evicted := eviction.Dropout().At
 	needsOtherSteps := eviction.Family == diagnose.FamilyEvictionTrigger && !eviction.Class.Is(diagnose.ProcessDied)
 
 	return hasEmptiedGroup && needsOtherSteps && !evicted.IsZero() && death.Dropout().At.Sub(evicted) > time.Minute
+}
+
+// raiseLastDeaths gives the death that has emptied a group the urgency of that outage, so that it can lead.
+func raiseLastDeaths(found []diagnose.Finding) []diagnose.Finding {
+	for i, death := range found {
+		isEarlier := func(f diagnose.Finding) bool { return f.Subject == death.Subject && emptiedGroupAfter(death, f) }
+		if slices.ContainsFunc(found, isEarlier) {
+			found[i].Urgency = diagnose.ActNow
+		}
+	}
+
+	return found
 }
 
 // supersedesEviction reports whether a finding is later trouble than an eviction that is over, and so leads. It is a

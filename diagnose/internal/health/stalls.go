@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
@@ -98,9 +97,7 @@ func (g *group) isOutage(p timeline.Partition) bool { return p.IsOutage() || g.k
 // keepsLosingOwners reports whether one owner after the other is lost at the partition's next record. Neither a long
 // batch nor a deploy excuses that wait, whatever ends them.
 func (g *group) keepsLosingOwners(p timeline.Partition) bool {
-	return slices.ContainsFunc(g.f.Past, func(past facts.GroupPast) bool {
-		return past.Group == g.ID && slices.Contains(past.LosingOwners, p.TopicPartition)
-	})
+	return slices.Contains(g.f.LosingOwners[g.ID], p.TopicPartition)
 }
 
 // stillConsumes reports whether an offset moves, or a member has nothing that waits for it. An idle partition

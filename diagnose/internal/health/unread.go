@@ -242,7 +242,7 @@ func DescribeBriefLife(f *facts.Facts, of *diagnose.Group) string {
 		return ""
 	}
 
-	return " It had only run for minutes, so I wake nobody; act now if it is in use."
+	return " This group is new, so I haven't mentioned on-call. Act now if it is in use."
 }
 
 // endedInFailure reports whether the last consumer was evicted, or left records that it should have read. An eviction

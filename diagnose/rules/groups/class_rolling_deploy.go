@@ -221,9 +221,8 @@ func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace tim
 		outcome.Headline = s.title() + " is being redeployed; it has no members yet"
 		outcome.Summary = "Lag grows until a consumer is back."
 	} else {
-		outcome.Headline = fmt.Sprintf("%s is being redeployed; %s of %s there",
-			s.title(), say.Count(present), say.Plural(before, "consumer is", "consumers are"))
-		outcome.Summary = "The others take over the partitions of their topics until then."
+		outcome.Headline = s.title() + " went from " + say.Count(before) + " to " + say.Plural(present, "consumer", "consumers")
+		outcome.Summary = "That looks like a deploy or a scale-down. The others take over the partitions of their topics."
 	}
 
 	outcome.NamesOpen = false

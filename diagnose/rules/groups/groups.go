@@ -41,6 +41,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	}
 
 	f.Past = m.summarizePasts()
+	f.LosingOwners = m.listLosingOwners()
 	f.Health = health.Measure(f)
 	m.markRecoveredGroups()
 	f.GroupErrors = health.FindGroupErrors(f)
@@ -132,6 +133,17 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 	return summaries
 }
 
+func (f *Membership) listLosingOwners() map[string][]diagnose.TopicPartition {
+	byGroup := map[string][]diagnose.TopicPartition{}
+	for _, past := range f.histories {
+		for _, site := range past.listCrashSites() {
+			byGroup[past.group.ID] = append(byGroup[past.group.ID], site.TopicPartition)
+		}
+	}
+
+	return byGroup
+}
+
 // toGroupPast sums up whether the group got through its coordinator's start, which member it lost last, and how many
 // evictions did harm.
 func (s *groupHistory) toGroupPast() facts.GroupPast {
@@ -167,10 +179,6 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 			summary.Silent++
 			summary.SilentAt = l.droppedBy
 		}
-	}
-
-	for _, site := range s.listCrashSites() {
-		summary.LosingOwners = append(summary.LosingOwners, site.TopicPartition)
 	}
 
 	return summary

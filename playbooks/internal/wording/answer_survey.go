@@ -65,7 +65,7 @@ func newSurvey(view View) survey {
 
 		switch health.State {
 		case diagnose.Unwell: // the group has no finding of its own, because the cause is a broker's
-			headline := say.Upper(health.Subject) + ": " + string(health.Signs[0].Kind)
+			headline := say.Upper(health.Subject) + " " + describeGroupSign(health.Signs[0])
 			groups.troubled = append(groups.troubled, diagnose.Finding{Urgency: health.Urgency, Headline: headline})
 		case diagnose.Recovering:
 			groups.recovering = append(groups.recovering, Clean(name, richtext.MaxName))
@@ -77,6 +77,18 @@ func newSurvey(view View) survey {
 	}
 
 	return groups
+}
+
+// describeGroupSign continues a group's name with its worst sign.
+func describeGroupSign(sign diagnose.Sign) string {
+	switch sign.Kind {
+	case diagnose.SignMembersLost:
+		return "lost a consumer"
+	case diagnose.SignBehind:
+		return "is behind"
+	default:
+		return cmp.Or(describeSign(sign), "is unhealthy")
+	}
 }
 
 func needsAttention(urgency diagnose.Urgency) bool { return urgency.Exceeds(diagnose.UrgencyUnknown) }

@@ -2,7 +2,6 @@ package wording
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -109,8 +108,8 @@ func qualifySummary(card *Message, view View, finding diagnose.Finding) {
 	case awaitsEviction(view, finding) && findLoopEnd(finding.Dropout()).After(view.LastLook):
 		card.Summary = richtext.JoinSentences(card.Summary, T(describeLoopEnd(finding.Dropout())))
 	case course.Flapping:
-		const flapping = "It is flapping: %d times so far. This stays open until it has been healthy for an hour."
-		card.Summary = richtext.JoinSentences(T(fmt.Sprintf(flapping, view.Occurrence)), card.Summary)
+		const flapping = "It is flapping, so this stays open until it has been healthy for an hour."
+		card.Summary = richtext.JoinSentences(T(flapping), card.Summary)
 	}
 }
 

@@ -140,7 +140,7 @@ func TestHourlyEvictionsKeepTheirStepAndCount(t *testing.T) {
 			time.Sleep(54*time.Minute + 30*time.Second)
 
 			if hour > 3 {
-				o.wantText(o.card("orders"), "🟠", "max.poll.interval.ms", fmt.Sprintf("flapping: %d times", hour))
+				o.wantText(o.card("orders"), "🟠", "max.poll.interval.ms", fmt.Sprintf("· happened %d times", hour))
 			}
 			if hour%24 == 0 {
 				size := measureFootprint(t, o.service, o.cfg.Server.Store)
@@ -197,7 +197,7 @@ func TestAfterFlapsAChangeShowsAsSoonAsEver(t *testing.T) {
 
 		o.orders.Hang(1)
 		time.Sleep(3*time.Minute + 10*time.Second)
-		o.wantText(o.card("orders"), "🔴", "flapping: 5 times")
+		o.wantText(o.card("orders"), "🔴", "It is flapping", "· happened 5 times")
 
 		o.orders.Hang(0)
 		time.Sleep(55 * time.Minute)
@@ -251,7 +251,7 @@ func TestAGroupThatIsMostlyDownKeepsItsPage(t *testing.T) {
 			flap()
 		}
 
-		c.wantText(c.lastIn(ordersChannel, 1), "It is flapping: 7 times")
+		c.wantText(c.lastIn(ordersChannel, 1), "It is flapping", "· happened 7 times")
 		c.wantWakings("at further flaps", 0, func() {
 			flap()
 			flap()
