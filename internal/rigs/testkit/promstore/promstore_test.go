@@ -1,3 +1,5 @@
+//go:build long
+
 package promstore_test
 
 import (
