@@ -73,6 +73,7 @@ func (e Reassigned) apply(m *move) {
 	m.requestEdit()
 	if !state.isOver() && !state.Hidden {
 		state.Called = time.Time{}
+		state.Unanswered = Call{} // that mention went to the previous owner
 		state.Calls = 0
 		m.reply(Say{Line: LineReassigned, Owner: home})
 	}

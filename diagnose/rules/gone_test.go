@@ -81,7 +81,7 @@ func groupsGone(e diagnose.Evidence) diagnose.Evidence {
 
 // A verdict about what happened does not change because its clients have ended
 // since: who was there at the time counts. A likely one may become what it named as
-// an alternative. Lag, anomalies, standstills, rebalances and a nearly full cache are about now, and
+// an alternative. Lag, anomalies, standstills, rebalances and warnings are about now, and
 // what is provisional waits for time to pass.
 func TestVerdictsOutliveTheirClients(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
@@ -91,7 +91,8 @@ func TestVerdictsOutliveTheirClients(t *testing.T) {
 		seen, _ := was.Fact("errors")
 		waits := was.Confidence == diagnose.Provisional && (group || was.Class != diagnose.RestartBurst || seen.Number == 0)
 		rejected := group && was.Class == diagnose.ClientMisconfigured // only while its clients retry
-		if !was.Class.Decides() || rejected || was.Class == diagnose.CacheNearLimit || was.Class == diagnose.LagStableGroup || was.Class == diagnose.Anomaly || churns || was.Family == diagnose.FamilyStandstill || waits {
+		warns := was.Class == diagnose.CacheNearLimit || was.Class == diagnose.NearEviction
+		if !was.Class.Decides() || rejected || warns || was.Class == diagnose.LagStableGroup || was.Class == diagnose.Anomaly || churns || was.Family == diagnose.FamilyStandstill || waits {
 			continue
 		}
 		// Java clients close their sessions; nobody closes those that were left behind.

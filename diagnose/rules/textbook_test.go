@@ -95,7 +95,7 @@ func TestOtherGroupsJudgeTheCoordinatorWithoutAWatcher(t *testing.T) {
 func TestANewGroupStaysInTroubleWhenItsEvictionLeavesTheWindow(t *testing.T) {
 	f := classifyRecording(t, "sleep-in-new-group", func(e *diagnose.Evidence) { e.WindowSeconds = 60 }).Primary()
 
-	if f.Urgency != diagnose.Today || !strings.Contains(f.Summary, "I wake nobody") {
+	if f.Urgency != diagnose.Today || !strings.Contains(f.Summary, "I haven't mentioned on-call") {
 		t.Errorf("%s: %s %s", f.Urgency, f.Headline, f.Summary)
 	}
 }

@@ -181,6 +181,7 @@ func (c Config) CallAnew(state, joining incident.State) incident.State {
 
 	if state.Silence == nil && slices.ContainsFunc(c.ListCalled(joining), isNew) {
 		state.Called = time.Time{}
+		state.Unanswered = incident.Call{} // that mention went to others
 	}
 
 	return state

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"iter"
 	"slices"
 	"sort"
 	"time"
@@ -223,7 +224,7 @@ func (c *Commits) NextOwnersReadNothing(member string, left time.Time) bool {
 	lastOffsets := map[diagnose.TopicPartition]int64{}
 	takenOver := map[diagnose.TopicPartition]bool{}
 
-	for _, i := range c.listCommitsToPartitionsOf(member) {
+	for i := range c.walkCommitsToPartitionsOf(member) {
 		commit := c.all[i]
 		if c.owners[i] == member {
 			lastOffsets[commit.TopicPartition] = commit.Offset
@@ -245,17 +246,24 @@ func (c *Commits) NextOwnersReadNothing(member string, left time.Time) bool {
 	return len(takenOver) > 0
 }
 
-// listCommitsToPartitionsOf returns anybody's commits to the partitions that a member committed, partition by partition.
-func (c *Commits) listCommitsToPartitionsOf(member string) (commits []int) {
-	isListed := map[diagnose.TopicPartition]bool{}
-	for _, i := range c.byOwner[member] {
-		if partition := c.all[i].TopicPartition; !isListed[partition] {
-			isListed[partition] = true
-			commits = append(commits, c.byPartition[partition]...)
+// walkCommitsToPartitionsOf yields anybody's commits to the partitions that a member committed, partition by partition.
+func (c *Commits) walkCommitsToPartitionsOf(member string) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		isWalked := map[diagnose.TopicPartition]bool{}
+		for _, own := range c.byOwner[member] {
+			partition := c.all[own].TopicPartition
+			if isWalked[partition] {
+				continue
+			}
+
+			isWalked[partition] = true
+			for _, i := range c.byPartition[partition] {
+				if !yield(i) {
+					return
+				}
+			}
 		}
 	}
-
-	return commits
 }
 
 // BeginAtZero reports whether there are commits, and the first of every partition is offset 0.
