@@ -22,8 +22,8 @@ import (
 const (
 	// standsOut is the factor between two values from which they count as different.
 	standsOut = 1.5
-	// justBefore covers the usual range of a rate, and a rule's `for` where the onset isn't known.
-	justBefore = 15 * time.Minute
+	// justBefore is the usual range of a rate, within which a broker's start or a move of leaders shows in full.
+	justBefore = 5 * time.Minute
 )
 
 // differClearly reports whether the larger of two values is more than 1.5 times the smaller.
@@ -158,7 +158,12 @@ func listChanges(f *facts.Facts, onset time.Time, others []diagnose.Finding) []d
 		out = append(out, facts.Cite(fmt.Sprintf("basics.partitions.faulty[%d]", i), "a reassignment of topic "+p.Faulty[i].Topic+" began", p.Reading))
 	}
 
-	return slices.Concat(out, citeTraffic(f.Evidence.Alert), findRestart(f, from, to), findLeaderMove(f, from, to))
+	out = append(out, citeTraffic(f.Evidence.Alert)...)
+	if f.Evidence.Alert.ActiveAt.IsZero() { // the alert may have fired any time after its trouble began
+		return out
+	}
+
+	return slices.Concat(out, findRestart(f, from, to), findLeaderMove(f, from, to))
 }
 
 // citeTraffic leaves out a change of less than a tenth of all writes, or 1 kB a second.

@@ -95,6 +95,16 @@ func TestAlertWithoutCauseShowsWhatChanged(t *testing.T) {
 			e.Alert.Traffic = diagnose.TrafficChange{Topic: "clicks", Before: 1e6, After: 9e6, Total: total}
 		}
 	}
+	// beganAfter delays the alert, which otherwise begins soon after the restart.
+	restart := func(beganAfter time.Duration, isDated bool) func(*diagnose.Evidence) {
+		return func(e *diagnose.Evidence) {
+			recorded := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, evidencetest.Path("corpus", "restart-burst", "recorded-after")))
+			*e = fireAlert(recorded.Ev, "TooManyPartitions", "")
+			if isDated {
+				e.Alert.ActiveAt = e.Trigger.StartsAt.Add(beganAfter)
+			}
+		}
+	}
 	for i, c := range []struct {
 		change func(*diagnose.Evidence)
 		want   string
@@ -106,11 +116,12 @@ func TestAlertWithoutCauseShowsWhatChanged(t *testing.T) {
 		{func(e *diagnose.Evidence) {
 			e.Basics.Partitions.Faulty = []diagnose.FaultyPartition{{TopicPartition: diagnose.TopicPartition{Topic: "orders"}, Leader: 1, Replicas: []int32{1, 2}, InSync: []int32{1}, Moving: true}}
 		}, "a reassignment of topic orders"},
-		{func(e *diagnose.Evidence) {
-			*e = fireAlert(evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, evidencetest.Path("corpus", "restart-burst", "recorded-after"))).Ev, "TooManyPartitions", "")
-		}, "broker 3 started at"},
+		{restart(0, true), "broker 3 started at"},
+		{restart(8*time.Minute, true), ""},
+		{restart(0, false), ""},
 	} {
 		e := fireAlert(synthetic.Whole(func(*diagnose.Basics) {}), "TooManyPartitions", "")
+		e.Alert.ActiveAt = e.Trigger.StartsAt
 		c.change(&e)
 		summary := Classify(e, diagnose.DefaultLimits()).Primary().Summary
 		if _, got, found := strings.Cut(summary, "Just before: "); found != (c.want != "") || !strings.HasPrefix(got, c.want) {
