@@ -33,6 +33,8 @@ func (m *move) isRemedy(standing Standing, course Course) bool {
 		return false
 	case class == cause, areBoth(class, cause, diagnose.ProcessDied): // a loss like the cause is more of it
 		return false
+	case class == diagnose.ProcessGone && standing.wasEmptiedAfter(m.state.cause()): // no consumer has come back
+		return false
 	case !course.Ailed, standing.Lost.IsZero():
 		return false
 	case standing.HasStopped() && !course.Halt.isActive(): // a loss that begins a new outage is a cause
