@@ -30,7 +30,7 @@ func TestNotesAndSkippedStepsReachTheHandoverAndThePostmortem(t *testing.T) {
 			o.press(o.say(card, remark), "Keep as a note")
 			o.wantText(o.lastReply(card), "I noted that", "A note doesn't stop the mentions")
 		}
-		o.wantText(o.say(card, "oom killed, started it again"), "I noted that")
+		o.press(o.say(card, "oom killed, started it again"), "Keep as a note")
 		o.press(o.card("orders"), "Skip")
 		o.press(o.card("orders"), "More")
 		o.wantText(o.lastAnswer(), "skipped: “Check the database")
@@ -146,7 +146,7 @@ func TestARemarkWithATimeIsANote(t *testing.T) {
 		o.orders.Hang(2)
 		time.Sleep(4 * time.Minute)
 		for _, text := range []string{"handing over to bob: migration is done at 13:30, don't restart orders before", "we saw this last week too, it was the index rebuild"} {
-			o.say(o.card("orders"), text)
+			o.press(o.say(o.card("orders"), text), "Keep as a note")
 			o.wantText(o.command("list"), text)
 		}
 		o.wantText(o.say(o.card("orders"), "show me the incidents of last week"), "incident", "Understood as")
