@@ -79,6 +79,7 @@ var layers = []patterns{
 	{"lab/..."},
 	{"internal/rigs/..."},
 	{"bot/internal/bottest", "playbooks/internal/cardtest", "diagnose/collect/internal/kafkatest", "cmd/kafka-lab", "e2e", "bench", "tools/..."},
+	{"bot/internal/servertest"},
 }
 
 var (

@@ -24,7 +24,7 @@ func TestEveryClueCounts(t *testing.T) {
 	count := func(losses []*loss) {
 		for _, l := range losses {
 			for k, i := range l.decision.matched {
-				if idle[i] && !weighClues(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(weighClues(l.decision.matched)) {
+				if idle[i] && changesVerdict(l.decision.matched, k) {
 					delete(idle, i)
 				}
 			}
@@ -47,6 +47,18 @@ func TestEveryClueCounts(t *testing.T) {
 	for i := range idle {
 		t.Errorf("no verdict needs %q", clueTable[i].says)
 	}
+}
+
+// changesVerdict reports whether the kth of the matched clues changes the classes that are named, or whether the first
+// alternative fits as well as the cause. A deploy in such a tie isn't called clean.
+func changesVerdict(matched []int, k int) bool {
+	with := weighClues(matched)
+	without := weighClues(slices.Delete(slices.Clone(matched), k, k+1))
+	isTied := func(d decision) bool {
+		return len(d.alternatives) > 0 && d.alternatives[0].fit == d.assessmentOf(d.class()).fit
+	}
+
+	return !with.same(without) || isTied(with) != isTied(without)
 }
 
 // listLossesWithOtherSources returns those of a sampled deploy whose session timeout is stated, and of admins' removals

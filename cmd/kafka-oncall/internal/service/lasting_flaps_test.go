@@ -172,7 +172,7 @@ func TestUnfixedThrashingKeepsItsStep(t *testing.T) {
 	threads := brokerPlay{
 		events: []draw.StoryEvent{outgrowCache(3, 0)},
 		change: func(story *draw.Story) { story.Overtime = span },
-		watch: func(service *Service, storePath string) {
+		watch: func(t *testing.T, service *Service, storePath string) {
 			for range span / day {
 				time.Sleep(day)
 				days = append(days, measureFootprint(t, service, storePath))

@@ -38,7 +38,7 @@ type brokerPlay struct {
 	// change adjusts the story before it is played.
 	change func(*draw.Story)
 	// watch runs beside the server.
-	watch func(service *Service, storePath string)
+	watch func(t *testing.T, service *Service, storePath string)
 }
 
 type writtenFault struct {
@@ -159,7 +159,7 @@ func (p brokerPlay) play(t *testing.T) []playedThread {
 		server.running <- service
 
 		if p.watch != nil {
-			playing.Go(func() { p.watch(service, cfg.Server.Store) })
+			playing.Go(func() { p.watch(t, service, cfg.Server.Store) })
 		}
 		for _, alert := range p.alerts {
 			playing.Go(func() { alert.play(server) })

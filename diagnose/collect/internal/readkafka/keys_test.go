@@ -79,7 +79,7 @@ func TestNothingButReadsReachesTheWire(t *testing.T) {
 
 func TestClientHasOnlyMethodsThatRead(t *testing.T) {
 	want := strings.Fields(`ACLs Ahead AllConfigs AskAnew Bootstrap BrokerConfigs ClassicGroup Close Commits CompareClocks Configs
-		ConsumerGroup ConsumerGroupDescribe DescribeGroups Dial Fetch GroupConfigs Hello IsReadDenied ListBrokers ListGroups
+		ConsumerGroup ConsumerGroupDescribe DescribeGroups Dial DialPlain Fetch GroupConfigs Hello IsReadDenied ListBrokers ListGroups
 		ListOffsets LogDirs MaxVersions Metadata OffsetFetch OffsetFetchOne OffsetsAt PartitionSizes Ping Producers ProducersAt
 		Quorum Quotas Reassignments ShareGroup ShareGroupDescribe ShareGroupOffsets ShareOffsets StableEnds
 		StreamsGroupDescribe TopicConfigs Transactions`)
