@@ -1,10 +1,10 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 // A team's card stays about its group while an offline broker is on the card of the brokers' owner.
@@ -26,10 +26,10 @@ func (m *move) handOverOutage(diagnosis diagnose.Diagnosis) {
 	outage := diagnosis.Findings[i]
 	m.elsewhere.ofOtherOwners = slices.Concat(m.elsewhere.ofOtherOwners, listKeys(outage))
 
-	left := cmp.Or(readDeparture(outage), m.now.Add(-failoverPatience))
-	switch wait := left.Add(failoverPatience).Sub(m.now); {
+	restartEnds := changelog.ReadTime(outage, "back_by")
+	switch wait := restartEnds.Sub(m.now); {
 	case m.elsewhere.OpensThreads, m.elsewhere.has(outage): // the watcher reports it, or something has
-	case wait > 0:
+	case wait > 0: // nobody has asked to be woken for a restart
 		m.checkWithin(wait)
 	default:
 		m.addEffect(TroubleFound{Key: listKeys(outage)[0], Headline: outage.Headline, Urgency: outage.Urgency})

@@ -55,7 +55,7 @@ func changesVerdict(matched []int, k int) bool {
 	with := weighClues(matched)
 	without := weighClues(slices.Delete(slices.Clone(matched), k, k+1))
 	isTied := func(d decision) bool {
-		return len(d.alternatives) > 0 && d.alternatives[0].fit == d.assessmentOf(d.class()).fit
+		return d.lossCause != nil && len(d.alternatives) > 0 && d.alternatives[0].fit == d.assessmentOf(d.class()).fit
 	}
 
 	return !with.same(without) || isTied(with) != isTied(without)

@@ -274,7 +274,10 @@ func TestKeysAnOutageThatATeamsCheckFindsReachesTheBrokersOwner(t *testing.T) {
 	threads := playThreads(t, scenario, byAlerts)
 
 	wantThreads(t, threads, 2)
-	threads[1].wantCard(17*minute, 24*minute, "🔴 Broker 2 is offline")
+	threads[1].wantCard(17*minute+30*time.Second, 24*minute, "🔴 Broker 2 is offline")
 	threads[1].wantMention(true)
 	threads[1].wantCard(30*minute, 30*minute, "🟢")
+
+	scenario.BrokerEvents[0].Lasts = 90 * time.Second // a restart
+	wantThreads(t, playThreads(t, scenario, byAlerts), 1)
 }
