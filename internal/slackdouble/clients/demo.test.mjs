@@ -162,7 +162,7 @@ test("Done is taken up, the keyboard stays there, and the incident ends", async 
   await open("broker-down");
   await page.getByRole("button", { name: /^2 replies/ }).waitFor();
   await button("Done → next").press("Enter");
-  await card().getByText("after your last step").waitFor();
+  await card().getByText("Looks better").waitFor();
   // One call finds the card and checks it, as the next edit replaces its element.
   assert.ok(await page.evaluate(() => document.querySelector("#messages .message").contains(document.activeElement)), "the focus has left the card");
   await card().locator("h3", { hasText: "Over" }).waitFor();
