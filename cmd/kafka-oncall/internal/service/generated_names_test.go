@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -79,6 +80,8 @@ func TestLongerRunsWakeNobodyOnceTheirPatternShows(t *testing.T) {
 }
 
 func TestAPatternClosesTheCardsOfItsFirstRuns(t *testing.T) {
+	sample.NeedsAll(t)
+
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
 		for n := range 2 {
 			c.playRun(nameRun(n), 12*time.Minute, time.Hour) // too far apart for one to replace the other
@@ -91,6 +94,8 @@ func TestAPatternClosesTheCardsOfItsFirstRuns(t *testing.T) {
 }
 
 func TestARunThatBreaksItsPatternMentions(t *testing.T) {
+	sample.NeedsAll(t)
+
 	for name, play := range map[string]func(*company){
 		"it lives for much longer": func(c *company) { c.playRun(nameRun(3), 35*time.Minute, 0) },
 		"it is killed": func(c *company) {

@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // maxEditsPerDay is what a card may cost while its trouble lasts.
@@ -129,6 +130,8 @@ func wantLastingCard(t *testing.T, messages []judge.Message, settled, end time.D
 }
 
 func TestHourlyEvictionsKeepTheirStepAndCount(t *testing.T) {
+	sample.NeedsAll(t)
+
 	inOffice(t, func(t *testing.T, o *office) {
 		checks := o.countChecks()
 		began := time.Since(officeOpens)
@@ -231,6 +234,8 @@ func TestALongOutageIsCheckedRarelyAndItsEndShowsAtOnce(t *testing.T) {
 
 // Nine minutes in twelve, no consumer of the group reads.
 func TestAGroupThatIsMostlyDownKeepsItsPage(t *testing.T) {
+	sample.NeedsAll(t)
+
 	inCompany(t, withSlack, func(t *testing.T, c *company) {
 		flap := func() {
 			c.orders.Hang(2)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // flapOrders has one consumer miss its poll limit and return, every 28 minutes.
@@ -54,6 +56,8 @@ func (c *company) wantWakings(when string, want int, play func()) {
 }
 
 func TestFlapsDoNotUseUpTheNextOutagesMentionOrPage(t *testing.T) {
+	sample.NeedsAll(t)
+
 	stopPartition := func(c *company) { c.orders.Hang(1) }
 
 	outages := map[string]struct {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
@@ -34,6 +35,8 @@ func freeze(member int, at, lasts time.Duration) draw.Event {
 }
 
 func TestPastRepetitionAloneShowsNoEndOfTheWork(t *testing.T) {
+	sample.NeedsAll(t)
+
 	const apart = 28 * minute
 	scenario := newJavaGroups(1, slowRecords(0, apart, 2*apart, 3*apart, 4*apart, 5*apart)...)
 

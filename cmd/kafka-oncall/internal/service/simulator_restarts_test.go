@@ -8,10 +8,13 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // No broker's metrics show here whether anybody was fenced.
 func TestAStaticMembersRestartIsNothingToDo(t *testing.T) {
+	sample.NeedsAll(t)
+
 	for name, c := range map[string]struct {
 		protocol draw.Protocol
 		away     time.Duration
