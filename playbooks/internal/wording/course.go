@@ -155,7 +155,8 @@ func (c Course) hasRecovered() bool { return !c.Recovered.IsZero() }
 
 // needsNobodyNow reports whether trouble is over, or looks so without any change that the card waits for.
 func (c Course) needsNobodyNow() bool {
-	return c.hasRecovered() || c.BetweenFlaps || (c.Kept && c.Well && !c.Fix.wasMade())
+	looksWellWithoutFix := c.Kept && c.Well && !c.Fix.wasMade()
+	return c.hasRecovered() || c.BetweenFlaps || looksWellWithoutFix
 }
 
 // hasOpenTrouble reports whether trouble was measured, and isn't known to be over.
