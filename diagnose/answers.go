@@ -143,6 +143,8 @@ type Finding struct {
 	Aside bool `json:"-"`
 	// At is when it happened, at the latest.
 	At time.Time `json:"-"`
+	// Losses has an entry for each time that it lost consumers, oldest first. A rule may leave it empty.
+	Losses []EarlierLoss `json:"-"`
 	// Advice, if set, replaces the steps of the playbook.
 	//
 	// Deprecated: no rule sets it; use playbooks.Set.Next.
@@ -443,6 +445,8 @@ type Outcome struct {
 	Touched []Touched
 	// Scope is the partitions and members that it is about.
 	Scope Scope
+	// Losses become [Finding.Losses].
+	Losses []EarlierLoss
 	// Members are the consumers it is about; one alone is told by the citations.
 	Members []MemberLine
 	// Timeline tells an eviction in the order of time.
@@ -525,7 +529,7 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Citations:    append([]Citation{}, o.Citations...),
 		Alternatives: append([]Alternative{}, o.Alternatives...),
 		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
-		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact), Timeline: o.Timeline,
+		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact), Timeline: o.Timeline, Losses: o.Losses,
 	}
 
 	if o.Hedged {

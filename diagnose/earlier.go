@@ -35,12 +35,17 @@ type EarlierGroup struct {
 	Answers []GivenAnswer `json:"answers,omitempty"`
 }
 
-// EarlierLoss is one or several times that a group lost consumers for one cause. A loop of evictions is one time.
+// EarlierLoss is one or several times that a group lost consumers for one cause. Consumers that went together are one
+// time.
 type EarlierLoss struct {
 	Class Class     `json:"class"`
 	Times int       `json:"times"`
 	First time.Time `json:"first,omitzero"`
 	Last  time.Time `json:"last,omitzero"`
+	// AtLeast says that there may have been more, which were too close together or too doubtful to count.
+	AtLeast bool `json:"at_least,omitempty"`
+	// Confirmed says that a check has confirmed the cause of each.
+	Confirmed bool `json:"confirmed,omitempty"`
 	// Consumer and Host are empty where they differed.
 	Consumer string `json:"consumer,omitempty"`
 	Host     string `json:"host,omitempty"`

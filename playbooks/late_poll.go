@@ -203,7 +203,7 @@ func (p latePoll) mayHaveMoreTime() bool {
 	case p.finishedBefore && !p.exited && !p.hangs():
 		return true
 	case p.hasShortLimit(): // a healthy call can exceed it, and a hang would then cost only a minute
-		return !p.hasWorkedInTime() || (p.cameBack && (p.repeats || !p.hasAlternatives))
+		return !p.hasWorkedInTime() || (p.cameBack && (p.repeats || p.happenedBefore || !p.hasAlternatives))
 	default:
 		return false
 	}

@@ -204,6 +204,8 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 		return true // a check that can't tell why the group lags doesn't take the known reason away
 	case finding.Class.Decides() && s.beganAfterImprovement(standing):
 		return false
+	case standing.Sign.Kind == diagnose.SignRepeatedStalls && cause.Class.Is(diagnose.Hangs):
+		return false // the hang is over, and what is left to do is about its return
 	case isOverdueLag && cause.Class.Is(diagnose.Hangs):
 		return false // what looked like a hang was a slow batch
 	case areBoth(cause.Class, finding.Class, diagnose.Hangs) && finding.Class.Decides():
@@ -385,7 +387,7 @@ func (s *State) advisedClass() diagnose.Class {
 }
 
 // IsCatchingUp reports whether the group reads again after an outage, so that the steps to end the outage are no longer
-// needed. It is false after an eviction or a near miss, whose steps also keep it from coming back.
+// needed. It is false after an eviction, a near miss or a row of stalls, whose steps are about the next one.
 func (s State) IsCatchingUp() bool {
 	course := s.LeadStanding().Course
 	showsEarlierCause := s.Kept && s.Present == nil
@@ -393,7 +395,9 @@ func (s State) IsCatchingUp() bool {
 	cause := s.cause()
 	isAboutEviction := eviction.IsTold(cause) || cause.Class == diagnose.NearEviction
 
-	return showsEarlierCause && readsAgain && !isAboutEviction
+	isAboutNextStall := cause.Class == diagnose.Anomaly && s.IsBetweenFlaps()
+
+	return showsEarlierCause && readsAgain && !isAboutEviction && !isAboutNextStall
 }
 
 // Knows reports whether the card already accounts for the leading finding in a diagnosis of one of its groups. That is

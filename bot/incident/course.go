@@ -61,6 +61,8 @@ type Course struct {
 	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
 	Stopped     time.Time `json:"stopped,omitzero"`
 	LastStopped time.Time `json:"last_stopped,omitzero"`
+	// Stops counts its outages.
+	Stops int `json:"stops,omitempty"`
 	// PeakLag is the highest lag that a check found before it had recovered.
 	PeakLag int64 `json:"peak_lag,omitempty"`
 	// HasGap says that some check of its trouble could not read its lag.
@@ -319,6 +321,7 @@ func (s *Standing) followHalt(before Standing) {
 func (s *Standing) noteStop(previous Halt) {
 	course := &s.Course
 	if !previous.isActive() { // a new outage
+		course.Stops++
 		course.Began = s.Sign.Since
 		course.Extent = 0
 		course.LastExtent = 0

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -77,7 +78,8 @@ func (s State) DoneSteps() []string {
 func (s *State) isDoneForCard(step Done) bool {
 	isOfPlaybook := s.isOfOccurrence(step) && (step.Class == s.advisedClass() || s.isForSameSilence(step))
 	if step.Loss.Times > 0 {
-		isOfPlaybook = s.isAboutShownLoss(step) || (isOfPlaybook && !s.showsSeparateLoss(step))
+		isOfLoss := s.isAboutShownLoss(step) || (isOfPlaybook && !s.showsSeparateLoss(step))
+		isOfPlaybook = isOfLoss && !eviction.HitsOthers(s.describeShownLoss(), step.Loss)
 	}
 
 	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""

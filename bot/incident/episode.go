@@ -199,7 +199,7 @@ func (m *move) beginOccurrence(previous *State, isQuickRelapse bool) {
 
 	state.Occurrence = previous.Occurrence + 1
 	state.Since = m.now
-	state.EndedBefore = cmp.Or(previous.Gone, previous.Ended, previous.LeadStanding().Course.WellSince)
+	state.EndedBefore = cmp.Or(previous.Gone, previous.Ended, previous.LeadStanding().Course.WellSince, previous.Lull)
 	state.Peak, _ = state.findPeakSeverity()
 
 	if previous.Ailed() && isQuickRelapse && !state.Gathers() { // a gathering incident comes back for other subjects

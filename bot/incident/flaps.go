@@ -26,6 +26,8 @@ type Flaps struct {
 	// Longest is the most time that one took to become healthy, and Extent the most that one stopped.
 	Longest time.Duration `json:"longest,omitempty"`
 	Extent  Extent        `json:"extent,omitempty"`
+	// Further counts the outages that shared an occurrence with another.
+	Further int `json:"further,omitempty"`
 	// Ended is when the trouble began that ended the flapping.
 	Ended time.Time `json:"ended,omitzero"`
 }
@@ -41,6 +43,39 @@ func (m *move) noteFlap(course Course) {
 			flaps.Causes = appendNew(flaps.Causes, entry.Class.Timeout())
 		}
 	}
+}
+
+// takeStallsAsFlaps begins a lull where a group reads again, and is only unwell because it has stalled so often. Its
+// card never turns green between such outages, so no relapse would count them.
+func (m *move) takeStallsAsFlaps(standing Standing) Standing {
+	state := &m.state
+	course := state.LeadStanding().Course
+
+	hasHadOutages := state.Flapping || (course.Urgent && state.Relapses+course.Stops >= relapsesToFlap)
+	if standing.Sign.Kind != diagnose.SignRepeatedStalls || standing.isLooping() || !hasHadOutages {
+		return standing
+	}
+
+	if standing.AtRest > 0 || course.Halt.follow(standing).isActive() { // the next may have begun, or the last not ended
+		standing.markPending()
+		return standing
+	}
+
+	standing.State = diagnose.Well
+	return standing
+}
+
+// beginLullBetweenStalls shows that the stalls repeat, and leaves the next one to begin an occurrence.
+func (m *move) beginLullBetweenStalls(diagnosis diagnose.Diagnosis, standing Standing) {
+	state := &m.state
+	state.Flapping = true
+	state.Relapses = max(state.Relapses, relapsesToFlap)
+	state.Flaps.Further += max(0, standing.Course.Stops-1)
+	state.Flaps.Causes = appendNew(state.Flaps.Causes, diagnosis.Primary().Class)
+	state.Lull = m.now
+
+	m.reviseVerdict(verdict{diagnosis, standing.Urgency})
+	m.shown = true
 }
 
 // resemble reports whether an outage is like the flaps: it has one of their causes, stops no more, and hasn't lasted

@@ -168,7 +168,7 @@ func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 func (m *move) judgeLead(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	finding := diagnosis.Primary()
-	standing := m.assessLead(diagnosis, traits)
+	standing := m.takeStallsAsFlaps(m.assessLead(diagnosis, traits))
 
 	hasLeft := m.leaveCardToBrokers(diagnosis, standing)
 	if hasLeft {
@@ -244,6 +244,8 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 		(!state.explainsAsConsequence(finding, before, standing) || state.isOutlastedBy(finding, standing))
 
 	switch {
+	case standing.Sign.Kind == diagnose.SignRepeatedStalls && standing.State == diagnose.Well:
+		m.beginLullBetweenStalls(diagnosis, standing)
 	case neverAiled && hasCause && state.findsOnlyTheEnd(finding):
 		state.Gone = m.now
 		m.requestEdit()

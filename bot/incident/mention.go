@@ -308,6 +308,7 @@ func (m *move) reviewKnown() {
 
 	switch {
 	case known.Occurrence == 0, isUndecidedRelapse: // there is nothing to compare yet
+	case known.Occurrence == state.Occurrence && state.IsBetweenFlaps(): // the next flap is compared with the last
 	case known.Occurrence == state.Occurrence,
 		known.Class.IsSameCause(cause.Class) && !cause.Urgency.Exceeds(known.Urgency):
 		known.Occurrence = state.Occurrence

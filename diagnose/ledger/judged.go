@@ -21,6 +21,11 @@ func Overlap(a, b diagnose.EarlierLoss) bool {
 	return a.First.Sub(b.Last) < sameLoss && b.First.Sub(a.Last) < sameLoss
 }
 
+// AddLosses adds a check's losses to those that are known, and counts each only once. All are oldest first.
+func AddLosses(known, seen []diagnose.EarlierLoss) []diagnose.EarlierLoss {
+	return addJudged(known, seen, len(known)+len(seen))
+}
+
 // ListJudged returns the judged losses of one group's episodes. Both are oldest first.
 func ListJudged(episodes []Episode) []diagnose.EarlierLoss {
 	var all []diagnose.EarlierLoss
@@ -36,7 +41,7 @@ func (s Episode) listJudged() []diagnose.EarlierLoss {
 		return s.Judged
 	}
 
-	loss := diagnose.EarlierLoss{Class: s.Class, Times: 1, First: s.Lost[0].At, Last: s.To}
+	loss := diagnose.EarlierLoss{Class: s.Class, Times: 1, First: s.Lost[0].At, Last: s.To, AtLeast: s.Losses > 1}
 	if len(s.Lost) == 1 {
 		loss.Consumer, loss.Host = s.Lost[0].Client, s.Lost[0].Host
 	}
@@ -75,13 +80,25 @@ func findSameTime(all []diagnose.EarlierLoss, loss diagnose.EarlierLoss) int {
 	return -1
 }
 
+// revise keeps the known dates, or a fast loop would stretch one entry over all of its losses.
 func revise(known, fresh diagnose.EarlierLoss) diagnose.EarlierLoss {
-	revised := sumUp(known, fresh)
-	revised.Times = known.Times
+	revised := known
+	revised.AtLeast = known.AtLeast || (fresh.AtLeast && known.Class == fresh.Class)
+	revised.Lived = cmp.Or(fresh.Lived, known.Lived)
 
-	// A cause also becomes undecided when its evidence leaves the window.
-	if known.Times == 1 && fresh.Class.Decides() {
-		revised.Class = fresh.Class
+	if known.Times > 1 {
+		return revised
+	}
+
+	if known.Consumer != fresh.Consumer || known.Host != fresh.Host {
+		revised.Consumer, revised.Host = "", ""
+	}
+
+	switch {
+	case known.Class == fresh.Class:
+		revised.Confirmed = known.Confirmed || fresh.Confirmed
+	case fresh.Class.Decides(): // a cause also becomes undecided when its evidence leaves the window
+		revised.Class, revised.Confirmed, revised.AtLeast = fresh.Class, fresh.Confirmed, fresh.AtLeast
 	}
 
 	return revised
@@ -116,6 +133,8 @@ func sumUp(earlier, later diagnose.EarlierLoss) diagnose.EarlierLoss {
 	sum.First = slices.MinFunc([]time.Time{earlier.First, later.First}, time.Time.Compare)
 	sum.Last = slices.MaxFunc([]time.Time{earlier.Last, later.Last}, time.Time.Compare)
 	sum.Lived = cmp.Or(later.Lived, earlier.Lived)
+	sum.AtLeast = earlier.AtLeast || later.AtLeast
+	sum.Confirmed = earlier.Confirmed && later.Confirmed
 
 	if earlier.Consumer != later.Consumer || earlier.Host != later.Host {
 		sum.Consumer, sum.Host = "", ""

@@ -142,7 +142,8 @@ func recallLoss(f *facts.Facts, diagnosis *diagnose.Diagnosis) {
 
 	isOpen := earlier.Recovered.IsZero()
 	lacks := lacksMember(f, earlier)
-	needsFollowUp := lacks || f.At().Sub(earlier.Recovered) < followUpWithin
+	isRestarted := earlier.MembersBefore > 0 && earlier.Unresolved.Class == diagnose.ProcessGone
+	needsFollowUp := lacks || (!isRestarted && f.At().Sub(earlier.Recovered) < followUpWithin)
 
 	loss := restoreLoss(f, earlier)
 
@@ -170,9 +171,14 @@ func recallLoss(f *facts.Facts, diagnosis *diagnose.Diagnosis) {
 // restoreLoss makes a finding of a group's unresolved loss, with the facts about the present brought up to date.
 func restoreLoss(f *facts.Facts, earlier diagnose.EarlierGroup) diagnose.Finding {
 	loss := *earlier.Unresolved
+
+	last := eviction.Describe(loss)
+	last.First = last.Last
+
 	loss.Subject = facts.OfGroup(earlier.ID)
 	loss.Headline = loss.Past
 	loss.At = loss.Dropout().At
+	loss.Losses = []diagnose.EarlierLoss{last}
 	loss.Alternatives = append([]diagnose.Alternative{}, loss.Alternatives...)
 	loss.Citations = []diagnose.Citation{citeEarlier(f, earlier, "unresolved", "an earlier check found the loss at "+say.Clock(loss.At))}
 

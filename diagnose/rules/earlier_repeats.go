@@ -23,33 +23,47 @@ func addEarlier(f *facts.Facts, findings []diagnose.Finding) {
 }
 
 func addRepeats(f *facts.Facts, finding *diagnose.Finding, earlier diagnose.EarlierGroup) {
-	loss := eviction.Describe(*finding)
+	seen := eviction.ListLosses(*finding)
 	didHarm := finding.Urgency.Exceeds(diagnose.CanWait) || finding.IsOver()
-
-	before := slices.DeleteFunc(slices.Clone(earlier.Losses), func(other diagnose.EarlierLoss) bool {
-		return other.Class != loss.Class || (other.First.After(loss.Last) && !eviction.IsSameLoss(other, loss))
-	})
-
-	// Only the newest can be this time. Records that reach further back may show the others as a slow loop.
-	if newest := len(before) - 1; newest >= 0 && eviction.IsSameLoss(before[newest], loss) {
-		before = before[:newest]
-	}
-
-	if loss.Times == 0 || !didHarm || len(before) == 0 {
+	if len(seen) == 0 || !didHarm {
 		return
 	}
 
-	all := ledger.SumUp(append(before, loss))
-	words := describeRepeats(all)
+	last := seen[len(seen)-1]
+	alike := slices.DeleteFunc(ledger.AddLosses(earlier.Losses, seen), func(other diagnose.EarlierLoss) bool {
+		isLater := other.First.After(last.Last) && !ledger.Overlap(other, last)
+		return other.Class != finding.Class || isLater
+	})
+	if len(alike) == 0 { // earlier checks knew its cause, and this one doesn't
+		return
+	}
 
-	finding.Repeats = say.Upper(words) + "."
-	finding.Citations = append(finding.Citations, citeEarlier(f, earlier, "losses", words))
-	finding.Facts = append(slices.Clone(finding.Facts), diagnose.FactCount(eviction.FactTimes, float64(all.Times)))
+	all := ledger.SumUp(alike)
+	finding.Facts = slices.Clone(finding.Facts)
 
 	// Slow work moves on with its partition, while a pause belongs to one process.
-	mayHoldAgain := all.Consumer != "" || loss.Class.Trigger() == diagnose.PollInterval
-	if mayHoldAgain && loss.Lived == diagnose.Unknown && all.Lived == diagnose.Yes {
+	mayHoldAgain := all.Consumer != "" || finding.Class.Trigger() == diagnose.PollInterval
+	livedBefore := mayHoldAgain && last.Lived == diagnose.Unknown && all.Lived == diagnose.Yes
+	if livedBefore {
 		finding.Facts = append(finding.Facts, diagnose.FactYes(eviction.FactLivedBefore, true))
+	}
+
+	if all.Times == 1 {
+		return
+	}
+
+	finding.Facts = append(finding.Facts, diagnose.FactCount(eviction.FactTimes, float64(all.Times)))
+
+	isCountedInSummary := all.Times == 2 && len(seen) == 2 && finding.Dropout().Period > 0 && !finding.IsOver()
+	if isCountedInSummary {
+		return
+	}
+
+	words := describeRepeats(all)
+	finding.Repeats = say.Upper(words) + "."
+	finding.Citations = append(finding.Citations, citeEarlier(f, earlier, "losses", words))
+
+	if livedBefore {
 		finding.Repeats += " At an earlier time, its process went on by itself."
 	}
 }
@@ -58,6 +72,9 @@ func describeRepeats(all diagnose.EarlierLoss) string {
 	times := say.Count(all.Times) + " times"
 	if all.Times == 2 {
 		times = "twice"
+	}
+	if all.AtLeast {
+		times = "at least " + times
 	}
 
 	words := "this has happened " + times + " since " + say.Clock(all.First)
@@ -75,7 +92,7 @@ func addAnswers(finding *diagnose.Finding, answers []diagnose.GivenAnswer) {
 		isSameOtherTrouble := trouble.Times == 0 && answer.About.Times == 0 && answer.About.Class == trouble.Class
 
 		switch {
-		case isSameOtherTrouble, eviction.IsSameLoss(answer.About, trouble):
+		case isSameOtherTrouble, eviction.IsSameLoss(answer.About, trouble) && !eviction.HitsOthers(trouble, answer.About):
 			finding.Answers = append(finding.Answers, answer)
 		case answer.Answer != diagnose.Unknown && eviction.Repeats(trouble, answer.About):
 			finding.Carried = append(finding.Carried, answer)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -27,10 +28,12 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	target := targetOf(query)
 	here, inThread := b.findThreadIncident(ctx, cmd, query)
 	noun := "incident"
+	repeats := ""
 
 	if inThread {
 		target, _ = here.Target()
 		noun = "other incident"
+		repeats = describeRepeats(here)
 	}
 
 	target, ok := b.resolveTarget(cmd, target)
@@ -74,7 +77,8 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 
 	if len(found)+len(episodes) == 0 {
 		retention := say.Ago(b.chat.Config().Retention)
-		message := card.Sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, retention))
+		words := fmt.Sprintf("%s I know of no %s about %s. I keep them for %s.", repeats, noun, name, retention)
+		message := card.Sentence(strings.TrimSpace(words))
 		message.Subject = asked.describeReading()
 		b.reply(cmd, message)
 		return "ok"
@@ -88,6 +92,8 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	message := playbooks.Message{Text: title, Title: boldText(title), Subject: asked.describeReading()}
 	if schedule, ok := past.Habit(episodes, b.Now); ok && target.Group != "" {
 		message.Summary = playbooks.Parted(cleanName(schedule.String()))
+	} else if repeats != "" {
+		message.Summary = playbooks.Parted(repeats)
 	}
 
 	message.Details = b.listDetails(ctx, target, found, episodes)
@@ -202,4 +208,17 @@ func (b *batch) describePastIncident(ctx context.Context, summary past.Summary) 
 	}
 
 	return line
+}
+
+// describeRepeats says how often an incident's own trouble has come. It is empty the first time.
+func describeRepeats(state incident.State) string {
+	if state.Diagnosis != nil && state.Diagnosis.Primary().Repeats != "" {
+		return playbooks.Clean(state.Diagnosis.Primary().Repeats, card.MaxLine)
+	}
+
+	if times := state.Occurrence + state.Flaps.Further; times > 1 {
+		return fmt.Sprintf("This has happened %d times.", times)
+	}
+
+	return ""
 }

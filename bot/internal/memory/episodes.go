@@ -238,8 +238,8 @@ func (m *Episodes) NoteCause(diagnosis diagnose.Diagnosis) {
 	if finding.Class.Decides() {
 		events.Class = finding.Class
 	}
-	if loss := eviction.Describe(finding); isHarmfulLoss && loss.Times > 0 {
-		events.Judged = []diagnose.EarlierLoss{loss}
+	if isHarmfulLoss {
+		events.Judged = keepLastEpisode(eviction.ListLosses(finding))
 	}
 
 	at := cmp.Or(finding.At, finding.Dropout().At, m.Now())
@@ -254,6 +254,17 @@ func (m *Episodes) NoteCause(diagnosis diagnose.Diagnosis) {
 		To:      at,
 		Events:  events,
 	})
+}
+
+// keepLastEpisode drops the losses before the last pause, which another episode has counted.
+func keepLastEpisode(losses []diagnose.EarlierLoss) []diagnose.EarlierLoss {
+	for i := len(losses) - 1; i > 0; i-- {
+		if losses[i].First.Sub(losses[i-1].Last) >= ledger.Pause {
+			return losses[i:]
+		}
+	}
+
+	return losses
 }
 
 // ListOfGroup is what a group did since a moment, the newest first, with what isn't written yet.

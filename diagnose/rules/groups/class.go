@@ -123,6 +123,8 @@ type decision struct {
 	alternatives []assessment
 	// isStated says that a log names that class in so many words, and leaves no other.
 	isStated bool
+	// wasConfirmed says that an earlier check has confirmed that class.
+	wasConfirmed bool
 	// contested says that the first alternative might win on a counter of the coordinator, which can't be
 	// attributed because other groups raise it too.
 	contested bool

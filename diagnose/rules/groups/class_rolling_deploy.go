@@ -156,7 +156,7 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 	outcome.Summary = "No member was evicted, and no record is lost."
 
 	mayBePollTimeout := func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }
-	if slices.ContainsFunc(decided, mayBePollTimeout) {
+	if slices.ContainsFunc(decided, mayBePollTimeout) || past.hasRecentEviction() {
 		outcome.Summary = "No record is lost."
 	}
 
@@ -212,15 +212,23 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 	}
 }
 
+// usualRestart is for how long a group whose consumers have all closed is taken to be in a deploy.
+const usualRestart = 2 * time.Minute
+
 // markDeployUnfinished rewrites the card of a deploy whose members aren't all back, and still have time.
 func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace time.Duration) {
 	present := s.countMembers()
 	before := s.countMembersBeforeDeploy()
+	last := s.losses[len(s.losses)-1]
 
-	if present == 0 {
+	switch {
+	case present == 0 && last.timeSinceDrop() < usualRestart:
 		outcome.Headline = s.title() + " is being redeployed; it has no members yet"
 		outcome.Summary = "Lag grows until a consumer is back."
-	} else {
+	case present == 0:
+		outcome.Headline = s.title() + " has no consumers: they closed at " + say.Clock(last.droppedBy)
+		outcome.Summary = "That may be a slow deploy. Lag grows until a consumer is back."
+	default:
 		outcome.Headline = s.title() + " went from " + say.Count(before) + " to " + say.Plural(present, "consumer", "consumers")
 		outcome.Summary = "That looks like a deploy or a scale-down. The others take over the partitions of their topics."
 	}

@@ -146,7 +146,12 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	evictionLoop := l.history.findLoop(w)
 	outcome.Facts = append(outcome.Facts, w.listRecurrenceFacts(l, evictionLoop)...)
 
-	if evictionLoop.hasConfirmedEviction(lost) {
+	outcome.Losses = lost.listMoments()
+	if evictionLoop.period > 0 {
+		outcome.Losses = lossScope(evictionLoop.losses).listMoments()
+	}
+
+	if evictionLoop.hasConfirmedEviction(lost) || lost.wereConfirmed() {
 		outcome.Missing = nil
 	}
 

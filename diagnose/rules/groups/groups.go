@@ -82,6 +82,7 @@ func (s *groupHistory) decideAllLosses() {
 	s.lossCache = lossCache{}
 
 	s.weighEarlierLosses()
+	s.recallVerdicts()
 	s.alignRepeatedLosses()
 	s.adoptCommonestCauses()
 	s.decideSilentRestart()

@@ -1,6 +1,7 @@
 package eviction
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -33,7 +34,7 @@ func ReadTime(finding diagnose.Finding, name string) time.Time {
 	return at
 }
 
-// Describe returns what is remembered of a finding. Unless that dates a loss, it is only the class.
+// Describe sums a finding up as one loss, however often that came. Unless the finding dates a loss, it is only the class.
 func Describe(finding diagnose.Finding) diagnose.EarlierLoss {
 	dropped := finding.Dropout().At
 	if dropped.IsZero() || !IsLoss(finding) {
@@ -52,6 +53,33 @@ func Describe(finding diagnose.Finding) diagnose.EarlierLoss {
 	}
 
 	return loss
+}
+
+// ListLosses returns an entry for each time that a finding's group lost consumers, oldest first.
+func ListLosses(finding diagnose.Finding) []diagnose.EarlierLoss {
+	whole := Describe(finding)
+	if whole.Times == 0 {
+		return nil
+	}
+
+	losses := slices.Clone(finding.Losses)
+	if len(losses) == 0 { // of a loop, only the last one has a date then
+		last := whole
+		last.First = whole.Last
+		last.AtLeast = !ledger.Overlap(last, diagnose.EarlierLoss{First: whole.First, Last: whole.First})
+		losses = append(losses, last)
+	}
+
+	for i := range losses {
+		loss := &losses[i]
+		loss.Class = finding.Class
+		loss.Confirmed = finding.Confidence == diagnose.Confirmed
+		loss.AtLeast = loss.AtLeast || (i > 0 && ledger.Overlap(losses[i-1], *loss))
+	}
+
+	losses[len(losses)-1].Lived = whole.Lived
+
+	return losses
 }
 
 func hasSeveralConsumers(scope diagnose.Scope) bool {
@@ -87,6 +115,15 @@ func findFate(finding diagnose.Finding) diagnose.Answer {
 // IsSameLoss reports whether two descriptions are of one loss or one loop, whichever classes checks have given it.
 func IsSameLoss(a, b diagnose.EarlierLoss) bool {
 	return a.Times > 0 && b.Times > 0 && ledger.Overlap(a, b)
+}
+
+// HitsOthers reports whether a loop has gone on to consumers that an earlier loss says nothing about. Slow work moves on
+// with its partition, while a pause or a crash belongs to one process.
+func HitsOthers(loss, earlier diagnose.EarlierLoss) bool {
+	isOther := earlier.Consumer != "" && (loss.Consumer != earlier.Consumer || loss.Host != earlier.Host)
+	isLater := !ledger.Overlap(earlier, diagnose.EarlierLoss{First: loss.Last, Last: loss.Last}) && loss.Last.After(earlier.Last)
+
+	return isOther && isLater && loss.Class.Trigger() != diagnose.PollInterval
 }
 
 // Repeats reports whether a loss looks like an earlier one: the same consumer has gone for the same cause.

@@ -316,7 +316,10 @@ func (a answerer) answerFixedWhileOngoing() reply {
 }
 
 func (a answerer) describeFlapping() string {
-	return fmt.Sprintf("it keeps coming back: %d times so far.", a.view.Occurrence)
+	if a.finding.Repeats != "" {
+		return "it keeps coming back. " + Clean(a.finding.Repeats, maxSummary)
+	}
+	return fmt.Sprintf("it keeps coming back: %d times so far.", a.view.countTimes())
 }
 
 func (a answerer) describeLastCheck() string {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -63,7 +64,8 @@ func BuildCard(view View) Message {
 	if timing := describeTiming(view); timing != "" && len(card.Next) > 0 {
 		card.Next = prefixStep(timing, card.Next)
 	}
-	if view.withholdsStep() {
+	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.Course.Well && eviction.IsTold(finding)
+	if view.withholdsStep() || hasOnlyToWait {
 		card.Next = describeWait(view)
 	}
 	if needsLastResort(view, card) {
@@ -170,12 +172,15 @@ func buildContextLine(view View, finding diagnose.Finding) Rich {
 		}
 	}
 
-	if view.Occurrence > 1 {
-		line.addText(fmt.Sprintf("happened %d times", view.Occurrence))
+	if times := view.countTimes(); times > 1 && finding.Repeats == "" { // that has the count of the losses
+		line.addText(fmt.Sprintf("happened %d times", times))
 	}
 
 	return line.spans
 }
+
+// countTimes counts the spells of the incident's trouble.
+func (v View) countTimes() int { return v.Occurrence + v.Course.FurtherFlaps }
 
 // isInHeadline reports whether the finding's headline names the subject. A headline that a rule wrote for the finding
 // does; the general one of its class does only if it contains the name.

@@ -68,7 +68,9 @@ func tellStage(card *Message, view View, finding diagnose.Finding) {
 func tellLull(card *Message, view View, urgency mark) {
 	finding := primary(view)
 	card.Title = makeTitle(urgency, cmp.Or(finding.Past, finding.Headline))
-	card.Summary = T("It is over for now.")
+	if finding.Class != diagnose.Anomaly { // that has counted the stalls, and says that the group reads in between
+		card.Summary = T("It is over for now.")
+	}
 
 	if len(card.Next) == 0 && !view.isPlanned() {
 		card.Next = T("read the logs from " + say.Clock(view.Since) + ", when it last began.")

@@ -26,7 +26,8 @@ func shownStep(view View) *StepView {
 	mayBeUnfixed := !course.Fix.wasMade() || view.wasOnlyRestarted()
 	preventsEviction := finding.Class == diagnose.NearEviction && view.Step.Safety != Look
 	isUnfixedEviction := (eviction.IsTold(finding) || preventsEviction) && mayBeUnfixed
-	if course.needsNobodyNow() && isUnfixedEviction && Urgency(finding) != diagnose.ActNow {
+	awaitsNextStall := course.BetweenFlaps && finding.Class == diagnose.Anomaly
+	if course.needsNobodyNow() && (isUnfixedEviction || awaitsNextStall) && Urgency(finding) != diagnose.ActNow {
 		return &view.Step.View
 	}
 

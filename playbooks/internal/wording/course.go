@@ -58,6 +58,8 @@ type Course struct {
 	AckedUntil time.Time
 	// Flapping says that the trouble keeps coming back, and BetweenFlaps that it is over for now.
 	Flapping, BetweenFlaps bool
+	// FurtherFlaps counts the outages that came too close together to be occurrences of their own.
+	FurtherFlaps int
 	// Retired says that the incident ended because the group is abandoned or deleted. RetiredBy is who silenced
 	// it until the group has members again.
 	Retired   bool

@@ -131,6 +131,35 @@ func (p *attendant) askIn(channel, words string) shownText {
 	return shownText{}
 }
 
+// askInThread returns the bot's reply to a question under the group's card.
+func (p *attendant) askInThread(words string) shownText {
+	p.t.Helper()
+
+	_, err := p.slack.Mention(slackdouble.DefaultUser, slackdouble.DefaultChannel, p.readCard().Thread, words)
+	check(p.t, err)
+	time.Sleep(15 * time.Second)
+
+	for _, message := range slices.Backward(p.readChannel()) {
+		if !message.IsCard {
+			return shownText{p.t, message}
+		}
+	}
+
+	p.t.Fatalf("%q got no reply", words)
+	return shownText{}
+}
+
+func (p *attendant) countReplies() int {
+	ids := map[string]bool{}
+	for _, message := range p.readChannel() {
+		if !message.IsCard && !message.IsAnswer {
+			ids[message.ID] = true
+		}
+	}
+
+	return len(ids)
+}
+
 // wantAgreement asks about the group. Card and answer must have the same colour, cause and step, and all these words.
 func (p *attendant) wantAgreement(words ...string) {
 	p.t.Helper()

@@ -269,3 +269,75 @@ func TestPastReachesTheAPIButNoOtherTeamsChannel(t *testing.T) {
 		}
 	})
 }
+
+func TestPastCountsEachEvictionOfALoop(t *testing.T) {
+	const pause = 70 * time.Second
+	scenario := newJavaGroups(1,
+		draw.Event{Kind: draw.Freezes, Count: 6, Pause: pause, Lasts: 18 * minute},
+		freeze(0, 40*minute, pause),
+	)
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(17 * minute)
+		p.wantAgreement("This has happened 6 times since 01:00 UTC, always to " + firstConsumer)
+
+		p.waitUntil(42 * minute)
+		p.wantAgreement("This has happened 7 times since 01:00 UTC, always to " + firstConsumer)
+		p.readCard().wantNone("· happened")
+
+		p.askInThread("how often has this happened?").want("This has happened 7 times")
+	})
+}
+
+func TestPastAsksAgainWhenALoopHitsAnotherConsumer(t *testing.T) {
+	const pause = 70 * time.Second
+	const question = "What does it show?"
+	scenario := newJavaGroups(1, draw.Event{Kind: draw.Freezes, Count: 3, Pause: pause, Lasts: 9 * minute}, freeze(1, 9*minute, pause))
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(2 * minute)
+		p.press("Gap")
+
+		p.waitUntil(8 * minute)
+		p.wantAgreement("find and end the pause of " + firstConsumer)
+
+		p.waitUntil(11 * minute)
+		p.wantAgreement(question)
+		p.readCard().wantNone("said that")
+	})
+}
+
+func TestPastHangsThatNeverLetTheCardTurnGreenFlap(t *testing.T) {
+	const hang, hangs = 185 * time.Second, 7
+
+	for _, apart := range []time.Duration{4*minute + 30*time.Second, 6*minute + 10*time.Second} {
+		t.Run(apart.String(), func(t *testing.T) {
+			var events []draw.Event
+			for n := range hangs {
+				events = append(events, draw.Event{Kind: draw.Hiccup, At: time.Duration(n) * apart, Lasts: hang})
+			}
+
+			followAsOnCall(t, newJavaGroups(1, events...), func(p *attendant) {
+				p.waitUntil(3*apart + time.Minute)
+				replies := p.countReplies()
+
+				for n := 4; n <= hangs; n++ {
+					began := time.Duration(n-1) * apart
+					count := fmt.Sprintf("happened %d times", n)
+
+					p.waitUntil(began + hang - 25*time.Second)
+					p.wantAgreement("🔴", "Next:")
+					p.readCard().want(count, "It is flapping")
+
+					p.waitUntil(began + hang + 65*time.Second)
+					p.wantAgreement("🟠", "again and again", "take a thread dump in the next one")
+					p.readCard().want(count)
+				}
+
+				if more := p.countReplies() - replies; more > 1 {
+					p.t.Errorf("the flaps got %d replies, want only the reminder of the unanswered mention", more)
+				}
+			})
+		})
+	}
+}

@@ -34,6 +34,9 @@ var memberClaims = []claim{
 	newClaim(`(?:were evicted|crashed|froze) several times in the last {D}`, func(s statement) bool {
 		return s.countLosses(truth.Span{From: s.now.From - s.duration(1) - rounding, To: s.At}) >= 2
 	}),
+	newClaim(`This has happened (?:at least )?{N}(?: times)? since {T}`, func(s statement) bool {
+		return s.countDepartures(truth.Span{From: s.time(2) - rounding, To: s.At}) >= int(s.number(1))
+	}),
 	newClaim(`I have seen no eviction since {T}`, func(s statement) bool {
 		return !slices.ContainsFunc(s.group.Losses, func(l truth.Loss) bool {
 			return l.Reason != truth.ClosedSilently && !isInHarmlessEvent(s.group, l) && s.time(1)+rounding < l.At && l.At < s.now.From
