@@ -105,7 +105,7 @@ func TestPastNamesAPodThatStaysAway(t *testing.T) {
 		p.ask("group " + p.group).want(missing)
 
 		p.waitUntil(35 * minute)
-		p.ask("group " + p.group).wantNone("has been gone")
+		p.ask("group "+p.group).wantNone("has been gone", "is running")
 	})
 }
 
