@@ -160,10 +160,11 @@ func TestStopIsDatedAndItsRestartNoticed(t *testing.T) {
 		c.is.followHalt(c.was)
 		return withoutLastExtent(c.is.Course)
 	})
-	row("the first stop", nil)
+	row("the first stop", func(_ *in, w *Course) { w.Stops = 1 })
 	row("a second stop", func(c *in, w *Course) {
 		c.was.Course = Course{Began: at(-h), Stopped: at(-h), LastStopped: at(-h), Rested: at(-h), BeganWith: diagnose.CrashLoop, StoppedBy: diagnose.CrashLoop, Restarted: true, Extent: ExtentPart}
 		w.Stopped, w.Restarted, w.BeganWith = at(-h), true, diagnose.CrashLoop
+		c.was.Course.Stops, w.Stops = 1, 2
 	})
 	row("it goes on", func(c *in, w *Course) {
 		c.was.Course.Halt.Kind, c.was.Course.Began, w.Began = diagnose.SignStalled, at(-h), at(-h)

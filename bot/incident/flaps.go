@@ -52,7 +52,8 @@ func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 	course := state.LeadStanding().Course
 
 	hasHadOutages := state.Flapping || (course.Urgent && state.Relapses+course.Stops >= relapsesToFlap)
-	if standing.Sign.Kind != diagnose.SignRepeatedStalls || standing.isLooping() || !hasHadOutages {
+	showsOnlyStalls := standing.Sign.Kind == diagnose.SignRepeatedStalls && standing.Class == diagnose.Anomaly
+	if !showsOnlyStalls || !hasHadOutages {
 		return standing
 	}
 
