@@ -143,7 +143,7 @@ func TestHourlyEvictionsKeepTheirStepAndCount(t *testing.T) {
 			time.Sleep(54*time.Minute + 30*time.Second)
 
 			if hour > 3 {
-				o.wantText(o.card("orders"), "🟠", "max.poll.interval.ms", fmt.Sprintf("This has happened %d times", hour))
+				o.wantText(o.card("orders"), "🟠", "max.poll.interval.ms", fmt.Sprintf("· happened %d times", hour))
 			}
 			if hour%24 == 0 {
 				size := measureFootprint(t, o.service, o.cfg.Server.Store)
