@@ -85,7 +85,11 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	}
 
 	title := say.Upper(name) + ": " + playbooks.Count(len(found), noun)
-	if len(found) == maxHistory {
+
+	switch len(found) {
+	case 0: // only episodes follow
+		title = say.Upper(name) + ": no " + noun + "s"
+	case maxHistory:
 		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), maxHistory)
 	}
 
