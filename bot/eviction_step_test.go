@@ -40,7 +40,7 @@ func TestAnEvictionKeepsItsStepWhileTheGroupLooksBetter(t *testing.T) {
 
 		for range 4 {
 			bottest.Pass(time.Minute)
-			wantCard(t, r, "What does it show?")
+			wantCard(t, r, "What does the log show?")
 		}
 
 		pressOnCard(t, r, "Poll timeout")

@@ -79,7 +79,7 @@ func ExampleSet_Next() {
 
 	// Output:
 	// Take fewer records per poll: max.poll.records=10 (changes the client)
-	// Find the last call of consumer-orders-1, in its log or a thread dump (read-only)
+	// Find what consumer-orders-1 did last, in its log or a thread dump (read-only)
 	// Allow more time between polls: max.poll.interval.ms=600000 (changes the client)
 	// Turn off auto-commit, then give slow work to a worker thread, and pause() until it is done (changes the client)
 }

@@ -318,7 +318,7 @@ func roundDownTo125(n float64) float64 {
 	return rounded
 }
 
-// guessLimit is a first try: twice the limit, rounded down to 10 s, and at least what an ordinary call may take.
+// guessLimit is twice the limit, rounded down to 10 s, and at least what an ordinary call may take.
 func (p latePoll) guessLimit() float64 {
 	present := cmp.Or(p.limit, defaultPollLimit)
 

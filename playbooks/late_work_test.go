@@ -128,7 +128,7 @@ func TestADiffShowsOnlyOldValuesThatWereRead(t *testing.T) {
 		},
 		{
 			recordedEviction{evidence: recordings + "long-record-with-log"},
-			"+ max_poll_interval_ms=660000  # assumes the default of 5 min; double a longer one\n+ max_poll_records=10  # unless yours is lower",
+			"+ max_poll_interval_ms=660000  # assumes the default 5 min; double yours if longer\n+ max_poll_records=10  # unless yours is lower",
 		},
 	} {
 		if got := requireStep(t, c.recording.diagnose(t), "one-slow-record").View.Diff; got != c.want {

@@ -17,7 +17,7 @@ func TestThePollTimeoutsFirstStepFitsTheEvidence(t *testing.T) {
 		urgency          diagnose.Urgency
 	}{
 		{"loop-1-first-eviction", "cap-the-batch", "Nothing was committed on puralute-0", diagnose.ActNow},
-		{"loop-3-rebalance-waits", "cap-the-batch", "starts the same batch again", diagnose.ActNow},
+		{"loop-3-rebalance-waits", "cap-the-batch", "the same batch gets redelivered", diagnose.ActNow},
 		{"loop-5-third-round", "cap-the-batch", "evicted twice", diagnose.ActNow},
 		{"loop-6-restarted", "see-whether-it-helped", "are back", diagnose.Today},
 		{"loop-7-catching-up", "let-it-catch-up", "evicted twice", diagnose.Today},

@@ -40,7 +40,7 @@ func TestACardWarnsOfAStepFromBeforeARestart(t *testing.T) {
 	v := viewOfHang(t, "a")
 	for _, restarted := range []bool{false, true} {
 		v.Course = Course{Ailed: true, Kept: true, Restarted: restarted}
-		if got := Root(v).Summary.String(); strings.Contains(got, "the one that runs now") != restarted {
+		if got := Root(v).Summary.String(); strings.Contains(got, "to the current consumer") != restarted {
 			t.Errorf("restarted: %t. %s", restarted, got)
 		}
 	}

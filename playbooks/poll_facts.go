@@ -44,7 +44,7 @@ func listPollFacts() []typedFact {
 		{
 			name:    "records_per_poll_by",
 			unit:    diagnose.UnitText,
-			meaning: "a sentence that says whether that size is measured or a first try",
+			meaning: "a sentence that says whether that size is measured or a guess",
 			derive:  derivePollText(latePoll.explainBatch),
 		},
 		{
@@ -92,7 +92,7 @@ func listPollFacts() []typedFact {
 		{
 			name:    "poll_limit_needed_by",
 			unit:    diagnose.UnitText,
-			meaning: "a sentence that says whether that limit is measured or a first try",
+			meaning: "a sentence that says whether that limit is measured or a guess",
 			derive:  derivePollText(latePoll.explainLimit),
 		},
 		{
@@ -146,7 +146,7 @@ func (p latePoll) explainBatch() string {
 		return "One record takes about " + richtext.Seconds(p.perRecord) + "."
 	}
 
-	return "That is a first try."
+	return "The value is a guess."
 }
 
 // remarkOnBatch says what the reader must check before setting max.poll.records.
@@ -172,7 +172,7 @@ func remarkOnBatch(facts values) string {
 }
 
 // assumesDefaultLimit stands beside a limit that is advised without knowing today's.
-const assumesDefaultLimit = "assumes the default of 5 min; double a longer one"
+const assumesDefaultLimit = "assumes the default 5 min; double yours if longer"
 
 // remarkOnLimit says what the reader must check before setting max.poll.interval.ms.
 func remarkOnLimit(facts values) string {
@@ -202,9 +202,9 @@ func (p latePoll) explainLimit() string {
 	case p.perRecord > 0 && p.isOneRecordTooSlow():
 		return "One record takes about " + richtext.Seconds(math.Round(p.perRecord)) + "."
 	case p.measured > 0:
-		return "The late poll took about " + richtext.Seconds(math.Round(p.measured)) + "."
+		return "The slow batch took about " + richtext.Seconds(math.Round(p.measured)) + "."
 	default:
-		return "That is a first try."
+		return "The value is a guess."
 	}
 }
 

@@ -165,7 +165,7 @@ func explainRebalanceTimeout(facts values) string {
 	case !facts.has("rebalance_needed_ms"):
 		return ""
 	case !facts.has("rebalance_now_ms"):
-		return firstTry
+		return guessedTimeout
 	default:
 		return "It was " + richtext.Seconds(max(1, math.Round(overrun))) + " late."
 	}

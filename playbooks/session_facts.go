@@ -284,16 +284,16 @@ func isBoundByPollLimit(facts values) bool {
 	return leavesAfterPause && (facts.kip848() || !facts.has("poll_limit_seconds"))
 }
 
-// firstTry explains a timeout that rests on a default.
-const firstTry = "That is a first try; keep yours if it is longer."
+// guessedTimeout explains a timeout that rests on a default.
+const guessedTimeout = "The value is a guess; keep yours if it is longer."
 
 func explainSession(facts values) string {
 	switch {
 	case !facts.has("session_needed_ms"):
 		return ""
 	case !facts.has("session_now_ms"):
-		return firstTry
+		return guessedTimeout
 	default:
-		return "It was silent for " + richtext.Seconds(math.Round(measureSilence(facts))) + "."
+		return "Heartbeats stopped for " + richtext.Seconds(math.Round(measureSilence(facts))) + "."
 	}
 }

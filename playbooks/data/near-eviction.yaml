@@ -29,7 +29,7 @@ branches:
       # The metrics don't show whether one record was slow, or the batch large. This step cures both.
       - id: one-slow-record
         uses: poll-interval/one-slow-record
-        tells: A hang then blocks its partitions for longer.
+        tells: Hung consumers then hold partitions longer.
         diff: |-
           - max.poll.interval.ms={poll_limit_now_ms}
           + max.poll.interval.ms={poll_limit_needed_ms}  # {poll_limit_caveat}

@@ -18,7 +18,7 @@ runbook:
     logged_batch_records: 500
     poll_limit_now_ms: 300000
     poll_limit_needed_ms: 600000
-    poll_limit_needed_by: Twice as long is a first try.
+    poll_limit_needed_by: Twice as long is a guess.
     and_start_it: ""
   sign: >-
     The consumer logs `poll timeout has expired` (librdkafka: `MAXPOLL`), and leaves by itself.
@@ -44,7 +44,7 @@ runbook:
 avoid:
   remedy: raise session.timeout.ms
   text: Don't raise `session.timeout.ms`.
-  why: That is another timer.
+  why: It only covers heartbeats.
 verify:
   read: The group's membership.
   shows: Nobody is evicted for a poll timeout.
@@ -93,7 +93,7 @@ branches:
         when: work_ends == "no"
         unless: call_blocked == "no"
         if: the evictions go on, and nothing shows that a batch ever ends
-        title: Find the last call of `{who}`{on_host}, in its log or {stack_dump}
+        title: Find what `{who}`{on_host} did last, in its log or {stack_dump}
         text: If the consumer went on later, the work was only slow.
         safety: look
         remedy: dump-threads
@@ -112,7 +112,7 @@ branches:
         was: [more-time-by-polls, double-the-limit]
         unless: needs_smaller_batches_too
         title: Allow more time between polls{and_start_it}
-        tells: &cost "{poll_limit_needed_by} A hang then blocks its partitions for longer."
+        tells: &cost "{poll_limit_needed_by} Hung consumers then hold partitions longer."
         text: &no-faster No record gets faster, so find what is slow, and add consumers if lag still grows.
         diff: &longer |-
           - max.poll.interval.ms={poll_limit_now_ms}
@@ -235,7 +235,7 @@ branches:
       - id: find-the-blocked-call
         was: [one-slow-call, time-a-batch]
         unless: hang_is_known
-        title: Find the last call of `{who}`{on_host}, in its log or {stack_dump}
+        title: Find what `{who}`{on_host} did last, in its log or {stack_dump}
         text: >-
           A call hangs if it never ends by itself, as with a lock or a missing timeout. If the consumer went on later, or
           exited at its next commit, the work was only slow.

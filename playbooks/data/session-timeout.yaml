@@ -114,7 +114,7 @@ steps:
     when: needs_a_start
     if: its process has ended
     title: Unless it was stopped on purpose, start `{who}`{on_host}, and end what paused or killed it
-    tells: After a rejected commit, check GC and CPU throttling. After exit code 137, memory.
+    tells: After a rejected commit, check GC and throttling. After exit code 137, check memory.
     text: Its last log lines say which it was.
     safety: restart
     remedy: restart-consumer
@@ -163,7 +163,7 @@ branches:
         unless: nothing_shows_a_pause
         if: always
         title: Find and end the pause of `{who}`{on_host}
-        tells: Long GC needs more heap, and throttling more CPU. Otherwise check host and network.
+        tells: Long GC needs more heap; throttling needs more CPU. Otherwise check host and network.
         text: >-
           A pause leaves a gap in its log just before the eviction. Swapping, a suspended VM, SIGSTOP and a debugger cause one
           too. If it went on logging failed requests, the network failed instead.

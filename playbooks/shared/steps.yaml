@@ -6,13 +6,13 @@ log_question:
   id: ask-about-the-log
   if: the reason for its eviction is open
   title: Read `{who}`'s log{on_host} around {dropped_at}
-  tells: Poll timeouts log `{poll_timeout_line}`{poll_log_needs}; freezes can too.
+  tells: "`{poll_timeout_line}`{poll_log_needs} means a poll timeout or freeze."
   text: >-
     {line_limits}A restart is an exit or a new start. Failed requests are timeouts and disconnects, while it goes on logging.
     A gap is a log that pauses, or just stops. Give me that log for exact steps.
   safety: look
   asks:
-    question: What does it show? The first that fits counts.
+    question: What does the log show? Pick the first match.
     yes: the consumer's log shows why it was lost
     no: the consumer's log doesn't show why it was lost
   verify: {read: The log of this client., shows: You know why it was lost., wait: 10m}

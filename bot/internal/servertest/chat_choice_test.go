@@ -35,7 +35,7 @@ func loseConsumer(d *bottest.Desk) {
 func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
 		loseConsumer(d)
-		d.WantText(d.Card(), "read orders-1's log", "The first that fits counts")
+		d.WantText(d.Card(), "read orders-1's log", "Pick the first match")
 
 		want := []string{"Poll timeout", "Restart", "Failed requests", "Gap", "Can't tell", "Acknowledge", "Paste log…"}
 		if got := bottest.ButtonsOf(d.Card()); len(got) < len(want) || !slices.Equal(got[:len(want)], want) {

@@ -74,7 +74,7 @@ func TestACommandsLogIsWeighedWithTheCluster(t *testing.T) {
 				t.Errorf("%s doesn't get the trigger:\n%s", how, answer)
 			}
 
-			for _, unwanted := range []string{"The lines alone", "Group triggers now", "What does it show?", "the consumer's log"} {
+			for _, unwanted := range []string{"The lines alone", "Group triggers now", "What does the log show?", "the consumer's log"} {
 				if strings.Contains(answer, unwanted) {
 					t.Errorf("%s gets %q:\n%s", how, unwanted, answer)
 				}

@@ -30,7 +30,7 @@ func wantAnswers(t *testing.T, diagnosis diagnose.Diagnosis, wanted map[string][
 func TestQuestionsOnThrashingGetTheCauseAndTheCalculation(t *testing.T) {
 	const (
 		cause       = "Broker 3's fetch session cache is thrashing."
-		noBurst     = "errors came at other times than its restart"
+		noBurst     = "errors didn't coincide with its restart"
 		calculation = "Calculation: room for clients outside groups"
 	)
 

@@ -50,7 +50,7 @@ func (p loop) writeEndlessBatchCard(outcome *diagnose.Outcome, l *loss) {
 	}
 
 	outcome.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
-	outcome.Summary = p.describeCount() + ", and the next one starts the same batch again."
+	outcome.Summary = p.describeCount() + ", and the same batch gets redelivered."
 	outcome.Members = nil
 	p.addProgress(outcome)
 }

@@ -167,7 +167,7 @@ func describeSlotTakers(broker *facts.Broker) string {
 		return ""
 	}
 
-	return " Top consumers in groups: " + nameTopClients(takers[:min(len(takers), 2)]) + "."
+	return " Top client ids in groups: " + nameTopClients(takers[:min(len(takers), 2)]) + "."
 }
 
 // nameTopClients writes the first names of a list: notifier-* (40), billing (12).

@@ -133,7 +133,7 @@ func judgeBurst(broker *facts.Broker) diagnose.Outcome {
 	}
 
 	if errors.outsideBurst > (1-burstShare)*errors.total {
-		return diagnose.Excluded("%s of %s errors came at other times than its restart",
+		return diagnose.Excluded("%s of %s errors didn't coincide with its restart",
 			say.Count(errors.outsideBurst), say.Count(errors.total))
 	}
 

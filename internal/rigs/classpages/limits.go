@@ -71,7 +71,7 @@ var limits = map[diagnose.Class][]string{
 	},
 	diagnose.SessionTimeout: {
 		"If a consumer commits less often than its session timeout, a single freeze looks like a clean restart, unless the member returns with the same id.",
-		"A longer session is advised only for a process that lived, or a static member that returned. If the bot can't read the present timeout, its value is a first try.",
+		"A longer session is advised only for a process that lived, or a static member that returned. If the bot can't read the present timeout, its value is a guess.",
 		"A KIP-848 group gets no longer session for a pause beyond the brokers' `group.consumer.max.session.timeout.ms`, which is 60 s by default.",
 	},
 	diagnose.SlowBatch: {

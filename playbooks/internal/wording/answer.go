@@ -13,7 +13,7 @@ import (
 const HeadingSpring = "With Spring Boot"
 
 // titleCandidates stands above the causes that an undecided finding leaves.
-const titleCandidates = "Likeliest causes: fix only the one whose sign you find"
+const titleCandidates = "Likeliest causes: fix only the one that you can confirm"
 
 // Answer is the private answer to /kafka-diagnose and a mention, and what the
 // terminal prints: the card's content and the thread's in one message.

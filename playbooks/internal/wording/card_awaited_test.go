@@ -38,7 +38,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 		t.Errorf("it gives no time to wait for: %q", said)
 	}
 	m, v.Course.Halted = Message{}, evicted
-	if tellCourse(&m, v, f); strings.Contains(m.Summary.String(), "that is over") {
+	if tellCourse(&m, v, f); strings.Contains(m.Summary.String(), "the evictions are over") {
 		t.Errorf("while nothing is consumed it says %q", m.Summary)
 	}
 }

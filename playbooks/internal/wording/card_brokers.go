@@ -200,10 +200,10 @@ func (c Course) describeRollout() Rich {
 	case fixed == 0:
 		return T(say.Upper(nameBrokers(c.BrokersToFix)) + " need more slots.")
 	case left == 0:
-		return T("The fix is in on " + nameBrokers(c.BrokersFixed) + ".")
+		return T("The fix is live on " + nameBrokers(c.BrokersFixed) + ".")
 	}
 
-	return T(fmt.Sprintf("The fix is in on %s (%d of %d), and %s still %s it.",
+	return T(fmt.Sprintf("The fix is live on %s (%d of %d), and %s still %s it.",
 		nameBrokers(c.BrokersFixed), fixed, fixed+left, nameBrokers(c.BrokersToFix), say.Fitting(left, "needs", "need")))
 }
 

@@ -129,7 +129,7 @@ func describeBlind(view View) Rich {
 }
 
 func describeLoopEnd(last diagnose.Dropout) string {
-	return "If no consumer is evicted by about " + say.Clock(findLoopEnd(last)) + ", that is over."
+	return "If no consumer is evicted by about " + say.Clock(findLoopEnd(last)) + ", the evictions are over."
 }
 
 // describeRetired returns the headline and summary for a subject that needs nobody, although nothing was fixed.
@@ -168,7 +168,7 @@ func tellRecovery(card *Message, view View, urgency mark, who string) {
 // describePast names the cause in a sentence about the past.
 func describePast(finding diagnose.Finding) string {
 	if !finding.Class.Decides() {
-		return "I never saw the cause."
+		return "I didn't find the cause."
 	}
 	return "Earlier, " + richtext.AsSentence(namePast(finding))
 }

@@ -201,7 +201,7 @@ func describeImprovement(course Course) string {
 		return "Lag is " + course.describeLag() + "."
 	}
 
-	return "I measure no trouble now."
+	return "I see no trouble now."
 }
 
 // describeSign continues a group's name with how it is doing. It is empty for other signs than those of lag and
@@ -242,7 +242,7 @@ func (c Course) describeTurnover() string {
 	if c.Empty {
 		return "The consumer has left the group since."
 	}
-	return "Its consumers have changed since: do the step on the one that runs now."
+	return "Its members have changed since, so apply the step to the current consumer."
 }
 
 // describeLag gives the latest lag, with the age of the oldest unread record.

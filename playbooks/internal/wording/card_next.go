@@ -172,7 +172,7 @@ func describeWait(view View) Rich {
 	}
 
 	if view.withholdsStep() {
-		line = richtext.JoinSentences(line, T("If you can't wait, More has the next step."))
+		line = richtext.JoinSentences(line, T("If you can't wait, press More for further steps."))
 	}
 
 	return line

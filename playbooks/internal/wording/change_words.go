@@ -179,10 +179,12 @@ func tellMembers(c diagnose.Change) Rich {
 		words = " was probably redeployed"
 	case before == after && c.Left == 1 && after == 1:
 		words = " had its only consumer restart or rejoin"
+	case before == after && c.Left == after && c.Stayed == 0 && after > 1:
+		words = " had all its consumers restart or rejoin"
 	case before == after && c.Left <= after-c.Stayed:
 		words = " had " + say.Count(c.Left) + " of its " + Count(after, "consumer") + " restart or rejoin"
 	case before == after:
-		words = " had consumers restart or rejoin " + say.Plural(c.Left, "time", "times") + ", and has " + say.Count(after)
+		words = " had consumers restart or rejoin " + say.Plural(c.Left, "time", "times") + ", and has " + Count(after, "member")
 	case c.Joined > 0 && c.Left > 0:
 		words += ": " + say.Count(c.Left) + " left and " + say.Count(c.Joined) + " joined"
 	}

@@ -18,7 +18,7 @@ func TestASharedCardTellsThatEachGroupHadALikeChange(t *testing.T) {
 	v := View{Phase: PhaseFiring, LastLook: d.At, Diagnosis: &d, Course: Course{Ailed: true, Groups: []StoppedGroup{
 		{Name: "a", Since: stopped, AfterLikeChange: true}, {Name: "b", Since: stopped, AfterLikeChange: true},
 	}}}
-	const want = "Just before a stopped: at about 2026-03-04T01:58:00Z group a had 2 of its 2 consumers restart or rejoin. The same kind of change came for b."
+	const want = "Just before a stopped: at about 2026-03-04T01:58:00Z group a had all its consumers restart or rejoin. The same kind of change came for b."
 	if got := buildBeforeLine(v).String(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -147,7 +147,7 @@ func TestPastHoldsInAWiderWindow(t *testing.T) {
 	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 20*minute, 70*time.Second)), func(p *attendant) {
 		p.waitUntil(27 * minute)
 		p.readCard().want("🟢")
-		p.ask("group "+p.group+" since 40m").want("🟢", "This has happened twice since 01:00 UTC", "What does it show?")
+		p.ask("group "+p.group+" since 40m").want("🟢", "This has happened twice since 01:00 UTC", "What does the log show?")
 	})
 }
 
@@ -221,7 +221,7 @@ func TestPastAsksAgainBeforeARestartOrForAnotherConsumer(t *testing.T) {
 		question string
 	}{
 		"the step is a restart":    {slowRecords(0, 28*minute), "Yes", askedIfItHung},
-		"another consumer is lost": {[]draw.Event{freeze(0, 4*minute, pause), freeze(1, 32*minute, pause)}, "Gap", "What does it show?"},
+		"another consumer is lost": {[]draw.Event{freeze(0, 4*minute, pause), freeze(1, 32*minute, pause)}, "Gap", "What does the log show?"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			followAsOnCall(t, newJavaGroups(1, c.events...), func(p *attendant) {
@@ -291,7 +291,7 @@ func TestPastCountsEachEvictionOfALoop(t *testing.T) {
 
 func TestPastAsksAgainWhenALoopHitsAnotherConsumer(t *testing.T) {
 	const pause = 70 * time.Second
-	const question = "What does it show?"
+	const question = "What does the log show?"
 	scenario := newJavaGroups(1, draw.Event{Kind: draw.Freezes, Count: 3, Pause: pause, Lasts: 9 * minute}, freeze(1, 9*minute, pause))
 
 	followAsOnCall(t, scenario, func(p *attendant) {

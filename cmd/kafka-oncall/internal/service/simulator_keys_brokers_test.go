@@ -135,7 +135,7 @@ func TestKeysAFixOfTheCachesIsOneStory(t *testing.T) {
 	wantThreads(t, threads, 1)
 	threads[0].wantNever(0, "🟠", "🔴", "is now 52", "Other brokers restart", "roker 3 only restarted", "🟡 Broker 2")
 	threads[0].wantCard(6*minute, 12*minute, "and 1 other broker needs more slots too", "Brokers 1 and 3 need more slots")
-	threads[0].wantCard(15*minute, 17*minute, "🟡", "The fix is in on broker 3 (1 of 2), and broker 1 still needs it")
+	threads[0].wantCard(15*minute, 17*minute, "🟡", "The fix is live on broker 3 (1 of 2), and broker 1 still needs it")
 	threads[0].wantCard(forGood, forGood, "🟢 Fixed")
 }
 
@@ -185,9 +185,9 @@ func TestKeysTooFewSlotsAreNoFixOnAnyBroker(t *testing.T) {
 
 	cache := findOnlyThread(t, brokerPlay{events: events}.play(t), "cache")
 
-	cache.wantNever(0, "is now 56", "The fix is in on brokers 1 and 2", "can't confirm yet", "Also: broker 3 restarted")
+	cache.wantNever(0, "is now 56", "The fix is live on brokers 1 and 2", "can't confirm yet", "Also: broker 3 restarted")
 	cache.wantCard(7*minute, 7*minute, "🟠 Broker 3 is offline", "since 00:13", "Broker 3 still needs more fetch session slots")
-	cache.wantCard(20*minute, 21*minute, "The fix is in on brokers 1, 2 and 3")
+	cache.wantCard(20*minute, 21*minute, "The fix is live on brokers 1, 2 and 3")
 	cache.wantCard(25*minute, forGood, "🟢 Fixed")
 	cache.wantUntouched(25 * minute)
 }

@@ -33,7 +33,7 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 		{hung, "I have seen no eviction since 01:05 UTC.", "I have seen no eviction since 01:01 UTC."},
 		{hung, "· cluster prod · since 01:00 UTC", "· cluster prod · since 01:09 UTC"},
 		{hung, "Just before: at about 00:58 UTC group orders01 was probably redeployed.", "Just before: at about 00:40 UTC group orders01 was probably redeployed."},
-		{hung, "Just before: at about 00:58 UTC group orders01 had 2 of its 2 consumers restart or rejoin.", "Just before: at about 00:40 UTC group orders01 had 2 of its 2 consumers restart or rejoin."},
+		{hung, "Just before: at about 00:58 UTC group orders01 had all its consumers restart or rejoin.", "Just before: at about 00:40 UTC group orders01 had all its consumers restart or rejoin."},
 		{hung, "In the last hour: a change. At about 01:05 UTC group orders01 went from 2 to 1 member.", "In the last hour: a change. At about 00:20 UTC group orders01 went from 2 to 1 member."},
 		{hung, "Also: a consumer left the group at 01:05 UTC.", "Also: a consumer left the group at 01:09 UTC."},
 		{hung, "It has 2 consumers now, and had 2.", "It has 2 consumers now, and had 4."},
