@@ -80,6 +80,7 @@ func wantParts(t *testing.T, question, answer string, has, lacks []string) {
 // Release dae5f34f took "what changed" for words beside a name.
 func TestCompatWhatChangedIsStillADiagnosis(t *testing.T) {
 	sample.SkipLong(t)
+	t.Parallel()
 	sources := [][]string{{"--config", storeChanges(t)}, {"--bootstrap-server", "127.0.0.1:1"}}
 	for name, code := range sample.Cases(1, map[string]int{"quiet/broker": exitQuiet, "cache-thrash/waves": exitFound}) {
 		e := evidence(t, name)

@@ -97,6 +97,7 @@ func TestDocConfigurationsLoad(t *testing.T) {
 
 // The paging page's configuration is whole, with and without Slack, and its routes reach each team's pager.
 func TestDocPagingExample(t *testing.T) {
+	t.Parallel()
 	examples := findYAMLExamples(pages(t)["paging.md"])
 	config, w := examples[0], newWorld(t)
 	w.writeNamedFiles()

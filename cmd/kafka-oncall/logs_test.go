@@ -177,6 +177,7 @@ func TestQuestionsToALogAlone(t *testing.T) {
 // not name is refused with how many it does.
 func TestLogsOfManyGroups(t *testing.T) {
 	sample.SkipLong(t)
+	t.Parallel()
 	var b strings.Builder
 	for i := range 1200 {
 		fmt.Fprintf(&b, "2031-03-01 10:00:05,120 WARN [Consumer clientId=c%d, groupId=g%d] consumer poll timeout has expired.\n", i, i)

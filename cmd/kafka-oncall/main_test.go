@@ -329,6 +329,7 @@ func TestVersionNamesTheSchema(t *testing.T) {
 }
 
 func TestPlaybookCommands(t *testing.T) {
+	t.Parallel()
 	if r := cli(t, nil, nil, "playbooks", "lint"); r.code != 0 || r.stdout != "playbooks: fine\n" {
 		t.Errorf("lint: %+v", r)
 	}

@@ -173,6 +173,7 @@ func TestAssistantsGetSuggestionsAsData(t *testing.T) {
 }
 
 func TestAssistantTools(t *testing.T) {
+	t.Parallel()
 	src := &recorded{evidence: evidence(t, "cache-thrash/waves")}
 	c, err := talk(src, oneCluster)
 	if err != nil {
@@ -243,6 +244,7 @@ func assistantRemembers(t *testing.T, dir string) {
 // Over real pipes, set up as the documentation says: the client's configuration starts the
 // program, and only the protocol is on standard output.
 func TestAssistantOverStdio(t *testing.T) {
+	t.Parallel()
 	page, err := os.ReadFile("../../docs/api.md")
 	if err != nil {
 		t.Fatal(err)

@@ -88,6 +88,7 @@ func (s *mcpSite) want(tool string, in any, part string) {
 }
 
 func TestMCPOverHTTPAnswersFromAnyReplica(t *testing.T) {
+	t.Parallel()
 	s, log := newMCPSite(t), slog.New(slog.DiscardHandler)
 	clusters, err := service.OpenClusters(s.cfg, nil, log, time.Now)
 	s.must(err)

@@ -64,6 +64,7 @@ var shownCommand = regexp.MustCompile(`(?s)kafka-consumer-groups\.sh .*?--to-ear
 
 // The argument that a shell hands to the tool is the name, or no command is shown.
 func TestPastedCommandsCarryTheNameUnchanged(t *testing.T) {
+	t.Parallel()
 	builtIn, err := playbooks.Default()
 	failOn(t, err)
 	overlay, err := playbooks.Load(fstest.MapFS{"own.yaml": {Data: []byte(carelessOverlay)}})

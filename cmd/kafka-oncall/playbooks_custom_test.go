@@ -18,6 +18,7 @@ func followPlaybookPage(t *testing.T, replacements ...string) string {
 }
 
 func TestDocPlaybookExamplesPassLint(t *testing.T) {
+	t.Parallel()
 	for _, example := range findYAMLExamples(pages(t)["custom-playbooks.md"]) {
 		if !hasTopKey(example, "extends") {
 			continue
@@ -33,6 +34,7 @@ func TestDocPlaybookExamplesPassLint(t *testing.T) {
 }
 
 func TestDocPlaybookPreview(t *testing.T) {
+	t.Parallel()
 	show := []string{"playbooks", "show", "poll-interval", "-c", followPlaybookPage(t)}
 
 	card := cli(t, nil, nil, append(show, "--card", "--team", "shop")...)
@@ -52,6 +54,7 @@ func TestDocPlaybookPreview(t *testing.T) {
 }
 
 func TestLintOfPlaybooksChecksTheConfiguration(t *testing.T) {
+	t.Parallel()
 	for _, test := range []struct {
 		right, wrong, want string
 		code               int

@@ -32,6 +32,7 @@ func builtInPlaybooks(t *testing.T) *playbooks.Set {
 var notLetters = regexp.MustCompile(`[^a-zA-Z]`)
 
 func TestEveryRenderingIsTheSameRunbook(t *testing.T) {
+	t.Parallel()
 	set := builtInPlaybooks(t)
 	for _, p := range set.List() {
 		class := string(p.Class)
@@ -64,6 +65,7 @@ func TestEveryRenderingIsTheSameRunbook(t *testing.T) {
 
 func TestTheTerminalFindsAPlaybookByWhatItLists(t *testing.T) {
 	sample.SkipLong(t)
+	t.Parallel()
 	for _, p := range builtInPlaybooks(t).List() {
 		leads := regexp.MustCompile("· " + string(p.Class) + "\n|• `" + string(p.Class) + "`: |\\(" + string(p.Class) + "\\)\n")
 		for _, term := range slices.Concat(p.Symptoms.Errors, p.Symptoms.Alerts, p.Symptoms.Names, p.Settings()) {
@@ -218,6 +220,7 @@ func TestASpringLogGetsSpringsProperty(t *testing.T) {
 }
 
 func TestRunbooksComeFromTheConfiguredFolder(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	own := strings.Replace(string(builtInPlaybooks(t).Source(diagnose.RequestFailed)), "It often has", "See https://wiki.example.com/kafka. It often has", 1)
 	noError(t, os.Mkdir(filepath.Join(dir, "own"), 0o700))

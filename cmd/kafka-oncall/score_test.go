@@ -24,6 +24,7 @@ func someCases(t *testing.T, names ...string) string {
 
 func TestReplayScore(t *testing.T) {
 	sample.SkipLong(t)
+	t.Parallel()
 	dir := someCases(t, "cache-thrash/waves", "cache-thrash/recorded-later", "quiet/near-blind", "cache-thrash/model-waves-01")
 	r := cli(t, nil, nil, "replay", "--score", dir, "-o", "json")
 	if r.code != exitQuiet || r.stderr != "" {

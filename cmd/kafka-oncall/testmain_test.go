@@ -46,7 +46,7 @@ func readGCPercent() uint64 {
 // allowMoreParallelTests lifts the default of one test for each core: the tests of check mostly wait.
 // The race detector, which runs with -short, has no CPU to spare.
 func allowMoreParallelTests() {
-	const waitingTests = 6
+	const waitingTests = 12
 
 	flag.Parse()
 	isSet := false
