@@ -64,6 +64,8 @@ test("the README's pictures show this page", async () => {
   await page.locator("#replies figure svg").waitFor();
   await page.mouse.move(0, 0);
   await page.evaluate(() => document.activeElement.blur());
+  const cutOff = await page.locator(".data").evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.innerText));
+  assert.deepEqual(cutOff, [], "a table is wider than its message");
   const digest = createHash("sha256");
   for (const name of ["index.html", "page.css", "icon.svg"]) digest.update(await readFile(new URL(name, files)));
   const chart = await page.locator("#replies figure svg text").allTextContents(); // its points depend on the second
