@@ -43,6 +43,11 @@ func (s *State) isAboutShownLoss(answer Done) bool {
 	return answer.Subject == s.Lead && eviction.IsSameLoss(answer.Loss, s.describeShownLoss())
 }
 
+// IsAboutEarlierLoss reports whether the card's group has lost a consumer again since an answer's loss.
+func (s State) IsAboutEarlierLoss(answer Done) bool {
+	return answer.Loss.Times > 0 && eviction.EndsLater(s.describeShownLoss(), answer.Loss)
+}
+
 // showsSeparateLoss reports whether the card has gone on to a later loss than an answer's, other than in a loop.
 func (s *State) showsSeparateLoss(answer Done) bool {
 	isLater := s.describeShownLoss().First.After(answer.At)

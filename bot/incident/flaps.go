@@ -112,8 +112,9 @@ func (m *move) reviewFlapping() {
 	state.Calls = 0
 	m.requestEdit()
 
-	// Whoever was mentioned for this very trouble, or has answered it, needs no second mention.
-	knowsOnlyFlaps := state.Known.At.Before(began)
+	// Whoever was mentioned for this very trouble, or has answered it, needs no second mention. A reminder that came
+	// meanwhile still called it a flap.
+	knowsOnlyFlaps := state.Known.At.Before(began) || state.Unanswered.IsReminder
 
 	switch {
 	case isOutage && knowsOnlyFlaps:
@@ -131,6 +132,25 @@ func (m *move) noteLull() {
 		state.Lull = m.now
 		m.requestEdit()
 	}
+}
+
+// CountTimes returns how often the incident's trouble has come. A relapse with a new cause is the first time of that.
+func (s State) CountTimes() int {
+	cause := s.cause().Class
+
+	var earlier []diagnose.Class
+	for _, entry := range s.History {
+		if entry.At.Before(s.Since) && entry.Class.Decides() {
+			earlier = append(earlier, entry.Class)
+		}
+	}
+
+	isNewCause := cause.Is(diagnose.TellsLosses) && cause.Decides() && !slices.ContainsFunc(earlier, cause.IsSameCause)
+	if isNewCause && len(earlier) > 0 {
+		return 1
+	}
+
+	return s.Occurrence + s.Flaps.Further
 }
 
 // IsBetweenFlaps reports whether only its flapping keeps the card open.

@@ -44,6 +44,8 @@ type Call struct {
 	At      time.Time `json:"at,omitzero"`
 	Outages []string  `json:"outages,omitempty"`
 	Lead    Subject   `json:"lead,omitzero"`
+	// IsReminder says that it only repeated an earlier mention.
+	IsReminder bool `json:"is_reminder,omitempty"`
 }
 
 // Known is the trouble that people know of, from a mention or because they answered the card.
@@ -218,7 +220,7 @@ func (m *move) mentionPeople() {
 
 	state.markTroubleKnown(m.now)
 	state.Called = m.now
-	state.Unanswered = Call{At: m.now, Outages: state.listOutages(), Lead: state.Lead}
+	state.Unanswered = Call{At: m.now, Outages: state.listOutages(), Lead: state.Lead, IsReminder: mention.Reason == MentionRepeat}
 	if !state.isAlerting() {
 		state.Calls++
 	}
@@ -393,11 +395,23 @@ func (m *move) resetMentions() {
 }
 
 func (e Acknowledged) apply(m *move) {
-	if m.state.AckedBy == "" {
-		m.state.AckedBy = e.By
-		m.state.AckedID = e.ByID
-		m.requestEdit()
-		m.state.markTroubleKnown(m.now)
+	state := &m.state
+	if state.AckedBy != "" {
+		return
+	}
+
+	state.AckedBy = e.By
+	state.AckedID = e.ByID
+	m.requestEdit()
+
+	mentioned := state.Known
+	state.markTroubleKnown(m.now)
+
+	// Whoever comes when the outage has just passed answers the mention, and not the calmer card.
+	hasJustPassed := state.LeadStanding().State == diagnose.Well && len(state.Known.Outages) == 0
+	if hasJustPassed && mentioned.Occurrence == state.Occurrence {
+		state.Known.Urgency = mentioned.Urgency
+		state.Known.Outages = mentioned.Outages
 	}
 }
 

@@ -30,8 +30,8 @@ func listRepeatedStalls(f *facts.Facts) (out []anomaly) {
 		out = append(out, anomaly{diagnose.ObservedStalls, diagnose.Outcome{
 			Subject: h.Subject, At: first.From,
 			Headline: say.Upper(h.Subject) + " stalls again and again", Past: say.Upper(h.Subject) + " stalled again and again",
-			Summary: fmt.Sprintf("Since %s it has made no commit on %s for about %s while records waited, %d times, about every %s. In between it commits as usual.",
-				say.Clock(first.From), run.Partition.Name(), say.Span(each), n, say.Span(every)),
+			Summary: fmt.Sprintf("Commits pause for about %s while records wait, about every %s. I sampled %s, which paused %d times since %s.",
+				say.Span(each), say.Span(every), run.Partition.Name(), n, say.Clock(first.From)),
 			Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("progress.partitions[%d]", i)), seen, g.Progress.Reading)},
 			Missing:   []string{"what its consumers wait for"},
 		}})

@@ -108,7 +108,7 @@ func describeMissingMember(f *facts.Facts, earlier diagnose.EarlierGroup) string
 	members, _ := countMembers(f, earlier.ID)
 	size := "It has " + say.Count(members) + " of its " + say.Count(earlier.MembersBefore) + " consumers"
 
-	loss := eviction.Describe(*earlier.Unresolved)
+	loss := eviction.DescribeLast(*earlier.Unresolved)
 	if loss.Consumer == "" {
 		return size + "."
 	}
@@ -171,14 +171,10 @@ func recallLoss(f *facts.Facts, diagnosis *diagnose.Diagnosis) {
 // restoreLoss makes a finding of a group's unresolved loss, with the facts about the present brought up to date.
 func restoreLoss(f *facts.Facts, earlier diagnose.EarlierGroup) diagnose.Finding {
 	loss := *earlier.Unresolved
-
-	last := eviction.Describe(loss)
-	last.First = last.Last
-
 	loss.Subject = facts.OfGroup(earlier.ID)
 	loss.Headline = loss.Past
 	loss.At = loss.Dropout().At
-	loss.Losses = []diagnose.EarlierLoss{last}
+	loss.Losses = []diagnose.EarlierLoss{eviction.DescribeLast(loss)}
 	loss.Alternatives = append([]diagnose.Alternative{}, loss.Alternatives...)
 	loss.Citations = []diagnose.Citation{citeEarlier(f, earlier, "unresolved", "an earlier check found the loss at "+say.Clock(loss.At))}
 

@@ -81,8 +81,8 @@ func (w *Writer) listSpareButtons(state incident.State, takesLog bool) (spare []
 		return nil
 	}
 
-	_, hasAnswer := state.LastAnswer()
-	if hasAnswer && state.Done[len(state.Done)-1].Question != "" {
+	answer, hasAnswer := state.LastAnswer()
+	if hasAnswer && (state.Done[len(state.Done)-1].Question != "" || answer.Occurrence < state.Occurrence) {
 		spare = append(spare, NewWithdrawButton(state))
 	}
 	if !w.HasForms {

@@ -19,7 +19,7 @@ func describeCourse(state incident.State) playbooks.Course {
 	course := playbooks.Course{
 		Ailed:          state.Ailed(),
 		Flapping:       state.Flapping && state.IsAiling(),
-		FurtherFlaps:   state.Flaps.Further,
+		Times:          state.CountTimes(),
 		RetiredBy:      state.RetiredBy,
 		Stopped:        lead.Course.Stopped,
 		PeakLag:        state.PeakLag(),

@@ -99,7 +99,7 @@ func describeLastAnswer(state incident.State, situation playbooks.Situation) pla
 	}
 
 	line := describeAnswer(answer)
-	if slices.ContainsFunc(situation.Carried, func(carried diagnose.GivenAnswer) bool { return carried.Step == answer.Step }) {
+	if state.IsAboutEarlierLoss(answer) {
 		line = append(line, playbooks.Span{Text: " (about the loss at "}, playbooks.Span{Time: answer.Loss.Last}, playbooks.Span{Text: ")"})
 	}
 

@@ -220,7 +220,7 @@ func describeRepeats(state incident.State) string {
 		return playbooks.Clean(state.Diagnosis.Primary().Repeats, card.MaxLine)
 	}
 
-	if times := state.Occurrence + state.Flaps.Further; times > 1 {
+	if times := state.CountTimes(); times > 1 {
 		return fmt.Sprintf("This has happened %d times.", times)
 	}
 

@@ -15,14 +15,18 @@ import (
 // takeBackWithin is how long a supervisor may take to restart a fenced process, which then takes its id back.
 const takeBackWithin = timeline.MinStallTimeout
 
-// showsPlainRestarts reports whether each instance id changed hands once, and no second process competes for it.
+// showsPlainRestarts reports whether no second process competes for an instance id: each had ended before its id
+// changed hands, or that happened only once.
 func (s *groupHistory) showsPlainRestarts() bool {
 	mayHaveRival := func(l *loss) bool {
 		isKept := l.timeSinceDrop() >= takeBackWithin && s.isMeasuredWell()
 		return l.record < 0 || !(l.hadEndedBeforeTakeover() || isKept)
 	}
 
-	return s.wereReplacedOnceEach() && !slices.ContainsFunc(s.replaced, mayHaveRival)
+	mayHaveRun := func(l *loss) bool { return !l.hadEndedBeforeTakeover() }
+	allHadEnded := s.isClassic() && !slices.ContainsFunc(s.replaced, mayHaveRun)
+
+	return (allHadEnded || s.wereReplacedOnceEach()) && !slices.ContainsFunc(s.replaced, mayHaveRival)
 }
 
 // hadEndedBeforeTakeover reports whether a static member's process was gone when the next one took its id. A process

@@ -34,25 +34,43 @@ func ReadTime(finding diagnose.Finding, name string) time.Time {
 	return at
 }
 
-// Describe sums a finding up as one loss, however often that came. Unless the finding dates a loss, it is only the class.
+// Describe sums a finding up as one loss, however often that came, of the consumer that its steps name. Unless the
+// finding dates a loss, it is only the class.
 func Describe(finding diagnose.Finding) diagnose.EarlierLoss {
 	dropped := finding.Dropout().At
 	if dropped.IsZero() || !IsLoss(finding) {
 		return diagnose.EarlierLoss{Class: finding.Class}
 	}
 
-	loss := diagnose.EarlierLoss{Class: finding.Class, Times: 1, First: dropped, Last: dropped, Lived: findFate(finding)}
+	consumer, _ := finding.Fact("who")
+	host, _ := finding.Fact("host")
+
+	loss := diagnose.EarlierLoss{
+		Class:    finding.Class,
+		Times:    1,
+		First:    dropped,
+		Last:     dropped,
+		Consumer: consumer.Text,
+		Host:     diagnose.MemberAddress(host.Text),
+		Lived:    findFate(finding),
+	}
 	if first := ReadTime(finding, "first_at"); !first.IsZero() && first.Before(dropped) {
 		loss.First = first
 	}
 
-	if !hasSeveralConsumers(finding.Scope) {
-		consumer, _ := finding.Fact("who")
-		host, _ := finding.Fact("host")
-		loss.Consumer, loss.Host = consumer.Text, diagnose.MemberAddress(host.Text)
+	return loss
+}
+
+// DescribeLast is like [Describe] for the last time alone. It names no consumer if the finding is about several.
+func DescribeLast(finding diagnose.Finding) diagnose.EarlierLoss {
+	last := Describe(finding)
+	last.First = last.Last
+
+	if hasSeveralConsumers(finding.Scope) {
+		last.Consumer, last.Host = "", ""
 	}
 
-	return loss
+	return last
 }
 
 // ListLosses returns an entry for each time that a finding's group lost consumers, oldest first.
@@ -64,9 +82,8 @@ func ListLosses(finding diagnose.Finding) []diagnose.EarlierLoss {
 
 	losses := slices.Clone(finding.Losses)
 	if len(losses) == 0 { // of a loop, only the last one has a date then
-		last := whole
-		last.First = whole.Last
-		last.AtLeast = !ledger.Overlap(last, diagnose.EarlierLoss{First: whole.First, Last: whole.First})
+		last := DescribeLast(finding)
+		last.AtLeast = whole.First.Before(whole.Last)
 		losses = append(losses, last)
 	}
 
@@ -117,13 +134,19 @@ func IsSameLoss(a, b diagnose.EarlierLoss) bool {
 	return a.Times > 0 && b.Times > 0 && ledger.Overlap(a, b)
 }
 
-// HitsOthers reports whether a loop has gone on to consumers that an earlier loss says nothing about. Slow work moves on
-// with its partition, while a pause or a crash belongs to one process.
+// HitsOthers reports whether a loop has gone on to a consumer that an earlier loss says nothing about. A pause belongs to
+// one process, while slow work or a crash moves on with its partition.
 func HitsOthers(loss, earlier diagnose.EarlierLoss) bool {
 	isOther := earlier.Consumer != "" && (loss.Consumer != earlier.Consumer || loss.Host != earlier.Host)
-	isLater := !ledger.Overlap(earlier, diagnose.EarlierLoss{First: loss.Last, Last: loss.Last}) && loss.Last.After(earlier.Last)
+	movesOn := loss.Class.Trigger() == diagnose.PollInterval || loss.Class == diagnose.CrashLoop
 
-	return isOther && isLater && loss.Class.Trigger() != diagnose.PollInterval
+	return isOther && EndsLater(loss, earlier) && !movesOn
+}
+
+// EndsLater reports whether a loss or a loop has come again since an earlier one.
+func EndsLater(loss, earlier diagnose.EarlierLoss) bool {
+	last := diagnose.EarlierLoss{First: loss.Last, Last: loss.Last}
+	return loss.Last.After(earlier.Last) && !ledger.Overlap(earlier, last)
 }
 
 // Repeats reports whether a loss looks like an earlier one: the same consumer has gone for the same cause.

@@ -12,7 +12,7 @@ import (
 
 // Lower starts a headline inside a sentence. Names and "I" stay as they are.
 func Lower(s string) string {
-	if first, _, _ := strings.Cut(s, " "); first == "I" || first == "Kafka" || (strings.ContainsAny(first, "'’") && first[0] == 'I') {
+	if first, _, _ := strings.Cut(s, " "); first == "I" || first == "Kafka" || first == "Streams" || (strings.ContainsAny(first, "'’") && first[0] == 'I') {
 		return s
 	}
 

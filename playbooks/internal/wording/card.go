@@ -180,7 +180,7 @@ func buildContextLine(view View, finding diagnose.Finding) Rich {
 }
 
 // countTimes counts the spells of the incident's trouble.
-func (v View) countTimes() int { return v.Occurrence + v.Course.FurtherFlaps }
+func (v View) countTimes() int { return cmp.Or(v.Course.Times, v.Occurrence) }
 
 // isInHeadline reports whether the finding's headline names the subject. A headline that a rule wrote for the finding
 // does; the general one of its class does only if it contains the name.

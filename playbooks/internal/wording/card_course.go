@@ -68,7 +68,7 @@ func tellStage(card *Message, view View, finding diagnose.Finding) {
 func tellLull(card *Message, view View, urgency mark) {
 	finding := primary(view)
 	card.Title = makeTitle(urgency, cmp.Or(finding.Past, finding.Headline))
-	if finding.Class != diagnose.Anomaly { // that has counted the stalls, and says that the group reads in between
+	if finding.Class != diagnose.Anomaly { // that has counted the stalls, and says when they come
 		card.Summary = T("It is over for now.")
 	}
 

@@ -58,8 +58,8 @@ type Course struct {
 	AckedUntil time.Time
 	// Flapping says that the trouble keeps coming back, and BetweenFlaps that it is over for now.
 	Flapping, BetweenFlaps bool
-	// FurtherFlaps counts the outages that came too close together to be occurrences of their own.
-	FurtherFlaps int
+	// Times is how often its present trouble has come. At 0, the view's occurrence counts.
+	Times int
 	// Retired says that the incident ended because the group is abandoned or deleted. RetiredBy is who silenced
 	// it until the group has members again.
 	Retired   bool

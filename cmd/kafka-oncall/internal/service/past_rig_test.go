@@ -160,6 +160,15 @@ func (p *attendant) countReplies() int {
 	return len(ids)
 }
 
+func (p *attendant) countMentions() (mentions int) {
+	for _, message := range p.readChannel() {
+		if message.Mentions && !message.IsEdit {
+			mentions++
+		}
+	}
+	return mentions
+}
+
 // wantAgreement asks about the group. Card and answer must have the same colour, cause and step, and all these words.
 func (p *attendant) wantAgreement(words ...string) {
 	p.t.Helper()

@@ -292,7 +292,11 @@ func TestPastCountsEachEvictionOfALoop(t *testing.T) {
 func TestPastAsksAgainWhenALoopHitsAnotherConsumer(t *testing.T) {
 	const pause = 70 * time.Second
 	const question = "What does the log show?"
-	scenario := newJavaGroups(1, draw.Event{Kind: draw.Freezes, Count: 3, Pause: pause, Lasts: 9 * minute}, freeze(1, 9*minute, pause))
+	scenario := newJavaGroups(1,
+		draw.Event{Kind: draw.Freezes, Count: 3, Pause: pause, Lasts: 9 * minute},
+		draw.Event{Kind: draw.Freezes, At: 9 * minute, Member: 1, Count: 1, Pause: pause, Lasts: 3 * minute},
+		freeze(0, 13*minute, pause),
+	)
 
 	followAsOnCall(t, scenario, func(p *attendant) {
 		p.waitUntil(2 * minute)
@@ -300,10 +304,16 @@ func TestPastAsksAgainWhenALoopHitsAnotherConsumer(t *testing.T) {
 
 		p.waitUntil(8 * minute)
 		p.wantAgreement("find and end the pause of " + firstConsumer)
+		p.readCard().want("(about the loss at 01:00 UTC)")
 
 		p.waitUntil(11 * minute)
 		p.wantAgreement(question)
 		p.readCard().wantNone("said that")
+		p.press("Failed requests")
+		p.readCard().want("check the network")
+
+		p.waitUntil(15 * minute)
+		p.wantAgreement("find and end the pause of " + firstConsumer)
 	})
 }
 
@@ -312,12 +322,7 @@ func TestPastHangsThatNeverLetTheCardTurnGreenFlap(t *testing.T) {
 
 	for _, apart := range []time.Duration{4*minute + 30*time.Second, 6*minute + 10*time.Second} {
 		t.Run(apart.String(), func(t *testing.T) {
-			var events []draw.Event
-			for n := range hangs {
-				events = append(events, draw.Event{Kind: draw.Hiccup, At: time.Duration(n) * apart, Lasts: hang})
-			}
-
-			followAsOnCall(t, newJavaGroups(1, events...), func(p *attendant) {
+			followAsOnCall(t, hangOften(hangs, hang, apart), func(p *attendant) {
 				p.waitUntil(3*apart + time.Minute)
 				replies := p.countReplies()
 
@@ -340,4 +345,54 @@ func TestPastHangsThatNeverLetTheCardTurnGreenFlap(t *testing.T) {
 			})
 		})
 	}
+}
+
+// hangOften returns a group whose consumers all wait for a dependency, so many times.
+func hangOften(times int, lasts, apart time.Duration, then ...draw.Event) draw.Scenario {
+	var events []draw.Event
+	for n := range times {
+		events = append(events, draw.Event{Kind: draw.Hiccup, At: time.Duration(n) * apart, Lasts: lasts})
+	}
+	return newJavaGroups(1, append(events, then...)...)
+}
+
+func TestPastAReminderDoesNotStandForTheMentionOfALongerHang(t *testing.T) {
+	const apart = 5 * minute
+	scenario := hangOften(5, 185*time.Second, apart, draw.Event{Kind: draw.Hiccup, At: 5 * apart, Lasts: 15 * minute})
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(5*apart + 4*minute)
+		p.readCard().want("It is flapping")
+		mentions := p.countMentions()
+
+		p.waitUntil(5*apart + 9*minute)
+		p.readCard().wantNone("It is flapping")
+		if more := p.countMentions() - mentions; more != 1 {
+			p.t.Errorf("the hang that lasts got %d mentions", more)
+		}
+	})
+}
+
+func TestPastAnAcknowledgementOfAPassingOutageHoldsForItsRelapse(t *testing.T) {
+	followAsOnCall(t, hangOften(2, 185*time.Second, 7*minute), func(p *attendant) {
+		p.waitUntil(3*minute + 30*time.Second)
+		p.readCard().want("🟡")
+		p.press("Acknowledge")
+
+		p.waitUntil(9*minute + 45*time.Second)
+		p.readCard().want("🔴", "is on it")
+		if mentions := p.countMentions(); mentions != 1 {
+			p.t.Errorf("got %d mentions", mentions)
+		}
+	})
+}
+
+func TestPastAnotherCauseIsNoRepeat(t *testing.T) {
+	scenario := newJavaGroups(1, append(slowRecords(0), draw.Event{Kind: draw.OneDead, At: 20 * minute, Member: 1, Lasts: 10 * minute})...)
+
+	followAsOnCall(t, scenario, func(p *attendant) {
+		p.waitUntil(23 * minute)
+		p.readCard().want("🟠", "lost a consumer")
+		p.readCard().wantNone("happened")
+	})
 }
