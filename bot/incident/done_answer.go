@@ -87,7 +87,8 @@ func (s State) CarriedAnswers() []diagnose.GivenAnswer {
 	return answers
 }
 
-// listGivenAnswers returns the answers that may hold in a fresh diagnosis of the leading group.
+// listGivenAnswers returns the answers that may hold in a fresh diagnosis of the leading group. After a recovery, a
+// step that was done or skipped counts as one without a result, so that no answer advises it again.
 func (s *State) listGivenAnswers() []diagnose.GivenAnswer {
 	shown := s.describeShownLoss()
 
@@ -101,6 +102,16 @@ func (s *State) listGivenAnswers() []diagnose.GivenAnswer {
 			answers = append(answers, answer.toGiven(shown))
 		case isAboutLoss && !s.isSuperseded(i):
 			answers = append(answers, answer.toGiven(answer.Loss))
+		}
+	}
+
+	if shown.Times == 0 || !s.hasRecovered() {
+		return answers
+	}
+
+	for _, step := range slices.Concat(s.Done, s.Skipped) {
+		if step.Question == "" && s.isDoneForCard(step) {
+			answers = append(answers, step.toGiven(shown))
 		}
 	}
 

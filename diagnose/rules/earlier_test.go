@@ -44,3 +44,13 @@ func TestALossKeepsOnlyACauseThatWasConfirmedAndStillFits(t *testing.T) {
 		}
 	}
 }
+
+// The limit was raised after an eviction, and set back 11 minutes later.
+func TestAnEvictionAfterARollbackBeginsAnew(t *testing.T) {
+	diagnosis := Classify(evidencetest.ReadPacked(t, "testdata/limit-rolled-back.json.gz"), diagnose.DefaultLimits())
+
+	loss := eviction.Describe(diagnosis.Primary())
+	if loss.Class != diagnose.PollInterval || !loss.First.Equal(loss.Last) {
+		t.Errorf("got %+v, want a single poll timeout", loss)
+	}
+}

@@ -187,6 +187,9 @@ func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loo
 		heirs = slices.Compact(heirs)
 
 		first := slices.IndexFunc(heirs, func(later int) bool { return inLoop[later] && all[later].repeatsLoss(l) })
+		if first >= 0 && all[heirs[first]].followsRollbackSince(l) {
+			first = -1
+		}
 		if first >= 0 {
 			found.period = max(found.period, all[heirs[first]].droppedBy.Sub(l.droppedBy))
 		}
@@ -200,6 +203,22 @@ func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loo
 	slices.Reverse(found.losses)
 
 	return found
+}
+
+// followsRollbackSince reports whether the whole group has had a longer timeout since an earlier loss, and then lost it
+// again. That fix ended the earlier trouble, so this is another.
+func (l *loss) followsRollbackSince(before *loss) bool {
+	if before.dropListing < 0 || l.lastListing <= before.dropListing {
+		return false
+	}
+
+	hasNoMoreTime := func(member diagnose.RecordMember) bool {
+		return member.RebalanceTimeoutMS <= l.member.RebalanceTimeoutMS && member.SessionTimeoutMS <= l.member.SessionTimeoutMS
+	}
+
+	return l.rebalanceTimeout() > 0 && slices.ContainsFunc(l.history.listings[before.dropListing:l.lastListing], func(listed listing) bool {
+		return len(listed.Members) > 0 && !slices.ContainsFunc(listed.Members, hasNoMoreTime)
+	})
 }
 
 // passesOnTo reports whether the cause of this loss can be what stopped the member next: next is the same client,

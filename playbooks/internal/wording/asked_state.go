@@ -150,6 +150,8 @@ func (a answerer) answerSleepWhileOpen() reply {
 		return replyWith(a.confirm(true, "there is nothing to do."), a.headline(), a.describeDoubt(), a.describeWatch())
 	case a.finding.Class == diagnose.OffsetRewound:
 		return replyWith("It can wait only if processing records twice does no harm.").andNext()
+	case course.Empty && describeDeadline(a.view) == "":
+		return replyWith("It can wait only if nobody needs this group now: it has no consumers.").andNext()
 	case !course.CatchUpBy.IsZero():
 		return replyWith("Too early to tell: it reads again, and I'll know by", say.Clock(course.CatchUpBy),
 			"whether it catches up.")

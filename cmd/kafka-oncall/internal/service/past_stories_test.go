@@ -396,3 +396,19 @@ func TestPastAnotherCauseIsNoRepeat(t *testing.T) {
 		p.readCard().wantNone("happened")
 	})
 }
+
+func TestPastAdvisesNoStepAgainThatWasDoneBeforeTheRecovery(t *testing.T) {
+	const endThePause = "find and end the pause"
+
+	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second)), func(p *attendant) {
+		p.waitUntil(100 * time.Second)
+		p.press("Gap")
+		p.readCard().want(endThePause)
+		p.press("Done → next")
+
+		for _, at := range []time.Duration{7 * minute, 13 * minute} {
+			p.waitUntil(at)
+			p.ask("group " + p.group).wantNone(endThePause)
+		}
+	})
+}
