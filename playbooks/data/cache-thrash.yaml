@@ -1,6 +1,6 @@
 class: cache-thrash
 meaning: >-
-  More clients need a fetch session than the cache has slots. So they keep evicting each other's sessions, in waves 120 s
+  More clients need a fetch session than the cache has slots. They keep evicting each other's sessions, in waves 120 s
   apart.
 impact: >-
   Each evicted client gets FETCH_SESSION_ID_NOT_FOUND and sends a full fetch request. Records still flow, but full fetches
