@@ -96,3 +96,13 @@ func TestRepeatedRebalancesAreAStormEvenAfterADeploy(t *testing.T) {
 		}
 	}
 }
+
+// In both recordings, two consumers block in their revoke callback for 299 s, and commit their old offsets as they close.
+func TestConsumersThatCloseAfterABlockedRebalanceMissedItsTimeout(t *testing.T) {
+	for _, name := range []string{"revoke-then-commit", "revoke-then-close"} {
+		lead := classifyRecording(t, name, asRecorded).Primary()
+		if lead.Class != diagnose.RebalanceTimeout || !strings.Contains(lead.Headline, "lost 2 consumers: they probably didn't rejoin") {
+			t.Errorf("%s: got %s: %s", name, lead.Class, lead.Headline)
+		}
+	}
+}

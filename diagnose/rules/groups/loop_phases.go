@@ -63,6 +63,16 @@ func (p loop) describeNextWait(outcome *diagnose.Outcome) {
 		awaited = ", for consumer " + member.ClientID + " on " + hostOf(member)
 	}
 
+	if outcome.NamesOpen { // the summary no longer lists the causes, and a second wait speaks for this one
+		lost := newLossScope(p.losses).keepLatest()
+		cause := p.cause.cause(lost[0], len(lost)).hedge()
+
+		outcome.Past = p.cause.describeWhoWasLost(lost, len(p.losses)) + ": " + cause.String()
+		outcome.Headline = outcome.Past
+		outcome.NamesOpen = false
+		outcome.Hedged = true
+	}
+
 	outcome.Summary = "The next rebalance has been waiting since " + say.Clock(since) + awaited + "."
 	p.addProgress(outcome)
 }

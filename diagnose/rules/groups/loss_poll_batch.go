@@ -189,6 +189,11 @@ func (l *loss) mayHaveCommittedInBatch() bool {
 		return false
 	}
 
+	// A consumer that held up a rebalance repeats its old offsets as it closes. That is no work.
+	if l.blockedRebalance() && l.timeWithoutProgress() >= limit-exactWithin {
+		return false
+	}
+
 	span := timeline.Span{From: l.droppedBy.Add(-limit), To: l.silence.lastCommit}
 	work := timeline.Of(l.history.facts, l.history.group).MeasureWork(l.member.Partitions, span)
 

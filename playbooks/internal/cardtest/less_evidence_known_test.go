@@ -50,6 +50,7 @@ var knownToMislead = map[string][]string{
 	"Samples of lag date a stall too roughly, so another timer fits, or an earlier eviction leads.": {
 		"poll-interval/kip848-records-4.4.0 without the offsets topic",
 		"crash-after-poll-timeout without the offsets topic",
+		"revoke-then-commit without the offsets topic",
 	},
 	"Without its timers, a poll limit near 45 s looks like the default session timeout. The card asks before any change.": {
 		"seed-2/spring-retries/restricted+log without the log",
@@ -62,6 +63,7 @@ var knownToMislead = map[string][]string{
 		"rebalance-timeout/run-rebalance-timeout-4.4.0-java-ben2-during without Prometheus",
 		"revoke-again without Prometheus",
 		"revoke-first without Prometheus",
+		"revoke-then-close without Prometheus",
 		"seed-1/java-late-in-callback/full without Prometheus",
 		"seed-1/java-late-in-callback/full+log without Prometheus",
 		"seed-2/franz-go-late-in-handler/full without Prometheus",
@@ -72,6 +74,7 @@ var knownToMislead = map[string][]string{
 		"kip848-freezes-behind without earlier snapshots",
 		"revoke-again without earlier snapshots",
 		"revoke-first without earlier snapshots",
+		"revoke-then-close without earlier snapshots",
 		"seed-1/aiokafka-late-in-callback/full+log without earlier snapshots",
 		"seed-1/kafka-go-late-in-handler/full without earlier snapshots",
 		"seed-1/kafka-go-late-in-handler/full+log without earlier snapshots",
