@@ -394,7 +394,6 @@ func (s State) IsCatchingUp() bool {
 	readsAgain := !course.Resumed.IsZero() && !course.Halt.isActive()
 	cause := s.cause()
 	isAboutEviction := eviction.IsTold(cause) || cause.Class == diagnose.NearEviction
-
 	isAboutNextStall := cause.Class == diagnose.Anomaly && s.IsBetweenFlaps()
 
 	return showsEarlierCause && readsAgain && !isAboutEviction && !isAboutNextStall

@@ -45,8 +45,8 @@ func (m *move) noteFlap(course Course) {
 	}
 }
 
-// takeStallsAsFlaps begins a lull where a group reads again, and is only unwell because it has stalled so often. Its
-// card never turns green between such outages, so no relapse would count them.
+// takeStallsAsFlaps counts a group as well that reads again, and is only unwell because it has stalled so often. Its
+// card would never recover between such outages, so no relapse would make it flap.
 func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 	state := &m.state
 	course := state.LeadStanding().Course

@@ -83,6 +83,7 @@ func TestDueMentionIsCarriedOut(t *testing.T) {
 	const called = " say:call +say.Now Called=0s Unanswered.At=0s Unanswered.Outages#1 Unanswered.Lead.Kind=group Unanswered.Lead.Name=a "
 	const call = called + "Mention.Reason=not_acknowledged Mention.At=15m0s stale "
 	const first = call + sketchLearnt + "say.Reason=new_outage say.Outage=group_a "
+	const reminder = "say.Reason=not_acknowledged Unanswered.IsReminder=true "
 	row := sketchActs(t, nil, (*move).mentionIfDue)
 	row("a new outage", first, nil)
 	row("counted without an alert", first+"Calls=1", func(c sketch) { c.Alerts = nil })
@@ -94,9 +95,9 @@ func TestDueMentionIsCarriedOut(t *testing.T) {
 	row("it inherits their broadcast", strings.Replace(first, "say:call", "say:call!", 1), func(c sketch) { c.effects = []Effect{Say{Line: LineWorse, Broadcast: true}, Say{Line: LineChanged}} })
 	row("a new inhibited outage ends an acknowledgement", "Mention.Reason=inhibited Known={0___[group_a]} -AckedBy -AckedID stale", func(c sketch) { c.acked(); c.a().AtSender = SenderInhibits })
 	row = sketchActs(t, sketch.told, (*move).mentionIfDue)
-	row("a repeat on time", call+sketchLearnt+"say.Reason=not_acknowledged", func(c sketch) { c.Called = at(-15 * m) })
+	row("a repeat on time", call+sketchLearnt+reminder, func(c sketch) { c.Called = at(-15 * m) })
 	row("not a second early", "Mention.Reason=not_acknowledged Mention.At=1s", func(c sketch) { c.Called = at(-15*m + s) })
-	row("the third without an alert is the last", sketchLearnt+called+"say.Reason=not_acknowledged Calls=3 Mention.Reason=no_more_repeats stale", func(c sketch) { c.Called, c.Calls, c.Alerts = at(-h), 2, nil })
+	row("the third without an alert is the last", sketchLearnt+called+reminder+"Calls=3 Mention.Reason=no_more_repeats stale", func(c sketch) { c.Called, c.Calls, c.Alerts = at(-h), 2, nil })
 	row("a known inhibited outage", "Mention.Reason=inhibited", func(c sketch) { c.acked(); c.a().AtSender = SenderInhibits })
 	row("used up stays so", "Mention.Reason=no_more_repeats", func(c sketch) { c.Calls, c.Alerts = 3, nil })
 	row("muted mentions resume in full", "Mention.Reason=acknowledged -Calls", sketch.acked)
