@@ -155,6 +155,7 @@ func TestSweepNamesTopicsItMayNotSee(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "secret", "open"))
 		f.Produce("open", 2, 5)
+		f.Commit("plain", "open", 2, 0) // the client may not get to commit both partitions
 		f.Member("mixed", "secret", kgo.ConsumeTopics("secret", "open"))
 		f.Member("plain", "open")
 		f.WaitStable("mixed", 1)
