@@ -131,7 +131,7 @@ func TestAnswers(t *testing.T) {
 		{stuck, "ailing", "is it dangerous to sleep on this?", "This needs somebody now", "No,"},
 		{down, "ailing", "should I restart broker 2?", "No. Don't restart other brokers", "Yes"},
 		{down, "ailing", "is data lost?", "may be lost", ""},
-		{burst, "firing", "more slots?", "No. Don't expect more cache slots", ""},
+		{burst, "firing", "more slots?", "No. Don't add cache slots", ""},
 		{burst, "firing", "is data lost?", "Not from this cause", ""},
 		{"records-expiring/live-slow", "ailing", "is the data safe?", "Records are at risk", "Yes"},
 		{"offset-rewound/live-commit", "ailing", "any duplicates?", "Yes, the group's offsets were rewound", ""},

@@ -82,7 +82,7 @@ var recordedCaches = []recordedCache{
 	{
 		name: "a burst in a cache that is nearly full", evidence: "burst-near-limit",
 		class: diagnose.RestartBurst, confidence: diagnose.Provisional, urgency: diagnose.NothingToDo,
-		says: "Don't expect more cache slots to prevent this burst", step: "wait",
+		says: "Don't add cache slots because of this burst", step: "wait",
 	},
 	{
 		name: "an alert on that burst", evidence: "burst-near-limit",

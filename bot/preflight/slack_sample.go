@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,8 +68,8 @@ func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel st
 	if reply.TS != "" { // first, or the card would leave a stub behind
 		err = sender.Delete(ctx, reply.Channel, reply.TS)
 	}
-	if errors.Join(err, sender.Delete(ctx, posted.Channel, posted.TS)) != nil {
-		f.add(Warning, "I posted a sample card in "+channel+" and couldn't delete it", "Delete it by hand.")
+	if err = cmp.Or(err, sender.Delete(ctx, posted.Channel, posted.TS)); err != nil {
+		f.add(Warning, fmt.Sprintf("I posted a sample card in %s and couldn't delete it (%s)", channel, describeRefusal(err)), "Delete it by hand.")
 	}
 
 	if len(f.all) == reported {
@@ -136,7 +137,7 @@ func (f *findings) editSample(ctx context.Context, sender *slack.Sender, card sl
 
 	_, _, err := sendSample(ctx, sender, card)
 	if err != nil && !f.limited(err, "try to edit in "+card.Channel) {
-		f.add(Warning, fmt.Sprintf("I can't edit my card in %s (%s), so it would go out of date, and changes would come as replies", card.Channel, err),
+		f.add(Warning, fmt.Sprintf("I can't edit my card in %s (%s), so it would go out of date, and changes would come as replies", card.Channel, describeRefusal(err)),
 			"Ask a workspace admin to allow message editing.")
 	}
 }
@@ -158,3 +159,6 @@ func sendSample(ctx context.Context, sender *slack.Sender, post slack.Post) (pos
 
 	return posted, refusal, err
 }
+
+// describeRefusal gives Slack's own error code if there is one. The rest of such an error says how the outbox takes it.
+func describeRefusal(err error) string { return cmp.Or(slack.ErrorCode(err), err.Error()) }

@@ -277,6 +277,17 @@ func TestCheckAllIsFine(t *testing.T) {
 	}
 }
 
+func TestDiagnoseNamesAPartialAnswerOfThanos(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.warning = "store s2: connection refused"
+
+	out, _ := w.run(t.Context(), "diagnose")
+	if !strings.Contains(out, "I read the broker metrics only in part") || !strings.Contains(out, "one of its stores may be down") {
+		t.Error(out)
+	}
+}
+
 // bot lets a bot run, as far as its pages say.
 func (w *world) bot(ready, metrics string) {
 	w.edit("listen: LISTEN", "listen: PROMADDR")
@@ -529,6 +540,8 @@ func TestCheckFindsTheFault(t *testing.T) {
 			}
 		}, "(invalid_blocks), so I would post cards as plain text", "report this"},
 		{"Slack: edits are refused", func(w *world) { w.after = refuses("chat.update", "edit_window_closed") }, "I can't edit my card", "allow message editing"},
+		{"Slack: this card can't be edited", func(w *world) { w.after = refuses("chat.update", "cant_update_message") }, "(cant_update_message), so", "allow message editing"},
+		{"Slack: deletes are refused", func(w *world) { w.after = refuses("chat.delete", "cant_delete_message") }, "couldn't delete it (cant_delete_message)", "by hand"},
 		{"Slack: the history is hidden", func(w *world) { w.after = refuses("conversations.history", "missing_scope") }, "I may post a message twice", "install the app again"},
 		{"Slack: revoked", func(w *world) { w.after = refuses("auth.test", "token_revoked") }, "Slack has revoked the bot token", "Install the app again"},
 		{"Slack: unknown token", func(w *world) { w.write("bot.token", "xoxb-other") }, "Slack refuses the bot token", "xoxb-"},

@@ -269,6 +269,10 @@ func metricsMissing(c collect.PrometheusConfig, m diagnose.MetricsSource) string
 	return strings.TrimSpace(why + ". " + strings.ReplaceAll(m.Hint, "prometheus.selector", "--selector"))
 }
 
+func describePartialMetrics(m diagnose.MetricsSource) string {
+	return strings.TrimSpace("I read the broker metrics only in part. " + strings.TrimSuffix(m.Error, ".") + ". " + m.Hint)
+}
+
 // read collects evidence and shows on a terminal what takes time.
 func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagnose.Request) (diagnose.Evidence, error) {
 	p := render.Progress{W: a.stderr, On: render.IsTerminal(a.stderr)}
@@ -284,6 +288,10 @@ func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagn
 		}
 
 		_, _ = fmt.Fprintf(a.stderr, "%s What follows rests on %s.\n\n", why, sources)
+	}
+
+	if e.Metrics.Status == diagnose.StatusPartial {
+		_, _ = fmt.Fprintf(a.stderr, "%s\n\n", describePartialMetrics(e.Metrics))
 	}
 
 	if err := ctx.Err(); err != nil {

@@ -85,6 +85,6 @@ func ExampleClassify() {
 	}
 
 	// Output:
-	// restart-burst (confirmed, nothing-to-do): Broker 1 restarted; all clients are back
+	// restart-burst (confirmed, nothing-to-do): Broker 1 restarted; its clients have new fetch sessions
 	// cache-thrash (likely, can-wait): Broker 2's fetch session cache is thrashing
 }

@@ -31,7 +31,7 @@ runbook:
 
 verify:
   read: Evictions and FETCH_SESSION_ID_NOT_FOUND errors of this broker.
-  shows: No eviction for two periods of 120 s.
+  shows: No eviction for 4 min.
   wait: 15m
 
 conditions:
@@ -96,7 +96,7 @@ branches:
             exist.
         verify:
           read: Evictions of this broker, and the slots in use.
-          shows: No eviction for two periods of 120 s after the rolling restart, and fewer sessions than slots.
+          shows: No eviction for 4 min after the rolling restart, and fewer sessions than slots.
           wait: 15m
       - id: spread-the-sessions
         when: platform_allows == "no"
@@ -207,7 +207,7 @@ branches:
         remedy: wait
         verify:
           read: FETCH_SESSION_ID_NOT_FOUND errors of this broker.
-          shows: None for two periods of 120 s and one scrape.
+          shows: None for a little over 4 min.
           condition: has(over)
           wait: 5m
 

@@ -98,7 +98,7 @@ branches:
         unless: startup_explains_it
         if: always
         title: Check GC logs, CPU throttling and the network{on_host} during the rebalance
-        tells: If it crashed, its last lines say why.
+        tells: If the consumer crashed, the end of its log says why.
         text: A pause, a crash and a lost connection between JoinGroup and SyncGroup look the same to the coordinator.
         safety: look
       - id: outlast-the-stall

@@ -25,11 +25,11 @@ runbook:
 
 avoid:
   remedy: raise max.incremental.fetch.session.cache.slots
-  text: Don't expect more cache slots to prevent this burst.
+  text: Don't add cache slots because of this burst.
   why: A restart empties a cache of any size.
 verify:
   read: FETCH_SESSION_ID_NOT_FOUND errors and evictions of this broker.
-  shows: No new error for two periods of 120 s and one scrape.
+  shows: No new error for a little over 4 min.
   condition: over == "yes"
   wait: 5m
 

@@ -39,7 +39,7 @@ func (c typed) asksMeaningOfTerm() bool {
 	asked := question.Read(c.Text, question.Thread{}).Sure
 	asksOnlyMeaning := len(asked) == 1 && asked[0].Kind == question.Meaning
 
-	return c.Intent != nil && c.Intent.OnlyExplains() && (c.Intent.AsksMeaning || asksOnlyMeaning)
+	return c.Intent != nil && c.Intent.OnlyExplains() && (c.Intent.AsksMeaning || c.Intent.AsksForPage || asksOnlyMeaning)
 }
 
 // saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the

@@ -33,6 +33,10 @@ func TestQuestionsInAThread(t *testing.T) {
 			{"help", "Ask me about this incident: can I sleep?"},
 			{"<!channel> sing a song", step},
 			{"What is UNKNOWN_MEMBER_ID?", "UNKNOWN_MEMBER_ID"},
+			{"What is CommitFailedException?", "the commit was rejected"},
+			{"CommitFailedException", "the commit was rejected"},
+			{"What is RecordTooLargeException?", "exceeds a size limit"},
+			{"NOT_LEADER_OR_FOLLOWER", "Clients refresh their metadata"},
 			{"playbook cache-thrash", "Fetch session cache thrashing"},
 		} {
 			if got := r.Ask(c.text, root.TS, c.text); c.want == "" || !strings.Contains(got, c.want) || strings.Contains(got, "<!channel>") {

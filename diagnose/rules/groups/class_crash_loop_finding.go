@@ -163,7 +163,7 @@ func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved bool) {
 	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
 	first := slices.MinFunc(lost, compareLossesByDroppedBy)
-	crashed := "Consumers crashed " + formatTimes(lost.countMoments()) + " in the last " + say.Ago(first.timeSinceDrop())
+	crashed := "Consumers have crashed " + formatTimes(lost.countMoments()) + " since " + say.Clock(first.droppedBy)
 
 	if !othersMoved {
 		outcome.Headline = s.title() + ": all consumers are in a crash loop"

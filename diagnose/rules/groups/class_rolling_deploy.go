@@ -37,7 +37,7 @@ var rollingDeploy = lossCause{
 	defaultReason:  "whether it left by itself isn't visible",
 	finish:         finishDeploy,
 	cause: func(_ *loss, n int) clause {
-		return clause{itOrThey(n), say.Fitting(n, "was", "were") + " restarted"}
+		return clause{itOrThey(n), say.Fitting(n, "was", "were") + " restarted normally"}
 	},
 	describeCheck: describeLeaveReasonCheck,
 	missing:       noteLeaveUnknown,

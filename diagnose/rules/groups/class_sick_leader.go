@@ -70,6 +70,10 @@ func citeWaitForLeader(l *loss) []diagnose.Citation {
 	if wait := l.findAssignmentWait(); wait.at >= 0 {
 		snapshot := l.history.listings[wait.at]
 		words := fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(wait.length), say.Clock(snapshot.From))
+		if wait.length < time.Second { // only one reading saw it
+			words = "CompletingRebalance at " + say.Clock(snapshot.From)
+		}
+
 		citations = append(citations, facts.Cite(snapshot.Path, words, snapshot.Reading))
 	} else if l.skippedGeneration() {
 		const words = "it led a rebalance that ended without an assignment"

@@ -11,7 +11,7 @@ var departureClues = []clue{
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.JoinSyncRace},
 	},
 	{
-		says:     "it left by itself, and wasn't seen to use its member id again",
+		says:     "it left by itself, and no later request with its member id was seen",
 		seen:     func(l *loss) bool { return l.sentLeave() && !l.usedOldID() },
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.CoordinatorTrouble},
 	},

@@ -149,7 +149,7 @@ func (p loop) describeCount() string {
 		return say.Upper(lost.formatCount()) + say.Fitting(len(lost), " was", " were") + " evicted at " + say.Clock(first.droppedBy)
 	}
 
-	return "Consumers were evicted " + formatTimes(times) + " in the last " + say.Ago(first.timeSinceDrop())
+	return "Consumers have been evicted " + formatTimes(times) + " since " + say.Clock(first.droppedBy)
 }
 
 // formatTimes is "twice" or "several times". A higher count may be wrong: in a long loop, members that left in a

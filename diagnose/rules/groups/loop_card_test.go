@@ -17,8 +17,8 @@ func TestConsumersThatWentTogetherWereEvictedOnce(t *testing.T) {
 	for want, secondsAgo := range map[string][]int{
 		"A consumer was evicted at":            {60},
 		"2 consumers were evicted at":          {60, 58},
-		"Consumers were evicted twice":         {360, 358, 60, 58},
-		"Consumers were evicted several times": {360, 200, 60},
+		"Consumers have been evicted twice":         {360, 358, 60, 58},
+		"Consumers have been evicted several times": {360, 200, 60},
 	} {
 		var evictions loop
 		for _, seconds := range secondsAgo {

@@ -89,8 +89,8 @@ func describeSaturation(broker *facts.Broker, cache cacheState) diagnose.Outcome
 	)
 	if watched < needed {
 		outcome.Provisional = true
-		outcome.Decides = fmt.Sprintf("no eviction for three periods of %d s; seen for %s so far",
-			broker.Facts.Limits.WaveSeconds, say.Span(watched))
+		outcome.Decides = fmt.Sprintf("no eviction for %s; seen for %s so far",
+			say.Span(needed), say.Span(watched))
 		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(needed-watched+broker.Scrapes.Every))
 	}
 

@@ -167,7 +167,7 @@ func describeSlotTakers(broker *facts.Broker) string {
 		return ""
 	}
 
-	return " Top client ids in groups: " + nameTopClients(takers[:min(len(takers), 2)]) + "."
+	return " Most consumers, by client id: " + nameTopClients(takers[:min(len(takers), 2)]) + "."
 }
 
 // nameTopClients writes the first names of a list: notifier-* (40), billing (12).

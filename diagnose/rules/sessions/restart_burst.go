@@ -133,7 +133,7 @@ func judgeBurst(broker *facts.Broker) diagnose.Outcome {
 	}
 
 	if errors.outsideBurst > (1-burstShare)*errors.total {
-		return diagnose.Excluded("%s of %s errors didn't coincide with its restart",
+		return diagnose.Excluded("%s of its %s errors didn't come in the burst after its start",
 			say.Count(errors.outsideBurst), say.Count(errors.total))
 	}
 
@@ -225,7 +225,7 @@ func describeBurst(broker *facts.Broker, errors errorsSinceStart, age time.Durat
 		Answer:      diagnose.Yes,
 		Provisional: !isOver,
 		Headline:    fmt.Sprintf("Broker %d restarted; its fetch session errors are harmless", broker.ID),
-		Past:        fmt.Sprintf("Broker %d restarted; all clients are back", broker.ID),
+		Past:        fmt.Sprintf("Broker %d restarted; its clients have new fetch sessions", broker.ID),
 		Summary:     summariseBurst(broker, errors),
 		Missing:     listBurstGaps(broker, errors),
 		Citations:   citeBurst(broker, errors),
@@ -233,18 +233,18 @@ func describeBurst(broker *facts.Broker, errors errorsSinceStart, age time.Durat
 		Touched:     listTouchedByStart(broker),
 	}
 
-	waveSeconds := broker.Facts.Limits.WaveSeconds
+	silenceNeeded := say.Span(quietToEnd(broker))
 	switch {
 	case isOver:
 		outcome.Headline = outcome.Past
 	case haveLeadersSettled:
 		silenceLeft := quietToEnd(broker) - silence
-		outcome.Decides = fmt.Sprintf("no new error until %s: two silent periods of %d s and a scrape",
-			say.Clock(broker.Facts.At().Add(silenceLeft)), waveSeconds)
+		outcome.Decides = fmt.Sprintf("no new error until %s, which makes %s without one",
+			say.Clock(broker.Facts.At().Add(silenceLeft)), silenceNeeded)
 		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(silenceLeft)+wholeSeconds(broker.Scrapes.Every)+1)
 	default:
-		outcome.Decides = fmt.Sprintf("leadership at its earlier number (now %s of %s), then two silent periods of %d s",
-			say.Count(leaders.Now), say.Count(max(leaders.Before, leaders.Now)), waveSeconds)
+		outcome.Decides = fmt.Sprintf("leadership at its earlier number (now %s of %s), then %s without a new error",
+			say.Count(leaders.Now), say.Count(max(leaders.Before, leaders.Now)), silenceNeeded)
 		outcome.NextLookSeconds = diagnose.DefaultNextLook
 	}
 

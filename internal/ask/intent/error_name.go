@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -40,6 +41,15 @@ func (r *reader) noteErrorName(term string) {
 	if leftOut != "" {
 		r.Notes = append(r.Notes, "Ask about "+string(leftOut)+" on its own.")
 	}
+}
+
+// asksForErrorPage reports whether the words only name an error that no diagnosis looks for, or ask what it means.
+func (r *reader) asksForErrorPage() bool {
+	isCode := r.Term != "" && r.Term == strings.ToUpper(r.Term)
+	isOtherError := r.ErrorName == "" && (isCode || exception.MatchString(r.Term))
+	said := r.said()
+
+	return isOtherError && !r.Named() && (said == "" || asksErrorMeaning.MatchString(said))
 }
 
 // takeCacheWords takes a question about fetch sessions for one about their error, since only that has the caches lead

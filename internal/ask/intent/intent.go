@@ -83,6 +83,8 @@ type Intent struct {
 	// words ask what it means.
 	ErrorName   diagnose.ErrorName `json:"error_name,omitempty"`
 	AsksMeaning bool               `json:"asks_meaning,omitempty"`
+	// AsksForPage says that the words are any other error's name, alone or with the question what it means.
+	AsksForPage bool `json:"asks_for_page,omitempty"`
 	// ImpliesError says that ErrorName wasn't typed, and stands for words such as "thrashing".
 	ImpliesError bool `json:"implies_error,omitempty"`
 	// Pasted says that the text is log lines.
@@ -144,6 +146,7 @@ func Read(text string, k Known) Intent {
 	r.settle()
 	r.Verb = r.findVerb()
 	r.AsksMeaning = r.ErrorName != "" && asksErrorMeaning.MatchString(r.said())
+	r.AsksForPage = r.asksForErrorPage()
 	r.takeCacheWords()
 	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
 	r.Past = r.findPast()

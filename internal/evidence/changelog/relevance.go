@@ -336,6 +336,11 @@ func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 		return false
 	}
 
+	beginsWithEviction := f.Family == diagnose.FamilyEvictionTrigger && first.After(c.From) && !first.After(c.To)
+	if beginsWithEviction {
+		return true
+	}
+
 	if !first.IsZero() && (f.Class == diagnose.ProcessReplaced || c.Stayed > 0) { // the records may no longer reach the loop's beginning
 		first = moment.EarliestKnown(first, onset)
 	}
@@ -349,6 +354,12 @@ func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 	return (mayBeLoop && !c.To.Before(first.Add(-ahead))) || (!f.At.Before(c.From) && !f.At.After(c.End().Add(ahead)))
 }
 
+// HaveNewcomersLeft reports whether more members left during a change than the group had before it.
+func HaveNewcomersLeft(change diagnose.Change) bool {
+	membersBefore, _ := strconv.Atoi(change.Before)
+	return change.Kind == diagnose.ChangeMembers && change.Left > membersBefore
+}
+
 // mayFollowTrouble reports whether members came and went on known hosts as a trouble makes them do. A stop and start
 // of them all may be dated after the onset too, which is their last commit: it is a deploy unless more of that follows.
 func mayFollowTrouble(change diagnose.Change, report diagnose.ChangeReport, finding diagnose.Finding) bool {
@@ -356,12 +367,11 @@ func mayFollowTrouble(change diagnose.Change, report diagnose.ChangeReport, find
 		return other.Kind == diagnose.ChangeMembers && other.Of == change.Of && len(other.Names) == 0
 	}
 
-	membersBefore, _ := strconv.Atoi(change.Before)
-	newcomersLeft := change.Left > membersBefore
+	newcomersLeft := HaveNewcomersLeft(change)
 	beganWithTrouble := !change.To.Before(report.Onset)
 
 	switch {
-	case change.Kind == diagnose.ChangeMembers && newcomersLeft && change.End().Sub(report.Onset) > nearOnset:
+	case newcomersLeft && change.End().Sub(report.Onset) > nearOnset:
 		return true // its count is mostly the trouble's
 	case !isOnKnownHosts(change):
 		return false

@@ -189,17 +189,21 @@ func TestAHostOnWhichAMemberComesBackIsNotNew(t *testing.T) {
 }
 
 func TestEvictedMembersThatCameBackAreNoChangeJustBefore(t *testing.T) {
-	f := diagnose.Finding{Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Subject: "group g", At: minutes(10)}
+	f := diagnose.Finding{
+		Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Subject: "group g",
+		At: minutes(14), Facts: []diagnose.Fact{diagnose.FactTime("first_at", minutes(10))},
+	}
 	for name, c := range map[string]struct {
 		to    int
 		hosts []string
 		want  int
 	}{
-		"their return":            {10, nil, 0},
+		"their first return":      {10, nil, 0},
+		"their last return":       {14, nil, 0},
 		"members on new hosts":    {10, []string{"10.0.0.7"}, 1},
 		"a deploy shortly before": {9, nil, 1},
 	} {
-		r := diagnose.ChangeReport{Onset: f.At, Around: diagnose.Surroundings{Subject: Group("g")}}
+		r := diagnose.ChangeReport{Onset: minutes(10), Around: diagnose.Surroundings{Subject: Group("g")}}
 		r.List = []diagnose.Change{{
 			Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2,
 			Names: c.hosts, From: minutes(c.to - 1), To: minutes(c.to),
@@ -236,7 +240,7 @@ func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
 		"new hosts as the crashes began":      {diagnose.CrashLoop, diagnose.Confirmed, replaced(10, "10.0.0.7"), true},
 		"a quota before crashes":              {diagnose.CrashLoop, diagnose.Likely, quota, false},
 		"a new timeout before evictions":      {diagnose.JoinSyncRace, diagnose.Likely, timeout, true},
-		"evicted members that came back":      {diagnose.SessionTimeout, diagnose.Likely, replaced(10), false},
+		"restarts before evictions":           {diagnose.SessionTimeout, diagnose.Likely, replaced(9), false},
 		"evictions whose cause is confirmed":  {diagnose.PollInterval, diagnose.Confirmed, replaced(9, "10.0.0.7"), true},
 		"a cause that is none of the clients": {diagnose.StuckPartition, diagnose.Likely, replaced(9, "10.0.0.7"), false},
 	} {

@@ -238,7 +238,7 @@ func (a answerer) answerWhere() reply {
 	facts := a.readFacts(diagnosis)
 
 	if clients, isKnown := facts["top_clients"]; isKnown {
-		return replyWith("Top client ids in groups on " + Clean(a.subject(), richtext.MaxName) + ": " + clients.Text +
+		return replyWith("Most consumers on " + Clean(a.subject(), richtext.MaxName) + ", by client id: " + clients.Text +
 			". I can't count clients that join no group, and they take slots too.")
 	}
 

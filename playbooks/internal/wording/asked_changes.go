@@ -22,7 +22,7 @@ func (a answerer) answerChanged() reply {
 		return replyWith("I don't know what changed: the diagnosis of this incident compared nothing.")
 	}
 
-	answer := reply{lead: tellChanges("Just before it began:", report.JustBefore, len(report.JustBefore))}
+	answer := reply{lead: tellChanges("Just before it began:", keepBeginnings(report.JustBefore), len(report.JustBefore))}
 
 	// Where the traffic has changed, the finding's summary begins with that.
 	_, hasTrafficChanged := a.finding.Fact("rates_changed_at")

@@ -94,9 +94,15 @@ func isWorthMention(other, verdict diagnose.Finding) bool {
 	}
 
 	isHarmless := other.Urgency == diagnose.NothingToDo && isGroupSubject(other.Subject)
-	repeatsVerdict := other.Class == verdict.Class && other.Family == diagnose.FamilyEvictionTrigger
+	areBothSessionTimeouts := isSessionTimeout(other.Class) && isSessionTimeout(verdict.Class)
+	repeatsVerdict := areBothSessionTimeouts || (other.Class == verdict.Class && other.Family == diagnose.FamilyEvictionTrigger)
 
 	return !isHarmless && !repeatsVerdict
+}
+
+// isSessionTimeout includes a process that was replaced: in a loop of crashes, only the successor's timing sets it apart.
+func isSessionTimeout(class diagnose.Class) bool {
+	return class.Trigger() == diagnose.SessionTimeout || class == diagnose.ProcessReplaced
 }
 
 // nameAnotherFinding names one more finding in a line, as in "Also: broker 3 is down".

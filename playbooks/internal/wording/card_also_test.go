@@ -24,3 +24,20 @@ func TestAFaultOfTheAlertsOwnBrokerIsNotCalledUnrelated(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestOneLoopOfSessionTimeoutsIsToldOnce(t *testing.T) {
+	for class, want := range map[diagnose.Class]string{
+		diagnose.ProcessGone:  "",
+		diagnose.PollInterval: "Also: group g lost a consumer.",
+	} {
+		replaced := diagnose.Finding{Class: diagnose.ProcessReplaced, Subject: "group g", Urgency: diagnose.Today}
+		other := diagnose.Finding{
+			Class: class, Family: diagnose.FamilyEvictionTrigger, Subject: "group g", Urgency: diagnose.Today,
+			Headline: "Group g lost a consumer",
+		}
+
+		if got := buildAlsoLine(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{replaced, other}}).String(); got != want {
+			t.Errorf("%s: %q, want %q", class, got, want)
+		}
+	}
+}

@@ -59,7 +59,23 @@ func buildBeforeLine(view View) Rich {
 
 func tellJustBefore(label string, diagnosis diagnose.Diagnosis, began time.Time) Rich {
 	changes := JustBefore(diagnosis, began)
-	return tellChanges(label, changes, changelog.CountTelling(changes, diagnosis.Primary()))
+	return tellChanges(label, keepBeginnings(changes), changelog.CountTelling(changes, diagnosis.Primary()))
+}
+
+// keepBeginnings tells only the arrival of new hosts whose consumers then came and went. That coming and going is the
+// trouble itself.
+func keepBeginnings(changes []diagnose.Change) []diagnose.Change {
+	changes = slices.Clone(changes)
+
+	for i, change := range changes {
+		if changelog.HaveNewcomersLeft(change) && len(change.Names) > 0 {
+			changes[i] = diagnose.Change{
+				Kind: diagnose.ChangeNewHosts, Aspect: change.Aspect, Of: change.Of, From: change.From, To: change.To, Names: change.Names,
+			}
+		}
+	}
+
+	return changes
 }
 
 // tellChanges words up to [maxBefore] changes in one line, and counts the others. Only the first eligible changes may

@@ -31,6 +31,30 @@ func TestWordsOfChanges(t *testing.T) {
 	}
 }
 
+func TestJustBeforeLeavesOutTheComingAndGoingOfNewcomers(t *testing.T) {
+	at := time.Date(2026, 3, 4, 14, 2, 0, 0, time.UTC)
+	loop := diagnose.Change{
+		Of: changelog.Group("g"), Kind: diagnose.ChangeMembers, Names: []string{"h"},
+		Before: "1", After: "2", Joined: 3, Left: 2,
+		From: at.Add(-10 * time.Second), To: at, Until: at.Add(2 * time.Minute),
+	}
+	deploy := loop
+	deploy.After, deploy.Joined, deploy.Left, deploy.Until = "1", 1, 1, time.Time{}
+
+	for want, change := range map[string]diagnose.Change{
+		"Just before: at about 14:02 UTC group g got consumers on the new host h.":      loop,
+		"Just before: at about 14:02 UTC group g was probably redeployed (new host h).": deploy,
+	} {
+		d := diagnose.Diagnosis{At: at, Findings: []diagnose.Finding{{Class: diagnose.JoinSyncRace, Subject: "group g"}}}
+		d.Changes = &diagnose.ChangeReport{Onset: at, JustBefore: []diagnose.Change{change}}
+		d.Changes.Around.Subject = changelog.Group("g")
+
+		if got := Answer(View{Diagnosis: &d}).Before.String(); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
 func TestAHealthyAnswerMentionsTheLastHour(t *testing.T) {
 	at := time.Date(2026, 3, 4, 14, 2, 0, 0, time.UTC)
 	grown := func(ago time.Duration, to string) diagnose.Change {

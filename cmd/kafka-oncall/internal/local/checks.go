@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
-// checkAtStart checks the sources, and fails if no broker of any cluster answers. On a first try that is a wrong
+// checkAtStart checks the sources, and fails if no broker of any cluster can be read. On a first try that is a wrong
 // address or login far more often than an outage.
 func checkAtStart(ctx context.Context, sources preflight.Setup) ([]preflight.Result, error) {
 	var reached atomic.Bool
@@ -26,14 +26,14 @@ func checkAtStart(ctx context.Context, sources preflight.Setup) ([]preflight.Res
 		return results, ctx.Err()
 	}
 
-	lines := []string{"no broker answers, so there is nothing to watch."}
+	lines := []string{"no broker can be read, so there is nothing to watch."}
 	for _, result := range results {
 		if result.State == preflight.Fault {
 			lines = append(lines, "✗ "+result.What, "  "+result.Fix)
 		}
 	}
 
-	lines = append(lines, "With no broker at hand, `kafka-oncall demo` plays recorded incidents.")
+	lines = append(lines, "To try the bot without a broker, run `kafka-oncall demo`.")
 
 	return nil, errors.New(strings.Join(lines, "\n"))
 }

@@ -239,7 +239,7 @@ func TestKeysAnOpenRollDoesNotWarnAgainstTheFixOfACache(t *testing.T) {
 	threads := brokerPlay{events: append(events, rollOutSlots(10*minute, 1000)...)}.play(t)
 
 	wantThreads(t, threads, 2)
-	threads[0].wantNever(threads[1].messages[0].At, "🟡", "Don't expect more cache slots")
+	threads[0].wantNever(threads[1].messages[0].At, "🟡", "Don't add cache slots")
 	threads[1].wantCard(forGood, forGood, "🟢 Fixed")
 }
 

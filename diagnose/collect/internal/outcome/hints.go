@@ -24,7 +24,7 @@ const (
 	hintTrust      = "set tls.ca_file to the CA that signed it"
 	hintHostname   = "connect by a name that it lists, or set tls.server_name"
 	hintClientCert = "set tls.cert_file and key_file to a trusted certificate"
-	hintListener   = "check --command-config, or the tls and sasl blocks"
+	hintListener   = "check that the port isn't a controller's, and then --command-config or the tls and sasl blocks"
 )
 
 // propertyHints give the same advice in the keys of a client.properties.
@@ -38,7 +38,7 @@ var propertyHints = strings.NewReplacer(
 	hintTrust, "add its CA to ssl.truststore.location or ssl.ca.location",
 	hintHostname, "connect by a name that it lists, or empty ssl.endpoint.identification.algorithm",
 	hintClientCert, "set ssl.keystore.location to a store with a trusted certificate",
-	hintListener, "check that security.protocol fits this listener",
+	hintListener, "check that the port isn't a controller's, and that security.protocol fits this listener",
 )
 
 // FitHint words advice for the place where this client's settings are.

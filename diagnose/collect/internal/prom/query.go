@@ -64,6 +64,7 @@ func (p *Client) ask(ctx context.Context, query string, at time.Time) answer {
 	if len(warnings) > 0 {
 		a.reading.Status = diagnose.StatusPartial
 		a.reading.Error = fmt.Sprintf("Prometheus answered with %d warning(s): a part of the data may be missing", len(warnings))
+		a.reading.Hint = "Under Thanos, one of its stores may be down. `kafka-oncall check` quotes the warning."
 		p.log.Warn("prometheus query has warnings", "query", query, "warnings", strings.Join(warnings, "; "))
 	}
 

@@ -28,11 +28,11 @@ var memberClaims = []claim{
 		return s.hasMembers(int(s.number(2)), s.around(1)) && s.hasLag(s.number(3), s.around(1))
 	}),
 	newClaim(`A consumer was evicted at {T}`, func(s statement) bool { return s.countLosses(s.around(1)) > 0 }),
-	newClaim(`(?:were evicted|crashed|froze) {N}(?: times)? in the last {D}`, func(s statement) bool {
-		return s.countLosses(truth.Span{From: s.now.From - s.duration(2) - rounding, To: s.At}) >= int(s.number(1))
+	newClaim(`have (?:been evicted|crashed) {N}(?: times)? since {T}`, func(s statement) bool {
+		return s.countLosses(truth.Span{From: s.time(2) - rounding, To: s.At}) >= int(s.number(1))
 	}),
-	newClaim(`(?:were evicted|crashed|froze) several times in the last {D}`, func(s statement) bool {
-		return s.countLosses(truth.Span{From: s.now.From - s.duration(1) - rounding, To: s.At}) >= 2
+	newClaim(`have (?:been evicted|crashed) several times since {T}`, func(s statement) bool {
+		return s.countLosses(truth.Span{From: s.time(1) - rounding, To: s.At}) >= 2
 	}),
 	newClaim(`This has happened (?:at least )?{N}(?: times)? since {T}`, func(s statement) bool {
 		return s.countDepartures(truth.Span{From: s.time(2) - rounding, To: s.At}) >= int(s.number(1))

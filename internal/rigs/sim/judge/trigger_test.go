@@ -79,7 +79,7 @@ func TestWhichCardNamesTheTrigger(t *testing.T) {
 		{truth.PollTimeout, "Either its process froze, or it exceeded max.poll.interval.ms (5 min).", true, false},
 		{truth.PollTimeout, "Either its process froze or died, or its network failed.", false, true},
 		{truth.PollTimeout, "Next: If it exceeded max.poll.interval.ms, raise that.", false, false},
-		{truth.BlockedByHandler, "Consumers crashed 3 times in the last 3 minutes.", false, true},
+		{truth.BlockedByHandler, "Consumers have crashed 3 times since 01:01 UTC.", false, true},
 		{truth.BlockedByHandler, "Cause unknown: maybe its process died, blocked or froze.", true, false},
 		{truth.RebalanceTimeout, "It is probably a session timeout (45 s).", false, true},
 		{truth.RebalanceTimeout, "It didn't rejoin within the rebalance timeout.", true, false},
