@@ -58,7 +58,7 @@ func TestWhoTakesTheSlots(t *testing.T) {
 	diagnosis := diagnoseCase(t, "cache-thrash/after-restart")
 	diagnosis.Findings[0].Facts = append(diagnosis.Findings[0].Facts, diagnose.FactText("top_clients", clients))
 
-	want := []string{"on broker 3: " + clients, "clients that join no group"}
+	want := []string{"on broker 3, by client id: " + clients, "clients that join no group"}
 	wantAnswers(t, diagnosis, map[string][]string{
 		"who takes the slots?":                    want,
 		"which groups are using the cache slots?": want,
