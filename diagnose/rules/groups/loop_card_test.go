@@ -15,8 +15,8 @@ func TestConsumersThatWentTogetherWereEvictedOnce(t *testing.T) {
 	past := &groupHistory{facts: &Membership{Facts: facts.New(&evidence, diagnose.DefaultLimits())}, group: &diagnose.Group{}}
 
 	for want, secondsAgo := range map[string][]int{
-		"A consumer was evicted at":            {60},
-		"2 consumers were evicted at":          {60, 58},
+		"A consumer was evicted at":                 {60},
+		"2 consumers were evicted at":               {60, 58},
 		"Consumers have been evicted twice":         {360, 358, 60, 58},
 		"Consumers have been evicted several times": {360, 200, 60},
 	} {
