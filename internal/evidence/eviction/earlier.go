@@ -138,7 +138,8 @@ func IsSameLoss(a, b diagnose.EarlierLoss) bool {
 // one process, while slow work or a crash moves on with its partition.
 func HitsOthers(loss, earlier diagnose.EarlierLoss) bool {
 	isOther := earlier.Consumer != "" && (loss.Consumer != earlier.Consumer || loss.Host != earlier.Host)
-	movesOn := loss.Class.Trigger() == diagnose.PollInterval || loss.Class == diagnose.CrashLoop
+	isSlowWork := loss.Class.Trigger() == diagnose.PollInterval || loss.Class == diagnose.RebalanceTimeout
+	movesOn := isSlowWork || loss.Class == diagnose.CrashLoop
 
 	return isOther && EndsLater(loss, earlier) && !movesOn
 }
