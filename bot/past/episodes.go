@@ -87,7 +87,7 @@ func lostWords(x ledger.Episode) string {
 	if one := alone(x); one != "" {
 		s := "only " + one + " left the group"
 		if x.Losses > 1 && len(x.Lost) == 1 {
-			s += ", " + times(x.Losses)
+			s += ", " + say.Times(x.Losses)
 		}
 		return s
 	}
@@ -111,13 +111,6 @@ func lostWords(x ledger.Episode) string {
 	}
 
 	return s + ": " + say.List(hosts)
-}
-
-func times(n int) string {
-	if n == 2 {
-		return "twice"
-	}
-	return say.Count(n) + " times"
 }
 
 // alone names the process if an episode lost members of one only: by its host, and the client

@@ -69,10 +69,7 @@ func addRepeats(f *facts.Facts, finding *diagnose.Finding, earlier diagnose.Earl
 }
 
 func describeRepeats(all diagnose.EarlierLoss) string {
-	times := say.Count(all.Times) + " times"
-	if all.Times == 2 {
-		times = "twice"
-	}
+	times := say.Times(all.Times)
 	if all.AtLeast {
 		times = "at least " + times
 	}

@@ -36,10 +36,16 @@ func (c typed) asksCauseOfError() bool {
 
 // asksMeaningOfTerm reports whether a command only asks what an error or a setting means. Those have pages of their own.
 func (c typed) asksMeaningOfTerm() bool {
+	namesOnlyTerm := c.Intent != nil && c.Intent.OnlyExplains()
+	if !namesOnlyTerm {
+		return false
+	}
+
 	asked := question.Read(c.Text, question.Thread{}).Sure
 	asksOnlyMeaning := len(asked) == 1 && asked[0].Kind == question.Meaning
+	asksAboutError := c.Intent.AsksMeaning || c.Intent.AsksForPage
 
-	return c.Intent != nil && c.Intent.OnlyExplains() && (c.Intent.AsksMeaning || c.Intent.AsksForPage || asksOnlyMeaning)
+	return asksAboutError || asksOnlyMeaning
 }
 
 // saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the

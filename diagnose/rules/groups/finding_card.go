@@ -98,10 +98,8 @@ func (w *lossCause) describeWhoWasLost(lost lossScope, times int) string {
 	case times > 1 && l.history.findLoop(w).period > 0:
 		// A loop gets no count. It would be one of evictions, and fall as the window moves.
 		return groupLost + say.Fitting(len(lost), "a consumer", "consumers") + " repeatedly"
-	case times == 2 && len(lost) == 1:
-		return groupLost + lost.formatCount() + " twice"
 	case times > 1 && len(lost) == 1:
-		return groupLost + lost.formatCount() + " " + say.Count(times) + " times"
+		return groupLost + lost.formatCount() + " " + say.Times(times)
 	default:
 		return groupLost + lost.formatCount()
 	}

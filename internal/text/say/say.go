@@ -105,6 +105,14 @@ func Count[T ~int | ~int32 | ~int64 | ~float64](n T) string {
 	return sign + strings.Join(append([]string{s}, parts...), ",")
 }
 
+// Times says how often something has repeated: "twice", "3 times".
+func Times(n int) string {
+	if n == 2 {
+		return "twice"
+	}
+	return Count(n) + " times"
+}
+
 // Plural writes "1 client" or "20 clients".
 func Plural[T ~int | ~int32 | ~int64 | ~float64](n T, one, many string) string {
 	if int64(n) == 1 {
