@@ -104,6 +104,8 @@ func (f *findings) postSampleEvidence(ctx context.Context, sender *slack.Sender,
 		f.add(Warning, "Threads are off in "+channel+": mentions go into the channel, and evidence and other replies are left out",
 			"Allow replies under the channel's Settings, Posting permissions, or configure another channel.")
 	case f.limited(err, "try to reply in "+channel):
+	case errors.As(err, new(*slack.RetryError)):
+		f.add(Fault, fmt.Sprintf("Slack fails when I reply in %s, and mentions are replies: %s", channel, err), "Run this again; if it stays so, look at Slack's status page.")
 	case err != nil:
 		f.add(Fault, fmt.Sprintf("I can't reply in %s, and mentions are replies: %s", channel, err), "Check who may reply under the channel's Settings, Posting permissions, and run this again.")
 	case refusal != "":
@@ -145,19 +147,37 @@ func (f *findings) editSample(ctx context.Context, sender *slack.Sender, card sl
 // sendSample sends a message as an incident would. refusal is Slack's error for its blocks, if it went out without some.
 func sendSample(ctx context.Context, sender *slack.Sender, post slack.Post) (posted slack.Posted, refusal string, err error) {
 	post.Refused = func(code string) { refusal = code }
+	began := time.Now()
 	posted, err = sender.Send(ctx, post)
 
-	for range 3 { // the running bot may have posted in this very second
-		var retry *slack.RetryError
-		if !errors.As(err, &retry) || retry.Ambiguous || retry.After > 2*time.Second {
-			break
+	for range 3 {
+		retry, canRetry := errors.AsType[*slack.RetryError](err)
+
+		switch {
+		case slack.IsInternalError(err): // the sender simplifies the message, unless it has arrived after all
+			if found, isFound := findFailedPost(ctx, sender, post, began); isFound {
+				return found, refusal, nil
+			}
+		case canRetry && !retry.Ambiguous && retry.After <= 2*time.Second: // the running bot may have just posted
+			time.Sleep(retry.After)
+		default:
+			return posted, refusal, err
 		}
 
-		time.Sleep(retry.After)
 		posted, err = sender.Send(ctx, post)
 	}
 
 	return posted, refusal, err
+}
+
+// findFailedPost searches for a message that Slack may have taken in spite of its error. An edit is safe to repeat.
+func findFailedPost(ctx context.Context, sender *slack.Sender, post slack.Post, sent time.Time) (_ slack.Posted, isFound bool) {
+	if post.UpdateTS != "" {
+		return slack.Posted{}, false
+	}
+
+	posted, isFound, _ := sender.Find(ctx, post, sent.Add(-time.Minute)) // Slack's clock may differ
+	return posted, isFound
 }
 
 // describeRefusal gives Slack's own error code if there is one. The rest of such an error says how the outbox takes it.

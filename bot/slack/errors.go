@@ -62,6 +62,11 @@ var passing = map[string]bool{
 	"request_timeout": true, "team_added_to_org": true,
 }
 
+// passingError is one of the passing words.
+type passingError string
+
+func (e passingError) Error() string { return string(e) }
+
 // limiting are words for 429 that came with HTTP 200.
 var limiting = map[string]bool{"ratelimited": true, "rate_limited": true, "message_limit_exceeded": true}
 
@@ -147,7 +152,7 @@ func classifyWord(doing string, a slackapi.SlackErrorResponse) error {
 	case limiting[a.Err]:
 		return &RetryError{After: defaultRetryAfter, Err: fmt.Errorf("%s: %w", doing, errLimited)}
 	case passing[a.Err]:
-		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %s", doing, word)}
+		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %w", doing, passingError(word))}
 	case a.Err == "missing_scope":
 		return &wordError{doing: doing, word: word, why: "needed " + clip(sanitize(a.Needed), 100), kind: ErrAuth}
 	}

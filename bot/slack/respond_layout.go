@@ -29,7 +29,7 @@ func (l answerLayout) render(m playbooks.Message) rendered {
 	}
 }
 
-// blockTries is how often an answer is tried with blocks, of the five uses that a URL has.
+// blockTries is how often a message that fails is tried with all its blocks. A response URL has only five uses.
 const blockTries = 2
 
 // simplifyAfter picks the layout for the try after a failure. If that may help, the error that it returns asks for that

@@ -25,6 +25,7 @@ type Sender struct {
 	metrics *Metrics
 	pace    *pacer
 	natives natives
+	failed  internalErrors
 }
 
 // NewSender makes a sender; it calls nobody yet. metrics may be nil.
@@ -70,8 +71,21 @@ func (s *Sender) Check(ctx context.Context) (Identity, error) {
 // Errors are of contract.go: a RetryError (Ambiguous if the message may be there
 // already), or one of Err…. If Slack refuses tables and charts, they become lines;
 // if it refuses the blocks all the same, the message goes out as text alone rather than not at all. If the bot is not in a public channel, it
-// joins and tries once more.
-func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
+// joins and tries once more. A message that Slack has twice answered with an internal error takes the same steps down,
+// one with each further call.
+func (s *Sender) Send(ctx context.Context, p Post) (posted Posted, err error) {
+	if failures := s.failed.count(p); failures >= blockTries {
+		posted, err = s.sendSimplified(ctx, p, failures)
+	} else {
+		posted, err = s.sendWithBlocks(ctx, p)
+	}
+
+	s.failed.note(p, err)
+	return posted, err
+}
+
+// sendWithBlocks sends the whole message, and at once a simpler one if Slack refuses its blocks.
+func (s *Sender) sendWithBlocks(ctx context.Context, p Post) (Posted, error) {
 	m := p.Message
 	if !s.natives.wanted() {
 		m = inText(m)

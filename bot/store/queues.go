@@ -289,12 +289,14 @@ func (t *Tx) Enqueue(ctx context.Context, o Out) (seq int64, err error) {
 	return seq, err
 }
 
-// eligible are the rows that may go as soon as they are due.
+// eligible are the rows that may go as soon as they are due. A thread's rows keep their order within a lane, but evidence
+// that Slack hasn't taken holds up neither a mention nor an edit of the card.
 const eligible = ` FROM outbox o LEFT JOIN thread t ON t.id = o.thread
 WHERE (o.kind IN ('root', 'respond') OR t.root_ts <> '')
 AND (o.kind <> 'edit_details' OR t.details_ts <> '')
 AND (o.kind = 'root' OR NOT EXISTS
-  (SELECT 1 FROM outbox p WHERE p.thread = o.thread AND p.lane = o.lane AND p.seq < o.seq))`
+  (SELECT 1 FROM outbox p WHERE p.thread = o.thread AND p.lane = o.lane AND p.seq < o.seq
+    AND NOT (p.kind IN ('details', 'edit_details') AND p.attempt > 0 AND p.kind <> o.kind)))`
 
 // Lanes returns the lanes with a row that may go now, sorted.
 func (s *Store) Lanes(ctx context.Context, now time.Time) ([]string, error) {

@@ -428,6 +428,15 @@ func refuses(method, word string) func(*slackdouble.Server) {
 	return func(s *slackdouble.Server) { s.Inject(slackdouble.Fault{Method: method, Word: word, Times: 100}) }
 }
 
+// failsOn makes Slack answer each message with an internal error whose blocks contain a text.
+func failsOn(blocks string) func(*slackdouble.Server) {
+	return func(s *slackdouble.Server) {
+		for _, method := range []string{"chat.postMessage", "chat.update"} {
+			s.Inject(slackdouble.Fault{Method: method, Blocks: blocks, Word: "internal_error", Times: slackdouble.Always})
+		}
+	}
+}
+
 // What really goes wrong in the first hour. Each fault is found, and its fix named.
 func TestCheckFindsTheFault(t *testing.T) {
 	t.Parallel()
@@ -539,6 +548,8 @@ func TestCheckFindsTheFault(t *testing.T) {
 				s.Inject(slackdouble.Fault{Method: "chat.postMessage", Word: "invalid_blocks"})
 			}
 		}, "(invalid_blocks), so I would post cards as plain text", "report this"},
+		{"Slack: a table makes it fail", func(w *world) { w.after = failsOn("data_table") }, "refuses a table or a chart", "Nothing is lost"},
+		{"Slack: all blocks make it fail", func(w *world) { w.after = failsOn(`"type"`) }, "(internal_error), so I would post cards as plain text", "report this"},
 		{"Slack: edits are refused", func(w *world) { w.after = refuses("chat.update", "edit_window_closed") }, "I can't edit my card", "allow message editing"},
 		{"Slack: this card can't be edited", func(w *world) { w.after = refuses("chat.update", "cant_update_message") }, "(cant_update_message), so", "allow message editing"},
 		{"Slack: deletes are refused", func(w *world) { w.after = refuses("chat.delete", "cant_delete_message") }, "couldn't delete it (cant_delete_message)", "by hand"},

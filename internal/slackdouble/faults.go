@@ -1,8 +1,10 @@
 package slackdouble
 
 import (
+	"math"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -10,7 +12,9 @@ import (
 // set; Accept combines with Status, Hang or Cut: the call takes effect first.
 type Fault struct {
 	Method string
-	// Times is how many calls fail; 1 if zero.
+	// Blocks limits the fault to calls whose blocks contain this text, such as a block's type.
+	Blocks string
+	// Times is how many calls fail; 1 if zero, and all of them if it is [Always].
 	Times int
 	// RetryAfter answers 429.
 	RetryAfter time.Duration
@@ -25,6 +29,9 @@ type Fault struct {
 	// Accept lets the call take effect before the answer is lost.
 	Accept bool
 }
+
+// Always is the Times of a fault that never ends.
+const Always = math.MaxInt
 
 type fault struct {
 	Fault
@@ -45,16 +52,17 @@ func (d *Double) UnusedFaults() []string {
 	defer d.mu.Unlock()
 	var out []string
 	for _, f := range d.faults {
-		if f.left > 0 {
+		isMet := f.left == 0 || (f.Times == Always && f.left < Always)
+		if !isMet {
 			out = append(out, f.Method)
 		}
 	}
 	return out
 }
 
-func (d *Double) takeFault(method string) *fault {
+func (d *Double) takeFault(c *call) *fault {
 	for _, f := range d.faults {
-		if f.Method == method && f.left > 0 {
+		if f.Method == c.method && f.left > 0 && strings.Contains(c.args["blocks"], f.Blocks) {
 			f.left--
 			return f
 		}

@@ -49,7 +49,7 @@ func (d *Double) serveResponse(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	d.mu.Lock()
-	f := d.takeFault("response_url")
+	f := d.takeFault(&call{method: "response_url"})
 	if f != nil && f.before(d, &call{method: "response_url"}, w, r) {
 		return
 	}

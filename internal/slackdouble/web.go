@@ -102,7 +102,7 @@ func (d *Double) serveMethod(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	d.mu.Lock()
-	f := d.takeFault(c.method)
+	f := d.takeFault(c)
 	if f != nil && f.before(d, c, w, r) {
 		return
 	}
