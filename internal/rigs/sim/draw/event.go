@@ -27,6 +27,8 @@ const (
 	JobRun Kind = "job run"
 	// BrokerRestart shuts Broker down cleanly, and starts it at its end.
 	BrokerRestart Kind = "broker restart"
+	// SmallerBatches lowers max.poll.records to Count for good. No seed draws it.
+	SmallerBatches Kind = "smaller batches"
 )
 
 // The faults. Each is mended at its end.
@@ -72,7 +74,7 @@ const (
 // IsFault tells a fault from a harmless event.
 func (k Kind) IsFault() bool {
 	switch k {
-	case RollingDeploy, SurgeDeploy, StopAndStart, Scaling, Hiccup, Backlog, JobRun, BrokerRestart:
+	case RollingDeploy, SurgeDeploy, StopAndStart, Scaling, Hiccup, Backlog, JobRun, BrokerRestart, SmallerBatches:
 		return false
 	default:
 		return true

@@ -30,6 +30,8 @@ type Scenario struct {
 	BrokerEvents []Event
 	// Mishaps are in order of time. Only [Scenario.WithMishaps] draws any.
 	Mishaps []Mishap
+	// HidesOffsetsTopic leaves the bot with Describe rights. No seed draws it.
+	HidesOffsetsTopic bool
 }
 
 // New draws a scenario. The brokers and each group have a random stream of their own, so none depends on another.

@@ -35,6 +35,8 @@ type Spec struct {
 // Conditions are what every consumer of the group meets, whenever it was started.
 type Conditions struct {
 	Work time.Duration
+	// Batch is the most records of one poll. Only the model's consumers heed a change.
+	Batch int
 	// Assigning is how long a leader takes between its JoinGroup and its SyncGroup. Only the model's consumers heed it.
 	Assigning time.Duration
 	// DependencyBack is the moment until which the dependency doesn't answer.
@@ -69,7 +71,7 @@ type Driver struct {
 
 // New returns a driver without processes. The ends are those of each partition at each second.
 func New(g draw.Group, ends [][]int64, clock *Clock, launch func(Spec) Process) *Driver {
-	return &Driver{Conditions: Conditions{Work: g.Work}, group: g, ends: ends, clock: clock, launch: launch}
+	return &Driver{Conditions: Conditions{Work: g.Work, Batch: g.Batch}, group: g, ends: ends, clock: clock, launch: launch}
 }
 
 func (d *Driver) spoilNextRecord(e draw.Event) *BadRecord {

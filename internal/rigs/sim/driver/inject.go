@@ -23,6 +23,8 @@ func (d *Driver) Inject(e draw.Event) {
 		})
 	case draw.Hiccup:
 		d.DependencyBack = d.clock.Now + e.Lasts
+	case draw.SmallerBatches:
+		d.Batch = e.Count
 	case draw.JobRun:
 		d.Scale(g.Members)
 		undo = func() { d.Scale(0) }

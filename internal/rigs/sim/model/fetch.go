@@ -123,12 +123,12 @@ func (c *consumer) fetch(most, total int64, asOf time.Duration) {
 
 // takeBatch returns the records of one poll.
 func (c *consumer) takeBatch() (batch []chunk) {
-	room := int64(c.g.Batch)
+	room := int64(c.g.driver.Batch)
 	for room > 0 && len(c.owned) > 0 {
 		switch {
 		case len(c.fetched) > 0:
 		case c.g.Order == draw.InTurn:
-			c.fetch(int64(max(1, c.g.Batch/len(c.owned))), room, c.g.Now)
+			c.fetch(int64(max(1, c.g.driver.Batch/len(c.owned))), room, c.g.Now)
 		case c.g.Client == draw.Librdkafka:
 			c.fetch(writtenRecords, writtenRecords*int64(len(c.owned)), c.findQueueHead())
 		default:

@@ -25,6 +25,8 @@ const (
 // Play returns what Kafka shows of a scenario, and what really happened.
 func Play(s draw.Scenario) (*trace.Cluster, truth.Run) {
 	cluster, run := &trace.Cluster{Brokers: draw.Brokers}, truth.Run{Seed: s.Seed, BrokerEvents: s.BrokerEvents, Mishaps: s.Mishaps}
+	cluster.HidesOffsetsTopic = s.HidesOffsetsTopic
+
 	for _, e := range s.BrokerEvents {
 		a := trace.Absence{Broker: e.Broker, From: e.At, Fenced: e.At, To: e.End(), IsFrozen: e.Kind == draw.BrokerFreeze}
 		if e.Kind.LosesBroker() {

@@ -20,6 +20,8 @@ type Cluster struct {
 	CacheSizes []CacheSize
 	// IsUnsharded says that the brokers are older than 3.8, so that their fetch session cache has one shard.
 	IsUnsharded bool
+	// HidesOffsetsTopic says that the bot may not see __consumer_offsets.
+	HidesOffsetsTopic bool
 }
 
 // CacheSize is a broker's max.incremental.fetch.session.cache.slots from a moment on.

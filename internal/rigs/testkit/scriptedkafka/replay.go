@@ -174,7 +174,9 @@ func (m replayMoment) describeTopics(req *kmsg.MetadataRequest) kmsg.Response {
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	describe(offsetsTopic, len(m.logs))
+	if !m.trace.HidesOffsetsTopic {
+		describe(offsetsTopic, len(m.logs))
+	}
 	for i := range m.trace.Groups {
 		describe(m.trace.Groups[i].Topic, len(m.trace.Groups[i].Partitions))
 	}
