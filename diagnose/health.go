@@ -127,6 +127,12 @@ type Sign struct {
 	Records int64 `json:"records,omitempty"`
 	// GroupLag is the whole group's lag, where that is more than theirs.
 	GroupLag int64 `json:"group_lag,omitempty"`
+	// LagFalls says that the whole group's lag has lately fallen, whatever PerMinute says of these partitions.
+	LagFalls bool `json:"lag_falls,omitempty"`
+	// QueuedCount partitions of a group that catches up wait while their owners work off others. QueuedPartition has
+	// waited longest.
+	QueuedCount     int            `json:"queued_count,omitempty"`
+	QueuedPartition TopicPartition `json:"queued_partition,omitzero"`
 	// BehindSeconds is the lag as time.
 	BehindSeconds int `json:"behind_seconds,omitempty"`
 	// PerMinute is the growth of the lag, negative while it shrinks, or the rate of errors.
@@ -140,6 +146,9 @@ type Sign struct {
 
 // Lag is the group's lag, for the signs whose Records is a lag.
 func (s Sign) Lag() int64 { return max(s.GroupLag, s.Records) }
+
+// LagGrows reports whether the figure of [Sign.Lag] is growing.
+func (s Sign) LagGrows() bool { return s.PerMinute >= 1 && !s.LagFalls }
 
 // Exceeds says that u asks more of a person than other. Not knowing asks more than
 // nothing, and less than any known harm.

@@ -286,6 +286,9 @@ components:
                     partition: {type: object, properties: {topic: {type: string}, partition: {type: integer}}}
                     records: {type: integer, description: "Lag, or records rewound, skipped or deleted."}
                     group_lag: {type: integer, description: "The whole group's lag, where that is more than `records`."}
+                    lag_falls: {type: boolean, description: "With `group_lag` or `queued_count`: the whole group's lag has fallen in the last minutes."}
+                    queued_count: {type: integer, description: "With `behind`: the partitions that wait while their consumers work off others."}
+                    queued_partition: {type: object, description: "The one of them that has waited longest.", properties: {topic: {type: string}, partition: {type: integer}}}
                     behind_seconds: {type: integer}
                     per_minute: {type: number, description: "Growth of the lag, or rate of errors."}
                     habit_seconds: {type: integer, description: Usual pause between commits or runs.}

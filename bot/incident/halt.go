@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
 // Halt records the offsets at which a group stopped consuming. It lasts until progress is measured, whatever the signs
@@ -56,6 +57,7 @@ func (h Halt) follow(standing Standing) Halt {
 		hasProgressed = h.isEndedByOffset(sum.Committed)
 	}
 
+	hasProgressed = hasProgressed || h.isEndedByCatchUp(standing)
 	if hasProgressed && !standing.mayHaveStopped() && !standing.Retired {
 		return Halt{}
 	}
@@ -70,6 +72,12 @@ func (h Halt) isEndedByHealth(standing Standing) bool {
 	staysOnlyBehind := standing.Sign.Kind == diagnose.SignBehind && standing.At.Sub(h.At) >= catchUpWindow
 
 	return isWell || staysOnlyBehind
+}
+
+// isEndedByCatchUp reports whether partitions that seemed stopped only wait for their turn. The short backlog that any
+// restart leaves doesn't show that, so a restart doesn't end the halt of a blocked partition.
+func (h Halt) isEndedByCatchUp(standing Standing) bool {
+	return standing.Sign.QueuedCount > 0 && standing.At.Sub(h.At) >= timeline.MinStallTimeout
 }
 
 // isEndedByOffset reports whether a sum of committed offsets shows progress. One batch may be all that a new consumer

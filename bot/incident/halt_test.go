@@ -45,6 +45,24 @@ func TestOutageStandsUntilProgressIsMeasured(t *testing.T) {
 	}
 }
 
+// The partitions that had seemed stopped don't move in this story.
+func TestOnlyALastingCatchUpEndsAnOutage(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.commit(100, 1100)
+	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+	w.set("a", diagnose.Undecided, diagnose.SignBehind, behind, func(d *diagnose.Diagnosis) { d.Health[0].Signs[0].QueuedCount = 1 })
+
+	w.pass(90 * s)
+	if got := w.s.cause().Urgency; got != diagnose.ActNow {
+		t.Errorf("after 90 s it is %s, want %s", got, diagnose.ActNow)
+	}
+
+	w.pass(2 * m)
+	if got := w.s.cause().Urgency; got != diagnose.Today {
+		t.Errorf("after 3½ minutes it is %s, want %s", got, diagnose.Today)
+	}
+}
+
 func TestLastRecordIsProgress(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.commit(100, 101)

@@ -114,6 +114,7 @@ func (g *group) findSigns(rated []timeline.Partition) []diagnose.Sign {
 	if g.Count > 0 || g.assignsItself() {
 		behind := g.findBehind(rated)
 		behind = g.judgeByWait(behind)
+		behind = g.noteQueuedPartitions(behind)
 		behind = g.allowForDelay(behind)
 		signs = append(signs, behind...)
 	}
@@ -166,6 +167,11 @@ func (g *group) completeSigns(signs []diagnose.Sign) {
 
 		if groupLag > sign.Lag() && slices.Contains(lagSigns, sign.Kind) {
 			sign.GroupLag = groupLag
+		}
+
+		// The sign's rate is that of other records than the group's lag, or reaches back to before the catch-up.
+		if sign.GroupLag > 0 || sign.QueuedCount > 0 {
+			sign.LagFalls = g.LagFalls()
 		}
 
 		if g.kind.Standby && sign.Urgency == diagnose.ActNow {

@@ -116,7 +116,7 @@ func (g *group) stillConsumes() bool {
 		movedLately := g.now.Sub(p.Still) < p.StallTimeout()/2
 		hasOnlyRate := p.Still.IsZero() && p.Out.PerMinute > 0
 
-		if (movedLately || hasOnlyRate) && !p.Resting() {
+		if (movedLately || hasOnlyRate || p.MovesUndated()) && !p.Resting() {
 			return true
 		}
 	}

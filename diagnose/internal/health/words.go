@@ -177,7 +177,7 @@ func describeLag(sign diagnose.Sign) string {
 	lag := "Lag is " + say.Count(sign.Lag())
 
 	switch {
-	case sign.PerMinute >= 1:
+	case sign.LagGrows():
 		lag += " and growing"
 	case sign.PerMinute <= -1:
 		lag += " and shrinking"
@@ -227,7 +227,7 @@ func describeBehind(who string, sign diagnose.Sign) Words {
 	}
 
 	switch {
-	case sign.State == diagnose.Recovering:
+	case sign.State == diagnose.Recovering, sign.QueuedCount > 0:
 		words.Headline = who + " is catching up"
 	case sign.BehindSeconds == 0:
 		words.Headline = who + " has a backlog"

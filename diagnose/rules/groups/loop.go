@@ -183,10 +183,13 @@ func (p loop) isWithinPeriod() bool {
 }
 
 // isQueued reports whether the partition only waits because its owner has been working off another backlog
-// since the last eviction: a larger one, or in batches that finish.
+// since the last eviction: a larger one, in batches that finish, or so that the group's lag falls.
 func (p loop) isQueued(partition timeline.Partition) bool {
 	if partition.Owner == "" {
 		return false
+	}
+	if partition.WaitsInCatchUp() {
+		return true
 	}
 
 	last := p.lastLoss()

@@ -20,6 +20,10 @@ const earlierSpan = 30 * time.Minute
 func (t *Timeline) CatchesUp() bool { return t.catchesUp() }
 
 func (t *Timeline) readsFasterThanWrites() bool {
+	if t.group.Progress.Since.IsZero() { // without __consumer_offsets, no partition has a pace
+		return t.worksLagOff()
+	}
+
 	written, read := t.measurePace()
 	return read > written && !t.FallsShort()
 }

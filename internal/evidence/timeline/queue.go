@@ -15,7 +15,7 @@ import (
 
 // markQueued finds the partitions that wait for their turn.
 func (t *Timeline) markQueued(partitions []Partition) {
-	isBusy := findBusyOwners(partitions, t.now)
+	isBusy := t.findBusyOwners(partitions)
 	keptUp := keptUpCache{}
 
 	for i, partition := range partitions {
@@ -26,12 +26,12 @@ func (t *Timeline) markQueued(partitions []Partition) {
 		}
 
 		ownerIsOccupied := isBusy[partition.Owner] || partition.ownerWorksElsewhere(keptUp, t.now)
-		partitions[i].Queued = ownerIsOccupied && !partition.missedItsTurn(t.now)
+		partitions[i].Queued = ownerIsOccupied && !t.hasOutwaitedQueue(partitions[i]) && !partition.missedItsTurn(t.now)
 	}
 }
 
 // findBusyOwners tells, for each member that has lately moved offsets, whether all of those partitions have a backlog.
-func findBusyOwners(partitions []Partition, now time.Time) map[string]bool {
+func (t *Timeline) findBusyOwners(partitions []Partition) map[string]bool {
 	isBusy := map[string]bool{}
 
 	for _, partition := range partitions {
@@ -41,13 +41,13 @@ func findBusyOwners(partitions []Partition, now time.Time) map[string]bool {
 			lately = partition.StallTimeout()
 		}
 
-		if partition.Owner == "" || now.Sub(partition.Still) >= lately {
+		if partition.Owner == "" || t.now.Sub(t.findLastMove(partition)) >= lately {
 			continue
 		}
 
 		// Without a pace, little lag may just be the end of a backlog, and shows nothing either way.
 		_, isDecided := isBusy[partition.Owner]
-		hasBacklog := partition.hasBacklog(now)
+		hasBacklog := partition.hasBacklog(t.now)
 		switch {
 		case hasBacklog && !isDecided:
 			isBusy[partition.Owner] = true

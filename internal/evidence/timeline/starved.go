@@ -73,7 +73,7 @@ func (t *Timeline) allowRecordWait(partition Partition, wait time.Duration) time
 }
 
 // hasQueuedTooLong reports whether a partition waits for a turn that is overdue. A group that catches up with a backlog
-// which came at once, or while it was stopped, takes as long as it needs. One that has fallen behind at work gets
+// which came at once, or while it was stopped, gets [LongestQueue]. One that has fallen behind at work gets
 // OutageWait.
 func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) bool {
 	if !partition.Queued || t.Rebalancing {
@@ -92,14 +92,14 @@ func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) 
 }
 
 // IsOverdue reports whether nothing of a partition was read for almost OutageWait, or a record has waited for that long
-// and the group or its owner isn't catching up.
+// and the group or its owner isn't catching up. A partition that waits for its turn in a catch-up isn't overdue.
 func (t *Timeline) IsOverdue() bool {
 	return slices.ContainsFunc(t.Partitions, t.isPartitionOverdue)
 }
 
 // isPartitionOverdue is IsOverdue for one partition.
 func (t *Timeline) isPartitionOverdue(partition Partition) bool {
-	if partition.Lag <= 0 {
+	if partition.Lag <= 0 || partition.WaitsInCatchUp() {
 		return false
 	}
 

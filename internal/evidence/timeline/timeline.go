@@ -34,15 +34,18 @@ type Timeline struct {
 	index index
 	// lastMove is when any of the group's offsets last changed.
 	lastMove time.Time
-	// paces and catchesUp are worked out once, since each partition may ask for them.
-	paces     func() map[string]flow
-	catchesUp func() bool
+	// These are worked out once, since each partition may ask for them.
+	paces       func() map[string]flow
+	catchesUp   func() bool
+	lagFalls    func() bool
+	worksLagOff func() bool
 }
 
 // Build works out a group's timeline. The brokers' returns matter only to when a partition has stalled.
 func Build(group *diagnose.Group, now time.Time, returns ...diagnose.BrokerReturns) *Timeline {
 	t := &Timeline{MaxLag: fromSeconds(group.MaxLagSeconds), group: group, now: now, returns: returns}
 
+	t.lagFalls = sync.OnceValue(t.LagFalls)
 	t.Membership = readMembership(group)
 	t.Members = sumUpMembers(group, t.Membership, now)
 	t.Partitions = t.measurePartitions()
@@ -53,6 +56,7 @@ func Build(group *diagnose.Group, now time.Time, returns ...diagnose.BrokerRetur
 
 	t.paces = sync.OnceValue(t.measurePaces)
 	t.catchesUp = sync.OnceValue(t.readsFasterThanWrites)
+	t.worksLagOff = sync.OnceValue(func() bool { return t.lagFalls() && !t.FallsShort() })
 	t.commits = sync.OnceValue(func() Commits { return attributeCommits(group, t.Membership.records) })
 
 	return t

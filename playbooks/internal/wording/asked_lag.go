@@ -52,7 +52,7 @@ func (a answerer) describeLag() string {
 	}
 
 	// A current diagnosis of one group has the whole group's lag, which the card shows too.
-	lag := sign.Records
+	lag := sign.Lag()
 	if a.view.Diagnosis != nil && !a.view.Course.Kept {
 		if blast := a.view.Diagnosis.Blast; len(blast.Groups) == 1 && blast.LagRecords > 0 {
 			lag = blast.LagRecords
@@ -65,7 +65,7 @@ func (a answerer) describeLag() string {
 	}
 
 	switch {
-	case sign.PerMinute >= 1:
+	case sign.LagGrows():
 		words += " and growing"
 	case sign.PerMinute <= -1 && sign.Kind == diagnose.SignBehind:
 		words += " and shrinking"
@@ -74,6 +74,10 @@ func (a answerer) describeLag() string {
 	if sign.Kind != diagnose.SignBehind && !sign.Since.IsZero() {
 		partitions := say.Plural(max(1, sign.Count), "partition has", "partitions have")
 		words += "; " + partitions + " committed nothing since " + say.Clock(sign.Since)
+	}
+
+	if sign.QueuedCount > 0 {
+		return words + ". " + describeQueue(sign)
 	}
 
 	return words + "."

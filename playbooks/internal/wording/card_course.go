@@ -19,6 +19,7 @@ func tellCourse(card *Message, view View, finding diagnose.Finding) {
 	}
 
 	tellStage(card, view, finding)
+	tellQueue(card, view, finding)
 	qualifySummary(card, view, finding)
 
 	if finding.Repeats != "" && !course.Fix.Confirmed && !course.Retired {
@@ -62,6 +63,27 @@ func tellStage(card *Message, view View, finding diagnose.Finding) {
 	case course.BrokerElsewhere && !view.hasEnded():
 		tellBrokerElsewhere(card, view, urgency)
 	}
+}
+
+// tellQueue adds to the card of a group that catches up which partitions still wait for their turn.
+func tellQueue(card *Message, view View, finding diagnose.Finding) {
+	if view.hasEnded() || view.Course.isCommonOutage() || Urgency(finding) == diagnose.ActNow {
+		return
+	}
+
+	for _, health := range view.latest().Health {
+		behind, _ := health.Sign(diagnose.SignBehind)
+		if health.Subject == finding.Subject && behind.QueuedCount > 0 {
+			card.Summary = richtext.JoinSentences(card.Summary, T(describeQueue(behind)))
+		}
+	}
+}
+
+func describeQueue(behind diagnose.Sign) string {
+	partitions := say.Some([]string{Clean(behind.QueuedPartition.Name(), richtext.MaxName)}, behind.QueuedCount)
+	wait := say.Fitting(behind.QueuedCount, " waits until its consumer has", " wait until their consumers have")
+
+	return "The group is catching up: " + partitions + wait + " worked off other partitions."
 }
 
 // tellLull writes the card of flapping trouble that is over for now. It has no figures, which would go out of date.
