@@ -115,6 +115,10 @@ func (w *extensionWriter) useFacts(book *playbook) (steps []string) {
 
 	for _, name := range slices.Sorted(maps.Keys(zeros)) {
 		keys := fmt.Sprintf("text: 'It is {%[1]s}.', when: '%[1]s + %#[2]v == %[1]s'", name, zeros[name])
+		if _, isRetiredCondition := zeros[name].(bool); isRetiredCondition {
+			keys = "text: Ours., when: " + name
+		}
+
 		steps = append(steps, w.newStep("fact "+name, keys))
 	}
 

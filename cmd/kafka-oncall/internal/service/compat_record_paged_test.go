@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // causeInLog is what the pasted log shows. Kafka alone suggests that the processes froze or died.
@@ -60,11 +61,27 @@ func (s *outageSite) playPaged(server http.Handler) []incidentAccount {
 	s.await("the log to correct the page's cause", s.pageNamesCauseInLog)
 
 	s.sayInShopThread(shopNote)
+	s.await("the offer to keep the note", s.pressKeepAsNote)
 	s.await("the note in the timeline", func() bool {
 		id := findShopIncident(s.shop.pager.list())
 		return strings.Contains(string(s.askAPI(server, "/api/v1/incidents/"+id)), shopNote)
 	})
 	return s.listIncidents(server)
+}
+
+// pressKeepAsNote presses that button in the team's thread, and reports whether a reply has it.
+func (s *outageSite) pressKeepAsNote() bool {
+	const label = "Keep as a note"
+
+	for _, reply := range s.listThreadOf("checkout") {
+		if slices.ContainsFunc(reply.Buttons(), func(button slackdouble.Button) bool { return button.Label == label }) {
+			_, err := s.slack.Click(shopMember, shopChannel, reply.TS, label)
+			check(s.t, err)
+			return true
+		}
+	}
+
+	return false
 }
 
 // playEscalated silences the page of a partly stopped group, and then stops the group altogether.
