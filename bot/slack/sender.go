@@ -25,7 +25,7 @@ type Sender struct {
 	metrics *Metrics
 	pace    *pacer
 	natives natives
-	failed  internalErrors
+	failed  *internalErrors
 }
 
 // NewSender makes a sender; it calls nobody yet. metrics may be nil.
@@ -33,7 +33,7 @@ func NewSender(cfg Config, log *slog.Logger, metrics *Metrics) *Sender {
 	if metrics == nil {
 		metrics = NewMetrics(nil)
 	}
-	return &Sender{api: cfg.client(), uploads: cfg.httpClient(), ownHost: ownHost(cfg), log: log, metrics: metrics, pace: newPacer()}
+	return &Sender{api: cfg.client(), uploads: cfg.httpClient(), ownHost: ownHost(cfg), log: log, metrics: metrics, pace: newPacer(), failed: new(internalErrors)}
 }
 
 // Identity is who the bot is in its workspace.
