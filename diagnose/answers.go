@@ -66,6 +66,10 @@ type Diagnosis struct {
 	Bearing []Citation `json:"bearing,omitempty"`
 	// Observations are what differs from its own past, whether or not a finding explains it.
 	Observations []Observation `json:"observations,omitempty"`
+	// Evictions has a count for each group in question that has had an eviction lately, or a restart amid trouble.
+	Evictions []Evictions `json:"evictions,omitempty"`
+	// Departures are the entries that this diagnosis adds to the target group's list, or revises there.
+	Departures []EarlierLoss `json:"-"`
 	// Topic is set for a question about a topic.
 	Topic *TopicSummary `json:"topic,omitempty"`
 	// Connection decides the form of the commands in its steps.
@@ -133,7 +137,7 @@ type Finding struct {
 	// Rivals is a sentence on the alternatives, where the summary leaves them out because the
 	// headline voices the doubt.
 	Rivals string `json:"rivals,omitempty"`
-	// Repeats is a sentence on how often the loss has happened, and to whom. It is empty the first time.
+	// Repeats is a sentence on how many evictions its group has had, and whom they hit. It is empty after the first.
 	Repeats string `json:"repeats,omitempty"`
 	// Answers are those that people gave about this trouble. Carried are those about an earlier loss like it.
 	Answers []GivenAnswer `json:"answers,omitempty"`
@@ -143,7 +147,7 @@ type Finding struct {
 	Aside bool `json:"-"`
 	// At is when it happened, at the latest.
 	At time.Time `json:"-"`
-	// Losses has an entry for each time that it lost consumers, oldest first. A rule may leave it empty.
+	// Losses has an entry for each member that it is about, oldest first. A rule may leave it empty.
 	Losses []EarlierLoss `json:"-"`
 	// Advice, if set, replaces the steps of the playbook.
 	//

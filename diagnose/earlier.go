@@ -20,8 +20,12 @@ type Earlier struct {
 // EarlierGroup is what a group's episodes and its last incident say about it.
 type EarlierGroup struct {
 	ID string `json:"id"`
-	// Losses are those that checks have judged in the last days, oldest first.
+	// Losses is its list of departures: what checks have judged in the last days, oldest first.
 	Losses []EarlierLoss `json:"losses,omitempty"`
+	// Began is when its trouble began. It is zero once that trouble is over.
+	Began time.Time `json:"began,omitzero"`
+	// RestartsDone are the moments at which somebody pressed Done on a step that needs a restart of its consumers.
+	RestartsDone []time.Time `json:"restarts_done,omitempty"`
 	// Recovered is when it was measured to be healthy again. It is zero while its incident goes on.
 	Recovered time.Time `json:"recovered,omitzero"`
 	// Redeployed is when a deploy ended its evictions. Fixed says that the advised change was seen, or has worked.
@@ -35,8 +39,8 @@ type EarlierGroup struct {
 	Answers []GivenAnswer `json:"answers,omitempty"`
 }
 
-// EarlierLoss is one or several times that a group lost consumers for one cause. Consumers that went together are one
-// time.
+// EarlierLoss is an entry in a group's list of departures. It is one member that went, or the sum of several that went
+// for one cause. In an entry without a Kind, consumers that went together are one time.
 type EarlierLoss struct {
 	Class Class     `json:"class"`
 	Times int       `json:"times"`
@@ -51,6 +55,19 @@ type EarlierLoss struct {
 	Host     string `json:"host,omitempty"`
 	// Lived says whether the process went on after its eviction, the last time that metrics or a log showed that.
 	Lived Answer `json:"lived,omitzero"`
+
+	// Member is the member's id. It is empty in a sum.
+	Member string         `json:"member,omitempty"`
+	Kind   DepartureKind  `json:"kind,omitempty"`
+	Basis  DepartureBasis `json:"basis,omitempty"`
+	// SentNoLeave says that the coordinator is known to have got no LeaveGroup from the member.
+	SentNoLeave bool `json:"sent_no_leave,omitempty"`
+	// Settled says that the entry was judged at least two minutes after the departure, and Returned that the consumer
+	// was back on its host by then.
+	Settled  bool `json:"settled,omitempty"`
+	Returned bool `json:"returned,omitempty"`
+	// RestartedAt is when a restart replaced the evicted consumer while it was out of the group, so that no member went.
+	RestartedAt time.Time `json:"restarted_at,omitzero"`
 }
 
 // GivenAnswer is what somebody found in a playbook's check.

@@ -42,6 +42,8 @@ const (
 	SignChurn SignKind = "churn"
 	// SignMembersLost: members stopped committing and then dropped out of the group.
 	SignMembersLost SignKind = "members-lost"
+	// SignUnsettled: a rebalance waits, or a member has just gone that may have been restarted. Health is unknown.
+	SignUnsettled SignKind = "unsettled"
 	// SignRepeatedStalls: it stalls again and again, each time too briefly for an outage.
 	SignRepeatedStalls SignKind = "repeated-stalls"
 	// SignTimedOut: Kafka didn't answer in time whether its offsets move.

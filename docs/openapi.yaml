@@ -327,6 +327,36 @@ components:
               subject: {type: string}
               since: {type: string, format: date-time, description: "When it began, or when the last reading was taken. Absent if unknown."}
               text: {type: string}
+        evictions:
+          description: A count for each group in question that has had an eviction lately, or a restart amid trouble.
+          type: array
+          items:
+            type: object
+            required: [group]
+            additionalProperties: false
+            properties:
+              group: {type: string}
+              count: {type: integer, description: The members that were evicted from `first` to `last`.}
+              at_least: {type: boolean, description: There may have been more.}
+              first: {type: string, format: date-time}
+              last: {type: string, format: date-time}
+              class: {type: string, description: "The cause of most of them since the last restart, or else before it."}
+              basis: {type: string, description: "What that cause rests on: `measured`, `log` or `answer`."}
+              consumer: {type: string, description: Absent unless all of them hit one consumer.}
+              host: {type: string}
+              restart:
+                description: The last restart since the trouble began. Only the server knows of one.
+                type: object
+                required: [at, stopped]
+                additionalProperties: false
+                properties:
+                  at: {type: string, format: date-time}
+                  stopped: {type: integer, description: The members that it stopped.}
+                  without_leave: {type: integer, description: How many of them are known to have sent no LeaveGroup.}
+                  announced: {type: boolean, description: Somebody pressed Done on a step that needs a restart.}
+                  calm: {type: boolean, description: "No member has gone since, except by closing normally."}
+                  relapses: {type: integer, description: Evictions of restarted consumers since.}
+                  waited_seconds: {type: integer, description: "The longest rebalance since, if that lasted for minutes."}
         topic:
           description: How the topic stands, for a question about one. A rate that is unknown is absent.
           type: object

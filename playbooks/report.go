@@ -47,7 +47,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		NextStep: r.NextStep, NextLook: r.NextLookSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
-		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut,
+		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut, Evictions: r.Evictions,
 	}
 
 	for _, f := range r.Findings {
@@ -83,6 +83,7 @@ type reportJSON struct {
 	Bearing         []diagnose.Citation      `json:"bearing,omitempty"`
 
 	Observations []diagnose.Observation `json:"observations,omitempty"`
+	Evictions    []diagnose.Evictions   `json:"evictions,omitempty"`
 	Topic        *diagnose.TopicSummary `json:"topic,omitempty"`
 
 	ErrorName diagnose.ErrorName `json:"error_name,omitempty"`

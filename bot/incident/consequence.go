@@ -2,11 +2,9 @@ package incident
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
@@ -20,67 +18,12 @@ func (s Standing) isConsequence() bool { return s.Remedy || s.ByBroker }
 // restartAfter is how soon after its trouble began somebody may restart a consumer.
 const restartAfter = time.Minute
 
-// isRemedy reports whether a group's leading finding is a loss that a restart brings, of a consumer that didn't fall
-// silent as the trouble began.
-func (m *move) isRemedy(standing Standing, course Course) bool {
-	class := standing.Class
-	cause := m.state.cause().Class
+// isRemedy reports whether a group's leading finding is a restart that followed its trouble. One that begins a new outage
+// is a cause instead.
+func (s Standing) isRemedy(course Course) bool {
+	beginsOutage := s.HasStopped() && !course.Halt.isActive()
 
-	switch {
-	case !class.Is(diagnose.FollowsRestart):
-		return false
-	case standing.isLooping() && (standing.Repeats || class.Is(diagnose.Recurs) || !class.Decides()):
-		return false
-	case class == cause, areBoth(class, cause, diagnose.ProcessDied): // a loss like the cause is more of it
-		return false
-	case class == diagnose.ProcessGone && standing.wasEmptiedAfter(m.state.cause()): // no consumer has come back
-		return false
-	case !course.Ailed, standing.Lost.IsZero():
-		return false
-	case standing.HasStopped() && !course.Halt.isActive(): // a loss that begins a new outage is a cause
-		return false
-	}
-
-	fellSilentAfter := standing.Lost.Sub(course.Began) - standing.Traits.sessionTimeout()
-	return fellSilentAfter.Abs() > restartAfter && m.showsRestart(standing, course)
-}
-
-// doneWithin is how long before or after pressing Done somebody may carry a step out.
-const doneWithin = 10 * time.Minute
-
-// showsRestart reports whether some event says that a consumer was lost on purpose: a deploy, or a step that somebody
-// did. A consumer that hangs has to be killed anyway, so its replacement needs neither.
-func (m *move) showsRestart(standing Standing, course Course) bool {
-	state := &m.state
-	recovered := cmp.Or(state.Gone, m.now)
-	if m.now.Sub(recovered) >= relapseWithin {
-		return false
-	}
-
-	returned, isLasting := eviction.FindReturn(state.cause())
-	if isLasting && course.Stopped.IsZero() { // the card takes minutes to confirm that nothing hangs any more
-		recovered = returned
-	}
-
-	isDeploy := standing.LostInDeploy || standing.Class == diagnose.RollingDeploy
-	followsStep := slices.ContainsFunc(state.Done, func(step Done) bool {
-		return state.isOfOccurrence(step) && step.Wait > 0 && standing.Lost.Sub(step.At).Abs() <= doneWithin
-	})
-
-	hasHung := slices.ContainsFunc([]diagnose.Class{state.cause().Class, course.BeganWith, course.StoppedBy}, isHang)
-	replacesHungMember := hasHung && !standing.Lost.After(recovered) && !standing.mayBeLostAtDeadline(course)
-
-	return isDeploy || followsStep || replacesHungMember
-}
-
-// mayBeLostAtDeadline reports whether a loss without a known cause may have come as the poll limit ran out for the
-// stall. A member that doesn't leave by itself is dropped a session later.
-func (s Standing) mayBeLostAtDeadline(course Course) bool {
-	pollLimit := s.Traits.findTimeout(diagnose.SettingPollInterval)
-	late := s.Lost.Sub(course.Began) - pollLimit
-	isDue := late > -sameEviction && late < s.Traits.sessionTimeout()+sameEviction
-
-	return !s.Class.Decides() && (isDue || pollLimit == 0)
+	return s.Class == diagnose.RollingDeploy && course.Ailed && !beginsOutage
 }
 
 // isHang reports whether a class is about a consumer that runs and doesn't get on, in a batch or in a rebalance.
@@ -89,33 +32,6 @@ func isHang(class diagnose.Class) bool {
 	missesRebalance := trigger == diagnose.JoinSyncRace || class == diagnose.RebalanceTimeout
 
 	return class.Is(diagnose.Hangs) || trigger == diagnose.PollInterval || missesRebalance
-}
-
-// wasLostInDeploy reports whether the change log has a deploy of the group at its last loss. Kafka drops a killed
-// consumer only when its session ends.
-func (s Standing) wasLostInDeploy(diagnosis diagnose.Diagnosis) bool {
-	killed := s.Lost.Add(-s.Traits.sessionTimeout())
-	changes := changelog.ListChangesBetween(diagnosis, killed.Add(-restartAfter), s.Lost.Add(restartAfter))
-
-	return slices.ContainsFunc(changes, func(change diagnose.Change) bool {
-		return change.Of == changelog.Group(s.Subject.Name) && changelog.IsDeploy(change)
-	})
-}
-
-// accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a
-// hung consumer as one more eviction. The first eviction is never that kill. A loop is real while it does harm, and once
-// the group has read between two evictions and a process survived.
-func (c Course) accountsForLoop(standing Standing) bool {
-	if !standing.isLooping() || standing.ExceedsRestart || standing.mayHaveStopped() || standing.IsUrgent() {
-		return false
-	}
-
-	firstTrigger := cmp.Or(c.Trigger, c.StoppedBy.Trigger())
-	wasEvictedInOutage := c.Halt.isActive() || !standing.Evicted.After(c.Resumed)
-	hasSameTimeout := firstTrigger != "" && firstTrigger == standing.Class.Trigger()
-	restedBetweenEvictions := standing.Evicted.Sub(c.Rested) >= standing.Period
-
-	return wasEvictedInOutage && hasSameTimeout && (restedBetweenEvictions || c.StoppedBy.Is(diagnose.ProcessDied))
 }
 
 // markConsequence sets Remedy or ByBroker on a measurement whose leading finding is no trouble of the group's own. Its
@@ -130,12 +46,7 @@ func (m *move) markConsequence(standing Standing) Standing {
 	}
 
 	standing.ByBroker = m.followsOutage(standing)
-	standing.Remedy = m.isRemedy(standing, course)
-
-	if course.accountsForLoop(standing) {
-		standing.Remedy = true
-		standing.Period = 0
-	}
+	standing.Remedy = standing.isRemedy(course)
 
 	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
 	showsOnlyLoop := standing.isLooping() && standing.Sign.Kind == ""

@@ -55,82 +55,16 @@ func (c *verdictScene) killed(after time.Duration) *verdictScene {
 	return c
 }
 
-func TestWhichLossIsTheRemedy(t *testing.T) {
-	g := func(was, now diagnose.Class) *verdictScene { return groupVerdict(was, now).killed(10 * m) }
-	b := func() *verdictScene { return g(diagnose.SlowBatch, diagnose.ProcessGone) }
-	answered := func(c *verdictScene) { c.state.Known.Occurrence = 1 }
-	stopped := func(c *verdictScene) { c.lead().Course.Stopped = at(-h) }
-	deployed := func(c *verdictScene) { c.x.LostInDeploy = true }
-	doneAfter := func(d time.Duration) func(*verdictScene) {
-		return func(c *verdictScene) { c.state.Done = []Done{{Occurrence: 1, Wait: m, At: c.x.Lost.Add(d)}} }
-	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.isRemedy(c.x, c.lead().Course) }, []verdictRow{
-		{"a kill after 61 s", b().killed(61 * s), true},
-		{"after a minute", b().killed(m), false},
-		{"well before", b().killed(-61 * s), true},
-		{"no restart looks so", g(diagnose.SlowBatch, diagnose.PollInterval), false},
-		{"one session timeout", g(diagnose.SlowBatch, diagnose.SessionTimeout), true},
-		{"a loop of them", g(diagnose.SlowBatch, diagnose.SessionTimeout).loops(), false},
-		{"a loop of kills", b().with(func(c *verdictScene) { c.x.Period, c.x.Repeats = m, true }), false},
-		{"a kill during a loop", b().loops(), true},
-		{"more of the cause", g(diagnose.SessionTimeout, diagnose.SessionTimeout), false},
-		{"another dead process", g(diagnose.ProcessReplaced, diagnose.ProcessGone), false},
-		{"nothing was wrong", b().neverAiled(), false},
-		{"nobody was lost", b().with(func(c *verdictScene) { c.x.Lost = time.Time{} }), false},
-		{"it begins an outage", b().sign(diagnose.SignUnread), false},
-		{"during an outage", b().sign(diagnose.SignUnread).halted(), true},
-		{"beside lag", g(diagnose.LagStableGroup, diagnose.ProcessGone), false},
-		{"beside lag, with a successor", g(diagnose.LagStableGroup, diagnose.ProcessReplaced), false},
-		{"beside lag, in a deploy", g(diagnose.LagStableGroup, diagnose.ProcessReplaced).with(deployed), true},
-		{"after a stop that was no hang", g(diagnose.AccessDenied, diagnose.ProcessGone).with(stopped), false},
-		{"before the recovery", b().gone(m), true},
-		{"after it, although somebody has answered", b().gone(55 * m).with(answered), false},
-		{"after it, with a successor", g(diagnose.SlowBatch, diagnose.ProcessReplaced).gone(55 * m), false},
-		{"after it, in a deploy", b().gone(55 * m).with(deployed), true},
-		{"a deploy an hour after it", b().gone(h).with(deployed), false},
-		{"near a step that was done", b().gone(55 * m).with(doneAfter(10 * m)), true},
-		{"long before that step", b().gone(55 * m).with(doneAfter(11 * m)), false},
+func TestOnlyARecognisedRestartIsTheRemedy(t *testing.T) {
+	restart := func() *verdictScene { return groupVerdict(diagnose.SlowBatch, diagnose.RollingDeploy) }
+
+	checkVerdictRows(t, func(c *verdictScene) any { return c.x.isRemedy(c.lead().Course) }, []verdictRow{
+		{"a restart after a hang", restart(), true},
+		{"a process that died", groupVerdict(diagnose.SlowBatch, diagnose.ProcessGone), false},
+		{"nothing was wrong", restart().neverAiled(), false},
+		{"it begins an outage", restart().sign(diagnose.SignUnread), false},
+		{"during an outage", restart().sign(diagnose.SignUnread).halted(), true},
 	})
-}
-
-func TestNobodyHasToKillAConsumerThatIsBack(t *testing.T) {
-	back := diagnose.Fact{Name: "return_seconds", Number: 10}
-	loops := diagnose.Fact{Name: "loop_seconds", Number: 120}
-
-	laterLoss := func(facts ...diagnose.Fact) *verdictScene {
-		c := groupVerdict(diagnose.PollInterval, diagnose.SessionTimeout).killed(3 * m)
-		facts = append(facts, diagnose.FactTime("dropped_at", c.lead().Course.Began))
-		c.state.Diagnosis.Findings[0].Facts = facts
-		return c
-	}
-
-	checkVerdictRows(t, func(c *verdictScene) any { return c.isRemedy(c.x, c.lead().Course) }, []verdictRow{
-		{"the slow consumer is back", laterLoss(back), false},
-		{"it is still away", laterLoss(), true},
-		{"it keeps being evicted", laterLoss(back, loops), true},
-		{"a deploy follows", laterLoss(back).with(func(c *verdictScene) { c.x.LostInDeploy = true }), true},
-	})
-}
-
-func TestOutageAndItsRemedyAreNoLoop(t *testing.T) {
-	b := func() *verdictScene {
-		c := groupVerdict(diagnose.PollInterval, diagnose.PollInterval).loops().evicted(m)
-		c.lead().Course = Course{Ailed: true, Trigger: diagnose.PollInterval, Resumed: at(-m), Rested: at(-6 * m)}
-		return c
-	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.lead().Course.accountsForLoop(c.x) }, []verdictRow{
-		{"both evictions fell into the outage", b(), true},
-		{"there is no loop", b().with(func(c *verdictScene) { c.x.Period = 0 }), false},
-		{"evicted after it read again", b().evicted(m - s), false},
-		{"the outage still stands", b().evicted(m - s).halted(), true},
-		{"it is stopped again", b().sign(diagnose.SignStalled), false},
-		{"another timeout", b().with(func(c *verdictScene) { c.x.Class = diagnose.SessionTimeout }), false},
-		{"it read between them", b().evicted(m + s), false},
-		{"but the process died", b().evicted(m + s).with(func(c *verdictScene) { c.lead().Course.StoppedBy = diagnose.ProcessGone }), true},
-	})
-	if c := b(); !c.markConsequence(c.x).Remedy || c.markConsequence(c.x).isLooping() {
-		t.Error("the restart counts as a loop")
-	}
 }
 
 func TestEffectsLeaveTheStateToHealth(t *testing.T) {
@@ -138,7 +72,7 @@ func TestEffectsLeaveTheStateToHealth(t *testing.T) {
 		return groupVerdict(diagnose.SlowBatch, diagnose.BrokerDown).outage(m).sign(diagnose.SignStalled)
 	}
 	kill := func(sign diagnose.HealthState) *verdictScene {
-		return groupVerdict(diagnose.SlowBatch, diagnose.ProcessGone).killed(10 * m).with(func(c *verdictScene) { c.x.Sign.State = sign })
+		return groupVerdict(diagnose.SlowBatch, diagnose.RollingDeploy).killed(10 * m).with(func(c *verdictScene) { c.x.Sign.State = sign })
 	}
 	checkVerdictRows(t, func(c *verdictScene) any {
 		c.x.Urgency = diagnose.ActNow
@@ -240,7 +174,7 @@ func TestCardSaysThatAGroupCatchesUp(t *testing.T) {
 func TestWhatACardHasAccountedFor(t *testing.T) {
 	g := func(now diagnose.Class) *verdictScene { return groupVerdict(diagnose.SlowBatch, now).killed(0) }
 	kill := func() *verdictScene {
-		return g(diagnose.ProcessGone).lost(m).with(func(c *verdictScene) {
+		return g(diagnose.RollingDeploy).lost(m).with(func(c *verdictScene) {
 			c.d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unwell}}
 		})
 	}

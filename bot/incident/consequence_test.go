@@ -6,70 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
-
-func TestKillIsTheRemedyUnlessItExplainsTheBeginning(t *testing.T) {
-	// The group stopped 2 minutes before its card.
-	for lostAfter, want := range map[time.Duration]diagnose.Class{-75 * s: diagnose.ProcessGone, -20 * s: diagnose.ProcessGone, 0: diagnose.SlowBatch, 5 * m: diagnose.SlowBatch} {
-		w := newWorld(t, KindLag)
-		w.stop(diagnose.SlowBatch, diagnose.SignStalled)
-		began, lost := w.now.Add(-2*m), w.now.Add(lostAfter)
-		w.pass(5 * m)
-		w.set("a", diagnose.ProcessGone, diagnose.SignUnread, func(d *diagnose.Diagnosis) {
-			d.Findings[0].Facts, d.Health[0].Signs[0].Since = []diagnose.Fact{diagnose.FactTime("dropped_at", lost)}, began
-		})
-		if w.pass(m + confirmWithin); w.s.cause().Class != want || w.s.advisedClass() != diagnose.ProcessGone {
-			t.Errorf("lost %v after the card: the cause is %s, the steps are those of %s", lostAfter, w.s.cause().Class, w.s.advisedClass())
-		}
-	}
-}
-
-func TestOnlyADeployExcusesALossAfterTheRecovery(t *testing.T) {
-	for name, c := range map[string]struct {
-		class    diagnose.Class
-		deployed string
-		after    time.Duration
-		relapse  bool
-	}{
-		"a deploy":                 {diagnose.ProcessGone, "a", 55 * m, false},
-		"an hour later":            {diagnose.ProcessGone, "a", 61 * m, true},
-		"another group's deploy":   {diagnose.ProcessGone, "b", m, true},
-		"only a successor":         {diagnose.ProcessReplaced, "b", m, true},
-		"the cause has come again": {diagnose.PollInterval, "a", m, true},
-	} {
-		w := newWorld(t, KindLag)
-		w.stop(diagnose.PollInterval, "")
-		w.step(Acknowledged{By: "ana"})
-		w.mend(c.after)
-
-		deploy := diagnose.Change{Of: changelog.Group(c.deployed), Kind: diagnose.ChangeNewHosts, From: w.now, To: w.now}
-		w.set("a", c.class, "", func(d *diagnose.Diagnosis) {
-			d.HistoryFrom = start
-			d.Changes = &diagnose.ChangeReport{Changes: diagnose.Changes{List: []diagnose.Change{deploy}}}
-		})
-		w.step(delivery(w.notice("a")))
-
-		isExcused := len(w.said) == 0 && w.s.Knows(w.groups["a"](), w.now)
-		if w.s.IsAiling() != c.relapse || isExcused == c.relapse {
-			t.Errorf("%s: ailing %v, said %v", name, w.s.IsAiling(), w.said)
-		}
-	}
-}
-
-func TestEvictionsWithinOneOutageAreNoLoop(t *testing.T) {
-	for period, loops := range map[float64]bool{300: false, 900: true} {
-		w := newWorld(t, KindLag)
-		w.stop(diagnose.PollInterval, diagnose.SignStalled)
-		w.pass(8 * m)
-		w.set("a", diagnose.PollInterval, "", func(d *diagnose.Diagnosis) {
-			d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_seconds", Number: period})
-		})
-		if w.pass(4 * m); w.s.IsAiling() != loops || loops && w.s.cause().Urgency != diagnose.ActNow {
-			t.Errorf("an eviction %v s after the one before: ailing %v, %s", period, w.s.IsAiling(), w.s.cause().Urgency)
-		}
-	}
-}
 
 func TestBrokersOutageKeepsWhatItDoesToAGroup(t *testing.T) {
 	w := newWorld(t, KindLag)

@@ -97,6 +97,10 @@ func (m *move) recordStanding(standing Standing) Standing {
 	before := state.standingOf(standing.Cluster, standing.Subject)
 	standing = standing.continueCourse(before, m.now)
 
+	standing.keepEvictions(before, state.hasRecovered())
+	m.requestEditIf(standing.Evictions.Class != before.Evictions.Class && standing.Evictions.Basis == diagnose.BasisAnswer)
+	m.requestEditIf(standing.Evictions.Restart.IsCalm != before.Evictions.Restart.IsCalm)
+
 	if before.Course.Ailed && rankColour(standing) != rankColour(before) {
 		standing.Course.ColouredAt = m.now
 	}
@@ -254,17 +258,23 @@ func (s *Standing) followRestarts(before Standing) {
 		s.Mended = s.At // a new timeout needs a new process, however the old one ended
 	}
 
-	if !s.Remedy {
-		s.Course.Trigger = cmp.Or(s.Class.Trigger(), s.Course.Trigger)
+	s.Course.Trigger = cmp.Or(s.Class.Trigger(), s.Course.Trigger)
+	s.Course.Restarted = s.Course.Restarted || s.Remedy
+}
+
+// keepEvictions keeps the count of the previous check where this one has none. A card that has ended keeps its count too,
+// and only an answer still changes the cause: a deploy after the end may be any deploy.
+func (s *Standing) keepEvictions(before Standing, hasEnded bool) {
+	latest := s.Evictions
+	if before.Evictions.Group == "" && !hasEnded {
 		return
 	}
 
-	s.Course.Restarted = true
-
-	// Any other loss may as well be the loop's last eviction.
-	isRedeploy := s.Class.Is(diagnose.FollowsRestart) && s.Class.Decides() && !s.Traits.ScaledIn
-	if isRedeploy {
-		s.Mended = moment.Later(s.Lost, s.Mended)
+	if latest.Group == "" || hasEnded {
+		s.Evictions = before.Evictions
+	}
+	if latest.Count > 0 && (latest.Basis == diagnose.BasisAnswer || before.Evictions.Basis == diagnose.BasisAnswer) {
+		s.Evictions.Class, s.Evictions.Basis = latest.Class, latest.Basis
 	}
 }
 

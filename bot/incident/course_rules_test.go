@@ -112,7 +112,7 @@ func TestCourseRemembersTheTrouble(t *testing.T) {
 	row("Act now, unmeasured", func(c *in, w *Course) {
 		c.is.Urgency, c.is.State, *w = diagnose.ActNow, diagnose.HealthUnknown, Course{Extent: ExtentPart}
 	})
-	row("a restart is no trigger", func(c *in, w *Course) { c.is.Remedy, c.is.Class, w.Restarted = true, diagnose.ProcessGone, true })
+	row("a restart is no trigger", func(c *in, w *Course) { c.is.Remedy, c.is.Class, w.Restarted = true, diagnose.RollingDeploy, true })
 	row("the last trigger", func(c *in, w *Course) {
 		c.was.Course.Trigger, c.is.Class, w.Trigger = diagnose.PollInterval, diagnose.ProcessGone, diagnose.SessionTimeout
 	})
@@ -145,9 +145,6 @@ func TestCourseKeepsTheLastEvictionAndRedeploy(t *testing.T) {
 	row("a new timeout", out{same[0], start}, func(c *in) { c.is.Traits.Settings = []Setting{{Value: "2"}} })
 	row("a timeout that wasn't read", same, func(c *in) { c.is.Traits.Settings = nil })
 	row("a timeout that is first read", same, func(c *in) { c.was.Traits.Settings = nil })
-	row("a restart", out{same[0], at(-m)}, func(c *in) { c.is.Remedy, c.is.Class = true, diagnose.ProcessGone })
-	row("a restart, or the loop's last eviction", same, func(c *in) { c.is.Remedy, c.is.Class = true, diagnose.PollInterval })
-	row("a restart before the redeploy", same, func(c *in) { c.is.Remedy, c.is.Lost = true, at(-h) })
 }
 
 func TestStopIsDatedAndItsRestartNoticed(t *testing.T) {

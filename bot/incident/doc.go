@@ -22,7 +22,7 @@
 //   - The card is the incident's message in Slack, and the root of its thread.
 //   - A check is one run of a diagnosis for the incident. Exported names call it a [Look].
 //   - The cause is the finding that the card shows. A later finding that only follows from it is a consequence, and
-//     a restart that is to fix it is the remedy.
+//     a restart that is to fix it is the remedy. The rules recognise that restart, and count the evictions.
 //   - A [Subject] is a group, broker, topic or connector, or the cluster. The lead is the group whose diagnosis the card
 //     shows.
 //   - A [Trouble] is what is wrong with a subject, and its [Key] identifies it. One open card holds it. Until then it

@@ -41,6 +41,8 @@ type Done struct {
 	Wait time.Duration `json:"wait,omitempty"`
 	// Restarts says that the step only restarts something. That ends an outage, but doesn't keep a fault away.
 	Restarts bool `json:"restarts,omitempty"`
+	// StopsConsumers says that the step restarts the group's consumers, as any change to their settings or code does.
+	StopsConsumers bool `json:"stops_consumers,omitempty"`
 	// Before and After word the measure that the step should move: when it was done, and when it was judged.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
@@ -138,6 +140,7 @@ func (e StepDone) apply(m *move) {
 
 	step.Wait = e.Wait
 	step.Restarts = e.Restarts
+	step.StopsConsumers = e.StopsConsumers
 	step.Question = e.Question
 	step.Answer = e.Answer
 	step.Found = e.Found
@@ -152,6 +155,7 @@ func (e StepDone) apply(m *move) {
 
 	m.requestEdit()
 	m.checkWithin(time.Minute)
+	m.checkNow = m.checkNow || step.isClue()
 }
 
 // describeMeasure words what a step should move: the lag where that is the trouble, else the strongest
@@ -204,7 +208,7 @@ func (m *move) judgeStepIfDue(step *Done, e Examined) {
 	// After a change, an intermittent fault has to stay away for the whole wait.
 	isDue := isWaitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && hasRecovered)
 	isBetter := isDue && standing.isBetterSince(step.At) && (passesOwnCheck || hasRecovered)
-	hasFailed := (isWaitOver && !standing.isUnsettledSince(step.At)) || standing.loopsDespite(step.At)
+	hasFailed := (isWaitOver && !standing.isUnsettledSince(step.At)) || standing.isEvictedDespite(*step)
 	if !isBetter && !hasFailed {
 		return
 	}

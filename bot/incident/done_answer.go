@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
-// A step may ask a question, and the answer picks the playbook's branch. It is only somebody's word, so it never
-// changes the urgency. An answer about a lost consumer holds for that loss, and is carried over to its repeats.
+// A step may ask a question, and the answer picks the playbook's branch. An answer about a lost consumer holds for that
+// loss, and is carried over to its repeats. The rules also take an answer about the consumer's log as a clue.
 
 // FindAskingStep returns the id of the step that an id belongs to. A choice among several answers is stored as a Yes
 // under STEP/CHOICE.
@@ -19,6 +19,9 @@ func FindAskingStep(id string) string {
 }
 
 func (d Done) isChoice() bool { return FindAskingStep(d.Step) != d.Step }
+
+// isClue reports whether the rules weigh the answer, so that a check has to follow it at once.
+func (d Done) isClue() bool { return eviction.ReadLogSign(d.toGiven(d.Loss)) != "" }
 
 // Answers returns the answers that hold for the card's playbook, by the id of the step that asked.
 func (s State) Answers() map[string]diagnose.Answer {
@@ -150,6 +153,7 @@ func (e AnswerWithdrawn) apply(m *move) {
 
 	m.state.Done[i].WithdrawnBy = e.By
 	m.requestEdit()
+	m.checkNow = m.checkNow || m.state.Done[i].isClue()
 }
 
 // Question is a step that asks something, as the card showed it.
@@ -188,4 +192,13 @@ func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
 	}
 
 	return s.Questions[i], true
+}
+
+// followsAnswer reports whether a finding tells the card's loss under another cause, because somebody has given an answer
+// about it or taken one back. before is the group's standing at the previous check.
+func followsAnswer(cause, finding diagnose.Finding, before, standing Standing) bool {
+	restsOnAnswer := before.Evictions.Basis == diagnose.BasisAnswer || standing.Evictions.Basis == diagnose.BasisAnswer
+	isSameLoss := cause.Subject == finding.Subject && eviction.IsSameLoss(eviction.Describe(cause), eviction.Describe(finding))
+
+	return restsOnAnswer && isSameLoss && cause.Class != finding.Class && finding.Class == standing.Evictions.Class
 }

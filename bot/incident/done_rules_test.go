@@ -94,15 +94,15 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 	row("the evictions go on", "no change", loop)
 	row("a session that ran out just after the step", "untouched", func(c *in) { loop(c); c.step.At = at(-90 * s) })
 	row("a batch that began before the step", "untouched", func(c *in) { loop(c); c.x.Course.Trigger = diagnose.PollInterval })
-	newMember := func(c *in) {
-		loop(c)
-		c.x.Course.Trigger = diagnose.PollInterval
-		c.x.Traits.LeaverJoined = at(-15 * s)
+	restarted := func(relapses int) func(*in) {
+		return func(c *in) {
+			loop(c)
+			c.step.StopsConsumers = true
+			c.x.Evictions = diagnose.Evictions{Last: start, Restart: diagnose.GroupRestart{At: at(-m), Relapses: relapses}}
+		}
 	}
-	row("a member that joined after the step", "no change", newMember)
-	row("a member from before the step", "untouched", func(c *in) { newMember(c); c.x.Traits.LeaverJoined = at(-3 * m) })
-	row("a rejoin during the rollout", "untouched", func(c *in) { newMember(c); c.step.At = at(-m) })
-	row("a member that joined after the eviction", "untouched", func(c *in) { newMember(c); c.x.Evicted = at(-20 * s) })
+	row("a restarted consumer is evicted", "no change", restarted(1))
+	row("one that the rollout hasn't reached is evicted", "untouched", restarted(0))
 	row("the deploy came later than Done", "untouched", func(c *in) { loop(c); c.x.Mended = at(-m) })
 	row("an eviction outside of a loop", "untouched", func(c *in) { loop(c); c.x.Period = 0 })
 	row("a continuous fault", "worked", func(c *in) { c.step.Wait, c.step.Class = h, diagnose.BrokerDown })

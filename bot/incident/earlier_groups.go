@@ -62,6 +62,11 @@ func (s *State) recallGroup(standing Standing) diagnose.EarlierGroup {
 	group := diagnose.EarlierGroup{ID: standing.Subject.Name, Recovered: s.findRecovery(standing)}
 	group.Fixed = s.Fix.ChangesSetting() || !s.Fix.At.IsZero()
 	group.Redeployed = s.Fix.Mended
+	group.RestartsDone = s.listRestartsDone()
+
+	if group.Recovered.IsZero() {
+		group.Began, _ = s.Span()
+	}
 
 	if s.Advised() == nil || s.Advised().Primary().Subject != standing.Subject.String() {
 		return group
@@ -92,6 +97,31 @@ func (s *State) recallGroup(standing Standing) diagnose.EarlierGroup {
 	}
 
 	return group
+}
+
+// RecallOthers returns what the rules need to tell a restart of the further groups that share the card.
+func (s State) RecallOthers() (groups []diagnose.EarlierGroup) {
+	began, _ := s.Span()
+	target, _ := s.Target()
+
+	for _, standing := range s.listAiled() {
+		if standing.Subject.isGroup() && standing.Subject.Name != target.Group && s.findRecovery(standing).IsZero() {
+			groups = append(groups, diagnose.EarlierGroup{ID: standing.Subject.Name, Began: began, RestartsDone: s.listRestartsDone()})
+		}
+	}
+
+	return groups
+}
+
+// listRestartsDone returns when people pressed Done on steps that restart consumers, in the last hour.
+func (s *State) listRestartsDone() (pressed []time.Time) {
+	for _, step := range s.Done {
+		if (step.StopsConsumers || step.Restarts) && s.LastLook.Sub(step.At) < relapseWithin {
+			pressed = append(pressed, step.At)
+		}
+	}
+
+	return pressed
 }
 
 // findRecovery returns a moment before which all of a group's losses are over. It is zero while its card waits for it.

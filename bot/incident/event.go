@@ -112,9 +112,10 @@ type StepDone struct {
 	Step, Title, By, ByID string
 	Class                 diagnose.Class
 	Count                 int
-	// Wait and Restarts are those of [Done].
-	Wait     time.Duration
-	Restarts bool
+	// Wait, Restarts and StopsConsumers are those of [Done].
+	Wait           time.Duration
+	Restarts       bool
+	StopsConsumers bool
 	// Question, Answer and Found are those of [Done].
 	Question, Found string
 	Answer          diagnose.Answer

@@ -65,12 +65,3 @@ func TestOldOffsetsDontKeepAGroupStopped(t *testing.T) {
 		t.Errorf("it is %s, with the halt %+v", cured.State, cured.Course.Halt)
 	}
 }
-
-func TestTraitsDateTheJoinOfAnEvictedMember(t *testing.T) {
-	evidence := evidencetest.ReadPacked(t, "../../diagnose/rules/testdata/late-rejoin.json.gz")
-
-	joined := ReadTraits(evidence, diagnose.DefaultLimits()).LeaverJoined
-	if age := evidence.At.Sub(joined); age < 30*s || age > 2*m {
-		t.Errorf("in a loop of 35 s, the last evicted member joined %s ago", age)
-	}
-}

@@ -251,6 +251,9 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 		m.requestEdit()
 	case neverAiled && hasCause && isOfGroup(cause) && standing.isObscured():
 		// It was too early to tell, and now the evidence is missing. The card stays as it is.
+	case followsAnswer(cause, finding, before, standing): // whoever answered sees the card change, and needs no reply
+		m.showVerdict(verdict{diagnosis, standing.Urgency})
+		m.shown = standing.State == diagnose.Unwell || standing.Course.Stopped.IsZero()
 	case !neverAiled && state.isSymptomOf(finding, standing):
 		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
 		m.shown = standing.State == diagnose.Unwell || standing.Course.Stopped.IsZero()

@@ -39,8 +39,9 @@ var backlogOf = map[diagnose.Batches]diagnose.Answer{
 func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 	s.Repeats = s.Class.Is(diagnose.ProcessDied) && diagnosis.Primary().Dropout().Period > 0
 
-	consumers := countMembersBefore(diagnosis.Primary())
-	s.ExceedsRestart = consumers > 0 && int(countLosses(diagnosis.Primary())) > 2*consumers
+	if !s.Traits.ScaledIn {
+		s.Mended = moment.Later(s.Mended, s.Evictions.Restart.At)
+	}
 
 	for _, finding := range diagnosis.Findings {
 		if finding.Subject != s.Subject.String() {
@@ -73,18 +74,19 @@ func (c Course) evictionGrace() time.Duration {
 	return minEvictionGrace
 }
 
-// loopsDespite reports whether the loop has evicted a consumer that already had a change, and any deploy after it.
-func (s Standing) loopsDespite(changed time.Time) bool {
-	deployed := moment.Later(s.Mended, changed)
-	grace := s.Course.evictionGrace()
+// doneWithin is how long before pressing Done somebody may have carried a step out.
+const doneWithin = 10 * time.Minute
 
-	// A member that joined since had no older batch to finish. Some grace remains, because a process that the rollout
-	// hasn't reached rejoins as a new member too.
-	if joined := s.Traits.LeaverJoined; joined.After(deployed) && joined.Before(s.Evicted) {
-		grace = minEvictionGrace
+// isEvictedDespite reports whether a consumer that had a step's change was evicted. Where no restart was seen, the loop
+// must have gone on for longer than the batches take that were under way at the step.
+func (s Standing) isEvictedDespite(step Done) bool {
+	if restart := s.Evictions.Restart; restart.At.After(step.At.Add(-doneWithin)) && step.StopsConsumers {
+		return restart.Relapses > 0 && s.Evictions.Last.After(step.At)
 	}
 
-	return s.isLooping() && s.Evicted.After(deployed.Add(grace))
+	changed := moment.Later(s.Mended, step.At)
+
+	return s.isLooping() && s.Evicted.After(changed.Add(s.Course.evictionGrace()))
 }
 
 // findLastRedeploy returns when the last of the groups in a loop of evictions was redeployed. It is zero if one of them

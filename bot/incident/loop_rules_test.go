@@ -62,6 +62,7 @@ func TestLoopIsReadFromTheGroupsOwnFindings(t *testing.T) {
 	row("batches finish, which is no change of anybody's", func(c *in, _ *out) { batches(c, diagnose.BatchesFinishing) })
 	row("a deploy", func(c *in, w *out) { c.f.Class, w.mended = diagnose.RollingDeploy, start })
 	row("a new process", func(c *in, w *out) { c.f.Class, w.mended = diagnose.ProcessReplaced, start })
+	row("a recognised restart", func(c *in, w *out) { c.x.Evictions.Restart.At, w.mended = at(-m), at(-m) })
 	row("the last deploy", func(c *in, w *out) { c.f.Class, c.x.Mended, w.mended = diagnose.RollingDeploy, at(m), at(m) })
 }
 

@@ -97,8 +97,8 @@ func TestLoopThatStopsTheGroupStaysUrgent(t *testing.T) {
 		w.pass(m)
 		w.set("a", diagnose.SessionTimeout, "", looping)
 		w.pass(m)
-		if w.want(diagnose.SessionTimeout, true, LineCall); w.s.Diagnosis.Primary().Urgency != diagnose.ActNow {
-			t.Fatalf("between two evictions it is %s", w.s.Diagnosis.Primary().Urgency)
+		if w.want(diagnose.SessionTimeout, true, LineCall); w.s.cause().Urgency != diagnose.ActNow {
+			t.Fatalf("between two evictions it is %s", w.s.cause().Urgency)
 		}
 	}
 }

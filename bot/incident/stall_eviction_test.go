@@ -188,21 +188,3 @@ func TestAnEvictionWithoutATriggerReplacesItsSlowBatch(t *testing.T) {
 	w.checkWith(hung)
 	w.wantEviction(diagnose.Undecided)
 }
-
-// Two kafkajs consumers took turns on one slow record, and were evicted six times.
-func TestALongLoopIsNotItsOwnRemedy(t *testing.T) {
-	evidence := readRecording(t, "sampled-blocked-handler")
-	limits := diagnose.DefaultLimits()
-	group := Subject{Kind: SubjectGroup, Name: evidence.Target.Group}
-	standing := Assess(rules.Classify(evidence, limits), group, ReadTraits(evidence, limits))
-	course := Course{Trigger: diagnose.SessionTimeout, Resumed: evidence.At, Rested: evidence.At.Add(-3 * m)}
-
-	if course.accountsForLoop(standing) {
-		t.Error("six evictions are put down to one outage and a restart")
-	}
-
-	standing.ExceedsRestart = false
-	if !course.accountsForLoop(standing) {
-		t.Error("fewer evictions are not")
-	}
-}

@@ -43,7 +43,11 @@ type Standing struct {
 	Evicted time.Time `json:"evicted,omitzero"`
 	// Lost is when the member that the leading finding is about left, for whatever reason.
 	Lost time.Time `json:"lost,omitzero"`
-	// LostInDeploy says that the change log has a deploy of the group at that time.
+	// Evictions sums up the group's list of departures.
+	Evictions diagnose.Evictions `json:"evictions,omitzero"`
+	// LostInDeploy is no longer set.
+	//
+	// Deprecated: see Evictions.Restart.
 	LostInDeploy bool `json:"lost_in_deploy,omitempty"`
 	// BrokersDown says that the diagnosis found an outage of brokers, whether or not that touches the group.
 	BrokersDown bool `json:"brokers_down,omitempty"`
@@ -55,7 +59,9 @@ type Standing struct {
 	Period time.Duration `json:"period,omitempty"`
 	// Repeats says that the leading finding is a loop of processes that die.
 	Repeats bool `json:"repeats,omitempty"`
-	// ExceedsRestart says that it has lost more members than one fault of all its consumers and their restart explain.
+	// ExceedsRestart is no longer set.
+	//
+	// Deprecated: see Evictions.Restart.
 	ExceedsRestart bool `json:"exceeds_restart,omitempty"`
 	// Backlog says whether a member that exceeded its poll limit had a backlog.
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
@@ -133,7 +139,7 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 
 	s.Evicted = findEviction(diagnosis, health, s.Traits)
 	s.Lost = cmp.Or(finding.Dropout().At, s.Evicted)
-	s.LostInDeploy = s.wasLostInDeploy(diagnosis)
+	s.Evictions = diagnosis.EvictionsOf(s.Subject.Name)
 	s.readLoop(diagnosis)
 	s.Rebalances = countRebalances(diagnosis, health.Subject)
 	s.MembersBeforeHang = countMembersBeforeHang(diagnosis, health.Subject)

@@ -37,7 +37,9 @@ type Traits struct {
 	LostAddedMember bool `json:"lost_added_member,omitempty"`
 	// Left are the ids of the members that went last.
 	Left []string `json:"left,omitempty"`
-	// LeaverJoined is when the oldest of the members that went last had joined, zero if that is unknown.
+	// LeaverJoined is no longer set.
+	//
+	// Deprecated: see [Standing.Evictions].
 	LeaverJoined time.Time `json:"leaver_joined,omitzero"`
 	// Members and Lag are the group's, and Offsets are where it stands in its partitions.
 	Members int      `json:"members,omitempty"`
@@ -293,27 +295,9 @@ func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
 		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == member.ID })
 	}
 
-	t.LeaverJoined = findLeaverJoin(past.Membership, departures)
-
 	t.readOffsets(&group)
 	t.readClients(&group)
 	t.readTimeouts(&group)
-}
-
-// findLeaverJoin returns the earliest join among the members that went in the last rebalance that lost any.
-func findLeaverJoin(membership timeline.Membership, departures []timeline.Departure) time.Time {
-	if len(departures) == 0 {
-		return time.Time{}
-	}
-
-	var joins []time.Time
-	for _, departure := range departures {
-		if departure.Last == departures[len(departures)-1].Last {
-			joins = append(joins, membership.FindJoin(departure.Member.ID))
-		}
-	}
-
-	return slices.MinFunc(joins, time.Time.Compare)
 }
 
 // readOffsets reads a group's topics, and where it stands in their partitions.

@@ -130,7 +130,7 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 	for i, f := range d.Findings[:min(findings, len(d.Findings))] {
 		x := said{f.Class, f.Confidence, playbooks.Urgency(f), playbooks.Clean(f.Subject, 200), playbooks.Clean(f.Headline, 200), ""}
 		if i == 0 {
-			x.Summary = playbooks.Clean(f.Summary, 600)
+			x.Summary = playbooks.Clean(strings.TrimSpace(f.Summary+" "+f.Repeats), 600)
 		}
 		a.add("findings", x)
 	}

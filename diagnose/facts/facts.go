@@ -283,6 +283,10 @@ type GroupPast struct {
 	SilentAt time.Time
 	// IsOver says that all its losses came before its last recovery, and that it is still healthy.
 	IsOver bool
+	// HadTrouble says that an incident of the group goes on, or that it had an eviction in the last hour.
+	HadTrouble bool
+	// OpenUntil is when it will be known whether a member that has just gone was restarted. It is zero without one.
+	OpenUntil time.Time
 }
 
 // LastMember is who went last, when at the latest, and how, in words.

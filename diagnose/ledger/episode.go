@@ -53,7 +53,7 @@ type Events struct {
 	Still *Still `json:"standstill,omitempty"`
 	// Class is the last cause that a diagnosis named. A harmless one or a phase doesn't replace it.
 	Class diagnose.Class `json:"class,omitempty"`
-	// Judged are the losses as diagnoses explained them, oldest first.
+	// Judged are the departures as diagnoses explained them, oldest first.
 	Judged []diagnose.EarlierLoss `json:"judged,omitempty"`
 }
 
@@ -145,7 +145,7 @@ func Add(episodes []Episode, s Episode) []Episode {
 // Join makes one episode of two of the same group, the earlier first.
 func Join(a, b Episode) Episode {
 	out := a
-	out.Judged = addJudged(a.Judged, b.Judged, mostJudged)
+	out.Judged = shorten(AddLosses(a.Judged, b.Judged))
 
 	if b.Bare() {
 		out.Class = pickCause(a.Class, b.Class)

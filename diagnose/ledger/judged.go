@@ -8,10 +8,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+// A group's departures form one list, in which each member that went has one entry. Many checks see the same departure,
+// and a later check replaces that entry. Old entries are summed up, so that a loop of days stays small.
+
 const (
-	// mostJudged bounds the entries of an episode, and mostListed those that a diagnosis gets. Older losses are summed up.
-	mostJudged = 3
-	mostListed = 12
+	// mostSingle is how many departures keep an entry of their own, and singleFor how long before the newest departure
+	// they may lie. A check sees no member from before that, so it has nothing to revise there.
+	mostSingle = 24
+	singleFor  = 30 * time.Minute
 	// sameLoss is how far two dates for one loss may differ, as the watcher dates it by a sample.
 	sameLoss = 30 * time.Second
 )
@@ -21,18 +25,86 @@ func Overlap(a, b diagnose.EarlierLoss) bool {
 	return a.First.Sub(b.Last) < sameLoss && b.First.Sub(a.Last) < sameLoss
 }
 
-// AddLosses adds a check's losses to those that are known, and counts each only once. All are oldest first.
+// AddLosses adds a check's departures to those that are known, and counts each only once. The result is a new list,
+// oldest first.
 func AddLosses(known, seen []diagnose.EarlierLoss) []diagnose.EarlierLoss {
-	return addJudged(known, seen, len(known)+len(seen))
+	all := slices.Clone(known)
+
+	for _, departure := range seen {
+		departure.Consumer = name(departure.Consumer)
+
+		// Members that went together don't stand for each other, so only the known entries are searched.
+		switch i := findEntry(all[:len(known)], departure); {
+		case i < 0:
+			all = append(all, departure)
+		case all[i].Times == 1:
+			all[i] = revise(all[i], departure)
+		}
+	}
+
+	slices.SortStableFunc(all, func(a, b diagnose.EarlierLoss) int { return a.Last.Compare(b.Last) })
+
+	return all
 }
 
-// ListJudged returns the judged losses of one group's episodes. Both are oldest first.
+// findEntry returns the index of the entry that has counted a departure already, or -1.
+func findEntry(known []diagnose.EarlierLoss, departure diagnose.EarlierLoss) int {
+	if departure.Times > 1 {
+		return -1
+	}
+
+	isSameMember := func(entry diagnose.EarlierLoss) bool {
+		return entry.Member != "" && entry.Member == departure.Member && Overlap(entry, departure)
+	}
+	if i := slices.IndexFunc(known, isSameMember); i >= 0 {
+		return i
+	}
+
+	for i, entry := range slices.Backward(known) {
+		hasTwoIDs := entry.Member != "" && departure.Member != ""
+		followsSum := entry.Times > 1 && entry.Kind != "" && departure.First.After(entry.Last)
+
+		if Overlap(entry, departure) && !hasTwoIDs && !followsSum {
+			return i
+		}
+	}
+
+	return -1
+}
+
+// revise returns what is known of a departure after a further check. The rules have weighed the known entry before they
+// name a member, so their entry replaces it.
+func revise(known, fresh diagnose.EarlierLoss) diagnose.EarlierLoss {
+	if fresh.Member != "" {
+		return fresh
+	}
+
+	// The known dates stay, or a fast loop would stretch one entry over all of its losses.
+	revised := known
+	revised.AtLeast = known.AtLeast || (fresh.AtLeast && known.Class == fresh.Class)
+	revised.Lived = cmp.Or(fresh.Lived, known.Lived)
+
+	if known.Consumer != fresh.Consumer || known.Host != fresh.Host {
+		revised.Consumer, revised.Host = "", ""
+	}
+
+	switch {
+	case known.Class == fresh.Class:
+		revised.Confirmed = known.Confirmed || fresh.Confirmed
+	case fresh.Class.Decides(): // a cause also becomes undecided when its evidence leaves the window
+		revised.Class, revised.Confirmed, revised.AtLeast = fresh.Class, fresh.Confirmed, fresh.AtLeast
+	}
+
+	return revised
+}
+
+// ListJudged returns the departures in one group's episodes. Both are oldest first.
 func ListJudged(episodes []Episode) []diagnose.EarlierLoss {
 	var all []diagnose.EarlierLoss
 	for _, episode := range episodes {
-		all = addJudged(all, episode.listJudged(), mostListed)
+		all = AddLosses(all, episode.listJudged())
 	}
-	return all
+	return shorten(all)
 }
 
 // listJudged falls back on the class, which is all that earlier releases stored of a diagnosis.
@@ -49,73 +121,38 @@ func (s Episode) listJudged() []diagnose.EarlierLoss {
 	return []diagnose.EarlierLoss{loss}
 }
 
-// addJudged returns a new list. Many checks see the same loss, and the last of them knows most.
-func addJudged(known, further []diagnose.EarlierLoss, most int) []diagnose.EarlierLoss {
-	all := slices.Clone(known)
-
-	for _, loss := range further {
-		loss.Consumer = name(loss.Consumer)
-
-		if i := findSameTime(all, loss); i >= 0 {
-			all[i] = revise(all[i], loss)
-		} else {
-			all = append(all, loss)
-		}
-
-		if len(all) > most {
-			all = shorten(all)
-		}
-	}
-
-	return all
-}
-
-// findSameTime returns the index of the newest entry that has counted a loss already, or -1.
-func findSameTime(all []diagnose.EarlierLoss, loss diagnose.EarlierLoss) int {
-	for i, known := range slices.Backward(all) {
-		if Overlap(known, loss) && loss.Times == 1 {
-			return i
-		}
-	}
-	return -1
-}
-
-// revise keeps the known dates, or a fast loop would stretch one entry over all of its losses.
-func revise(known, fresh diagnose.EarlierLoss) diagnose.EarlierLoss {
-	revised := known
-	revised.AtLeast = known.AtLeast || (fresh.AtLeast && known.Class == fresh.Class)
-	revised.Lived = cmp.Or(fresh.Lived, known.Lived)
-
-	if known.Times > 1 {
-		return revised
-	}
-
-	if known.Consumer != fresh.Consumer || known.Host != fresh.Host {
-		revised.Consumer, revised.Host = "", ""
-	}
-
-	switch {
-	case known.Class == fresh.Class:
-		revised.Confirmed = known.Confirmed || fresh.Confirmed
-	case fresh.Class.Decides(): // a cause also becomes undecided when its evidence leaves the window
-		revised.Class, revised.Confirmed, revised.AtLeast = fresh.Class, fresh.Confirmed, fresh.AtLeast
-	}
-
-	return revised
-}
-
-// shorten sums up the two oldest entries with one cause, or else drops the oldest. The newest may yet be revised.
+// shorten sums up the old entries of a list: the evictions by their cause, and the members that a restart stopped by
+// that restart. Of the old restarts only the last one stays.
 func shorten(all []diagnose.EarlierLoss) []diagnose.EarlierLoss {
-	for later := 1; later < len(all)-1; later++ {
-		hasSameClass := func(loss diagnose.EarlierLoss) bool { return loss.Class == all[later].Class }
-
-		if earlier := slices.IndexFunc(all[:later], hasSameClass); earlier >= 0 {
-			all[later] = sumUp(all[earlier], all[later])
-			return slices.Delete(all, earlier, earlier+1)
-		}
+	if len(all) == 0 {
+		return all
 	}
 
-	return all[1:]
+	newest := all[len(all)-1].Last
+	isRecent := func(entry diagnose.EarlierLoss) bool { return newest.Sub(entry.Last) < singleFor }
+	firstKept := max(len(all)-mostSingle, slices.IndexFunc(all, isRecent))
+
+	var sums []diagnose.EarlierLoss
+	for _, entry := range all[:firstKept] {
+		i := slices.IndexFunc(sums, func(sum diagnose.EarlierLoss) bool {
+			return sum.Class == entry.Class && sum.IsEviction() == entry.IsEviction()
+		})
+
+		switch {
+		case entry.Kind == diagnose.DepartureLeft: // nothing counts it
+			continue
+		case i < 0:
+		case entry.IsEviction(), Overlap(sums[i], entry):
+			entry = sumUp(sums[i], entry)
+			fallthrough
+		default:
+			sums = slices.Delete(sums, i, i+1)
+		}
+
+		sums = append(sums, entry)
+	}
+
+	return append(sums, all[firstKept:]...)
 }
 
 // SumUp makes one entry of losses with the same cause, which are oldest first. There must be at least one.
@@ -135,6 +172,10 @@ func sumUp(earlier, later diagnose.EarlierLoss) diagnose.EarlierLoss {
 	sum.Lived = cmp.Or(later.Lived, earlier.Lived)
 	sum.AtLeast = earlier.AtLeast || later.AtLeast
 	sum.Confirmed = earlier.Confirmed && later.Confirmed
+
+	sum.Member = ""
+	sum.Kind = cmp.Or(later.Kind, earlier.Kind)
+	sum.SentNoLeave = earlier.SentNoLeave && later.SentNoLeave
 
 	if earlier.Consumer != later.Consumer || earlier.Host != later.Host {
 		sum.Consumer, sum.Host = "", ""

@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -42,7 +44,7 @@ func TestManyLossesKeepTheirCountInFewEntries(t *testing.T) {
 		}
 
 		judged := ListJudged(Condense(episodes, MostOfGroup))
-		if sum := SumUp(judged); len(judged) > mostListed || sum.Times != times || sum.Host != "a" || !sum.First.Equal(at(0)) {
+		if sum := SumUp(judged); len(judged) > mostSingle || sum.Times != times || sum.Host != "a" || !sum.First.Equal(at(0)) {
 			t.Errorf("%s: %d entries sum up to %+v", name, len(judged), sum)
 		}
 	}
@@ -69,5 +71,60 @@ func TestLossesTooCloseToTellApartStillAddUp(t *testing.T) {
 
 	if sum := SumUp(known); sum.Times != losses/2 || !sum.AtLeast {
 		t.Errorf("got %+v, want at least every second loss", sum)
+	}
+}
+
+// depart is a check's word on one member that went in a minute.
+func depart(member string, kind diagnose.DepartureKind, minute int) diagnose.EarlierLoss {
+	class := diagnose.PollInterval
+	if kind != diagnose.DepartureEvicted {
+		class = diagnose.RollingDeploy
+	}
+
+	return diagnose.EarlierLoss{Member: member, Kind: kind, Class: class, Times: 1, First: at(minute), Last: at(minute)}
+}
+
+func TestEachMemberHasOneEntryThatALaterCheckMayRetract(t *testing.T) {
+	together := []diagnose.EarlierLoss{depart("a", diagnose.DepartureEvicted, 0), depart("b", diagnose.DepartureEvicted, 0)}
+	retracted := depart("b", diagnose.DepartureRestarted, 0)
+
+	known := AddLosses(AddLosses(nil, together), together)
+	known = AddLosses(known, []diagnose.EarlierLoss{retracted})
+
+	if len(known) != 2 || known[0] != together[0] || known[1] != retracted {
+		t.Errorf("got %+v, want a evicted and b restarted", known)
+	}
+}
+
+func TestMembersReplaceTheEntryThatAnEarlierReleaseMadeOfThem(t *testing.T) {
+	former := judge(diagnose.PollInterval, "", 0).Judged
+	members := []diagnose.EarlierLoss{depart("a", diagnose.DepartureEvicted, 0), depart("b", diagnose.DepartureEvicted, 0)}
+
+	if got := AddLosses(former, members); !slices.Equal(got, members) {
+		t.Errorf("got %+v, want only the two members", got)
+	}
+}
+
+func TestABigGroupKeepsItsCountsInFewEntries(t *testing.T) {
+	const members = 500
+
+	var evicted, restarted []diagnose.EarlierLoss
+	for n := range members {
+		evicted = append(evicted, depart(fmt.Sprint("old-", n), diagnose.DepartureEvicted, 0))
+		restarted = append(restarted, depart(fmt.Sprint("new-", n), diagnose.DepartureRestarted, 5))
+	}
+
+	var known []diagnose.EarlierLoss
+	for _, check := range [][]diagnose.EarlierLoss{evicted, evicted, restarted, restarted} {
+		known = shorten(AddLosses(known, check))
+	}
+
+	counts := map[diagnose.DepartureKind]int{}
+	for _, entry := range known {
+		counts[entry.Kind] += entry.Times
+	}
+
+	if len(known) > mostSingle+2 || counts[diagnose.DepartureEvicted] != members || counts[diagnose.DepartureRestarted] != members {
+		t.Errorf("%d entries count %v", len(known), counts)
 	}
 }

@@ -48,7 +48,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	}
 
 	recallLoss(f.Facts, &diagnosis)
-	addEarlier(f.Facts, diagnosis.Findings)
+	addEarlier(f, &diagnosis)
 
 	if e.Basics.Past && !e.Mistyped() {
 		tellAsPast(f.Facts, &diagnosis)

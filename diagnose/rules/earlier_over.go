@@ -113,14 +113,7 @@ func describeMissingMember(f *facts.Facts, earlier diagnose.EarlierGroup) string
 		return size + "."
 	}
 
-	return size + ": " + nameConsumer(loss) + " has been gone since " + say.Clock(loss.Last) + "."
-}
-
-func nameConsumer(loss diagnose.EarlierLoss) string {
-	if loss.Host == "" {
-		return loss.Consumer
-	}
-	return loss.Consumer + " on " + loss.Host
+	return size + ": " + eviction.NameConsumer(loss.Consumer, loss.Host) + " has been gone since " + say.Clock(loss.Last) + "."
 }
 
 // recallLoss lets a loss from before the window lead while it leaves something to do, if the window shows nothing but

@@ -1,85 +1,111 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// addEarlier says of each finding how often it has happened, and what people have answered about it.
-func addEarlier(f *facts.Facts, findings []diagnose.Finding) {
-	for i := range findings {
-		finding := &findings[i]
+// addEarlier gives a diagnosis what its groups' lists of departures say, and what people have answered.
+func addEarlier(f *groups.Membership, diagnosis *diagnose.Diagnosis) {
+	if f.Evidence.Silence != nil || len(f.Evidence.Connect.Asked) > 0 {
+		return
+	}
 
-		if earlier := findEarlier(f, finding.Subject); earlier.ID != "" {
-			addRepeats(f, finding, earlier)
+	diagnosis.Evictions = f.SumUpEvictions()
+
+	for _, group := range f.GroupsAsked() {
+		all, revised := f.ListDepartures(group)
+		earlier := findEarlier(f.Facts, facts.OfGroup(group.ID))
+		evictions := diagnosis.EvictionsOf(group.ID)
+
+		for i := range diagnosis.Findings {
+			finding := &diagnosis.Findings[i]
+			if finding.Subject != facts.OfGroup(group.ID) {
+				continue
+			}
+
+			if tellsEvictions(*finding) {
+				finding.Repeats = eviction.DescribeCount(evictions)
+				addRepeatFacts(finding, all, earlier)
+				revised = addWhatFindingShows(revised, all, *finding)
+			}
+
 			addAnswers(finding, earlier.Answers)
+		}
+
+		// Departures that did no harm are stored too if a finding names a cause for them, so that nothing counts them later.
+		isWorthStoring := evictions.Group != "" || diagnosis.Primary().Class.Is(diagnose.Recurs)
+		if group.ID == f.Evidence.Target.Group && isWorthStoring && !f.Evidence.Basics.Past {
+			diagnosis.Departures = revised
 		}
 	}
 }
 
-func addRepeats(f *facts.Facts, finding *diagnose.Finding, earlier diagnose.EarlierGroup) {
-	seen := eviction.ListLosses(*finding)
-	didHarm := finding.Urgency.Exceeds(diagnose.CanWait) || finding.IsOver()
-	if len(seen) == 0 || !didHarm {
+// tellsEvictions reports whether a finding is about lost members that did harm.
+func tellsEvictions(finding diagnose.Finding) bool {
+	return eviction.IsLoss(finding) && (finding.Urgency.Exceeds(diagnose.CanWait) || finding.IsOver())
+}
+
+// addRepeatFacts tells the playbooks that earlier checks have seen the same cause, and whether the process went on then.
+func addRepeatFacts(finding *diagnose.Finding, all eviction.Departures, earlier diagnose.EarlierGroup) {
+	times := all.CountTimes(finding.Class)
+	shown := eviction.Describe(*finding)
+	if earlier.ID == "" || times < 2 || shown.Times == 0 {
 		return
 	}
 
-	last := seen[len(seen)-1]
-	alike := slices.DeleteFunc(ledger.AddLosses(earlier.Losses, seen), func(other diagnose.EarlierLoss) bool {
-		isLater := other.First.After(last.Last) && !ledger.Overlap(other, last)
-		return other.Class != finding.Class || isLater
-	})
-	if len(alike) == 0 { // earlier checks knew its cause, and this one doesn't
-		return
-	}
+	finding.Facts = append(slices.Clone(finding.Facts), diagnose.FactCount(eviction.FactTimes, float64(times)))
 
-	all := ledger.SumUp(alike)
-	finding.Facts = slices.Clone(finding.Facts)
+	alike := ledger.SumUp(slices.DeleteFunc(slices.Clone(all), func(entry diagnose.EarlierLoss) bool {
+		return !entry.IsEviction() || entry.Class != finding.Class
+	}))
 
 	// Slow work moves on with its partition, while a pause belongs to one process.
-	mayHoldAgain := all.Consumer != "" || finding.Class.Trigger() == diagnose.PollInterval
-	livedBefore := mayHoldAgain && last.Lived == diagnose.Unknown && all.Lived == diagnose.Yes
-	if livedBefore {
+	mayHoldAgain := alike.Consumer != "" || finding.Class.Trigger() == diagnose.PollInterval
+	if mayHoldAgain && shown.Lived == diagnose.Unknown && alike.Lived == diagnose.Yes {
 		finding.Facts = append(finding.Facts, diagnose.FactYes(eviction.FactLivedBefore, true))
-	}
-
-	if all.Times == 1 {
-		return
-	}
-
-	finding.Facts = append(finding.Facts, diagnose.FactCount(eviction.FactTimes, float64(all.Times)))
-
-	isCountedInSummary := all.Times == 2 && len(seen) == 2 && finding.Dropout().Period > 0 && !finding.IsOver()
-	if isCountedInSummary {
-		return
-	}
-
-	words := describeRepeats(all)
-	finding.Repeats = say.Upper(words) + "."
-	finding.Citations = append(finding.Citations, citeEarlier(f, earlier, "losses", words))
-
-	if livedBefore {
 		finding.Repeats += " At an earlier time, its process went on by itself."
 	}
 }
 
-func describeRepeats(all diagnose.EarlierLoss) string {
-	times := say.Times(all.Times)
-	if all.AtLeast {
-		times = "at least " + times
+// addWhatFindingShows revises the entries of a finding's members: its cause may be confirmed, and the process of the
+// member that it describes may be known to have gone on.
+func addWhatFindingShows(revised, all []diagnose.EarlierLoss, finding diagnose.Finding) []diagnose.EarlierLoss {
+	shown := eviction.DescribeLast(finding)
+
+	var further []diagnose.EarlierLoss
+	for _, known := range all {
+		if known.Member == "" || !known.IsEviction() || known.Class != finding.Class || !ledger.Overlap(known, spanOf(finding)) {
+			continue
+		}
+
+		entry := known
+		entry.Confirmed = known.Confirmed || (finding.Confidence == diagnose.Confirmed && known.Basis != diagnose.BasisAnswer)
+		if ledger.Overlap(known, shown) {
+			entry.Lived = cmp.Or(shown.Lived, known.Lived)
+		}
+
+		if entry != known {
+			further = append(further, entry)
+		}
 	}
 
-	words := "this has happened " + times + " since " + say.Clock(all.First)
-	if all.Consumer == "" {
-		return words
+	return ledger.AddLosses(revised, further)
+}
+
+// spanOf returns from when to when a finding's members went.
+func spanOf(finding diagnose.Finding) diagnose.EarlierLoss {
+	if len(finding.Losses) == 0 {
+		return eviction.DescribeLast(finding)
 	}
 
-	return words + ", always to " + nameConsumer(all)
+	return diagnose.EarlierLoss{First: finding.Losses[0].First, Last: finding.Losses[len(finding.Losses)-1].Last}
 }
 
 func addAnswers(finding *diagnose.Finding, answers []diagnose.GivenAnswer) {

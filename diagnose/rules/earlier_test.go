@@ -23,7 +23,7 @@ func classifyAfter(t *testing.T, recording string, class diagnose.Class, isConfi
 	return Classify(evidence, diagnose.DefaultLimits()).Primary()
 }
 
-func TestALossKeepsOnlyACauseThatWasConfirmedAndStillFits(t *testing.T) {
+func TestALoopKeepsItsCauseWhileThatStillFits(t *testing.T) {
 	for name, c := range map[string]struct {
 		recording   string
 		earlier     diagnose.Class
@@ -35,7 +35,7 @@ func TestALossKeepsOnlyACauseThatWasConfirmedAndStillFits(t *testing.T) {
 		"only likely":               {"long-message", diagnose.PollInterval, false, diagnose.PollInterval, true},
 		"another cause is decided":  {"long-message", diagnose.SessionTimeout, true, diagnose.PollInterval, true},
 		"undecided now":             {"evicted-again", diagnose.PollInterval, true, diagnose.PollInterval, false},
-		"undecided, and was likely": {"evicted-again", diagnose.PollInterval, false, diagnose.Undecided, false},
+		"undecided, and was likely": {"evicted-again", diagnose.PollInterval, false, diagnose.PollInterval, true},
 		"no longer a candidate":     {"evicted-again", diagnose.PollIntervalStatic, true, diagnose.Undecided, false},
 	} {
 		got := classifyAfter(t, c.recording, c.earlier, c.isConfirmed)

@@ -134,7 +134,13 @@ func leadByHealth(f *facts.Facts, findings []diagnose.Finding) []diagnose.Findin
 		}
 
 		// Among all groups, another one's deploy doesn't say why the answer is open.
-		if f.Evidence.Survey.Groups > 0 && len(worst.Signs) > 0 && f.SubjectGroup(lead.Subject) != nil {
+		isAmongAll := f.Evidence.Survey.Groups > 0 && f.SubjectGroup(lead.Subject) != nil
+
+		// Nor is a deploy over, with nothing to do, while its rebalance waits.
+		_, isUnsettled := worst.Sign(diagnose.SignUnsettled)
+		isUnfinishedDeploy := isUnsettled && lead.Class == diagnose.RollingDeploy
+
+		if len(worst.Signs) > 0 && (isAmongAll || isUnfinishedDeploy) {
 			whyOpen := describeSign(f, worst.Subject, worst.Signs[0])
 			return slices.Insert(findings, 0, diagnose.NewFinding(diagnose.Undecided, whyOpen, nil))
 		}

@@ -112,7 +112,8 @@ func fellSilentAfter(loss diagnose.Finding, moment time.Time) bool {
 }
 
 // mayBeRestartToFix reports whether a lost member may have been restarted to fix an eviction. It wasn't if it lived
-// through its silence, or came back on a host that the eviction spared.
+// through its silence, or came back on a host that the eviction spared. The server recognises restarts by the group's
+// past, but a single diagnosis has none.
 func mayBeRestartToFix(loss, eviction diagnose.Finding) bool {
 	sameProcess, _ := loss.Fact("same_process")
 	_, isBack := findEvictionEnd(loss)

@@ -27,6 +27,7 @@ func describeCourse(state incident.State) playbooks.Course {
 		BrokerFindings: state.BrokerFindings,
 		CacheElsewhere: state.CacheElsewhere,
 		Fix:            describeFix(state),
+		Evictions:      lead.Evictions,
 	}
 
 	if carried := state.CarriedBy(lead.Subject); !carried.Stopped.IsZero() {
@@ -194,6 +195,10 @@ func describeFix(state incident.State) playbooks.Fix {
 
 	if fix.Mended.IsZero() || state.Diagnosis == nil {
 		return fix
+	}
+
+	if restart := state.LeadStanding().Evictions.Restart; restart.IsCalm { // the card has one time for the restart
+		fix.Mended = restart.At
 	}
 
 	// The loss of a member that never committed has no date, so members may have been lost until the group was well.

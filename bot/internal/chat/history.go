@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -216,7 +217,11 @@ func (b *batch) describePastIncident(ctx context.Context, summary past.Summary) 
 
 // describeRepeats says how often an incident's own trouble has come. It is empty the first time.
 func describeRepeats(state incident.State) string {
-	if state.Diagnosis != nil && state.Diagnosis.Primary().Repeats != "" {
+	if count := eviction.DescribeCount(state.LeadStanding().Evictions); count != "" {
+		return playbooks.Clean(count, card.MaxLine)
+	}
+
+	if state.Diagnosis != nil && state.Diagnosis.Primary().Repeats != "" { // an earlier release stored only this
 		return playbooks.Clean(state.Diagnosis.Primary().Repeats, card.MaxLine)
 	}
 

@@ -98,6 +98,7 @@ func newStepDone(state incident.State, step playbooks.Step, click slack.Click) i
 	if step.MayFix() {
 		done.Wait = step.Wait
 		done.Restarts = step.Safety == playbooks.Restart
+		done.StopsConsumers = step.Safety != playbooks.ChangeBroker && step.Question == nil
 	}
 
 	if step.Question == nil {

@@ -63,7 +63,7 @@ func (s *Scheduler) measureOther(ctx context.Context, job Job, other incident.Ot
 	followsNewLead := job.Purpose == purposeFirst && other.Subject.Kind == incident.SubjectGroup
 	request.Routine = job.Request.Routine || followsNewLead
 
-	evidence, diagnosis, err := s.Diagnose(ctx, Job{Incident: job.Incident, Request: request})
+	evidence, diagnosis, err := s.Diagnose(ctx, Job{Incident: job.Incident, Request: request, Earlier: narrowEarlier(job.Earlier, request.Target.Group)})
 
 	standing := incident.Standing{Subject: other.Subject, State: diagnose.HealthUnknown}
 	if err == nil {

@@ -225,46 +225,25 @@ func (m *Episodes) condenseGroup(ctx context.Context, group store.EpisodeQuery) 
 	})
 }
 
-// NoteCause notes that a check has named the cause of what a group did.
+// NoteCause notes the cause that a check has named for what a group did, and the departures that it has judged.
 func (m *Episodes) NoteCause(diagnosis diagnose.Diagnosis) {
-	finding := diagnosis.Primary()
-	group, ok := subjects.GroupName(finding.Subject)
-	isHarmfulLoss := eviction.IsTold(finding) && finding.Urgency.Exceeds(diagnose.CanWait)
-	if !ok || eviction.HasRecovered(finding) || (!finding.Class.Decides() && !isHarmfulLoss) {
-		return
-	}
-
-	var events ledger.Events
-	if finding.Class.Decides() {
-		events.Class = finding.Class
-	}
-	if isHarmfulLoss {
-		events.Judged = keepLastEpisode(eviction.ListLosses(finding))
-	}
-
-	at := cmp.Or(finding.At, finding.Dropout().At, m.Now())
-
 	m.buffer.mu.Lock()
 	defer m.buffer.mu.Unlock()
 
-	m.buffer.unwritten = append(m.buffer.unwritten, ledger.Episode{
-		Cluster: diagnosis.Target.Cluster,
-		Group:   group,
-		From:    at,
-		To:      at,
-		Events:  events,
-	})
-}
-
-// keepLastEpisode drops the losses before the last pause, which another episode has counted.
-func keepLastEpisode(losses []diagnose.EarlierLoss) []diagnose.EarlierLoss {
-	for i := len(losses) - 1; i > 0; i-- {
-		if losses[i].First.Sub(losses[i-1].Last) >= ledger.Pause {
-			return losses[i:]
-		}
+	note := func(group string, at time.Time, events ledger.Events) {
+		episode := ledger.Episode{Cluster: diagnosis.Target.Cluster, Group: group, From: at, To: at, Events: events}
+		m.buffer.unwritten = append(m.buffer.unwritten, episode)
 	}
 
-	return losses
+	finding := diagnosis.Primary()
+	group, isOfGroup := subjects.GroupName(finding.Subject)
+	if isOfGroup && finding.Class.Decides() && !eviction.HasRecovered(finding) {
+		note(group, cmp.Or(finding.At, finding.Dropout().At, m.Now()), ledger.Events{Class: finding.Class})
+	}
+
+	if departures := diagnosis.Departures; len(departures) > 0 {
+		note(diagnosis.Target.Group, departures[len(departures)-1].Last, ledger.Events{Judged: departures})
+	}
 }
 
 // ListOfGroup is what a group did since a moment, the newest first, with what isn't written yet.
@@ -289,7 +268,7 @@ func (m *Episodes) ListOfGroup(ctx context.Context, cluster, group string, since
 	return episodes, nil
 }
 
-// ListLosses returns a group's losses that checks have judged lately, the oldest first.
+// ListLosses returns a group's departures that checks have judged lately, the oldest first.
 func (m *Episodes) ListLosses(ctx context.Context, cluster, group string) ([]diagnose.EarlierLoss, error) {
 	episodes, err := m.ListOfGroup(ctx, cluster, group, m.Now().Add(-past.Lately))
 	slices.Reverse(episodes)

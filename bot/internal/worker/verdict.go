@@ -229,6 +229,8 @@ func (b *Batch) RecallEarlier(state incident.State) *diagnose.Earlier {
 		earlier.Groups[i].Unresolved = nil
 	}
 
+	earlier.Groups = append(earlier.Groups, state.RecallOthers()...)
+
 	return earlier
 }
 

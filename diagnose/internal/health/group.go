@@ -138,6 +138,13 @@ func (g *group) findSigns(rated []timeline.Partition) []diagnose.Sign {
 	signs = g.replacePausedSigns(signs)
 	signs = slices.Concat(repeatedStalls, signs, g.findDiverted())
 
+	tellsPresent := func(sign diagnose.Sign) bool {
+		return sign.Kind != diagnose.SignMembersLost && sign.State != diagnose.Recovering
+	}
+	if !slices.ContainsFunc(signs, tellsPresent) {
+		signs = append(signs, g.findUnsettled()...)
+	}
+
 	if len(signs) > 0 {
 		return signs
 	}

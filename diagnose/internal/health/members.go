@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
@@ -58,4 +59,26 @@ func (g *group) findLosses() []diagnose.Sign {
 	}
 
 	return nil
+}
+
+// findUnsettled finds a group whose members are changing, so that it is too early to call it healthy. A rebalance stops
+// a classic group, but a stall takes minutes to show. After trouble any rebalance counts, since the next eviction of a
+// loop often begins with one.
+func (g *group) findUnsettled() []diagnose.Sign {
+	var past facts.GroupPast
+	if i := slices.IndexFunc(g.f.Past, func(past facts.GroupPast) bool { return past.Group == g.ID }); i >= 0 {
+		past = g.f.Past[i]
+	}
+
+	sign := diagnose.Sign{Kind: diagnose.SignUnsettled}
+
+	switch {
+	case g.Rebalancing && past.HadTrouble:
+		sign.Since = g.Membership.FindRebalanceStart()
+		return []diagnose.Sign{g.deferSign(sign, g.now.Add(timeline.UsualRebalance))}
+	case past.OpenUntil.After(g.now):
+		return []diagnose.Sign{g.deferSign(sign, past.OpenUntil)}
+	default:
+		return nil
+	}
 }

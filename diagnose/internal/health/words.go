@@ -144,6 +144,9 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 			Check:    "the load of its coordinator and of its partitions' leaders",
 		}
 
+	case diagnose.SignUnsettled:
+		return describeUnsettled(who, sign)
+
 	case diagnose.SignMembersLost:
 		return Words{
 			Headline: who + " lost " + say.Plural(sign.Count, "consumer", "consumers"),
@@ -329,4 +332,20 @@ func describeCutOff(who string, sign diagnose.Sign) Words {
 		"If it is down, the cluster reports that within a minute."
 
 	return words
+}
+
+func describeUnsettled(who string, sign diagnose.Sign) Words {
+	if sign.Since.IsZero() {
+		return Words{
+			Headline: who + ": a consumer has just left",
+			Detail:   "It may have been restarted or evicted.",
+			Check:    "whether a consumer on a new host takes its place",
+		}
+	}
+
+	return Words{
+		Headline: who + " is rebalancing",
+		Detail:   "The rebalance has been waiting since " + say.Clock(sign.Since) + ".",
+		Check:    "whether the rebalance ends with all of its consumers",
+	}
 }

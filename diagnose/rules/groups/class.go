@@ -125,6 +125,8 @@ type decision struct {
 	isStated bool
 	// wasConfirmed says that an earlier check has confirmed that class.
 	wasConfirmed bool
+	// outvoted is the cause that the loss's own clues show, where it is told under the cause of its loop.
+	outvoted *lossCause
 	// contested says that the first alternative might win on a counter of the coordinator, which can't be
 	// attributed because other groups raise it too.
 	contested bool

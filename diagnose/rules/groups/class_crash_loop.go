@@ -199,7 +199,7 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 
 	for _, l := range slices.Concat(s.earlier, s.listDeparted()) {
 		hadRecord := l.heldPartition(partition.TopicPartition) && l.droppedBy.After(stuckSince) && l.silence.waited != diagnose.No
-		if !hadRecord || l.wasReplacedElsewhere() {
+		if !hadRecord || l.wasReplacedElsewhere() || (l.wasRestarted() && !l.outlivedRecord(stuckSince, hungAfter)) {
 			continue
 		}
 

@@ -42,7 +42,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	outcome.Citations = slices.Insert(outcome.Citations, 1, lost.citeMembers())
 
 	died := countDeaths(worst.lost) >= minCrashes
-	s.writeCrashCard(&outcome, sites, lost, othersMoved)
+	s.writeCrashCard(&outcome, sites, othersMoved)
 
 	if !died {
 		outcome.Missing = append(outcome.Missing, "the consumers' logs, which would confirm the crashes")
@@ -160,15 +160,13 @@ func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 
 // writeCrashCard sets a crash loop's headline and summary. They name the partitions only if others moved on; otherwise
 // no record may be to blame.
-func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved bool) {
+func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSite, othersMoved bool) {
 	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
-	first := slices.MinFunc(lost, compareLossesByDroppedBy)
-	crashed := "Consumers have crashed " + formatTimes(lost.countMoments()) + " since " + say.Clock(first.droppedBy)
 
 	if !othersMoved {
 		outcome.Headline = s.title() + ": all consumers are in a crash loop"
 		outcome.Past = s.title() + ": all consumers were in a crash loop"
-		outcome.Summary = crashed + ". Nothing is committed; lag is " + lag + ". Either a bad record crashes them, or they can't start."
+		outcome.Summary = "Nothing is committed; lag is " + lag + ". Either a bad record crashes them, or they can't start."
 
 		return
 	}
@@ -182,13 +180,13 @@ func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSi
 	outcome.Headline = s.title() + ": consumers crash" + where
 	outcome.Past = s.title() + ": consumers crashed" + where
 
-	place := "all at offset " + say.Count(sites[0].offset())
+	place := "at offset " + say.Count(sites[0].offset())
 	record := "one bad record there"
 
 	if len(sites) > 1 {
-		place = "always at the same offsets"
+		place = "at the same offsets"
 		record = "a bad record there"
 	}
 
-	outcome.Summary = fmt.Sprintf("%s, %s. Most likely %s crashes them. Lag is %s.", crashed, place, record, lag)
+	outcome.Summary = fmt.Sprintf("They always stop %s. Most likely %s crashes them. Lag is %s.", place, record, lag)
 }

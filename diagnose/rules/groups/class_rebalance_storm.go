@@ -60,6 +60,10 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 		if churn.SameMembers {
 			return s.buildRepetitionOutcome(churn)
 		}
+		if s.losesEveryConsumerRepeatedly() {
+			return diagnose.Excluded("all of its consumers keep dropping out, which explains the rebalances")
+		}
+
 		return s.buildChurnOutcome(rebalances, churn)
 	}
 
@@ -86,6 +90,11 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 			Because: "how often the group rebalanced",
 			Blind:   []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher},
 		}
+	case areRecent && s.wasRestartedAmidStorm():
+		outcome := s.buildStormOutcome(rebalances)
+		outcome.Provisional = true
+		outcome.Decides = "Whether the group still rebalances in a minute, when its restart is over."
+		return outcome
 	case len(s.losses) > 0:
 		return diagnose.Excluded("members were lost, which explains the rebalances")
 	case len(s.replaced) > 0:
@@ -105,6 +114,32 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 		return diagnose.Excluded("broker %d, the coordinator, started at %s, right before them",
 			s.group.Coordinator, say.Clock(s.coordinator().Start))
 	}
+}
+
+// wasRestartedAmidStorm reports whether the group's card has named its rebalances, and only a restart has stopped members
+// since. That restart doesn't explain the rebalances before it.
+func (s *groupHistory) wasRestartedAmidStorm() bool {
+	if len(s.losses) == 0 || slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.wasRestarted() }) {
+		return false
+	}
+
+	isStorm := func(cause diagnose.EarlierCause) bool { return cause.Class == diagnose.RebalanceStorm }
+
+	return slices.ContainsFunc(s.facts.Evidence.Earlier.Causes, isStorm)
+}
+
+// losesEveryConsumerRepeatedly reports whether the members that last only seconds are the group's own consumers, which
+// keep coming back to their hosts. A health check would join beside members that stay. With a session timeout of 6 s, an
+// evicted consumer lasts no longer than such a check.
+func (s *groupHistory) losesEveryConsumerRepeatedly() bool {
+	evicted := 0
+	for _, l := range s.losses {
+		if l.survivors == 0 && l.isRepeatedEviction() {
+			evicted++
+		}
+	}
+
+	return 2*evicted > len(s.losses)
 }
 
 // buildChurnOutcome builds the finding about rebalances that come from members who leave within seconds of joining.

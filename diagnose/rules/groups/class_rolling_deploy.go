@@ -41,6 +41,13 @@ var rollingDeploy = lossCause{
 	},
 	describeCheck: describeLeaveReasonCheck,
 	missing:       noteLeaveUnknown,
+	covers:        deployCovers,
+}
+
+// deployCovers reports whether a deploy explains a group's rebalances. A finding about rebalances is provisional if they
+// began before the restart.
+func deployCovers(_ *facts.Facts, deploy, rebalances diagnose.Finding) bool {
+	return deploy.Subject == rebalances.Subject && rebalances.Confidence != diagnose.Provisional
 }
 
 // keepDeployAsAlternative adds a deploy as the last alternative if only a LeaveGroup request would tell it from
@@ -156,7 +163,7 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 	outcome.Summary = "No member was evicted, and no record is lost."
 
 	mayBePollTimeout := func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }
-	if slices.ContainsFunc(decided, mayBePollTimeout) || past.hasRecentEviction() {
+	if slices.ContainsFunc(decided, mayBePollTimeout) || !past.findRecentEviction().IsZero() {
 		outcome.Summary = "No record is lost."
 	}
 
@@ -199,7 +206,7 @@ func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool)
 		outcome.Summary = "No record is lost."
 	}
 
-	if len(decided) == 1 && last.stalledBeforeLeaving() && !isJob {
+	if len(decided) == 1 && last.stalledBeforeLeaving() && !isJob && !last.wasRestarted() {
 		outcome.Past = past.title() + ": a consumer stalled, then left"
 		outcome.Headline = outcome.Past
 		outcome.Urgency = diagnose.Today

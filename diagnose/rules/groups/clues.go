@@ -7,4 +7,4 @@ import "slices"
 // says of the classes; the rows have no order. To see why a verdict is what it is, read
 // the rows that matched (`kafka-oncall replay -v`). To change it, change a row.
 
-var clueTable = slices.Concat(departureClues, timingClues, sampleClues, rebalanceClues, logClues)
+var clueTable = slices.Concat(departureClues, timingClues, sampleClues, rebalanceClues, logClues, peopleClues)

@@ -18,6 +18,8 @@ type clue struct {
 	assumes assumption
 	// isStatement says that a log names the class in so many words. It outranks every assumption.
 	isStatement bool
+	// voidsRest says that no other clue counts beside this one.
+	voidsRest bool
 
 	// excludes: these classes never cause this.
 	excludes []diagnose.Class
@@ -53,6 +55,7 @@ const (
 	closesPromptly            assumption = "it closes soon after its last commit"
 	isScrapedWhileItRuns      assumption = "a process that runs answers its scrapes"
 	stopsHeartbeatsForItsPoll assumption = "nothing but the late poll stopped its heartbeats"
+	logsItsPollTimeouts       assumption = "its library logs a poll timeout"
 	keepsItsAddress           assumption = "a running process keeps its address"
 )
 

@@ -28,11 +28,18 @@ var lossCauses = [...]lossCause{
 // what its timing and its successor would say.
 func (l *loss) matchClues() []int {
 	matched := make([]int, 0, 12)
+	answered := l.findAnsweredTimer()
+
 	for i := range clueTable {
 		isVoid := l.wasLostInOutage() && !slices.Contains(clueTable[i].only, diagnose.CoordinatorTrouble)
-		if !isVoid && clueTable[i].seen(l) {
-			matched = append(matched, i)
+		if isVoid || clueTable[i].yieldsToAnswer(answered) || !clueTable[i].seen(l) {
+			continue
 		}
+		if clueTable[i].voidsRest {
+			return []int{i}
+		}
+
+		matched = append(matched, i)
 	}
 
 	return matched
@@ -279,6 +286,7 @@ func (s *groupHistory) weighEarlierLosses() {
 		l.oldIDUse.unreadable = true
 		l.coordinator, _ = l.findCoordinatorOutage()
 
+		l.dropContradictedAnswer()
 		l.decision = weighClues(l.matchClues())
 	}
 }

@@ -14,6 +14,7 @@
 //	source    what one source saw: the group's records (source_timeline.go), samples of its offsets (source_offsets.go),
 //	          the brokers' counters (source_signals.go), the coordinator, the client's metrics, pods, logs and an exporter
 //	loss      one lost member (loss.go), and what follows from the sources: its silence, timeouts and return
+//	departure the stored list of who went: what a check recalls of it and adds to it; loss_restart.go tells a restart
 //	clues     the table, the type of its rows (clues_row.go), and how they are weighed (clues_weigh.go)
 //	loop      evictions that repeat, and their card
 //	class     one class each: what it needs, its own checks, and its words
@@ -26,7 +27,8 @@
 //   - A class gets a file class_NAME.go. A way to lose a member is a lossCause (class.go), as in
 //     class_process_gone.go. It is listed in clues_weigh.go, and needs clues. Any other class is listed in [Rules],
 //     as that of class_stray_commits.go is.
-//   - A clue is a row in clues_departure.go, clues_timing.go, clues_samples.go, clues_rebalance.go or clues_log.go.
+//   - A clue is a row in clues_departure.go, clues_timing.go, clues_samples.go, clues_rebalance.go, clues_log.go or
+//     clues_people.go.
 //   - A source gets a file source_NAME.go. What it saw of a lost member is a view (loss_views.go), which clues read.
 //   - A sentence about one class stands in that class's file, and a clue's in its row. The headline and summary
 //     about lost members are put together in finding_card.go, and those of a loop in loop_card.go. The steps are

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -97,6 +98,9 @@ func (s *groupHistory) findMostSevereLoss() (mostSevere *loss, mixed bool) {
 
 // judgeWithoutLosses excludes a cause only if a loss would have been seen.
 func (s *groupHistory) judgeWithoutLosses() diagnose.Outcome {
+	if len(s.open) > 0 {
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "a member has only just gone, maybe in a restart"}
+	}
 	if s.baselineKnown() {
 		return diagnose.Outcome{Answer: diagnose.No, Because: "no member was lost since " + say.Clock(s.facts.From())}
 	}
@@ -146,10 +150,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	evictionLoop := l.history.findLoop(w)
 	outcome.Facts = append(outcome.Facts, w.listRecurrenceFacts(l, evictionLoop)...)
 
-	outcome.Losses = lost.listMoments()
-	if evictionLoop.period > 0 {
-		outcome.Losses = lossScope(evictionLoop.losses).listMoments()
-	}
+	outcome.Losses = lost.listEntries()
 
 	if evictionLoop.hasConfirmedEviction(lost) || lost.wereConfirmed() {
 		outcome.Missing = nil
@@ -192,6 +193,10 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 
 	if w.causedByBatch && len(outcome.Alternatives) == 0 && evictionLoop.findBacklog() == diagnose.No {
 		outcome.Summary += " It had no backlog before."
+	}
+
+	if overruled := lost.describeOverruledAnswer(); overruled != "" {
+		outcome.Summary += " " + overruled
 	}
 
 	if len(outcome.Alternatives) > 0 {
@@ -253,7 +258,7 @@ func (w *lossCause) listRecurrenceFacts(l *loss, evictionLoop loop) []diagnose.F
 // listAlternatives returns each other cause that is left open for one of the members. A log is given for one consumer,
 // and what it states speaks for those that went alike.
 func (lost lossScope) listAlternatives() []diagnose.Alternative {
-	isStated := func(l *loss) bool { return l.decision.isStated }
+	isStated := func(l *loss) bool { return l.decision.isStated || l.answer == eviction.SignPollTimeout }
 	if slices.ContainsFunc(lost, isStated) {
 		return nil
 	}

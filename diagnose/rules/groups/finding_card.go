@@ -61,7 +61,7 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 	case l.missedHeartbeats():
 		outcome.Past += ": " + l.describeExpiry()
 		outcome.Headline = outcome.Past
-	case len(lost) == 1 && returnedLater && l.findLaterAbsence() == nil && l.history.countMissing() == 0:
+	case times == 1 && returnedLater && l.findLaterAbsence() == nil && l.history.countMissing() == 0:
 		outcome.Headline += "; it " + l.nameReturn() + " " + say.Ago(l.rejoin.at.Sub(l.droppedBy)) + " later"
 
 		// The headline tells of the return, so the summary needn't.
@@ -71,7 +71,7 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 		}
 	}
 
-	// The finding names its class as likely, so the summary mustn't call the cause unknown.
+	// The finding names its class as likely, and so does the summary.
 	if l.isFromLogOnly() && len(causes) > maxCauses {
 		likeliest := strings.TrimPrefix(listEither(causes[:maxCauses]), "Either ")
 		outcome.Summary = state + " Most likely " + say.Lower(likeliest)
@@ -92,17 +92,26 @@ func (w *lossCause) describeWhoWasLost(lost lossScope, times int) string {
 	groupLost := l.history.title() + " lost "
 	leftGroupEmpty := !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0
 
+	// Two consumers that went one after the other make no loop.
+	repeats := !l.isFromLogOnly() && l.history.hasLostRepeatedly(w) && (len(lost) == 1 || l.history.findLoop(w).period > 0)
+
 	switch {
 	case times == 1 && leftGroupEmpty && lost.wentLast():
 		return groupLost + "its last consumer"
-	case times > 1 && l.history.findLoop(w).period > 0:
-		// A loop gets no count. It would be one of evictions, and fall as the window moves.
-		return groupLost + say.Fitting(len(lost), "a consumer", "consumers") + " repeatedly"
-	case times > 1 && len(lost) == 1:
+	case repeats && len(lost) == 1 && l.history.sumUpEvictions().Consumer != "":
+		return groupLost + "a consumer repeatedly"
+	case repeats:
+		return groupLost + "consumers repeatedly"
+	case times > 1 && len(lost) == 1 && (l.isFromLogOnly() || lost.areHarmless()): // the list counts only evictions
 		return groupLost + lost.formatCount() + " " + say.Times(times)
 	default:
 		return groupLost + lost.formatCount()
 	}
+}
+
+// hasLostRepeatedly reports whether the group's list has evictions for a cause at several moments of its latest trouble.
+func (s *groupHistory) hasLostRepeatedly(cause *lossCause) bool {
+	return s.listDepartures().ListLatestEvictions().CountTimes(cause.Class) > 1
 }
 
 // hasClearFavourite reports whether the decided cause fits better than every alternative. A cause

@@ -40,9 +40,10 @@ func listEither(causes []clause) string {
 }
 
 // listLikeliest words the likeliest causes, where more are left than a sentence can name.
-func listLikeliest(causes []clause) string { return joinClauses(causeUnknownPrefix, causes) }
+func listLikeliest(causes []clause) string { return joinClauses(likeliestPrefix, causes) }
 
-const causeUnknownPrefix = "Cause unknown: maybe "
+// likeliestPrefix doesn't call the cause unknown, since the headline may name the timer that ran out.
+const likeliestPrefix = "Maybe "
 
 // joinClauses makes one sentence of the causes, and names each subject once. A sentence with one subject mostly needs
 // no prefix.
@@ -62,7 +63,7 @@ func joinClauses(prefix string, causes []clause) string {
 	}
 
 	isPronoun := subjects[0] == "it" || subjects[0] == "they"
-	if prefix == causeUnknownPrefix || (len(causes) > 1 && isPronoun) {
+	if prefix == likeliestPrefix || (len(causes) > 1 && isPronoun) {
 		return prefix + parts[0] + "."
 	}
 

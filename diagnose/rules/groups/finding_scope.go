@@ -15,18 +15,22 @@ import (
 type lossScope []*loss
 
 // newLossScope takes losses in the order of time. Members that are still gone come before those
-// that rejoined, and among each the newest first.
+// that rejoined, and among each the newest first. Those whose own clues show another cause come last, so that no sentence
+// about the finding's cause describes them.
 func newLossScope(losses []*loss) lossScope {
-	var gone, rejoined lossScope
+	var gone, rejoined, outvoted lossScope
 	for _, l := range slices.Backward(losses) {
-		if l.rejoin == nil && !l.wasReplaced() {
+		switch {
+		case l.decision.outvoted != nil:
+			outvoted = append(outvoted, l)
+		case l.rejoin == nil && !l.wasReplaced():
 			gone = append(gone, l)
-		} else {
+		default:
 			rejoined = append(rejoined, l)
 		}
 	}
 
-	return append(gone, rejoined...)
+	return slices.Concat(gone, rejoined, outvoted)
 }
 
 // toScope returns the members, and the partitions that they held.
@@ -185,18 +189,6 @@ func (lost lossScope) countRejoined() int {
 	return n
 }
 
-// countMoments counts the losses, and those of members that went together as one.
-func (lost lossScope) countMoments() int {
-	var firsts []*loss
-	for _, l := range slices.SortedStableFunc(slices.Values(lost), compareLossesByDroppedBy) {
-		if len(firsts) == 0 || !l.stoppedTogetherWith(firsts[len(firsts)-1]) {
-			firsts = append(firsts, l)
-		}
-	}
-
-	return len(firsts)
-}
-
 // formatCount is "a consumer" or "3 consumers", with "at least" where the oldest records were cut.
 func (lost lossScope) formatCount() string {
 	n := len(lost.keepLatest())
@@ -211,20 +203,51 @@ func (lost lossScope) formatCount() string {
 	return say.Fitting(n, "a consumer", say.Count(n)+" consumers")
 }
 
-// keepLatest leaves one loss of each consumer: one that rejoined may have been lost again.
+// keepLatest leaves one loss of each consumer. A consumer that rejoins gets a new member id, and may be lost again.
 func (lost lossScope) keepLatest() lossScope {
 	index := newLossIndex(lost)
+	isFollowed := map[*loss]bool{}
+	followsAnother := map[*loss]bool{}
 
-	return slices.DeleteFunc(slices.Clone(lost), func(l *loss) bool {
+	for _, l := range lost {
 		candidates := lost
 		if l.loggedNext == nil {
 			candidates = index.listAdjacent(l)
 		}
 
-		return slices.ContainsFunc(candidates, func(later *loss) bool {
-			return l.rejoinedAs(later) && later.droppedBy.After(l.droppedBy)
-		})
-	})
+		for _, later := range candidates {
+			if l.rejoinedAs(later) && later.droppedBy.After(l.droppedBy) {
+				isFollowed[l], followsAnother[later] = true, true
+			}
+		}
+	}
+
+	// The ids don't link two losses if the client id changes with each start, or if a loss between them has another cause.
+	for host, onHost := range groupByHost(lost) {
+		slices.SortStableFunc(onHost, compareLossesByDroppedBy)
+
+		for i, l := range onHost {
+			isNext := func(later *loss) bool { return !followsAnother[later] && l.isFollowedBy(later) }
+			if host == "" || isFollowed[l] {
+				continue
+			}
+
+			if next := slices.IndexFunc(onHost[i+1:], isNext); next >= 0 {
+				isFollowed[l], followsAnother[onHost[i+1+next]] = true, true
+			}
+		}
+	}
+
+	return slices.DeleteFunc(slices.Clone(lost), func(l *loss) bool { return isFollowed[l] })
+}
+
+// listEntries returns who went and when, oldest first.
+func (lost lossScope) listEntries() (entries []diagnose.EarlierLoss) {
+	for _, l := range slices.SortedStableFunc(slices.Values(lost), compareLossesByDroppedBy) {
+		entries = append(entries, l.toEntry())
+	}
+
+	return entries
 }
 
 // citeDrop cites the first record or snapshot that no longer lists the member.

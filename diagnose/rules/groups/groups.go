@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
@@ -65,6 +66,8 @@ func (s *groupHistory) dateAllLosses() {
 // decideAllLosses weighs the clues of each loss, and then corrects the decisions by what the losses show together.
 func (s *groupHistory) decideAllLosses() {
 	s.lossCache = lossCache{}
+	s.recallEarlier()
+
 	for _, l := range s.losses {
 		if l.wasTakenOver() && !l.sharesClientID() && !l.leftRightAfterCommit() {
 			s.takenOver = append(s.takenOver, l)
@@ -72,6 +75,7 @@ func (s *groupHistory) decideAllLosses() {
 	}
 
 	for _, l := range s.losses {
+		l.dropContradictedAnswer()
 		l.decision = weighClues(l.matchClues())
 		l.promoteHiddenRival()
 		l.keepDeployAsAlternative()
@@ -79,14 +83,21 @@ func (s *groupHistory) decideAllLosses() {
 
 	s.dropContradictedLogLines()
 	s.dropTransientMembers()
+	s.dropAbandonedJoins()
 	s.lossCache = lossCache{}
 
 	s.weighEarlierLosses()
+	s.recogniseRestarts()
+	s.lossCache = lossCache{}
+
 	s.recallVerdicts()
 	s.alignRepeatedLosses()
 	s.adoptCommonestCauses()
 	s.decideSilentRestart()
 	s.dropReturnsOfReplaced()
+	s.lossCache = lossCache{}
+
+	s.nameLoopAfterLeadingCause()
 	s.lossCache = lossCache{}
 }
 
@@ -170,16 +181,16 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 	}
 
 	for _, l := range s.losses {
-		looksEvicted := l.fellSilent() || l.letRecordsWait() || l.exceededTimeoutWithRecords() || l.isRepeatedEviction()
-		if !looksEvicted && !l.isSampledEviction() {
-			continue
-		}
-
-		isExcused := s.restartedSilently || l.didNoHarm() || l.wasLostInOutage()
-		if !isExcused {
+		if l.showsHarmfulEviction() {
 			summary.Silent++
 			summary.SilentAt = l.droppedBy
 		}
+	}
+
+	hasJustRecovered := s.facts.At().Sub(s.remembered.Recovered) < ledger.Pause
+	summary.HadTrouble = hasJustRecovered || !s.findTroubleStart().IsZero()
+	if len(s.open) > 0 {
+		summary.OpenUntil = s.open[len(s.open)-1].droppedBy.Add(openFor)
 	}
 
 	return summary
@@ -187,7 +198,7 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 
 // keptMembersSince reports whether the group had members before a moment, and has lost none.
 func (s *groupHistory) keptMembersSince(since time.Time) bool {
-	if since.IsZero() || len(s.losses)+len(s.replaced) > 0 || s.Rebirth != nil {
+	if since.IsZero() || len(s.losses)+len(s.open)+len(s.replaced) > 0 || s.Rebirth != nil {
 		return false
 	}
 

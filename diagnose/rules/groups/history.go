@@ -79,6 +79,10 @@ type groupHistory struct {
 	losses []*loss
 	// earlier are the members dropped before the window, as far as the records reach.
 	earlier []*loss
+	// open are the members that have only just gone, and may turn out to have been restarted. They are no losses yet.
+	open []*loss
+	// remembered is what the server knows of the group from earlier checks.
+	remembered diagnose.EarlierGroup
 	// replaced are static members whose member id changed under the same
 	// instance id: a restart within the session, or two processes with one id.
 	replaced []*loss

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
@@ -127,14 +128,29 @@ func (s *groupHistory) hasJoinedIn(record int, member diagnose.RecordMember) boo
 type hostIndex struct {
 	firstListing map[string]int
 	newIn        map[int][]string
+	// lastListing is the last listing that has the host, and lastJoin the last in which a member joined from it.
+	lastListing, lastJoin map[string]int
 }
 
 func (s *groupHistory) indexHosts() hostIndex {
 	return s.cache.hosts.get(func() hostIndex {
-		hosts := hostIndex{firstListing: map[string]int{}, newIn: map[int][]string{}}
+		hosts := hostIndex{
+			firstListing: map[string]int{},
+			newIn:        map[int][]string{},
+			lastListing:  map[string]int{},
+			lastJoin:     map[string]int{},
+		}
+
+		for i, ids := range s.newMembers {
+			for _, id := range ids {
+				hosts.lastJoin[s.listings[i].Member(id).Host] = i
+			}
+		}
 
 		for i, listed := range s.listings {
 			for _, member := range listed.Members {
+				hosts.lastListing[member.Host] = i
+
 				if _, isKnown := hosts.firstListing[member.Host]; !isKnown {
 					hosts.firstListing[member.Host] = i
 					hosts.newIn[i] = append(hosts.newIn[i], member.Host)
@@ -189,6 +205,8 @@ type lossCache struct {
 	crashSites      lazy[[]crashSite]
 	lostAtRecord    lazy[map[unreadRecord][]*loss]
 	logsHeldBack    lazy[bool]
+	byHost          lazy[map[string][]*loss]
+	departures      lazy[eviction.Departures]
 }
 
 // lossIndex holds ascending indexes into a list of losses. Those that only a log shows have no ids to go by.

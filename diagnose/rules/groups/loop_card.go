@@ -3,6 +3,7 @@ package groups
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -50,7 +51,11 @@ func (p loop) writeEndlessBatchCard(outcome *diagnose.Outcome, l *loss) {
 	}
 
 	outcome.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
-	outcome.Summary = p.describeCount() + ", and the same batch gets redelivered."
+	outcome.Summary = "The same batch gets redelivered."
+	if evictions := l.history.sumUpEvictions(); evictions.Count <= 1 && evictions.Restart.At.IsZero() { // no count follows
+		outcome.Summary = "A consumer was evicted at " + say.Clock(p.lastLoss().droppedBy) + ", and the same batch gets redelivered."
+	}
+
 	outcome.Members = nil
 	p.addProgress(outcome)
 }
@@ -61,7 +66,7 @@ func (p loop) writeUnknownReasonCard(outcome *diagnose.Outcome, l *loss) {
 	outcome.Hedged = false
 
 	switch {
-	case !l.missedHeartbeats():
+	case !l.missedHeartbeats() && !slices.ContainsFunc(p.losses, (*loss).missedHeartbeats):
 		outcome.Headline = l.history.title() + " keeps losing consumers"
 	case l.mayHaveOtherTimer(unlikely):
 		outcome.Headline = l.history.title() + " keeps losing consumers, probably to the session timeout"
@@ -75,7 +80,7 @@ func (p loop) writeUnknownReasonCard(outcome *diagnose.Outcome, l *loss) {
 		reasons = listLikeliest(keepFirstSubject(causes[:maxCauses]))
 	}
 
-	outcome.Summary = p.describeCount() + ". " + reasons
+	outcome.Summary = reasons
 	p.addProgress(outcome)
 }
 
@@ -93,7 +98,7 @@ func (p loop) writeKnownCauseCard(outcome *diagnose.Outcome, l *loss) {
 	}
 
 	outcome.Headline = l.history.title() + " keeps losing consumers: " + cause.String()
-	outcome.Summary = p.describeCount() + "."
+	outcome.Summary = ""
 	p.addProgress(outcome)
 }
 
@@ -109,8 +114,7 @@ func (p loop) writeCatchingUpCard(outcome *diagnose.Outcome, l *loss) {
 
 	outcome.Headline = past.title() +
 		l.fillPlaceholders(" is catching up; its batches now finish within max.poll.interval.ms ({poll})")
-	outcome.Summary = fmt.Sprintf("%s. A batch now takes %s. Lag is %s and shrinks.",
-		p.describeCount(), say.Seconds(batchTime), lag)
+	outcome.Summary = fmt.Sprintf("A batch now takes %s. Lag is %s and shrinks.", say.Seconds(batchTime), lag)
 }
 
 // describeNextOwner says on the card how the next owner of the records fares. While they are stuck, the usual
@@ -139,28 +143,6 @@ func (p loop) describeNextOwner(outcome *diagnose.Outcome, l *loss) {
 	outcome.Headline = l.history.title() + " still commits nothing after " + cause.String()
 }
 
-// describeCount says how often consumers were evicted, and since when.
-func (p loop) describeCount() string {
-	first := p.losses[0]
-	lost := lossScope(p.losses)
-
-	times := lost.countMoments()
-	if times == 1 {
-		return say.Upper(lost.formatCount()) + say.Fitting(len(lost), " was", " were") + " evicted at " + say.Clock(first.droppedBy)
-	}
-
-	return "Consumers have been evicted " + formatTimes(times) + " since " + say.Clock(first.droppedBy)
-}
-
-// formatTimes is "twice" or "several times". A higher count may be wrong: in a long loop, members that left in a
-// deploy or a scale-down pass for its losses.
-func formatTimes(moments int) string {
-	if moments == 2 {
-		return "twice"
-	}
-	return "several times"
-}
-
 // addProgress adds a sentence on whether anything is still committed, if offsets were read. If the sentence names
 // a partition, that one is cited and comes first in the scope.
 func (p loop) addProgress(outcome *diagnose.Outcome) {
@@ -171,7 +153,7 @@ func (p loop) addProgress(outcome *diagnose.Outcome) {
 	}
 
 	words, named := p.describeCommits()
-	outcome.Summary += " " + words + "; lag is " + lag + "."
+	outcome.Summary = strings.TrimSpace(outcome.Summary + " " + words + "; lag is " + lag + ".")
 	if named.Topic == "" {
 		return
 	}

@@ -179,7 +179,7 @@ func (s loopStory) check(t *testing.T, now int, got diagnose.Finding) {
 	if batches, _ := got.Fact("batches"); s.batches != "" && batches.Text != s.batches {
 		t.Errorf("after %d s: batches are %q, want %q", now, batches.Text, s.batches)
 	}
-	if now > 1800 && s.says != "" && (!strings.Contains(got.Summary, "Consumers have been evicted") || !strings.Contains(got.Summary, s.says)) {
+	if now > 1800 && s.says != "" && (!strings.Contains(got.Repeats, " since ") || !strings.Contains(got.Summary, s.says)) {
 		t.Errorf("after %d s: no count, or not %q: %s", now, s.says, got.Summary)
 	}
 }

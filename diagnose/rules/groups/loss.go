@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
 // loss is one member that was dropped from its group.
@@ -70,6 +71,17 @@ type loss struct {
 	text text.Scope
 	// loggedNext is the same consumer's next loss in such a log, or nil.
 	loggedNext *loss
+
+	// stored is its entry in the group's list of departures. It is zero if no check has stored the loss.
+	stored diagnose.EarlierLoss
+	// restartBasis is what shows that a restart stopped the member, empty if nothing does.
+	restartBasis diagnose.DepartureBasis
+	// closedForRestart says that its own clues show a deploy amid trouble, so that it needs no such excuse.
+	closedForRestart bool
+	// answer is what a person has found in the consumer's log. If a measurement excludes that, answer is empty, and
+	// overruled has the measurement.
+	answer    eviction.LogSign
+	overruled assessment
 
 	// decision is which cause it was, as far as that can be told.
 	decision decision

@@ -24,6 +24,27 @@ func (l *loss) didNoHarm() bool {
 	return l.endedWithJobRun() || l.wasStoppedWithoutLeave()
 }
 
+// showsHarmfulEviction reports whether the member stopped working before it went, and nothing excuses that.
+func (l *loss) showsHarmfulEviction() bool {
+	looksEvicted := l.fellSilent() || l.letRecordsWait() || l.exceededTimeoutWithRecords() || l.isRepeatedEviction()
+	if !looksEvicted && !l.isSampledEviction() && !l.outwaitedRebalance() {
+		return false
+	}
+
+	return !l.wasRestarted() && !l.history.restartedSilently && !l.didNoHarm() && !l.wasLostInOutage()
+}
+
+// outwaitedRebalance reports whether the member held partitions, and was dropped from a rebalance that had stalled its
+// group for minutes. Members that wait for another one and are then restarted go like that too, so this counts only amid
+// known trouble, in which restarts are recognised.
+func (l *loss) outwaitedRebalance() bool {
+	if l.lastListing < 0 || len(l.member.Partitions) == 0 || l.decision.is(diagnose.RollingDeploy) {
+		return false
+	}
+
+	return l.wentAmidTrouble() && l.measureTimeInRebalance() >= timeline.MinStallTimeout
+}
+
 // resumedAfterExpiry reports whether the member's session ran out, and it was back on its host soon after, as a
 // process is after a pause. A deploy starts the successor within the session, or on another host.
 func (l *loss) resumedAfterExpiry() bool {
@@ -67,11 +88,7 @@ func (l *loss) wasStoppedWithoutLeave() bool {
 	isUndecided := l.decision.lossCause == nil
 	mayHaveStopped := isUndecided || l.decision.class().Is(diagnose.FollowsRestart) || mayBeStoppedLeader
 
-	// A shorter silence may be a rebalance that waited for another member.
-	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinStallTimeout
-	hung = hung || (l.stall.isEviction() && l.stall.Waiting.Length() >= timeline.MinStallTimeout)
-
-	if !mayHaveStopped || hung {
+	if !mayHaveStopped || (l.hungBeforeItWent() && !l.wasRestarted()) {
 		return false
 	}
 
@@ -80,6 +97,15 @@ func (l *loss) wasStoppedWithoutLeave() bool {
 	}
 
 	return l.wasReplacedElsewhere() || l.undidScaleUp()
+}
+
+// hungBeforeItWent reports whether the member stayed in its group for minutes without a commit. A shorter silence may be
+// a rebalance that waited for another member.
+func (l *loss) hungBeforeItWent() bool {
+	hungByCommits := l.outlivedSession() && l.silence.shortest >= timeline.MinStallTimeout
+	hungBySamples := l.stall.isEviction() && l.stall.Waiting.Length() >= timeline.MinStallTimeout
+
+	return hungByCommits || hungBySamples
 }
 
 // wasReplacedElsewhere reports whether a member that had run for a while was soon followed from a host that is new to the

@@ -14,12 +14,25 @@ func (s *groupHistory) findRejoins() {
 		return
 	}
 
-	newcomers := s.queueNewcomers()
+	var alone, succeeded []*loss
 
 	for _, l := range slices.Concat(s.losses, s.earlier) {
 		if l.successor == "" {
 			l.successor = s.findSuccessor(l)
 		}
+
+		if l.wasSucceededOnItsHost() {
+			succeeded = append(succeeded, l)
+		} else {
+			alone = append(alone, l)
+		}
+	}
+
+	// A member that has a successor chooses last. Otherwise each crash of a loop would take the return of the next one, and
+	// the last would seem to stay away.
+	newcomers := s.queueNewcomers()
+
+	for _, l := range slices.Concat(alone, succeeded) {
 		if l.rejoin != nil {
 			continue
 		}
@@ -29,6 +42,10 @@ func (s *groupHistory) findRejoins() {
 			newcomers.taken[l.rejoin.id] = true
 		}
 	}
+}
+
+func (l *loss) wasSucceededOnItsHost() bool {
+	return l.successor != "" && l.lastListing >= 0 && l.history.listings[l.lastListing].Member(l.successor).Host == l.member.Host
 }
 
 // findRejoin finds the first new member after the drop that is the same client:

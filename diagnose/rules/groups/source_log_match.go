@@ -24,6 +24,8 @@ func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 		return line.Member == l.member.ID
 	case !l.mayHaveWritten(line):
 		return false
+	case l.droppedAfter.After(line.GivenAt) && l.history.hasLossBeforePaste(line):
+		return false
 	}
 
 	from, to := l.spanOfItsLogLines()
@@ -53,7 +55,17 @@ func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 		return other.droppedBy.Sub(l.droppedBy) > exactWithin
 	}
 
-	return !slices.ContainsFunc(l.history.losses, fitsBetter)
+	return !slices.ContainsFunc(l.history.losses, fitsBetter) && !slices.ContainsFunc(l.history.earlier, fitsBetter)
+}
+
+// hasLossBeforePaste reports whether a member that can have written a given line had gone by the time that the line was
+// given. People paste the log of an eviction and then restart the consumers, and the log says nothing of that restart.
+func (s *groupHistory) hasLossBeforePaste(line diagnose.LogFinding) bool {
+	fitsLine := func(l *loss) bool {
+		return l.droppedBy.Before(line.GivenAt) && l.mayHaveWritten(line) && line.MayBeWithin(l.spanOfItsLogLines())
+	}
+
+	return slices.ContainsFunc(s.losses, fitsLine) || slices.ContainsFunc(s.earlier, fitsLine)
 }
 
 // listMemberIDsGivenWith returns the member ids that the client which wrote a given line has logged as its own.

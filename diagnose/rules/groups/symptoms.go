@@ -3,6 +3,7 @@ package groups
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -64,7 +65,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	described := lost[index]
 
 	outcome := diagnose.Outcome{Urgency: diagnose.Today} // only its urgency is used, which describeState may raise
-	text := s.describeState(&outcome, lost, described.name())
+	consumers := lost.keepLatest()
+	text := s.describeState(&outcome, consumers, described.name())
 	if lost.areHarmless() {
 		outcome.Urgency = diagnose.CanWait
 	}
@@ -78,13 +80,13 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	// The sentence about its offsets follows the one that names the member.
 	switch offsets := described.describeStall(); {
 	case offsets == "":
-	case len(lost) > 1:
+	case len(consumers) > 1:
 		text = say.Upper(offsets) + ". " + text
 	default:
 		text += " " + say.Upper(offsets) + "."
 	}
 
-	if len(lost) > 1 {
+	if len(consumers) > 1 {
 		which := "The last one"
 		if index > 0 {
 			which = "One of them"
@@ -94,7 +96,6 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 
 	// A harmless loss may be a scale-down, so the headline gives no count that would include one.
-	consumers := lost.keepLatest()
 	whom := consumers.formatCount()
 	if slices.ContainsFunc(lost, (*loss).didNoHarm) {
 		whom = say.Fitting(len(consumers), "a consumer", "consumers")
@@ -117,8 +118,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        headline,
 		Urgency:    outcome.Urgency,
-		Text:       text,
-		Scope:      lost.toScope(),
+		Text:       strings.TrimSpace(text + " " + lost.describeOverruledAnswer()),
+		Scope:      diagnose.Scope{Partitions: lost.listPartitions(), Members: described.putFirst(consumers).toScope().Members},
 		Citations:  lost.listCitations(nil),
 		Candidates: described.listCandidates(),
 		Decides:    described.decision.describeCheck(described),
@@ -137,6 +138,16 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 
 	return []facts.Symptom{symptom}
+}
+
+// putFirst returns the consumers with this member's own at the front.
+func (l *loss) putFirst(consumers lossScope) lossScope {
+	i := slices.IndexFunc(consumers, func(other *loss) bool { return keyOfClientOnHost(other.member) == keyOfClientOnHost(l.member) })
+	if i < 0 {
+		return consumers
+	}
+
+	return slices.Concat(consumers[i:i+1], consumers[:i], consumers[i+1:])
 }
 
 // lookRetired reports whether each member may have closed normally, did no harm, and was replaced from a new host or

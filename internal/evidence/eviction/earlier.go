@@ -1,7 +1,6 @@
 package eviction
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -71,32 +70,6 @@ func DescribeLast(finding diagnose.Finding) diagnose.EarlierLoss {
 	}
 
 	return last
-}
-
-// ListLosses returns an entry for each time that a finding's group lost consumers, oldest first.
-func ListLosses(finding diagnose.Finding) []diagnose.EarlierLoss {
-	whole := Describe(finding)
-	if whole.Times == 0 {
-		return nil
-	}
-
-	losses := slices.Clone(finding.Losses)
-	if len(losses) == 0 { // of a loop, only the last one has a date then
-		last := DescribeLast(finding)
-		last.AtLeast = whole.First.Before(whole.Last)
-		losses = append(losses, last)
-	}
-
-	for i := range losses {
-		loss := &losses[i]
-		loss.Class = finding.Class
-		loss.Confirmed = finding.Confidence == diagnose.Confirmed
-		loss.AtLeast = loss.AtLeast || (i > 0 && ledger.Overlap(losses[i-1], *loss))
-	}
-
-	losses[len(losses)-1].Lived = whole.Lived
-
-	return losses
 }
 
 func hasSeveralConsumers(scope diagnose.Scope) bool {

@@ -103,3 +103,37 @@ func holdSamePartitions(a, b diagnose.RecordMember) bool {
 
 	return !slices.ContainsFunc(b.Partitions, func(partition diagnose.TopicPartition) bool { return !wasHeld[partition] })
 }
+
+// FindRebalanceStart returns when a snapshot first showed the rebalance that goes on now. It is zero without one.
+func (m Membership) FindRebalanceStart() (since time.Time) {
+	for _, listed := range slices.Backward(m.Listings) {
+		if listed.IsSettled() && !since.IsZero() {
+			break
+		}
+		if !listed.IsSettled() {
+			since = listed.From
+		}
+	}
+
+	return since
+}
+
+// MeasureLongestRebalance returns for how long snapshots showed the longest rebalance that began after a moment.
+func (m Membership) MeasureLongestRebalance(after time.Time) (longest time.Duration) {
+	var since time.Time
+
+	for _, listed := range m.Listings {
+		switch {
+		case listed.IsSettled():
+			since = time.Time{}
+		case since.IsZero():
+			since = listed.From
+		}
+
+		if since.After(after) {
+			longest = max(longest, listed.Until.Sub(since))
+		}
+	}
+
+	return longest
+}

@@ -318,8 +318,8 @@ func (a answerer) answerFixedWhileOngoing() reply {
 }
 
 func (a answerer) describeFlapping() string {
-	if a.finding.Repeats != "" {
-		return "it keeps coming back. " + Clean(a.finding.Repeats, maxSummary)
+	if soFar := describeSoFar(a.view); soFar != "" {
+		return "it keeps coming back. " + Clean(soFar, maxSummary)
 	}
 	return fmt.Sprintf("it keeps coming back: %d times so far.", a.view.countTimes())
 }

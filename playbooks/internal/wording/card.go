@@ -172,7 +172,7 @@ func buildContextLine(view View, finding diagnose.Finding) Rich {
 		}
 	}
 
-	if times := view.countTimes(); times > 1 && finding.Repeats == "" { // that has the count of the losses
+	if times := view.countTimes(); times > 1 && view.findEvictions().Count < 2 && finding.Repeats == "" { // one count is enough
 		line.addText(fmt.Sprintf("happened %d times", times))
 	}
 

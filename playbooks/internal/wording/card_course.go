@@ -22,8 +22,8 @@ func tellCourse(card *Message, view View, finding diagnose.Finding) {
 	tellQueue(card, view, finding)
 	qualifySummary(card, view, finding)
 
-	if finding.Repeats != "" && !course.Fix.Confirmed && !course.Retired {
-		card.Summary = richtext.JoinSentences(card.Summary, T(Clean(finding.Repeats, maxSummary)))
+	if soFar := describeSoFar(view); soFar != "" && !course.Fix.Confirmed && !course.Retired {
+		card.Summary = richtext.JoinSentences(card.Summary, T(Clean(soFar, maxSummary)))
 	}
 	if !course.hasRecovered() && !course.Well && !course.Retired {
 		card.Summary = richtext.JoinSentences(card.Summary, course.Company.describeRebalances())

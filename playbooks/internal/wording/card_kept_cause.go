@@ -149,6 +149,8 @@ func describePresent(view View) Rich {
 	case course.StillHangs:
 		return T("The others read on, but the evicted consumer isn't back, so it may still hang. " +
 			"This card stays open until it is back or replaced.")
+	case course.Fix.wasMade() && !course.isStopped() && course.Fix.Setting == "" && view.findEvictions().Restart.IsCalm:
+		return T("I'm checking whether the problem stays away.")
 	case course.Fix.wasMade() && !course.isStopped():
 		return richtext.MarkTerms(describeChange(course.Fix) + " I'm checking whether the problem stays away.")
 	case course.Well:

@@ -99,6 +99,8 @@ type Course struct {
 	Fix    Fix
 	// Losses are those of the leading group.
 	Losses Losses
+	// Evictions are those of the leading group, by the latest check before its recovery.
+	Evictions diagnose.Evictions
 	// LastMeasured is what the last check found that could measure the leading group.
 	LastMeasured Figures
 	// Unconfirmed says that the group was last measured healthy, and that it is too early to tell whether it still is.

@@ -158,7 +158,8 @@ func primary(view View) diagnose.Finding {
 
 	finding := view.Diagnosis.Primary()
 	finding.Urgency = cmp.Or(view.Urgency, finding.Urgency)
-	return finding
+
+	return followLateAnswer(finding, view.Course.Evictions)
 }
 
 // findSubject returns what a card is about, such as "group orders": the finding's subject, or else the view's target.

@@ -43,11 +43,11 @@ func TestPastRepetitionAloneShowsNoEndOfTheWork(t *testing.T) {
 	followAsOnCall(t, scenario, func(p *attendant) {
 		p.waitUntil(12 * minute)
 		p.wantAgreement("🟢", askedIfItHung)
-		p.readCard().wantNone("This has happened")
+		p.readCard().wantNone("evictions")
 
 		for n := 3; n <= 6; n++ {
 			p.waitUntil(time.Duration(n-1)*apart + 12*minute)
-			p.wantAgreement(askedIfItHung, fmt.Sprintf("This has happened %d times since 01:05 UTC, always to %s.", n, firstConsumer))
+			p.wantAgreement(askedIfItHung, fmt.Sprintf("%d evictions since 01:05 UTC, all of %s.", n, firstConsumer))
 		}
 	})
 }
@@ -74,7 +74,7 @@ func TestPastALogOfLastNightDecidesTonightsTimeout(t *testing.T) {
 		p.stopBotUntil(night - 15*minute)
 		p.waitUntil(night + 12*minute)
 
-		p.wantAgreement("This has happened twice since 2000-01-01 01:05 UTC", "went on by itself", longerLimit)
+		p.wantAgreement("2 evictions since 2000-01-01 01:05 UTC", "went on by itself", longerLimit)
 		if p.readCard().Thread == first.Thread {
 			t.Error("the first night's thread was still open")
 		}
@@ -87,10 +87,10 @@ func TestPastNamesTheConsumerThatFreezesEachHour(t *testing.T) {
 
 	followAsOnCall(t, scenario, func(p *attendant) {
 		p.waitUntil(2*time.Hour + 2*minute)
-		p.wantAgreement("🟠", "This has happened 3 times since 01:00 UTC, always to "+firstConsumer)
+		p.wantAgreement("🟠", "3 evictions since 01:00 UTC, all of "+firstConsumer)
 
 		p.waitUntil(3*time.Hour + 2*minute)
-		p.wantAgreement("🟠", "This has happened 4 times since 01:00 UTC.")
+		p.wantAgreement("🟠", "4 evictions since 01:00 UTC.")
 	})
 }
 
@@ -147,7 +147,7 @@ func TestPastHoldsInAWiderWindow(t *testing.T) {
 	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 20*minute, 70*time.Second)), func(p *attendant) {
 		p.waitUntil(27 * minute)
 		p.readCard().want("🟢")
-		p.ask("group "+p.group+" since 40m").want("🟢", "This has happened twice since 01:00 UTC", "What does the log show?")
+		p.ask("group "+p.group+" since 40m").want("🟢", "2 evictions since 01:00 UTC", "What does the log show?")
 	})
 }
 
@@ -242,7 +242,7 @@ func TestPastReachesTheAPIButNoOtherTeamsChannel(t *testing.T) {
 
 	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second), freeze(0, 20*minute, 70*time.Second)), func(p *attendant) {
 		p.waitUntil(26 * minute)
-		p.askIn(otherChannel, "").want("has recovered", "This has happened twice")
+		p.askIn(otherChannel, "").want("has recovered", "2 evictions")
 
 		server := &p.bot.cfg.Server
 		server.APITokens = []slack.Secret{token}
@@ -254,15 +254,15 @@ func TestPastReachesTheAPIButNoOtherTeamsChannel(t *testing.T) {
 
 		p.stopBotUntil(26*minute + 30*time.Second)
 		p.waitUntil(29 * minute)
-		p.ask("").want("has recovered", "This has happened twice")
-		p.askIn(otherChannel, "").wantNone("has recovered", "This has happened", "consumer-billing00-1")
+		p.ask("").want("has recovered", "2 evictions")
+		p.askIn(otherChannel, "").wantNone("has recovered", "evictions", "consumer-billing00-1")
 
 		request := httptest.NewRequest(http.MethodPost, "/api/v1/diagnose", strings.NewReader(`{"group": "billing00"}`))
 		request.Header.Set("Authorization", "Bearer "+token)
 		answer := httptest.NewRecorder()
 		p.bot.ServeHTTP(answer, request)
 
-		for _, want := range []string{"Group billing00 has recovered", "this has happened twice", "ask-about-the-log"} {
+		for _, want := range []string{"Group billing00 has recovered", `"count":2`, "ask-about-the-log"} {
 			if !strings.Contains(answer.Body.String(), want) {
 				p.t.Errorf("the API's answer lacks %q: %s", want, answer.Body)
 			}
@@ -279,13 +279,13 @@ func TestPastCountsEachEvictionOfALoop(t *testing.T) {
 
 	followAsOnCall(t, scenario, func(p *attendant) {
 		p.waitUntil(17 * minute)
-		p.wantAgreement("This has happened 6 times since 01:00 UTC, always to " + firstConsumer)
+		p.wantAgreement("6 evictions since 01:00 UTC, all of " + firstConsumer)
 
 		p.waitUntil(42 * minute)
-		p.wantAgreement("This has happened 7 times since 01:00 UTC, always to " + firstConsumer)
+		p.wantAgreement("7 evictions since 01:00 UTC, all of " + firstConsumer)
 		p.readCard().wantNone("· happened")
 
-		p.askInThread("how often has this happened?").want("This has happened 7 times")
+		p.askInThread("how often has this happened?").want("7 evictions")
 	})
 }
 

@@ -71,6 +71,10 @@ type Group struct {
 	// ClosesSilently says that a consumer that closes doesn't tell the coordinator, as in Kafka Streams.
 	ClosesSilently bool
 
+	// KeepsHosts says that a restarted process has its old address, as on a virtual machine. MovesAtEachStart says that
+	// even a process that crashed gets a new one, as on ECS. No seed draws either.
+	KeepsHosts, MovesAtEachStart bool
+
 	// Overtime is how much longer than [End] it runs. No seed draws any.
 	Overtime time.Duration
 

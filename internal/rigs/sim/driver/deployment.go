@@ -88,7 +88,11 @@ func (d *Driver) setSkipsSync(member int, skips bool) {
 }
 
 // replaceHost gives the pod's next process a new address. One that restarts after a crash keeps the old one.
-func (d *Driver) replaceHost(p *pod) { p.host = 0 }
+func (d *Driver) replaceHost(p *pod) {
+	if !d.group.KeepsHosts {
+		p.host = 0
+	}
+}
 
 func (d *Driver) startMissing() {
 	for _, p := range d.pods[:d.wanted] {
@@ -99,7 +103,7 @@ func (d *Driver) startMissing() {
 }
 
 func (d *Driver) start(p *pod) {
-	if p.host == 0 {
+	if p.host == 0 || d.group.MovesAtEachStart {
 		d.hosts++
 		p.host = d.hosts
 	}

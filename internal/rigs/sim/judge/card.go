@@ -30,7 +30,7 @@ const smallPrint = "· "
 
 var (
 	playbookName = regexp.MustCompile(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
-	ownsToDoubt  = regexp.MustCompile(`(?i)cause (is )?unknown|can't tell`)
+	ownsToDoubt  = regexp.MustCompile(`(?i:cause (is )?unknown|can't tell)|\bMaybe (it|its|they|their|the|a) `)
 	// leavesReasonOpen is the headline of a loop whose card only lists the reasons.
 	leavesReasonOpen = regexp.MustCompile(`keeps losing consumers(?:$| —|(?:, probably)? to the session timeout)`)
 	isAside          = regexp.MustCompile(`^(Also|\S* ?Unrelated)\b`)

@@ -28,16 +28,13 @@ var memberClaims = []claim{
 		return s.hasMembers(int(s.number(2)), s.around(1)) && s.hasLag(s.number(3), s.around(1))
 	}),
 	newClaim(`A consumer was evicted at {T}`, func(s statement) bool { return s.countLosses(s.around(1)) > 0 }),
-	newClaim(`have (?:been evicted|crashed) {N}(?: times)? since {T}`, func(s statement) bool {
-		return s.countLosses(truth.Span{From: s.time(2) - rounding, To: s.At}) >= int(s.number(1))
-	}),
-	newClaim(`have (?:been evicted|crashed) several times since {T}`, func(s statement) bool {
-		return s.countLosses(truth.Span{From: s.time(1) - rounding, To: s.At}) >= 2
-	}),
-	newClaim(`This has happened (?:at least )?{N}(?: times)? since {T}`, func(s statement) bool {
+	newClaim(`{N} (?:evictions?|crash|crashes) (?:since|at) {T}`, func(s statement) bool {
 		return s.countDepartures(truth.Span{From: s.time(2) - rounding, To: s.At}) >= int(s.number(1))
 	}),
-	newClaim(`I have seen no eviction since {T}`, func(s statement) bool {
+	newClaim(`{N} of them came after (?:the|your) restart at {T}`, func(s statement) bool {
+		return s.countLosses(truth.Span{From: s.time(2) - rounding, To: s.At}) >= int(s.number(1))
+	}),
+	newClaim(`(?:I have seen no|No) eviction since (?:(?:the|your) restart at )?{T}`, func(s statement) bool {
 		return !slices.ContainsFunc(s.group.Losses, func(l truth.Loss) bool {
 			return l.Reason != truth.ClosedSilently && !isInHarmlessEvent(s.group, l) && s.time(1)+rounding < l.At && l.At < s.now.From
 		})

@@ -29,7 +29,7 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 		{slow, "The group still commits.", "Nothing is committed."},
 		{hung, "The group has committed nothing since 01:00 UTC.", "The group has committed nothing since 00:50 UTC."},
 		{hung, "It has 2 consumers now.", "The group has no consumers."},
-		{hung, "A consumer was evicted at 01:05 UTC.", "Consumers have been evicted twice since 01:01 UTC."},
+		{hung, "A consumer was evicted at 01:05 UTC.", "2 evictions since 01:01 UTC."},
 		{hung, "I have seen no eviction since 01:05 UTC.", "I have seen no eviction since 01:01 UTC."},
 		{hung, "· cluster prod · since 01:00 UTC", "· cluster prod · since 01:09 UTC"},
 		{hung, "Just before: at about 00:58 UTC group orders01 was probably redeployed.", "Just before: at about 00:40 UTC group orders01 was probably redeployed."},
@@ -38,7 +38,8 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 		{hung, "Also: a consumer left the group at 01:05 UTC.", "Also: a consumer left the group at 01:09 UTC."},
 		{hung, "It has 2 consumers now, and had 2.", "It has 2 consumers now, and had 4."},
 		{hung, "At 01:05 UTC it had 2 consumers, and lag was 3,000.", "At 01:05 UTC it had 2 consumers, and lag was 9,000."},
-		{hung, "A consumer was evicted at 01:05 UTC.", "Consumers have been evicted several times since 01:01 UTC."},
+		{hung, "1 of them came after the restart at 01:02 UTC.", "1 of them came after the restart at 01:08 UTC."},
+		{hung, "No eviction since the restart at 01:08 UTC.", "No eviction since your restart at 01:01 UTC."},
 		{hung, "No change so far", "That worked"},
 		{hung, "Not fixed yet", "Fixed: group orders01 no longer loses consumers"},
 	} {

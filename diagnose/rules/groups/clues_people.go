@@ -1,0 +1,100 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+)
+
+// peopleClues come from what people did and said: a restart, and their answers to the question about the consumer's log.
+var peopleClues = []clue{
+	{
+		says:      "it was stopped in a restart that followed the group's trouble",
+		seen:      (*loss).wasRestarted,
+		voidsRest: true,
+		only:      []diagnose.Class{diagnose.RollingDeploy},
+	},
+	{
+		says: "somebody found a poll timeout in its log",
+		seen: func(l *loss) bool { return l.answer == eviction.SignPollTimeout },
+		only: pollTimeouts,
+	},
+	{
+		says:     "somebody found no poll timeout in its log",
+		seen:     func(l *loss) bool { return l.answer != "" && l.answer != eviction.SignPollTimeout },
+		assumes:  logsItsPollTimeouts,
+		unlikely: pollTimeouts,
+	},
+	{
+		says: "somebody found a rejected SyncGroup in its log",
+		seen: func(l *loss) bool { return l.findAnsweredTimer() == diagnose.JoinSyncRace },
+		fits: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
+		says: "somebody found a gap, failed requests or a restart in its log",
+		seen: func(l *loss) bool { return l.findAnsweredTimer() == diagnose.SessionTimeout },
+		fits: []diagnose.Class{diagnose.SessionTimeout},
+	},
+}
+
+// findAnsweredTimer returns the class of the timer that a person's answer names for this loss, or "" if it names none. A
+// member that holds up a rebalance leaves gaps, failed requests and restarts in its log too, and a leader that sends no
+// assignment has its SyncGroup rejected.
+func (l *loss) findAnsweredTimer() diagnose.Class {
+	timer := l.answer.Trigger()
+
+	switch {
+	case timer == "", timer == diagnose.PollInterval:
+		return timer
+	case l.sawLeaderStall():
+		return ""
+	case timer == diagnose.SessionTimeout && (l.heldUpRebalanceForLong() || l.blockedRebalance() || l.wentAtRebalanceDeadline()):
+		return ""
+	default:
+		return timer
+	}
+}
+
+// yieldsToAnswer reports whether a clue speaks against the timer that a person has named, and rests on an assumption.
+func (c *clue) yieldsToAnswer(timer diagnose.Class) bool {
+	return timer != "" && slices.ContainsFunc(c.unlikely, func(class diagnose.Class) bool { return class.Trigger() == timer })
+}
+
+// dropContradictedAnswer takes an answer back from the loss if a measurement excludes the timer that it names. People read
+// the wrong pod's log at 3 a.m., so the measurement stands, and the card says so.
+func (l *loss) dropContradictedAnswer() {
+	answer := l.answer
+	timer := l.findAnsweredTimer()
+	if timer == "" {
+		return
+	}
+
+	l.answer = ""
+	measured := weighClues(l.matchClues())
+
+	// A rare cause may be excluded only for want of a clue, and the answer is one.
+	named := measured.assessmentOf(timer)
+	lackedClue := named.rare && named.because == named.defaultReason
+	isLeft := func(a assessment) bool { return a.Class.Trigger() == timer && a.fit != excluded }
+
+	if lackedClue || slices.ContainsFunc(measured.assessments, isLeft) {
+		l.answer = answer
+		return
+	}
+
+	l.overruled = named
+}
+
+// describeOverruledAnswer returns a sentence on why the finding doesn't follow a person's answer, or "" if it does.
+func (lost lossScope) describeOverruledAnswer() string {
+	i := slices.IndexFunc(lost, func(l *loss) bool { return l.overruled.lossCause != nil })
+	isFollowed := slices.ContainsFunc(lost, func(l *loss) bool { return l.answer != "" })
+	if i < 0 || isFollowed {
+		return ""
+	}
+
+	l := lost[i]
+
+	return "The answer about its log doesn't fit what I measured: " + l.explainAssessment(l.overruled) + "."
+}

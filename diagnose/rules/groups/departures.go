@@ -1,0 +1,329 @@
+package groups
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+)
+
+// The evidence of a loss fades: its counters leave the window, and other groups' later losses make them ambiguous. So the
+// server stores a list of each group's departures. A check takes over what is settled there, and adds what it has seen.
+
+// settlesAfter is how long checks may revise a departure. By then its coordinator has been scraped, and its successor
+// has joined.
+const settlesAfter = 2 * time.Minute
+
+// recallEarlier reads what the server remembers of the group, and links each loss to its stored entry.
+func (s *groupHistory) recallEarlier() {
+	if s.facts.Evidence.Basics.Past {
+		return
+	}
+
+	s.remembered = s.facts.Evidence.EarlierOf(s.group.ID)
+	if len(s.remembered.Losses) == 0 && len(s.remembered.Answers) == 0 {
+		return
+	}
+
+	for _, l := range slices.Concat(s.earlier, s.losses) {
+		l.stored = l.findStoredEntry()
+		l.answer = eviction.ReadLogSign(s.findAnswerAbout(l.toEntry()))
+	}
+}
+
+// findStoredEntry returns the entry that has counted this loss, or the zero entry. An entry without a member id is a sum,
+// or was stored by an earlier release.
+func (l *loss) findStoredEntry() (found diagnose.EarlierLoss) {
+	own := l.toEntry()
+
+	for _, entry := range l.history.remembered.Losses {
+		// A KIP-848 member keeps its id, and so may be lost several times under it.
+		if entry.Member == own.Member && (l.history.isClassic() || ledger.Overlap(entry, own)) {
+			return entry
+		}
+
+		mayBeSameConsumer := entry.Consumer == "" || entry.Host == own.Host
+		followsSum := entry.Kind != "" && own.First.After(entry.Last)
+
+		if entry.Member == "" && mayBeSameConsumer && ledger.Overlap(entry, own) && !followsSum {
+			found = entry
+		}
+	}
+
+	return found
+}
+
+// findAnswerAbout returns what a person has last found in the log of the consumers that a question was about. A log that
+// was read at 13:05 says nothing of a member that went at 13:09.
+func (s *groupHistory) findAnswerAbout(departure diagnose.EarlierLoss) (found diagnose.GivenAnswer) {
+	for _, given := range s.remembered.Answers {
+		isAboutIt := given.About.Times > 0 && ledger.Overlap(given.About, departure) && departure.First.Before(given.At)
+
+		if isAboutIt && eviction.ReadLogSign(given) != "" {
+			found = given
+		}
+	}
+
+	return found
+}
+
+// isSettled reports whether the stored verdict on the loss stands.
+func (l *loss) isSettled() bool { return l.stored.Settled && !l.hasNews() }
+
+// hasNews reports whether more is known of this very member than its entry says: a log line, an answer that was given or
+// taken back, or its return.
+func (l *loss) hasNews() bool {
+	hasStatement := len(l.logLines) > 0 || l.answer != "" || l.stored.Basis == diagnose.BasisAnswer
+	hasJustReturned := l.isFollowedOnItsHost() && !l.stored.Returned && l.stored.Times == 1
+
+	return hasStatement || hasJustReturned
+}
+
+// recallVerdicts gives each loss of the window the cause that an earlier check has settled or confirmed. Losses from
+// before the window keep the cause that their timing shows, or an eviction each hour would pass for a loop.
+func (s *groupHistory) recallVerdicts() {
+	for _, l := range s.losses {
+		stored := l.stored
+		isStated := l.decision.contradiction.isSet() || len(l.logLines) > 0 || l.answer != "" || l.wasRestarted()
+		if stored.Times == 0 || stored.Basis == diagnose.BasisAnswer || isStated {
+			continue
+		}
+
+		isUndecided := l.decision.lossCause == nil
+		isOver := s.remembered.Recovered.After(l.droppedBy)
+		namesOtherTimer := l.decision.class().Timeout() != stored.Class.Timeout()
+
+		if (l.isSettled() && namesOtherTimer) || (isUndecided && (stored.Confirmed || isOver)) {
+			l.recallCause(stored.Class)
+		}
+
+		if stored.Confirmed && l.decision.is(stored.Class) {
+			l.decision.alternatives = nil
+			l.decision.contested = false
+			l.decision.wasConfirmed = true
+		}
+	}
+}
+
+// recallCause decides the loss for a class, if that is still among its candidates.
+func (l *loss) recallCause(class diagnose.Class) {
+	decided := &l.decision
+
+	i := slices.IndexFunc(decided.alternatives, func(a assessment) bool { return a.Class == class })
+	if i < 0 || l.didNoHarm() {
+		return
+	}
+
+	others := slices.Concat(decided.alternatives[:i], decided.alternatives[i+1:])
+	if decided.lossCause != nil {
+		others = slices.Insert(others, 0, decided.assessmentOf(decided.class()))
+	}
+
+	decided.lossCause = decided.alternatives[i].lossCause
+	decided.alternatives = others
+}
+
+// wereConfirmed reports whether earlier checks have confirmed the cause of all these losses.
+func (lost lossScope) wereConfirmed() bool {
+	return !slices.ContainsFunc(lost, func(l *loss) bool { return !l.decision.wasConfirmed })
+}
+
+// findRecentEviction returns the first stored eviction of the last hour, and zero without one.
+func (s *groupHistory) findRecentEviction() time.Time {
+	for _, entry := range s.remembered.Losses {
+		if entry.IsEviction() && s.facts.At().Sub(entry.Last) < time.Hour {
+			return entry.First
+		}
+	}
+
+	return time.Time{}
+}
+
+// toEntry returns who went and when.
+func (l *loss) toEntry() diagnose.EarlierLoss {
+	return diagnose.EarlierLoss{
+		Times:    1,
+		First:    l.droppedBy,
+		Last:     l.droppedBy,
+		Member:   cmp.Or(l.member.ID, l.member.ClientID),
+		Consumer: l.shortName(),
+		Host:     diagnose.MemberAddress(hostOf(l.member)),
+	}
+}
+
+// listDepartures returns the stored list with what this check has seen.
+func (s *groupHistory) listDepartures() eviction.Departures {
+	return s.lossCache.departures.get(func() eviction.Departures {
+		return ledger.AddLosses(s.remembered.Losses, s.listRevisedDepartures())
+	})
+}
+
+// listRevisedDepartures returns an entry for each departure that is new, or of which this check knows more.
+func (s *groupHistory) listRevisedDepartures() (revised []diagnose.EarlierLoss) {
+	for _, l := range slices.Concat(s.listEarlierToCount(), s.listDeparted()) {
+		isStaticRestart := slices.Contains(s.replaced, l) && !l.wasRestarted() && !l.isAtCrashSite()
+		if l.stored.Times > 1 || isStaticRestart {
+			continue
+		}
+
+		if entry := l.judgeDeparture(); entry != l.stored {
+			revised = append(revised, entry)
+		}
+	}
+
+	// Finding a log, or deploying a fix, may take longer than the loss stays in the window.
+	var late []diagnose.EarlierLoss
+	for _, known := range ledger.AddLosses(s.remembered.Losses, revised) {
+		if !known.IsEviction() || known.Member == "" {
+			continue
+		}
+
+		entry := s.applyLateAnswer(known)
+		entry.RestartedAt = s.findRestartWhileAway(known)
+
+		if entry != known {
+			late = append(late, entry)
+		}
+	}
+
+	return ledger.AddLosses(revised, late)
+}
+
+// applyLateAnswer returns an eviction with the cause that somebody has named after it had left the window. Its clues are
+// gone by then, so only a confirmed cause outranks the answer.
+func (s *groupHistory) applyLateAnswer(entry diagnose.EarlierLoss) diagnose.EarlierLoss {
+	given := s.findAnswerAbout(entry)
+	answered := eviction.ReadLogSign(given).Trigger()
+
+	window := s.facts.At().Sub(s.facts.From())
+	isLate := answered != "" && given.At.Sub(entry.Last) > window-time.Minute
+	wasInRebalance := entry.Class == diagnose.RebalanceTimeout || entry.Class == diagnose.SickLeader
+	fitsItsCause := wasInRebalance && answered != diagnose.PollInterval // see findAnsweredTimer
+
+	if isLate && !entry.Confirmed && !fitsItsCause && answered != entry.Class.Timeout() {
+		entry.Class, entry.Basis = answered, diagnose.BasisAnswer
+	}
+
+	return entry
+}
+
+// listEarlierToCount returns the losses from before the window that no check has stored, and that have led up to an
+// eviction within it. Only their timing is known, which doesn't tell a single eviction from a deploy.
+func (s *groupHistory) listEarlierToCount() []*loss {
+	var counted []*loss
+	next := slices.DeleteFunc(slices.Clone(s.losses), func(l *loss) bool { return !l.countsAsEviction() })
+	next = next[:min(len(next), maxEarlier)]
+
+	for _, l := range slices.Backward(s.earlier) {
+		repeatsIt := func(later *loss) bool { return later.repeatsLoss(l) && later.droppedBy.Sub(l.droppedBy) < ledger.Pause }
+		if !l.countsAsEviction() || !slices.ContainsFunc(next, repeatsIt) {
+			continue
+		}
+
+		next = append(next, l)
+		if l.stored.Times == 0 {
+			counted = append(counted, l)
+		}
+	}
+
+	return counted
+}
+
+// judgeDeparture returns the loss's entry in the list.
+func (l *loss) judgeDeparture() diagnose.EarlierLoss {
+	stored := l.stored
+	isExcusedLate := l.wasRestarted() && stored.Kind != diagnose.DepartureRestarted
+	hasKnownCause := stored.Class.Decides() && stored.Class != diagnose.SessionTimeout // that may turn out to be a death
+
+	if l.isSettled() && hasKnownCause && stored.Kind != diagnose.DepartureLeft && !isExcusedLate && !l.isShownCrash() {
+		return stored
+	}
+
+	entry := l.toEntry()
+	if stored.Member != "" { // the ledger finds the entry by its date
+		entry.First, entry.Last = stored.First, stored.Last
+	}
+
+	entry.Kind = l.findKind()
+	entry.Class = l.findOwnClass()
+	entry.Basis = l.findBasis()
+	entry.SentNoLeave = l.sentNoLeave()
+	entry.Returned = l.isFollowedOnItsHost()
+	entry.Settled = l.timeSinceDrop() >= settlesAfter
+	entry.Lived = stored.Lived
+	entry.RestartedAt = stored.RestartedAt
+
+	switch {
+	case !entry.IsEviction():
+	case entry.Class == stored.Class:
+		entry.Confirmed = stored.Confirmed
+	case stored.IsEviction() && stored.Class.Decides() && !entry.Class.Decides() && stored.Basis != diagnose.BasisAnswer:
+		entry.Class, entry.Basis, entry.Confirmed = stored.Class, stored.Basis, stored.Confirmed
+	}
+
+	return entry
+}
+
+func (l *loss) findKind() diagnose.DepartureKind {
+	staysCounted := l.stored.Times > 0 && l.stored.IsEviction() && l.timeSinceDrop() >= settlesAfter
+	wasExcused := l.stored.Kind == diagnose.DepartureRestarted && !l.hasNews()
+
+	switch {
+	case l.wasRestarted():
+		return diagnose.DepartureRestarted
+	case l.isShownCrash(), staysCounted, l.countsAsEviction():
+		return diagnose.DepartureEvicted
+	case (l.closedForRestart || wasExcused) && !l.isAtCrashSite():
+		return diagnose.DepartureRestarted
+	default:
+		return diagnose.DepartureLeft
+	}
+}
+
+// findOwnClass returns the cause that the loss's own clues show, even if its finding is named after its loop.
+func (l *loss) findOwnClass() diagnose.Class {
+	switch {
+	case l.isShownCrash():
+		return diagnose.CrashLoop
+	case l.decision.outvoted != nil:
+		return l.decision.outvoted.Class
+	default:
+		return cmp.Or(l.decision.class(), diagnose.Undecided)
+	}
+}
+
+func (l *loss) findBasis() diagnose.DepartureBasis {
+	switch {
+	case l.wasRestarted():
+		return l.restartBasis
+	case l.decision.isStated:
+		return diagnose.BasisLogLine
+	case l.decision.lossCause != nil && l.findAnsweredTimer() == l.decision.class().Timeout():
+		return diagnose.BasisAnswer
+	default:
+		return diagnose.BasisMeasured
+	}
+}
+
+// isShownCrash reports whether the member is one of those that make the finding of a crash loop.
+func (l *loss) isShownCrash() bool {
+	return l.isAtCrashSite() && slices.ContainsFunc(l.history.listCrashSites(), crashSite.showsCrashes)
+}
+
+// countsAsEviction reports whether a timer or a crash ended the membership, and that did harm.
+func (l *loss) countsAsEviction() bool {
+	if l.decision.is(diagnose.RollingDeploy) || l.history.restartedSilently || l.didNoHarm() {
+		return false
+	}
+
+	deploy := l.decision.assessmentOf(diagnose.RollingDeploy).fit
+	hasNamedTrigger := l.decision.lossCause != nil && l.decision.lossCause.family() == diagnose.FamilyEvictionTrigger
+	if hasNamedTrigger && (deploy <= unlikely || deploy < l.decision.assessmentOf(l.decision.class()).fit) {
+		return true
+	}
+
+	return l.showsHarmfulEviction()
+}

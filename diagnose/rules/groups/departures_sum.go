@@ -1,0 +1,114 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+)
+
+// SumUpEvictions returns the evictions of each group in question that has had one, or a restart amid trouble, lately.
+func (f *Membership) SumUpEvictions() (sums []diagnose.Evictions) {
+	for _, group := range f.GroupsAsked() {
+		sum := f.History(group).sumUpEvictions()
+		if sum.Count > 0 || !sum.Restart.At.IsZero() {
+			sums = append(sums, sum)
+		}
+	}
+
+	return sums
+}
+
+// ListDepartures returns a group's whole list of departures, and the entries that this check has added or revised.
+func (f *Membership) ListDepartures(group *diagnose.Group) (all, revised []diagnose.EarlierLoss) {
+	past := f.History(group)
+
+	return past.listDepartures(), past.listRevisedDepartures()
+}
+
+func (s *groupHistory) sumUpEvictions() diagnose.Evictions {
+	departures := s.listDepartures()
+	recentFrom := moment.EarliestKnown(s.facts.At().Add(-time.Hour), s.facts.From(), s.findTroubleStart())
+
+	sum := departures.SumUp(s.findShownCause())
+	if sum.Last.Before(recentFrom) {
+		sum = diagnose.Evictions{}
+	}
+
+	sum.Group = s.group.ID
+	sum.AtLeast = sum.Count > 0 && (sum.AtLeast || s.group.History.RecordsCut)
+
+	if stopped := departures.FindRestart(); len(stopped) > 0 && s.isOfPresentTrouble(stopped[0]) {
+		sum.Restart = s.describeRestart(stopped)
+	}
+
+	return sum
+}
+
+// findShownCause returns the cause that the group's card has named last, or "" without a card.
+func (s *groupHistory) findShownCause() diagnose.Class {
+	earlier := s.facts.Evidence.Earlier
+	if earlier == nil || len(earlier.Causes) == 0 || s.facts.Evidence.Target.Group != s.group.ID {
+		return ""
+	}
+
+	return earlier.Causes[len(earlier.Causes)-1].Class
+}
+
+func (s *groupHistory) isOfPresentTrouble(departure diagnose.EarlierLoss) bool {
+	began := s.findTroubleStart()
+
+	return !began.IsZero() && departure.Last.After(began)
+}
+
+// describeRestart sums up the members that a restart stopped, and the departures that have followed it.
+func (s *groupHistory) describeRestart(stopped eviction.Departures) diagnose.GroupRestart {
+	restart := diagnose.GroupRestart{At: stopped[0].First}
+	restart.IsAnnounced = slices.ContainsFunc(s.remembered.RestartsDone, func(done time.Time) bool { return isNearDone(restart.At, done) })
+	restart.IsCalm = s.group.Usable() && s.facts.Evidence.GroupsReading.Usable() && len(s.open) == 0
+
+	if waited := s.membership.MeasureLongestRebalance(restart.At); waited >= timeline.MinStallTimeout {
+		restart.WaitedSeconds = int(waited.Seconds())
+	}
+
+	for _, entry := range stopped {
+		restart.Stopped += entry.Times
+		if entry.SentNoLeave {
+			restart.WithoutLeave += entry.Times
+		}
+	}
+
+	for _, entry := range s.listDepartures() {
+		if !entry.Last.After(restart.At) || entry.Kind == diagnose.DepartureRestarted {
+			continue
+		}
+
+		restart.IsCalm = restart.IsCalm && entry.Class == diagnose.RollingDeploy
+		if entry.IsEviction() && entry.First.After(restart.At) && !s.awaitsRestart(entry.Host, restart.At) {
+			restart.Relapses += entry.Times
+		}
+	}
+
+	return restart
+}
+
+// awaitsRestart reports whether a host was in the group before a restart, and that restart hasn't reached it.
+func (s *groupHistory) awaitsRestart(address string, restartedAt time.Time) bool {
+	wasRestarted := slices.ContainsFunc(s.listDepartures(), func(entry diagnose.EarlierLoss) bool {
+		return entry.Kind == diagnose.DepartureRestarted && entry.Host == address && isNearDone(entry.Last, restartedAt)
+	})
+	if wasRestarted {
+		return false
+	}
+
+	for host, first := range s.indexHosts().firstListing {
+		if diagnose.MemberAddress(host) == address {
+			return s.listings[first].From.Before(restartedAt.Add(-successorLead))
+		}
+	}
+
+	return false
+}

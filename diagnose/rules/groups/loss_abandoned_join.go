@@ -1,0 +1,58 @@
+package groups
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+)
+
+// A rebalance may wait for longer than a client's request timeout. The client then gives up its JoinGroup, and sends
+// another under a new member id. The coordinator keeps the first id until the rebalance ends, or for one more session.
+
+// dropAbandonedJoins forgets such ids, since no consumer was lost with them. It does so only beside an eviction that earlier
+// checks have stored, as they may otherwise be all that shows of a rebalance which waits.
+func (s *groupHistory) dropAbandonedJoins() {
+	if s.findRecentEviction().IsZero() {
+		return
+	}
+
+	s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return l.stored.Member == "" && l.isAbandonedJoin() })
+}
+
+// isAbandonedJoin reports whether the member never committed, and its client took another id on the same host within the
+// rebalance in which it had joined.
+func (l *loss) isAbandonedJoin() bool {
+	past := l.history
+	first := l.findFirstListing()
+	if first < 0 || l.dropListing < 0 || l.silence.known || l.isStatic() || !past.isClassic() {
+		return false
+	}
+
+	isTwin := func(id string, listed listing) bool {
+		return keyOfClientOnHost(listed.Member(id)) == keyOfClientOnHost(l.member) && past.listings[l.dropListing].Has(id)
+	}
+
+	for i := first + 1; i <= l.dropListing && past.listings[i-1].State == groupstate.PreparingRebalance; i++ {
+		listed := past.listings[i]
+		hasTwin := slices.ContainsFunc(past.newMembers[i], func(id string) bool { return isTwin(id, listed) })
+
+		if hasTwin && !listed.IsSettled() {
+			return l.droppedAfter.Sub(past.findRebalanceEnd(i)) <= cmp.Or(l.sessionTimeout(), defaultSession)
+		}
+	}
+
+	return false
+}
+
+// findRebalanceEnd returns when the join phase ended that listing i shows, or the present if it goes on.
+func (s *groupHistory) findRebalanceEnd(i int) time.Time {
+	for _, listed := range s.listings[i:] {
+		if listed.State != groupstate.PreparingRebalance {
+			return listed.From
+		}
+	}
+
+	return s.facts.At()
+}

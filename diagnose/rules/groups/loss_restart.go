@@ -1,0 +1,397 @@
+package groups
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+)
+
+// People answer trouble with a restart. The consumers that they stop have usually stalled, so the clues of each departure
+// fit the fault, and the fix would seem to have failed. This file tells a restart by what happens around the departure.
+// It needs to know that trouble was open, so it does nothing in a diagnosis without a past.
+
+const (
+	// responseTime is the least time from the start of trouble to a restart that answers it.
+	responseTime = 2 * time.Minute
+	// successorLead is how long before a drop its successor may join. Kafka drops a killed process one session timeout
+	// after its last heartbeat, and a rollout may start the new pod a minute before it stops the old one.
+	successorLead = defaultSession + deployStartUp
+	// openFor is how long a departure waits for a successor from a new host, which a sample has to show too.
+	openFor = deployStartUp + 15*time.Second
+
+	// doneAfter and doneBefore are how long after or before a restart somebody may press Done.
+	doneAfter  = 5 * time.Minute
+	doneBefore = 10 * time.Minute
+)
+
+// wasRestarted reports whether a restart stopped the member.
+func (l *loss) wasRestarted() bool { return l.restartBasis != "" }
+
+// findTroubleStart returns when the group's open trouble began. People also restart consumers after a card has ended, so
+// an eviction of the last hour counts as well. It is zero if no trouble is known.
+func (s *groupHistory) findTroubleStart() time.Time {
+	evidence := s.facts.Evidence
+	began := s.remembered.Began
+
+	if evidence.Earlier != nil && evidence.Target.Group == s.group.ID && !evidence.Basics.Past {
+		began = moment.EarliestKnown(began, evidence.Earlier.Began)
+	}
+
+	return cmp.Or(began, s.findRecentEviction())
+}
+
+// wentAmidTrouble reports whether somebody can have stopped the member in answer to the group's trouble.
+func (l *loss) wentAmidTrouble() bool {
+	began := l.history.findTroubleStart()
+
+	return !began.IsZero() && l.droppedBy.Sub(began) >= responseTime
+}
+
+// recogniseRestarts decides the losses that a restart explains as a deploy. It sets aside those for which it is too
+// early to tell.
+func (s *groupHistory) recogniseRestarts() {
+	if s.findTroubleStart().IsZero() {
+		return
+	}
+
+	walk := restartWalk{past: s, takenHosts: map[string]string{}}
+	departed := slices.Concat(s.earlier, s.listDeparted())
+	slices.SortStableFunc(departed, compareLossesByDroppedBy)
+
+	for _, l := range departed {
+		walk.judge(l)
+	}
+
+	s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return slices.Contains(s.open, l) })
+}
+
+// restartWalk goes through a group's departures, oldest first.
+//
+// A crash loop on a platform that gives each process a new address looks like one restart after another. So new hosts
+// excuse one restart. The next needs a pressed Done, a changed timeout, or an evicted consumer that came back on its own
+// host, which shows that the fault itself brings no new hosts.
+type restartWalk struct {
+	past *groupHistory
+	// takenHosts has, for each new host, the host whose place it took.
+	takenHosts map[string]string
+	// restarted are the members that restarts have stopped so far.
+	restarted []*loss
+	// lastRestart is when the restart began whose new hosts are still unproven. faultMovesHosts says that a new host has
+	// followed an eviction.
+	lastRestart     time.Time
+	faultMovesHosts bool
+}
+
+func (w *restartWalk) judge(l *loss) {
+	hasNewHost := w.takeNewHost(l)
+	isStoredEviction := l.stored.Times > 0 && l.stored.IsEviction()
+	l.restartBasis = w.findBasis(l, hasNewHost)
+
+	switch {
+	case l.wasRestarted():
+		w.noteRestart(l)
+		w.restarted = append(w.restarted, l)
+		l.logLines = nil
+		l.decision = weighClues(l.matchClues())
+	case w.awaitsSuccessor(l):
+		w.past.open = append(w.past.open, l)
+	case l.decision.is(diagnose.RollingDeploy) && !isStoredEviction:
+		isBack := l.rejoin != nil || l.successor != ""
+		l.closedForRestart = isBack && l.wentAmidTrouble() && w.mayBeUnannounced(l)
+
+		if l.closedForRestart {
+			w.noteRestart(l)
+		}
+	case l.isFollowedOnItsHost():
+		w.lastRestart = time.Time{}
+		w.faultMovesHosts = false
+	case hasNewHost && l.wentAmidTrouble():
+		w.faultMovesHosts = true
+	}
+}
+
+// noteRestart begins a new restart with the loss, unless the loss is part of the last one.
+func (w *restartWalk) noteRestart(l *loss) {
+	if w.lastRestart.IsZero() || l.droppedBy.Sub(w.lastRestart) > doneBefore {
+		w.lastRestart = l.droppedBy
+	}
+}
+
+// findBasis returns what shows that a restart stopped the member, or "" if nothing does.
+func (w *restartWalk) findBasis(l *loss, hasNewHost bool) diagnose.DepartureBasis {
+	switch {
+	case l.staysExcused():
+		return l.stored.Basis
+	case l.lastListing < 0, l.wasLostInOutage(), l.ranOutItsTimer(hasNewHost):
+		return ""
+	case w.isAnnouncedByDone(l):
+		return diagnose.BasisStepDone
+	case l.isSettled(), !l.wentAmidTrouble():
+		return ""
+	case l.isBackWithOtherTimeout():
+		return diagnose.BasisNewTimeout
+	case !w.mayBeUnannounced(l):
+		return ""
+	case hasNewHost:
+		return diagnose.BasisNewHost
+	case l.endedWhileHung():
+		return diagnose.BasisEndedHang
+	default:
+		return ""
+	}
+}
+
+// staysExcused reports whether an earlier check has put the loss down to a restart, and nothing about this very member
+// speaks against that. The next pod of a rollout, for example, makes it unclear which new host took whose place.
+func (l *loss) staysExcused() bool {
+	if l.stored.Kind != diagnose.DepartureRestarted {
+		return false
+	}
+
+	switch l.stored.Basis {
+	case diagnose.BasisStepDone:
+		return true
+	case diagnose.BasisMeasured: // a consumer that crashes may close too, which only its next crashes show
+		return false
+	default:
+		return l.isSettled() || !l.hasNews()
+	}
+}
+
+// mayBeUnannounced reports whether the member's process is one that somebody may restart without pressing Done.
+func (w *restartWalk) mayBeUnannounced(l *loss) bool {
+	cameWithLastRestart := !w.lastRestart.IsZero() && l.joinedWithRestartAt(w.lastRestart)
+
+	return !w.faultMovesHosts && !cameWithLastRestart
+}
+
+// joinedWithRestartAt reports whether the member is one of the processes that a restart started, or came later. A member
+// that merely rejoined on a host which that restart hasn't reached is not.
+func (l *loss) joinedWithRestartAt(restartedAt time.Time) bool {
+	past := l.history
+	hostSince := past.listings[past.indexHosts().firstListing[l.member.Host]].From
+	if hostSince.After(restartedAt.Add(-successorLead)) {
+		return true
+	}
+
+	return slices.ContainsFunc(l.listEarlierOnItsHost(), func(before *loss) bool {
+		return before.wasRestarted() && !before.droppedBy.Before(restartedAt)
+	})
+}
+
+// awaitsSuccessor reports whether the member has only just gone, and a new host may yet show that it was restarted.
+func (w *restartWalk) awaitsSuccessor(l *loss) bool {
+	remembered := w.past.remembered
+	isTroubleOpen := remembered.ID != "" && remembered.Recovered.IsZero()
+	isFresh := l.timeSinceDrop() < openFor && l.stored.Times == 0 && slices.Contains(w.past.losses, l)
+	if !isTroubleOpen || !isFresh || l.lastListing < 0 || !l.wentAmidTrouble() {
+		return false
+	}
+
+	mayBeStopped := !l.isFollowedOnItsHost() && !l.ranOutItsTimer(false) && !l.wasLostInOutage()
+
+	return mayBeStopped && w.mayBeUnannounced(l) && l.countsAsEviction()
+}
+
+// ranOutItsTimer reports whether the member was evicted, whatever followed: a log or a person says so, or it went just
+// when its poll limit or its rebalance timeout ran out. A limit that is only assumed yields to a successor that came
+// first.
+func (l *loss) ranOutItsTimer(hasNewHost bool) bool {
+	isStated := l.logsPollLimit() || l.answer.Trigger() == diagnose.PollInterval
+	wasDue := l.pollDeadline().isDue() || (l.rebalanceDeadline().isDue() && !l.sessionDeadline().isDue())
+	mayHaveBeenStopped := hasNewHost && l.history.hasNewHostBetween(l.droppedBy.Add(-successorLead), l.droppedAfter)
+
+	return isStated || ((wasDue || l.stalledForPollLimit()) && !mayHaveBeenStopped)
+}
+
+// takeNewHost reports whether the member's host has left the group, and a new host has come in its place. While other old
+// hosts remain, each new host stands for one old host only.
+func (w *restartWalk) takeNewHost(l *loss) bool {
+	past := w.past
+	if l.dropListing < 0 || l.member.Host == "" || l.isFollowedOnItsHost() || l.hostOutlivedIt() {
+		return false
+	}
+
+	hosts := past.indexHosts()
+
+	for i, listed := range past.listings {
+		isAboutThen := !listed.From.Before(l.droppedBy.Add(-successorLead)) && !listed.From.After(l.droppedBy.Add(deployStartUp))
+		if !isAboutThen || !past.hadHostBy(l.member.Host, i) {
+			continue
+		}
+
+		for _, host := range hosts.newIn[i] {
+			if cmp.Or(w.takenHosts[host], l.member.Host) == l.member.Host || !past.hasHostFromBefore(i) {
+				w.takenHosts[host] = l.member.Host
+				return true
+			}
+		}
+	}
+
+	return false
+}
+
+// hostOutlivedIt reports whether another member stayed on the member's host for longer than a killed process stays listed.
+func (l *loss) hostOutlivedIt() bool {
+	past := l.history
+	lastListed := past.listings[past.indexHosts().lastListing[l.member.Host]]
+
+	return lastListed.Until.Sub(l.droppedBy) > cmp.Or(l.sessionTimeout(), defaultSession)+exactWithin
+}
+
+// isFollowedOnItsHost reports whether the member came back, or a new member of its host has joined in its place.
+func (l *loss) isFollowedOnItsHost() bool {
+	if l.isBackOnItsHost() {
+		return true
+	}
+
+	newest, hasNewMember := l.history.indexHosts().lastJoin[l.member.Host]
+
+	return l.lastListing >= 0 && hasNewMember && newest > l.lastListing
+}
+
+func (s *groupHistory) hasNewHostBetween(from, to time.Time) bool {
+	for i := range s.indexHosts().newIn {
+		if at := s.listings[i].From; i > 0 && at.After(from) && !at.After(to) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// hasHostFromBefore reports whether the group still has a member on a host that it had before listing i.
+func (s *groupHistory) hasHostFromBefore(i int) bool {
+	present := s.listings[len(s.listings)-1].Members
+
+	return slices.ContainsFunc(present, func(member diagnose.RecordMember) bool { return s.hadHostBy(member.Host, i) })
+}
+
+// isBackWithOtherTimeout reports whether the member's client was back at once with another timeout, which takes a new
+// process. Only records show timeouts.
+func (l *loss) isBackWithOtherTimeout() bool {
+	nextID := l.successor
+	if l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) <= deployStartUp {
+		nextID = cmp.Or(nextID, l.rejoin.id)
+	}
+
+	before, wasRecorded := l.history.membership.FindLastRecorded(l.member.ID)
+	after, isRecorded := l.history.membership.FindLastRecorded(nextID)
+	if !wasRecorded || !isRecorded {
+		return false
+	}
+
+	return before.RebalanceTimeoutMS != after.RebalanceTimeoutMS || before.SessionTimeoutMS != after.SessionTimeoutMS
+}
+
+// endedWhileHung reports whether the member had sent heartbeats without a commit for minutes, and its process then ended.
+// A consumer that hangs doesn't close, so a restart has to kill it.
+func (l *loss) endedWhileHung() bool {
+	return l.hungBeforeItWent() && l.decision.class().Is(diagnose.ProcessDied) && l.isFollowedOnItsHost()
+}
+
+// isAnnouncedByDone reports whether the departure is the one restart of its process that a pressed Done stands for: the
+// departure nearest to that press.
+func (w *restartWalk) isAnnouncedByDone(l *loss) bool {
+	processLived := l.returnedUnderItsID() || (l.isFollowedOnItsHost() && (l.usedOldID() || l.rejoinedOnExpiry()))
+	if processLived {
+		return false
+	}
+
+	return slices.ContainsFunc(w.past.remembered.RestartsDone, func(done time.Time) bool {
+		distance := l.droppedBy.Sub(done).Abs()
+		isNearer := func(later *loss) bool { return later.droppedBy.Sub(done).Abs() < distance }
+		ranBeforeRestart := done.Sub(w.past.listings[l.findFirstListing()].From) > distance
+
+		return isNearDone(l.droppedBy, done) && ranBeforeRestart &&
+			!slices.ContainsFunc(l.listLaterOnItsHost(), isNearer) && !w.hasRestartedFor(l, done)
+	})
+}
+
+// hasRestartedFor reports whether the member's process was started by the restart that a pressed Done stands for.
+func (w *restartWalk) hasRestartedFor(l *loss, done time.Time) bool {
+	i := slices.IndexFunc(w.restarted, func(other *loss) bool { return isNearDone(other.droppedBy, done) })
+
+	return i >= 0 && l.joinedWithRestartAt(w.restarted[i].droppedBy)
+}
+
+func isNearDone(at, done time.Time) bool {
+	return !at.Before(done.Add(-doneAfter)) && !at.After(done.Add(doneBefore))
+}
+
+// findRestartWhileAway returns when a restart replaced an evicted consumer that had stayed out of its group, as one does
+// that hangs. A new host has come in its place, or its host has come back about when somebody pressed Done. It is zero
+// without such a restart.
+func (s *groupHistory) findRestartWhileAway(evicted diagnose.EarlierLoss) time.Time {
+	if !evicted.RestartedAt.IsZero() || s.facts.At().Sub(evicted.Last) > time.Hour || s.findTroubleStart().IsZero() {
+		return evicted.RestartedAt
+	}
+
+	// A platform replaces a process that died by itself, and that is no fix.
+	mayHaveDied := evicted.Class.Is(diagnose.ProcessDied) || evicted.Class == diagnose.CrashLoop
+	if mayHaveDied || s.hasNewHostBetween(evicted.Last.Add(-successorLead), evicted.Last.Add(deployStartUp)) {
+		return time.Time{}
+	}
+
+	for i, listed := range s.listings {
+		if i == 0 || listed.From.Before(evicted.Last) {
+			continue
+		}
+
+		isOnItsHost := func(id string) bool { return diagnose.MemberAddress(listed.Member(id).Host) == evicted.Host }
+		isBack := slices.ContainsFunc(listed.IDs, isOnItsHost)
+		hasStayedAway := listed.From.Sub(evicted.Last) > deployStartUp && !s.listings[0].From.After(evicted.Last)
+		isAnnounced := slices.ContainsFunc(s.remembered.RestartsDone, func(done time.Time) bool {
+			return listed.From.Sub(done).Abs() <= responseTime && done.After(evicted.Last)
+		})
+
+		switch {
+		case isBack && hasStayedAway && isAnnounced, !isBack && hasStayedAway && len(s.indexHosts().newIn[i]) > 0:
+			return listed.From
+		case isBack && slices.ContainsFunc(s.newMembers[i], isOnItsHost), isBack && hasStayedAway:
+			return time.Time{}
+		}
+	}
+
+	return time.Time{}
+}
+
+// listEarlierOnItsHost and listLaterOnItsHost return the other losses of the member's process and of its restarts.
+func (l *loss) listEarlierOnItsHost() []*loss {
+	return slices.DeleteFunc(l.listLossesOnItsHost(), func(other *loss) bool { return !other.isFollowedBy(l) })
+}
+
+func (l *loss) listLaterOnItsHost() []*loss {
+	return slices.DeleteFunc(l.listLossesOnItsHost(), func(other *loss) bool { return !l.isFollowedBy(other) })
+}
+
+func (l *loss) listLossesOnItsHost() []*loss {
+	past := l.history
+	byHost := past.lossCache.byHost.get(func() map[string][]*loss {
+		return groupByHost(slices.Concat(past.earlier, past.listDeparted()))
+	})
+
+	return slices.Clone(byHost[l.member.Host])
+}
+
+func groupByHost(losses []*loss) map[string][]*loss {
+	byHost := map[string][]*loss{}
+	for _, l := range losses {
+		byHost[l.member.Host] = append(byHost[l.member.Host], l)
+	}
+
+	return byHost
+}
+
+// isFollowedBy reports whether a later loss of the same host is of a member that joined in this one's place. Two threads
+// of one process are members side by side instead.
+func (l *loss) isFollowedBy(later *loss) bool {
+	if l.lastListing < 0 || later.lastListing < 0 || !later.droppedBy.After(l.droppedBy) {
+		return false
+	}
+
+	return l.rejoinedAs(later) || l.successor == later.member.ID || !l.history.listings[l.lastListing].Has(later.member.ID)
+}
