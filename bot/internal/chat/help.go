@@ -24,6 +24,7 @@ func helpMessage(private bool) playbooks.Message {
 		{"/kafka-diagnose max.poll.records", "what a common setting or any other error means"},
 		{"/kafka-diagnose list", "what is open, who is on it, and what is muted"},
 		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
+		{"/kafka-diagnose summary", "the recent incidents"},
 		{"/kafka-diagnose what happened last night?", "the incidents of that time"},
 		{"/kafka-diagnose what changed in orders?", "deploys, settings, quotas and ACLs of the last day"},
 		{"/kafka-diagnose postmortem orders", "the draft for its newest incident, as a file"},

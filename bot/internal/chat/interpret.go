@@ -306,6 +306,12 @@ func (c typed) isFollowUp(here incident.State) bool {
 		return target.Cluster == here.Cluster && slices.Contains(here.Subjects, inspect.SubjectOf(target))
 	}
 
+	// "Why did broker 2 restart last night?" wants the cause in that broker's thread, and not the time of its start.
+	namesOnlyOwn := !reading.Named() || slices.ContainsFunc(reading.Fits, isOwn)
+	if question.AsksWhy(c.Text) && namesOnlyOwn && !reading.Pasted {
+		return true
+	}
+
 	// Some kinds of request have an answer of their own.
 	namesPeriod := reading.Past != nil && !reading.Doubted
 	switch {

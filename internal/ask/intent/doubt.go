@@ -15,7 +15,8 @@ func (r *reader) findDoubt() (doubted bool, unread string) {
 	case r.Verb != Diagnose && r.Verb != Postmortem, r.Unknown != "", r.Term != "", r.Restart:
 		return false, ""
 	case r.Past != nil: // without a tense, "leave it over the weekend" names the next one
-		return r.Verb == Diagnose && !pastTense.MatchString(r.said()) && !tellsPast.MatchString(r.said()) && slices.ContainsFunc(r.words, r.isBesideTrouble), ""
+		asksForPast := r.has(summaryWord) || pastTense.MatchString(r.said()) || tellsPast.MatchString(r.said())
+		return r.Verb == Diagnose && !asksForPast && slices.ContainsFunc(r.words, r.isBesideTrouble), ""
 	}
 
 	var onTopic, offTopic, spoilt bool

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -124,6 +125,7 @@ func Read(text string, k Known) Intent {
 	}
 
 	r.takePostmortem()
+	r.takeSummary()
 	r.indexNames()
 	r.takeClusters()
 	r.takeWholeNames(1)
@@ -188,6 +190,19 @@ func (r *reader) takePostmortem() {
 	}
 }
 
+// takeSummary takes the words that ask for a summary, before they can fit a group such as order-summary. Quotes, or
+// "group" or "topic" before one, still make it a name.
+func (r *reader) takeSummary() {
+	for i, w := range r.words {
+		kind := r.keywordBefore(i)
+		isName := w.quoted || kind == subjects.Group || kind == subjects.Topic
+
+		if !isName && slices.Contains(summaryWords, w.low) {
+			r.take(i, 1, summaryWord)
+		}
+	}
+}
+
 // said joins the words that are left, to match phrases against.
 func (r *reader) said() string {
 	var left []string
@@ -230,6 +245,8 @@ func (r *reader) findVerb() Verb {
 		return Help
 	case r.Unknown != "":
 		return Diagnose
+	case r.has(summaryWord) && !hasGroupCue(said): // "lag summary" is about now
+		return History
 	case asksStatus.MatchString(said) && !r.has(clusterWord):
 		return Status
 	case asksList.MatchString(said) && r.Since > 0:

@@ -93,6 +93,38 @@ func TestWhatPeopleType(t *testing.T) {
 	}
 }
 
+func TestSummaryIsNoName(t *testing.T) {
+	names := diagnose.Names{Groups: []string{"orders", "summary", "orders-summary", "summarizer"}, Topics: map[string]int{}}
+	known := Known{Clusters: []Cluster{{"prod", names}}, Now: night}
+
+	for typed, want := range map[string]string{
+		"summary":                 "history, cluster",
+		"Summarize":               "history, cluster",
+		"summarise please":        "history, cluster",
+		"give me a summary":       "history, cluster",
+		"cluster summary":         "history, cluster",
+		"summarize the incidents": "history, cluster",
+		"summary of the last 2h":  "history, cluster, 120m",
+		"lag summary":             "cluster",
+		"summarize orders":        "group orders",
+		"orders summary":          "group orders",
+		"summarize group orders":  "group orders",
+		"summarize checkout":      "unknown checkout, cluster",
+		"orders-summary":          "group orders-summary",
+		"group summary":           "group summary",
+		"is `summary` stuck?":     "group summary",
+	} {
+		if in := Read(typed, known); summarize(in, false) != want || in.Doubted {
+			t.Errorf("%q: %s, doubted: %t, want %s", typed, summarize(in, false), in.Doubted, want)
+		}
+	}
+
+	// Where no names were read, any other word would be taken for a group.
+	if got := summarize(Read("summarize", sites["no names read"]), false); got != "history, cluster" {
+		t.Errorf("without names: %s", got)
+	}
+}
+
 func TestAPastSpan(t *testing.T) {
 	wednesday := time.Date(2026, 3, 4, 14, 30, 20, 0, time.FixedZone("CET", 3600))
 	for typed, want := range map[string]string{

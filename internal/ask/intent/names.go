@@ -352,6 +352,11 @@ func hasCue(low string, cues []string) bool {
 	return slices.ContainsFunc(cues, func(cue string) bool { return strings.HasPrefix(low, cue) })
 }
 
+// hasGroupCue reports whether a text speaks of a group's trouble, such as lag.
+func hasGroupCue(text string) bool {
+	return slices.ContainsFunc(strings.Fields(text), func(word string) bool { return hasCue(word, groupCues) })
+}
+
 // expectsName reports whether the sentence has a name at a position: "is X stuck", "lag of X",
 // "X keeps rebalancing", but not "kafka is X".
 func (r *reader) expectsName(i, n int) bool {
@@ -383,7 +388,7 @@ func (r *reader) opensClause(i int) bool {
 	}
 
 	switch before.role {
-	case spanWord, clusterWord, termWord, verbWord:
+	case spanWord, clusterWord, termWord, verbWord, summaryWord:
 		return true
 	default:
 		return slices.Contains(questions, before.low) || slices.Contains(courtesies, before.low)

@@ -24,7 +24,7 @@ var (
 	weekdays = strings.Fields("sunday monday tuesday wednesday thursday friday saturday")
 	namedDay = regexp.MustCompile(`^(?:on |this |earlier )?(yesterday|today|weekend|[a-z]{3,6}day|\d{4} \d\d \d\d)(?: (morning|afternoon|evening|night))?$`)
 
-	pastTense    = regexp.MustCompile(`\b(happened|was|wasnt|were|werent|did|didnt|went|missed|broke|fired|incidents?|outages?|recap|summary)\b`)
+	pastTense    = regexp.MustCompile(`\b(happened|was|wasnt|were|werent|did|didnt|went|missed|broke|fired|incidents?|outages?|recap)\b`)
 	presentTense = regexp.MustCompile(`\b(is|isnt|are|arent|its|whats|whys|hows|does|doesnt|keeps|still|now|currently|been|can|could|should|will|would)\b`)
 	// tellsPast outweighs a present tense beside it: "can you tell me what happened".
 	tellsPast = regexp.MustCompile(`\b(happened|miss|missed|incidents|recap)\b`)
@@ -95,8 +95,8 @@ func (r *reader) findPast() *Period {
 	case presentTense.MatchString(said), r.Term != "" && (!isOver || !r.calendar):
 		return nil
 	case isOver && r.calendar:
-	case pastTense.MatchString(said) && (r.calendar || !strings.HasPrefix(said, "why")):
-	case !r.calendar || slices.ContainsFunc(strings.Fields(said), func(w string) bool { return hasCue(w, groupCues) }):
+	case r.has(summaryWord), pastTense.MatchString(said) && (r.calendar || !strings.HasPrefix(said, "why")):
+	case !r.calendar || hasGroupCue(said):
 		return nil
 	}
 

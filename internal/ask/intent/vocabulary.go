@@ -38,6 +38,9 @@ var (
 	questions    = strings.Fields(`why how what where when so and but or`)
 	courtesies   = strings.Fields(`hey hi hello yo morning please pls plz just`)
 
+	// summaryWords ask how a subject is doing, or without one for the recent incidents.
+	summaryWords = strings.Fields(`summary summarize summarise`)
+
 	// troubleCues begin the words for what an incident is.
 	troubleCues = strings.Fields(`problem issue trouble alert page error fail wrong bad down ok health kafka cluster group topic broker histor`)
 	// copulas stand before a word that says how something is.

@@ -19,6 +19,7 @@ const (
 	spanWord
 	termWord
 	verbWord
+	summaryWord
 )
 
 // spelling is a text without its case and separators: "Order-Service" has the parts order and

@@ -48,6 +48,12 @@ type phrase struct {
 	pattern pattern
 }
 
+// openers decide what a clause asks by its first word, whatever follows.
+var openers = []phrase{
+	{Why, Open, compile("^whys?")},
+	{Status, Open, compile("^(summary|summarize|summarise)")},
+}
+
 // clearPhrases each say what is asked, wherever they stand. An earlier one takes its words
 // from the later ones.
 var clearPhrases = []phrase{

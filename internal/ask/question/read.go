@@ -62,6 +62,15 @@ func Read(text string, in Thread) Reading {
 		}
 
 		qs, vague := c.read(said, in, asked.Sure)
+		if opening, found := c.readOpener(said); found {
+			asked.Sure = append(asked.Sure, opening)
+			if !vague && accountFor(qs, said) { // "why not restart it?" also asks about the restart
+				asked.Sure = append(asked.Sure, slices.DeleteFunc(qs, Question.admitsIgnorance)...)
+			}
+
+			continue
+		}
+
 		sure := len(qs) > 0 && (qs[0].admitsIgnorance() || accountFor(qs, said))
 		to := &asked
 
@@ -98,6 +107,28 @@ const shortestRemark = 4
 // IsAsked reports whether a text has the form of a question.
 func IsAsked(text string) bool {
 	return slices.ContainsFunc(splitClauses(text), func(c clause) bool { return c.asked || asks().MatchString(c.spell()) })
+}
+
+// AsksWhy reports whether a text begins with "why".
+func AsksWhy(text string) bool {
+	clauses := splitClauses(text)
+	if len(clauses) == 0 {
+		return false
+	}
+
+	opening, _ := clauses[0].readOpener(clauses[0].spell())
+	return opening.Kind == Why
+}
+
+// readOpener finds the question that a clause asks by its first word.
+func (c clause) readOpener(text string) (Question, bool) {
+	for _, opener := range openers {
+		if opener.pattern().MatchString(text) {
+			return Question{Kind: opener.kind, About: c.about}, true
+		}
+	}
+
+	return Question{}, false
 }
 
 // usual fill up the buttons where nothing is nearer.

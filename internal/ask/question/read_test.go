@@ -42,28 +42,32 @@ var asked = map[string]string{
 		"how screwed are we | is this worth waking up for | ok to leave it until 9? | does this need attention right now | anything I need to do tonight? | is this a big deal | do i care | how much time do i have | is there anything i need to do | do I need to tell anyone | is this normal?",
 	"lost": "is data lost? | are we losing messages | any data loss | did we lose anything | r we loosing data | dataloss? | is the data safe | are messages being dropped | no data lost right? | " +
 		"will we lose orders | did any records get skipped | are we dropping events | is anything lost | will those messages get processed eventually | are we going to hit retention | dat lsot? | how long until retention deletes them | are msgs gone | will the messages still be there",
-	"twice":                           "any duplicates? | will records be processed twice | dupes? | are we double processing | did customers get charged twice | is anything being reprocessed | duplicatse? | could we have double charged anyone | will it send the same email again",
-	"lost, twice":                     "is data lost or doubled? | any loss or dupes | did we lose or duplicate anything | are messages lost/duplicated",
-	"lost, sleep":                     "is data lost? can I sleep? | is data lost can i sleep",
-	"since, else":                     "since when, and who else? | when did it start and is anyone else affected",
-	"else":                            "who else? | who else is hit | is anyone else affected | blast radius? | is it just us | are other groups affected too | what else is broken | only this group? | which services are impacted | anything else affected | is it just orders or everything | are the other consumers ok",
-	"impact":                          "what's the impact | are customers affected | is this customer facing | do users notice | what happens if I do nothing | can producers still write | whats the worst case | what breaks if i ignore it",
-	"since":                           "since when? | when did this start | how long has this been going on | what time did it begin | how long has it been down | when did it break | wen did it start | how longs it been like this | did this just start",
-	"until":                           "eta? | how long until it catches up | will it fix itself | will it recover on its own | when will it be fixed | is it going to self heal | how long will this take | does it go away by itself",
-	"lag":                             "how big is the lag | how far behind are we | is it getting worse | lag? | is it catching up | is the lag going down | how many messages are waiting | any better? | whats the backlog now | is it getting better or worse | is orders still consuming",
-	"fixed":                           "is it fixed? | fixed? | is it over | are we good now | still happening? | is it still broken | did that work | did the restart help | all good? | has it recovered | is it back to normal | resolved yet | is it fixd | is the broker back | is the consumer alive | still firing? | are we ok | can I close this | is orders ok now",
-	"changed":                         "what changed? | anything different right before it broke? | was there something unusual today | what happened just before this | did anything change | What's changed since 3? | what’s new | any recent changes | wat chnaged | did someone change the config",
-	"happened":                        "what happened | timeline please | catch me up | what has been tried",
-	"before":                          "has this happened before | is this the first time | how often does this happen | seen this before? | is this a known issue | didn't we have this last week",
-	"recurs":                          "will it happen again | is it going to come back | could this recur",
-	"why":                             "why? | WHY is this | how do you know | root cause? | what caused this | why is orders lagging | y tho | whats causing it | why did it restart | explain | why was it kicked out of the group | show me the evidence",
+	"twice":       "any duplicates? | will records be processed twice | dupes? | are we double processing | did customers get charged twice | is anything being reprocessed | duplicatse? | could we have double charged anyone | will it send the same email again",
+	"lost, twice": "is data lost or doubled? | any loss or dupes | did we lose or duplicate anything | are messages lost/duplicated",
+	"lost, sleep": "is data lost? can I sleep? | is data lost can i sleep",
+	"since, else": "since when, and who else? | when did it start and is anyone else affected",
+	"else":        "who else? | who else is hit | is anyone else affected | blast radius? | is it just us | are other groups affected too | what else is broken | only this group? | which services are impacted | anything else affected | is it just orders or everything | are the other consumers ok",
+	"impact":      "what's the impact | are customers affected | is this customer facing | do users notice | what happens if I do nothing | can producers still write | whats the worst case | what breaks if i ignore it",
+	"since":       "since when? | when did this start | how long has this been going on | what time did it begin | how long has it been down | when did it break | wen did it start | how longs it been like this | did this just start",
+	"until":       "eta? | how long until it catches up | will it fix itself | will it recover on its own | when will it be fixed | is it going to self heal | how long will this take | does it go away by itself",
+	"lag":         "how big is the lag | how far behind are we | is it getting worse | lag? | is it catching up | is the lag going down | how many messages are waiting | any better? | whats the backlog now | is it getting better or worse | is orders still consuming",
+	"fixed":       "is it fixed? | fixed? | is it over | are we good now | still happening? | is it still broken | did that work | did the restart help | all good? | has it recovered | is it back to normal | resolved yet | is it fixd | is the broker back | is the consumer alive | still firing? | are we ok | can I close this | is orders ok now",
+	"changed":     "what changed? | anything different right before it broke? | was there something unusual today | what happened just before this | did anything change | What's changed since 3? | what’s new | any recent changes | wat chnaged | did someone change the config",
+	"happened":    "what happened | timeline please | catch me up | what has been tried",
+	"before":      "has this happened before | is this the first time | how often does this happen | seen this before? | is this a known issue | didn't we have this last week",
+	"recurs":      "will it happen again | is it going to come back | could this recur",
+	"why": "why? | WHY is this | how do you know | root cause? | what caused this | why is orders lagging | y tho | whats causing it | why did it restart | explain | why was it kicked out of the group | show me the evidence | " +
+		"why did the pod get thrown out | so why does it stutter at night? | whys it wobbly | why did it restart suddenly",
+	"why, status":                     "why was I paged",
+	"why, lag":                        "why is the lag growing?",
+	"why, restart-consumer":           "why not restart it?",
 	"sure":                            "are you sure | how confident are you | could it be something else | u sure? | what did you rule out | I don't believe you",
 	"side":                            "is it kafka or our app | is this our fault | is it a broker problem | is it us or kafka? | client side or server side | is it kafka | app issue?",
 	"brokers":                         "are the brokers ok | is kafka down | is the cluster healthy | is kafka itself fine",
 	"where":                           "which consumer | which partition is stuck | what host | which pod is it? | what topic is this | which broker | who's the culprit | what offset is it stuck on",
 	"meaning":                         "what does that mean | eli5 | what is a rebalance | what's UNKNOWN_MEMBER_ID | i dont understand | explain like I'm five",
 	"value":                           "what is max.poll.interval.ms set to | whats the session timeout",
-	"status":                          "status | tldr | whats going on | wtf | what's wrong | summary pls | sum it up | ? | any update | what do I tell my manager | why was I paged | wtf is happening | what is this",
+	"status":                          "status | tldr | whats going on | wtf | what's wrong | summary pls | sum it up | ? | any update | what do I tell my manager | summarize this thread for my manager | wtf is happening | what is this",
 	"next":                            "what now? | next | ok -- so what do we do | What should I do now?! | how do i fix it | whats the fix | give me the command | now what | wat do | where do I start | what should i check first | any ideas | just tell me what to do | how do we make it stop | how do i get it moving again | whats the plan",
 	"steps":                           "is there a runbook | show all steps | what else can I try | any other options | how do we prevent this",
 	"risk":                            "is it safe to do that | will that cause downtime | is that change risky | any side effects?",
@@ -164,11 +168,30 @@ func TestYesAndNoFollowTheQuestion(t *testing.T) {
 		"can it wait?": Direct, "is it urgent?": Inverse, "how urgent is it": Open, "is it urgent or can it wait": Open, "not urgent, right?": Open,
 		"is data lost": Direct, "is the data safe": Inverse, "no data lost?": Open, "is it fixed": Direct, "is it still broken": Inverse,
 		"is it dangerous to sleep on this?": Open, "is it bad to escalate?": Open, "are messages not being dropped?": Open, "will it be fixed?": Open,
-		"should I restart it?": Direct, "is it bad to restart it?": Open, "why not restart it?": Open, "how do I skip it?": Open,
+		"should I restart it?": Direct, "is it bad to restart it?": Open, "how do I skip it?": Open,
 		"should I silence it?": Direct, "is it bad to silence it?": Open, "can I go back to sleep?": Direct, "that would be reckless, to sleep?": Open,
 	} {
 		if got := Read(text, ordersThread).Sure; len(got) != 1 || got[0].Form != want {
 			t.Errorf("%q is read as %+v, want form %d", text, got, want)
+		}
+	}
+}
+
+func TestWhyAlwaysGetsTheCause(t *testing.T) {
+	for _, texts := range asked {
+		for text := range strings.SplitSeq(texts, " | ") {
+			text = "why " + text
+
+			sure := Read(text, ordersThread).Sure
+			if !AsksWhy(text) || len(sure) == 0 || sure[0].Kind != Why {
+				t.Errorf("%q is read as %q", text, describe(sure))
+			}
+		}
+	}
+
+	for _, question := range Read("why not restart it?", ordersThread).Sure {
+		if question.Form != Open {
+			t.Errorf("%s would get a yes or a no", question.Kind)
 		}
 	}
 }
