@@ -46,6 +46,8 @@ type Diagnosis struct {
 	HistoryFrom time.Time `json:"history_from,omitzero"`
 	// Survey counts the groups behind an answer about the whole cluster.
 	Survey Survey `json:"survey,omitzero"`
+	// FurthestBehind are the three of those groups with the most lag, the worst first. They may be healthy.
+	FurthestBehind []GroupLag `json:"furthest_behind,omitempty"`
 	// Findings are the classes that hold, primary cause first. Never empty:
 	// "quiet" and "undecided" are classes.
 	Findings   []Finding   `json:"findings"`

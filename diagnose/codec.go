@@ -281,6 +281,7 @@ func (e Evidence) Sorted() Evidence {
 	e.Alert.History = Ordered(e.Alert.History, func(a, b Sample) int { return a.T.Compare(b.T) })
 	e.Alert.Peers = Ordered(e.Alert.Peers, func(a, b AlertPeer) int { return cmp.Compare(a.Name, b.Name) })
 	e.Groups = mapped(Ordered(e.Groups, func(a, b Group) int { return cmp.Compare(a.ID, b.ID) }), sortedGroup)
+	e.OtherLags = Ordered(e.OtherLags, compareLags)
 	e.Clients = mapped(Ordered(e.Clients, compareClients), sortedClient)
 	e.Watcher.Losses = Ordered(e.Watcher.Losses, compareLosses)
 	e.Departures.Losses = Ordered(e.Departures.Losses, compareLosses)

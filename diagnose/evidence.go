@@ -59,6 +59,8 @@ type Evidence struct {
 	// Survey counts all groups, for a question about the whole cluster. Groups then holds
 	// those that stand out.
 	Survey Survey `json:"survey,omitzero"`
+	// OtherLags are of the surveyed groups that Groups lacks: the three with the most lag, the worst first.
+	OtherLags []GroupLag `json:"other_lags,omitempty"`
 	// Exported is what a group exporter says, beside or instead of the admin API.
 	Exported ExportedGroups `json:"exported_groups,omitzero"`
 	// Watcher is what the background watcher saw in the last hour.

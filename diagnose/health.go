@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -165,6 +166,31 @@ type Survey struct {
 	Groups int `json:"groups"`
 	// Unjudged of them could not be read, or stand out beyond what one answer holds.
 	Unjudged int `json:"unjudged"`
+}
+
+// GroupLag is a group's lag in records.
+type GroupLag struct {
+	Group string `json:"group"`
+	Lag   int64  `json:"lag"`
+}
+
+// maxFurthestBehind is how many groups an answer about the whole cluster names by their lag.
+const maxFurthestBehind = 3
+
+// PickFurthestBehind returns the three groups with the most lag, the worst first. Groups without lag are left out.
+func PickFurthestBehind(lags []GroupLag) []GroupLag {
+	var behind []GroupLag
+	for _, group := range Ordered(lags, compareLags) {
+		if group.Lag > 0 && len(behind) < maxFurthestBehind {
+			behind = append(behind, group)
+		}
+	}
+
+	return behind
+}
+
+func compareLags(a, b GroupLag) int {
+	return cmp.Or(cmp.Compare(b.Lag, a.Lag), cmp.Compare(a.Group, b.Group))
 }
 
 // ByUrgency sorts the most urgent first.

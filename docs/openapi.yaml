@@ -393,6 +393,16 @@ components:
           properties:
             groups: {type: integer}
             unjudged: {type: integer}
+        furthest_behind:
+          description: The three of those groups with the most lag in records, the worst first. They may be healthy.
+          type: array
+          items:
+            type: object
+            required: [group, lag]
+            additionalProperties: false
+            properties:
+              group: {type: string}
+              lag: {type: integer}
         blast_radius:
           description: What else it touches.
           type: object

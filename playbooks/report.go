@@ -47,7 +47,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		NextStep: r.NextStep, NextLook: r.NextLookSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
-		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut, Evictions: r.Evictions,
+		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut, FurthestBehind: r.FurthestBehind, Evictions: r.Evictions,
 	}
 
 	for _, f := range r.Findings {
@@ -79,6 +79,7 @@ type reportJSON struct {
 	Health          []diagnose.Health        `json:"health,omitempty"`
 	HistoryFrom     time.Time                `json:"history_from,omitzero"`
 	Survey          diagnose.Survey          `json:"survey,omitzero"`
+	FurthestBehind  []diagnose.GroupLag      `json:"furthest_behind,omitempty"`
 	Changes         *diagnose.ChangeReport   `json:"changes,omitempty"`
 	Bearing         []diagnose.Citation      `json:"bearing,omitempty"`
 

@@ -30,6 +30,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		GroupsReading:  c.groupsReading(),
 		Groups:         c.groups,
 		Survey:         c.survey,
+		OtherLags:      c.listOtherLags(),
 		Exported:       c.exported,
 		Watcher:        c.watcher,
 		Departures:     c.departures,

@@ -109,3 +109,22 @@ func (c *collection) keepWorst() {
 	c.groups = c.groups[:maxReported]
 	slices.SortFunc(c.groups, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
 }
+
+// listOtherLags returns the largest lags of the surveyed groups that the evidence lacks. A busy group may be healthy,
+// and still have the most lag of all.
+func (c *collection) listOtherLags() []diagnose.GroupLag {
+	if !c.surveys() {
+		return nil
+	}
+
+	var lags []diagnose.GroupLag
+	for _, id := range c.listSurveyed() {
+		isReported := slices.ContainsFunc(c.groups, func(group diagnose.Group) bool { return group.ID == id })
+
+		if swept := c.sweep.Groups[id]; !isReported && swept.LagReading.Usable() {
+			lags = append(lags, diagnose.GroupLag{Group: id, Lag: swept.Lag.Total})
+		}
+	}
+
+	return diagnose.PickFurthestBehind(lags)
+}

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,6 +33,9 @@ func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
 		}
 		if g := e.Groups[0]; g.ID != "late" || g.MaxLagSeconds != 3600 || !g.Progress.OK() {
 			t.Errorf("group %+v", g)
+		}
+		if want := []diagnose.GroupLag{{Group: "marker", Lag: 2}}; !slices.Equal(e.OtherLags, want) {
+			t.Errorf("the other lags are %+v, want %+v", e.OtherLags, want)
 		}
 	})
 }

@@ -139,6 +139,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		HistoryFrom:     f.HistoryFrom(),
 		Health:          f.Health,
 		Survey:          e.Survey,
+		FurthestBehind:  listFurthestBehind(f.Facts),
 		Findings:        findings,
 		RuledOut:        answers.listRuledOut(findings),
 		BlindSpots:      answers.listBlindSpots(f, findings),

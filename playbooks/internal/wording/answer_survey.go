@@ -308,6 +308,9 @@ func surveyDetail(view View, limit int) []Detail {
 	if n := len(groups.unknown); n > 0 {
 		lines = append(lines, T("Can't tell yet: "+say.Some(groups.unknown, n)))
 	}
+	if len(diagnosis.FurthestBehind) > 0 {
+		lines = append(lines, describeFurthestBehind(diagnosis.FurthestBehind))
+	}
 	if n := diagnosis.Survey.Unjudged; n > 0 {
 		lines = append(lines, T("Not checked: "+say.Plural(n, "group", "groups")+". Ask about one by name."))
 	}
@@ -323,6 +326,15 @@ func surveyDetail(view View, limit int) []Detail {
 	var sections details
 	sections.addList(title, lines)
 	return sections
+}
+
+func describeFurthestBehind(groups []diagnose.GroupLag) Rich {
+	var named []string
+	for _, group := range groups {
+		named = append(named, Clean(group.Group, richtext.MaxName)+" (lag "+say.Count(group.Lag)+")")
+	}
+
+	return T("Furthest behind: " + say.List(named))
 }
 
 // keepsUpAfterLoss reports whether lost members are all that is wrong with a finding's group.

@@ -11,7 +11,8 @@ import (
 func TestClusterAnswerListsGroupsWorstFirst(t *testing.T) {
 	d := diagnose.Diagnosis{
 		Target: diagnose.Target{Cluster: "prod"}, Survey: diagnose.Survey{Groups: 214, Unjudged: 1},
-		Health: []diagnose.Health{{Subject: "group backfill", State: diagnose.Recovering}, {Subject: "group ship", Signs: []diagnose.Sign{{Kind: diagnose.SignMembersLost}}}},
+		Health:         []diagnose.Health{{Subject: "group backfill", State: diagnose.Recovering}, {Subject: "group ship", Signs: []diagnose.Sign{{Kind: diagnose.SignMembersLost}}}},
+		FurthestBehind: []diagnose.GroupLag{{Group: "backfill", Lag: 90000}, {Group: "pay", Lag: 1082}, {Group: "web", Lag: 7}},
 		Findings: []diagnose.Finding{
 			{Class: diagnose.StuckPartition, Subject: "group pay", Headline: "pay is stuck", Urgency: diagnose.ActNow},
 			{Class: diagnose.RollingDeploy, Subject: "group web", Headline: "web was redeployed", Urgency: diagnose.NothingToDo},
@@ -27,7 +28,8 @@ func TestClusterAnswerListsGroupsWorstFirst(t *testing.T) {
 	}
 	want := []string{
 		"🔴 Cluster prod: 3 of 214 groups need attention — Act now", "🔴 pay is stuck — Act now", "🔴 mail has stalled — Act now",
-		"🟠 ship lost a consumer — Fix in working hours; it keeps up now", "Catching up: backfill", "Not checked: 1 group. Ask about one by name.",
+		"🟠 ship lost a consumer — Fix in working hours; it keeps up now", "Catching up: backfill",
+		"Furthest behind: backfill (lag 90,000), pay (lag 1,082) and web (lag 7)", "Not checked: 1 group. Ask about one by name.",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
