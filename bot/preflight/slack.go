@@ -79,6 +79,9 @@ func (f *findings) limited(err error, to string) bool {
 	return limited
 }
 
+// directMessageScope is missing from apps that were installed from an older manifest. All else works without it.
+const directMessageScope = "im:history"
+
 // scopes compares what the app may do with its manifest.
 func (f *findings) scopes(has []string) {
 	var manifest struct {
@@ -95,9 +98,14 @@ func (f *findings) scopes(has []string) {
 	}
 
 	missing := slices.DeleteFunc(manifest.OAuth.Scopes.Bot, func(s string) bool { return slices.Contains(has, s) })
+	fix := "Paste deploy/slack/manifest.yaml under App Manifest in " + settings + ", and install the app again."
+
+	if i := slices.Index(missing, directMessageScope); i >= 0 {
+		missing = slices.Delete(missing, i, i+1)
+		f.add(Warning, "I don't get direct messages: the Slack app lacks the scope "+directMessageScope, fix)
+	}
 	if len(missing) > 0 {
-		f.add(Fault, "The Slack app lacks "+say.Plural(len(missing), "scope", "scopes")+": "+say.List(missing),
-			"Paste deploy/slack/manifest.yaml under App Manifest in "+settings+", and install the app again.")
+		f.add(Fault, "The Slack app lacks "+say.Plural(len(missing), "scope", "scopes")+": "+say.List(missing), fix)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 
 	slackapi "github.com/slack-go/slack"
@@ -144,7 +145,44 @@ func decodeClick(p interaction) (Click, bool) {
 	return c, a.ActionID != "" && c.UserID != ""
 }
 
-// decodeMention reads an app_mention. Its thread is the one it was written in,
+// messageEvent is an app_mention, or a message in the app's own conversation. Slack sends no app_mention from there,
+// even if the message mentions the bot.
+type messageEvent struct {
+	Type, Subtype, User, Text, Channel, Team, TS string
+
+	Edited      struct{ TS string }
+	Files       json.RawMessage
+	ChannelType string `json:"channel_type"`
+	ThreadTS    string `json:"thread_ts"`
+	BotID       string `json:"bot_id"`
+	UserTeam    string `json:"user_team"`
+	SourceTeam  string `json:"source_team"`
+}
+
+// writtenSubtypes are those of a message that somebody has just written. Edits and deletions have others.
+var writtenSubtypes = []string{"", slackapi.MsgSubTypeFileShare, slackapi.MsgSubTypeThreadBroadcast}
+
+// isForBot reports whether a person has written the message to the bot. In the app's own conversation, Slack also
+// sends the bot's answers back to it.
+func (m messageEvent) isForBot(botUser string) bool {
+	isByPerson := m.BotID == "" && m.User != "" && m.User != botUser
+	isMention := m.Type == "app_mention" && !isLateEdit(m.TS, m.Edited.TS)
+	isDirect := m.Type == "message" && m.ChannelType == "im" && slices.Contains(writtenSubtypes, m.Subtype)
+
+	return isByPerson && (isMention || isDirect)
+}
+
+// mentionsOthers reports whether the message mentions anybody but the bot.
+func (m messageEvent) mentionsOthers(botUser string) bool {
+	mentions := len(anyMention.FindAllString(m.Text, 2))
+	if m.Type == "app_mention" || strings.Contains(m.Text, "<@"+botUser) {
+		mentions--
+	}
+
+	return mentions > 0
+}
+
+// decodeMention reads a mention or a direct message. Its thread is the one it was written in,
 // or the one that an answer to it would open.
 func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	var outer struct {
@@ -152,21 +190,8 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 		Event   json.RawMessage `json:"event"`
 	}
 
-	var m struct {
-		Type, User, Text, Channel, Team, TS string
-
-		Edited     struct{ TS string }
-		Files      json.RawMessage
-		ThreadTS   string `json:"thread_ts"`
-		BotID      string `json:"bot_id"`
-		UserTeam   string `json:"user_team"`
-		SourceTeam string `json:"source_team"`
-	}
-
-	if json.Unmarshal(e.Payload, &outer) != nil || json.Unmarshal(outer.Event, &m) != nil {
-		return Command{}, actor{}, false
-	}
-	if m.Type != "app_mention" || m.BotID != "" || m.User == "" || isLateEdit(m.TS, m.Edited.TS) {
+	var m messageEvent
+	if json.Unmarshal(e.Payload, &outer) != nil || json.Unmarshal(outer.Event, &m) != nil || !m.isForBot(botUser) {
 		return Command{}, actor{}, false
 	}
 
@@ -180,6 +205,6 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	return Command{
 		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,
 		Attached: decodeAttached(m.Files),
-		Question: strings.Contains(closing.FindString(m.Text), "?"), ToOthers: len(anyMention.FindAllString(m.Text, 2)) > 1,
+		Question: strings.Contains(closing.FindString(m.Text), "?"), ToOthers: m.mentionsOthers(botUser),
 	}, from, outer.EventID != ""
 }

@@ -26,3 +26,20 @@ func TestMentionAnywhereInASentence(t *testing.T) {
 		}
 	}
 }
+
+func TestAMessageMayBeForOthers(t *testing.T) {
+	for _, c := range []struct {
+		eventType, text string
+		want            bool
+	}{
+		{"app_mention", "<@UBOT> ack", false},
+		{"app_mention", "<@UBOT> <@UANNA> ack", true},
+		{"message", "ack", false},
+		{"message", "<@UBOT> ack", false},
+		{"message", "<@UANNA> ack", true},
+	} {
+		if got := (messageEvent{Type: c.eventType, Text: c.text}).mentionsOthers("UBOT"); got != c.want {
+			t.Errorf("%s %q mentions others: %t", c.eventType, c.text, got)
+		}
+	}
+}

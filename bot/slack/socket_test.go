@@ -370,6 +370,10 @@ func TestUnknownDeliveriesAreAcknowledged(t *testing.T) {
 		for _, v := range []*slackdouble.Delivery{
 			r.Event(map[string]any{"type": "an_event_of_next_year", "payload": []int{1}}),
 			r.Event(map[string]any{"type": "app_mention", "bot_id": "B1", "user": "U1", "text": "echo"}),
+			r.Event(map[string]any{"type": "message", "channel_type": "im", "bot_id": "B1", "user": "U1", "text": "its own answer"}),
+			r.Event(map[string]any{"type": "message", "channel_type": "im", "subtype": "message_changed", "user": "U1"}),
+			r.Event(map[string]any{"type": "message", "channel_type": "im", "subtype": "message_deleted", "user": "U1"}),
+			r.Event(map[string]any{"type": "message", "channel_type": "channel", "user": "U1", "text": "to a colleague"}),
 			r.Envelope("events_api", map[string]any{"type": "app_rate_limited", "minute_rate_limited": 1}),
 			r.Envelope("interactive", map[string]any{"type": "view_submission"}),
 			r.Envelope("interactive", map[string]any{"type": "block_actions", "actions": []any{}}),

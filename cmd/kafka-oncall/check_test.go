@@ -642,6 +642,16 @@ func TestCheckFailsOnlyIfNobodyIsReached(t *testing.T) {
 	}
 }
 
+func TestCheckOnlyWarnsWithoutDirectMessages(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.slack.Manifest = []byte(strings.Replace(string(deploy.SlackManifest), "      - im:history", "      #", 1))
+
+	if out, code := w.check(); code != 0 || !strings.Contains(out, "! Slack: I don't get direct messages") {
+		t.Errorf("exit code %d:\n%s", code, out)
+	}
+}
+
 // channel replaces the channel for alerts.
 func (w *world) channel(c slackdouble.Channel) {
 	c.ID, c.Name = slackdouble.DefaultChannel, "kafka-alerts"

@@ -9,7 +9,7 @@ display_information:
   description: Diagnoses Kafka alerts and posts the next playbook step
   background_color: "#1d3a4f"
 features:
-  app_home: # so that the command also works in the app's own conversation
+  app_home: # so that messages and the command work in the app's own conversation
     messages_tab_enabled: true
     messages_tab_read_only_enabled: false
   bot_user:
@@ -38,12 +38,14 @@ oauth_config:
       - files:write # an incident's full lists, when somebody asks for them
       - groups:history # like channels:history, in private channels it was invited to
       - groups:read # the same for private channels
+      - im:history # direct messages to the app; all else works without it
       - usergroups:read # who may press a button, where the configuration says so
       - users:read # somebody's time zone, for "until 9:00"; on Enterprise Grid, their organisation
 settings:
   event_subscriptions:
     bot_events:
       - app_mention
+      - message.im
   interactivity:
     is_enabled: true
   org_deploy_enabled: false

@@ -196,8 +196,42 @@ func (d *Double) MentionWithFiles(user, channel, threadTS, text string, files ..
 	return v, nil
 }
 
+// WriteDirect writes into somebody's conversation with the app. If the app does not listen to direct messages, it is
+// just a message.
+func (d *Double) WriteDirect(user, channel, threadTS, text string, files ...File) (*Delivery, error) {
+	d.mu.Lock()
+	u, ch, err := d.who(user, channel)
+	if err != nil {
+		d.mu.Unlock()
+		return nil, err
+	}
+
+	encoded := strings.ReplaceAll(d.encodeTyped(text), "@"+botName, "<@"+botUser+">")
+	m := &Message{Channel: ch.ID, User: u.ID, Text: encoded, ThreadTS: threadTS, Files: d.nameFiles(files)}
+	d.add(ch, m)
+
+	inner := d.describeWritten("message", m)
+	inner["channel_type"] = "im"
+	if len(files) > 0 {
+		inner["subtype"] = "file_share"
+	}
+
+	event := d.event(inner)
+	heard := ch.Direct && slices.Contains(d.app.events, "message.im") && d.app.has("im:history")
+	d.mu.Unlock()
+
+	if !heard {
+		return nil, fmt.Errorf("slackdouble: the app does not hear direct messages in %s", ch.ID)
+	}
+
+	v := newDelivery("events_api", "direct message "+text, func(l *link) object { return addEventFiles(event, m.Files, l.host) })
+	d.dispatch(v)
+	return v, nil
+}
+
+// hearsMentions is false in the app's own conversation, from which Slack sends no app_mention.
 func (d *Double) hearsMentions(ch *channel) bool {
-	return slices.Contains(d.app.events, "app_mention") && d.app.has("app_mentions:read") && !ch.BotAbsent
+	return !ch.Direct && slices.Contains(d.app.events, "app_mention") && d.app.has("app_mentions:read") && !ch.BotAbsent
 }
 
 // EditMention changes what somebody wrote to the bot. Slack sends the mention again, as a
@@ -224,9 +258,12 @@ func (d *Double) EditMention(channel, ts, text string) (*Delivery, error) {
 	return v, nil
 }
 
-func (d *Double) mentionEvent(m *Message) object {
+func (d *Double) mentionEvent(m *Message) object { return d.event(d.describeWritten("app_mention", m)) }
+
+// describeWritten returns the inner event for a person's message.
+func (d *Double) describeWritten(eventType string, m *Message) object {
 	inner := object{
-		"type": "app_mention", "user": m.User, "text": m.Text, "ts": m.TS, "channel": m.Channel, "event_ts": m.TS, "team": d.users[m.User].team(),
+		"type": eventType, "user": m.User, "text": m.Text, "ts": m.TS, "channel": m.Channel, "event_ts": m.TS, "team": d.users[m.User].team(),
 		"client_msg_id": d.id("msg"),
 	}
 	if m.ThreadTS != "" {
@@ -235,7 +272,7 @@ func (d *Double) mentionEvent(m *Message) object {
 	if m.Edits > 0 {
 		inner["edited"] = object{"user": m.User, "ts": fmt.Sprintf("%010d.000000", d.opts.Stamp().Unix())}
 	}
-	return d.event(inner)
+	return inner
 }
 
 func (d *Double) event(inner object) object {

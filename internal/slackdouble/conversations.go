@@ -181,7 +181,7 @@ func (d *Double) members(c *call) object {
 
 func (ch *channel) wire() object {
 	return object{
-		"id": ch.ID, "name": ch.Name, "name_normalized": ch.Name, "is_channel": !ch.Private, "is_group": ch.Private,
-		"is_im": false, "is_mpim": false, "is_private": ch.Private, "is_archived": ch.Archived, "is_member": !ch.BotAbsent,
+		"id": ch.ID, "name": ch.Name, "name_normalized": ch.Name, "is_channel": !ch.Private && !ch.Direct, "is_group": ch.Private,
+		"is_im": ch.Direct, "is_mpim": false, "is_private": ch.Private, "is_archived": ch.Archived, "is_member": !ch.BotAbsent,
 	}
 }

@@ -23,10 +23,10 @@ func defaultApp() app {
 	return app{
 		scopes: []string{
 			"app_mentions:read", "channels:history", "channels:join", "channels:read", "chat:write", "commands", "files:read", "files:write", "groups:history",
-			"groups:read", "usergroups:read", "users:read",
+			"groups:read", "im:history", "usergroups:read", "users:read",
 		},
 		commands: []string{"/kafka-diagnose"},
-		events:   []string{"app_mention"},
+		events:   []string{"app_mention", "message.im"},
 		socket:   true, clicks: true,
 		shortcuts: map[string]string{"diagnose_logs": "Diagnose these logs"},
 	}

@@ -62,6 +62,8 @@ type Channel struct {
 	Absent []string
 	// NoThreads says that it takes no replies.
 	NoThreads bool
+	// Direct says that it is somebody's conversation with the app.
+	Direct bool
 }
 
 func (c Channel) isOpenTo(user string) bool { return !c.Private || !slices.Contains(c.Absent, user) }

@@ -42,7 +42,7 @@ func helpMessage(private bool) playbooks.Message {
 		{"resolve orders", "close its incident"},
 	}
 
-	seenBy := "I answer a mention in its thread, for all to see."
+	seenBy := "I answer a message in its thread. In a channel, mention me; that answer is for all to see."
 	if private {
 		seenBy = "Only you see the answer until you share it."
 	}
