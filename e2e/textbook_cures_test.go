@@ -66,10 +66,10 @@ func (c cure) chooseButton(shown card) string {
 	yesIf := map[bool]string{true: "Yes", false: "No"}
 
 	switch {
-	case shown.says("[ Restart ]") && !c.app.Alive():
-		return "Restart"
-	case shown.says("[ Gap ]"):
-		return "Gap"
+	case shown.says("[ It restarted ]") && !c.app.Alive():
+		return "It restarted"
+	case shown.says("[ Gap in the log ]"):
+		return "Gap in the log"
 	case !shown.says("[ Yes ]"):
 		return "Done → next"
 	case shown.says("Is it running?"):

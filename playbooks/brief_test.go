@@ -16,6 +16,8 @@ const (
 	phoneWidth = 42
 	// slotsWords is for a card that enlarges a cache. It also says who takes the slots, and what restarts the brokers.
 	slotsWords = 75
+	// logWords is for a card that asks what a log shows. It says how to tell the answers apart, so that nobody needs the manual.
+	logWords = 90
 )
 
 func checkShort(t *testing.T, m Message) {
@@ -26,6 +28,9 @@ func checkShort(t *testing.T, m Message) {
 	most := shortWords
 	if strings.Contains(m.Command, diagnose.SettingCacheSlots) {
 		most = slotsWords
+	}
+	if strings.Contains(m.Next.String(), "What does the log show?") {
+		most = logWords
 	}
 	var under []string
 	context := len(strings.Fields(richtext.WithCommas(m.Subject) + " " + m.Command)) // glanced at or copied, not read

@@ -29,8 +29,8 @@ func showCandidates(set *Set, d diagnose.Diagnosis, answers map[string]diagnose.
 func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
 	for name, parts := range map[string][]string{
 		"kafkajs-heartbeat": {"consumer's own log", "Session timeout.", "A handler ran longer", "heartbeat()", "Rebalance timeout."},
-		"java-heartbeat":    {"poll timeout has expired", "If gap:", "more heap", "Rebalance timeout."},
-		"commit-failed":     {"If poll timeout:", "If failed requests:", "If gap:", "Rebalance timeout."},
+		"java-heartbeat":    {"poll timeout has expired", "If gap in the log:", "more heap", "Rebalance timeout."},
+		"commit-failed":     {"If poll timeout:", "If SyncGroup rejected:", "If failed requests:", "If gap in the log:", "Rebalance timeout."},
 		"error-70":          {"has just restarted", "None is needed", "every 120 s", "max.incremental.fetch.session.cache.slots"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -183,8 +183,9 @@
 //
 // While the fact poll_timeout_open is yes, any step that raises the session begins with "If". Then,
 // and while a session timeout's reason is open, a built-in playbook begins with a question about
-// the consumer's log, which has up to four [Choice]s. After a poll timeout, the steps are those of
-// poll-interval. After a restart, failed requests or a gap they are those of session-timeout, where
+// the consumer's log, which has up to five [Choice]s. After a poll timeout, the steps are those of
+// poll-interval, and after a rejected SyncGroup those of join-sync-race. After a restart, failed
+// requests or a gap they are those of session-timeout, where
 // the fact log_shows has the answer, unless the playbook's own steps fit it. The answer also settles
 // the questions named restarted and log_has_gap. shared/steps.yaml has that question, and the other
 // steps that no playbook holds.

@@ -6,6 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // logSign is what a lost consumer's log shows. Incidents store it, so its values never change.
@@ -14,38 +15,27 @@ type logSign string
 const (
 	signUnknown        logSign = "unknown"
 	signPollTimeout    logSign = "poll-timeout"
+	signSyncRejected   logSign = "sync-rejected"
 	signRestart        logSign = "restart"
 	signFailedRequests logSign = "failed-requests"
 	signGap            logSign = "gap"
 )
 
 // logSigns has the signs in the order in which they count: a crash leaves a gap too.
-var logSigns = []logSign{signPollTimeout, signRestart, signFailedRequests, signGap}
-
-var wordsOfSign = map[logSign]Choice{
-	signPollTimeout:    {Label: "Poll timeout", Found: "the consumer logged a poll timeout"},
-	signRestart:        {Label: "Restart", Found: "the consumer's log shows an exit or a new start"},
-	signFailedRequests: {Label: "Failed requests", Found: "the consumer went on logging, and its requests to Kafka failed"},
-	signGap:            {Label: "Gap", Found: "the consumer's log has a gap, or just stops"},
-}
+var logSigns = []logSign{signPollTimeout, signSyncRejected, signRestart, signFailedRequests, signGap}
 
 func (sign logSign) toChoice() Choice {
-	choice := wordsOfSign[sign]
-	choice.ID = logQuestionID + richtext.ChoiceMark + string(sign)
+	choice, _ := LookupChoice(logQuestionID + richtext.ChoiceMark + string(sign))
 
 	return choice
 }
 
 // LookupChoice returns the choice with an id, whether or not a step offers it now.
-func LookupChoice(id string) (_ Choice, found bool) {
-	for _, sign := range logSigns {
-		if choice := sign.toChoice(); choice.ID == id {
-			return choice, true
-		}
-	}
+func LookupChoice(id string) (_ Choice, found bool) { return wording.LookupChoice(id) }
 
-	return Choice{}, false
-}
+// QuoteAnswer words the answer that is stored under a step's id, to follow the name of who gave it: "said that" and what
+// was found, or for a [Choice] the label that was pressed.
+func QuoteAnswer(stepID, found string) string { return wording.QuoteAnswer(stepID, found) }
 
 // isOfSession reports whether the sign is one of the reasons for which a session runs out.
 func (sign logSign) isOfSession() bool {
@@ -94,7 +84,7 @@ func readLogAnswer(facts values, finding diagnose.Finding, given map[string]diag
 	}
 
 	fate := findProcessFate(facts)
-	answer.possible = listPossibleSigns(mayBePollTimeout, fate)
+	answer.possible = listPossibleSigns(mayBePollTimeout, mayHaveMissedSync(finding, facts), fate)
 
 	isChosen := func(sign logSign) bool { return given[sign.toChoice().ID] == diagnose.Yes }
 	chosen := slices.IndexFunc(answer.possible, isChosen)
@@ -169,11 +159,21 @@ func (v values) findLoggedSign(wokeUp bool) logSign {
 	}
 }
 
-func listPossibleSigns(mayBePollTimeout bool, fate string) []logSign {
+// mayHaveMissedSync reports whether a finding leaves it open that the member was evicted before its SyncGroup.
+func mayHaveMissedSync(finding diagnose.Finding, facts values) bool {
+	isRace := func(other diagnose.Alternative) bool { return other.Class == diagnose.JoinSyncRace }
+	isOpen := finding.Class == diagnose.JoinSyncRace || slices.ContainsFunc(finding.Alternatives, isRace)
+
+	return isOpen && !facts.kip848()
+}
+
+func listPossibleSigns(mayBePollTimeout, mayBeRace bool, fate string) []logSign {
 	return richtext.Without(logSigns, func(sign logSign) bool {
 		switch sign {
 		case signPollTimeout:
 			return !mayBePollTimeout
+		case signSyncRejected:
+			return !mayBeRace || fate == fateEnded
 		case signRestart:
 			return fate == fateLived
 		default: // the end of a process counts before these
@@ -211,10 +211,12 @@ func (v values) takeLogAnswer(diagnosis diagnose.Diagnosis, situation Situation)
 	answer := readLogAnswer(v, finding, situation.Answers)
 	v[logSignFact] = literal(string(answer.sign))
 
+	showsOtherSign := answer.sign.isOfSession() || answer.sign == signSyncRejected
+
 	switch {
 	case answer.sign == signPollTimeout:
 		v["poll_timeout_logged"] = literal("yes")
-	case answer.sign.isOfSession() && !v.has("poll_timeout_logged"), answer.deniesPollTimeout && v.isPollTimeoutOpen():
+	case showsOtherSign && !v.has("poll_timeout_logged"), answer.deniesPollTimeout && v.isPollTimeoutOpen():
 		v["poll_timeout_not_logged"] = literal("yes")
 
 		if clientlib.Lookup(libraryOf(v)).Log.PollTimeout.OwnTimer {

@@ -1,19 +1,22 @@
 package playbooks
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
-// A poll timeout, a crash, a network failure and a pause look alike to Kafka, and each has another fix. The consumer's
-// log tells them apart, so one question about it comes first, whichever class leads.
+// A poll timeout, a late SyncGroup, a crash, a network failure and a pause look alike to Kafka, and each has another fix.
+// The consumer's log tells them apart, so one question about it comes first, whichever class leads.
 
 const (
-	logQuestionID = "ask-about-the-log"
+	logQuestionID = wording.LogQuestionID
 	// withoutLogID follows Can't tell.
 	withoutLogID = "look-without-the-log"
 
@@ -61,6 +64,8 @@ func (s *Set) addLogQuestion(steps []Step, book *playbook, diagnosis diagnose.Di
 	switch {
 	case hadPollTimeout:
 		steps = s.listPollTimeoutSteps(diagnosis, situation)
+	case answer.sign == signSyncRejected && finding.Class.Trigger() != diagnose.JoinSyncRace:
+		steps = slices.Concat(s.borrowSteps(diagnose.JoinSyncRace, diagnosis, situation), book.keepUsersSteps(steps))
 	case answer.sign.contradicts(finding.Class):
 		steps = slices.Concat(s.borrowSteps(diagnose.SessionTimeout, diagnosis, situation), book.keepUsersSteps(steps))
 	}
@@ -108,12 +113,13 @@ func (b *playbook) askAboutLog(answer logAnswer, facts values, diagnosis diagnos
 
 func (b *playbook) fillLogQuestion(answer logAnswer, facts values, conn diagnose.Connection) (Step, bool) {
 	question := loadInsertedSteps().logQuestion.in(libraryOf(facts), facts.protocol()).withTimeOfLoss(facts)
+	question.tells = joinLogHints(answer.possible)
+	question.command = completeLogCommand(question.command, facts)
+	question.outlivesCommand = true // the pod is often unknown
 
 	var pollLineLimits Rich
 	if slices.Contains(answer.possible, signPollTimeout) {
 		pollLineLimits = facts.describePollLineLimits()
-	} else {
-		question.tells = nil // it is about the poll timeout's line
 	}
 
 	question.text = question.text.insert(map[string]Rich{"line_limits": pollLineLimits})
@@ -134,6 +140,43 @@ func (b *playbook) fillLogQuestion(answer logAnswer, facts values, conn diagnose
 	return filled, applies
 }
 
+// joinLogHints says how to recognise those of the signs whose labels don't say enough.
+func joinLogHints(signs []logSign) (joined template) {
+	for _, sign := range signs {
+		hint := loadInsertedSteps().logHints[sign]
+		if len(joined) > 0 && len(hint) > 0 {
+			joined = append(joined, segment{text: " "})
+		}
+
+		joined = append(joined, hint...)
+	}
+
+	return joined
+}
+
+// logLeadIn is how much of a log is shown from before the consumer fell silent, so that a gap stands out.
+const logLeadIn = 2 * time.Minute
+
+// completeLogCommand makes the kubectl command begin shortly before the loss, in the container that ran then. It returns
+// nil without the time, and for a pod that may be gone.
+func completeLogCommand(command template, facts values) template {
+	droppedAt, err := time.Parse(time.RFC3339Nano, facts["dropped_at"].Original)
+	wasRestarted := facts.has("end_reason")
+	if err != nil || (facts.has("ended") && !wasRestarted) {
+		return nil
+	}
+
+	session := time.Duration(cmp.Or(facts["session_timeout_seconds"].Number, defaultSession)) * time.Second
+	from := droppedAt.Add(-session - logLeadIn).Truncate(time.Minute)
+
+	options := "--since-time=" + from.UTC().Format(time.RFC3339)
+	if wasRestarted {
+		options += " --previous --ignore-errors" // a sidecar that never restarted has no previous log
+	}
+
+	return command.insert(map[string]Rich{"log_options": T(options)})
+}
+
 // withTimeOfLoss returns a step that does without the time where it is unknown, as it may be in a log.
 func (st step) withTimeOfLoss(facts values) step {
 	if !facts.has("dropped_at") {
@@ -145,7 +188,7 @@ func (st step) withTimeOfLoss(facts values) step {
 
 // describePollLineLimits says when a poll timeout's line, or its absence, proves nothing.
 func (v values) describePollLineLimits() Rich {
-	text := T("If a frozen process logs that as it wakes, it counts as a gap. A failed commit's stock text proves nothing. ")
+	text := T("A frozen process logs that line as it wakes, which counts as a gap. A failed commit's stock text proves nothing. ")
 
 	for _, other := range v.listPossibleProfiles(clientlib.Profile.MayHavePollTimer) {
 		if line := other.Log.PollTimeout; !line.OwnTimer {
@@ -193,7 +236,11 @@ func (s *Set) borrowSteps(class diagnose.Class, diagnosis diagnose.Diagnosis, si
 
 // findStepAfterAnswer returns a step that another class may have offered after an answer.
 func (s *Set) findStepAfterAnswer(id string) (step, bool) {
-	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.SessionTimeout, diagnose.CrashLoop} {
+	lenders := []diagnose.Class{
+		diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.SessionTimeout, diagnose.CrashLoop, diagnose.JoinSyncRace,
+	}
+
+	for _, class := range lenders {
 		if book := s.byClass.get(class); book != nil {
 			if found, exists := book.findStep(id); exists {
 				return found, true

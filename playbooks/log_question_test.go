@@ -3,7 +3,9 @@ package playbooks
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -42,7 +44,9 @@ func TestEachChoiceLeadsToItsCure(t *testing.T) {
 	away := secondsFact("away_seconds", 90)
 	returned := evicted(diagnose.SessionTimeout, likely, secondsFact("session_timeout_seconds", 45), secondsFact("longest_silence_seconds", 60))
 
-	// The steps are in the order of the buttons, and empty for one that isn't offered.
+	// The steps are in the order of these signs, and empty for one that isn't offered.
+	signs := []logSign{signPollTimeout, signRestart, signFailedRequests, signGap}
+
 	for name, c := range map[string]struct {
 		diagnosis diagnose.Diagnosis
 		steps     [4]string
@@ -81,7 +85,7 @@ func TestEachChoiceLeadsToItsCure(t *testing.T) {
 				t.Errorf("can't tell leads to %s, want %s", next.ID, c.cantTell)
 			}
 
-			for i, sign := range logSigns {
+			for i, sign := range signs {
 				if isOffered := slices.Contains(steps[place].Choices, sign.toChoice()); isOffered != (c.steps[i] != "") {
 					t.Errorf("%s is offered: %t", sign, isOffered)
 					continue
@@ -95,6 +99,78 @@ func TestEachChoiceLeadsToItsCure(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// mayBeRace adds a late SyncGroup to the causes that a loss leaves open.
+func mayBeRace(d diagnose.Diagnosis) diagnose.Diagnosis {
+	d.Findings = slices.Clone(d.Findings)
+	race := diagnose.Alternative{Class: diagnose.JoinSyncRace}
+	d.Findings[0].Alternatives = append(slices.Clone(d.Findings[0].Alternatives), race)
+
+	return d
+}
+
+func TestARejectedSyncGroupLeadsToTheCureOfTheRace(t *testing.T) {
+	open := txt("poll_timeout_open", "yes")
+	session := evicted(diagnose.SessionTimeout, diagnose.Likely, open)
+
+	for name, c := range map[string]struct {
+		diagnosis diagnose.Diagnosis
+		isOffered bool
+	}{
+		"undecided":              {mayBeRace(lostUnseen(open)), true},
+		"a session timeout":      {mayBeRace(session), true},
+		"probably the race":      {evicted(diagnose.JoinSyncRace, diagnose.Likely, open), true},
+		"the race is ruled out":  {session, false},
+		"KIP-848 has no sync":    {mayBeRace(withFacts(session, txt("protocol", "consumer"))), false},
+		"the process has exited": {mayBeRace(withFacts(session, txt("same_process", "no"))), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			set := defaultSet(t)
+
+			question := set.Steps(c.diagnosis)[0]
+			isOffered := slices.Contains(question.Choices, signSyncRejected.toChoice())
+			if isOffered != c.isOffered || strings.Contains(question.Text, "SyncGroup failed") != c.isOffered {
+				t.Fatalf("%s offers %v: %s", question.ID, question.Choices, question.Text)
+			}
+			if !isOffered {
+				return
+			}
+
+			ids := collectIDs(chooseSign(t, set, c.diagnosis, signSyncRejected).Steps)
+			if !slices.Contains(ids, "warm-up-first") || slices.Contains(ids, restartQuestionID) {
+				t.Errorf("the steps are %v", ids)
+			}
+		})
+	}
+}
+
+func TestTheLogQuestionHasTheCommandForAKnownPod(t *testing.T) {
+	const logs = "kubectl logs --namespace shop mail-0 --all-containers --timestamps --since-time="
+
+	lostAt := when("dropped_at", time.Date(2026, 3, 4, 3, 10, 20, 0, time.UTC))
+	lost := diag(diagnose.SessionTimeout, diagnose.Likely, "group mail", txt("who", "mail"), txt("poll_timeout_open", "yes"), lostAt)
+	inPod := withFacts(lost, txt("namespace", "shop"), txt("pod", "mail-0"))
+
+	for name, c := range map[string]struct {
+		diagnosis diagnose.Diagnosis
+		want      string
+	}{
+		"a pod that runs on": {inPod, logs + "2026-03-04T03:07:00Z"},
+		"a long session":     {withFacts(inPod, secondsFact("session_timeout_seconds", 600)), logs + "2026-03-04T02:58:00Z"},
+		"a restarted container": {
+			withFacts(inPod, txt("ended", "it was restarted"), txt("end_reason", "Error")),
+			logs + "2026-03-04T03:07:00Z --previous --ignore-errors",
+		},
+		"a pod that is gone": {withFacts(inPod, txt("ended", "it is gone")), ""},
+		"no pod":             {lost, ""},
+		"a hostile name":     {withFacts(lost, txt("namespace", "shop"), txt("pod", "a\nrm -r x")), ""},
+	} {
+		question := defaultSet(t).Steps(c.diagnosis)[0]
+		if question.ID != logQuestionID || question.View.Command != c.want {
+			t.Errorf("%s: %s has %q, want %q", name, question.ID, question.View.Command, c.want)
+		}
 	}
 }
 

@@ -67,10 +67,19 @@ func listAnswers(asking Step) []possibleAnswer {
 
 	var answers []possibleAnswer
 	for _, choice := range asking.Choices {
-		answers = append(answers, possibleAnswer{label: say.Lower(choice.Label), id: choice.ID, answer: diagnose.Yes})
+		answers = append(answers, possibleAnswer{label: lowerLabel(choice.Label), id: choice.ID, answer: diagnose.Yes})
 	}
 
 	return answers
+}
+
+// lowerLabel fits a label into a sentence. A request's name, such as SyncGroup, keeps its capitals.
+func lowerLabel(label string) string {
+	if rest := label[1:]; rest != strings.ToLower(rest) {
+		return label
+	}
+
+	return say.Lower(label)
 }
 
 // outcomeGroup has the answers that lead to the same steps.

@@ -44,8 +44,10 @@ func listSessionFacts() []typedFact {
 
 	return []typedFact{
 		{
-			name:    logSignFact,
-			words:   []string{string(signPollTimeout), string(signRestart), string(signFailedRequests), string(signGap), string(signUnknown)},
+			name: logSignFact,
+			words: []string{
+				string(signPollTimeout), string(signSyncRejected), string(signRestart), string(signFailedRequests), string(signGap), string(signUnknown),
+			},
 			meaning: "The answer to the card's question about the evicted consumer's log.",
 			classes: []diagnose.Class{diagnose.SessionTimeout},
 			derive:  deriveWord(func(facts values) string { return cmp.Or(string(facts.logSign()), string(signUnknown)) }),
@@ -148,7 +150,7 @@ func findProcessFate(facts values) string {
 		return fateLived
 	case sign == signRestart:
 		return fateEnded
-	case sign == signFailedRequests, sign == signGap && !nobodyReturned:
+	case sign == signSyncRejected, sign == signFailedRequests, sign == signGap && !nobodyReturned:
 		return fateLived
 	case isBack && facts["is_running"].Text == "yes":
 		return fateLived

@@ -15,6 +15,7 @@ var insertedStepsFile []byte
 type insertedSteps struct {
 	logQuestion, withoutLog, loggedError, afterLastQuestion step
 
+	logHints map[logSign]template
 	byReader map[diagnose.ReaderKind]step
 	byChange map[string]step
 }
@@ -22,6 +23,7 @@ type insertedSteps struct {
 var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 	var file struct {
 		LogQuestion       StepDef                         `yaml:"log_question"`
+		LogHints          map[logSign]string              `yaml:"log_hints"`
 		WithoutLog        StepDef                         `yaml:"without_log"`
 		LoggedError       StepDef                         `yaml:"logged_error"`
 		AfterLastQuestion StepDef                         `yaml:"after_last_question"`
@@ -41,8 +43,13 @@ var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 		withoutLog:        compile("without_log", file.WithoutLog),
 		loggedError:       compile("logged_error", file.LoggedError),
 		afterLastQuestion: compile("after_last_question", file.AfterLastQuestion),
+		logHints:          map[logSign]template{},
 		byReader:          map[diagnose.ReaderKind]step{},
 		byChange:          map[string]step{},
+	}
+
+	for sign, hint := range file.LogHints {
+		steps.logHints[sign] = compile("log_hints."+string(sign), StepDef{Tells: hint}).tells
 	}
 
 	for kind, def := range file.Readers {

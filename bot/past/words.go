@@ -198,7 +198,7 @@ func DescribeAnswer(d incident.Done) string {
 	if d.Answer == diagnose.Unknown {
 		return "Couldn't tell whether " + d.Found
 	}
-	return "Said that " + d.Found
+	return say.Upper(playbooks.QuoteAnswer(d.Step, d.Found))
 }
 
 // NamePlan is "planned work", with what its author said of it.

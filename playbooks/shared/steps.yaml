@@ -1,21 +1,27 @@
 # The steps that no playbook holds, because they serve many causes. The code decides where each stands.
 # Incidents store a step's id, so it never changes.
 
-# Comes first while the reason for a loss is open. log_answer.go has its four answers, and `yes` words Can't tell.
+# Comes first while the reason for a loss is open. log_answer.go has its five answers, and `yes` words Can't tell.
 log_question:
   id: ask-about-the-log
   if: the reason for its eviction is open
-  title: Read `{who}`'s log{on_host} around {dropped_at}
-  tells: "`{poll_timeout_line}`{poll_log_needs} means a poll timeout or freeze."
+  title: Read the log of `{who}`{on_host} around {dropped_at}
   text: >-
-    {line_limits}A restart is an exit or a new start. Failed requests are timeouts and disconnects, while it goes on logging.
-    A gap is a log that pauses, or just stops. Give me that log for exact steps.
+    {line_limits}A restart is an exit or a new start. Failed requests are timeouts and disconnects, which a consumer also logs
+    as it wakes from a freeze. A gap is a log that pauses, or just stops. Give me that log for exact steps.
+  command: kubectl logs --namespace {namespace} {pod} --all-containers --timestamps {log_options}
   safety: look
   asks:
-    question: What does the log show? Pick the first match.
+    question: What does the log show? Pick the first answer that fits.
     yes: the consumer's log shows why it was lost
     no: the consumer's log doesn't show why it was lost
   verify: {read: The log of this client., shows: You know why it was lost., wait: 10m}
+
+# What the card says of an answer to that question, if it offers the answer.
+log_hints:
+  poll-timeout: Pick “Poll timeout” if it has `{poll_timeout_line}`{poll_log_needs}, unless the whole log was silent just before.
+  sync-rejected: "`SyncGroup failed` counts only if the member was unknown."
+  failed-requests: Failed requests count only before the eviction, not after a gap.
 
 # Follows Can't tell to that question, unless the playbook goes on with a check of its own.
 without_log:

@@ -56,6 +56,12 @@ func (w *Writer) listCardButtons(state incident.State, view playbooks.View, offe
 		}
 	}
 
+	// Slack may hide a row's sixth button, which here would be Can't tell.
+	if len(answers) > buttonsInRow {
+		row = slices.Concat(answers[buttonsInRow:], row)
+		answers = answers[:buttonsInRow]
+	}
+
 	spare = append(w.listSpareButtons(state, takesLog), spare...)
 	room := max(0, buttonsInRow-len(row)-len(more))
 

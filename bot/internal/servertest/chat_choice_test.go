@@ -14,7 +14,7 @@ import (
 )
 
 // loseConsumer gives orders a red card about an eviction that may have been a poll timeout.
-func loseConsumer(d *bottest.Desk) {
+func loseConsumer(d *bottest.Desk, alternatives ...diagnose.Alternative) {
 	dropped := time.Now()
 
 	d.Oracle.Change(func(o *bottest.Oracle) {
@@ -24,6 +24,7 @@ func loseConsumer(d *bottest.Desk) {
 			found.Findings[0].Facts = append(found.Findings[0].Facts,
 				diagnose.FactText("who", "orders-1"), diagnose.FactTime("dropped_at", dropped), diagnose.FactYes("poll_timeout_open", true),
 			)
+			found.Findings[0].Alternatives = append(found.Findings[0].Alternatives, alternatives...)
 			return found, err
 		}
 	})
@@ -35,19 +36,19 @@ func loseConsumer(d *bottest.Desk) {
 func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
 		loseConsumer(d)
-		d.WantText(d.Card(), "read orders-1's log", "Pick the first match")
+		d.WantText(d.Card(), "read the log of orders-1", "only before the eviction", "Pick the first answer that fits")
 
-		want := []string{"Poll timeout", "Restart", "Failed requests", "Gap", "Can't tell", "Acknowledge", "Paste log…"}
+		want := []string{"Poll timeout", "It restarted", "Failed requests", "Gap in the log", "Can't tell", "Acknowledge", "Paste log…"}
 		if got := bottest.ButtonsOf(d.Card()); len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 			t.Fatalf("the buttons are %q", got)
 		}
 
 		d.Press(bottest.DeskAnna, d.Card(), "Failed requests")
-		d.WantText(d.Card(), "check the network", "said that the consumer went on logging")
+		d.WantText(d.Card(), "check the network", "pressed “Failed requests”")
 
 		d.Press(bottest.DeskAnna, d.Card(), "Undo answer")
 		d.Press(bottest.DeskAnna, d.Card(), "Poll timeout")
-		d.WantText(d.Card(), "Did it hang for good?", "said that the consumer logged a poll timeout")
+		d.WantText(d.Card(), "Did it hang for good?", "pressed “Poll timeout”")
 
 		if got := bottest.ButtonsOf(d.Card()); !slices.Contains(got, "Paste log…") || !slices.Contains(got, "Undo answer") {
 			t.Errorf("beside Yes and No, the buttons are %q", got)
@@ -59,6 +60,28 @@ func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 
 		d.Press(bottest.DeskAnna, d.Card(), "More")
 		d.WantText(d.Private(bottest.DeskAnna), "couldn't tell whether the consumer's log shows why it was lost")
+	})
+}
+
+func TestCantTellOpensTheSecondRowAfterFiveChoices(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		loseConsumer(d, diagnose.Alternative{Class: diagnose.JoinSyncRace})
+
+		rows := map[string][]string{}
+		for _, button := range d.Card().Buttons() {
+			rows[button.BlockID] = append(rows[button.BlockID], button.Label)
+		}
+
+		buttons := d.Card().Buttons()
+		first, second := rows[buttons[0].BlockID], rows[buttons[len(buttons)-1].BlockID]
+		choices := []string{"Poll timeout", "SyncGroup rejected", "It restarted", "Failed requests", "Gap in the log"}
+
+		if !slices.Equal(first, choices) || len(second) > 5 || second[0] != "Can't tell" {
+			t.Fatalf("the rows are %q and %q", first, second)
+		}
+
+		d.Press(bottest.DeskAnna, d.Card(), "SyncGroup rejected")
+		d.WantText(d.Card(), "logged after its JoinGroup", "pressed “SyncGroup rejected”")
 	})
 }
 

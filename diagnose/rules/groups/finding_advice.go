@@ -81,7 +81,7 @@ func PollCheckSpecs() []diagnose.FactSpec {
 		"client_id", "poll_limit_seconds", "poll_timeout_not_logged", "protocol",
 		"possible_libraries", "late_work_ended", "dependency_errors", "dropped_at",
 		"session_timeout_logged", "process_log", "process_in_log", "log_gap_seconds",
-		"logged_batch_records", "logged_poll_limit_seconds", "logged_session_seconds",
+		"logged_batch_records", "logged_poll_limit_seconds", "logged_session_seconds", "namespace", "pod",
 	}
 	specs := slices.DeleteFunc(lossSpecs(), func(spec diagnose.FactSpec) bool {
 		return !slices.Contains(names, spec.Name)
@@ -117,6 +117,11 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	values.Text("possible_libraries", l.describePossibleLibraries())
 	values.Text("protocol", l.protocol())
 	values.Time("dropped_at", l.droppedBy)
+
+	if pod := l.pod.pod; pod != nil {
+		values.Text("namespace", pod.Namespace)
+		values.Text("pod", pod.Name)
+	}
 
 	lost := lossScope{l}
 	values.Text("same_process", lost.describeSameProcess())

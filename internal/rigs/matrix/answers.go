@@ -19,6 +19,8 @@ var (
 	usualHeartbeatLine = regexp.MustCompile(`started heartbeat for group, \S+ \[3s\]|heartbeat.interval.ms = 3000\n`)
 	// pollingLine is logged only once the application polls again.
 	pollingLine = regexp.MustCompile(`\(Re-\)joining group|Adding newly assigned partitions|Consumer error: `)
+	// rejectedSyncLine leaves out a SyncGroup that failed only because another rebalance had begun.
+	rejectedSyncLine = regexp.MustCompile(`(?i)sync.?group.*(not aware of this member|unknown.?member)`)
 	// heldSyncLine shows that the member sent its SyncGroup, and then waited.
 	heldSyncLine = regexp.MustCompile(`Timed out SyncGroupRequest in flight|leader: false\n.*syncing;.*\n.*sync group failed`)
 )
@@ -54,9 +56,10 @@ func (l clientLog) answer(name string) diagnose.Answer {
 // that lived to notice its loss without a poll timeout counts as one with a gap.
 func (l clientLog) choose(choices []playbooks.Choice) (_ playbooks.Choice, fits bool) {
 	shown := map[string]bool{
-		"Poll timeout": l.answer("logs_poll_timeout") == diagnose.Yes,
-		"Restart":      l.answer("restarted") == diagnose.Yes,
-		"Gap":          l.answer("restarted") == diagnose.No,
+		"Poll timeout":       l.answer("logs_poll_timeout") == diagnose.Yes,
+		"SyncGroup rejected": rejectedSyncLine.MatchString(string(l)),
+		"It restarted":       l.answer("restarted") == diagnose.Yes,
+		"Gap in the log":     l.answer("restarted") == diagnose.No,
 	}
 
 	for _, choice := range choices {

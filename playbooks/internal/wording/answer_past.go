@@ -33,7 +33,7 @@ func (v View) tellsRecoveredLoss() bool {
 func describeGivenAnswer(finding diagnose.Finding, situation Situation) Rich {
 	for _, given := range slices.Backward(finding.Answers) {
 		if given.Answer != diagnose.Unknown {
-			return T("somebody said that " + given.Found)
+			return T("somebody " + QuoteAnswer(given.Step, given.Found))
 		}
 	}
 
@@ -42,5 +42,7 @@ func describeGivenAnswer(finding diagnose.Finding, situation Situation) Rich {
 	}
 
 	last := situation.Carried[len(situation.Carried)-1]
-	return Rich{{Text: "somebody said that " + last.Found + " (about the loss at "}, {Time: last.About.Last}, {Text: ")"}}
+	quote := QuoteAnswer(last.Step, last.Found)
+
+	return Rich{{Text: "somebody " + quote + " (about the loss at "}, {Time: last.About.Last}, {Text: ")"}}
 }

@@ -20,7 +20,7 @@ func DescribeQuestion(st Step, situation Situation) Rich {
 
 	for _, choice := range st.Choices {
 		if situation.Answers[choice.ID] == diagnose.Yes {
-			return richtext.JoinSentences(question, T(choice.Label+": "+choice.Found+"."))
+			return richtext.JoinSentences(question, T("Answer: "+choice.Label+"."))
 		}
 	}
 

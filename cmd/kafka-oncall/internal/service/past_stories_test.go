@@ -221,7 +221,7 @@ func TestPastAsksAgainBeforeARestartOrForAnotherConsumer(t *testing.T) {
 		question string
 	}{
 		"the step is a restart":    {slowRecords(0, 28*minute), "Yes", askedIfItHung},
-		"another consumer is lost": {[]draw.Event{freeze(0, 4*minute, pause), freeze(1, 32*minute, pause)}, "Gap", "What does the log show?"},
+		"another consumer is lost": {[]draw.Event{freeze(0, 4*minute, pause), freeze(1, 32*minute, pause)}, "Gap in the log", "What does the log show?"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			followAsOnCall(t, newJavaGroups(1, c.events...), func(p *attendant) {
@@ -300,7 +300,7 @@ func TestPastAsksAgainWhenALoopHitsAnotherConsumer(t *testing.T) {
 
 	followAsOnCall(t, scenario, func(p *attendant) {
 		p.waitUntil(2 * minute)
-		p.press("Gap")
+		p.press("Gap in the log")
 
 		p.waitUntil(8 * minute)
 		p.wantAgreement("find and end the pause of " + firstConsumer)
@@ -402,7 +402,7 @@ func TestPastAdvisesNoStepAgainThatWasDoneBeforeTheRecovery(t *testing.T) {
 
 	followAsOnCall(t, newJavaGroups(1, freeze(0, 0, 70*time.Second)), func(p *attendant) {
 		p.waitUntil(100 * time.Second)
-		p.press("Gap")
+		p.press("Gap in the log")
 		p.readCard().want(endThePause)
 		p.press("Done → next")
 

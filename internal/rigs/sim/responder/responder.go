@@ -163,7 +163,7 @@ func (r responder) answerOpenCard(ctx context.Context, act draw.Act, card judge.
 func (r responder) answerStep(card judge.Glance, act draw.Act) bool {
 	done := buttons[draw.PressDone]
 	answers := []string{"step_yes", "step_no", done}
-	choices := []string{"Poll timeout", "Restart", "Failed requests", "Gap"}
+	choices := []string{"Poll timeout", "It restarted", "Failed requests", "Gap in the log"}
 	second := int(act.At.Seconds())
 
 	for _, button := range []string{answers[second%len(answers)], choices[second%len(choices)], done} {
