@@ -1,10 +1,13 @@
 package playbooks
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 func TestDoneAfterASeenFixKeepsWaiting(t *testing.T) {
@@ -28,6 +31,66 @@ func TestDoneAfterASeenFixKeepsWaiting(t *testing.T) {
 		view := set.Fill(View{IncidentID: "a", Phase: PhaseFiring, Diagnosis: &diagnosis}, done)
 		if got := Root(view).Next.String(); !strings.HasPrefix(got, want) {
 			t.Errorf("after %v, Next is %q, want %q", done, got, want)
+		}
+		if title := Root(view).Title.String(); strings.HasSuffix(title, waitingWords) != (want == "wait.") {
+			t.Errorf("above %q stands %q", want, title)
+		}
+	}
+}
+
+const waitingWords = "Waiting for your change to work"
+
+func TestOnlyARedCardThatWaitsSaysSo(t *testing.T) {
+	raised := secondsFact("raised_session_seconds", 90)
+	viewWith := func(urgency diagnose.Urgency, facts ...diagnose.Fact) View {
+		diagnosis := evicted(diagnose.SessionTimeout, diagnose.Likely, facts...)
+		diagnosis.Findings[0].Urgency = urgency
+
+		view := View{IncidentID: "a", Phase: PhaseFiring, Diagnosis: &diagnosis, Course: Course{Ailed: true}}
+		return defaultSet(t).Fill(view, nil)
+	}
+
+	waiting := viewWith(diagnose.ActNow, raised)
+	silenced := waiting
+	silenced.SilencedUntil = at.Add(time.Hour)
+	shared := waiting
+	shared.Course.Groups = []StoppedGroup{{Name: "mail", Since: at, Urgent: true}, {Name: "refunds", Since: at, Urgent: true}}
+
+	for name, c := range map[string]struct {
+		message      Message
+		begins, ends string
+	}{
+		"a raised timeout":      {Root(waiting), "🔴", "— " + waitingWords},
+		"silenced":              {Root(silenced), "🔴", "— Silenced (" + waitingWords + ")"},
+		"no change":             {Root(viewWith(diagnose.ActNow)), "🔴", "— Act now"},
+		"other groups stand":    {Root(shared), "🔴", "— Act now"},
+		"orange":                {Root(viewWith(diagnose.Today, raised)), "🟠", "— Fix in working hours"},
+		"a mention":             {CallReply(waiting), "Act now: ", ""},
+		"a mention after plans": {OverrunReply(waiting), "The planned work is over", "— Act now"},
+	} {
+		if title := c.message.Title.String(); !strings.HasPrefix(title, c.begins) || !strings.HasSuffix(title, c.ends) {
+			t.Errorf("%s: the title is %q", name, title)
+		}
+	}
+
+	if urgency := NewOpenIncident(waiting).Urgency; urgency != diagnose.ActNow {
+		t.Errorf("the urgency has become %s", urgency)
+	}
+}
+
+func TestTheStepsThatAwaitAChangeOnlyWait(t *testing.T) {
+	var waits []string
+	for _, book := range defaultSet(t).List() {
+		for _, step := range book.Steps {
+			if step.Remedy == "wait" {
+				waits = append(waits, step.ID)
+			}
+		}
+	}
+
+	for _, id := range wording.StepsAwaitingChange {
+		if !slices.Contains(waits, id) {
+			t.Errorf("no playbook waits in a step %s", id)
 		}
 	}
 }

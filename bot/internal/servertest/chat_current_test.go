@@ -106,17 +106,17 @@ func TestOnlyAFixThatWasJudgedCountsAsATry(t *testing.T) {
 		slowDown(d)
 		d.Press(bottest.DeskAnna, d.Card(), "No")
 		d.Press(bottest.DeskAnna, d.Card(), "Done → next")
-		d.WantText(d.Card(), "meanwhile, find")
+		d.WantText(d.Card(), "Act now", "meanwhile, find")
 
 		d.Press(bottest.DeskAnna, d.Card(), "Skip")
-		d.WantText(d.Card(), "🔴", "wait for your last step to take effect", "Expected: ")
+		d.WantText(d.Card(), "🔴", "Waiting for your change to work", "wait for your last step to take effect", "Expected: ")
 
 		bottest.Pass(time.Until(d.State().CheckBy()) + 5*time.Minute)
 		for viewCard(d).Step != nil {
 			d.Press(bottest.DeskAnna, d.Card(), "Skip")
 		}
 
-		d.WantText(d.Card(), "bring in the team", "1 fix hasn't ended it")
+		d.WantText(d.Card(), "🔴", "Act now", "bring in the team", "1 fix hasn't ended it")
 	})
 }
 

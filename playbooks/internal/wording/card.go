@@ -65,11 +65,15 @@ func BuildCard(view View) Message {
 		card.Next = prefixStep(timing, card.Next)
 	}
 	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.Course.Well && eviction.IsTold(finding)
-	if view.withholdsStep() || hasOnlyToWait {
+	awaitsChange := view.withholdsStep() || hasOnlyToWait
+	if awaitsChange {
 		card.Next = describeWait(view)
 	}
 	if needsLastResort(view, card) {
-		card.Next = describeLastResort(view, finding)
+		card.Next, awaitsChange = describeLastResort(view, finding)
+	}
+	if awaitsChange || view.showsStepAwaitingChange() {
+		card.Title = view.markWaiting(card.Title)
 	}
 
 	card.Text = buildNotification(view, card)

@@ -20,18 +20,19 @@ func needsLastResort(view View, card Message) bool {
 
 // describeLastResort is the step of a red card that has no other: to wait while a fix may be working, and else to bring
 // in the owner, with the facts to pass on.
-func describeLastResort(view View, finding diagnose.Finding) Rich {
+func describeLastResort(view View, finding diagnose.Finding) (_ Rich, awaitsChange bool) {
 	owner := nameOwner(view, finding)
 	if catchUpBy := view.Course.CatchUpBy; catchUpBy.After(view.now()) {
-		return T("let it catch up. If lag isn't falling at " + say.Clock(catchUpBy) + ", bring in " + owner + ".")
+		return T("let it catch up. If lag isn't falling at " + say.Clock(catchUpBy) + ", bring in " + owner + "."), false
 	}
 
 	switch course := view.Course; {
 	case course.Blind: // waiting would show nothing
 	case view.isCheckingFix():
-		return describeWait(view)
+		return describeWait(view), true
 	case course.Kept && course.isFixHolding(), endsWithWaitForFix(view, finding):
-		return T("wait. If the trouble comes back, bring in " + owner + ".")
+		// No deadline ends this wait, so a group that hasn't read since it stopped keeps its "Act now".
+		return T("wait. If the trouble comes back, bring in " + owner + "."), !course.restsSinceHalt()
 	}
 
 	cause := "the cause is unknown"
@@ -44,7 +45,7 @@ func describeLastResort(view View, finding diagnose.Finding) Rich {
 		facts = append(facts, say.Plural(view.FailedFixes, "fix hasn't", "fixes haven't")+" ended it")
 	}
 
-	return T("bring in " + owner + ". Send them this thread, and say that " + say.List(facts) + ".")
+	return T("bring in " + owner + ". Send them this thread, and say that " + say.List(facts) + "."), false
 }
 
 // endsWithWaitForFix reports whether the playbook has seen a fix against poll timeouts, and only advises to wait. Whoever

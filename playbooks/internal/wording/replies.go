@@ -94,6 +94,7 @@ func listNewCitations(previous, current diagnose.Finding) []Rich {
 
 // CallReply is the mention of those who have to act now.
 func CallReply(v View) Message {
+	v.isMention = true
 	message := repeatCard(v, marks[diagnose.ActNow].words)
 	message.Title = message.Title[:1] // it begins with the urgency, which needn't follow as well
 	message.Footer = []Rich{T("Press Acknowledge on the card above if you are on it.")}
@@ -103,6 +104,7 @@ func CallReply(v View) Message {
 
 // OverrunReply is the mention for trouble that has outlasted its planned work.
 func OverrunReply(v View) Message {
+	v.isMention = true
 	return finishReply(repeatCard(v, "The planned work is over"), v)
 }
 

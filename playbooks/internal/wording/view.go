@@ -137,6 +137,8 @@ type View struct {
 	candidates []Rich
 	// isAskedForStep says that somebody wants to know the next step, even while the last one is being checked.
 	isAskedForStep bool
+	// isMention says that the message calls for somebody, so it says "Act now" even while the card waits for a change.
+	isMention bool
 	// lacksButtons says that an incident's step is shown elsewhere than on its card.
 	lacksButtons bool
 }
