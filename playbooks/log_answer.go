@@ -4,21 +4,22 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
-// logSign is what a lost consumer's log shows. Incidents store it, so its values never change.
+// logSign is what a lost consumer's log shows, by an answer or by the evidence.
 type logSign string
 
 const (
-	signUnknown        logSign = "unknown"
-	signPollTimeout    logSign = "poll-timeout"
-	signSyncRejected   logSign = "sync-rejected"
-	signRestart        logSign = "restart"
-	signFailedRequests logSign = "failed-requests"
-	signGap            logSign = "gap"
+	signUnknown        = logSign("unknown")
+	signPollTimeout    = logSign(eviction.SignPollTimeout)
+	signSyncRejected   = logSign(eviction.SignSyncRejected)
+	signRestart        = logSign(eviction.SignRestart)
+	signFailedRequests = logSign(eviction.SignFailedRequests)
+	signGap            = logSign(eviction.SignGap)
 )
 
 // logSigns has the signs in the order in which they count: a crash leaves a gap too.

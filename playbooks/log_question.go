@@ -9,22 +9,21 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
 
 // A poll timeout, a late SyncGroup, a crash, a network failure and a pause look alike to Kafka, and each has another fix.
 // The consumer's log tells them apart, so one question about it comes first, whichever class leads.
 
 const (
-	logQuestionID = wording.LogQuestionID
+	logQuestionID = eviction.StepLogQuestion
 	// withoutLogID follows Can't tell.
 	withoutLogID = "look-without-the-log"
 
 	// In a poll timeout's own playbook, the question takes the place of these steps.
-	confirmPollID   = "tell-them-apart"
+	confirmPollID   = eviction.StepConfirmPoll
 	anotherReasonID = "look-for-another-reason"
 	// formerPollCheckID asked only about a poll timeout. Incidents may have stored its answer.
-	formerPollCheckID = "rule-out-a-poll-timeout"
+	formerPollCheckID = eviction.StepFormerPollCheck
 )
 
 // isLogQuestionStep reports whether an id is one that comes with the question, or did in an earlier release.

@@ -3,26 +3,24 @@ package wording
 import (
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
-// LogQuestionID is the step that asks what a lost consumer's log shows.
-const LogQuestionID = "ask-about-the-log"
-
-// logChoices has the answers to that question, by the names under which incidents store them.
-var logChoices = map[string]richtext.Choice{
-	"poll-timeout":    {Label: "Poll timeout", Found: "the consumer logged a poll timeout"},
-	"sync-rejected":   {Label: "SyncGroup rejected", Found: "the consumer logged that its SyncGroup was rejected"},
-	"restart":         {Label: "It restarted", Found: "the consumer's log shows an exit or a new start"},
-	"failed-requests": {Label: "Failed requests", Found: "the consumer logged failed requests before its eviction"},
-	"gap":             {Label: "Gap in the log", Found: "the consumer's log has a gap, or just stops"},
+// logChoices has the answers to the question what a lost consumer's log shows.
+var logChoices = map[eviction.LogSign]richtext.Choice{
+	eviction.SignPollTimeout:    {Label: "Poll timeout", Found: "the consumer logged a poll timeout"},
+	eviction.SignSyncRejected:   {Label: "SyncGroup rejected", Found: "the consumer logged that its SyncGroup was rejected"},
+	eviction.SignRestart:        {Label: "It restarted", Found: "the consumer's log shows an exit or a new start"},
+	eviction.SignFailedRequests: {Label: "Failed requests", Found: "the consumer logged failed requests before its eviction"},
+	eviction.SignGap:            {Label: "Gap in the log", Found: "the consumer's log has a gap, or just stops"},
 }
 
 // LookupChoice returns the choice with an id, whether or not a step offers it now.
 func LookupChoice(id string) (_ richtext.Choice, found bool) {
-	name, isOfLog := strings.CutPrefix(id, LogQuestionID+richtext.ChoiceMark)
+	name, isOfLog := strings.CutPrefix(id, eviction.StepLogQuestion+richtext.ChoiceMark)
 
-	choice, isKnown := logChoices[name]
+	choice, isKnown := logChoices[eviction.LogSign(name)]
 	if !isOfLog || !isKnown {
 		return richtext.Choice{}, false
 	}
