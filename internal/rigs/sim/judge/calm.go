@@ -2,7 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +20,7 @@ const (
 )
 
 // figure finds what may change in a headline that still says the same.
-var figure = regexp.MustCompile(`[a-z]+\d+\.v\d+-\d+(?:(?:, | and )(?:[a-z]+\d+\.v\d+-\d+|\d+ more))*| [\d,]+-fold|\d[\d,.:]*(?: (?:seconds?|minutes?|hours?))?|\bprobably `)
+var figure = newPattern(`[a-z]+\d+\.v\d+-\d+(?:(?:, | and )(?:[a-z]+\d+\.v\d+-\d+|\d+ more))*| [\d,]+-fold|\d[\d,.:]*(?: (?:seconds?|minutes?|hours?))?|\bprobably `)
 
 // singular takes out the words that only follow a count.
 var singular = strings.NewReplacer("a consumer", "consumer", "consumers", "consumer", "partitions", "partition", " have ", " has ")

@@ -29,19 +29,19 @@ var colours = map[rune]colour{'🟢': green, '⚫': green, '🟡': yellow, '⚪'
 const smallPrint = "· "
 
 var (
-	playbookName = regexp.MustCompile(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
-	ownsToDoubt  = regexp.MustCompile(`(?i:cause (is )?unknown|can't tell)|\bMaybe (it|its|they|their|the|a) `)
+	playbookName = newPattern(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
+	ownsToDoubt  = newPattern(`(?i:cause (is )?unknown|can't tell)|\bMaybe (it|its|they|their|the|a) `)
 	// leavesReasonOpen is the headline of a loop whose card only lists the reasons.
-	leavesReasonOpen = regexp.MustCompile(`keeps losing consumers(?:$| —|(?:, probably)? to the session timeout)`)
-	isAside          = regexp.MustCompile(`^(Also|\S* ?Unrelated)\b`)
-	namesOthers      = regexp.MustCompile(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (in the same minute|had stopped too)`)
-	manyGroups       = regexp.MustCompile(`\b\d+ (groups|more)\b`)
-	nameLike         = regexp.MustCompile(`[a-z]+\d+(\.v\d+)?`)
+	leavesReasonOpen = newPattern(`keeps losing consumers(?:$| —|(?:, probably)? to the session timeout)`)
+	isAside          = newPattern(`^(Also|\S* ?Unrelated)\b`)
+	namesOthers      = newPattern(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (in the same minute|had stopped too)`)
+	manyGroups       = newPattern(`\b\d+ (groups|more)\b`)
+	nameLike         = newPattern(`[a-z]+\d+(\.v\d+)?`)
 )
 
 var mayBeHarmless = map[Pair]*regexp.Regexp{
-	CloseOrCrash: regexp.MustCompile(`(?i)scale-down|(was|were) restarted`),
-	BatchOrHang:  regexp.MustCompile(`(?i)can't tell.* slow`),
+	CloseOrCrash: newPattern(`(?i)scale-down|(was|were) restarted`),
+	BatchOrHang:  newPattern(`(?i)can't tell.* slow`),
 }
 
 // card is one version of a thread's first message.

@@ -19,7 +19,8 @@
 // crash. A card that names a true symptom, or says that it can't tell, is neither right nor wrong.
 //
 // The bot's wording is matched in card.go, trigger.go, second_fault.go, story_grade.go, statement*.go and *_words.go.
-// Change those with the cards. Sentences about several groups, and those that begin with "Earlier", aren't checked.
+// Change those with the cards: a test fails for each pattern that [ListUnmatchedPatterns] returns.
+// Sentences about several groups, and those that begin with "Earlier", aren't checked.
 //
 // A run is too short for flapping, or for a relapse after an hour. Those are left to the tests of bot and
 // bot/incident, as are the commands that no responder gives, alerts that name only a coordinator, and

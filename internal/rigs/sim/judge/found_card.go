@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,7 +8,7 @@ import (
 )
 
 // endedSpan is the small print of a card whose trouble has an end.
-var endedSpan = regexp.MustCompile(`^· cluster .*\d\d:\d\d UTC to `)
+var endedSpan = newPattern(`^· cluster .*\d\d:\d\d UTC to `)
 
 // lossClasses are a trouble of a group's members, and progressClasses one of its progress. stopClasses are both: a poll
 // timeout ends a hang, and an empty group has lost its members.
@@ -79,7 +78,7 @@ func listGroupTroubles(groups []string, kinds ...truth.TroubleKind) (troubles []
 }
 
 // backlog matches the present lag, which still drains after a card has ended. The peak before it is history.
-var backlog = regexp.MustCompile(`([Ll]ag is (?:at least |down from [\d,]+ to )?)\d(?:[\d,]*\d)?(?: \(oldest record: [^)]*\))?`)
+var backlog = newPattern(`([Ll]ag is (?:at least |down from [\d,]+ to )?)\d(?:[\d,]*\d)?(?: \(oldest record: [^)]*\))?`)
 
 func dropBacklog(text string) string { return backlog.ReplaceAllString(text, "${1}N") }
 

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -63,8 +62,8 @@ func (s Subject) HasPage(alerts []truth.Alert, at time.Duration) bool {
 }
 
 var (
-	brokerNames = regexp.MustCompile(`(?i)\bbrokers? \d+(?:(?:,| and) \d+)*`)
-	brokerID    = regexp.MustCompile(`\d+`)
+	brokerNames = newPattern(`(?i)\bbrokers? \d+(?:(?:,| and) \d+)*`)
+	brokerID    = newPattern(`\d+`)
 )
 
 // listRedSubjects returns the brokers that a red card is about, or else its groups.
@@ -124,7 +123,7 @@ const (
 )
 
 // listEntry matches "• Group orders: silenced by anna.", and the same with a number.
-var listEntry = regexp.MustCompile(`^• (?:\d+\. )?(Group|Broker) (\S+): (.*)`)
+var listEntry = newPattern(`^• (?:\d+\. )?(Group|Broker) (\S+): (.*)`)
 
 func readReasons(list truth.List) (reasons []reason) {
 	section := ""

@@ -128,7 +128,7 @@ func TestPromises(t *testing.T) {
 		"an answer to orange isn't to red": {outageIsMentioned, worse, worse.with(mention(5 * minute))},
 		"a partial outage becomes total":   {outageIsMentioned, spreading, spreading.with(mention(11 * minute))},
 		"a silence ends":                   {outageIsMentioned, silenced, silenceTold},
-		"a step is said to have worked":    {betterIsMeasured, acked.with(replyOf(9*minute, "That worked")), acked.with(replyOf(21*minute, "That worked"))},
+		"a step is said to have worked":    {betterIsMeasured, acked.with(replyOf(9*minute, "It is better now")), acked.with(replyOf(21*minute, "That worked"))},
 		"a card looks better": {
 			betterIsMeasured, acked.with(edit(9*minute, "🟡 Group orders01 — Looks better", hang)), acked.with(edit(21*minute, "🟡 Group orders01 — Looks better", hang)),
 		},

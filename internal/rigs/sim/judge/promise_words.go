@@ -1,21 +1,20 @@
 package judge
 
 import (
-	"regexp"
 	"strings"
 )
 
 // This file has the wording that the promises depend on.
 
 var (
-	saysBetter      = regexp.MustCompile(`^(🟢|🟡.*Looks better|Over:|Fixed\b|That (worked|helped)|It is better now)`)
-	isListedMute    = regexp.MustCompile(`^• \d+\. .* until `)
-	countsGroups    = regexp.MustCompile(`\b\d+ groups\b`)
-	namesBroker     = regexp.MustCompile(`(?i)\bbrokers? \d`)
-	hasPages        = regexp.MustCompile(`Page \d+ of \d+`)
-	saysCardStays   = regexp.MustCompile(`The card stays as it is`)
-	restsOnLog      = regexp.MustCompile(`rests on the log`)
-	postmortemCause = regexp.MustCompile(`\bCause: ([a-z][a-z ]*[a-z]) \(`)
+	saysBetter      = newPattern(`^(🟢|🟡.*Looks better|Over:|Fixed\b|It is better now)`)
+	isListedMute    = newPattern(`^• \d+\. .* until `)
+	countsGroups    = newPattern(`\b\d+ groups\b`)
+	namesBroker     = newPattern(`(?i)\bbrokers? \d`)
+	hasPages        = newUnlistedPattern(`Page \d+ of \d+`) // it only excuses, so a new wording fails a promise
+	saysCardStays   = newPattern(`The card stays as it is`)
+	restsOnLog      = newPattern(`rests on the log`)
+	postmortemCause = newPattern(`\bCause: ([a-z][a-z ]*[a-z]) \(`)
 )
 
 func (m Message) claimsProgress() bool { return saysBetter.MatchString(m.Lines[0]) }

@@ -37,7 +37,7 @@ var tellsFault = map[draw.Kind]*regexp.Regexp{
 	draw.MissingSync:      anyOf(saysLost, saysStopped),
 }
 
-func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
+func anyOf(patterns ...string) *regexp.Regexp { return newPattern(strings.Join(patterns, "|")) }
 
 // checkSecondFaults looks at each fault that begins while its group still has a card for an earlier one.
 func (h *hearing) checkSecondFaults(e *episode) {

@@ -53,7 +53,7 @@ func newClaim(pattern string, holds func(statement) bool) claim {
 		"{N}", `(\d(?:[\d,]*\d)?(?:\.\d+)?|a\b|one\b|twice)`, "{D}", `(\d+ (?:s|seconds?|min|minutes?|h|hours?))\b`,
 		"{T}", `(\d\d:\d\d(?::\d\d)?) UTC`, "{P}", `[a-z]+\d+\.v\d+-(\d+)`,
 	)
-	return claim{regexp.MustCompile(placeholders.Replace(pattern)), holds}
+	return claim{newPattern(placeholders.Replace(pattern)), holds}
 }
 
 func (s statement) number(i int) float64 {
@@ -93,9 +93,9 @@ func holdsOnce(s truth.Span, isSo func(at time.Duration) bool) bool {
 func isAbout(said, is, share, little float64) bool { return max(said-is, is-said) <= share*is+little }
 
 var (
-	sentenceEnd = regexp.MustCompile(`\.\s+`)
+	sentenceEnd = newPattern(`\.\s+`)
 	// isOfThePast marks what tells of an earlier phase, whose figures were judged then.
-	isOfThePast = regexp.MustCompile(`^(Earlier,|They had stopped|The step was|Before:|• \d\d:\d\d:\d\d UTC)| did: “`)
+	isOfThePast = newPattern(`^(Earlier,|They had stopped|The step was|Before:|• \d\d:\d\d:\d\d UTC)| did: “`)
 )
 
 // falsehood is a false sentence of a message.
@@ -251,10 +251,10 @@ func (h *hearing) findFalse(m Message, c card, now truth.Span) (found []falsehoo
 var (
 	// picksStep are the claims by which a step is chosen: who is a member, who commits, why a consumer was lost, which
 	// way the lag goes, and whether a step has helped. The size of a figure and a date choose none.
-	picksStep = regexp.MustCompile(`(?i)consumers?\b|members?\b|commit|stuck|timeout|poll|is catching up|falling behind|keeps? up|^That |Fixed: `)
+	picksStep = newPattern(`(?i)consumers?\b|members?\b|commit|stuck|timeout|poll|is catching up|falling behind|keeps? up|Fixed: `)
 	// tellsChange is a change that came before the trouble. It picks the step only where that step takes the change back.
-	tellsChange  = regexp.MustCompile(`Just before|^(?:At|From) about |^Between |began (?:as|after) the new consumers came`)
-	undoesChange = regexp.MustCompile(`(?i)roll(ing)? (it |that |the deploy )?back|undo`)
+	tellsChange  = newPattern(`Just before|^(?:At|From) about |^Between |began (?:as|after) the new consumers came`)
+	undoesChange = newPattern(`(?i)roll(ing)? (it |that |the deploy )?back|undo`)
 )
 
 // misleads reports whether the false part of a sentence would make a responder do something else.

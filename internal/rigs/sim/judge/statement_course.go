@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,9 +17,7 @@ const misdated = 3 * time.Minute
 var courseClaims = []claim{
 	newClaim(`^· cluster .* · since {T}`, func(s statement) bool { return s.isBeginning(s.time(1)) }),
 	newClaim(`^· cluster .* · {T} to `, func(s statement) bool { return s.isBeginning(s.time(1)) }),
-	newClaim(`is reading again, after {D}`, statement.resumedAfter),
 	newClaim(`(?:eviction is due at|is evicted by about) {T}`, func(s statement) bool { return s.time(1)+rounding >= s.now.From }),
-	newClaim(`^That (?:worked|helped)`, statement.hadEffect),
 	newClaim(`(?:^|🟢 )Fixed: `, statement.isFixed),
 }
 
@@ -28,7 +25,7 @@ var changeClaims = []claim{
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?(?:[Aa]t about|[Ff]rom about) {T} (?:to {T} )?group \S+ (?:had .*restart or rejoin|was probably redeployed|went from|got consumers)`, statement.isChangeOfMembers),
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?(?:[Aa]t about) {T} broker {N} (left|joined)`, statement.isChangeOfBroker),
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?[Bb]etween {T} and {T} topic \S+ went from {N} to {N} writes`, statement.isChangeOfWrites),
-	newClaim(`Just before.* (?:appeared|was created|first seen)`, func(statement) bool { return false }), // all groups and topics are older than the bot
+	{newUnlistedPattern(`Just before.* (?:appeared|was created)`), func(statement) bool { return false }}, // all groups and topics are older than the bot
 	newClaim(`began (?:as|after) the new consumers came,? at about {T}`, statement.isChangeOfMembers),
 }
 
@@ -50,13 +47,9 @@ var postmortemClaims = []claim{
 		})
 	}),
 	newClaim(`^As of \S+ {T}`, func(s statement) bool { return s.findOwnSpan().Has(s.time(1)) }),
-	newClaim(`^\| \S+ (\d\d:\d\d:\d\d) \|.*\| That worked`, func(s statement) bool {
-		s.At = s.time(1)
-		return s.hadEffect()
-	}),
 }
 
-var postmortemSpan = regexp.MustCompile(`(?s)\| Began \| \S+ (\d\d:\d\d) UTC \|.*?\| Ended \| (?:\S+ (\d\d:\d\d) UTC)?`)
+var postmortemSpan = newPattern(`(?s)\| Began \| \S+ (\d\d:\d\d) UTC \|.*?\| Ended \| (?:\S+ (\d\d:\d\d) UTC)?`)
 
 // findOwnSpan returns the span that a postmortem gives for its incident.
 func (s statement) findOwnSpan() truth.Span {
@@ -101,7 +94,7 @@ func (s statement) findShowing(f draw.Event) truth.Span {
 	return truth.Span{From: f.At, To: at}
 }
 
-var tellsLoop = regexp.MustCompile(`keeps losing|repeatedly|crash`)
+var tellsLoop = newPattern(`keeps losing|repeatedly|crash`)
 
 // isBeginning takes the last commit before a fault for its beginning. A loss will do for a relapse, and for a card that
 // opened with that loss alone. A card without a fault fails another bar.
@@ -115,38 +108,9 @@ func (s statement) isBeginning(said time.Duration) bool {
 		})
 }
 
-// resumedAfter reports whether some partition's records waited from about so long before the group's offsets moved on.
-func (s statement) resumedAfter() bool {
-	var last time.Duration
-	for _, f := range s.listFaults() {
-		last = max(last, min(f.End(), s.At))
-	}
-	resumed := last
-	for resumed < s.At && s.anyPartition(func(p []truth.Partition) bool {
-		return countLag(p, last) > 0 && countCommitted(p, truth.Span{From: last, To: resumed}) == 0
-	}) {
-		resumed += time.Second
-	}
-	return last == 0 || s.duration(1) <= resumed-s.trouble.From+misdated+rounding
-}
-
 // findChanges returns what responders did to the group's deployment in a span.
 func (s statement) findChanges(when truth.Span) []draw.Act {
 	return slices.DeleteFunc(slices.Clone(s.group.Acts), func(a draw.Act) bool { return a.Kind != draw.MakeChange || !when.Has(a.At) })
-}
-
-// hadEffect reports whether somebody changed the deployment for the step that was done last, and that mended the
-// fault, or added consumers where the step said so.
-func (s statement) hadEffect() bool {
-	for _, done := range slices.Backward(s.Actions) {
-		if done.Kind != draw.PressDone || done.Thread != s.Thread || done.At > s.At {
-			continue
-		}
-		if done.Mends || done.Change == draw.AddConsumers && strings.Contains(done.Step, "scale") {
-			return true
-		}
-	}
-	return false
 }
 
 // isFixed reports whether the faults are over, and the consumers were started anew during them or after.

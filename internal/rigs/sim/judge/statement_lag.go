@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -15,7 +14,6 @@ var lagClaims = []claim{
 	newClaim(`(?:[Ll]ag is|a lag of|with lag|Now: lag|[Ll]ag is down from [\d,]+ to|Lag rose from [\d,]+ to) {N}`, func(s statement) bool { return s.hasLag(s.number(1), s.now) }),
 	newClaim(`[Ll]ag is at least {N}`, func(s statement) bool { return s.number(1) <= float64(findPeakLag(s.group, s.now)) }),
 	newClaim(`[Ll]ag (?:is )?[\d,]+ \(oldest record: {D}\)`, statement.hasWait),
-	newClaim(`oldest unread record came {D} ago`, statement.hasWait),
 	newClaim(`is catching up`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool {
 			return countLag(s.group.Partitions, at) < countLag(s.group.Partitions, at-time.Minute) || s.group.MeasureWait(at) < recoveredWait
@@ -33,12 +31,6 @@ var lagClaims = []claim{
 		return s.number(1) <= 1.05*float64(findPeakLag(s.group, s.trouble))+2
 	}),
 	newClaim(`last check it was still catching up on {N}`, func(s statement) bool { return s.hasLag(s.number(1), s.trouble) }),
-	newClaim(`[Ll]ag is [\d,]+(?: \([^)]*\))? and (grows|shrinks) by {N} a minute`, func(s statement) bool {
-		return s.hasRate(s.number(2)/60, s.now, func(over truth.Span) int64 {
-			growth := countLag(s.group.Partitions, over.To) - countLag(s.group.Partitions, over.From)
-			return growth * map[string]int64{"grows": 1, "shrinks": -1}[s.parts[1]]
-		})
-	}),
 	newClaim(`[Ll]ag is [\d,]+(?: \([^)]*\))? and growing`, statement.hasGrownLately),
 	newClaim(`writes rose from [\d.,]+ to {N}`, func(s statement) bool { return s.hasRate(s.number(1), s.now, s.countWritten) }),
 	newClaim(`{N} are written`, func(s statement) bool { return s.hasRate(s.number(1), s.now, s.countWritten) }),
@@ -68,12 +60,7 @@ var readingClaims = []claim{
 			return countCommitted(s.group.Partitions, truth.Span{From: at - time.Minute, To: at}) == 0
 		})
 	}),
-	// These claim more than commits show.
-	newClaim(`Nothing is being consumed|Nothing is read|is not consuming|no (?:other )?consumer makes progress|is still stuck`, func(s statement) bool {
-		return holdsOnce(s.now, func(at time.Duration) bool {
-			return countRead(s.group.Partitions, truth.Span{From: at - inFlight, To: at}) == 0
-		})
-	}),
+	// This claims more than commits show.
 	newClaim(`(?:been|is) stuck on {P}`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool {
 			return countRead(s.partition(1), truth.Span{From: at - time.Minute, To: at}) == 0
@@ -88,8 +75,8 @@ var readingClaims = []claim{
 }
 
 var (
-	aConsumer     = regexp.MustCompile(`a consumer has`)
-	partitionName = regexp.MustCompile(`\.v\d+-(\d+)`)
+	aConsumer     = newPattern(`a consumer has`)
+	partitionName = newPattern(`\.v\d+-(\d+)`)
 )
 
 func (s statement) partition(i int) []truth.Partition {

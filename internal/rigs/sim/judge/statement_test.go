@@ -23,7 +23,6 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 	}{
 		{hung, "Lag is 6,000 (oldest record: 10 min).", "Lag is 3,000 (oldest record: 10 min)."},
 		{hung, "Lag is 6,000 (oldest record: 10 min).", "Lag is 6,000 (oldest record: 4 min)."},
-		{hung, "Lag is 6,000 and grows by 600 a minute.", "Lag is 6,000 and grows by 100 a minute."},
 		{slow, "At about 01:00 UTC reads fell from 10 to 2 records/s; 10 are written.", "At about 01:00 UTC reads fell from 10 to 8 records/s; 10 are written."},
 		{slow, "Group orders01 is falling behind, with 40 minutes of backlog", "Group orders01 is falling behind, with 8 minutes of backlog"},
 		{slow, "The group still commits.", "Nothing is committed."},
@@ -40,7 +39,6 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 		{hung, "At 01:05 UTC it had 2 consumers, and lag was 3,000.", "At 01:05 UTC it had 2 consumers, and lag was 9,000."},
 		{hung, "1 of them came after the restart at 01:02 UTC.", "1 of them came after the restart at 01:08 UTC."},
 		{hung, "No eviction since the restart at 01:08 UTC.", "No eviction since your restart at 01:01 UTC."},
-		{hung, "No change so far", "That worked"},
 		{hung, "Not fixed yet", "Fixed: group orders01 no longer loses consumers"},
 	} {
 		for sentence, want := range map[string]bool{c.right: false, c.wrong: true} {

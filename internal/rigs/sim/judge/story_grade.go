@@ -32,17 +32,17 @@ const (
 var (
 	causelessClasses = []class{"", "undecided", "unexplained-alert"}
 
-	brokerList    = regexp.MustCompile(`(?i)\bbrokers? \d(?:(?:, | and )\d\b)*`)
-	allBrokers    = regexp.MustCompile(`(?i)\b(all|3|three) brokers\b`)
-	raisesSlots   = regexp.MustCompile(`(?i)\b(set|raise) \W?max\.incremental\.fetch\.session\.cache\.slots|\badd cache slots`)
-	advisedSlots  = regexp.MustCompile(`cache\.slots=(\d+)`)
-	forbidsSlots  = regexp.MustCompile(`Don't (enlarge|expect more)`)
-	isPastTense   = regexp.MustCompile(`\b(was|were|had|kept|thrashed|evicted|held|recovered|Fixed)\b`)
-	findsNothing  = regexp.MustCompile(`No problem found|looks? fine`)
-	isErrorName   = regexp.MustCompile(`^\W*[A-Z_]+$`)
-	goesOn        = regexp.MustCompile(`\b(is|are|keeps?|evicts?|thrash(es)?)\b`)
-	saysFixed     = regexp.MustCompile(`^\W*Fixed\b`)
-	namesNoClient = regexp.MustCompile(`\buses \W?unknown\b`)
+	brokerList    = newPattern(`(?i)\bbrokers? \d(?:(?:, | and )\d\b)*`)
+	allBrokers    = newPattern(`(?i)\b(all|3|three) brokers\b`)
+	raisesSlots   = newPattern(`(?i)\b(set|raise) \W?max\.incremental\.fetch\.session\.cache\.slots|\badd cache slots`)
+	advisedSlots  = newPattern(`cache\.slots=(\d+)`)
+	forbidsSlots  = newPattern(`Don't (enlarge|expect more)`)
+	isPastTense   = newPattern(`\b(was|were|had|kept|thrashed|evicted|held|recovered|Fixed)\b`)
+	findsNothing  = newPattern(`No problem found|looks? fine`)
+	isErrorName   = newUnlistedPattern(`^\W*[A-Z_]+$`)
+	goesOn        = newPattern(`\b(is|are|keeps?|evicts?|thrash(es)?)\b`)
+	saysFixed     = newPattern(`^\W*Fixed\b`)
+	namesNoClient = newUnlistedPattern(`\buses \W?unknown\b`)
 )
 
 // findBrokers returns the brokers that a text names.

@@ -28,14 +28,14 @@ var explanations = []explanation{
 	newExplanation(`\b(?:died|crash(?:es|ed)?|ran out of memory)\b`, truth.Died, truth.CrashedAndLeft),
 	newExplanation(`restarted without a LeaveGroup|(?:was|were) restarted`, truth.Died, truth.ClosedSilently),
 	newExplanation(`(?:process(?:es)?|\bor|probably|,) froze|heartbeats (?:probably )?come too late`, truth.SessionTimeout, truth.BlockedByHandler),
-	newExplanation(`\b(?:or|was|were) block(?:s|ed)?\b|blocks them`, truth.SessionTimeout, truth.BlockedByHandler),
+	newExplanation(`process(?:es)? (?:probably )?blocked`, truth.SessionTimeout, truth.BlockedByHandler),
 	newExplanation(`slow handler (?:probably )?stopped`, truth.BlockedByHandler),
 	newExplanation(`coordinator (?:probably )?was in trouble|outage .*cost .* sessions?|Broker \d+ .*evicted`, truth.LostCoordinator),
 	newExplanation(`network (?:probably )?failed|garbage collection (?:probably )?took|CPU limit (?:probably )?is`), // no scenario has these
 }
 
 func newExplanation(words string, trueOf ...truth.Reason) explanation {
-	return explanation{regexp.MustCompile(words), trueOf}
+	return explanation{newPattern(words), trueOf}
 }
 
 // explains reports whether a sentence offers an explanation, and whether one of those that it offers fits a loss.
