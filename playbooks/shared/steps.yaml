@@ -7,8 +7,8 @@ log_question:
   if: the reason for its eviction is open
   title: Read the log of `{who}`{on_host} around {dropped_at}
   text: >-
-    {line_limits}A restart is an exit or a new start. Failed requests are timeouts and disconnects, which a consumer also logs
-    as it wakes from a freeze. A gap is a log that pauses, or just stops. Give me that log for exact steps.
+    {line_limits}A restart is an exit or a new start. Failed requests are timeouts and disconnects.
+    A gap is a log that pauses, or just stops. Give me that log for exact steps.
   command: kubectl logs --namespace {namespace} {pod} --all-containers --timestamps {log_options}
   safety: look
   asks:
