@@ -28,7 +28,7 @@ func Overlap(a, b diagnose.EarlierLoss) bool {
 // AddLosses adds a check's departures to those that are known, and counts each only once. The result is a new list,
 // oldest first.
 func AddLosses(known, seen []diagnose.EarlierLoss) []diagnose.EarlierLoss {
-	all := slices.Clone(known)
+	all := slices.Grow(slices.Clone(known), len(seen))
 
 	for _, departure := range seen {
 		departure.Consumer = name(departure.Consumer)

@@ -156,14 +156,26 @@ func (l *loss) toEntry() diagnose.EarlierLoss {
 
 // listDepartures returns the stored list with what this check has seen.
 func (s *groupHistory) listDepartures() eviction.Departures {
+	if len(s.remembered.Losses) == 0 {
+		return s.listRevisedDepartures()
+	}
+
 	return s.lossCache.departures.get(func() eviction.Departures {
 		return ledger.AddLosses(s.remembered.Losses, s.listRevisedDepartures())
 	})
 }
 
 // listRevisedDepartures returns an entry for each departure that is new, or of which this check knows more.
-func (s *groupHistory) listRevisedDepartures() (revised []diagnose.EarlierLoss) {
-	for _, l := range slices.Concat(s.listEarlierToCount(), s.listDeparted()) {
+func (s *groupHistory) listRevisedDepartures() []diagnose.EarlierLoss {
+	return s.lossCache.revised.get(func() []diagnose.EarlierLoss { return s.addLateNews(s.judgeDepartures()) })
+}
+
+// judgeDepartures returns the entries of this check's losses, where they differ from the stored ones.
+func (s *groupHistory) judgeDepartures() []diagnose.EarlierLoss {
+	departed := slices.Concat(s.listEarlierToCount(), s.listDeparted())
+	revised := make([]diagnose.EarlierLoss, 0, len(departed))
+
+	for _, l := range departed {
 		isStaticRestart := slices.Contains(s.replaced, l) && !l.wasRestarted() && !l.isAtCrashSite()
 		if l.stored.Times > 1 || isStaticRestart {
 			continue
@@ -174,7 +186,18 @@ func (s *groupHistory) listRevisedDepartures() (revised []diagnose.EarlierLoss) 
 		}
 	}
 
-	// Finding a log, or deploying a fix, may take longer than the loss stays in the window.
+	slices.SortStableFunc(revised, func(a, b diagnose.EarlierLoss) int { return a.Last.Compare(b.Last) })
+
+	return revised
+}
+
+// addLateNews adds the evictions that an answer or a restart has reached. Finding a log, or deploying a fix, may take
+// longer than the loss stays in the window.
+func (s *groupHistory) addLateNews(revised []diagnose.EarlierLoss) []diagnose.EarlierLoss {
+	if len(s.remembered.Answers) == 0 && s.findTroubleStart().IsZero() {
+		return revised
+	}
+
 	var late []diagnose.EarlierLoss
 	for _, known := range ledger.AddLosses(s.remembered.Losses, revised) {
 		if !known.IsEviction() || known.Member == "" {

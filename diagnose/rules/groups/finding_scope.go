@@ -242,7 +242,8 @@ func (lost lossScope) keepLatest() lossScope {
 }
 
 // listEntries returns who went and when, oldest first.
-func (lost lossScope) listEntries() (entries []diagnose.EarlierLoss) {
+func (lost lossScope) listEntries() []diagnose.EarlierLoss {
+	entries := make([]diagnose.EarlierLoss, 0, len(lost))
 	for _, l := range slices.SortedStableFunc(slices.Values(lost), compareLossesByDroppedBy) {
 		entries = append(entries, l.toEntry())
 	}

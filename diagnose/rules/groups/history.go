@@ -215,8 +215,14 @@ func (s *groupHistory) countMembersBefore() int {
 }
 
 // lossesDecidedFor are the losses that were decided for a class, latest last.
-func (s *groupHistory) lossesDecidedFor(c diagnose.Class) []*loss {
-	return slices.DeleteFunc(slices.Clone(s.losses), func(l *loss) bool { return !l.decision.is(c) })
+func (s *groupHistory) lossesDecidedFor(c diagnose.Class) (decided []*loss) {
+	for _, l := range s.losses {
+		if l.decision.is(c) {
+			decided = append(decided, l)
+		}
+	}
+
+	return decided
 }
 
 // listing is the member list as one record or snapshot shows it.

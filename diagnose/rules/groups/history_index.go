@@ -207,6 +207,7 @@ type lossCache struct {
 	logsHeldBack    lazy[bool]
 	byHost          lazy[map[string][]*loss]
 	departures      lazy[eviction.Departures]
+	revised         lazy[[]diagnose.EarlierLoss]
 }
 
 // lossIndex holds ascending indexes into a list of losses. Those that only a log shows have no ids to go by.

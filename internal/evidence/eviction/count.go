@@ -25,9 +25,9 @@ func (d Departures) SumUp(present diagnose.Class) diagnose.Evictions {
 	}
 
 	leading := d.FindLeadingCause(present)
-	counted := slices.DeleteFunc(slices.Clone(d), func(entry diagnose.EarlierLoss) bool {
+	counted := d.keep(func(entry diagnose.EarlierLoss) bool {
 		isOtherTrouble := entry.Last.Before(latest[0].Last) && entry.Class.Timeout() != leading.Class.Timeout()
-		return !entry.IsEviction() || isOtherTrouble
+		return entry.IsEviction() && !isOtherTrouble
 	})
 
 	sum := ledger.SumUp(counted)
@@ -46,7 +46,7 @@ func (d Departures) SumUp(present diagnose.Class) diagnose.Evictions {
 
 // ListLatestEvictions returns the last eviction, and those that led up to it without a pause of [ledger.Pause].
 func (d Departures) ListLatestEvictions() Departures {
-	evictions := slices.DeleteFunc(slices.Clone(d), func(entry diagnose.EarlierLoss) bool { return !entry.IsEviction() })
+	evictions := d.keep(diagnose.EarlierLoss.IsEviction)
 
 	for i := len(evictions) - 1; i > 0; i-- {
 		if evictions[i].First.Sub(evictions[i-1].Last) >= ledger.Pause {
@@ -102,11 +102,21 @@ func (d Departures) FindLeadingCause(present diagnose.Class) Cause {
 
 // preferThose returns the entries that fit, or all entries if none does.
 func (d Departures) preferThose(fits func(diagnose.EarlierLoss) bool) Departures {
-	if !slices.ContainsFunc(d, fits) {
-		return d
+	if kept := d.keep(fits); len(kept) > 0 {
+		return kept
 	}
 
-	return slices.DeleteFunc(slices.Clone(d), func(entry diagnose.EarlierLoss) bool { return !fits(entry) })
+	return d
+}
+
+func (d Departures) keep(fits func(diagnose.EarlierLoss) bool) (kept Departures) {
+	for _, entry := range d {
+		if fits(entry) {
+			kept = append(kept, entry)
+		}
+	}
+
+	return kept
 }
 
 // FindRestart returns the members that the last restart stopped. An eviction amid a rollout parts it in two, so that no
@@ -131,13 +141,17 @@ func (d Departures) FindRestart() Departures {
 // addRestartsWhileAway returns the list with an entry of no members for each restart of a consumer that was out of its
 // group.
 func (d Departures) addRestartsWhileAway() Departures {
-	all := slices.Clone(d)
+	var restarts Departures
 	for _, entry := range d {
 		if at := entry.RestartedAt; !at.IsZero() {
-			all = append(all, diagnose.EarlierLoss{Kind: diagnose.DepartureRestarted, First: at, Last: at, Host: entry.Host})
+			restarts = append(restarts, diagnose.EarlierLoss{Kind: diagnose.DepartureRestarted, First: at, Last: at, Host: entry.Host})
 		}
 	}
+	if len(restarts) == 0 {
+		return d
+	}
 
+	all := slices.Concat(d, restarts)
 	slices.SortStableFunc(all, func(a, b diagnose.EarlierLoss) int { return a.Last.Compare(b.Last) })
 
 	return all
