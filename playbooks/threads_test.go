@@ -78,7 +78,7 @@ func TestAThreadStaysTrueAfterItsFirstCard(t *testing.T) {
 		},
 		"evicted-within-seconds": {
 			class: diagnose.Undecided,
-			says:  []string{"keeps losing consumers", "'s log"},
+			says:  []string{"keeps losing consumers", "read the log of"},
 			never: []string{"short-lived"},
 		},
 		"well-in-a-rebalance": {

@@ -3,7 +3,6 @@ package incident
 import (
 	"reflect"
 	"testing"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )

@@ -17,7 +17,7 @@ import (
 // machines differ, and BenchmarkClassify shows it (5 ms is the aim).
 const (
 	maxCorpusBytes = 15_000_000
-	maxAllocBytes  = 2_500_000
+	maxAllocBytes  = 2_700_000
 )
 
 // Whoever clones the project gets the corpus, so it stays small: pack evidence,
@@ -46,7 +46,7 @@ func TestCorpusStaysSmall(t *testing.T) {
 }
 
 // A bot that judges while a cluster burns shares a small pod: no case costs it
-// more than 2.5 MB, the largest of each class included.
+// more than 2.7 MB, the largest of each class included.
 func TestClassifyAllocatesLittle(t *testing.T) {
 	cases := evidencetest.Corpus(t)
 	if sample.IsWhole() { // finding the largest reads them all

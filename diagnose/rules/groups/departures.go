@@ -171,17 +171,19 @@ func (s *groupHistory) listRevisedDepartures() []diagnose.EarlierLoss {
 }
 
 // judgeDepartures returns the entries of this check's losses, where they differ from the stored ones.
-func (s *groupHistory) judgeDepartures() []diagnose.EarlierLoss {
-	departed := slices.Concat(s.listEarlierToCount(), s.listDeparted())
-	revised := make([]diagnose.EarlierLoss, 0, len(departed))
+func (s *groupHistory) judgeDepartures() (revised []diagnose.EarlierLoss) {
+	isCalm := s.findTroubleStart().IsZero()
 
-	for _, l := range departed {
+	for _, l := range slices.Concat(s.listEarlierToCount(), s.listDeparted()) {
 		isStaticRestart := slices.Contains(s.replaced, l) && !l.wasRestarted() && !l.isAtCrashSite()
 		if l.stored.Times > 1 || isStaticRestart {
 			continue
 		}
 
-		if entry := l.judgeDeparture(); entry != l.stored {
+		entry := l.judgeDeparture()
+		isRoutine := isCalm && entry.Kind == diagnose.DepartureLeft && entry.Class == diagnose.RollingDeploy
+
+		if entry != l.stored && !isRoutine {
 			revised = append(revised, entry)
 		}
 	}

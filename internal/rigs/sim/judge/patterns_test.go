@@ -9,7 +9,7 @@ import (
 )
 
 func TestARewordedSentenceLeavesItsPatternUnmatched(t *testing.T) {
-	isAboutQuiet := func(pattern string) bool { return strings.HasPrefix(pattern, "I have seen no eviction") }
+	isAboutQuiet := func(pattern string) bool { return strings.Contains(pattern, "I have seen no|No) eviction") }
 
 	for line, isUnmatched := range map[string]bool{
 		"It is back. I have seen no eviction since 01:05 UTC.": false,
