@@ -90,7 +90,12 @@ func (l *loss) dropContradictedAnswer() {
 func (lost lossScope) describeOverruledAnswer() string {
 	i := slices.IndexFunc(lost, func(l *loss) bool { return l.overruled.lossCause != nil })
 	isFollowed := slices.ContainsFunc(lost, func(l *loss) bool { return l.answer != "" })
-	if i < 0 || isFollowed {
+	isSetAside := func(l *loss) bool { return l.answer.Trigger() != "" && l.findAnsweredTimer() == "" }
+
+	switch {
+	case slices.ContainsFunc(lost, isSetAside):
+		return "The answer about its log doesn't change the cause, since a consumer that holds up a rebalance logs the same."
+	case i < 0, isFollowed:
 		return ""
 	}
 

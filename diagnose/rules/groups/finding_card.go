@@ -54,6 +54,7 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 	outcome.NamesOpen = true
 
 	returnedLater := l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second
+	guess := guessAtCause
 
 	switch {
 	case l.fitsBothTimers():
@@ -61,6 +62,7 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 	case l.missedHeartbeats():
 		outcome.Past += ": " + l.describeExpiry()
 		outcome.Headline = outcome.Past
+		guess = guessAtReason
 	case times == 1 && returnedLater && l.findLaterAbsence() == nil && l.history.countMissing() == 0:
 		outcome.Headline += "; it " + l.nameReturn() + " " + say.Ago(l.rejoin.at.Sub(l.droppedBy)) + " later"
 
@@ -73,13 +75,13 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope) {
 
 	// The finding names its class as likely, and so does the summary.
 	if l.isFromLogOnly() && len(causes) > maxCauses {
-		likeliest := strings.TrimPrefix(listEither(causes[:maxCauses]), "Either ")
+		likeliest := strings.TrimPrefix(listEither(causes[:maxCauses], guess), "Either ")
 		outcome.Summary = state + " Most likely " + say.Lower(likeliest)
 
 		return
 	}
 
-	outcome.Summary = strings.TrimSpace(state + " " + listEither(causes))
+	outcome.Summary = strings.TrimSpace(state + " " + listEither(causes, guess))
 	if lost.mayBeScaleDown() {
 		outcome.Summary += " A scale-down without LeaveGroup looks the same."
 	}

@@ -30,20 +30,20 @@ func nameProcesses(n int) string { return say.Fitting(n, "its process", "their p
 const maxCauses = 3
 
 // listEither names the causes that are left, likelier subjects first, as in "Either its network failed,
-// or its process froze or died".
-func listEither(causes []clause) string {
+// or its process froze or died". Where more are left than a sentence can name, the likeliest follow the guess.
+func listEither(causes []clause, guess string) string {
 	if len(causes) > maxCauses {
-		return listLikeliest(causes[:maxCauses])
+		return joinClauses(guess, causes[:maxCauses])
 	}
 
 	return joinClauses("Either ", causes)
 }
 
-// listLikeliest words the likeliest causes, where more are left than a sentence can name.
-func listLikeliest(causes []clause) string { return joinClauses(likeliestPrefix, causes) }
-
-// likeliestPrefix doesn't call the cause unknown, since the headline may name the timer that ran out.
-const likeliestPrefix = "Maybe "
+// The words that begin a guess. If the headline names the timer that ran out, only the reason for that is open.
+const (
+	guessAtCause  = "Cause unknown: maybe "
+	guessAtReason = "Maybe "
+)
 
 // joinClauses makes one sentence of the causes, and names each subject once. A sentence with one subject mostly needs
 // no prefix.
@@ -62,8 +62,9 @@ func joinClauses(prefix string, causes []clause) string {
 		return prefix + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
 	}
 
+	isGuess := prefix == guessAtCause || prefix == guessAtReason
 	isPronoun := subjects[0] == "it" || subjects[0] == "they"
-	if prefix == likeliestPrefix || (len(causes) > 1 && isPronoun) {
+	if isGuess || (len(causes) > 1 && isPronoun) {
 		return prefix + parts[0] + "."
 	}
 

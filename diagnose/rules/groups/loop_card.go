@@ -65,9 +65,12 @@ func (p loop) writeUnknownReasonCard(outcome *diagnose.Outcome, l *loss) {
 	outcome.NamesOpen = true
 	outcome.Hedged = false
 
+	guess := guessAtReason
+
 	switch {
 	case !l.missedHeartbeats() && !slices.ContainsFunc(p.losses, (*loss).missedHeartbeats):
 		outcome.Headline = l.history.title() + " keeps losing consumers"
+		guess = guessAtCause
 	case l.mayHaveOtherTimer(unlikely):
 		outcome.Headline = l.history.title() + " keeps losing consumers, probably to the session timeout"
 	default:
@@ -75,9 +78,9 @@ func (p loop) writeUnknownReasonCard(outcome *diagnose.Outcome, l *loss) {
 	}
 
 	causes := l.listOpenCauses(outcome.Alternatives, len(p.losses))
-	reasons := listEither(causes)
+	reasons := listEither(causes, guess)
 	if len(causes) > maxCauses { // a loop's card also has a count and the progress to tell
-		reasons = listLikeliest(keepFirstSubject(causes[:maxCauses]))
+		reasons = joinClauses(guess, keepFirstSubject(causes[:maxCauses]))
 	}
 
 	outcome.Summary = reasons
