@@ -12,14 +12,15 @@ import (
 // sign, or none.
 //
 // Such a partition may also be blocked. That is no reason for a new thread, but trouble that somebody already knows of
-// isn't over before the partition has moved.
+// doesn't look better yet. A card that has said so isn't taken back, or it would change colour with each partition's turn.
 func (g *group) noteQueuedPartitions(behind []diagnose.Sign) []diagnose.Sign {
 	queued := g.filter(timeline.Partition.WaitsInCatchUp)
-	if len(queued) == 0 {
+	if len(queued) == 0 || g.Rebalancing {
 		return behind
 	}
 
-	isKnownTrouble := g.alerted() || g.hasOpenIncident()
+	looksWell := g.f.Evidence.EarlierOf(g.ID).LooksWell
+	isKnownTrouble := (g.alerted() || g.hasOpenIncident()) && !looksWell
 	waitSign := g.newWaitSign(diagnose.Today, queued, g.MeasureWait())
 
 	var sign diagnose.Sign

@@ -156,8 +156,8 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Missing = nil
 	}
 
-	if l.endedInDeploy() {
-		outcome.Facts = append(outcome.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().droppedBy))
+	if restarted := l.findLaterRestart(); !restarted.IsZero() {
+		outcome.Facts = append(outcome.Facts, diagnose.FactTime("deployed_at", restarted))
 	}
 
 	if w.rejoinsByItself && l.awaitsRejoin() && evictionLoop.period == 0 {

@@ -214,7 +214,7 @@ func (p loop) hasRecovered() bool {
 	}
 
 	last := p.lastLoss()
-	if last.findLaterDeploy() != nil {
+	if last.findLaterDeploy() != nil || !last.findLaterRestart().IsZero() {
 		return true
 	}
 

@@ -188,6 +188,21 @@ func (l *loss) findLaterDeploy() *loss {
 	return last
 }
 
+// findLaterRestart returns when the group was restarted after its last eviction, and zero if it wasn't. Only the list
+// of departures knows of a restart that found the evicted consumers out of their group.
+func (l *loss) findLaterRestart() time.Time {
+	if l.endedInDeploy() {
+		return l.findLaterDeploy().droppedBy
+	}
+
+	evictions := l.history.sumUpEvictions()
+	if restart := evictions.Restart.At; restart.After(l.droppedBy) && restart.After(evictions.Last) {
+		return restart
+	}
+
+	return time.Time{}
+}
+
 // endedInDeploy reports whether the group's last member to go was closed normally, after this one
 // was lost. If the group is empty now, that deploy emptied it.
 func (l *loss) endedInDeploy() bool {

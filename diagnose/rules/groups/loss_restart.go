@@ -331,8 +331,11 @@ func (s *groupHistory) findRestartWhileAway(evicted diagnose.EarlierLoss) time.T
 	}
 
 	// A platform replaces a process that died by itself, and that is no fix.
-	mayHaveDied := evicted.Class.Is(diagnose.ProcessDied) || evicted.Class == diagnose.CrashLoop
-	if mayHaveDied || s.hasNewHostBetween(evicted.Last.Add(-successorLead), evicted.Last.Add(deployStartUp)) {
+	hasDied := evicted.Class.Is(diagnose.ProcessDied) || evicted.Class == diagnose.CrashLoop
+	wasReplacedAtOnce := s.hasNewHostBetween(evicted.Last.Add(-successorLead), evicted.Last.Add(deployStartUp))
+	ranOn := evicted.Class.Trigger() == diagnose.PollInterval
+
+	if hasDied || (wasReplacedAtOnce && !ranOn) {
 		return time.Time{}
 	}
 
@@ -347,9 +350,10 @@ func (s *groupHistory) findRestartWhileAway(evicted diagnose.EarlierLoss) time.T
 		isAnnounced := slices.ContainsFunc(s.remembered.RestartsDone, func(done time.Time) bool {
 			return listed.From.Sub(done).Abs() <= responseTime && done.After(evicted.Last)
 		})
+		hasNewHost := len(s.indexHosts().newIn[i]) > 0
 
 		switch {
-		case isBack && hasStayedAway && isAnnounced, !isBack && hasStayedAway && len(s.indexHosts().newIn[i]) > 0:
+		case isBack && hasStayedAway && isAnnounced, !isBack && hasNewHost && (hasStayedAway || ranOn):
 			return listed.From
 		case isBack && slices.ContainsFunc(s.newMembers[i], isOnItsHost), isBack && hasStayedAway:
 			return time.Time{}

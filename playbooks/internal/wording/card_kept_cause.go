@@ -48,7 +48,13 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 	}
 
 	hasStep := len(card.Next) > 0 && view.Step != nil
-	if course.Restarted && hasStep && len(finding.Scope.Members) > 0 {
+	restart := view.findEvictions().Restart
+	mayBeApplied := hasStep && view.Step.Safety != Look && restart.IsCalm && !restart.IsAnnounced
+
+	switch {
+	case mayBeApplied && !course.Empty:
+		summary = richtext.JoinSentences(summary, T("Skip the step if the last restart brought that change."))
+	case course.Restarted && hasStep && len(finding.Scope.Members) > 0:
 		summary = richtext.JoinSentences(summary, T(course.describeTurnover()))
 	}
 
