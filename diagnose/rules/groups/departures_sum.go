@@ -81,12 +81,17 @@ func (s *groupHistory) describeRestart(stopped eviction.Departures) diagnose.Gro
 		}
 	}
 
+	// A consumer that crashes may close normally too, but it does so again and again.
+	closings := map[string]int{}
+
 	for _, entry := range s.listDepartures() {
 		if !entry.Last.After(restart.At) || entry.Kind == diagnose.DepartureRestarted {
 			continue
 		}
 
-		restart.IsCalm = restart.IsCalm && entry.Class == diagnose.RollingDeploy
+		closings[entry.Host] += entry.Times
+		restart.IsCalm = restart.IsCalm && entry.Class == diagnose.RollingDeploy && closings[entry.Host] == 1
+
 		if entry.IsEviction() && entry.First.After(restart.At) && !s.awaitsRestart(entry.Host, restart.At) {
 			restart.Relapses += entry.Times
 		}

@@ -161,11 +161,12 @@ func (l *loss) staysExcused() bool {
 	}
 }
 
-// mayBeUnannounced reports whether the member's process is one that somebody may restart without pressing Done.
+// mayBeUnannounced reports whether the member's process is one that somebody may restart without pressing Done. One that
+// hung for minutes always is, since a crash loop's processes don't.
 func (w *restartWalk) mayBeUnannounced(l *loss) bool {
 	cameWithLastRestart := !w.lastRestart.IsZero() && l.joinedWithRestartAt(w.lastRestart)
 
-	return !w.faultMovesHosts && !cameWithLastRestart
+	return l.hungBeforeItWent() || (!w.faultMovesHosts && !cameWithLastRestart)
 }
 
 // joinedWithRestartAt reports whether the member is one of the processes that a restart started, or came later. A member
