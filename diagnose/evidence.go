@@ -340,19 +340,35 @@ type Group struct {
 	StoppedWith int `json:"stopped_with,omitempty"`
 }
 
-// Schedule is a group's usual pause between commits, and between its runs as a job; 0 = none is known.
+// Schedule is how long a group may let records wait between commits, and between its runs as a job; 0 = none is known.
 type Schedule struct {
 	CommitPauseSeconds int `json:"commit_pause_seconds,omitempty"`
 	RunPauseSeconds    int `json:"run_pause_seconds,omitempty"`
-	// EarlierRunSeconds is how long the run before its last one was seen to last, across restarts.
-	EarlierRunSeconds int `json:"earlier_run_seconds,omitempty"`
-	// PlannedPause says that the pause before its last run was planned work.
+	// CommitPauseOnceSeconds and RunPauseOnceSeconds are the parts of those pauses that were seen only once.
+	CommitPauseOnceSeconds int `json:"commit_pause_once_seconds,omitempty"`
+	RunPauseOnceSeconds    int `json:"run_pause_once_seconds,omitempty"`
+	// DelaySeconds is how long it was seen to hold each record, as the reader of a delay topic does.
+	DelaySeconds int `json:"delay_seconds,omitempty"`
+	// CommitsRegularly says that its reader never joins, and has committed often enough to be meant to run for good.
+	CommitsRegularly bool `json:"commits_regularly,omitempty"`
+
+	// UnprovenSince is since when a server has watched the group without seeing it work. For all it knows, the group
+	// is a job between two runs if MayBeJob is set, and a sink between two commits if MayCommitRarely is.
+	UnprovenSince   time.Time `json:"unproven_since,omitzero"`
+	MayBeJob        bool      `json:"may_be_job,omitempty"`
+	MayCommitRarely bool      `json:"may_commit_rarely,omitempty"`
+
+	// PlannedPause and AfterOutage say that the pause before its last run was planned work, or an outage.
 	PlannedPause bool `json:"planned_pause,omitempty"`
+	AfterOutage  bool `json:"after_outage,omitempty"`
 	// Replaced says that it was a pod's own group, and that its successor's took over.
 	Replaced bool `json:"replaced,omitempty"`
-	// Brief says that its only consumer left within minutes of its creation.
+	// Brief says that its only consumer left within an hour of its creation.
 	Brief bool `json:"brief,omitempty"`
-	// InSeries says that it has ended like earlier short-lived groups whose generated names have the same stem.
+
+	// EarlierRunSeconds is how long the run before its last one lasted. Only earlier releases' evidence has it.
+	EarlierRunSeconds int `json:"earlier_run_seconds,omitempty"`
+	// InSeries says that it has ended like earlier short-lived groups. Only earlier releases' evidence has it.
 	InSeries bool `json:"in_series,omitempty"`
 }
 

@@ -84,6 +84,8 @@ type Alert struct {
 	Topic string `json:"topic,omitempty"`
 	// Fall is set where the watcher reports that a topic's writes fell.
 	Fall diagnose.FallenTopic `json:"fall,omitzero"`
+	// Unproven is set where the watcher only lists a group, because it hasn't seen it work yet.
+	Unproven bool `json:"unproven,omitempty"`
 	// Summary is the newest text, and First the one with which it fired.
 	Summary    string            `json:"summary,omitempty"`
 	First      string            `json:"first,omitempty"`

@@ -52,11 +52,12 @@ func TestFirstReasonThatFitsDecidesAMention(t *testing.T) {
 	row("three, and an alert fires", again, func(c sketch) { c.Calls = 3 })
 
 	row = sketchRows(t, func(c sketch) {
-		c.policy.FirstStart, c.a().Watcher, c.g().Traits.ClosedNormally, c.g().Sign.Kind = start, true, true, diagnose.SignUnread
+		c.policy.FirstStart, c.a().Watcher, c.g().Sign.Kind = start, true, diagnose.SignUnread
+		c.Outages = []Outage{{Subject: c.g().Subject, Hold: Hold{Reason: HoldMayBeJob}}}
 	}, decide)
-	row("may be a job", "may_be_a_job", nil)
+	row("an earlier release took it for a job", "may_be_a_job", nil)
 	runs := func(c sketch) {
-		c.g().Traits.ClosedNormally, c.g().Course.Halt.Moves, c.g().Course.LastStopped = false, 1, c.g().At
+		c.g().Sign.Kind, c.g().Course.Halt.Moves, c.g().Course.LastStopped = diagnose.SignStalled, 1, c.g().At
 	}
 	row("its next run begins", "may_be_a_job", func(c sketch) { runs(c); c.Mention.Reason = QuietMayBeJob })
 	row("that run stops", fresh, func(c sketch) { runs(c); c.Mention.Reason, c.g().Course.Halt.Moves = QuietMayBeJob, 0 })
@@ -73,7 +74,7 @@ func TestFirstReasonThatFitsDecidesAMention(t *testing.T) {
 	row("nothing was measured", fresh, func(c sketch) { c.Standings = nil })
 	row("the user's alert fires", fresh, func(c sketch) { c.a().Watcher = false })
 	row("a shipped alert fires", "may_be_a_job", func(c sketch) { c.a().Watcher, c.a().Expression = false, TroubleSeries })
-	row("it was killed", fresh, func(c sketch) { c.g().Traits.ClosedNormally = false })
+	row("no release took it for one", fresh, func(c sketch) { c.Outages = nil })
 	row("it hangs", fresh, func(c sketch) { c.g().Sign.Kind = diagnose.SignStalled })
 	row("it stopped at the first start", fresh, func(c sketch) { c.g().Sign.Since = start })
 	row("it was evicted", fresh, func(c sketch) { c.g().Evicted = at(-h) })

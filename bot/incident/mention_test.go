@@ -153,50 +153,6 @@ func TestInhibitedOutageIsMentionedOnceItIsHeard(t *testing.T) {
 	w.wantMention(MentionRepeat, 1)
 }
 
-func TestGroupThatClosedBeforeTheFirstStartMayBeAJob(t *testing.T) {
-	for name, c := range map[string]struct {
-		change func(*world, *Placed)
-		want   MentionReason
-	}{
-		"it may be":              {func(*world, *Placed) {}, QuietMayBeJob},
-		"by a shipped rule":      {func(_ *world, a *Placed) { a.Watcher, a.Expression = false, TroubleSeries }, QuietMayBeJob},
-		"an alert of one's own":  {func(_ *world, a *Placed) { a.Watcher = false }, MentionRepeat},
-		"it closed after that":   {func(w *world, _ *Placed) { w.p.FirstStart = start.Add(-3 * m) }, MentionRepeat},
-		"the bot was upgraded":   {func(w *world, _ *Placed) { w.p.FirstStart = time.Time{} }, MentionRepeat},
-		"it didn't close itself": {func(w *world, _ *Placed) { w.traits.ClosedNormally = false }, MentionRepeat},
-		"it has members":         {func(w *world, _ *Placed) { w.set("a", diagnose.SlowBatch, diagnose.SignStalled) }, MentionRepeat},
-	} {
-		w := newWorld(t, KindLag)
-		w.p.FirstStart, w.traits.ClosedNormally = start.Add(-m), true
-		w.set("a", diagnose.GroupWithoutMembers, diagnose.SignUnread)
-		a := w.notice("a")
-		c.change(w, &a)
-		if w.step(delivery(a)); w.s.Mention.Reason != c.want || w.roots != 1 || slices.Contains(w.said, LineCall) == (c.want == QuietMayBeJob) {
-			t.Errorf("%s: %d cards, said %v, then %q", name, w.roots, w.said, w.s.Mention.Reason)
-		}
-	}
-}
-
-func TestClosedNormallyNeedsACommitJustBeforeAndNoSchedule(t *testing.T) {
-	for name, c := range map[string]struct {
-		unread   diagnose.UnreadGroup
-		schedule int
-		want     bool
-	}{
-		"closed":             {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start}, 0, true},
-		"killed":             {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-42 * s), Left: start}, 0, false},
-		"unknown":            {diagnose.UnreadGroup{LastCommit: start}, 0, false},
-		"a learned schedule": {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start}, 3600, false},
-		"a pause before":     {diagnose.UnreadGroup{Joined: at(-10 * m), LastCommit: at(-s), Left: start, EmptyBeforeSeconds: 3600}, 0, false},
-	} {
-		e := diagnose.Evidence{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{{ID: "a", Habit: diagnose.Schedule{RunPauseSeconds: c.schedule}}}}
-		c.unread.Group = "a"
-		if e.Basics.Unread = []diagnose.UnreadGroup{c.unread}; ReadTraits(e, diagnose.Limits{}).ClosedNormally != c.want {
-			t.Errorf("%s: want %v", name, c.want)
-		}
-	}
-}
-
 func TestClosedCardOpensAgain(t *testing.T) {
 	resolve := Dismissed{Dismissal{Reason: AsResolved, By: "ana"}}
 	t.Run("after an hour of Act now, whoever was on it", func(t *testing.T) {

@@ -38,7 +38,7 @@ const (
 	HoldPlanned   HoldReason = "planned"
 	HoldSilenced  HoldReason = "silenced"
 	HoldInhibited HoldReason = "inhibited"
-	// HoldMayBeJob: the group is empty, and had closed normally before the bot's first start.
+	// HoldMayBeJob: an earlier release has opened the card for a group that had closed normally before its first start.
 	HoldMayBeJob HoldReason = "may_be_a_job"
 	// HoldBrokers: an outage of brokers explains it, and is decided for itself.
 	HoldBrokers HoldReason = "brokers"
@@ -167,28 +167,23 @@ func (a ailing) isNews(known Known) bool {
 	return a.isOutage && !slices.Contains(known.Outages, a.name)
 }
 
-// mayBeJob reports whether a group is empty and closed normally before the bot's first start, while none of the
-// user's alerts fires for it. Its next run doesn't change that.
+// mayBeJob reports whether a card that an earlier release has kept quiet, because its group may be a job, stays so
+// through the upgrade. The group's next run doesn't change that, but one of the user's alerts does.
 func (m *move) mayBeJob(troubled ailing) bool {
 	state := &m.state
 	standing := troubled.standing
-	if state.Overrun != nil {
+
+	lastHold := state.findOutage(standing.Cluster, troubled.subject).Hold
+	wasQuiet := state.Mention.Reason == QuietMayBeJob && troubled.subject == state.leadSubject()
+	if state.Overrun != nil || (!wasQuiet && lastHold.Reason != HoldMayBeJob) {
 		return false
 	}
 
-	lastHold := state.findOutage(standing.Cluster, troubled.subject).Hold
-	wasSuspected := state.Mention.Reason == QuietMayBeJob || lastHold.Reason == HoldMayBeJob
-	if wasSuspected && standing.commitsAgain() {
-		return true
-	}
-
-	hasClosedNormally := standing.Traits.ClosedNormally && standing.Evicted.IsZero()
 	wasEmptyAtStart := standing.Sign.Kind == diagnose.SignUnread && standing.Sign.Since.Before(m.policy.FirstStart)
+	isStillEmpty := wasEmptyAtStart && standing.Evicted.IsZero()
 	isAlerted := state.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && state.isAlertOn(alert, troubled) })
 
-	looksLikeJob := (hasClosedNormally && wasEmptyAtStart) || (wasSuspected && standing.isStartingUp())
-
-	return looksLikeJob && !isAlerted
+	return standing.commitsAgain() || ((isStillEmpty || standing.isStartingUp()) && !isAlerted)
 }
 
 // isStartingUp reports whether a group that was empty has consumers again, which have neither failed nor had the time

@@ -237,6 +237,9 @@ func (s Standing) HasStopped() bool {
 	return s.State == diagnose.Unwell && s.mayHaveStopped()
 }
 
+// IsUnproven reports whether the group's wait is left open, because the watcher hasn't seen it work yet.
+func (s Standing) IsUnproven() bool { return !s.Sign.UnprovenSince.IsZero() }
+
 // mayHaveStopped is like [Standing.HasStopped], but is also true while it is too early to tell.
 func (s Standing) mayHaveStopped() bool {
 	return s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread

@@ -63,9 +63,10 @@ type Traits struct {
 	RunEvery time.Duration `json:"run_every,omitempty"`
 	// Moved is when any of its offsets last moved, zero if that is unknown.
 	Moved time.Time `json:"moved,omitzero"`
-	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
-	// committed until it left, and that it has no schedule as a job.
-	Excused        bool `json:"excused,omitempty"`
+	// Excused says that somebody has allowed its pauses.
+	Excused bool `json:"excused,omitempty"`
+	// ClosedNormally says that it is empty, and that its last consumer committed until it left. Only earlier releases
+	// have set it.
 	ClosedNormally bool `json:"closed_normally,omitempty"`
 	// ServedSince is since when the watcher has seen the brokers serve the group, failovers aside. It is zero if they
 	// don't.
@@ -175,36 +176,9 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		if len(e.Brokers) > 1 && group.Coordinator >= 0 {
 			traits.Coordinator = strconv.Itoa(int(group.Coordinator))
 		}
-
-		closedNormally := func(unread diagnose.UnreadGroup) bool {
-			pausedBefore := time.Duration(unread.EmptyBeforeSeconds)*time.Second >= unread.Left.Sub(unread.Joined)
-
-			// An eviction comes a session timeout after the last commit, at the earliest.
-			left := moment.EarliestKnown(unread.Left, findStaticLeave(past.Membership))
-			committedUntilLeaving := left.Sub(unread.LastCommit) < traits.sessionTimeout()*2/3
-
-			return unread.Group == group.ID && committedUntilLeaving && !pausedBefore
-		}
-		traits.ClosedNormally = group.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(e.Basics.Unread, closedNormally)
 	}
 
 	return traits
-}
-
-// findStaticLeave returns when the member that went last said that it leaves, if that is a static KIP-848 member. Its
-// group lists it for another session timeout. For any other member it is zero.
-func findStaticLeave(membership timeline.Membership) time.Time {
-	departures := membership.OnlyRecorded().ListDepartures()
-	if len(departures) == 0 {
-		return time.Time{}
-	}
-
-	member := departures[len(departures)-1].Member
-	if member.Epoch != diagnose.EpochLeftForNow {
-		return time.Time{}
-	}
-
-	return member.StateAt
 }
 
 func (t *Traits) readTimeline(past *timeline.Timeline) {

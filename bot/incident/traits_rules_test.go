@@ -67,20 +67,6 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 	row("a spare goes last", func(e *in, w *Traits) { record(e, 1)[1].Partitions, w.Spare = nil, true })
 }
 
-func TestNormalCloseIsWithinTwoThirdsOfASession(t *testing.T) {
-	type in = diagnose.UnreadGroup
-	row := varyInput(t, func() in {
-		return in{Group: "a", Joined: at(-m), LastCommit: at(-30*s + time.Millisecond), Left: start, EmptyBeforeSeconds: 59}
-	}, func(u in) bool {
-		return ReadTraits(diagnose.Evidence{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{{ID: "a"}}, Basics: diagnose.Basics{Unread: []in{u}}}, diagnose.Limits{}).ClosedNormally
-	})
-	row("just within", true, nil)
-	row("silent for longer", false, func(u *in) { u.LastCommit = at(-30 * s) })
-	row("another group", false, func(u *in) { u.Group = "b" })
-	row("a pause as long as its run", false, func(u *in) { u.EmptyBeforeSeconds = 60 })
-	row("no known end", false, func(u *in) { u.Left = time.Time{} })
-}
-
 func TestBrokerTraitsCountRecentRestarts(t *testing.T) {
 	type in = diagnose.Evidence
 	broker := func(id int32, started time.Time, seenBefore bool) diagnose.Broker {

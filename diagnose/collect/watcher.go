@@ -128,6 +128,12 @@ func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (chang
 	return w.inner.SetPolicies(groups.convert(), topics.convert())
 }
 
+// NoteLostMember takes what a diagnosis has found: a member was evicted, or only fell silent before it was dropped.
+// The watcher then doesn't take the wait that follows for one of the group's habits.
+func (w *Watcher) NoteLostMember(group string, at time.Time, wasEvicted bool) {
+	w.inner.NoteLostMember(group, at, wasEvicted)
+}
+
 // SetOverrides replaces what people have said of the groups and topics of its cluster, and returns the groups for which that changes
 // something. An override about a group that the configuration matches has no effect.
 func (w *Watcher) SetOverrides(all []ledger.Override) (changed []string) {

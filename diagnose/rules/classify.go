@@ -90,6 +90,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	// Step 2: health sets the minimum urgency.
 	endRecoveredLosses(f.Facts, findings)
 	findings = dropPaused(f.Facts, findings)
+	findings = holdBackBareWaits(f.Facts, findings)
 	findings = explainSigns(f.Facts, rules, findings)
 	findings = raiseCauses(findings)
 	findings = dropOvertakenWarnings(findings)

@@ -92,6 +92,8 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
 		o.Headline = w.Headline
 		o.Summary = w.Detail
+	} else if g := f.SubjectGroup(o.Subject); g != nil {
+		o.Summary += health.DescribeHabit(g)
 	}
 
 	if g := f.SubjectGroup(o.Subject); g != nil && timeline.Of(f, g).HasLongQueue() {

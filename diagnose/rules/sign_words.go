@@ -57,6 +57,11 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Decides = w.Check
 	}
 
+	if !s.UnprovenSince.IsZero() {
+		o.Summary = w.Detail
+		return o
+	}
+
 	switch isPending := s.State == diagnose.HealthUnknown && !s.Due.IsZero(); {
 	case isPending && needsWatching(f, subject, s):
 		o.Summary = w.Detail + " Without its past commits, only watching it can tell whether that is a problem."
@@ -65,6 +70,10 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Summary = w.Detail + " I'll know by " + say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute)) + " whether that is a problem."
 		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
+	}
+
+	if g := f.SubjectGroup(subject); g != nil && g.Habit.DelaySeconds > 0 {
+		o.Summary += health.DescribeHabit(g)
 	}
 
 	describeForReader(f, s, w, &o)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
@@ -228,6 +229,7 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	switch g, target := f.Group(f.Evidence.Target.Group), f.Evidence.Target; {
 	case g != nil && f.HealthOf(o.Subject).Healthy():
 		o.Headline, o.Summary = say.Upper(o.Subject)+" looks fine as far as I can see", joinSentences([]string{describeGroup(f)})
+		o.Summary += health.DescribeHabit(g)
 	case target == diagnose.Target{Cluster: target.Cluster} && o.Summary != "":
 		o.Headline = say.Upper(describeBasics(f))
 		o.Summary = ""

@@ -162,40 +162,76 @@ func boundLines(lines []playbooks.Rich) []playbooks.Rich {
 	return lines
 }
 
-// renderEarlierCard returns the one message about what was unwell before the watcher began.
+// renderEarlierCard returns the one message about what was unwell before the watcher began, and about the groups that
+// it hasn't seen work yet.
 func renderEarlierCard(state incident.State) playbooks.Message {
 	var lines []playbooks.Rich
+	var unproven []incident.Alert
 	hasUnseen := false
 
 	for _, alert := range state.Alerts {
-		if !alert.Firing {
-			continue
-		}
-
-		text := cmp.Or(alert.Summary, alert.Subject.String()) + " (" + alert.Cluster + ")"
-		lines = append(lines, playbooks.Parted(text))
-		if alert.Subject.Kind == SubjectUnseen {
-			hasUnseen = true
+		switch {
+		case !alert.Firing:
+		case alert.Unproven:
+			unproven = append(unproven, alert)
+		default:
+			text := cmp.Or(alert.Summary, alert.Subject.String()) + " (" + alert.Cluster + ")"
+			lines = append(lines, playbooks.Parted(text))
+			hasUnseen = hasUnseen || alert.Subject.Kind == SubjectUnseen
 		}
 	}
 
-	if len(lines) == 0 {
-		const title = "What was unhealthy before I started has recovered, has a thread now, or is no longer in use"
+	var title string
+	switch {
+	case hasUnseen:
+		title = "Unhealthy or not visible since before I started"
+	case len(lines) > 0:
+		title = "Unhealthy before I started: " + playbooks.Count(len(lines), "problem")
+	case len(unproven) > 0:
+		title = "Not yet seen at work: " + playbooks.Count(len(unproven), "group") + " with lag"
+	default:
+		title = "What waited or was unhealthy before I started has recovered, has a thread now, or is no longer in use"
 		return playbooks.Message{Text: title + ".", Title: boldTitle(title)}
 	}
 
-	title := "Unhealthy before I started: " + playbooks.Count(len(lines), "problem")
-	if hasUnseen {
-		title = "Unhealthy or not visible since before I started"
+	summary := "None of this is new, so I open no threads for it. "
+	var details []playbooks.Detail
+
+	if len(lines) > 0 {
+		details = append(details, playbooks.Detail{Title: "Worst first", Lines: boundLines(lines)})
+	}
+	if len(unproven) > 0 {
+		summary += "A group that I haven't seen work may be a job or a sink. If it should be reading now, it needs you. "
+		details = append(details, playbooks.Detail{Title: "I haven't seen these groups work", Lines: nameUnproven(unproven)})
 	}
 
 	return playbooks.Message{
-		Text:  title + ".",
-		Title: boldTitle(title),
-		Summary: playbooks.T("None of this is new, so I open no threads for it. " +
-			"Ask about one with /kafka-diagnose, or set ignore under clusters[].groups."),
-		Details: []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}},
+		Text:    title + ".",
+		Title:   boldTitle(title),
+		Summary: playbooks.T(summary + "Ask about one with /kafka-diagnose, or set ignore under clusters[].groups."),
+		Details: details,
 	}
+}
+
+// nameUnproven puts several groups on a line, because a cluster may have far more jobs than a card has lines.
+func nameUnproven(alerts []incident.Alert) (lines []playbooks.Rich) {
+	const perLine = 5
+
+	shown := alerts[:min(len(alerts), perLine*troubleShown)]
+	for some := range slices.Chunk(shown, perLine) {
+		var names []string
+		for _, alert := range some {
+			names = append(names, playbooks.Clean(alert.Subject.Name, MaxName)+" ("+alert.Cluster+")")
+		}
+
+		lines = append(lines, playbooks.Parted(strings.Join(names, ", ")))
+	}
+
+	if more := len(alerts) - len(shown); more > 0 {
+		lines = append(lines, playbooks.T(fmt.Sprintf("+%d more", more)))
+	}
+
+	return lines
 }
 
 // nameKnownClusters returns a sentence with a few clusters that a channel may hear of, in case an alert's cluster is

@@ -53,7 +53,8 @@ type Report struct {
 	Coverage coverage.Cluster
 }
 
-// Trouble is a subject that a diagnosis has found unwell, or with an evicted member.
+// Trouble is a subject that a diagnosis has found unwell or with an evicted member, or a group with lag that the watcher
+// hasn't seen work yet.
 type Trouble struct {
 	incident.Standing
 	Signs []diagnose.SignKind
@@ -207,12 +208,18 @@ func (relay reportRelay) diff(cfg *settings.Settings, report Report, in reportCo
 	}
 
 	for _, trouble := range report.Troubles {
-		isOld := trouble.isOldNews(report, cfg.Incident.FirstStart, in.watchedSince)
-		if !trouble.Urgency.Exceeds(diagnose.CanWait) || (isOld && !report.Complete) {
+		subject := trouble.Subject
+
+		// A group that hasn't been seen to work is told of only in the opening list.
+		_, wasSent := relay.sent[subject]
+		isListed := trouble.IsUnproven() && (event.All || wasSent)
+
+		isOld := isListed || trouble.isOldNews(report, cfg.Incident.FirstStart, in.watchedSince)
+		isWorthTelling := isListed || (trouble.Urgency.Exceeds(diagnose.CanWait) && !trouble.IsUnproven())
+		if !isWorthTelling || (isOld && !report.Complete) {
 			continue
 		}
 
-		subject := trouble.Subject
 		next.sent[subject] = trouble.At
 		next.muted[subject] = relay.muted[subject]
 

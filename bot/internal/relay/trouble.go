@@ -67,6 +67,7 @@ func (t Trouble) AsAlert(cfg routing.Config, cluster string) incident.Alert {
 		Severity: "warning",
 		Subject:  t.Subject,
 		Topic:    t.Sign.Partition.Topic,
+		Unproven: t.IsUnproven(),
 		Summary:  playbooks.Clean(t.Headline, card.MaxText),
 	}
 	if t.Urgency == diagnose.ActNow {

@@ -1,7 +1,6 @@
 package health
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -45,15 +44,46 @@ type group struct {
 	parts []timeline.Partition
 	role  timeline.Role
 	kind  readers.Kind
+	// dropsSinglePauses says that [group.dropPausesSeenOnce] has taken a pause from the group.
+	dropsSinglePauses bool
 }
 
 func newGroup(f *facts.Facts, of *diagnose.Group) *group {
 	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At()}
 	g.kind = readers.KindOf(of)
 	g.role = g.FindRole(g.unreadEntry())
+
+	if g.alerted() {
+		g.dropPausesSeenOnce()
+	}
+
 	g.parts = slices.Clone(g.Partitions)
 
 	return g
+}
+
+// dropPausesSeenOnce leaves the group only the pauses that it was seen to repeat. A single one may have been the very
+// trouble that the user's alert is there for.
+func (g *group) dropPausesSeenOnce() {
+	habit := g.Habit
+	if habit.CommitPauseOnceSeconds == 0 && habit.RunPauseOnceSeconds == 0 {
+		return
+	}
+
+	strict := *g.Group
+	strict.Habit.CommitPauseSeconds -= habit.CommitPauseOnceSeconds
+	strict.Habit.RunPauseSeconds -= habit.RunPauseOnceSeconds
+
+	g.dropsSinglePauses = true
+	g.Group = &strict
+	g.Timeline = timeline.Build(&strict, g.now, g.f.Evidence.Basics.Returns...)
+	g.role = g.FindRole(g.unreadEntry())
+
+	// The group's runs show the same single pause, unless the offsets topic has more of them.
+	const runsOfTwoPauses = 3
+	if !g.role.IsScheduled && len(g.Runs) < runsOfTwoPauses {
+		g.role = timeline.Role{}
+	}
 }
 
 // Group measures a group from its own commits, end offsets and membership.
@@ -99,7 +129,11 @@ func (g *group) fallBackOnTotal(total timeline.Partition) []timeline.Partition {
 		return g.parts
 	}
 
-	pause := cmp.Or(total.Pause, seconds(g.Habit.CommitPauseSeconds))
+	if g.dropsSinglePauses {
+		total.Pause = 0
+	}
+
+	pause := max(total.Pause, seconds(g.Habit.CommitPauseSeconds))
 	for i := range g.parts {
 		g.parts[i].Pause = pause
 	}
@@ -159,10 +193,10 @@ func (g *group) mayHaveUnreadSchedule() bool {
 		return false
 	}
 
-	// These two fields can only speak against a schedule.
-	noSchedule := diagnose.Schedule{EarlierRunSeconds: g.Habit.EarlierRunSeconds, PlannedPause: g.Habit.PlannedPause}
+	habit := g.Habit
+	hasEnded := habit.Brief || habit.InSeries || habit.Replaced
 
-	return g.Habit == noSchedule
+	return habit.CommitPauseSeconds == 0 && habit.RunPauseSeconds == 0 && !hasEnded
 }
 
 // completeSigns adjusts each sign for what holds of the whole group: outages, its total lag, and being a standby.

@@ -103,11 +103,15 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	isAbandoned := idle >= max(abandonedAfter, 3*g.role.Pause) && !stopped.failed
 
 	wasBrief := g.wasBrief(stopped)
-	endedAsUsual := g.Habit.InSeries && !g.endedInFailure(stopped)
+	missesCheckpoints := g.missesCheckpoints(stopped) && !isBetweenRuns && !isAbandoned
 
 	switch {
 	case exceedsMaxLag, g.hasBrokenItsPace(stopped, idle):
 		return sign
+
+	case missesCheckpoints:
+		// Samples don't show how soon the next checkpoint was due, and a restart delays it.
+		return g.deferSign(sign, stopped.since.Add(timeline.OutageWait))
 
 	case g.alerted() && (isPausingJob || g.assignsItself()):
 		return withUrgency(sign, diagnose.Today)
@@ -126,13 +130,9 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 
 		return withUrgency(sign, diagnose.NothingToDo)
 
-	case isAbandoned, g.Habit.Replaced, endedAsUsual && g.History.Usable():
+	case isAbandoned, g.Habit.Replaced:
 		sign.Kind = diagnose.SignAbandoned
 		return withUrgency(sign, diagnose.NothingToDo)
-
-	case endedAsUsual:
-		// Only its commits would show that it closed normally.
-		return withUrgency(sign, diagnose.UrgencyUnknown)
 
 	case g.assignsItself() && sign.HabitSeconds == 0:
 		// A tool has set the offsets, or the reader's earlier commits were compacted.
@@ -205,13 +205,22 @@ func (g *group) hasBrokenItsPace(stopped stop, idle time.Duration) bool {
 	return g.MaxLag == 0 && idle < abandonedAfter && slices.ContainsFunc(stopped.parts, g.BrokeItsPace)
 }
 
+// missesCheckpoints is like [group.hasBrokenItsPace], by the watcher's samples instead of the offsets topic.
+func (g *group) missesCheckpoints(stopped stop) bool {
+	if !g.Habit.CommitsRegularly || !g.assignsItself() || g.kind.Standby || g.MaxLag > 0 {
+		return false
+	}
+
+	return slices.ContainsFunc(stopped.parts, func(p timeline.Partition) bool { return p.RecentArrival(g.now).PerMinute > 0 })
+}
+
 // wasBrief reports whether the group has run once in its life, with one consumer and for a few minutes. A watcher that
-// saw it begin decides, because it also knows whether the group took over from another.
+// saw it begin decides, and allows an hour, because it also knows whether the group took over from another.
 func (g *group) wasBrief(stopped stop) bool {
 	watcher := g.f.Evidence.Watcher
 	sawItBegin := watcher.Usable() && watcher.Since.Before(stopped.lastRun.From)
-	if g.Habit.Brief || sawItBegin {
-		return g.Habit.Brief
+	if isBrief := g.Habit.Brief || g.Habit.InSeries; isBrief || sawItBegin {
+		return isBrief
 	}
 
 	ranOnce := len(stopped.runs) == 1 && (g.FromBirth || g.emptiedOnce())

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -26,6 +27,10 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 	where := "its partitions"
 	if sign.Partition.Topic != "" {
 		where = say.Some([]string{sign.Partition.Name()}, sign.Count)
+	}
+
+	if !sign.UnprovenSince.IsZero() {
+		return describeUnproven(who, sign)
 	}
 
 	switch sign.Kind {
@@ -157,6 +162,42 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 	default:
 		return describeBrokerSign(who, sign)
 	}
+}
+
+func describeUnproven(who string, sign diagnose.Sign) Words {
+	mayBe := "a sink that commits rarely"
+	if sign.Kind == diagnose.SignUnread {
+		mayBe = "a job between two runs"
+	}
+
+	holding := "I mention nobody about it."
+	if !sign.Due.IsZero() {
+		holding = "I mention nobody about it before " + say.Clock(sign.Due) + "."
+	}
+
+	return Words{
+		Headline: who + " has lag, and I haven't seen it work yet",
+		Detail: "I have watched it since " + say.Clock(sign.UnprovenSince) + ". " + describeLag(sign) +
+			" It may be " + mayBe + ", so " + holding,
+		Check: "whether its consumers should be committing now",
+	}
+}
+
+// DescribeHabit says how long a group was seen to let records wait. It begins with a space, and is empty without such
+// a habit.
+func DescribeHabit(g *diagnose.Group) string {
+	state, _ := facts.State(g)
+
+	switch habit := g.Habit; {
+	case habit.DelaySeconds > 0:
+		return " I have seen it hold each record for about " + say.Span(seconds(habit.DelaySeconds)) + "."
+	case habit.RunPauseSeconds > habit.CommitPauseSeconds && len(state.Members) == 0:
+		return " I expect pauses of up to " + say.Span(seconds(habit.RunPauseSeconds)) + "."
+	case habit.CommitPauseSeconds > 0:
+		return " I have seen it wait up to " + say.Span(seconds(habit.CommitPauseSeconds)) + " between commits."
+	}
+
+	return ""
 }
 
 // describeSchedule ends a sentence with a sign's usual pause, and a space after it. It is empty without such a pause.

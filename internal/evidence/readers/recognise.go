@@ -158,7 +158,7 @@ func outlivesItsMembers(g *diagnose.Group, members Kind) bool {
 
 // commitsWithoutJoining wants a pace: offsets that a tool has set have none.
 func commitsWithoutJoining(g *diagnose.Group) bool {
-	return hasNeverJoined(g) && (g.Habit.CommitPauseSeconds > 0 ||
+	return hasNeverJoined(g) && (g.Habit.CommitPauseSeconds > 0 || g.Habit.CommitsRegularly ||
 		slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.PauseSeconds > 0 }))
 }
 

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 // so what waits beyond it is reported, and wakes nobody.
 const hiddenDelayTimeout = time.Hour + MinStallTimeout
 
-// markDelays notes which partitions are of retry topics.
+// markDelays notes which partitions are of retry topics, or of a group that was seen to hold each record.
 func markDelays(partitions []Partition, group *diagnose.Group) {
 	if group.Kind == diagnose.ReaderConsumer {
 		return
@@ -31,7 +32,7 @@ func markDelays(partitions []Partition, group *diagnose.Group) {
 			hidesDelay[partition.Topic] = readers.HidesDelay(group, partition.Topic)
 		}
 
-		partitions[i].Delay = readers.Delay(partition.Topic)
+		partitions[i].Delay = cmp.Or(readers.Delay(partition.Topic), fromSeconds(group.Habit.DelaySeconds))
 		partitions[i].HiddenDelay = hidesDelay[partition.Topic]
 	}
 }

@@ -73,7 +73,18 @@ func (p Partition) isLoneRecord() bool {
 	}
 
 	cameAfterCommit := !p.Still.IsZero() && p.Oldest.After(p.Still)
-	return cameAfterCommit && !p.isMisdated()
+	return (cameAfterCommit || p.wasSampledWithoutLag()) && !p.isMisdated()
+}
+
+// wasSampledWithoutLag stands in where no commit is dated. A group that was seen without any lag doesn't commit one too
+// few.
+func (p Partition) wasSampledWithoutLag() bool {
+	group := p.timeline.group
+	if !group.Progress.Since.IsZero() || p.Still.IsZero() {
+		return false
+	}
+
+	return slices.ContainsFunc(group.Lag, func(sample diagnose.LagPoint) bool { return sample.Total == 0 && sample.Hidden == 0 })
 }
 
 // beginsWithRecord reports whether the first unread offset came after the last commit, and is no marker.

@@ -165,11 +165,11 @@ func (p Partition) HadLessLag() bool {
 	return false
 }
 
-// regularCommits is how many commits show that a reader without a membership is meant to run for good.
-const regularCommits = 10
+// RegularCommits is how many commits show that a reader without a membership is meant to run for good.
+const RegularCommits = 10
 
 // BrokeItsPace reports whether a partition's commits have ended while records still arrive, after they kept their pace
-// for as long as regularCommits take. A checkpoint that was missed on the way doesn't undo that.
+// for as long as RegularCommits take. A checkpoint that was missed on the way doesn't undo that.
 func (t *Timeline) BrokeItsPace(partition Partition) bool {
 	var commitTimes []time.Time
 	for _, commit := range t.index.commitsTo[partition.TopicPartition] {
@@ -189,7 +189,7 @@ func (t *Timeline) BrokeItsPace(partition Partition) bool {
 	}
 
 	keptPaceFor := partition.Still.Sub(firstCommit)
-	return len(commitTimes) > regularCommits/2 && keptPaceFor >= (regularCommits-1)*partition.Pause
+	return len(commitTimes) > RegularCommits/2 && keptPaceFor >= (RegularCommits-1)*partition.Pause
 }
 
 // CountWrittenUntil returns the records that came from the oldest sample to the last one before a moment.

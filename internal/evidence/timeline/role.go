@@ -66,11 +66,11 @@ func (t *Timeline) FindRole(unread diagnose.UnreadGroup) Role {
 	if schedule.RunPauseSeconds > 0 {
 		return Role{Pause: fromSeconds(schedule.RunPauseSeconds), IsScheduled: true}
 	}
-	if schedule.PlannedPause {
+	if schedule.PlannedPause || schedule.AfterOutage {
 		return Role{}
 	}
 
-	// The records may no longer reach the hours for which a service ran before its outage, but the schedule does.
+	// An earlier release's evidence tells of an outage only by how long the group had run before it.
 	runs := t.CompleteRuns(unread)
 	if len(runs) > 0 && runs[len(runs)-1].PauseBefore < fromSeconds(schedule.EarlierRunSeconds) {
 		return Role{}

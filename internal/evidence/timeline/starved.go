@@ -140,6 +140,16 @@ func (t *Timeline) measureFlows() (flows []flow, sum flow) {
 		sum.known = true
 	}
 
+	// Without the offsets topic no partition's commits have a past. The watcher's samples still show the group's flow.
+	if t.group.Progress.Since.IsZero() {
+		total, _ := t.SumLag()
+		sum = total.measureFlow(t.now)
+
+		for i := range flows {
+			flows[i].known = sum.known
+		}
+	}
+
 	return flows, sum
 }
 

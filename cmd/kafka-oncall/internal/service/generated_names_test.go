@@ -27,13 +27,6 @@ func (c *company) playRun(id string, lives, gap time.Duration) {
 	time.Sleep(gap)
 }
 
-// teachPattern plays three runs of 12 minutes, of which only the first two wake the team.
-func (c *company) teachPattern() {
-	for n, wakings := range []int{1, 1, 0} {
-		c.wantWakings(fmt.Sprint("at run ", n), wakings, func() { c.playRun(nameRun(n), 12*time.Minute, 8*time.Minute) })
-	}
-}
-
 func (c *company) wantRedCards(want int) {
 	c.t.Helper()
 
@@ -59,45 +52,24 @@ func TestBriefRunsWithGeneratedNamesGetNoCard(t *testing.T) {
 	})
 }
 
-func TestLongerRunsWakeNobodyOnceTheirPatternShows(t *testing.T) {
+func TestRunsOfUnderAnHourWakeNobody(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
-		c.teachPattern()
-		cards := len(c.slack.Messages(ordersChannel))
-
-		c.wantWakings("across a restart of the bot", 0, func() {
-			group := c.startGroup(nameRun(3))
-			time.Sleep(4 * time.Minute)
-			c.restartAfter(time.Minute)
-			time.Sleep(6 * time.Minute)
-			group.Leave(1)
-			time.Sleep(15 * time.Minute)
-		})
-
-		c.lastIn(ordersChannel, cards)
-		c.wantRedCards(0)
-		c.wantText(c.ask(ben, ordersChannel, "group "+nameRun(3)), "is not in use")
-	})
-}
-
-func TestAPatternClosesTheCardsOfItsFirstRuns(t *testing.T) {
-	sample.NeedsAll(t)
-
-	inCompany(t, withSlack, func(_ *testing.T, c *company) {
-		for n := range 2 {
-			c.playRun(nameRun(n), 12*time.Minute, time.Hour) // too far apart for one to replace the other
+		for n, lives := range []time.Duration{12 * time.Minute, 35 * time.Minute, 12 * time.Minute} {
+			c.playRun(nameRun(n), lives, 8*time.Minute)
 		}
-		c.wantRedCards(2)
 
-		c.playRun(nameRun(2), 12*time.Minute, 20*time.Minute)
-		c.wantRedCards(0)
+		c.restartAfter(time.Minute)
+		time.Sleep(15 * time.Minute)
+
+		c.lastIn(ordersChannel, 0)
 	})
 }
 
-func TestARunThatBreaksItsPatternMentions(t *testing.T) {
+func TestANewGroupThatWasNoRunMentions(t *testing.T) {
 	sample.NeedsAll(t)
 
 	for name, play := range map[string]func(*company){
-		"it lives for much longer": func(c *company) { c.playRun(nameRun(3), 35*time.Minute, 0) },
+		"it lives for over an hour": func(c *company) { c.playRun(nameRun(3), 65*time.Minute, 0) },
 		"it is killed": func(c *company) {
 			group := c.startGroup(nameRun(3))
 			time.Sleep(11 * time.Minute)
@@ -108,8 +80,6 @@ func TestARunThatBreaksItsPatternMentions(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inCompany(t, withSlack, func(_ *testing.T, c *company) {
-				c.teachPattern()
-
 				c.wantWakings("at its end", 1, func() {
 					play(c)
 					time.Sleep(5 * time.Minute)

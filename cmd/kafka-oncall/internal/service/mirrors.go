@@ -27,6 +27,6 @@ func dropMirrorEchoes(troubles []bot.Trouble, silent []collect.SilentTopic) ([]b
 
 // stoppedWith reports whether a trouble is a standby's, and may come from the stop of a silent topic's mirror.
 func stoppedWith(x bot.Trouble, t collect.SilentTopic) bool {
-	return readers.Of(x.Traits.Reader).Standby && t.Since.Sub(x.Sign.Since) <= syncSlack &&
+	return readers.Of(x.Traits.Reader).Standby && !x.IsUnproven() && t.Since.Sub(x.Sign.Since) <= syncSlack &&
 		slices.ContainsFunc(x.Traits.Topics, func(own string) bool { return readers.MayShareMirror(own, t.Topic) })
 }

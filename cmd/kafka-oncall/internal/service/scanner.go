@@ -57,6 +57,7 @@ type scanner struct {
 	coverage    func() coverage.Cluster
 	override    func(group string) ledger.Override
 	isIgnored   func(group string) bool
+	noteLost    func(group string, at time.Time, wasEvicted bool)
 	plans       atomic.Pointer[[]ledger.Plan]
 	offered     atomic.Pointer[diagnose.Evidence]
 	plannedDesc *prometheus.Desc
@@ -126,6 +127,8 @@ type assessment struct {
 	signs    []diagnose.SignKind
 	findings []brokerFinding
 	cutOff   []incident.Subject
+	// fellSilent is when the group last dropped a member that had stopped committing.
+	fellSilent time.Time
 	// blind is why it read too little, "" if it did not.
 	blind coverage.Reason
 	// mayMissEviction says that it found none, in commits of which it read too few to tell one from a deploy.
@@ -140,7 +143,7 @@ func newScanner(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 
 	return &scanner{
 		cluster: c.name, suspects: c.watcher.Suspects, override: c.watcher.Override, collect: c.runner.Collect, limits: limits, now: now, log: log,
-		isIgnored: c.watcher.IsIgnored, recall: c.runner.Recall, pace: pace.New(scannerParallel, slowDiagnosis),
+		isIgnored: c.watcher.IsIgnored, noteLost: c.watcher.NoteLostMember, recall: c.runner.Recall, pace: pace.New(scannerParallel, slowDiagnosis),
 		cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally(), warmDesc: newWarmDesc(c.name),
 		coverage: c.watcher.Coverage, metrics: newCoverageMetrics(c.name), brokerDesc: newBrokerTroubleDesc(c.name), plannedDesc: newPlannedOutageDesc(c.name),
 		desc: prometheus.NewDesc(incident.TroubleSeries,
@@ -273,6 +276,10 @@ func (l *scanner) diagnose(ctx context.Context, sub incident.Subject) {
 		l.offerEvidence(evidence, x, l.now().Sub(start))
 	}
 
+	if lost := cmp.Or(x.Evicted, x.fellSilent); !lost.IsZero() {
+		l.noteLost(sub.Name, lost, !x.Evicted.IsZero())
+	}
+
 	l.pace.Observe(start, l.now())
 	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
 }
@@ -301,6 +308,11 @@ func assessGroup(d diagnose.Diagnosis, sub incident.Subject, t incident.Traits) 
 	x := assessment{Standing: incident.Assess(d, sub, t)}
 	_, x.ratesChanged = d.Primary().Fact("rates_changed_at")
 	for _, h := range d.Health {
+		// Kafka Streams sends no LeaveGroup when it closes.
+		if lost, found := h.Sign(diagnose.SignMembersLost); found && h.Subject == sub.String() && !t.Streams {
+			x.fellSilent = lost.Since
+		}
+
 		for _, s := range h.Signs {
 			if h.Subject == sub.String() && s.State == diagnose.Unwell && s.Kind != diagnose.SignMembersLost && s.Kind != diagnose.SignBehind {
 				x.signs = append(x.signs, s.Kind)
@@ -440,7 +452,7 @@ func (l *scanner) report() bot.Report {
 
 	r := bot.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
-		if signs := c.listSigns(now); len(signs) > 0 && sub != wholeCluster {
+		if signs := c.listSigns(now); (len(signs) > 0 || c.standing.IsUnproven()) && sub != wholeCluster {
 			r.Troubles = append(r.Troubles, bot.Trouble{Standing: c.standing, Signs: signs, Found: cmp.Or(c.unwell, c.standing.Evicted)})
 		}
 	}
@@ -479,7 +491,7 @@ func (l *scanner) Collect(ch chan<- prometheus.Metric) {
 
 		// A job is overdue only after one and a half periods.
 		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge+l.override(t.Subject.Name).Period*3/2
-		if t.Subject.Kind != incident.SubjectGroup || retired || l.isGroupPlanned(t) || served[name] || len(served) == maxSeries {
+		if t.Subject.Kind != incident.SubjectGroup || t.IsUnproven() || retired || l.isGroupPlanned(t) || served[name] || len(served) == maxSeries {
 			continue
 		}
 

@@ -15,7 +15,7 @@ import (
 func TestStandingSuspicionDoesNotDelayAnOutageOfBrokers(t *testing.T) {
 	began := time.Unix(1e9, 0)
 	now := began
-	l := &scanner{now: func() time.Time { return now }, isIgnored: func(string) bool { return false }, cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally()}
+	l := &scanner{noteLost: func(string, time.Time, bool) {}, now: func() time.Time { return now }, isIgnored: func(string) bool { return false }, cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally()}
 	outage := began.Add(6 * time.Hour)
 	for ; len(l.report().Troubles) == 0; now = now.Add(scanEvery) {
 		// Cluster is true all along: say a disk with 9 % free that is not filling.

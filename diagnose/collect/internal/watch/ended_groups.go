@@ -7,16 +7,18 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// A group may be empty on purpose: it was brief, as a console consumer's is, it was one of a series of runs, or a
-// deploy has replaced it by a new one.
+// A group may be empty on purpose: it was brief, as a console consumer's is, or a deploy has replaced it by a new one.
 
 const (
 	// successorLead is how long before a pod's end its successor may start.
 	successorLead = 5 * time.Minute
 	// successorDelay is how long after that end the successor may start, once a failed deploy is fixed.
 	successorDelay = 50 * time.Minute
+	// leastGap is the least time between two runs under new group ids. A deploy's next group comes sooner.
+	leastGap = timeline.MinStallTimeout
 )
 
 // generatedSuffix matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix
@@ -25,6 +27,11 @@ var generatedSuffix = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9
 	`(-[2-9b-df-hj-np-tv-xz]{8,10})?-[2-9b-df-hj-np-tv-xz]{5}$|` +
 	`[-_.][0-9a-z]*[0-9][0-9a-z]*$|` +
 	`[-_.][a-f]{8,}$`)
+
+// chosenSuffix matches a version or a pod's ordinal. Such a group takes over its predecessor's duty after any gap.
+var chosenSuffix = regexp.MustCompile(`[-_.](v\d+|\d{1,2})$`)
+
+func cutGeneratedSuffix(id string) (stem string) { return generatedSuffix.ReplaceAllString(id, "") }
 
 // noteEndedGroups marks in their schedules the groups that are empty on purpose, so that a restart of the bot doesn't
 // take them for outages.
@@ -42,10 +49,6 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 			continue
 		}
 
-		if group.hasGeneratedName && learner.noteLife(group) {
-			gs.noteSeries(learner, now)
-		}
-
 		if group.hasMembers() || group.commitsWithoutJoining() {
 			learner.setEnd(false, false)
 			continue
@@ -58,7 +61,7 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 
 		successor := slices.IndexFunc(young, group.isReplacedBy)
 		replaced := successor >= 0
-		learner.setEnd(learner.Brief || group.wasBrief(), replaced)
+		learner.setEnd(learner.Brief || gs.wasBrief(group), replaced)
 
 		if !replaced {
 			continue
@@ -66,7 +69,7 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 
 		// The run after a gap takes over no duty, so its own end is no failed deploy.
 		next := young[successor]
-		isNextRun := (learner.Brief || learner.InSeries) && next.createdAt.Sub(group.lastRead) >= leastGap
+		isNextRun := learner.Brief && next.createdAt.Sub(group.lastRead) >= leastGap && !chosenSuffix.MatchString(next.id)
 
 		next.hasPredecessor = true
 		next.isSuccessor = !isNextRun
@@ -89,9 +92,10 @@ func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
 	return isBetweenRuns || gs.schedules[id].hasEnded()
 }
 
-// wasBrief reports whether the watcher saw the group being created, having one consumer for some minutes, and
-// becoming empty: somebody read a topic, or a job ran for the first time.
-func (g *watchedGroup) wasBrief() bool {
+// wasBrief reports whether the watcher saw the group being created, having one consumer for under an hour, and
+// becoming empty: somebody read a topic, or a job ran for the first time. If that consumer was evicted, it must have
+// lived for only a few minutes.
+func (gs *watchedGroups) wasBrief(g *watchedGroup) bool {
 	switch {
 	case g.createdAt.IsZero():
 		return false
@@ -109,7 +113,12 @@ func (g *watchedGroup) wasBrief() bool {
 		ended = empty.At
 	}
 
-	return ended.Sub(g.createdAt) < health.BriefLife
+	life := ended.Sub(g.createdAt)
+	if learner := gs.schedules[g.id]; learner != nil && learner.endedWithEviction() {
+		return life < health.BriefLife
+	}
+
+	return life < longRun
 }
 
 // commitsWithoutJoining reports whether a reader runs that never is a member. A tool would have set the offsets once.

@@ -26,8 +26,6 @@ type watchedGroup struct {
 	// The small fields stand together, because padding adds up over 20,000 groups.
 
 	coordinator int32
-	// hasGeneratedName says that a program made up the end of its id.
-	hasGeneratedName bool
 	// hasPredecessor says that it has replaced another group. isSuccessor says that this was a pod's, and no short run.
 	hasPredecessor, isSuccessor bool
 	// wasCut says that it has lost snapshots to maxSnapshots or maxGroupEntries.

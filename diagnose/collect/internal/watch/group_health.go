@@ -106,6 +106,7 @@ type groupSamples struct {
 	snapshot diagnose.GroupSnapshot
 	commits  []sweep.Commit
 	rests    restingOffsets
+	arrivals map[diagnose.TopicPartition]arrival
 	ends     probe.EndHistory
 }
 
@@ -140,6 +141,7 @@ func (gs *watchedGroups) copySamples(group *watchedGroup, commits []sweep.Commit
 		snapshot: *group.last(),
 		commits:  commits,
 		rests:    group.rests,
+		arrivals: group.arrivals,
 		ends:     gs.ends,
 	}
 }
@@ -164,6 +166,11 @@ func (s groupSamples) assemble() diagnose.Group {
 
 		if since, rests := s.rests.findStart(commit.TopicPartition, commit.Offset); rests {
 			progress.Still = since
+		}
+
+		// The samples of the ends reach back for ten minutes, and would make a sink's wait of hours that short.
+		if stored, isStored := s.arrivals[commit.TopicPartition]; isStored && stored.offset == commit.Offset {
+			progress.Oldest = time.UnixMilli(stored.atMS).UTC()
 		}
 
 		assembled.Progress.Partitions = append(assembled.Progress.Partitions, progress)

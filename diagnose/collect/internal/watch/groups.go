@@ -156,7 +156,7 @@ func (gs *watchedGroups) findOrAdd(id string) *watchedGroup {
 		return nil
 	}
 
-	group := &watchedGroup{id: id, hasGeneratedName: hasGeneratedName(id), firstListed: gs.brokers.lastAnswer}
+	group := &watchedGroup{id: id, firstListed: gs.brokers.lastAnswer}
 	if !gs.began.IsZero() {
 		group.createdAt = gs.brokers.lastAnswer
 	}

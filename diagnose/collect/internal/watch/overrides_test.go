@@ -34,7 +34,6 @@ func TestTheConfigurationBeatsOverrides(t *testing.T) {
 }
 
 func TestAGivenPeriodExcusesNoLaterRunThatFellShort(t *testing.T) {
-	const day = 24 * time.Hour
 	givenAt := time.Date(2026, 12, 15, 12, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		learned ledger.Schedule
@@ -43,7 +42,7 @@ func TestAGivenPeriodExcusesNoLaterRunThatFellShort(t *testing.T) {
 		"nothing is learned":     {ledger.Schedule{}, day},
 		"it fell short before":   {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(-time.Hour)}, day},
 		"it fell short since":    {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(time.Hour)}, 0},
-		"it rests for a weekend": {ledger.Schedule{Runs: ledger.Rhythm{Usual: day}, IdleSince: givenAt.Add(3 * day), Weekdays: 0b0111110}, 3 * day},
+		"it rests for a weekend": {ledger.Schedule{Night: ledger.Wait{Longest: day}, IdleSince: givenAt.Add(3 * day)}, 3 * day},
 	} {
 		w := newIdleWatcher(t, Config{})
 		w.groups.schedules = map[string]*scheduleLearner{"job": {Schedule: c.learned}}

@@ -66,6 +66,14 @@ func (w *Watcher) RestoreSchedules(schedules []ledger.Schedule) {
 	w.groups.restoreSchedules(schedules)
 }
 
+// NoteLostMember takes what a diagnosis has found: a member was evicted, or only fell silent before it was dropped.
+func (w *Watcher) NoteLostMember(group string, at time.Time, wasEvicted bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.groups.noteLostMember(group, at, wasEvicted)
+}
+
 // LastRead returns when a group was last seen with a member, or to commit. It is zero for one that never was.
 func (w *Watcher) LastRead(group string) time.Time {
 	w.mu.Lock()

@@ -260,12 +260,19 @@ func (w *Watcher) sampleBasics(ctx context.Context, swept *sweep.Sweep) {
 // Without that, each restart of the bot would bring retired groups back.
 func (w *Watcher) dateUnread(ctx context.Context, swept *sweep.Sweep) {
 	var undated []*sweep.Group
+	// firstPauses are the groups whose pause under way will teach its length, which needs more than a rough date.
+	var firstPauses []string
 
 	w.mu.Lock()
 	for _, unread := range swept.ListUnread() {
 		group := w.groups.byID[unread.ID]
-		if group != nil && group.lastRead.IsZero() && !unread.Assigns() {
-			undated = append(undated, unread)
+		if group == nil || !group.lastRead.IsZero() || unread.Assigns() {
+			continue
+		}
+
+		undated = append(undated, unread)
+		if learner := w.groups.schedules[unread.ID]; learner != nil && learner.IdleSince.IsZero() {
+			firstPauses = append(firstPauses, unread.ID)
 		}
 	}
 	w.mu.Unlock()
@@ -276,6 +283,12 @@ func (w *Watcher) dateUnread(ctx context.Context, swept *sweep.Sweep) {
 
 	now := w.cfg.Now()
 	waiting := w.readers.Prober.DateWaiting(ctx, swept.Topology, undated, now)
+
+	var toNarrow []*probe.WaitingRecord
+	for _, id := range firstPauses {
+		toNarrow = append(toNarrow, waiting[id]...)
+	}
+	w.readers.Prober.CloseIn(ctx, swept.Topology, toNarrow, now)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -1,69 +1,178 @@
 package watch
 
 import (
+	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// A letter is a minute: '.' no members, 'm' members without a commit, 'C' all is committed,
-// 'c' a little is, 'R' all is after a rebalance, '|' the server restarts.
-func TestSchedulesAreLearnedOnlyFromHealthyRepetition(t *testing.T) {
-	for name, tc := range map[string]struct {
-		minutes     string
-		commit, run int
-	}{
-		"a job":                       {".C.....C.....C.", 0, 6},
-		"a job, through restarts":     {".C..|..C..|..C.|.", 0, 6},
-		"one outage":                  {".C.....C.", 0, 0},
-		"an overdue run":              {".C.....C.....C...............C.", 0, 6},
-		"runs that don't catch up":    {".c.....c.....c.....c.", 0, 0},
-		"the last run failed":         {".C.....C.....C.....m.", 0, 0},
-		"a job that became a service": {".C...C...C...CCCCCCCC.", 0, 0},
-		"a sink":                      {"CmmmmCmmmmCmmmmC", 4, 0},
-		"a sink that stalled once":    {"CmmmmCmmmmCmmmmCmmmmmmmmmmmmmC", 4, 0},
-		"stalls of a quick group":     {"CmmmmCCmmmmCCmmmmC", 0, 0},
-		"evicted again and again":     {"CmmmmRmmmmRmmmmRmmmmR", 0, 0},
-		"falling behind":              {"Cmmmmcmmmmcmmmmc", 0, 0},
-	} {
-		l, s := &scheduleLearner{}, scheduleSample{at: time.Unix(1e9, 0)}
-		for _, c := range tc.minutes {
-			s.at, s.due, s.hadMembers, s.rebalanced = s.at.Add(time.Minute), s.due+100, c != '.' && c != '|', c == 'R'
-			switch c {
-			case 'C', 'R':
-				s.committed = s.due
-			case 'c':
-				s.committed++
-			case '|':
-				l = &scheduleLearner{Schedule: l.Schedule}
-			}
-			l.add(s, time.Minute)
+// learnerScript feeds a learner one sample a minute, from 09:00 on a Monday. 100 records come in each.
+type learnerScript struct {
+	learner *scheduleLearner
+	sample  scheduleSample
+}
+
+func newLearnerScript() *learnerScript {
+	return &learnerScript{learner: &scheduleLearner{}, sample: scheduleSample{at: time.Date(2026, 12, 7, 9, 0, 0, 0, time.UTC)}}
+}
+
+// play takes a letter for each minute: '.' no members, 'm' members without a commit, 'C' all is committed, 'c' a little
+// is, 'd' what came 5 minutes ago is, 'R' all is after a rebalance, 'E' the last member was evicted, '|' the server
+// restarts.
+func (s *learnerScript) play(minutes string) diagnose.Schedule {
+	for _, letter := range minutes {
+		sample := &s.sample
+		sample.at = sample.at.Add(time.Minute)
+		sample.end += 100
+		sample.hasMembers = !strings.ContainsRune(".E|", letter)
+		sample.rebalanced = letter == 'R'
+
+		switch letter {
+		case 'C', 'R':
+			sample.committed = sample.end
+		case 'c':
+			sample.committed++
+		case 'd':
+			sample.committed = max(0, sample.end-500)
+		case 'E':
+			s.learner.EvictedAt = sample.at
+		case '|':
+			s.learner = &scheduleLearner{Schedule: upgradeSchedule(s.learner.Schedule)}
 		}
-		got := l.evidence()
-		got.EarlierRunSeconds = 0 // it is measured, and no schedule
-		if want := (diagnose.Schedule{CommitPauseSeconds: 60 * tc.commit, RunPauseSeconds: 60 * tc.run}); got != want {
-			t.Errorf("%s: %+v, want %+v", name, got, want)
+
+		s.learner.add(*sample, time.Minute)
+	}
+
+	return s.learner.evidence()
+}
+
+func up(d time.Duration) string   { return strings.Repeat("C", int(d.Minutes())) }
+func down(d time.Duration) string { return strings.Repeat(".", int(d.Minutes())) }
+
+func TestWhatAWaitTeaches(t *testing.T) {
+	for name, c := range map[string]struct {
+		minutes            string
+		commit, run, delay int
+	}{
+		"a job's first pause":            {minutes: "C.....C.", run: 6},
+		"a job, through restarts":        {minutes: ".C..|..C..|..C.|.", run: 6},
+		"pauses that grow":               {minutes: "C...C.....C........C.", run: 9},
+		"an overdue run":                 {minutes: ".C.....C.....C...............C.", run: 6},
+		"an overdue run, twice":          {minutes: ".C.....C...............C...............C.", run: 16},
+		"runs that don't catch up":       {minutes: ".c.....c.....c.....c."},
+		"the last run failed":            {minutes: ".C.....C.....C.....m."},
+		"a job that became a service":    {minutes: ".C...C...C...CCCCCCCCCC."},
+		"a service's outage":             {minutes: "CCCCC.......C."},
+		"pauses after evictions":         {minutes: "CE.....CE.....CE.....C."},
+		"a job's last run was evicted":   {minutes: "C.....C.....CE."},
+		"a sink's first wait":            {minutes: "CmmmmC", commit: 4},
+		"a sink that stalled once":       {minutes: "CmmmmCmmmmCmmmmmmmmmmmmmC", commit: 4},
+		"a sink that commits less often": {minutes: "CmmmmCmmmmmmmmmmCmmmmmmmmmmC", commit: 10},
+		"a sink that became quick":       {minutes: "CmmmmCmmmmCCCCCCCCCC"},
+		"a stall from before the start":  {minutes: "mmmmmmmmCCCC"},
+		"stalls of a quick group":        {minutes: "CCCCmmmmCCmmmmCCmmmmC"},
+		"evicted again and again":        {minutes: "CmmmmRmmmmRmmmmRmmmmR"},
+		"falling behind":                 {minutes: "Cmmmmcmmmmcmmmmc"},
+		"a delay topic":                  {minutes: "dddddddddddddddddd", delay: 5},
+		"a service with a steady lag":    {minutes: "CCCCmmmmmdddddddddddddddddd"},
+	} {
+		got := newLearnerScript().play(c.minutes)
+		if got.CommitPauseSeconds != 60*c.commit || got.RunPauseSeconds != 60*c.run || got.DelaySeconds != 60*c.delay {
+			t.Errorf("%s: %+v, want %+v", name, got, c)
 		}
 	}
 }
 
-func TestOneLongOutageIsNoSchedule(t *testing.T) {
-	l, s := &scheduleLearner{}, scheduleSample{at: time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)}
-	play := func(d time.Duration, up bool) {
-		for range int(d / time.Minute) {
-			s.at, s.due, s.hadMembers = s.at.Add(time.Minute), s.due+100, up
-			if up {
-				s.committed = s.due
-			}
-			l.add(s, time.Minute)
+func TestAGroupIsUnprovenUntilItWasSeenToWork(t *testing.T) {
+	for minutes, want := range map[string]struct{ mayBeJob, mayCommitRarely bool }{
+		"......":                      {true, true},
+		"mmmmmm":                      {true, true},
+		"mmmmC":                       {true, true},
+		"....C.":                      {true, true},
+		"CCC":                         {true, false},
+		"CE":                          {false, true},
+		"..m..":                       {false, true},
+		strings.Repeat("m", 31) + ".": {false, true},
+		"CCCC":                        {false, false},
+		"CCCC|":                       {false, false},
+		"CmmmmC":                      {false, false},
+		".C....C":                     {false, false},
+	} {
+		got := newLearnerScript().play(minutes)
+		if got.MayBeJob != want.mayBeJob || got.MayCommitRarely != want.mayCommitRarely {
+			t.Errorf("%s: %+v, want %+v", minutes, got, want)
 		}
 	}
-	play(21*24*time.Hour+18*time.Hour, true) // a service, for three weeks
-	play(14*time.Hour, false)                // down overnight
-	play(3*time.Hour, true)                  // restarted, catches up
-	play(10*time.Minute, false)              // dies again
-	if got := l.evidence().RunPauseSeconds; got != 0 {
-		t.Errorf("the service is now a job that pauses for %s", time.Duration(got)*time.Second)
+}
+
+func TestLongPauses(t *testing.T) {
+	const hour = time.Hour
+
+	workday := up(13*hour) + down(11*hour)
+	nightlyRun := "C" + down(day-time.Minute)
+	hourlyRun := "C" + down(hour-time.Minute)
+
+	for name, c := range map[string]struct {
+		minutes string
+		want    time.Duration
+	}{
+		"staging's second evening":         {workday + up(13*hour), 11 * hour},
+		"staging stops at noon":            {workday + up(4*hour), 0},
+		"staging on Friday evening":        {strings.Repeat(workday, 4) + up(13*hour), 59 * hour},
+		"staging after its weekend":        {strings.Repeat(workday, 5) + down(weekend) + up(13*hour), 11 * hour},
+		"a job that runs on weekends too":  {strings.Repeat(nightlyRun, 11) + "C", day},
+		"a nightly job that became hourly": {strings.Repeat(nightlyRun, 2) + strings.Repeat(hourlyRun, 4*24) + "C", hour},
+		"a job that now runs more often":   {strings.Repeat("C"+down(6*hour), 3) + strings.Repeat(hourlyRun, 2*24) + "C", hour},
+		"a relapse after nine hours":       {up(2*hour) + down(9*hour) + up(hour/2), 0},
+		"a service was down for a day":     {up(25*hour) + down(23*hour) + up(hour), 0},
+		"a service's third outage":         {up(25*hour) + strings.Repeat(down(hour)+up(hour/6), 3), 0},
+		"a night after an eviction":        {up(13*hour) + "E" + down(11*hour) + up(13*hour), 0},
+	} {
+		got := newLearnerScript().play(c.minutes + "..")
+
+		pause := time.Duration(got.RunPauseSeconds) * time.Second
+		if pause.Truncate(hour/6) != c.want || (c.want == 0 && !got.AfterOutage) {
+			t.Errorf("%s: a pause of %s, want %s: %+v", name, pause, c.want, got)
+		}
+	}
+}
+
+func TestAPauseIsSeenOnceUntilItRepeats(t *testing.T) {
+	script := newLearnerScript()
+
+	if got := script.play("C.....C."); got.RunPauseOnceSeconds != got.RunPauseSeconds {
+		t.Errorf("after one pause: %+v", got)
+	}
+	if got := script.play("....C."); got.RunPauseOnceSeconds != 0 || got.RunPauseSeconds == 0 {
+		t.Errorf("after two: %+v", got)
+	}
+}
+
+func TestWhatEarlierReleasesLearnedStillCounts(t *testing.T) {
+	for stored, want := range map[string]diagnose.Schedule{
+		`{"weekdays": 2}`: {},
+		`{"commits": {"usual": 600000000000, "repeats": 3}}`:               {CommitPauseSeconds: 600},
+		`{"runs": {"usual": 3600000000000, "repeats": 2}}`:                 {RunPauseSeconds: 3600},
+		`{"runs": {"usual": 86400000000000, "repeats": 2}}`:                {RunPauseSeconds: 86400},
+		`{"runs": {"last": 86400000000000, "repeats": 1}}`:                 {RunPauseSeconds: 86400, RunPauseOnceSeconds: 86400},
+		`{"runs": {"usual": 3600000000000, "repeats": 2}, "failed": true}`: {},
+		`{"served": true}`:    {AfterOutage: true},
+		`{"in_series": true}`: {Brief: true},
+	} {
+		var schedule ledger.Schedule
+		if err := json.Unmarshal([]byte(stored), &schedule); err != nil {
+			t.Fatal(err)
+		}
+
+		script := newLearnerScript()
+		script.learner.Schedule = upgradeSchedule(schedule)
+
+		if got := script.play("..|."); got != want {
+			t.Errorf("%s: %+v, want %+v", stored, got, want)
+		}
 	}
 }

@@ -119,7 +119,7 @@ func (gs *watchedGroups) hasEndedOnPurpose(id string, group *watchedGroup, now t
 		return false
 	}
 
-	return group.wasBrief() || gs.schedules[id].hasEnded()
+	return gs.wasBrief(group) || gs.schedules[id].hasEnded()
 }
 
 // showsLagSign reports whether the last sample of its lag has a sign, and doesn't show the group healthy.

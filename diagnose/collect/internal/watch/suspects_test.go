@@ -11,7 +11,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -43,7 +42,7 @@ func TestOnlyASuccessorReplacesAGroup(t *testing.T) {
 }
 
 func TestWeekdayJobMayRestForTheWeekend(t *testing.T) {
-	const day, weekdays = 24 * time.Hour, 0b0111110
+	const weekdays = 0b0111110
 	friday := time.Date(2026, 11, 27, 3, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		idle time.Time
@@ -54,8 +53,8 @@ func TestWeekdayJobMayRestForTheWeekend(t *testing.T) {
 		"after Wednesday's":         {friday.Add(-2 * day), weekdays, day},
 		"one that runs on Saturday": {friday, 0b1111111, day},
 	} {
-		l := scheduleLearner{Schedule: ledger.Schedule{Runs: ledger.Rhythm{Last: day}, IdleSince: c.idle, Weekdays: c.days}}
-		if got := l.expectedPause(); got != c.want {
+		l := scheduleLearner{Schedule: upgradeSchedule(ledger.Schedule{Runs: ledger.Rhythm{Last: day}, IdleSince: c.idle, Weekdays: c.days})}
+		if got, _ := l.expectPause(); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
@@ -136,11 +135,11 @@ func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 
 func TestALifeIsBriefByWhenItWasSeenToEnd(t *testing.T) {
 	born := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
-	for emptyAfter, want := range map[time.Duration]bool{health.BriefLife - 10*time.Second: true, health.BriefLife + 30*time.Second: false} {
+	for emptyAfter, want := range map[time.Duration]bool{longRun - 10*time.Second: true, longRun + 30*time.Second: false} {
 		r := &watchedGroup{createdAt: born}
-		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(health.BriefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
+		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(longRun - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
 		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(emptyAfter), State: "Empty"})
-		if r.wasBrief() != want {
+		if new(watchedGroups).wasBrief(r) != want {
 			t.Errorf("empty after %s: brief is %t", emptyAfter, !want)
 		}
 	}

@@ -148,6 +148,9 @@ func (c *Cluster) answer(req kmsg.Request, broker int32) kmsg.Response {
 	case *kmsg.ApiVersionsRequest:
 		return listVersions()
 	case *kmsg.MetadataRequest:
+		if c.deniesRead {
+			return withoutOffsetsTopic(c.describeTopics(req))
+		}
 		return c.describeTopics(req)
 	case *kmsg.ListGroupsRequest:
 		resp := &kmsg.ListGroupsResponse{Groups: make([]kmsg.ListGroupsResponseGroup, 0, len(c.groups))}

@@ -52,6 +52,8 @@ type Cluster struct {
 	brokers                 []*Broker
 	unreachable, hidesEmpty bool
 	hidesHosts              bool
+	// deniesRead hides __consumer_offsets.
+	deniesRead bool
 }
 
 // topic gets perSecond records in each partition, and deletes none.
@@ -114,7 +116,7 @@ func (c *Cluster) commitGroups(phase int, now time.Time) {
 		if g.phase == phase && len(g.members) > 0 {
 			g.commit(now)
 		}
-		if g.phase == phase && g.neverJoins {
+		if g.phase == phase && g.neverJoins && !g.isScripted {
 			g.commitWithoutJoining(now)
 		}
 	}
@@ -153,6 +155,8 @@ type Group struct {
 	// One that never joins commits up to behind records before the end.
 	neverJoins bool
 	behind     int64
+	// isScripted says that it commits only when [Group.Commit] is called.
+	isScripted bool
 }
 
 type member struct {
@@ -225,6 +229,30 @@ func (g *Group) Hang(n int) {
 			g.members[i].hangs = i < n
 		}
 	})
+}
+
+// CommitByScript ends the group's own commits. From then on only [Group.Commit] moves its offsets.
+func (g *Group) CommitByScript() *Group {
+	g.change(func(time.Time) { g.isScripted = true })
+	return g
+}
+
+// Commit moves the offsets of some partitions, or else of all, past the records that were written by a moment.
+func (g *Group) Commit(writtenBy time.Time, partitions ...int32) {
+	g.change(func(now time.Time) {
+		next := g.c.endAt(g.c.topics[g.topic], writtenBy)
+		for p := range int32(len(g.committed)) { //nolint:gosec // a few partitions
+			if next > g.committed[p] && (len(partitions) == 0 || slices.Contains(partitions, p)) {
+				g.commitOffset(p, next, now)
+			}
+		}
+	})
+}
+
+// Lag returns the number of records that wait in the group's first partition.
+func (g *Group) Lag() (records int64) {
+	g.change(func(now time.Time) { records = g.c.endAt(g.c.topics[g.topic], now) - g.committed[0] })
+	return records
 }
 
 // SetPollLimit has the members join again with another max.poll.interval.ms. Only a script evicts them.
@@ -302,6 +330,9 @@ func (g *Group) rebalance(at time.Time) {
 
 // commit moves the partitions of working members on by what they could read since the last call.
 func (g *Group) commit(now time.Time) {
+	if g.isScripted {
+		return
+	}
 	t := g.c.topics[g.topic]
 	read := now.Sub(g.readAt).Milliseconds() * t.perSecond * g.speed / 1000
 	g.readAt = now

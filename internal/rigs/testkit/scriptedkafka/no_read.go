@@ -10,10 +10,21 @@ import (
 // hidesOffsetsTopic lets any simulation or benchmark be repeated as on Confluent Cloud.
 var hidesOffsetsTopic = os.Getenv("KAFKA_ONCALL_HIDE_OFFSETS_TOPIC") != ""
 
-// withoutHiddenTopics returns an answer as a client gets it that may not see __consumer_offsets.
+// HideOffsetsTopic leaves clients only the Describe rights of the quick start.
+func (c *Cluster) HideOffsetsTopic() { c.change(func() { c.deniesRead = true }) }
+
+// withoutHiddenTopics returns an answer without __consumer_offsets, if the environment hides that topic.
 func withoutHiddenTopics(resp kmsg.Response) kmsg.Response {
+	if hidesOffsetsTopic {
+		return withoutOffsetsTopic(resp)
+	}
+	return resp
+}
+
+// withoutOffsetsTopic returns an answer as a client gets it that may not see __consumer_offsets.
+func withoutOffsetsTopic(resp kmsg.Response) kmsg.Response {
 	metadata, isMetadata := resp.(*kmsg.MetadataResponse)
-	if !hidesOffsetsTopic || !isMetadata {
+	if !isMetadata {
 		return resp
 	}
 

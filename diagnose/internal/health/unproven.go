@@ -1,0 +1,98 @@
+package health
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+)
+
+// A server wakes nobody for a group's mere wait before it has seen that group work.
+
+const (
+	// unprovenCommitWait is how long such a group's members may go without a commit. Sinks rotate their files hourly.
+	unprovenCommitWait = time.Hour + timeline.MinStallTimeout
+	// unprovenRunWait is how long it may be empty. That covers a job that runs four times a day.
+	unprovenRunWait = 6*time.Hour + 30*time.Minute
+	// lateStop is how shortly before the watch a group must have stopped for its wait ever to become an outage. One that
+	// stopped earlier may be a nightly job, or be out of use.
+	lateStop = time.Hour
+	// serviceStay is a stay that is too long for a short run.
+	serviceStay = 30 * time.Minute
+)
+
+// HoldBack returns a group's health with its wait left open, if that wait is all that is wrong, and the watcher hasn't
+// seen the group work yet.
+func HoldBack(f *facts.Facts, of *diagnose.Group) (_ diagnose.Health, isHeld bool) {
+	measured := f.HealthOf(facts.OfGroup(of.ID))
+	if of.Habit.UnprovenSince.IsZero() || of.MaxLagSeconds > 0 || isReported(f.Evidence, of.ID) {
+		return measured, false
+	}
+
+	isOtherTrouble := func(sign diagnose.Sign) bool { return !FollowsFromPause(sign.Kind) }
+	if slices.ContainsFunc(measured.Signs, isOtherTrouble) || len(f.LosingOwners[of.ID]) > 0 {
+		return measured, false
+	}
+
+	g := newGroup(f, of)
+
+	i := slices.IndexFunc(measured.Signs, g.mayBeHabit)
+	if i < 0 {
+		return measured, false
+	}
+
+	sign := withUrgency(measured.Signs[i], diagnose.UrgencyUnknown)
+	sign.UnprovenSince = of.Habit.UnprovenSince
+	sign.Due = sign.Since.Add(unprovenCommitWait)
+
+	if g.Count == 0 {
+		sign.Kind = diagnose.SignUnread
+		sign.Due = sign.Since.Add(unprovenRunWait)
+
+		if sign.Since.Before(sign.UnprovenSince.Add(-lateStop)) {
+			sign.Due = time.Time{}
+		}
+	}
+
+	if !sign.Due.IsZero() && !sign.Due.After(g.now) {
+		return measured, false
+	}
+
+	return FromSigns(measured.Subject, []diagnose.Sign{sign}, false), true
+}
+
+// isReported reports whether a user's alert on a group fires, or the group's trouble has a card already.
+func isReported(evidence *diagnose.Evidence, group string) bool {
+	hasCard := evidence.Earlier != nil && !evidence.Earlier.Began.IsZero()
+	return evidence.Target.Group == group && (evidence.Trigger.Fires() || hasCard)
+}
+
+// mayBeHabit reports whether a sign is a wait that is, or will become, trouble only if the group is a service.
+func (g *group) mayBeHabit(sign diagnose.Sign) bool {
+	staysOpen := sign.State == diagnose.HealthUnknown && sign.Due.IsZero() && !g.assignsItself()
+
+	switch {
+	case sign.Kind == diagnose.SignBehind, staysOpen:
+		return false
+	case g.Count > 0:
+		return g.Habit.MayCommitRarely && sign.Kind == diagnose.SignStalled && !g.showsCommitPace()
+	case g.assignsItself():
+		return g.Habit.MayBeJob && !g.showsCommitPace()
+	}
+
+	stopped := g.describeStop(nil, sign.Since)
+	run := stopped.lastRun
+
+	// The offsets topic may show the work that the watcher has missed.
+	hasServedUntilLately := !run.From.IsZero() && run.To.Sub(run.From) >= serviceStay && run.To.After(g.Habit.UnprovenSince)
+	hasMissedRun := g.role.IsJob() && g.History.Usable() && len(stopped.runs) > 1
+
+	return g.Habit.MayBeJob && !hasServedUntilLately && !hasMissedRun && !stopped.failed
+}
+
+// showsCommitPace reports whether the offsets topic shows how often the group commits.
+func (g *group) showsCommitPace() bool {
+	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.PauseSeconds > 0 })
+}
