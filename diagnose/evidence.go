@@ -357,10 +357,13 @@ type Schedule struct {
 	UnprovenSince   time.Time `json:"unproven_since,omitzero"`
 	MayBeJob        bool      `json:"may_be_job,omitempty"`
 	MayCommitRarely bool      `json:"may_commit_rarely,omitempty"`
+	// IdleSince is when the last run of such a group ended, zero during a run and when unknown.
+	IdleSince time.Time `json:"idle_since,omitzero"`
 
-	// PlannedPause and AfterOutage say that the pause before its last run was planned work, or an outage.
+	// PlannedPause says that the pause before its last run was planned work.
 	PlannedPause bool `json:"planned_pause,omitempty"`
-	AfterOutage  bool `json:"after_outage,omitempty"`
+	// IsNoJob says that its earlier pauses were outages, or lasted only until records came.
+	IsNoJob bool `json:"is_no_job,omitempty"`
 	// Replaced says that it was a pod's own group, and that its successor's took over.
 	Replaced bool `json:"replaced,omitempty"`
 	// Brief says that its only consumer left within an hour of its creation.

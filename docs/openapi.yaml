@@ -292,6 +292,7 @@ components:
                     behind_seconds: {type: integer}
                     per_minute: {type: number, description: "Growth of the lag, or rate of errors."}
                     habit_seconds: {type: integer, description: Usual pause between commits or runs.}
+                    unproven_since: {type: string, format: date-time, description: "The wait is left open, because the bot has watched the group since then and hasn't seen it work."}
                     request: {type: string}
                     error: {type: string}
         open_incidents:

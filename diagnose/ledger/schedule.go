@@ -41,10 +41,10 @@ type Schedule struct {
 	Committed int64 `json:"committed,omitempty"`
 	// Failed says that the last run did not read what had arrived before it.
 	Failed bool `json:"failed,omitempty"`
-	// Planned and AfterOutage say that the pause before its last run was planned work or an outage, and so is no sign
-	// of a job.
-	Planned     bool `json:"planned,omitempty"`
-	AfterOutage bool `json:"after_outage,omitempty"`
+	// Planned says that the pause before its last run was planned work, and so is no sign of a job.
+	Planned bool `json:"planned,omitempty"`
+	// IsNoJob says that its earlier pauses were outages, or lasted only until records came.
+	IsNoJob bool `json:"is_no_job,omitempty"`
 
 	// Brief says that it is empty after a life of under an hour, Replaced that a successor took its topics over.
 	Brief    bool `json:"brief,omitempty"`

@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // A server wakes nobody for a group's mere wait before it has seen that group work.
@@ -15,7 +16,7 @@ const (
 	// unprovenCommitWait is how long such a group's members may go without a commit. Sinks rotate their files hourly.
 	unprovenCommitWait = time.Hour + timeline.MinStallTimeout
 	// unprovenRunWait is how long it may be empty. That covers a job that runs four times a day.
-	unprovenRunWait = 6*time.Hour + 30*time.Minute
+	unprovenRunWait = 6*time.Hour + 15*time.Minute
 	// lateStop is how shortly before the watch a group must have stopped for its wait ever to become an outage. One that
 	// stopped earlier may be a nightly job, or be out of use.
 	lateStop = time.Hour
@@ -49,6 +50,7 @@ func HoldBack(f *facts.Facts, of *diagnose.Group) (_ diagnose.Health, isHeld boo
 
 	if g.Count == 0 {
 		sign.Kind = diagnose.SignUnread
+		sign.Since = moment.EarliestKnown(sign.Since, of.Habit.IdleSince) // records are dated ever more roughly as they age
 		sign.Due = sign.Since.Add(unprovenRunWait)
 
 		if sign.Since.Before(sign.UnprovenSince.Add(-lateStop)) {

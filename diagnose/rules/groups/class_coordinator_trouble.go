@@ -187,7 +187,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	l.history.addHiddenBrokers(&values)
 
 	if l.wasLostInOutage() {
-		values.Count("returned_members", max(0, len(lost)-countMissingAfterOutage(lost)))
+		values.Count("returned_members", max(0, len(lost)-countMissingIsNoJob(lost)))
 	} else {
 		values.Count("returned_members", lost.countRejoined())
 	}

@@ -189,9 +189,9 @@ func nameOutageSubject(outage diagnose.GroupOutage) string {
 	return fmt.Sprintf("broker %d, the coordinator,", outage.Broker)
 }
 
-// countMissingAfterOutage returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
+// countMissingIsNoJob returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
 // be counted instead: a consumer is back under its new id before its old one expires, so none follows the loss.
-func countMissingAfterOutage(lost []*loss) (missing int) {
+func countMissingIsNoJob(lost []*loss) (missing int) {
 	counted := map[*groupHistory]bool{}
 	for _, l := range lost {
 		if counted[l.history] {
@@ -215,7 +215,7 @@ func countMissingAfterOutage(lost []*loss) (missing int) {
 
 // writeOutageSummary says in the summary whether the consumers are back from an outage. If so, the finding can wait.
 func writeOutageSummary(outcome *diagnose.Outcome, lost []*loss) {
-	if missing := countMissingAfterOutage(lost); missing > 0 {
+	if missing := countMissingIsNoJob(lost); missing > 0 {
 		outcome.Summary = say.Plural(missing, "consumer hasn't", "consumers haven't") + " rejoined since."
 		return
 	}

@@ -66,7 +66,7 @@ func (t *Timeline) FindRole(unread diagnose.UnreadGroup) Role {
 	if schedule.RunPauseSeconds > 0 {
 		return Role{Pause: fromSeconds(schedule.RunPauseSeconds), IsScheduled: true}
 	}
-	if schedule.PlannedPause || schedule.AfterOutage {
+	if schedule.PlannedPause || schedule.IsNoJob {
 		return Role{}
 	}
 

@@ -106,6 +106,16 @@ func TestFirstHoursKeepTheirMentions(t *testing.T) {
 			w.scaleWrites("blocked", at+5*time.Second, at+10*minute, 0)
 		}
 
+		// A burst comes every half hour, and KEDA starts a pod for it at once, until it doesn't.
+		w.add("on-demand", 0, func(g *scriptedkafka.Group) {
+			for at := time.Duration(0); at < 2*hour && w.sleepUntil(at+20*time.Second); at += 30 * minute {
+				w.run(g, 5*minute)
+			}
+		})
+		for at := time.Duration(0); at < 5*hour; at += 30 * minute {
+			w.scaleWrites("on-demand", at+30*time.Second, at+30*minute, 0)
+		}
+
 		// It reads a twentieth of its writes.
 		w.add("crawls", 1, func(g *scriptedkafka.Group) {
 			w.sleepUntil(150 * minute)
@@ -125,6 +135,7 @@ func TestFirstHoursKeepTheirMentions(t *testing.T) {
 		w.wantMention("thrice", 190*minute, 5*minute)
 		w.wantMention("misses-a-run", 190*minute, 35*minute)
 		w.wantMention("blocked", 90*minute, 7*minute)
+		w.wantMention("on-demand", 2*hour, 5*minute)
 		w.wantMention("crawls", 150*minute, 10*minute)
 	})
 }

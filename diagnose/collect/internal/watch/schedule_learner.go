@@ -136,13 +136,14 @@ func (l *scheduleLearner) evidence() diagnose.Schedule {
 		MayCommitRarely: !l.Known && !l.commits.areFrequent,
 
 		PlannedPause: l.Planned,
-		AfterOutage:  l.AfterOutage || l.endedWithEviction() || l.stopsOutOfHours(),
+		IsNoJob:      l.IsNoJob || l.endedWithEviction() || l.stopsOutOfHours(),
 		Replaced:     l.Replaced,
 		Brief:        l.Brief,
 	}
 
 	if !l.Known {
 		schedule.UnprovenSince = l.WatchedSince
+		schedule.IdleSince = l.IdleSince
 	}
 
 	return schedule

@@ -135,7 +135,7 @@ func TestLongPauses(t *testing.T) {
 		got := newLearnerScript().play(c.minutes + "..")
 
 		pause := time.Duration(got.RunPauseSeconds) * time.Second
-		if pause.Truncate(hour/6) != c.want || (c.want == 0 && !got.AfterOutage) {
+		if pause.Truncate(hour/6) != c.want || (c.want == 0 && !got.IsNoJob) {
 			t.Errorf("%s: a pause of %s, want %s: %+v", name, pause, c.want, got)
 		}
 	}
@@ -160,7 +160,7 @@ func TestWhatEarlierReleasesLearnedStillCounts(t *testing.T) {
 		`{"runs": {"usual": 86400000000000, "repeats": 2}}`:                {RunPauseSeconds: 86400},
 		`{"runs": {"last": 86400000000000, "repeats": 1}}`:                 {RunPauseSeconds: 86400, RunPauseOnceSeconds: 86400},
 		`{"runs": {"usual": 3600000000000, "repeats": 2}, "failed": true}`: {},
-		`{"served": true}`:    {AfterOutage: true},
+		`{"served": true}`:    {IsNoJob: true},
 		`{"in_series": true}`: {Brief: true},
 	} {
 		var schedule ledger.Schedule

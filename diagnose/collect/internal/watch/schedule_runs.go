@@ -78,38 +78,43 @@ func (l *scheduleLearner) followRuns(sample scheduleSample) {
 }
 
 func (l *scheduleLearner) beginRun(sample scheduleSample) {
-	pause := endedPause{
-		from:      l.IdleSince,
-		to:        sample.at,
-		isWhole:   !l.RunningSince.IsZero(),
-		isExcused: l.mayBeJob() || l.runs.isAfterFirstRun,
+	var length time.Duration
+	if !l.IdleSince.IsZero() {
+		length = sample.at.Sub(l.IdleSince)
 	}
-	length := pause.to.Sub(pause.from)
-	isDated := !pause.from.IsZero()
+
+	pause := endedPause{
+		from:             l.IdleSince,
+		to:               sample.at,
+		isWhole:          !l.RunningSince.IsZero(),
+		followsLongerRun: length > 0 && length < l.LastRun,
+		isExcused:        l.mayBeJob() || l.runs.isAfterFirstRun,
+	}
 
 	// KEDA starts a pod as soon as a record comes. The hours before that were the topic's pause, and not the group's.
 	haveRecordsWaited := !l.runs.waitingSince.IsZero() && l.runs.waitingSince.Before(l.last.at)
-	wasEvicted := l.endedWithEviction()
-	isNoHabit := wasEvicted || l.isService() || l.Failed || sample.planned
-	pause.followsLongerRun = isDated && length < l.LastRun
+	startsOnDemand := !haveRecordsWaited && length >= timeline.OutageWait && sample.due() > l.Committed
 
-	l.runs = runTracker{isRunning: true, goal: l.last.due()}
-	if haveRecordsWaited && length >= timeline.MinStallTimeout && !isNoHabit {
-		l.runs.pause = pause
-	}
+	isNoHabit := l.endedWithEviction() || l.isService() || l.Failed || sample.planned
+	teaches := haveRecordsWaited && length >= timeline.MinStallTimeout && !isNoHabit
 
-	wasOnlyRestart := !isDated || length < min(timeline.OutageWait, l.LastRun)
+	// A job that exits without a LeaveGroup seems to be evicted too, so its pauses must still be able to show it.
+	mayHaveExited := l.LastRun < history.DefaultWindow && length < night
+	wasOutage := l.isService() || pause.followsLongerRun || (l.endedWithEviction() && !mayHaveExited)
+
+	l.IsNoJob = wasOutage || startsOnDemand || (l.IsNoJob && l.Empty.Longest == 0)
+	l.Planned = sample.planned
+	l.IdleSince = time.Time{}
+
+	wasOnlyRestart := length == 0 || length < min(timeline.OutageWait, l.LastRun)
 	if l.RunningSince.IsZero() || !wasOnlyRestart {
 		l.RunningSince = sample.at
 	}
 
-	// A job that exits without a LeaveGroup seems to be evicted too, so its pauses must still be able to show it.
-	mayHaveExited := l.LastRun < history.DefaultWindow && length < night
-	wasOutage := l.isService() || pause.followsLongerRun || (wasEvicted && !mayHaveExited)
-
-	l.AfterOutage = wasOutage || (l.AfterOutage && l.Empty.Longest == 0)
-	l.Planned = sample.planned
-	l.IdleSince = time.Time{}
+	l.runs = runTracker{isRunning: true, goal: l.last.due()}
+	if teaches {
+		l.runs.pause = pause
+	}
 }
 
 func (l *scheduleLearner) continueRun(sample scheduleSample) {

@@ -122,7 +122,7 @@ func upgradeSchedule(stored ledger.Schedule) ledger.Schedule {
 
 	upgraded.Known = true
 	upgraded.Brief = stored.Brief || stored.InSeries
-	upgraded.AfterOutage = stored.Served
+	upgraded.IsNoJob = stored.Served
 	upgraded.WorksWeekends = stored.Weekdays&weekendDays == weekendDays
 	upgraded.Uncommitted = ledger.Wait{Longest: stored.Commits.Usual, Repeated: stored.Commits.Usual}
 
