@@ -2,6 +2,7 @@ package health
 
 import (
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -34,6 +35,37 @@ func TestConsumersThatAreJustBackHaveNoPaceYet(t *testing.T) {
 		h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g)
 		if len(h.Signs) != 1 || h.Signs[0].Kind != diagnose.SignBehind || h.State != want {
 			t.Errorf("back for %d s: %+v", backFor, h)
+		}
+	}
+}
+
+func TestSamplesShowAHangOnTheOnlyRecord(t *testing.T) {
+	for name, c := range map[string]struct {
+		producers *int
+		// leastLag is that of an earlier sample.
+		leastLag int64
+		want     diagnose.Urgency
+	}{
+		"no producer uses transactions": {new(0), 0, diagnose.ActNow},
+		"it may be a marker":            {nil, 0, diagnose.NothingToDo},
+		"it always commits one too few": {new(0), 1, diagnose.NothingToDo},
+	} {
+		// The record came 400 s ago, and the watcher's next sample found it.
+		lone := edited(flowing(1, 0, 0), func(p *partition) {
+			p.Oldest, p.Still, p.StillLonger = ago(400), ago(395), true
+			p.CommitAt, p.PauseSeconds, p.Commits = time.Time{}, 0, nil
+			p.Stable, p.TransactionalProducers = p.End, c.producers
+		})
+
+		g := groupOf([]int{86400}, lone)
+		g.History, g.Progress.Since = diagnose.GroupHistory{}, time.Time{}
+		g.Lag = []diagnose.LagPoint{
+			{At: ago(420), Total: c.leastLag, EndTotal: lone.Committed + c.leastLag, CommittedTotal: lone.Committed},
+			{At: askedAt, Total: 1, EndTotal: lone.End, CommittedTotal: lone.Committed},
+		}
+
+		if h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g); h.Urgency != c.want {
+			t.Errorf("%s: %+v, want %s", name, h, c.want)
 		}
 	}
 }
