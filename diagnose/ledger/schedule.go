@@ -17,7 +17,7 @@ type Schedule struct {
 	Uncommitted Wait `json:"uncommitted,omitzero"`
 	Empty       Wait `json:"empty,omitzero"`
 	Night       Wait `json:"night,omitzero"`
-	// NightFrom is when the last night's wait began. WorksByDay says that the run before it lasted an hour or more.
+	// NightFrom is when the last night's wait began. WorksByDay says that the group is at work between its nights.
 	NightFrom  time.Time `json:"night_from,omitzero"`
 	WorksByDay bool      `json:"works_by_day,omitempty"`
 	// WorksWeekends says that a night's wait has ended on a weekend.

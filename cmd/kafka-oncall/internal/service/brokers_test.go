@@ -81,7 +81,11 @@ func TestOldTroubleHidesNoBrokersFailure(t *testing.T) {
 				ch := serveScripted(t, kafka, 10*time.Second)
 				time.Sleep(settled)
 				restartAllTwice(brokers)
-				ch.wantThread(t, 1, "before I started: 1 problem")
+				list := "before I started: 1 problem"
+				if name == "a group has stopped" {
+					list = "Not yet seen at work: 1 group"
+				}
+				ch.wantThread(t, 1, list)
 
 				time.Sleep(spellsWithin)
 				brokers[2].Stop()

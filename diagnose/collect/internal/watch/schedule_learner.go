@@ -27,7 +27,9 @@ type scheduleLearner struct {
 	ledger.Schedule
 	// changed says that the schedule has to be stored.
 	changed bool
-	last    scheduleSample
+	// isNamedJob says that an override called the group a job at the last sample.
+	isNamedJob bool
+	last       scheduleSample
 
 	runs    runTracker
 	commits commitTracker

@@ -128,6 +128,7 @@ func TestLongPauses(t *testing.T) {
 		"a nightly job that became hourly": {strings.Repeat(nightlyRun, 2) + strings.Repeat(hourlyRun, 4*24) + "C", hour},
 		"a job that now runs more often":   {strings.Repeat("C"+down(6*hour), 3) + strings.Repeat(hourlyRun, 2*24) + "C", hour},
 		"a relapse after nine hours":       {up(2*hour) + down(9*hour) + up(hour/2), 0},
+		"the same, soon after the start":   {up(hour/6) + down(9*hour) + up(hour/2), 0},
 		"a service was down for a day":     {up(25*hour) + down(23*hour) + up(hour), 0},
 		"a service's third outage":         {up(25*hour) + strings.Repeat(down(hour)+up(hour/6), 3), 0},
 		"a night after an eviction":        {up(13*hour) + "E" + down(11*hour) + up(13*hour), 0},

@@ -198,14 +198,17 @@ func (l *scheduleLearner) learnNight(pause endedPause, length time.Duration) {
 		l.forgetNights()
 	}
 
-	if l.Night.Longest == 0 || pause.isExcused || isUsual(l.Night, length) {
+	// A first night that came as an outage must not excuse its own relapse.
+	isFirst := l.Night.Longest == 0
+	l.WorksByDay = l.WorksByDay || l.LastRun >= longRun || (isFirst && !pause.isExcused)
+
+	if isFirst || pause.isExcused || isUsual(l.Night, length) {
 		learnWait(&l.Night, length, pause.to)
 	} else {
 		noteOutage(&l.Night, length, pause.to)
 	}
 
 	l.NightFrom = pause.from
-	l.WorksByDay = l.LastRun >= longRun
 
 	// From noon on Saturday to noon on Sunday in UTC, it is the weekend in every time zone.
 	l.WorksWeekends = l.WorksWeekends || pause.to.UTC().Add(-day/2).Weekday() == time.Saturday

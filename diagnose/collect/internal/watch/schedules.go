@@ -22,6 +22,14 @@ func (gs *watchedGroups) learnSchedule(group *watchedGroup, sample *sweep.Group)
 		gs.schedules[group.id] = learner
 	}
 
+	// Whoever takes back that a group is a job has said that it should be reading.
+	isNamedJob := gs.overrides.byGroup[group.id].IsJob()
+	if learner.isNamedJob && !isNamedJob {
+		learner.Known = true
+		learner.changed = true
+	}
+	learner.isNamedJob = isNamedJob
+
 	rebalanced := len(group.snapshots) > 1 && snapshot.At.After(learner.last.at)
 	planned := !learner.IdleSince.IsZero() && gs.overrides.isPlannedSince(group.id, learner.IdleSince)
 
@@ -129,6 +137,10 @@ func upgradeSchedule(stored ledger.Schedule) ledger.Schedule {
 	runs := ledger.Wait{Longest: stored.Runs.Usual, Repeated: stored.Runs.Usual}
 	if runs.Longest == 0 && stored.Runs.Last >= nightly {
 		runs.Longest = stored.Runs.Last
+	}
+
+	if stored.Served && runs.Longest == 0 {
+		upgraded.LastRun = longRun
 	}
 
 	if runs.Longest >= night {
