@@ -35,8 +35,12 @@ func haveHiddenDelays(parts []timeline.Partition) bool {
 }
 
 // allowForDelay leaves a backlog open that is no older than its topic's name announces. Where the delay is hidden, a
-// backlog's age wakes nobody.
+// backlog's age wakes nobody. A delay that the group was seen to keep is no sign at all.
 func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
+	if g.Habit.DelaySeconds > 0 && g.MaxLag == 0 && !slices.ContainsFunc(g.parts, g.outlastsDelay) {
+		return nil
+	}
+
 	for i, sign := range signs {
 		if sign.State != diagnose.Unwell || g.MaxLag > 0 {
 			continue

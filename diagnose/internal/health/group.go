@@ -66,13 +66,14 @@ func newGroup(f *facts.Facts, of *diagnose.Group) *group {
 // trouble that the user's alert is there for.
 func (g *group) dropPausesSeenOnce() {
 	habit := g.Habit
-	if habit.CommitPauseOnceSeconds == 0 && habit.RunPauseOnceSeconds == 0 {
+	if habit.CommitPauseOnceSeconds == 0 && habit.RunPauseOnceSeconds == 0 && habit.DelaySeconds == 0 {
 		return
 	}
 
 	strict := *g.Group
 	strict.Habit.CommitPauseSeconds -= habit.CommitPauseOnceSeconds
 	strict.Habit.RunPauseSeconds -= habit.RunPauseOnceSeconds
+	strict.Habit.DelaySeconds = 0
 
 	g.dropsSinglePauses = true
 	g.Group = &strict

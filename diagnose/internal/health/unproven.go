@@ -1,12 +1,14 @@
 package health
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
@@ -39,14 +41,13 @@ func HoldBack(f *facts.Facts, of *diagnose.Group) (_ diagnose.Health, isHeld boo
 
 	g := newGroup(f, of)
 
-	i := slices.IndexFunc(measured.Signs, g.mayBeHabit)
-	if i < 0 {
+	if len(measured.Signs) == 0 || !g.mayBeHabit(measured.Signs[0]) {
 		return measured, false
 	}
 
-	sign := withUrgency(measured.Signs[i], diagnose.UrgencyUnknown)
+	sign := withUrgency(measured.Signs[0], diagnose.UrgencyUnknown)
 	sign.UnprovenSince = of.Habit.UnprovenSince
-	sign.Due = sign.Since.Add(unprovenCommitWait)
+	sign.Due = cmp.Or(sign.Since, sign.UnprovenSince).Add(unprovenCommitWait) // a backlog has no date
 
 	if g.Count == 0 {
 		sign.Kind = diagnose.SignUnread
@@ -76,10 +77,12 @@ func (g *group) mayBeHabit(sign diagnose.Sign) bool {
 	staysOpen := sign.State == diagnose.HealthUnknown && sign.Due.IsZero() && !g.assignsItself()
 
 	switch {
-	case sign.Kind == diagnose.SignBehind, staysOpen:
+	case staysOpen:
 		return false
+	case sign.Kind == diagnose.SignBehind:
+		return g.Count > 0 && (g.mayHoldRecords(sign) || g.mayBeSink())
 	case g.Count > 0:
-		return g.Habit.MayCommitRarely && sign.Kind == diagnose.SignStalled && !g.showsCommitPace()
+		return sign.Kind == diagnose.SignStalled && g.mayBeSink()
 	case g.assignsItself():
 		return g.Habit.MayBeJob && !g.showsCommitPace()
 	}
@@ -92,6 +95,21 @@ func (g *group) mayBeHabit(sign diagnose.Sign) bool {
 	hasMissedRun := g.role.IsJob() && g.History.Usable() && len(stopped.runs) > 1
 
 	return g.Habit.MayBeJob && !hasServedUntilLately && !hasMissedRun && !stopped.failed
+}
+
+// mayBeSink reports whether offsets rest in a group of which nothing shows how often it commits.
+func (g *group) mayBeSink() bool {
+	return g.Habit.MayCommitRarely && !g.showsCommitPace() && slices.ContainsFunc(g.parts, timeline.Partition.Resting)
+}
+
+// mayHoldRecords reports whether a backlog may be a delay that isn't learned yet: it is no outage, and about as large
+// as at the first sample.
+func (g *group) mayHoldRecords(sign diagnose.Sign) bool {
+	first, _ := history.FirstLag(g.Group)
+	hasGrown := g.CountUnread() > first.Total*5/4+timeline.FewMarkers
+	isMild := sign.State != diagnose.Recovering && sign.Urgency != diagnose.ActNow
+
+	return g.Habit.DelaySeconds == 0 && isMild && !hasGrown
 }
 
 // showsCommitPace reports whether the offsets topic shows how often the group commits.

@@ -165,9 +165,15 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 }
 
 func describeUnproven(who string, sign diagnose.Sign) Words {
-	mayBe := "a sink that commits rarely"
-	if sign.Kind == diagnose.SignUnread {
-		mayBe = "a job between two runs"
+	var unseen, mayBe string
+
+	switch sign.Kind {
+	case diagnose.SignUnread:
+		unseen, mayBe = "work", "a job between two runs"
+	case diagnose.SignBehind:
+		unseen, mayBe = "keep up", "the reader of a delay topic"
+	default:
+		unseen, mayBe = "work", "a sink that commits rarely"
 	}
 
 	holding := "I mention nobody about it."
@@ -176,7 +182,7 @@ func describeUnproven(who string, sign diagnose.Sign) Words {
 	}
 
 	return Words{
-		Headline: who + " has lag, and I haven't seen it work yet",
+		Headline: who + " has lag, and I haven't seen it " + unseen + " yet",
 		Detail: "I have watched it since " + say.Clock(sign.UnprovenSince) + ". " + describeLag(sign) +
 			" It may be " + mayBe + ", so " + holding,
 		Check: "whether its consumers should be committing now",

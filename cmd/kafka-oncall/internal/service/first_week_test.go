@@ -64,12 +64,14 @@ func TestFirstNightsWakeNobodyForAHabit(t *testing.T) {
 		})
 		w.fadeAtNight("keda", 0.1, 1.0/7)
 
-		w.add("delayed", 1, func(g *scriptedkafka.Group) {
-			for g.CommitByScript(); w.sleep(5 * time.Second); {
-				g.Commit(time.Now().Add(-15 * minute))
-			}
-		})
-		w.fadeAtNight("delayed", 0.01, 1.0/10)
+		for id, rate := range map[string]float64{"delayed": 0.01, "delayed-unevenly": 0.0093} {
+			w.add(id, 1, func(g *scriptedkafka.Group) {
+				for g.CommitByScript(); w.sleep(5 * time.Second); {
+					g.Commit(time.Now().Add(-15 * minute))
+				}
+			})
+			w.fadeAtNight(id, rate, 1.0/10)
+		}
 
 		// Both are off from 20:30 to 07:30, and the second one also stops at noon.
 		evening, morning, noon := 11*hour+30*minute, 22*hour+30*minute, 27*hour
@@ -78,7 +80,7 @@ func TestFirstNightsWakeNobodyForAHabit(t *testing.T) {
 
 		w.watchUntil(42 * hour)
 
-		w.wantCalm(0, "keda", "by-size", "delayed")
+		w.wantCalm(0, "keda", "by-size", "delayed", "delayed-unevenly")
 		w.wantCalm(7*hour, "nightly")
 		w.wantMention("staging", evening, 5*minute)
 		w.wantCalm(day, "staging")

@@ -23,8 +23,6 @@ type commitTracker struct {
 	prompt int32
 	// stalls counts the waits in a row that were too long for the group's habits.
 	stalls int32
-	// lastDelay is the length of the last wait, if commits went on in it.
-	lastDelay time.Duration
 	// areFrequent says that the group was seen to commit promptly twice in a row.
 	areFrequent bool
 }
@@ -139,7 +137,6 @@ func (l *scheduleLearner) endCommitWait(sample scheduleSample) {
 
 func (l *scheduleLearner) learnCommitPause(sample scheduleSample, length time.Duration) {
 	tracker := &l.commits
-	tracker.lastDelay = 0
 
 	if !l.Known || isUsual(l.Uncommitted, length) {
 		learnWait(&l.Uncommitted, length, sample.at)
@@ -162,17 +159,13 @@ func (l *scheduleLearner) learnCommitPause(sample scheduleSample, length time.Du
 	noteOutage(&l.Uncommitted, length, sample.at)
 }
 
-// learnDelay learns that a group holds each record, from two waits in a row that are alike. A delay is learned only
-// once, and only of a group that never kept up: else one that slowly falls behind would teach its own lag.
+// learnDelay learns that a group holds each record, from a wait at whose end its lag is much the same. A delay is
+// learned only once, and only of a group that never kept up: else one that slowly falls behind would teach its own lag.
 func (l *scheduleLearner) learnDelay(sample scheduleSample, length time.Duration) {
-	tracker := &l.commits
-	previous := tracker.lastDelay
-	tracker.lastDelay = length
+	before := l.commits.wait.lag
+	isSteady := max(sample.lag()-before, before-sample.lag()) <= before/4+timeline.FewMarkers
 
-	areAlike := (length - previous).Abs() <= max(time.Minute, length/8)
-	hasLagGrown := sample.lag() > tracker.wait.lag*5/4+timeline.FewMarkers
-
-	if areAlike && !hasLagGrown && !l.Known && l.Delay == 0 && length <= timeline.FarBehind {
-		l.Delay = max(length, previous)
+	if isSteady && !l.Known && l.Delay == 0 && length <= timeline.FarBehind {
+		l.Delay = length
 	}
 }
