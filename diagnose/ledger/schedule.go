@@ -22,6 +22,10 @@ type Schedule struct {
 	WorksByDay bool      `json:"works_by_day,omitempty"`
 	// WorksWeekends says that a night's wait has ended on a weekend.
 	WorksWeekends bool `json:"works_weekends,omitempty"`
+	// Backlog is how many records waited when the last run began. WaitsForBacklog says that runs begin at that number,
+	// however long it takes to come.
+	Backlog         int64 `json:"backlog,omitempty"`
+	WaitsForBacklog bool  `json:"waits_for_backlog,omitempty"`
 	// Delay is how long the group holds each record while it goes on committing older ones.
 	Delay time.Duration `json:"delay,omitempty"`
 	// Checkpoints counts the first ten commits of a reader that never joins its group.

@@ -134,9 +134,9 @@ func (g *group) fallBackOnTotal(total timeline.Partition) []timeline.Partition {
 		total.Pause = 0
 	}
 
-	pause := max(total.Pause, seconds(g.Habit.CommitPauseSeconds))
+	total.Pause = max(total.Pause, seconds(g.Habit.CommitPauseSeconds))
 	for i := range g.parts {
-		g.parts[i].Pause = pause
+		g.parts[i].Pause = total.Pause
 	}
 
 	return []timeline.Partition{total}

@@ -161,6 +161,11 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 	due := stopped.since.Add(timeline.MinStallTimeout)
 	if stopped.firstWait.IsZero() {
+		// The records may have come since the watcher's last sample, as a burst does for which KEDA starts a pod.
+		if g.f.Evidence.Watcher.Usable() && g.Habit.IsNoJob {
+			return moment.Later(due, g.unreadEntry().Oldest.Add(timeline.MinStallTimeout))
+		}
+
 		return due
 	}
 

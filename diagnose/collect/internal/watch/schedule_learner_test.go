@@ -177,3 +177,26 @@ func TestWhatEarlierReleasesLearnedStillCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobThatWaitsForABacklogMayPauseUntilThatHasCome(t *testing.T) {
+	script := newLearnerScript()
+
+	// pause lets 600 records come in so many minutes, and goes on at that pace for some more.
+	pause := func(minutes, more int) (expected time.Duration) {
+		for range minutes + more {
+			script.sample.end += int64(600/minutes - 100)
+			expected = time.Duration(script.play(".").RunPauseSeconds) * time.Second
+		}
+		return expected
+	}
+
+	for _, minutes := range []int{20, 30} {
+		script.play("C")
+		pause(minutes, 0)
+	}
+
+	script.play("C")
+	if got := pause(100, 80); got != 100*time.Minute {
+		t.Errorf("a pause of %s, although the backlog took 100 minutes", got)
+	}
+}

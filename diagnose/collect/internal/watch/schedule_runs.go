@@ -39,6 +39,8 @@ type runTracker struct {
 // endedPause is a time without members in which records waited.
 type endedPause struct {
 	from, to time.Time
+	// backlog is how many records waited at its end.
+	backlog int64
 	// isWhole says that the run before it was seen. Else only its oldest record dates it.
 	isWhole bool
 	// followsLongerRun says that it is shorter than the run before it, as a job's pause isn't.
@@ -86,6 +88,7 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 	pause := endedPause{
 		from:             l.IdleSince,
 		to:               sample.at,
+		backlog:          l.last.lag(),
 		isWhole:          !l.RunningSince.IsZero(),
 		followsLongerRun: length > 0 && length < l.LastRun,
 		isExcused:        l.mayBeJob() || l.runs.isAfterFirstRun,
@@ -172,10 +175,17 @@ func (l *scheduleLearner) learnPause(pause endedPause) {
 	length := pause.to.Sub(pause.from).Round(time.Minute)
 	l.Known = l.Known || pause.isWhole
 
+	// Under a lag threshold, KEDA lets a pause grow at night while its backlog stays the same.
+	hasSameBacklog := max(pause.backlog-l.Backlog, l.Backlog-pause.backlog) <= l.Backlog/10
+	hasGrown := length > l.Empty.Longest*6/5+time.Minute && isUsual(l.Empty, length)
+
+	l.WaitsForBacklog = hasSameBacklog && (l.WaitsForBacklog || hasGrown)
+	l.Backlog = pause.backlog
+
 	switch {
 	case length >= night:
 		l.learnNight(pause, length)
-	case pause.isExcused, isUsual(l.Empty, length):
+	case pause.isExcused, l.WaitsForBacklog, isUsual(l.Empty, length):
 		learnWait(&l.Empty, length, pause.to)
 	case !pause.followsLongerRun:
 		noteOutage(&l.Empty, length, pause.to)
@@ -227,7 +237,7 @@ func (l *scheduleLearner) expectPause() (longest, repeated time.Duration) {
 	case l.Failed, l.endedWithEviction():
 		return 0, 0
 	case l.Night.Longest == 0, l.stopsOutOfHours():
-		return l.Empty.Longest, l.Empty.Repeated
+		return max(l.Empty.Longest, l.estimateWaitForBacklog()), l.Empty.Repeated
 	}
 
 	longest = l.Night.Longest
@@ -239,6 +249,18 @@ func (l *scheduleLearner) expectPause() (longest, repeated time.Duration) {
 	}
 
 	return longest, repeated
+}
+
+// estimateWaitForBacklog returns how long the pause under way takes to gather the backlog that the group waits for. It
+// is 0 for any other group, and never more than the pause has lasted.
+func (l *scheduleLearner) estimateWaitForBacklog() time.Duration {
+	if !l.WaitsForBacklog || l.Empty.Longest == 0 || l.IdleSince.IsZero() {
+		return 0
+	}
+
+	share := min(1, float64(l.Backlog)/float64(max(1, l.last.lag())))
+
+	return time.Duration(share * float64(l.last.at.Sub(l.IdleSince))).Round(time.Minute)
 }
 
 // mayRestForWeekend reports whether a run that is due at a moment may fall on a weekend. In UTC, Saturday's run in
