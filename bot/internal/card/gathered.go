@@ -188,7 +188,7 @@ func renderEarlierCard(state incident.State) playbooks.Message {
 	case len(lines) > 0:
 		title = "Unhealthy before I started: " + playbooks.Count(len(lines), "problem")
 	case len(unproven) > 0:
-		title = "Not yet seen at work: " + playbooks.Count(len(unproven), "group") + " with lag"
+		title = "Has lag, and wasn't seen at work yet"
 	default:
 		title = "What waited or was unhealthy before I started has recovered, has a thread now, or is no longer in use"
 		return playbooks.Message{Text: title + ".", Title: boldTitle(title)}

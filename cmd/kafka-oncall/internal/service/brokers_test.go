@@ -83,7 +83,7 @@ func TestOldTroubleHidesNoBrokersFailure(t *testing.T) {
 				restartAllTwice(brokers)
 				list := "before I started: 1 problem"
 				if name == "a group has stopped" {
-					list = "Not yet seen at work: 1 group"
+					list = "wasn't seen at work yet"
 				}
 				ch.wantThread(t, 1, list)
 

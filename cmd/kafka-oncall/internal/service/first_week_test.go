@@ -191,8 +191,8 @@ func TestHoldingBackIsVisibleAndEnds(t *testing.T) {
 		w.addSink("sink", 10*minute, forever)
 
 		w.watchUntil(5 * minute)
-		list := w.card("Not yet seen at work")
-		w.wantText(list, "5 groups", "sink", "hourly", "hung", "dead", "retired")
+		list := w.card("wasn't seen at work yet")
+		w.wantText(list, "sink", "hourly", "hung", "dead", "retired")
 
 		for _, group := range []string{"hourly", "hung"} {
 			answer := w.command("group " + group)
