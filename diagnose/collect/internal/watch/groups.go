@@ -45,6 +45,8 @@ type watchedGroups struct {
 	began     time.Time
 	byID      map[string]*watchedGroup
 	schedules map[string]*scheduleLearner
+	// isStored says that a server has restored the schedules, and will store them.
+	isStored bool
 	// committedTopics has the topics of each group that commits without joining, since no assignment shows them.
 	committedTopics map[string][]string
 	// commonStops has the groups that have stopped together with others.

@@ -45,6 +45,7 @@ func TestAGivenPeriodExcusesNoLaterRunThatFellShort(t *testing.T) {
 		"it rests for a weekend": {ledger.Schedule{Night: ledger.Wait{Longest: day}, IdleSince: givenAt.Add(3 * day)}, 3 * day},
 	} {
 		w := newIdleWatcher(t, Config{})
+		w.RestoreSchedules(nil)
 		w.groups.schedules = map[string]*scheduleLearner{"job": {Schedule: c.learned}}
 		w.overrides.byGroup = map[string]ledger.Override{"job": {Period: day, At: givenAt}}
 		if got := time.Duration(w.groups.scheduleOf("job").RunPauseSeconds) * time.Second; got != c.want {

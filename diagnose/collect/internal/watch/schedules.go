@@ -104,6 +104,8 @@ func (gs *watchedGroups) takeSchedules() (changed []ledger.Schedule) {
 }
 
 func (gs *watchedGroups) restoreSchedules(schedules []ledger.Schedule) {
+	gs.isStored = true
+
 	for _, schedule := range schedules {
 		if schedule.Cluster == gs.cfg.Cluster {
 			gs.schedules[schedule.Group] = &scheduleLearner{Schedule: upgradeSchedule(schedule)}
@@ -164,6 +166,17 @@ func (gs *watchedGroups) scheduleOf(id string) diagnose.Schedule {
 		// A new reader that stops within its first hour was a replay.
 		isYoung := !group.createdAt.IsZero() && group.lastRead.Sub(group.createdAt) < longRun
 		schedule.CommitsRegularly = schedule.CommitsRegularly && !isYoung
+	}
+
+	// `diagnose --watch` wakes nobody, so it neither holds a wait back nor excuses one that it has seen only once.
+	if !gs.isStored {
+		schedule = diagnose.Schedule{
+			CommitPauseSeconds: schedule.CommitPauseSeconds - schedule.CommitPauseOnceSeconds,
+			RunPauseSeconds:    schedule.RunPauseSeconds - schedule.RunPauseOnceSeconds,
+			IsNoJob:            schedule.IsNoJob,
+			Replaced:           schedule.Replaced,
+			Brief:              schedule.Brief,
+		}
 	}
 
 	override := gs.overrides.byGroup[id]
