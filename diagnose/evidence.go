@@ -362,8 +362,10 @@ type Schedule struct {
 
 	// PlannedPause says that the pause before its last run was planned work.
 	PlannedPause bool `json:"planned_pause,omitempty"`
-	// IsNoJob says that its earlier pauses were outages, or lasted only until records came.
+	// IsNoJob says that its earlier pauses were outages.
 	IsNoJob bool `json:"is_no_job,omitempty"`
+	// StartsOnDemand says that its pauses have lasted only until records came, as under KEDA.
+	StartsOnDemand bool `json:"starts_on_demand,omitempty"`
 	// Replaced says that it was a pod's own group, and that its successor's took over.
 	Replaced bool `json:"replaced,omitempty"`
 	// Brief says that its only consumer left within an hour of its creation.

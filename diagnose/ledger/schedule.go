@@ -47,8 +47,10 @@ type Schedule struct {
 	Failed bool `json:"failed,omitempty"`
 	// Planned says that the pause before its last run was planned work, and so is no sign of a job.
 	Planned bool `json:"planned,omitempty"`
-	// IsNoJob says that its earlier pauses were outages, or lasted only until records came.
+	// IsNoJob says that its earlier pauses were outages.
 	IsNoJob bool `json:"is_no_job,omitempty"`
+	// StartsOnDemand says that its pauses have lasted only until records came, as under KEDA.
+	StartsOnDemand bool `json:"starts_on_demand,omitempty"`
 
 	// Brief says that it is empty after a life of under an hour, Replaced that a successor took its topics over.
 	Brief    bool `json:"brief,omitempty"`

@@ -162,7 +162,7 @@ func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 	due := stopped.since.Add(timeline.MinStallTimeout)
 	if stopped.firstWait.IsZero() {
 		// The records may have come since the watcher's last sample, as a burst does for which KEDA starts a pod.
-		if g.f.Evidence.Watcher.Usable() && g.Habit.IsNoJob {
+		if g.Habit.StartsOnDemand {
 			return moment.Later(due, g.unreadEntry().Oldest.Add(timeline.MinStallTimeout))
 		}
 
@@ -190,6 +190,9 @@ func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 func (g *group) findJobPause(lastRun timeline.Run) time.Duration {
 	if g.role.IsScheduled {
 		return g.role.Pause
+	}
+	if g.Habit.StartsOnDemand { // its pauses are the topic's
+		return 0
 	}
 
 	for _, loss := range g.findLosses() {

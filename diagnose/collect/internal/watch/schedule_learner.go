@@ -137,10 +137,11 @@ func (l *scheduleLearner) evidence() diagnose.Schedule {
 		MayBeJob:        l.mayBeJob() && !l.Failed && !l.endedWithEviction(),
 		MayCommitRarely: !l.Known && !l.commits.areFrequent,
 
-		PlannedPause: l.Planned,
-		IsNoJob:      l.IsNoJob || l.endedWithEviction() || l.stopsOutOfHours(),
-		Replaced:     l.Replaced,
-		Brief:        l.Brief,
+		StartsOnDemand: l.StartsOnDemand,
+		PlannedPause:   l.Planned,
+		IsNoJob:        l.IsNoJob || l.endedWithEviction() || l.stopsOutOfHours(),
+		Replaced:       l.Replaced,
+		Brief:          l.Brief,
 	}
 
 	if !l.Known {

@@ -105,7 +105,8 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 	mayHaveExited := l.LastRun < history.DefaultWindow && length < night
 	wasOutage := l.isService() || pause.followsLongerRun || (l.endedWithEviction() && !mayHaveExited)
 
-	l.IsNoJob = wasOutage || startsOnDemand || (l.IsNoJob && l.Empty.Longest == 0)
+	l.StartsOnDemand = startsOnDemand || (l.StartsOnDemand && l.Empty.Longest == 0)
+	l.IsNoJob = wasOutage || (l.IsNoJob && l.Empty.Longest == 0 && !startsOnDemand)
 	l.Planned = sample.planned
 	l.IdleSince = time.Time{}
 
