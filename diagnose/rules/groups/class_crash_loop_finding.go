@@ -185,7 +185,7 @@ func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSi
 
 	if len(sites) > 1 {
 		place = "at the same offsets"
-		record = "a bad record there"
+		record = "a bad record"
 	}
 
 	outcome.Summary = fmt.Sprintf("They always stop %s. Most likely %s crashes them. Lag is %s.", place, record, lag)

@@ -20,7 +20,7 @@ var joinSyncRace = lossCause{
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "joined_at", Unit: diagnose.UnitTime, Meaning: "when it joined"},
 			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
-			diagnose.FactSpec{Name: "sync_due_at", Unit: diagnose.UnitTime, Meaning: "when the next member would be dropped, while one that has joined since is not known to have sent its SyncGroup", Optional: true},
+			syncDueSpec(),
 		),
 	},
 	timer:         joinTimer,
@@ -83,6 +83,10 @@ func listUnfinishedJoinFacts(l *loss) []diagnose.Fact {
 	}
 
 	return values
+}
+
+func syncDueSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{Name: "sync_due_at", Unit: diagnose.UnitTime, Meaning: "when the next member would be dropped, while one that has joined since is not known to have sent its SyncGroup", Optional: true}
 }
 
 // findNextSyncDeadline returns when the next member would be dropped, if one that has joined since this loss hasn't been

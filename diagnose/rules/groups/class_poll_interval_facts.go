@@ -12,6 +12,7 @@ import (
 // batchSpecs are the facts of a cause that evicts for a slow batch.
 func batchSpecs() []diagnose.FactSpec {
 	return append(lossSpecs(),
+		syncDueSpec(),
 		diagnose.FactSpec{Name: "batches", Unit: diagnose.UnitText, Optional: true,
 			Meaning: "full where it was behind when it stopped, small where it had kept up until then, finishing where restarted consumers work off the backlog"},
 		diagnose.FactSpec{Name: "slowest_batch_seconds", Unit: diagnose.UnitSeconds, Optional: true,

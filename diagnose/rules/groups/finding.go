@@ -147,6 +147,13 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Facts = append(outcome.Facts, w.ownFacts(l)...)
 	}
 
+	// A consumer that stalls before its SyncGroup logs a poll timeout too, and its successor may stall there as well.
+	if w.causedByBatch && l.answer == eviction.SignPollTimeout && l.expiredAtRebalanceTimeout() {
+		if due, isPending := l.findNextSyncDeadline(); isPending {
+			outcome.Facts = append(outcome.Facts, diagnose.FactTime("sync_due_at", due))
+		}
+	}
+
 	evictionLoop := l.history.findLoop(w)
 	outcome.Facts = append(outcome.Facts, w.listRecurrenceFacts(l, evictionLoop)...)
 

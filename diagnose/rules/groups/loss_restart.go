@@ -100,7 +100,8 @@ func (w *restartWalk) judge(l *loss) {
 		w.past.open = append(w.past.open, l)
 	case l.decision.is(diagnose.RollingDeploy) && !isStoredEviction:
 		isBack := l.rejoin != nil || l.successor != ""
-		l.closedForRestart = isBack && l.wentAmidTrouble() && w.mayBeUnannounced(l)
+		ranBriefly := l.droppedBy.Sub(l.joined) < responseTime // as in a crash loop whose consumers close on the error
+		l.closedForRestart = isBack && !ranBriefly && l.wentAmidTrouble() && w.mayBeUnannounced(l)
 
 		if l.closedForRestart {
 			w.noteRestart(l)
@@ -179,7 +180,7 @@ func (l *loss) joinedWithRestartAt(restartedAt time.Time) bool {
 	}
 
 	return slices.ContainsFunc(l.listEarlierOnItsHost(), func(before *loss) bool {
-		return before.wasRestarted() && !before.droppedBy.Before(restartedAt)
+		return (before.wasRestarted() || before.closedForRestart) && !before.droppedBy.Before(restartedAt)
 	})
 }
 
@@ -192,9 +193,18 @@ func (w *restartWalk) awaitsSuccessor(l *loss) bool {
 		return false
 	}
 
-	mayBeStopped := !l.isFollowedOnItsHost() && !l.ranOutItsTimer(false) && !l.wasLostInOutage()
+	if l.isFollowedOnItsHost() || l.wasLostInOutage() || !l.countsAsEviction() {
+		return false
+	}
 
-	return mayBeStopped && w.mayBeUnannounced(l) && l.countsAsEviction()
+	return l.wentWithClosedMember() || (!l.ranOutItsTimer(false) && w.mayBeUnannounced(l))
+}
+
+// wentWithClosedMember reports whether another member was closed normally in the same moment.
+func (l *loss) wentWithClosedMember() bool {
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return other.decision.is(diagnose.RollingDeploy) && other.droppedBy.Sub(l.droppedBy).Abs() <= exactWithin
+	})
 }
 
 // ranOutItsTimer reports whether the member was evicted, whatever followed: a log or a person says so, or it went just
