@@ -102,14 +102,16 @@ func (g *group) mayBeSink() bool {
 	return g.Habit.MayCommitRarely && !g.showsCommitPace() && slices.ContainsFunc(g.parts, timeline.Partition.Resting)
 }
 
-// mayHoldRecords reports whether a backlog may be a delay that isn't learned yet: it is no outage, and about as large
-// as at the first sample.
+// mayHoldRecords reports whether a backlog may be a delay that isn't learned yet: it is no outage, about as large as
+// at the first sample, and not growing fast. The first sample alone shows nothing just after the bot's restart.
 func (g *group) mayHoldRecords(sign diagnose.Sign) bool {
 	first, _ := history.FirstLag(g.Group)
 	hasGrown := g.CountUnread() > first.Total*5/4+timeline.FewMarkers
+	growthInOneWait := sign.PerMinute * seconds(sign.BehindSeconds).Minutes()
+	growsFast := growthInOneWait > float64(sign.Records/4+timeline.FewMarkers)
 	isMild := sign.State != diagnose.Recovering && sign.Urgency != diagnose.ActNow
 
-	return g.Habit.DelaySeconds == 0 && isMild && !hasGrown
+	return g.Habit.DelaySeconds == 0 && isMild && !hasGrown && !growsFast
 }
 
 // showsCommitPace reports whether the offsets topic shows how often the group commits.

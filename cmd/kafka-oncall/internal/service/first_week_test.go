@@ -80,7 +80,8 @@ func TestFirstNightsWakeNobodyForAHabit(t *testing.T) {
 
 		w.watchUntil(42 * hour)
 
-		w.wantCalm(0, "keda", "by-size", "delayed", "delayed-unevenly")
+		w.wantCalm(0, "keda", "by-size")
+		w.wantCalm(2*hour, "delayed", "delayed-unevenly") // their writes triple as the bot starts, so their lag does grow
 		w.wantCalm(7*hour, "nightly")
 		w.wantMention("staging", evening, 5*minute)
 		w.wantCalm(day, "staging")
