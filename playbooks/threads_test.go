@@ -72,6 +72,11 @@ func TestAThreadStaysTrueAfterItsFirstCard(t *testing.T) {
 			says:  []string{"4 evictions since 12:58", "all of consumer-flows-1 on 127.0.7.25", "No eviction since the restart"},
 			never: []string{"isn't back", "Repeat for"},
 		},
+		"crashes-on-one-host": { // each successor joins before the crashed member is dropped
+			class: diagnose.SessionTimeout,
+			says:  []string{"lost a consumer repeatedly", "it returned at 17:13", "5 evictions since 17:07"},
+			never: []string{"isn't back", "of 2 lost", "stopped on purpose, start"},
+		},
 		"one-loop-two-causes": {
 			class: diagnose.RebalanceTimeout,
 			says:  []string{"keeps losing", "rebalance timeout"},

@@ -209,6 +209,22 @@ func (lost lossScope) keepLatest() lossScope {
 	isFollowed := map[*loss]bool{}
 	followsAnother := map[*loss]bool{}
 
+	// Hosts come first, since ids may skip a loss: a crashed member's successor joins before that member is dropped.
+	for host, onHost := range groupByHost(lost) {
+		slices.SortStableFunc(onHost, compareLossesByDroppedBy)
+
+		for i, l := range onHost {
+			isNext := func(later *loss) bool { return !followsAnother[later] && l.isFollowedBy(later) }
+			if host == "" {
+				continue
+			}
+
+			if next := slices.IndexFunc(onHost[i+1:], isNext); next >= 0 {
+				isFollowed[l], followsAnother[onHost[i+1+next]] = true, true
+			}
+		}
+	}
+
 	for _, l := range lost {
 		candidates := lost
 		if l.loggedNext == nil {
@@ -216,24 +232,8 @@ func (lost lossScope) keepLatest() lossScope {
 		}
 
 		for _, later := range candidates {
-			if l.rejoinedAs(later) && later.droppedBy.After(l.droppedBy) {
+			if !followsAnother[later] && l.rejoinedAs(later) && later.droppedBy.After(l.droppedBy) {
 				isFollowed[l], followsAnother[later] = true, true
-			}
-		}
-	}
-
-	// The ids don't link two losses if the client id changes with each start, or if a loss between them has another cause.
-	for host, onHost := range groupByHost(lost) {
-		slices.SortStableFunc(onHost, compareLossesByDroppedBy)
-
-		for i, l := range onHost {
-			isNext := func(later *loss) bool { return !followsAnother[later] && l.isFollowedBy(later) }
-			if host == "" || isFollowed[l] {
-				continue
-			}
-
-			if next := slices.IndexFunc(onHost[i+1:], isNext); next >= 0 {
-				isFollowed[l], followsAnother[onHost[i+1+next]] = true, true
 			}
 		}
 	}

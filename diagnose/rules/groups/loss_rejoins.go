@@ -28,11 +28,21 @@ func (s *groupHistory) findRejoins() {
 		}
 	}
 
-	// A member that has a successor chooses last. Otherwise each crash of a loop would take the return of the next one, and
-	// the last would seem to stay away.
+	// A member that has a successor takes no newcomer from the others. Otherwise each crash of a loop would take the return
+	// of the next one, and the last would seem to stay away.
+	s.matchRejoins(alone)
+	s.matchRejoins(succeeded)
+}
+
+// matchRejoins gives each of the losses the first newcomer that can be its return, and no newcomer twice.
+func (s *groupHistory) matchRejoins(losses []*loss) {
+	if len(losses) == 0 {
+		return
+	}
+
 	newcomers := s.queueNewcomers()
 
-	for _, l := range slices.Concat(alone, succeeded) {
+	for _, l := range losses {
 		if l.rejoin != nil {
 			continue
 		}
