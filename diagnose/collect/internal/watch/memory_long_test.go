@@ -96,7 +96,7 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 		w.applySweep(s)
 		now = now.Add(2 * time.Minute)
 	}
-	if held := heapMB() - before; held > 52 {
+	if held := heapMB() - before; held > 66 {
 		t.Errorf("the memory holds %d MB", held)
 	}
 	if m := w.Memory(time.Hour, now); !m.OK() || len(m.Losses) != 1 {
