@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -75,6 +76,14 @@ func listLossesWithOtherSources(t *testing.T) []*loss {
 		removal := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, filepath.Dir(path))).Ev
 		removal.Brokers = nil
 		all = append(all, lossesOf(removal)...)
+	}
+
+	for _, answer := range []eviction.LogSign{eviction.SignPollTimeout, eviction.SignSyncRejected} {
+		for _, l := range lossesOf(evidencetest.ReadPacked(t, "../testdata/member-ids.json.gz")) {
+			l.answer = answer
+			l.decision = weighClues(l.matchClues())
+			all = append(all, l)
+		}
 	}
 
 	return all

@@ -244,7 +244,8 @@ func (s *groupHistory) listEarlierToCount() []*loss {
 
 	for _, l := range slices.Backward(s.earlier) {
 		repeatsIt := func(later *loss) bool { return later.repeatsLoss(l) && later.droppedBy.Sub(l.droppedBy) < ledger.Pause }
-		if !l.countsAsEviction() || !slices.ContainsFunc(next, repeatsIt) {
+		isEviction := l.countsAsEviction() || l.isEarlierPollTimeout()
+		if !isEviction || !slices.ContainsFunc(next, repeatsIt) {
 			continue
 		}
 
@@ -255,6 +256,12 @@ func (s *groupHistory) listEarlierToCount() []*loss {
 	}
 
 	return counted
+}
+
+// isEarlierPollTimeout reports whether a loss from before the window has the timing of a poll timeout. The counters that
+// would tell it from a deploy don't reach back that far.
+func (l *loss) isEarlierPollTimeout() bool {
+	return l.droppedBy.Before(l.history.facts.From()) && l.decision.is(diagnose.PollInterval) && !l.didNoHarm()
 }
 
 // judgeDeparture returns the loss's entry in the list.
@@ -299,7 +306,7 @@ func (l *loss) findKind() diagnose.DepartureKind {
 	switch {
 	case l.wasRestarted():
 		return diagnose.DepartureRestarted
-	case l.isShownCrash(), staysCounted, l.countsAsEviction():
+	case l.isShownCrash(), staysCounted, l.countsAsEviction(), l.isEarlierPollTimeout():
 		return diagnose.DepartureEvicted
 	case (l.closedForRestart || wasExcused) && !l.isAtCrashSite():
 		return diagnose.DepartureRestarted

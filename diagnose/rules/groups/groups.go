@@ -190,7 +190,7 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 	hasJustRecovered := s.facts.At().Sub(s.remembered.Recovered) < ledger.Pause
 	summary.HadTrouble = hasJustRecovered || !s.findTroubleStart().IsZero()
 	if len(s.open) > 0 {
-		summary.OpenUntil = s.open[len(s.open)-1].droppedBy.Add(openFor)
+		summary.OpenUntil = s.open[len(s.open)-1].openUntil()
 	}
 
 	return summary

@@ -188,7 +188,7 @@ func (l *loss) joinedWithRestartAt(restartedAt time.Time) bool {
 func (w *restartWalk) awaitsSuccessor(l *loss) bool {
 	remembered := w.past.remembered
 	isTroubleOpen := remembered.ID != "" && remembered.Recovered.IsZero()
-	isFresh := l.timeSinceDrop() < openFor && l.stored.Times == 0 && slices.Contains(w.past.losses, l)
+	isFresh := w.past.facts.At().Before(l.openUntil()) && l.stored.Times == 0 && slices.Contains(w.past.losses, l)
 	if !isTroubleOpen || !isFresh || l.lastListing < 0 || !l.wentAmidTrouble() {
 		return false
 	}
@@ -198,6 +198,16 @@ func (w *restartWalk) awaitsSuccessor(l *loss) bool {
 	}
 
 	return l.wentWithClosedMember() || (!l.ranOutItsTimer(false) && w.mayBeUnannounced(l))
+}
+
+// openUntil returns until when the departure waits for a successor. A member whose session ran out had stopped one
+// session timeout before its drop, so its successor has had that long already.
+func (l *loss) openUntil() time.Time {
+	if l.sessionTimeout() > 0 && l.decision.class().Trigger() == diagnose.SessionTimeout {
+		return l.droppedBy.Add(deployStartUp - l.sessionTimeout())
+	}
+
+	return l.droppedBy.Add(openFor)
 }
 
 // wentWithClosedMember reports whether another member was closed normally in the same moment.

@@ -72,7 +72,6 @@ var knownToMislead = map[string][]string{
 	"Only earlier snapshots show who was a member since when, and that a rebalance waited.": {
 		"rebalance-timeout/run-rebalance-timeout-4.4.0-java-ben2-during without earlier snapshots",
 		"kip848-freezes-behind without earlier snapshots",
-		"revoke-again without earlier snapshots",
 		"revoke-first without earlier snapshots",
 		"revoke-then-close without earlier snapshots",
 		"seed-1/aiokafka-late-in-callback/full+log without earlier snapshots",
@@ -83,6 +82,7 @@ var knownToMislead = map[string][]string{
 		"seed-2/java-leader-stalls/full+log without earlier snapshots",
 	},
 	"Without its client id, neither its library's timers nor its own return are known.": {
+		"one-loop-two-causes without client ids",
 		"rebalance-timeout/lab-4.4.0 without client ids",
 		"late-or-silent without client ids",
 		"seed-2/sarama-late-in-handler/full without client ids",
