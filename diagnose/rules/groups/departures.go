@@ -95,8 +95,10 @@ func (s *groupHistory) recallVerdicts() {
 		isUndecided := l.decision.lossCause == nil
 		isOver := s.remembered.Recovered.After(l.droppedBy)
 		namesOtherTimer := l.decision.class().Timeout() != stored.Class.Timeout()
+		contradictsSettledCause := l.isSettled() && namesOtherTimer
+		hasLostItsEvidence := isUndecided && (stored.Confirmed || isOver)
 
-		if (l.isSettled() && namesOtherTimer) || (isUndecided && (stored.Confirmed || isOver)) {
+		if contradictsSettledCause || hasLostItsEvidence {
 			l.recallCause(stored.Class)
 		}
 
@@ -269,8 +271,9 @@ func (l *loss) judgeDeparture() diagnose.EarlierLoss {
 	stored := l.stored
 	isExcusedLate := l.wasRestarted() && stored.Kind != diagnose.DepartureRestarted
 	hasKnownCause := stored.Class.Decides() && stored.Class != diagnose.SessionTimeout // that may turn out to be a death
+	isFinal := l.isSettled() && hasKnownCause && stored.Kind != diagnose.DepartureLeft
 
-	if l.isSettled() && hasKnownCause && stored.Kind != diagnose.DepartureLeft && !isExcusedLate && !l.isShownCrash() {
+	if isFinal && !isExcusedLate && !l.isShownCrash() {
 		return stored
 	}
 

@@ -26,7 +26,10 @@ func (s *groupHistory) dropAbandonedJoins() {
 func (l *loss) isAbandonedJoin() bool {
 	past := l.history
 	first := l.findFirstListing()
-	if first < 0 || l.dropListing < 0 || l.silence.known || l.isStatic() || !past.isClassic() {
+	wasListed := first >= 0 && l.dropListing >= 0
+	getsNewIDAtEachJoin := past.isClassic() && !l.isStatic()
+
+	if !wasListed || !getsNewIDAtEachJoin || l.silence.known {
 		return false
 	}
 

@@ -372,9 +372,11 @@ func (s *groupHistory) findRestartWhileAway(evicted diagnose.EarlierLoss) time.T
 			return listed.From.Sub(done).Abs() <= responseTime && done.After(evicted.Last)
 		})
 		hasNewHost := len(s.indexHosts().newIn[i]) > 0
+		restartedOnItsHost := isBack && hasStayedAway && isAnnounced
+		restartedElsewhere := !isBack && hasNewHost && (hasStayedAway || ranOn)
 
 		switch {
-		case isBack && hasStayedAway && isAnnounced, !isBack && hasNewHost && (hasStayedAway || ranOn):
+		case restartedOnItsHost, restartedElsewhere:
 			return listed.From
 		case isBack && slices.ContainsFunc(s.newMembers[i], isOnItsHost), isBack && hasStayedAway:
 			return time.Time{}
