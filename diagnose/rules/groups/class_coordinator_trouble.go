@@ -156,7 +156,12 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 		summarized = decided[i]
 	}
 
-	outcome.Summary = summarized.history.describeState(&outcome, lost, "it") + " The fault was the broker's."
+	outcome.Urgency = summarized.history.judgeEmptiedGroup(lost)
+	if summarized.wasLostInOutage() && countMissingSinceOutage(decided) == 0 {
+		outcome.Urgency = diagnose.CanWait
+	}
+
+	outcome.Summary = summarized.history.describeState(lost, "it") + " The fault was the broker's."
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
 		outcome.Summary = "Recovered: the broker and the consumers are back."
 	}
@@ -187,7 +192,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	l.history.addHiddenBrokers(&values)
 
 	if l.wasLostInOutage() {
-		values.Count("returned_members", max(0, len(lost)-countMissingIsNoJob(lost)))
+		values.Count("returned_members", max(0, len(lost)-countMissingSinceOutage(lost)))
 	} else {
 		values.Count("returned_members", lost.countRejoined())
 	}

@@ -122,8 +122,7 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	past := last.history
 
 	missing := max(0, past.countMembersBeforeDeploy()-past.countMembers())
-	wasScaled := past.hasItsFormerMembers() // a deploy replaces members; scaling only adds some for a while
-	if wasScaled {
+	if past.hasItsFormerMembers() { // a deploy replaces members; scaling only adds some for a while
 		missing = 0
 	}
 
@@ -136,7 +135,18 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 
 	outcome.Facts = append(outcome.Facts, listDeployFacts(decided, missing)...)
 
-	writeDeployCard(&outcome, decided, wasScaled)
+	kind := past.classifyDeploy(decided)
+	outcome.Urgency = past.judgeDeployUrgency(kind, decided)
+
+	if kind == likelyRemoval {
+		outcome.Facts = append(outcome.Facts, diagnose.FactYes("may_be_removal", true))
+	}
+	if kind == stallThenLeave {
+		outcome.Facts = append(outcome.Facts, diagnose.FactTime("stalled_at", last.silence.lastCommit))
+		outcome.Missing = append(outcome.Missing, "why it stalled, and who stopped it")
+	}
+
+	past.writeDeployCard(&outcome, kind, decided)
 	if missing > 0 {
 		past.markDeployUnfinished(&outcome, grace)
 	}
@@ -151,72 +161,50 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	return outcome
 }
 
-// writeDeployCard words a plain deploy, and then the special cases. Several can apply: a later one overwrites only
-// what it sets.
-func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool) {
-	last := decided[len(decided)-1]
-	past := last.history
-	allBack := describeAllBack(past.countMembers())
-
-	outcome.Past = past.title() + " was redeployed"
-	outcome.Headline = outcome.Past + "; " + allBack
+// writeDeployCard words a group's clean leaves.
+func (s *groupHistory) writeDeployCard(outcome *diagnose.Outcome, kind deployKind, closed []*loss) {
+	allBack := ""
 	outcome.Summary = "No member was evicted, and no record is lost."
 
 	mayBePollTimeout := func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }
-	if slices.ContainsFunc(decided, mayBePollTimeout) || !past.findRecentEviction().IsZero() {
+	if slices.ContainsFunc(closed, mayBePollTimeout) || !s.findRecentEviction().IsZero() {
 		outcome.Summary = "No record is lost."
 	}
 
-	if last.isWorker() { // without commits, nothing shows that it left by itself
-		outcome.Past = past.title() + " of Connect's workers was probably restarted"
-		outcome.Headline = outcome.Past
+	switch kind {
+	case plainDeploy:
+		outcome.Past = s.title() + " was redeployed"
+		allBack = "; " + describeAllBack(s.countMembers())
+	case stallThenLeave:
+		outcome.Past = s.title() + ": a consumer stalled, then left"
+		outcome.Summary = "It committed nothing for " + say.Ago(closed[0].silence.shortest) +
+			" before it was closed, as after a failed liveness probe. " + s.describeState(closed, "it")
+	case runsOfJob:
+		outcome.Past = s.title() + " is a job whose consumers leave after each run"
+		outcome.Summary = "No record is lost."
+	case scaledAndBack:
+		outcome.Past = s.title() + " was scaled out and back in"
+	case deployOrRemoval, likelyRemoval:
+		outcome.Past = s.title() + " had a clean rebalance"
+		allBack = "; " + describeAllBack(s.countMembers())
+		outcome.Summary = describePossibleRemoval(kind)
+		outcome.NamesOpen = true
+	case workerRestart: // without commits, nothing shows that a worker left by itself
+		outcome.Past = s.title() + " of Connect's workers was probably restarted"
 		outcome.Summary = "Ask about a sink by its own group."
 		outcome.Hedged = true
 	}
 
-	removal := last.decision.assessmentOf(diagnose.RemovedByAdmin).fit
-	mayBeRemoval := removal >= fits || (past.noisyErrors && removal != excluded)
-	if mayBeRemoval && !wasScaled && !last.isWorker() {
-		outcome.Past = past.title() + " had a clean rebalance"
-		outcome.Headline = outcome.Past + "; " + allBack
-		outcome.Summary = "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
-		outcome.NamesOpen = true
+	outcome.Headline = outcome.Past + allBack
+}
 
-		if removal >= fits { // removed members commit no more, and somebody should know who did it
-			outcome.Summary = "All left at once, and came back within seconds. Either they were restarted, or an admin " +
-				"removed them and their last records were processed twice."
-			outcome.Facts = append(outcome.Facts, diagnose.FactYes("may_be_removal", true))
-
-			outcome.Urgency = diagnose.CanWait
-			if past.noisyErrors { // other groups' errors raise no alarm about this one
-				outcome.Urgency = diagnose.UrgencyUnknown
-			}
-		}
+func describePossibleRemoval(kind deployKind) string {
+	if kind == likelyRemoval {
+		return "All left at once, and came back within seconds. Either they were restarted, or an admin " +
+			"removed them and their last records were processed twice."
 	}
 
-	if wasScaled {
-		outcome.Past = past.title() + " was scaled out and back in"
-		outcome.Headline = outcome.Past
-	}
-
-	isJob := past.findRole().IsJob()
-	if isJob && len(decided) == len(past.losses) && len(last.decision.alternatives) == 0 {
-		outcome.Past = past.title() + " is a job whose consumers leave after each run"
-		outcome.Headline = outcome.Past
-		outcome.Summary = "No record is lost."
-	}
-
-	if len(decided) == 1 && last.stalledBeforeLeaving() && !isJob && !last.wasRestarted() {
-		outcome.Past = past.title() + ": a consumer stalled, then left"
-		outcome.Headline = outcome.Past
-		outcome.Urgency = diagnose.Today
-
-		state := past.describeState(outcome, decided, "it") // may raise the urgency
-		outcome.Summary = "It committed nothing for " + say.Ago(last.silence.shortest) +
-			" before it was closed, as after a failed liveness probe. " + state
-		outcome.Facts = append(outcome.Facts, diagnose.FactTime("stalled_at", last.silence.lastCommit))
-		outcome.Missing = append(outcome.Missing, "why it stalled, and who stopped it")
-	}
+	return "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
 }
 
 // usualRestart is for how long a group whose consumers have all closed is taken to be in a deploy.

@@ -178,16 +178,18 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	}
 
 	if l.history.isHarmlessSilentRestart() {
+		outcome.Urgency = diagnose.NothingToDo
+		outcome.Alternatives = nil
+		outcome.Decides = ""
+		outcome.Blind = nil
 		l.history.writeSilentRestartCard(&outcome)
 
 		return outcome
 	}
 
-	w.writeCard(&outcome, lost)
-	if lost.areHarmless() {
-		outcome.Urgency = diagnose.CanWait
-	}
+	outcome.Urgency = lost.judgeUrgency(evictionLoop)
 
+	w.writeCard(&outcome, lost)
 	evictionLoop.rewriteCard(&outcome, l)
 	outcome.Timeline = l.buildTimeline(w, outcome)
 

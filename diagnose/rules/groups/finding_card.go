@@ -9,7 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -148,7 +147,7 @@ func (lost lossScope) mayBeScaleDown() bool {
 }
 
 // describeEffects returns a sentence on the group's state now, and one on records that may be processed twice. It may
-// also set the outcome's urgency, and add the members' partitions to its first citation.
+// also add the members' partitions to its first citation.
 func (w *lossCause) describeEffects(outcome *diagnose.Outcome, lost lossScope) (state, cost string) {
 	l := lost[0]
 
@@ -165,9 +164,9 @@ func (w *lossCause) describeEffects(outcome *diagnose.Outcome, lost lossScope) (
 		who = l.name()
 	}
 
-	state = l.history.describeState(outcome, lost, who)
+	state = l.history.describeState(lost, who)
 
-	if w.describeWait != nil && outcome.Urgency != diagnose.ActNow {
+	if w.describeWait != nil && l.history.judgeEmptiedGroup(lost) != diagnose.ActNow {
 		wait, takeover := w.describeWait(l)
 		if l.rejoin != nil {
 			return state + " " + wait + ".", ""
@@ -192,9 +191,9 @@ func (w *lossCause) describeEffects(outcome *diagnose.Outcome, lost lossScope) (
 	return state, "Uncommitted records of " + held + " may be processed twice."
 }
 
-// describeState says whether the lost members are back and who reads their partitions, and sets the urgency if
-// nobody does. who is what to call a single member.
-func (s *groupHistory) describeState(outcome *diagnose.Outcome, lost lossScope, who string) string {
+// describeState says whether the lost members are back and who reads their partitions. who is
+// what to call a single member.
+func (s *groupHistory) describeState(lost lossScope, who string) string {
 	whereabouts := lost.describeReturn(who)
 	opening := say.Upper(whereabouts)
 	membersNow := s.countMembers()
@@ -210,7 +209,7 @@ func (s *groupHistory) describeState(outcome *diagnose.Outcome, lost lossScope, 
 	case lost.countRejoined() == len(lost):
 		return s.describeStateAfterReturn(whereabouts)
 	case membersNow == 0:
-		return s.describeStateWithoutMembers(outcome, lost, opening)
+		return s.describeStateWithoutMembers(lost, opening)
 	case membersNow > 0:
 		return s.describeStateOfRemainingMembers(lost, opening)
 	default: // the members are not known
@@ -235,25 +234,19 @@ func (s *groupHistory) describeStateAfterReturn(whereabouts string) string {
 	return say.Upper(whereabouts) + "."
 }
 
-// describeStateWithoutMembers is describeState for a group that is empty now. If these losses emptied it, it sets the
-// urgency. opening says since when the members are gone.
-func (s *groupHistory) describeStateWithoutMembers(outcome *diagnose.Outcome, lost lossScope, opening string) string {
+// describeStateWithoutMembers is describeState for a group that is empty now.
+// opening says since when the members are gone.
+func (s *groupHistory) describeStateWithoutMembers(lost lossScope, opening string) string {
 	switch {
 	case lost[0].endedInDeploy():
 		return opening + "; the others were closed later, as in a deploy."
 	case !lost.wentLast():
 		return opening + "; the others were lost later."
 	case s.hadNothingToRead(lost):
-		outcome.Urgency = diagnose.Today
-
 		return "The group has no members now, and no lag."
 	case s.group.LagReading.Status == diagnose.StatusEmpty:
-		outcome.Urgency = diagnose.Today
-
 		return "The group has no members now. It has committed no offset, so its lag is unknown."
 	}
-
-	outcome.Urgency = diagnose.ActNow
 
 	lag, isKnown := health.FormatLag(timeline.Of(s.facts, s.group))
 	if isKnown && s.group.Progress.Usable() {
@@ -373,29 +366,11 @@ func (s *groupHistory) hasOldRecords() bool {
 	})
 }
 
-// hadNothingToRead reports whether the lost members held no partitions, and the group has no lag.
-func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
-	last, _ := history.LastLag(s.group)
-	hasNoLag := s.group.LagReading.Usable() && last.Total == 0
-
-	return hasNoLag && len(lost.listPartitions()) == 0
-}
-
-// isHarmlessSilentRestart reports whether the losses are one deploy of software that sends no LeaveGroup, and the group
-// isn't unwell afterwards.
-func (s *groupHistory) isHarmlessSilentRestart() bool {
-	return s.restartedSilently && s.facts.HealthOf(facts.OfGroup(s.group.ID)).State != diagnose.Unwell
-}
-
-// writeSilentRestartCard words the losses as a restart, which leaves nothing to do or to find out.
+// writeSilentRestartCard words the losses as a restart.
 func (s *groupHistory) writeSilentRestartCard(outcome *diagnose.Outcome) {
 	outcome.Past = s.title() + " was restarted"
-	outcome.Urgency = diagnose.NothingToDo
 	outcome.Headline = outcome.Past + "; " + describeAllBack(s.countMembers())
 	outcome.Summary = "Its partitions may have waited for a session timeout."
-	outcome.Alternatives = nil
-	outcome.Decides = ""
-	outcome.Blind = nil
 }
 
 func describeAllBack(n int) string {

@@ -16,15 +16,10 @@ import (
 
 // rewriteCard replaces the card of a single loss with that of the loop, if there is one.
 func (p loop) rewriteCard(outcome *diagnose.Outcome, l *loss) {
-	restartsBatch := p.restartsBatch()
-	if restartsBatch {
-		outcome.Urgency = diagnose.ActNow
-	}
-
 	repeats := p.ongoing && p.period > 0
 
 	switch {
-	case restartsBatch && p.findBacklog() == diagnose.Yes:
+	case p.restartsBatch() && p.findBacklog() == diagnose.Yes:
 		p.writeEndlessBatchCard(outcome, l)
 	case repeats && l.hasOpenReason():
 		p.writeUnknownReasonCard(outcome, l)

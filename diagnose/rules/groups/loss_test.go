@@ -69,9 +69,9 @@ func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
 		{[]diagnose.TopicPartition{{Topic: "t"}}, 0, diagnose.ActNow, "so its lag grows."},
 	} {
 		l.member.Partitions, l.history.group.LagReading, l.history.group.Lag = tc.partitions, ok, []diagnose.LagPoint{{Total: tc.waiting}}
-		var o diagnose.Outcome
-		if got := l.history.describeState(&o, lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || o.Urgency != tc.urgency {
-			t.Errorf("%+v: %q, %v", tc, got, o.Urgency)
+		urgency := l.history.judgeEmptiedGroup(lossScope{l})
+		if got := l.history.describeState(lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || urgency != tc.urgency {
+			t.Errorf("%+v: %q, %v", tc, got, urgency)
 		}
 	}
 }

@@ -189,9 +189,9 @@ func nameOutageSubject(outage diagnose.GroupOutage) string {
 	return fmt.Sprintf("broker %d, the coordinator,", outage.Broker)
 }
 
-// countMissingIsNoJob returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
+// countMissingSinceOutage returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
 // be counted instead: a consumer is back under its new id before its old one expires, so none follows the loss.
-func countMissingIsNoJob(lost []*loss) (missing int) {
+func countMissingSinceOutage(lost []*loss) (missing int) {
 	counted := map[*groupHistory]bool{}
 	for _, l := range lost {
 		if counted[l.history] {
@@ -213,13 +213,12 @@ func countMissingIsNoJob(lost []*loss) (missing int) {
 	return missing
 }
 
-// writeOutageSummary says in the summary whether the consumers are back from an outage. If so, the finding can wait.
+// writeOutageSummary says in the summary whether the consumers are back from an outage.
 func writeOutageSummary(outcome *diagnose.Outcome, lost []*loss) {
-	if missing := countMissingIsNoJob(lost); missing > 0 {
+	if missing := countMissingSinceOutage(lost); missing > 0 {
 		outcome.Summary = say.Plural(missing, "consumer hasn't", "consumers haven't") + " rejoined since."
 		return
 	}
 
 	outcome.Summary = "Recovered: the consumers are back. They did nothing wrong."
-	outcome.Urgency = diagnose.CanWait
 }

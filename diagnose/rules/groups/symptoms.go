@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -64,12 +65,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 
 	described := lost[index]
 
-	outcome := diagnose.Outcome{Urgency: diagnose.Today} // only its urgency is used, which describeState may raise
 	consumers := lost.keepLatest()
-	text := s.describeState(&outcome, consumers, described.name())
-	if lost.areHarmless() {
-		outcome.Urgency = diagnose.CanWait
-	}
+	text := s.describeState(consumers, described.name())
 
 	if conflict := described.decision.contradiction; conflict.isSet() {
 		stated := described.fillPlaceholders(conflict.stated)
@@ -117,7 +114,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	symptom := facts.Symptom{
 		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        headline,
-		Urgency:    outcome.Urgency,
+		Urgency:    cmp.Or(lost.judgeUrgency(loop{}), diagnose.Today),
 		Text:       strings.TrimSpace(text + " " + lost.describeOverruledAnswer()),
 		Scope:      diagnose.Scope{Partitions: lost.listPartitions(), Members: described.putFirst(consumers).toScope().Members},
 		Citations:  lost.listCitations(nil),

@@ -111,6 +111,11 @@ func judgeFollowerChurn(broker *facts.Broker, cache cacheState) diagnose.Outcome
 	}
 
 	outcome.Citations = slices.Concat([]diagnose.Citation{evictions}, citeErrors(broker, cache), citeCache(broker, cache))
+	outcome.Urgency = judgeChurnUrgency(cache, restarts)
+	if isRoll(restarts, 1) {
+		outcome.Facts = append(outcome.Facts, diagnose.FactYes("rolling_restart", true))
+	}
+
 	describeFollowerChurn(broker, cache, restarts, &outcome)
 	citeFollowers(broker, &outcome)
 	noteUncountedErrors(broker, &outcome)
@@ -147,6 +152,19 @@ func isRoll(restarts []peerRestart, mostOfOne int) bool {
 	return len(restarts) > 1
 }
 
+// judgeChurnUrgency returns the urgency of evictions by followers. One restart of each broker is harmless, unless it
+// shows that the cache is too small for its clients. Anything else has the urgency of the class.
+func judgeChurnUrgency(cache cacheState, restarts []peerRestart) diagnose.Urgency {
+	switch {
+	case len(restarts) != 1 && !isRoll(restarts, 1):
+		return ""
+	case cache.isTooSmall():
+		return diagnose.CanWait
+	}
+
+	return diagnose.NothingToDo
+}
+
 const harmlessAtEachRestart = "Consumers keep reading: with each restart, some get one harmless FETCH_SESSION_ID_NOT_FOUND."
 
 // describeFollowerChurn words the evictions by how many restarts of other brokers they came with.
@@ -177,8 +195,7 @@ func haveFollowersSettled(broker *facts.Broker, cache cacheState) bool {
 	return isQuietSince(broker, cache.lastEviction())
 }
 
-// describeFollowerRestart words the evictions at a single restart of another broker. They are harmless, but a cache
-// that is too small for its clients isn't.
+// describeFollowerRestart words the evictions at a single restart of another broker.
 func describeFollowerRestart(broker *facts.Broker, cache cacheState, follower *facts.Broker, outcome *diagnose.Outcome) {
 	effect := say.Plural(facts.Total(cache.errors),
 		"consumer got one harmless FETCH_SESSION_ID_NOT_FOUND.",
@@ -190,7 +207,6 @@ func describeFollowerRestart(broker *facts.Broker, cache cacheState, follower *f
 	outcome.Past = fmt.Sprintf("Broker %d restarted; consumers of broker %d are back", follower.ID, broker.ID)
 
 	if cache.isTooSmall() {
-		outcome.Urgency = diagnose.CanWait
 		outcome.Headline = fmt.Sprintf("Broker %d's fetch session cache is full, so broker %d's restart evicted consumers",
 			broker.ID, follower.ID)
 		outcome.Summary = fmt.Sprintf("%s clients need one of its %s slots. %s",
@@ -198,24 +214,20 @@ func describeFollowerRestart(broker *facts.Broker, cache cacheState, follower *f
 		return
 	}
 
-	outcome.Urgency = diagnose.NothingToDo
 	outcome.Headline = fmt.Sprintf("Broker %d restarted; consumers of broker %d are reconnecting", follower.ID, broker.ID)
 	outcome.Summary = effect + " That loses no record and stops no consumer."
 }
 
-// describeRoll words the evictions of a rolling restart, which are as harmless as those of a single one.
+// describeRoll words the evictions of a rolling restart.
 func describeRoll(broker *facts.Broker, cache cacheState, outcome *diagnose.Outcome) {
-	outcome.Facts = append(outcome.Facts, diagnose.FactYes("rolling_restart", true))
 	outcome.Past = fmt.Sprintf("Brokers restarted in turn; consumers of broker %d are back", broker.ID)
 	outcome.Summary = harmlessAtEachRestart
 
 	if cache.isTooSmall() {
-		outcome.Urgency = diagnose.CanWait
 		outcome.Headline = fmt.Sprintf("Broker %d's fetch session cache is full, so a rolling restart evicted consumers", broker.ID)
 		return
 	}
 
-	outcome.Urgency = diagnose.NothingToDo
 	outcome.Headline = fmt.Sprintf("Brokers restarted in turn; consumers of broker %d are reconnecting", broker.ID)
 }
 
