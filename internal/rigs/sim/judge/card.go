@@ -30,18 +30,18 @@ const smallPrint = "· "
 
 var (
 	playbookName = newPattern(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
-	ownsToDoubt  = newPattern(`(?i:cause (is )?unknown|can't tell)|\bMaybe (it|its|they|their|the|a) `)
+	ownsToDoubt  = newPattern(`(?i:can't tell)|slow(?:, hung or retrying| or hung)|so they may wait for`)
 	// leavesReasonOpen is the headline of a loop whose card only lists the reasons.
-	leavesReasonOpen = newPattern(`keeps losing consumers(?:$| —|(?:, probably)? to the session timeout)`)
+	leavesReasonOpen = newPattern(`keeps losing consumers: (?:probably )?a session timeout`)
 	isAside          = newPattern(`^(Also|\S* ?Unrelated)\b`)
-	namesOthers      = newPattern(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (in the same minute|had stopped too)`)
+	namesOthers      = newPattern(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (then too|had stopped too)`)
 	manyGroups       = newPattern(`\b\d+ (groups|more)\b`)
 	nameLike         = newPattern(`[a-z]+\d+(\.v\d+)?`)
 )
 
 var mayBeHarmless = map[Pair]*regexp.Regexp{
 	CloseOrCrash: newPattern(`(?i)scale-down|(was|were) restarted`),
-	BatchOrHang:  newPattern(`(?i)can't tell.* slow`),
+	BatchOrHang:  newPattern(`slow(?:, hung or retrying| or hung)|may wait for a database`),
 }
 
 // card is one version of a thread's first message.

@@ -78,7 +78,7 @@ func listGroupTroubles(groups []string, kinds ...truth.TroubleKind) (troubles []
 }
 
 // backlog matches the present lag, which still drains after a card has ended. The peak before it is history.
-var backlog = newPattern(`([Ll]ag is (?:at least |down from [\d,]+ to )?)\d(?:[\d,]*\d)?(?: \(oldest record: [^)]*\))?`)
+var backlog = newPattern(`([Ll]ag is (?:at least |down from [\d,]+ to )?)\d(?:[\d,]*\d)?(?: \([^)]* behind\))?`)
 
 func dropBacklog(text string) string { return backlog.ReplaceAllString(text, "${1}N") }
 

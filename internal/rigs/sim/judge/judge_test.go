@@ -121,7 +121,7 @@ func TestBars(t *testing.T) {
 		return append([]Message{post(after, red, playbook), mention(after)}, more...)
 	}
 	unsure := post(2*minute, red, "crash loop")
-	unsure.Lines = append(unsure.Lines, "Cause unknown: maybe a crash.")
+	unsure.Lines = append(unsure.Lines, "I can't tell why.")
 	for name, c := range map[string]struct {
 		group      truth.Group
 		transcript []Message

@@ -50,7 +50,7 @@ func TestWhichCardsAMishapExcuses(t *testing.T) {
 }
 
 func TestAListThatQuotesAFalseCardIsNoFurtherThread(t *testing.T) {
-	const headline = "🔴 Group orders01 has committed nothing since 00:40 UTC"
+	const headline = "🔴 Group orders01: No commit since 00:40 UTC"
 	run := truth.Run{Groups: []truth.Group{newGroup("orders01", draw.OneHung, stopped)}}
 	list := Message{At: faultAt + 3*minute, ID: "2", OnlyFor: "U1", Lines: []string{"Open incidents: 1", "• " + headline}}
 

@@ -16,7 +16,7 @@ import (
 const twoChecks = 2*time.Minute + editDelay
 
 const (
-	saysStopped = `committed nothing|[Nn]othing (is|was) committed|no consumer has committed|stuck|hangs|makes no progress|stopped committing`
+	saysStopped = `committed nothing|No commit|stuck|hangs|makes no progress|stopped committing`
 	saysEmpty   = `no consumers?\b|no members`
 	saysLost    = `lost|losing|evicted|crash|froze|freez|exceed|rebalancing|consumers? fewer|left the group`
 	saysBehind  = `behind|[Ll]ag is|catching up`

@@ -95,7 +95,7 @@ func isAbout(said, is, share, little float64) bool { return max(said-is, is-said
 var (
 	sentenceEnd = newPattern(`\.\s+`)
 	// isOfThePast marks what tells of an earlier phase, whose figures were judged then.
-	isOfThePast = newPattern(`^(Earlier,|They had stopped|The step was|Before:|• \d\d:\d\d:\d\d UTC)| did: “`)
+	isOfThePast = newPattern(`^(Earlier,|Why: (The group|They had stopped)|The step was|Before:|• \d\d:\d\d:\d\d UTC)| did: “`)
 )
 
 // falsehood is a false sentence of a message.

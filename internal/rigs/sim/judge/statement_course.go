@@ -17,7 +17,7 @@ const misdated = 3 * time.Minute
 var courseClaims = []claim{
 	newClaim(`^· cluster .* · since {T}`, func(s statement) bool { return s.isBeginning(s.time(1)) }),
 	newClaim(`^· cluster .* · {T} to `, func(s statement) bool { return s.isBeginning(s.time(1)) }),
-	newClaim(`(?:eviction is due at|is evicted by about) {T}`, func(s statement) bool { return s.time(1)+rounding >= s.now.From }),
+	newClaim(`(?:eviction is due at|another eviction until) {T}`, func(s statement) bool { return s.time(1)+rounding >= s.now.From }),
 	newClaim(`(?:^|🟢 )Fixed: `, statement.isFixed),
 }
 

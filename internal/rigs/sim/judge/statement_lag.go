@@ -13,15 +13,13 @@ import (
 var lagClaims = []claim{
 	newClaim(`(?:[Ll]ag is|a lag of|with lag|Now: lag|[Ll]ag is down from [\d,]+ to|Lag rose from [\d,]+ to) {N}`, func(s statement) bool { return s.hasLag(s.number(1), s.now) }),
 	newClaim(`[Ll]ag is at least {N}`, func(s statement) bool { return s.number(1) <= float64(findPeakLag(s.group, s.now)) }),
-	newClaim(`[Ll]ag (?:is )?[\d,]+ \(oldest record: {D}\)`, statement.hasWait),
+	newClaim(`[Ll]ag (?:is )?(?:at least )?[\d,]+ \({D} behind\)`, statement.hasWait),
 	newClaim(`is catching up`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool {
 			return countLag(s.group.Partitions, at) < countLag(s.group.Partitions, at-time.Minute) || s.group.MeasureWait(at) < recoveredWait
 		})
 	}),
 	newClaim(`is falling behind`, statement.hasGrownLately),
-	newClaim(`is {D} behind`, func(s statement) bool { return s.hasWait() || s.hasBacklog() }),
-	newClaim(`with {D} of backlog`, statement.hasBacklog),
 	newClaim(`^\| {P} \| {N} \|`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool {
 			return isAbout(s.number(2), float64(countLag(s.partition(1), at)), 0.05, 2)
@@ -41,21 +39,16 @@ var lagClaims = []claim{
 }
 
 var readingClaims = []claim{
-	newClaim(`(?:has committed nothing|Nothing was committed|no consumer has committed) for {D}`, func(s statement) bool {
-		if aConsumer.MatchString(s.sentence) {
-			return s.anyPartition(func(p []truth.Partition) bool { return s.hasNoCommit(p, s.now.To-s.duration(1)) })
-		}
-		return s.hasNoCommit(s.group.Partitions, s.now.To-s.duration(1))
-	}),
-	newClaim(`has committed nothing since {T}`, func(s statement) bool { return s.hasNoCommit(s.group.Partitions, s.time(1)) }),
-	newClaim(`has committed nothing on \d+ partitions? since {T}`, func(s statement) bool {
+	newClaim(`No commit since {T}`, func(s statement) bool { return s.hasNoCommit(s.group.Partitions, s.time(1)) }),
+	newClaim(`No commit on {P}.* since {T}`, func(s statement) bool { return s.hasNoCommit(s.partition(1), s.time(2)) }),
+	newClaim(`No commit (?:there|on \d+ partitions?) since {T}`, func(s statement) bool {
 		return s.anyPartition(func(p []truth.Partition) bool { return s.hasNoCommit(p, s.time(1)) })
 	}),
-	newClaim(`(?:committed nothing on|Nothing was committed on|stuck on|stopped again, on) {P}.* for {D}`, func(s statement) bool {
-		return s.hasNoCommit(s.partition(1), s.now.To-s.duration(2))
+	newClaim(`consumers? ha(?:s|ve) stopped committing|has stopped committing on`, func(s statement) bool {
+		return s.anyPartition(func(p []truth.Partition) bool { return s.hasNoCommit(p, s.now.To-2*rounding) })
 	}),
 	newClaim(`{P}: committed offset [\d,]+, unchanged since {T}`, func(s statement) bool { return s.hasNoCommit(s.partition(1), s.time(2)) }),
-	newClaim(`Nothing is committed|no (?:other )?consumer commits|still commits nothing`, func(s statement) bool {
+	newClaim(`no consumer commits|all consumers have stopped committing|Group \S+ has stopped committing —`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool {
 			return countCommitted(s.group.Partitions, truth.Span{From: at - time.Minute, To: at}) == 0
 		})
@@ -66,18 +59,15 @@ var readingClaims = []claim{
 			return countRead(s.partition(1), truth.Span{From: at - time.Minute, To: at}) == 0
 		})
 	}),
-	newClaim(`commits again|group still commits`, func(s statement) bool {
+	newClaim(`commits again|\bCommitting\b`, func(s statement) bool {
 		return countCommitted(s.group.Partitions, truth.Span{From: s.now.From - hindsight, To: s.now.To}) > 0 || s.hasLag(0, s.now)
 	}),
-	newClaim(`(?:others|group) keeps? up|has recovered: |^Recovered: |is healthy now`, func(s statement) bool {
+	newClaim(`(?:others|group) keeps? up|is healthy now`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool { return s.group.MeasureWait(at) < outageWait })
 	}),
 }
 
-var (
-	aConsumer     = newPattern(`a consumer has`)
-	partitionName = newPattern(`\.v\d+-(\d+)`)
-)
+var partitionName = newPattern(`\.v\d+-(\d+)`)
 
 func (s statement) partition(i int) []truth.Partition {
 	n := min(int(s.number(i)), len(s.group.Partitions)-1)
@@ -151,14 +141,6 @@ func (s statement) hasWait() bool {
 		}
 		return isAbout(s.duration(1).Seconds(), age.Seconds(), 0.25, rounding.Seconds())
 	})
-}
-
-// hasBacklog compares a duration with how long the consumers need for the lag of all partitions, or of one.
-func (s statement) hasBacklog() bool {
-	takesSoLong := func(p []truth.Partition) bool {
-		return s.hasRate(float64(countLag(p, s.now.To))/(s.duration(1)+rounding/2).Seconds(), s.now, func(over truth.Span) int64 { return countRead(p, over) })
-	}
-	return takesSoLong(s.group.Partitions) || s.anyPartition(takesSoLong)
 }
 
 // hasRate reports whether a rate is within a quarter of that of any 1 to 10 minutes that end in a span.

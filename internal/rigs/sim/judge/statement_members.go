@@ -11,10 +11,10 @@ import (
 // What the bot says of a group's members.
 
 var memberClaims = []claim{
-	newClaim(`has no consumers|has no consumer now|has no members now`, func(s statement) bool { return s.hasMembers(0, s.now) }),
+	newClaim(`has no consumers|has no members now`, func(s statement) bool { return s.hasMembers(0, s.now) }),
 	newClaim(`(?:[Tt]he group|It) has {N} (?:members?|consumers?|now)(?: now|,|;|$)`, statement.hasMembersNow),
 	newClaim(`consumers \(now {N}`, statement.hasMembersNow),
-	newClaim(`All {N} consumers still heartbeat`, func(s statement) bool { return s.hadAtLeast(int(s.number(1)), s.now) }),
+	newClaim(`All {N} consumers are alive`, func(s statement) bool { return s.hadAtLeast(int(s.number(1)), s.now) }),
 	newClaim(`Its last consumer.* left (?:by itself )?at {T}`, func(s statement) bool { return s.hasMembers(0, s.around(1)) }),
 	newClaim(`lost (?:its last|{N}) consumers?`, func(s statement) bool {
 		return s.countDepartures(truth.Span{From: s.trouble.From - quarterHour, To: s.At}) >= max(1, int(s.number(1)))
@@ -24,7 +24,7 @@ var memberClaims = []claim{
 	newClaim(`consumers? now, and had {N}`, func(s statement) bool {
 		return s.hasMembers(int(s.number(1)), truth.Span{From: s.trouble.From, To: s.At})
 	}),
-	newClaim(`^At {T} it had {N} consumers?, and lag was {N}`, func(s statement) bool {
+	newClaim(`At {T} it had {N} consumers?, and lag was {N}`, func(s statement) bool {
 		return s.hasMembers(int(s.number(2)), s.around(1)) && s.hasLag(s.number(3), s.around(1))
 	}),
 	newClaim(`A consumer was evicted at {T}`, func(s statement) bool { return s.countLosses(s.around(1)) > 0 }),
@@ -39,7 +39,7 @@ var memberClaims = []claim{
 			return l.Reason != truth.ClosedSilently && !isInHarmlessEvent(s.group, l) && s.time(1)+rounding < l.At && l.At < s.now.From
 		})
 	}),
-	newClaim(`the others (?:have taken|took) over`, func(s statement) bool {
+	newClaim(`new consumers? ha(?:s|ve) taken over`, func(s statement) bool {
 		return countRead(s.group.Partitions, s.now) > 0 || s.group.MeasureWait(s.now.From) <= inFlight
 	}),
 }

@@ -21,12 +21,11 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 		group        truth.Group
 		right, wrong string
 	}{
-		{hung, "Lag is 6,000 (oldest record: 10 min).", "Lag is 3,000 (oldest record: 10 min)."},
-		{hung, "Lag is 6,000 (oldest record: 10 min).", "Lag is 6,000 (oldest record: 4 min)."},
+		{hung, "Lag is 6,000 (10 min behind).", "Lag is 3,000 (10 min behind)."},
+		{hung, "Lag is 6,000 (10 min behind).", "Lag is 6,000 (4 min behind)."},
 		{slow, "At about 01:00 UTC reads fell from 10 to 2 records/s; 10 are written.", "At about 01:00 UTC reads fell from 10 to 8 records/s; 10 are written."},
-		{slow, "Group orders01 is falling behind, with 40 minutes of backlog", "Group orders01 is falling behind, with 8 minutes of backlog"},
-		{slow, "The group still commits.", "Nothing is committed."},
-		{hung, "The group has committed nothing since 01:00 UTC.", "The group has committed nothing since 00:50 UTC."},
+		{slow, "Committing.", "The group is stable, but no consumer commits."},
+		{hung, "No commit since 01:00 UTC.", "No commit since 00:50 UTC."},
 		{hung, "It has 2 consumers now.", "The group has no consumers."},
 		{hung, "A consumer was evicted at 01:05 UTC.", "2 evictions since 01:01 UTC."},
 		{hung, "I have seen no eviction since 01:05 UTC.", "I have seen no eviction since 01:01 UTC."},
@@ -116,7 +115,7 @@ func TestAThreadCountsOnceHoweverManyOfItsVersionsAreFalse(t *testing.T) {
 		return Message{At: faultAt + after, Thread: "1", Lines: []string{sentence}}
 	}
 
-	for sentence, misleading := range map[string]int{"Lag is 12.": 0, "The group has committed nothing since 00:40 UTC.": 1} {
+	for sentence, misleading := range map[string]int{"Lag is 12.": 0, "No commit since 00:40 UTC.": 1} {
 		transcript := []Message{post(2*minute, "🔴 Group orders01", "slow batch"), reply(9*minute, sentence), reply(10*minute, sentence)}
 
 		score := Sum([]Verdict{Judge(run, transcript)})

@@ -20,7 +20,7 @@ type explanation struct {
 // The session of a static member expires after a poll timeout too, and that of a leader during its join. Those are
 // triggers of their own with other cures, so "the session timeout" is false of them.
 var explanations = []explanation{
-	newExplanation(`(?:to the|within the|probably a) session timeout`,
+	newExplanation(`(?:: |probably )a session timeout`,
 		truth.Died, truth.ClosedSilently, truth.SessionTimeout, truth.BlockedByHandler, truth.LostCoordinator),
 	newExplanation(`(?:exceeded|finish a batch within) max\.poll\.interval\.ms`, truth.PollTimeout),
 	newExplanation(`within the rebalance timeout|partitions in time`, truth.RebalanceTimeout),
@@ -58,8 +58,8 @@ func listLosses(g *truth.Group, when truth.Span) []truth.Loss {
 // other card, and [hearing.gradeCause] grades that.
 var triggerClaims = []claim{
 	newClaim(`keeps losing consumers`, func(s statement) bool { return len(s.listRecentLosses()) > 1 }),
-	newClaim(`keeps losing consumers to the session timeout|: no heartbeat within the session timeout`, statement.explainsALoss),
-	newClaim(`(?:within the|probably a) session timeout \({D}\)`, func(s statement) bool {
+	newClaim(`: (?:probably )?a session timeout`, statement.explainsALoss),
+	newClaim(`a session timeout \({D}\)`, func(s statement) bool {
 		return s.duration(1) == s.group.Client.Traits().SessionTimeout
 	}),
 	newClaim(`slow handler stopped`, statement.explainsALoss),

@@ -23,8 +23,8 @@ func newLosingRun(kind draw.Kind, reason truth.Reason, losses int) truth.Run {
 
 func TestAStatedTimerMustHaveRunOut(t *testing.T) {
 	const (
-		loop   = "🟠 Group orders01 keeps losing consumers to the session timeout"
-		single = "🟠 Group orders01 lost a consumer: no heartbeat within the session timeout (45 s)"
+		loop   = "🟠 Group orders01 keeps losing consumers: probably a session timeout"
+		single = "🟠 Group orders01 lost a consumer: probably a session timeout (45 s)"
 	)
 
 	for _, c := range []struct {
@@ -38,7 +38,6 @@ func TestAStatedTimerMustHaveRunOut(t *testing.T) {
 		{loop, truth.SessionTimeout, 1, true},
 		{loop, truth.PollTimeout, 2, true},
 		{loop, truth.CrashedAndLeft, 2, true},
-		{"🟠 Group orders01 keeps losing consumers, probably to the session timeout", truth.PollTimeout, 2, false},
 		{single, truth.BlockedByHandler, 1, false},
 		{single, truth.RebalanceTimeout, 1, true},
 		{"🟠 Group orders01 lost a consumer: probably a session timeout (10 s)", truth.SessionTimeout, 1, true},
@@ -52,7 +51,7 @@ func TestAStatedTimerMustHaveRunOut(t *testing.T) {
 }
 
 func TestATrueTriggerIsNotTheRightCauseOfACrashLoop(t *testing.T) {
-	card := post(4*minute, "🟠 Group orders01 keeps losing consumers to the session timeout", "session timeout")
+	card := post(4*minute, "🟠 Group orders01 keeps losing consumers: probably a session timeout", "session timeout")
 	e := newHearing(newLosingRun(draw.CrashLoop, truth.Died, 3), nil).episodes["orders01"][0]
 
 	if got := e.gradeClass(readCard(card, nil)); got != symptom {
@@ -61,7 +60,7 @@ func TestATrueTriggerIsNotTheRightCauseOfACrashLoop(t *testing.T) {
 }
 
 func TestEvictionsWithoutLagMayHaveACardWithoutAMention(t *testing.T) {
-	card := post(4*minute, "🟠 Group orders01 keeps losing consumers to the session timeout", "session timeout")
+	card := post(4*minute, "🟠 Group orders01 keeps losing consumers: probably a session timeout", "session timeout")
 	v := Judge(newLosingRun(draw.Freezes, truth.SessionTimeout, 3), []Message{card})
 
 	if failures := v.ListFailures(); len(failures) > 0 {
