@@ -33,7 +33,7 @@ func TestAnEvictionKeepsItsStepWhileTheGroupLooksBetter(t *testing.T) {
 		showRecording(t, r, recordings+"sampled-hang-own-limit-first.json.gz")
 		fireOnGroup(r, "ConsumerGroupLag", "refunds")
 		bottest.Pass(time.Minute)
-		wantCard(t, r, "has committed nothing")
+		wantCard(t, r, "has stopped committing")
 
 		showRecording(t, r, recordings+"sampled-hang-own-limit.json.gz")
 		bottest.Pass(time.Minute)

@@ -57,8 +57,8 @@ func TestRestartResumesLooks(t *testing.T) {
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
 		`)
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "confirmed") {
-			t.Errorf("the card has not got the new verdict: %s", got)
+		if got := bottest.TextOf(r.Slack.Messages[1]); !strings.Contains(got, "confirmed") {
+			t.Errorf("the thread has not got the new verdict: %s", got)
 		}
 	})
 }

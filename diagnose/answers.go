@@ -102,9 +102,16 @@ type Finding struct {
 	Past string `json:"past,omitempty"`
 	// Subject is "broker 3", "group orders" or "topic t".
 	Subject string `json:"subject"`
-	// Summary is one plain sentence for the person who was woken: what
-	// happened and what it means. Outside text in it is not escaped.
+	// Summary says in a few sentences what happened and what it means. Outside text in it is not escaped.
 	Summary string `json:"summary"`
+	// Why, Now and SoFar are the parts of Summary for a finding about a group: what is behind the headline, how the
+	// group is doing, and what the trouble has cost. All three are empty for other findings, for those about a past
+	// moment or a log alone, and for those that an earlier release stored.
+	Why   string `json:"why,omitempty"`
+	Now   string `json:"now,omitempty"`
+	SoFar string `json:"so_far,omitempty"`
+	// Inferred is [Outcome.Inferred] while the diagnosis is being made, and nil afterwards.
+	Inferred []string `json:"-"`
 	// Citations are the observations it rests on, strongest first.
 	Citations []Citation `json:"citations"`
 	// Alternatives are causes that the sources at hand cannot tell from it.
@@ -136,8 +143,7 @@ type Finding struct {
 	Basis string `json:"basis,omitempty"`
 	// Unrelated says that it is true, and can't explain the alert that fires.
 	Unrelated bool `json:"unrelated,omitempty"`
-	// Rivals is a sentence on the alternatives, where the summary leaves them out because the
-	// headline voices the doubt.
+	// Rivals is a sentence on the less likely causes, which the summary leaves out.
 	Rivals string `json:"rivals,omitempty"`
 	// Repeats is a sentence on how many evictions its group has had, and whom they hit. It is empty after the first.
 	Repeats string `json:"repeats,omitempty"`
@@ -419,11 +425,18 @@ type Outcome struct {
 	// Past says the same once it is over.
 	Past string
 	// At is when it happened, at the latest; zero where it has no moment.
-	At      time.Time
-	Summary string
+	At time.Time
+	// Summary says what is behind the headline. Now says what else is true at present, and SoFar what the trouble has
+	// cost. None of them gives a group's commits, lag or count of evictions, which every finding about a group gets.
+	Summary, Now, SoFar string
+	// Inferred are the words of Headline and Past with which a cause begins that wasn't measured, such as "harmless".
+	// Unless the finding is confirmed, "probably" goes before the first of them that occurs.
+	Inferred []string
 	// NamesOpen says that the summary names the other causes that are left by itself.
 	NamesOpen bool
-	// Hedged says that the headline voices the doubt itself.
+	// Hedged has no effect.
+	//
+	// Deprecated: set Inferred. The less likely causes always go to [Finding.Rivals].
 	Hedged bool
 	// Possible says that the cause fits, but that too little is known to call it likely.
 	Possible bool
@@ -531,15 +544,18 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 	entry, _ := Lookup(c)
 	f := Finding{
 		Class: c, Family: entry.Family, Headline: cmp.Or(o.Headline, entry.Headline), Confidence: o.Confidence(),
-		Past: o.Past, Urgency: cmp.Or(o.Urgency, entry.Urgency), Aside: o.Aside, At: o.At, Subject: o.Subject, Summary: o.Summary + beside(c, o), Decides: o.Decides,
+		Past: o.Past, Urgency: cmp.Or(o.Urgency, entry.Urgency), Aside: o.Aside, At: o.At, Subject: o.Subject, Decides: o.Decides,
+		Summary: o.Summary, Now: o.Now, SoFar: o.SoFar, Inferred: o.Inferred,
 		Citations:    append([]Citation{}, o.Citations...),
 		Alternatives: append([]Alternative{}, o.Alternatives...),
 		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
 		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact), Timeline: o.Timeline, Losses: o.Losses,
 	}
 
-	if o.Hedged {
-		f.Summary, f.Rivals = o.Summary, strings.TrimSpace(beside(c, o))
+	if c == Undecided {
+		f.Summary = strings.TrimSpace(o.Summary + beside(c, o))
+	} else {
+		f.Rivals = strings.TrimSpace(beside(c, o))
 	}
 
 	return f

@@ -54,6 +54,8 @@ type Evictions struct {
 	// Consumer and Host are empty unless every eviction hit the same consumer.
 	Consumer string `json:"consumer,omitempty"`
 	Host     string `json:"host,omitempty"`
+	// LoopUntil is until when a further eviction is to be expected. It is zero after a single one, and after a restart.
+	LoopUntil time.Time `json:"loop_until,omitzero"`
 	// Restart is the last one since the group's trouble began.
 	Restart GroupRestart `json:"restart,omitzero"`
 }

@@ -345,6 +345,7 @@ components:
               basis: {type: string, description: "What that cause rests on: `measured`, `log` or `answer`."}
               consumer: {type: string, description: Absent unless all of them hit one consumer.}
               host: {type: string}
+              loop_until: {type: string, format: date-time, description: "Until when a further eviction is to be expected. Absent after a single one, and after a restart."}
               restart:
                 description: The last restart since the trouble began. Only the server knows of one.
                 type: object

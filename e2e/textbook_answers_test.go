@@ -169,7 +169,7 @@ func (d *desk) readCards(group string) []answer {
 	return answers
 }
 
-var playbookInFooter = regexp.MustCompile(`playbook: ([a-z ]+) · `)
+var playbookInFooter = regexp.MustCompile(`playbook: ([a-z ]*[a-z])`)
 
 func parseMessage(at time.Time, text, group string) answer {
 	title, _, _ := strings.Cut(text, "\n")

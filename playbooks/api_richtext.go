@@ -115,6 +115,10 @@ func Somebody(name, id string) Span { return richtext.Somebody(name, id) }
 // T is a shorthand for a line of plain text.
 func T(text string) Rich { return richtext.T(text) }
 
+// AddParagraph puts a further text behind a summary: on a line of its own if either has the labelled lines of a card
+// about a group, and else as the next sentence.
+func AddParagraph(summary, further Rich) Rich { return richtext.AddParagraph(summary, further) }
+
 // Parted splits a text at the times in it, and writes them to the minute. It is for texts that other packages build:
 // the messages of this one have their times split already.
 func Parted(text string) Rich { return richtext.Parted(text) }

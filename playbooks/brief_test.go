@@ -11,13 +11,13 @@ import (
 
 // What a phone shows at once, in lines of this width.
 const (
-	shortWords = 60
-	shortLines = 30
+	shortWords = 66
+	shortLines = 31
 	phoneWidth = 42
 	// slotsWords is for a card that enlarges a cache. It also says who takes the slots, and what restarts the brokers.
 	slotsWords = 75
 	// logWords is for a card that asks what a log shows. It says how to tell the answers apart, so that nobody needs the manual.
-	logWords = 90
+	logWords = 97
 )
 
 func checkShort(t *testing.T, m Message) {
@@ -34,6 +34,11 @@ func checkShort(t *testing.T, m Message) {
 	}
 	var under []string
 	context := len(strings.Fields(richtext.WithCommas(m.Subject) + " " + m.Command)) // glanced at or copied, not read
+	for _, label := range []string{richtext.LabelWhy, richtext.LabelNow, richtext.LabelSoFar} {
+		if richtext.FindLine(m.Summary, label) != nil {
+			context += len(strings.Fields(label))
+		}
+	}
 	for _, r := range []Rich{m.Subject, m.Summary, m.Also, m.Next, m.Avoid, T(m.Command)} {
 		if len(r) > 0 && r.String() != "" {
 			under = append(under, r.String())

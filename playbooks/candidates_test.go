@@ -40,7 +40,7 @@ func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
 			}
 
 			requireInOrder(t, show(Answer(view(t, d))), parts...)
-			requireInOrder(t, show(Thread(view(t, d))), "More has one for each likely cause")
+			requireInOrder(t, show(Thread(view(t, d))), "Press More for each cause's fix")
 			requireInOrder(t, show(Full(view(t, d))), "Likeliest causes", parts[len(parts)-1])
 		})
 	}

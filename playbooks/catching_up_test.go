@@ -43,7 +43,7 @@ func TestPartitionsThatWaitInACatchUpAreNoOutage(t *testing.T) {
 			t.Errorf("the catch-up or its partition is missing:\n%s", message)
 		}
 
-		for _, untrue := range []string{"commits nothing", "committed nothing", "hasn't committed", "growing"} {
+		for _, untrue := range []string{"commits nothing", "stopped committing", "No commit since", "hasn't committed", "growing"} {
 			if strings.Contains(message, untrue) {
 				t.Errorf("%q stands in:\n%s", untrue, message)
 			}

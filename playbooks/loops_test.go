@@ -16,8 +16,8 @@ func TestThePollTimeoutsFirstStepFitsTheEvidence(t *testing.T) {
 		name, step, says string
 		urgency          diagnose.Urgency
 	}{
-		{"loop-1-first-eviction", "cap-the-batch", "Nothing was committed on puralute-0", diagnose.ActNow},
-		{"loop-3-rebalance-waits", "cap-the-batch", "the same batch gets redelivered", diagnose.ActNow},
+		{"loop-1-first-eviction", "cap-the-batch", "The same batch of puralute-0 gets redelivered", diagnose.ActNow},
+		{"loop-3-rebalance-waits", "cap-the-batch", "The same batch gets redelivered", diagnose.ActNow},
 		{"loop-5-third-round", "cap-the-batch", "evictions since", diagnose.ActNow},
 		{"loop-6-restarted", "see-whether-it-helped", "are back", diagnose.Today},
 		{"loop-7-catching-up", "let-it-catch-up", "evictions since", diagnose.Today},

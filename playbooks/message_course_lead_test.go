@@ -13,7 +13,7 @@ func TestAStallIsTheGroupsWhateverBeganIt(t *testing.T) {
 	d := diagnosisOf(t, "broker-down/lab-2.8.2-zookeeper")
 	stall := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unwell, Since: d.At}
 	v := View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d, Course: Course{Ailed: true, Kept: true, Sign: stall, Lead: "orders"}}
-	if got := Root(v).Title.String(); !strings.Contains(got, "Group orders has committed nothing") {
+	if got := Root(v).Title.String(); !strings.Contains(got, "Group orders has stopped committing") {
 		t.Error(got)
 	}
 }
@@ -40,7 +40,7 @@ func TestACardWarnsOfAStepFromBeforeARestart(t *testing.T) {
 	v := viewOfHang(t, "a")
 	for _, restarted := range []bool{false, true} {
 		v.Course = Course{Ailed: true, Kept: true, Restarted: restarted}
-		if got := Root(v).Summary.String(); strings.Contains(got, "to the current consumer") != restarted {
+		if got := Root(v).Next.String(); strings.Contains(got, "The members have changed since") != restarted {
 			t.Errorf("restarted: %t. %s", restarted, got)
 		}
 	}

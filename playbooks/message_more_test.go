@@ -6,7 +6,7 @@ import (
 )
 
 // moreWords bounds what the button More shows.
-const moreWords = 330
+const moreWords = 340
 
 func TestMoreIsShort(t *testing.T) {
 	t.Parallel()

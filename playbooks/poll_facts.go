@@ -146,7 +146,7 @@ func (p latePoll) explainBatch() string {
 		return "One record takes about " + richtext.Seconds(p.perRecord) + "."
 	}
 
-	return "The value is a guess."
+	return "The value is a starting point, not measured."
 }
 
 // remarkOnBatch says what the reader must check before setting max.poll.records.
@@ -204,7 +204,7 @@ func (p latePoll) explainLimit() string {
 	case p.measured > 0:
 		return "The slow batch took about " + richtext.Seconds(math.Round(p.measured)) + "."
 	default:
-		return "The value is a guess."
+		return "The value is a starting point, not measured."
 	}
 }
 

@@ -70,7 +70,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "slow-assignor",
 		log:      recordings + "slow-assignor.log",
 		class:    diagnose.SickLeader,
-		headline: "they sent no assignment",
+		headline: "they probably sent no assignment",
 		first:    "look-at-the-leader",
 	},
 	{
@@ -141,7 +141,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: matrixPlay + "librdkafka-slow-link/restricted",
 		log:      matrixPlay + "librdkafka-slow-link/client.log.gz",
 		class:    diagnose.ClientUnreachable,
-		headline: "heartbeats timed out behind commits",
+		headline: "heartbeats probably timed out behind commits",
 		first:    "commit-less-often",
 		cure:     "look-at-the-network",
 	},

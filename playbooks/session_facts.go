@@ -287,7 +287,7 @@ func isBoundByPollLimit(facts values) bool {
 }
 
 // guessedTimeout explains a timeout that rests on a default.
-const guessedTimeout = "The value is a guess; keep yours if it is longer."
+const guessedTimeout = "The value is a starting point, not measured; keep yours if it is longer."
 
 func explainSession(facts values) string {
 	switch {

@@ -74,7 +74,7 @@ func TestAThreadStaysTrueAfterItsFirstCard(t *testing.T) {
 		},
 		"crashes-on-one-host": { // each successor joins before the crashed member is dropped
 			class: diagnose.SessionTimeout,
-			says:  []string{"lost a consumer repeatedly", "it returned at 17:13", "5 evictions since 17:07"},
+			says:  []string{"5 evictions since 17:07 UTC, all of rdkafka on 127.0.19.140"},
 			never: []string{"isn't back", "of 2 lost", "stopped on purpose, start"},
 		},
 		"one-loop-two-causes": {

@@ -12,9 +12,27 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// rich sets a line as mrkdwn within limit. Spans are cut first and escaped then;
-// what does not fit ends in an ellipsis.
+// rich sets a text as mrkdwn within limit, its lines one below the other.
 func rich(r playbooks.Rich, limit int) string {
+	var text string
+	for _, line := range r.Lines() {
+		room := limit
+		if text != "" {
+			room -= size(text + "\n")
+		}
+		if room <= minSpan {
+			break
+		}
+
+		text = joinLines(text, richLine(line, room))
+	}
+
+	return text
+}
+
+// richLine sets a line as mrkdwn within limit. Spans are cut first and escaped then;
+// what does not fit ends in an ellipsis.
+func richLine(r playbooks.Rich, limit int) string {
 	var b strings.Builder
 	room := limit - 1
 	for i, s := range r {

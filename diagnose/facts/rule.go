@@ -47,8 +47,8 @@ type Symptom struct {
 	Odd string
 	// Urgency is what it asks of the reader where that is known.
 	Urgency diagnose.Urgency
-	// Text is one plain sentence.
-	Text      string
+	// Text says what is behind it, and Now what else is true at present than the subject's commits and lag.
+	Text, Now string
 	Scope     diagnose.Scope
 	Citations []diagnose.Citation
 	// Candidates are the classes that could be behind it.

@@ -28,7 +28,10 @@ import (
 func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	e = e.Sorted()
 	if text.LogsOnly(&e) {
-		return classifyLogs(e)
+		diagnosis := classifyLogs(e)
+		hedgeHeadlines(diagnosis.Findings)
+
+		return diagnosis
 	}
 
 	f := groups.NewMembership(facts.New(&e, l)) // this also measures health
@@ -49,6 +52,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 
 	recallLoss(f.Facts, &diagnosis)
 	addEarlier(f, &diagnosis)
+	completeLines(f.Facts, diagnosis.Findings)
 
 	if e.Basics.Past && !e.Mistyped() {
 		tellAsPast(f.Facts, &diagnosis)
@@ -116,6 +120,8 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	silentPartitions := listSilentPartitions(f.Facts, lastingErrors)
 	anomalies := slices.Concat(lastingErrors, silentPartitions, falls)
 	findings = addAnomalies(f.Facts, findings, anomalies)
+
+	hedgeHeadlines(findings) // no later step changes a confidence, and some quote a headline
 
 	// Steps 10 and 11: the finding that explains a firing alert or a named error comes first.
 	findings = answerAlert(f, answers, findings)

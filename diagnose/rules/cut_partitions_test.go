@@ -91,12 +91,12 @@ func TestFoldedPartitionsGiveTheAnswerOfAll(t *testing.T) {
 		fault    func(*diagnose.PartitionProgress)
 		headline string
 	}{
-		{"a quarter of the members hang", func(n int) bool { return n >= 750 }, stall, "25 of 100 consumers have committed nothing"},
-		{"all hang", func(int) bool { return true }, stall, "no consumer has committed"},
+		{"a quarter of the members hang", func(n int) bool { return n >= 750 }, stall, "25 of 100 consumers have stopped committing"},
+		{"all hang", func(int) bool { return true }, stall, "all consumers have stopped committing"},
 		{"each member is stuck on some", func(n int) bool { return n%10 < 3 }, stall, "and 298 more"},
 		{"some have no owner", func(n int) bool { return n%10 < 3 }, unassign, "and 298 more"},
 		{"offsets were deleted", func(n int) bool { return n < 400 }, expire, "400 partitions of orders"},
-		{"one is hot", func(n int) bool { return n == 777 }, flood, "orders-777, which gets 33"},
+		{"one is hot", func(n int) bool { return n == 777 }, flood, "hot partition orders-777"},
 		{"half of the members are slow", func(n int) bool { return n >= 500 }, slowDown, "behind"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

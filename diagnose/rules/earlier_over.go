@@ -47,11 +47,14 @@ func endRecoveredLosses(f *facts.Facts, findings []diagnose.Finding) {
 func tellAsOver(f *facts.Facts, loss diagnose.Finding, earlier diagnose.EarlierGroup) diagnose.Finding {
 	loss.Urgency = diagnose.NothingToDo
 	loss.Past = cmp.Or(loss.Past, loss.Headline)
+	loss = hedgeHeadline(loss)
 	loss.Headline = say.Upper(loss.Subject) + " has recovered"
 	loss.Summary = "Earlier, " + say.Lower(loss.Past) + "."
+	loss.SoFar = ""
+	loss.Now = ""
 
 	if lacksMember(f, earlier) {
-		loss.Summary += " " + describeMissingMember(f, earlier)
+		loss.Now = describeMissingMember(f, earlier)
 	}
 
 	loss.Facts = append(slices.Clone(loss.Facts),
@@ -142,9 +145,11 @@ func recallLoss(f *facts.Facts, diagnosis *diagnose.Diagnosis) {
 
 	switch {
 	case isEmpty && isOpen && lacks:
-		loss.Urgency, loss.Summary = present.Urgency, present.Summary
+		loss.Urgency = present.Urgency
+		loss.Now = "The group has no members now."
 	case isQuiet && isOpen && lacks:
-		loss.Urgency, loss.Summary = diagnose.Today, describeMissingMember(f, earlier)
+		loss.Urgency = diagnose.Today
+		loss.Now = describeMissingMember(f, earlier)
 	case isQuiet && hasRecovered(f, earlier.ID) && needsFollowUp:
 		loss = tellAsOver(f, loss, earlier)
 	default:

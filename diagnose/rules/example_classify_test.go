@@ -86,5 +86,5 @@ func ExampleClassify() {
 
 	// Output:
 	// restart-burst (confirmed, nothing-to-do): Broker 1 restarted; its clients have new fetch sessions
-	// cache-thrash (likely, can-wait): Broker 2's fetch session cache is thrashing
+	// cache-thrash (likely, can-wait): Broker 2's fetch session cache is probably thrashing
 }

@@ -44,7 +44,7 @@ func TestAnUndecidedLossLeadsAfterAnEvictionThatIsOver(t *testing.T) {
 	if want := "Group ledger lost 30 consumers; I can't tell why"; findings[0].Headline != want {
 		t.Fatalf("%q, want %q", findings[0].Headline, want)
 	}
-	if want := "They came back, but 30 consumers are missing now."; !strings.HasPrefix(findings[1].Summary, want) {
+	if want := "Committing. Lag is 0. The lost consumers came back, but 30 consumers are missing now."; !strings.HasPrefix(findings[1].Summary, want) {
 		t.Errorf("the earlier eviction says %q, want %q", findings[1].Summary, want)
 	}
 }

@@ -38,7 +38,7 @@ func TestALoopGetsOneAnswerWithAndWithoutAMember(t *testing.T) {
 		if lead.Class != diagnose.PollInterval || lead.Urgency != diagnose.Today || lead.Confidence != diagnose.Confirmed {
 			t.Errorf("%s: %s, %s, %s; missing: %q", name, lead.Class, lead.Urgency, lead.Confidence, lead.Missing)
 		}
-		if !strings.Contains(lead.Summary, "lag is 3.") {
+		if !strings.Contains(lead.Summary, "Lag is 3.") {
 			t.Errorf("%s: %s", name, lead.Summary)
 		}
 	}

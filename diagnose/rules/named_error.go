@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -181,6 +182,7 @@ func answerWithoutCause(f *groups.Membership, all []diagnose.Finding) (_ []diagn
 
 	if group := describeGroup(f); group != "" {
 		answer.Summary += " As for " + f.TargetSubject() + ", " + say.Sentence(group)
+		answer.Summary = say.Join(answer.Summary, health.MeasurePresent(f.Facts, f.Group(f.Evidence.Target.Group)).String())
 	}
 
 	class := diagnose.Undecided

@@ -53,7 +53,7 @@ func TestNeighboursChangeNoCause(t *testing.T) {
 	alarms := func(f diagnose.Finding) bool {
 		return f.Urgency != diagnose.NothingToDo && f.Urgency != diagnose.UrgencyUnknown
 	}
-	picksNone := regexp.MustCompile(`^Group \S+ (lost a consumer(: no heartbeat within .*|: probably a session timeout .*|; it rejoined .*|; I can't tell which timeout expired)?|had a clean rebalance; .*)$|restarted without a rebalance$`)
+	picksNone := regexp.MustCompile(`^Group \S+ (lost a consumer(: probably a session timeout .*|; I can't tell wh.*)|had a clean rebalance; .*)$|restarted without a rebalance$`)
 	for _, c := range evidencetest.Corpus(t) {
 		i := slices.IndexFunc(c.Ev.Groups, func(g diagnose.Group) bool { return g.ID == c.Ev.Target.Group })
 		if i < 0 {

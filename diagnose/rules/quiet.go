@@ -208,7 +208,7 @@ func listJudgedGroups(f *groups.Membership) []*diagnose.Group {
 	return slices.DeleteFunc(slices.Clone(f.GroupsAsked()), func(g *diagnose.Group) bool { return f.OutOfScope(facts.OfGroup(g.ID)) })
 }
 
-// describeGroup gives the members and the lag of the group that was asked about.
+// describeGroup gives the members of the group that was asked about.
 func describeGroup(f *groups.Membership) string {
 	g := f.Group(f.Evidence.Target.Group)
 	if g == nil {
@@ -220,17 +220,12 @@ func describeGroup(f *groups.Membership) string {
 	if len(st.Members) == 0 {
 		words = "it has no members"
 		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return f.At().Sub(p.CommitAt) < time.Minute }) && !history.HasRebalanced(g) && g.ProtocolType == "" {
-			words = "it has consumers that commit without joining,"
+			words = "it has consumers that commit without joining"
 		}
 	}
 
-	lag, known := health.FormatLag(timeline.Of(f, g))
 	if r := readers.Recognise(g); len(st.Members) == 0 && readers.Of(r.Kind).NeverJoins {
-		if words = describeKind(r); known {
-			words += ". Its lag is " + lag
-		}
-	} else if known {
-		words += " and a lag of " + lag
+		words = describeKind(r)
 	}
 
 	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && timeline.Of(f, g).CommitsAsUsual() {

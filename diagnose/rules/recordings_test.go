@@ -20,7 +20,7 @@ func classifyRecording(t *testing.T, name string, change func(*diagnose.Evidence
 func TestADeploysSurgeIsNotMissing(t *testing.T) {
 	deploy := classifyRecording(t, "deploy-with-surge", func(*diagnose.Evidence) {}).Primary()
 
-	if want := "Group checkout was redeployed; all 200 consumers are back"; deploy.Headline != want {
+	if want := "Group checkout was probably redeployed; all 200 consumers are back"; deploy.Headline != want {
 		t.Errorf("%q, want %q", deploy.Headline, want)
 	}
 }
@@ -79,7 +79,7 @@ func TestASilenceThatFitsBothTimersNamesNeither(t *testing.T) {
 func TestAStallIsCountedThroughRebalances(t *testing.T) {
 	lead := classifyRecording(t, "stuck-through-rebalances", func(*diagnose.Evidence) {}).Primary()
 
-	if want := "Group gamid04 has been stuck on suzipo04.v1-3 for 8 minutes"; lead.Headline != want {
+	if want := "Group gamid04 is stuck on suzipo04.v1-3"; lead.Headline != want {
 		t.Errorf("got %q, want %q", lead.Headline, want)
 	}
 }
@@ -126,7 +126,7 @@ func TestAPartitionThatWaitsItsTurnIsNotStuck(t *testing.T) {
 // The error may be a neighbour's, so the stall needs a finding of its own.
 func TestAnAsideLeavesAStallToNoDeploy(t *testing.T) {
 	f := classifyRecording(t, "no-commit-beside-an-error", func(*diagnose.Evidence) {}).Primary()
-	if f.Class == diagnose.RollingDeploy || f.Urgency != diagnose.ActNow || !strings.Contains(f.Headline, "committed nothing") {
+	if f.Class == diagnose.RollingDeploy || f.Urgency != diagnose.ActNow || !strings.Contains(f.Headline, "stopped committing") {
 		t.Errorf("%s is %s: %s", f.Class, f.Urgency, f.Headline)
 	}
 }

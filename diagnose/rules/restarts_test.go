@@ -156,7 +156,7 @@ func TestThePaceOfSlowBatchesIsThatOfThePresentMembers(t *testing.T) {
 }
 
 func TestALoopSaysThatNoConsumerIsLeft(t *testing.T) {
-	if f := classifyRecording(t, "loop-without-members", asRecorded).Primary(); !strings.Contains(f.Summary, "no consumer now") {
+	if f := classifyRecording(t, "loop-without-members", asRecorded).Primary(); !strings.Contains(f.Summary, "no members now") {
 		t.Error(f.Summary)
 	}
 }

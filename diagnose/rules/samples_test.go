@@ -116,7 +116,7 @@ func TestRareSamplesNameNoTrigger(t *testing.T) {
 		offsets.Samples = slices.DeleteFunc(offsets.Samples, func(s diagnose.OffsetSample) bool { return s.At.After(lastSweep) })
 	}).Primary()
 
-	if lead.Class != diagnose.Undecided || !strings.Contains(lead.Summary, "too rarely") {
+	if lead.Class != diagnose.Undecided || !strings.Contains(lead.Summary, "too far apart") {
 		t.Errorf("got %s: %s %s", lead.Class, lead.Headline, lead.Summary)
 	}
 }

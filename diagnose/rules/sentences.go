@@ -11,7 +11,7 @@ func joinSentences(parts []string) string {
 	var out []string
 	for _, p := range parts {
 		if p != "" {
-			out = append(out, say.Upper(p)+".")
+			out = append(out, say.Sentence(say.Upper(p)))
 		}
 	}
 	return strings.Join(out, " ")

@@ -21,7 +21,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 	w := health.Describe(subject, s, f.At())
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: subject, Urgency: s.Urgency, At: s.Since,
-		Headline: w.Headline, Summary: w.Detail + " I can't see the cause.", Decides: w.Check,
+		Headline: w.Headline, Summary: say.Join(w.Detail, "I can't see the cause."), Decides: w.Check,
 		Facts: append(undecidedFacts(false), diagnose.FactYes("certain", true), diagnose.FactText("sign", string(s.Kind))),
 	}
 
@@ -64,10 +64,10 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 
 	switch isPending := s.State == diagnose.HealthUnknown && !s.Due.IsZero(); {
 	case isPending && needsWatching(f, subject, s):
-		o.Summary = w.Detail + " Without its past commits, only watching it can tell whether that is a problem."
+		o.Summary = say.Join(w.Detail, "Without its past commits, only watching it can tell whether that is a problem.")
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "watcher"))
 	case isPending:
-		o.Summary = w.Detail + " I'll know by " + say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute)) + " whether that is a problem."
+		o.Summary = say.Join(w.Detail, "I'll know by "+say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute))+" whether that is a problem.")
 		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
 	}
@@ -132,8 +132,8 @@ func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 	cites := []diagnose.Citation{facts.Cite(history.StatePath(g), words, g.Reading)}
 	if last, read := history.LastLag(g); read {
 		lag := "lag " + say.Plural(last.Total, "record", "records")
-		if measured, _ := health.FormatLag(timeline.Of(f, g)); g.Progress.Usable() { // the summary's number
-			lag = "lag " + measured
+		if g.Progress.Usable() { // the summary's number
+			lag = "lag " + health.MeasureLag(timeline.Of(f, g)).String()
 		}
 
 		uncommitted := 0

@@ -169,7 +169,7 @@ func TestAnAlertOnRejectionsGetsTheirCount(t *testing.T) {
 
 // The topic is two minutes old, and gets a record a second. Its consumer was stopped 26 s ago.
 func TestLagOnANewTopicIsDatedByItsRecentWrites(t *testing.T) {
-	if f := classifyRecording(t, "stopped-on-new-topic", asRecorded).Primary(); !strings.Contains(f.Summary, "oldest record: 26 s") {
+	if f := classifyRecording(t, "stopped-on-new-topic", asRecorded).Primary(); !strings.Contains(f.Summary, "26 s behind") {
 		t.Error(f.Summary)
 	}
 }

@@ -61,12 +61,12 @@ func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []d
 
 		o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: s.Subject, Headline: cmp.Or(s.Headline, s.Odd), Urgency: s.Urgency, Scope: s.Scope}
 		var texts, decides []string
-		for _, x := range odd[i:] {
+		for n, x := range odd[i:] {
 			if x.Subject != s.Subject {
 				continue
 			}
 
-			told := s.Headline == "" || len(texts) == 0
+			told := s.Headline == "" || n == 0
 			for _, c := range x.Citations {
 				c.Restated = c.Restated && told
 				o.Citations = append(o.Citations, c)
@@ -76,7 +76,11 @@ func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []d
 				continue
 			}
 
-			texts = append(texts, x.Text)
+			if x.Text != "" {
+				texts = append(texts, x.Text)
+			}
+
+			o.Now = cmp.Or(o.Now, x.Now)
 			if x.Decides != "" && !slices.Contains(decides, x.Decides) {
 				decides = append(decides, x.Decides)
 			}
@@ -85,7 +89,7 @@ func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []d
 		}
 
 		o.Decides = strings.Join(decides, "; ")
-		o.Summary = say.Sentence(say.Upper(strings.Join(texts, "; ")))
+		o.Summary = joinSentences(texts)
 		o.Facts = append(undecidedFacts(false), diagnose.FactYes("certain", s.Headline != ""))
 		o.Facts = append(o.Facts, s.Facts...)
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, o, nil))

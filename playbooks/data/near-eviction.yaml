@@ -29,7 +29,7 @@ branches:
       # The metrics don't show whether one record was slow, or the batch large. This step cures both.
       - id: one-slow-record
         uses: poll-interval/one-slow-record
-        tells: Hung consumers then hold partitions longer.
+        tells: In return, a hang is noticed later.
         diff: |-
           - max.poll.interval.ms={poll_limit_now_ms}
           + max.poll.interval.ms={poll_limit_needed_ms}  # {poll_limit_caveat}

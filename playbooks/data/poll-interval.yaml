@@ -112,7 +112,7 @@ branches:
         was: [more-time-by-polls, double-the-limit]
         unless: needs_smaller_batches_too
         title: Allow more time between polls{and_start_it}
-        tells: &cost "{poll_limit_needed_by} Hung consumers then hold partitions longer."
+        tells: &cost "{poll_limit_needed_by} In return, a hang is noticed later."
         text: &no-faster No record gets faster, so find what is slow, and add consumers if lag still grows.
         diff: &longer |-
           - max.poll.interval.ms={poll_limit_now_ms}

@@ -171,7 +171,7 @@ func (b *batch) answerMessage(ask worker.Ask) playbooks.Message {
 		message = ask.Intent.Frame(message, b.chat.Config().Playbooks)
 		if ask.Intent.Restart && ask.Diagnosis != nil {
 			restart := ask.Intent.DescribeRestart(ask.Started, ask.Created)
-			message.Summary = slices.Concat(playbooks.T(restart+" "), message.Summary)
+			message.Summary = playbooks.AddParagraph(playbooks.T(restart), message.Summary)
 		}
 	}
 
@@ -216,9 +216,9 @@ func describeSecondOpinion(ask worker.Ask) playbooks.Detail {
 	}
 
 	message := playbooks.Answer(view)
-	text := append(playbooks.T(say.Sentence(message.Headline().String())+" "), message.Summary...)
+	text := playbooks.AddParagraph(playbooks.T(say.Sentence(message.Headline().String())), message.Summary)
 	if view.Diagnosis != nil && view.Diagnosis.ErrorNote != "" {
-		text = slices.Concat(text, playbooks.T(" "), message.Also)
+		text = playbooks.AddParagraph(text, message.Also)
 	}
 
 	return playbooks.Detail{Title: title, Text: text}

@@ -175,7 +175,7 @@ func (b *batch) takeWeighedLog(verdict check.Verdict) {
 		why := "These lines don't fit the loss that Kafka shows: they may be another consumer's, or from another time."
 		b.send(to, answerUnusedLog(why, log.Alone))
 	default:
-		b.send(to, answerUnusedLog("I keep these lines with the incident, but they don't decide its cause.", log.Alone))
+		b.send(to, answerUnusedLog("These lines don't show the cause. I keep them with the incident.", log.Alone))
 	}
 }
 

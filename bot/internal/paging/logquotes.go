@@ -52,6 +52,9 @@ func rewordLoggedFindings(diagnosis *diagnose.Diagnosis) *diagnose.Diagnosis {
 		reworded.Findings[i].Headline = nameLoggedCause(logged.Class, logged.Subject)
 		reworded.Findings[i].Past = ""
 		reworded.Findings[i].Summary = summary
+		reworded.Findings[i].Why = ""
+		reworded.Findings[i].Now = ""
+		reworded.Findings[i].SoFar = ""
 	}
 
 	return &reworded

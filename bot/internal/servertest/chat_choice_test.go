@@ -44,7 +44,7 @@ func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 		}
 
 		d.Press(bottest.DeskAnna, d.Card(), "Failed requests")
-		d.WantText(d.Card(), "check the network", "pressed “Failed requests”")
+		d.WantText(d.Card(), "pressed “Failed requests”", "check the network")
 
 		d.Press(bottest.DeskAnna, d.Card(), "Undo answer")
 		d.Press(bottest.DeskAnna, d.Card(), "Poll timeout")
@@ -81,7 +81,7 @@ func TestCantTellOpensTheSecondRowAfterFiveChoices(t *testing.T) {
 		}
 
 		d.Press(bottest.DeskAnna, d.Card(), "SyncGroup rejected")
-		d.WantText(d.Card(), "logged after its JoinGroup", "pressed “SyncGroup rejected”")
+		d.WantText(d.Card(), "pressed “SyncGroup rejected”", "logged after its JoinGroup")
 	})
 }
 

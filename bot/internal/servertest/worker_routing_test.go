@@ -97,7 +97,7 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 				bottest.Pass(3 * time.Minute)
 			}
 			roots := r.Slack.Roots()
-			if len(roots) != c.wantRoots || !strings.Contains(bottest.TextOf(roots[0]), "group orders") || !strings.Contains(bottest.TextOf(roots[len(roots)-1]), "group "+c.second) ||
+			if len(roots) != c.wantRoots || !strings.Contains(bottest.TextOf(roots[0]), "Group orders") || !strings.Contains(bottest.TextOf(roots[len(roots)-1]), "Group "+c.second) ||
 				strings.Count(r.Slack.Thread(), "— Over\n") != c.wantRoots || strings.Count(r.Slack.Thread(), "It is back") != 2-c.wantRoots {
 				t.Errorf("%s: want %d threads, and both losses ended:\n%s", c.name, c.wantRoots, r.Slack.Thread())
 			}

@@ -2,7 +2,6 @@ package health
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -11,7 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// Words is a sign as a card tells it. Check is the observation that says most about its cause.
+// Words is a sign as a card tells it. Detail leaves out a group's commits and lag, which [MeasurePresent] has. Check
+// is the observation that says most about its cause.
 type Words struct{ Headline, Detail, Check string }
 
 // Describe words a sign.
@@ -21,7 +21,6 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 	who := say.Upper(subject)
 	span := say.Ago(now.Sub(sign.Since))
 	since := say.Clock(sign.Since)
-	lag := describeLag(sign)
 	records := say.Plural(sign.Records, "record", "records")
 
 	where := "its partitions"
@@ -38,28 +37,27 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 		if MayBeMarkers(sign) {
 			return Words{
 				Headline: who + " has a small lag that may be only transaction markers",
-				Detail:   lag + " Consumers never commit past markers, and nothing was written since.",
+				Detail:   "Consumers never commit past markers, and nothing was written since.",
 				Check:    "whether its offset moves with the next record",
 			}
 		}
 
 		return Words{
-			Headline: who + " has committed nothing on " + where + " for " + span,
-			Detail:   describeSchedule("It usually commits every", sign) + lag,
+			Headline: who + " has stopped committing on " + where,
+			Detail:   describeSchedule("It usually commits every", sign),
 			Check:    logs + " since " + since,
 		}
 
 	case diagnose.SignUnread:
 		return Words{
 			Headline: who + " has no consumer for " + where,
-			Detail:   lag,
 			Check:    "whether its consumers run, and how their logs end",
 		}
 
 	case diagnose.SignPaused:
 		return Words{
 			Headline: who + " is paused",
-			Detail:   "Kafka Connect reports it as paused or stopped. " + lag,
+			Detail:   "Kafka Connect reports it as paused or stopped.",
 			Check:    "whether it is meant to be paused, and else resume it through Connect's API",
 		}
 
@@ -75,13 +73,13 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 
 		return Words{
 			Headline: who + " is between runs",
-			Detail:   "Its last run ended at " + since + ". " + schedule + "Lag is " + say.Count(sign.Lag()) + ".",
+			Detail:   say.Join("Its last run ended at "+since+".", schedule),
 		}
 
 	case diagnose.SignAbandoned:
 		return Words{
 			Headline: who + " is not in use",
-			Detail:   "It has no members, and no offset has moved for " + span + ". " + lag,
+			Detail:   "It has no members, and no offset has moved for " + span + ".",
 		}
 
 	case diagnose.SignBehind:
@@ -111,15 +109,12 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 	case diagnose.SignExpiring:
 		return Words{
 			Headline: who + " is about to lose unread records on " + where,
-			Detail:   lag + " Retention can delete them at " + say.Clock(sign.Due) + ".",
+			Detail:   "Retention can delete them at " + say.Clock(sign.Due) + ".",
 			Check:    "the retention of topic " + sign.Partition.Topic,
 		}
 
 	case diagnose.SignChurn:
 		detail := "That happened " + say.Count(sign.Count) + " times in " + span + "."
-		if sign.Records != 0 { // else there is no lag, or it wasn't read
-			detail += " " + lag
-		}
 
 		if sign.SameMembers {
 			return Words{
@@ -183,9 +178,8 @@ func describeUnproven(who string, sign diagnose.Sign) Words {
 
 	return Words{
 		Headline: who + " has lag, and I haven't seen it " + unseen + " yet",
-		Detail: "I have watched it since " + say.Clock(sign.UnprovenSince) + ". " + describeLag(sign) +
-			" It may be " + mayBe + ", so " + holding,
-		Check: "whether its consumers should be committing now",
+		Detail:   "I have watched it since " + say.Clock(sign.UnprovenSince) + ". It may be " + mayBe + ", so " + holding,
+		Check:    "whether its consumers should be committing now",
 	}
 }
 
@@ -206,13 +200,13 @@ func DescribeHabit(g *diagnose.Group) string {
 	return ""
 }
 
-// describeSchedule ends a sentence with a sign's usual pause, and a space after it. It is empty without such a pause.
+// describeSchedule ends a sentence with a sign's usual pause. It is empty without such a pause.
 func describeSchedule(beginning string, sign diagnose.Sign) string {
 	if sign.HabitSeconds == 0 {
 		return ""
 	}
 
-	return beginning + " " + say.Span(seconds(sign.HabitSeconds)) + ". "
+	return beginning + " " + say.Span(seconds(sign.HabitSeconds)) + "."
 }
 
 // MayBeMarkers says that a stall is unknown since its lag is small and doesn't grow.
@@ -223,72 +217,21 @@ func MayBeMarkers(sign diagnose.Sign) bool {
 	return isUnknownStall && isSmall && sign.PerMinute == 0
 }
 
-func describeLag(sign diagnose.Sign) string {
-	lag := "Lag is " + say.Count(sign.Lag())
-
-	switch {
-	case sign.LagGrows():
-		lag += " and growing"
-	case sign.PerMinute <= -1:
-		lag += " and shrinking"
-	}
-
-	return lag + "."
-}
-
-// FormatLag words a group's lag as records and as time, as in "1,918 (oldest record: 25 s)".
-func FormatLag(t *timeline.Timeline) (words string, known bool) {
-	lag, known := t.CountLag()
-	if !known {
-		return "", false
-	}
-
-	words = say.Count(lag)
-
-	lacksSomeEnd := slices.ContainsFunc(t.Partitions, func(p timeline.Partition) bool { return p.End < 0 })
-	if lag > 0 && lacksSomeEnd {
-		words = "at least " + words
-	}
-
-	if age := t.MeasureWait(); age > 0 {
-		words += " (oldest record: " + say.Span(age) + ")"
-	}
-
-	return words, true
-}
-
-// DescribeGrowth says when a growing lag will be an hour. It begins with a space, and is empty if that time won't come,
-// or is unknown.
-func DescribeGrowth(g *diagnose.Group, health diagnose.Health) string {
-	if left := FindOutlook(g, health).UrgentIn; left > 0 {
-		return " In " + say.Ago(left) + " it will be an hour behind."
-	}
-
-	return ""
-}
-
 func describeBehind(who string, sign diagnose.Sign) Words {
-	behind := say.Ago(seconds(sign.BehindSeconds))
-
-	words := Words{
-		Headline: who + " is " + behind + " behind",
-		Detail:   describeLag(sign),
-		Check:    "its consumers' processing time per record",
-	}
+	words := Words{Headline: who + " has a backlog", Check: "its consumers' processing time per record"}
 
 	switch {
 	case sign.State == diagnose.Recovering, sign.QueuedCount > 0:
 		words.Headline = who + " is catching up"
 	case sign.BehindSeconds == 0:
-		words.Headline = who + " has a backlog"
 	case sign.State == diagnose.HealthUnknown && sign.Due.IsZero():
-		words.Detail += " It is steady, as on a delay or retry topic. If that is intended, give the group a `max_lag`."
+		words.Detail = "The lag is steady, as on a delay or retry topic. If that is intended, give the group a `max_lag`."
 	case sign.PerMinute >= 1:
-		words.Headline = who + " is falling behind, with " + behind + " of backlog"
+		words.Headline = who + " is falling behind"
 	}
 
 	if sign.PerMinute < 0 && !sign.Due.IsZero() {
-		words.Detail += " It should have caught up at about " + say.Clock(sign.Due) + "."
+		words.Detail = "It should have caught up at about " + say.Clock(sign.Due) + "."
 	}
 
 	return words

@@ -110,7 +110,6 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 		if last, read := history.LastLag(g); read {
 			o.Impact.Lag = last.Total
 		}
-		o.Summary += " Lag is " + say.Count(o.Impact.Lag) + "."
 	}
 
 	read := f.Evidence.Connect.Reading

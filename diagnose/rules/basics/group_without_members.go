@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/present"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
@@ -213,19 +214,17 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		o.Missing = append(o.Missing, "who read it last, and until when")
 	}
 
-	o.Summary += " Lag is "
-	if g := f.Group(u.Group); g != nil && g.Progress.Status == diagnose.StatusPartial {
-		o.Summary += "at least "
-	}
-
-	o.Summary += say.Count(u.Waiting)
+	group := f.Group(u.Group)
+	lag := present.Lag{IsKnown: true, Records: u.Waiting, AtLeast: group != nil && group.Progress.Status == diagnose.StatusPartial}
 	if !u.Oldest.IsZero() && u.Oldest.Before(f.At()) {
-		o.Summary += " (oldest record: " + say.Span(f.At().Sub(u.Oldest)) + ")"
+		lag.Behind = f.At().Sub(u.Oldest)
 	}
 
-	o.Summary += "."
+	o.Now = present.Group{Lag: lag}.String()
+
 	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < timeline.MinStallTimeout {
-		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, expect a consumer by "+say.Clock(u.Left.Add(timeline.MinStallTimeout))+"."
+		o.Provisional = true
+		o.Now += " If it is a restart, expect a consumer by " + say.Clock(u.Left.Add(timeline.MinStallTimeout)) + "."
 		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(timeline.MinStallTimeout))
 		o.NextLookSeconds = max(15, int((timeline.MinStallTimeout-gone)/time.Second)+1)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
@@ -171,10 +170,10 @@ func describeRejected(request, code string) string {
 // groupErrorHeadlines are for the classes that a broker's error can give a group. Other classes
 // have evidence of their own, so their codes are reported as failed requests.
 var groupErrorHeadlines = map[diagnose.Class]string{
-	diagnose.AccessDenied:        "an ACL seems to be missing",
-	diagnose.LoginFailed:         "its login seems to fail",
-	diagnose.ClientMisconfigured: "a client setting doesn't seem to fit",
-	diagnose.RequestFailed:       "its requests seem to fail",
+	diagnose.AccessDenied:        "an ACL is probably missing",
+	diagnose.LoginFailed:         "its login probably fails",
+	diagnose.ClientMisconfigured: "a client setting probably doesn't fit",
+	diagnose.RequestFailed:       "its requests probably fail",
 }
 
 // judgeGroupErrors reports the groups whose trouble an error of a class fits. A broker's
@@ -237,10 +236,6 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	o.Summary = fmt.Sprintf("%s at %s, as %s.", then, say.Clock(e.Began), seen)
 	if row.Means != "" && row.Class != diagnose.AccessDenied { // its headline says as much
 		o.Summary += " " + row.Means
-	}
-
-	if lag, known := health.FormatLag(timeline.Of(f, g)); known {
-		o.Summary += " Lag is " + lag + "."
 	}
 
 	// Where the group reads on elsewhere, one record or one consumer explains as much.

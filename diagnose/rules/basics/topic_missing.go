@@ -96,7 +96,7 @@ func findDeletedTopic(f *facts.Facts, g *diagnose.Group) (diagnose.Outcome, bool
 
 	topic := last.Topic
 	seen := fmt.Sprintf("a rebalance at %s left its consumers without partitions", say.Clock(at))
-	headline := fmt.Sprintf("Group %s stopped reading: topic %s seems to have been deleted", g.ID, topic)
+	headline := fmt.Sprintf("Group %s stopped reading: topic %s was probably deleted", g.ID, topic)
 
 	return diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), At: at, Headline: headline, Past: headline, Urgency: diagnose.ActNow,

@@ -31,8 +31,8 @@ type lossCause struct {
 	// cause ends the sentence "orders lost a consumer: …"; n is how many were lost alike.
 	cause func(l *loss, n int) clause
 	// describeWait says who had to wait for the member, and for how long. It is nil if this cause makes nobody
-	// wait. takeover continues that sentence if others have the member's partitions now.
-	describeWait func(l *loss) (wait, takeover string)
+	// wait.
+	describeWait func(l *loss) string
 	// describeCheck says where one can read that it was this cause and no other.
 	describeCheck func(l *loss) string
 	// ownFacts returns the facts that only this class provides.

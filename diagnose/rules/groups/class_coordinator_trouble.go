@@ -148,6 +148,7 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 
 	outcome.Headline = writeCoordinatorHeadline(best, broker, lost, groups)
 	outcome.Past = outcome.Headline
+	outcome.Inferred = []string{"froze", "cost", "evicted"}
 
 	// The summary is about a group that was left without members, if there is one.
 	summarized := best
@@ -161,7 +162,7 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 		outcome.Urgency = diagnose.CanWait
 	}
 
-	outcome.Summary = summarized.history.describeState(lost, "it") + " The fault was the broker's."
+	outcome.Summary = summarized.history.describeWhereabouts(lost, "the consumer") + " The fault was the broker's."
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
 		outcome.Summary = "Recovered: the broker and the consumers are back."
 	}

@@ -196,6 +196,7 @@ func (s *groupHistory) buildFreezeOutcome(gap scrapeGap, evictions freezeEvictio
 		Missing:   append([]string{"the other groups' histories: only this group's was read"}, s.facts.listUnreadMetadata()...),
 		Touched:   touchedGroups(affectedGroups, gap.to),
 		Headline:  fmt.Sprintf("Broker %d froze and evicted %s", broker.ID, whom),
+		Inferred:  []string{"froze"},
 		Summary:   summary,
 	}
 }

@@ -6,8 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -53,8 +51,6 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 			Class:   diagnose.GroupWithoutMembers,
 			Because: "somebody may have stopped them",
 		}}
-		outcome.Summary += " Less likely: somebody stopped them."
-		outcome.NamesOpen = true
 	}
 
 	isSkippable := died && othersMoved && s.isOnlySuspectRecord(sites)
@@ -161,12 +157,12 @@ func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 // writeCrashCard sets a crash loop's headline and summary. They name the partitions only if others moved on; otherwise
 // no record may be to blame.
 func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSite, othersMoved bool) {
-	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
+	outcome.Inferred = []string{"in a crash loop", "crash"}
 
 	if !othersMoved {
 		outcome.Headline = s.title() + ": all consumers are in a crash loop"
 		outcome.Past = s.title() + ": all consumers were in a crash loop"
-		outcome.Summary = "Nothing is committed; lag is " + lag + ". Either a bad record crashes them, or they can't start."
+		outcome.Summary = "Either a bad record crashes them, or they can't start."
 
 		return
 	}
@@ -188,5 +184,5 @@ func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSi
 		record = "a bad record"
 	}
 
-	outcome.Summary = fmt.Sprintf("They always stop %s. Most likely %s crashes them. Lag is %s.", place, record, lag)
+	outcome.Summary = fmt.Sprintf("They always stop %s. That points to %s.", place, record)
 }

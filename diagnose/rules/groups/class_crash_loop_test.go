@@ -156,7 +156,7 @@ func TestCrashLoopTakesAllValuesFromOnePartition(t *testing.T) {
 					t.Errorf("%s is not cited: %s", p.Name(), cited)
 				}
 			}
-			if tc.aCrashes > 0 && !strings.Contains(cited, "5 in all, also a on host-a") {
+			if tc.aCrashes > 0 && !strings.Contains(cited, "a on host-a dropped out too") {
 				t.Errorf("no citation names all members: %s", cited)
 			}
 		})

@@ -88,7 +88,8 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 		Citations: []diagnose.Citation{broker.Cite(fenced.signal, rejections), oldHolder.citeTakeover()},
 		Scope:     oldHolder.toInstanceScope(),
 		Facts:     s.listDuplicateFacts(oldHolder, fenced.own),
-		Summary:   "The newer one is reading; the older one was fenced.",
+		Inferred:  []string{"use"},
+		Now:       "The newer process is reading; the older one was fenced.",
 	}
 	outcome.Headline, outcome.Past = s.writeSharedIDHeadline(oldHolder)
 
@@ -145,9 +146,10 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	stillMember := facts.Cite(present.Path, "the holders of the instance ids are still members", present.Reading)
 
 	outcome := diagnose.Outcome{
-		Answer:  diagnose.Yes,
-		Facts:   s.listDuplicateFacts(holder, rejected),
-		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
+		Answer:   diagnose.Yes,
+		Facts:    s.listDuplicateFacts(holder, rejected),
+		Inferred: []string{"use"},
+		Now:      "The newer process gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
 	}
 	outcome.Headline, outcome.Past = s.writeSharedIDHeadline(holder)
 
@@ -162,7 +164,8 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	if holderMayStillExpire {
 		outcome.Provisional = true
 		outcome.NextLookSeconds = int(session.Seconds()) + 15
-		outcome.Summary = "Or one was killed, and came back before its old session ran out. Then it gets the id back soon."
+		outcome.Summary = "A process that was killed, and came back before its old session ran out, looks the same. It gets the id back soon."
+		outcome.Now = ""
 		outcome.Decides = fmt.Sprintf("Whether the holder is still a member %s after the first rejection: "+
 			"a killed process that came back waits for that.", say.Seconds(session))
 	}

@@ -364,14 +364,14 @@ func (s *groupHistory) buildStateLossOutcome(reset *stateLoss) diagnose.Outcome 
 		Facts:     s.listStateLossFacts(reset),
 		Headline:  "The committed offsets of group " + s.group.ID + " may be gone",
 		Past:      "The coordinator lost the state of group " + s.group.ID,
-		Summary:   "Without them, its consumers skip records or reprocess everything, depending on auto.offset.reset.",
+		Now:       "Without offsets, its consumers skip records or reprocess everything, depending on auto.offset.reset.",
 	}
 
 	switch {
 	case reset.unlisted:
-		outcome.Summary += " Nobody has joined again yet."
+		outcome.Now += " Nobody has joined again yet."
 	case !s.wasClassic(reset) && s.countMembers() == 0:
-		outcome.Summary += " Its Java consumers have stopped for good."
+		outcome.Now += " Its Java consumers have stopped for good."
 	}
 
 	rejected := s.countLostStateErrors(reset.after)

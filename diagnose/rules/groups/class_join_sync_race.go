@@ -60,13 +60,13 @@ func nameUnfinishedJoinLookAlike(l *loss) string {
 	return ""
 }
 
-func describeUnfinishedJoinWait(l *loss) (wait, takeover string) {
-	wait = "Nobody read its partitions while it was a member"
+// describeUnfinishedJoinWait says for how long the member had partitions without reading them.
+func describeUnfinishedJoinWait(l *loss) string {
 	if waited := min(l.rebalanceTimeout(), l.timeAsMember()); waited > 0 {
-		wait = "Nobody read its partitions for " + say.Ago(waited)
+		return "Nobody read the consumer's partitions for " + say.Ago(waited)
 	}
 
-	return wait, ". Then the others took them over"
+	return "Nobody read the consumer's partitions while it was a member"
 }
 
 func listUnfinishedJoinFacts(l *loss) []diagnose.Fact {

@@ -98,7 +98,7 @@ func (f *Membership) measureLagTrend(group *diagnose.Group) (lagTrend, bool) {
 	if group.Progress.Usable() && len(group.Progress.Partitions) > 0 {
 		groupTimeline := timeline.Of(f, group)
 		trend.total, _ = groupTimeline.CountLag()
-		trend.figure, _ = health.FormatLag(groupTimeline)
+		trend.figure = health.MeasureLag(groupTimeline).String()
 	}
 
 	return trend, isRecent

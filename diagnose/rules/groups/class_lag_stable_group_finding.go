@@ -95,10 +95,11 @@ func buildFallingBehindOutcome(f *Membership, group *diagnose.Group, trend lagTr
 	outcome.Urgency = behind.Urgency
 	outcome.Headline = say.Upper(groupHealth.Subject) + " is falling behind: its consumers are too slow"
 	outcome.Past = say.Upper(groupHealth.Subject) + " fell behind"
-	outcome.Summary = "Lag is " + trend.figure + " and growing."
+	outcome.Inferred = []string{"too slow"}
+	outcome.Summary = ""
+	outcome.Now = ""
 
 	describeShift(shift, &outcome, group, trend)
-	outcome.Summary += health.DescribeGrowth(group, groupHealth)
 
 	if health.MayLackMembers(f.Facts, group) {
 		outcome.Alternatives = append(outcome.Alternatives, diagnose.Alternative{
@@ -135,21 +136,20 @@ func (t lagTrend) describeGrowth() string {
 // describe sets headline and summary for a stable group whose lag grows.
 func (t lagTrend) describe(outcome *diagnose.Outcome, groupID string) {
 	title := "Group " + groupID
-	lag := "Lag is " + t.figure + "."
 
 	_, readPerSecond, known := t.MeasureRates()
 	if known && readPerSecond == 0 {
 		outcome.Headline = title + " commits nothing, and its lag grows"
 		outcome.Past = title + " committed nothing for " + say.Ago(t.Span)
-		outcome.Summary = "The group is stable, but no consumer commits. " + lag
+		outcome.Summary = "The group is stable, but no consumer commits."
 
 		return
 	}
 
-	growth := " by " + say.Plural(float64(t.Growth)/t.Span.Minutes(), "record", "records") + " a minute"
-	outcome.Headline = title + " falls behind" + growth
-	outcome.Past = title + " fell behind" + growth
-	outcome.Summary = "The group is stable, but its consumers are too slow. " + lag
+	outcome.Headline = title + " is falling behind"
+	outcome.Past = title + " fell behind"
+	outcome.Summary = "The group is stable, but its consumers are too slow."
+	outcome.Now = "Each minute adds " + say.Plural(float64(t.Growth)/t.Span.Minutes(), "record", "records") + " to it."
 }
 
 // LagSymptoms returns a symptom for each group whose lag grows. It is for groups to which lag-stable-group doesn't apply,
@@ -175,7 +175,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 
 // buildGrowingLagSymptom words a group's growing lag, and what may be behind it.
 func buildGrowingLagSymptom(f *Membership, group *diagnose.Group, trend lagTrend) facts.Symptom {
-	growth := fmt.Sprintf("lag is %s, %s more than %s ago", trend.figure, say.Count(trend.Growth), say.Ago(trend.Span))
+	growth := fmt.Sprintf("That is %s more than %s ago.", say.Count(trend.Growth), say.Ago(trend.Span))
 	cite := facts.Cite(diagnose.PathOfGroup(group.ID, "lag"), trend.describeGrowth(), group.LagReading)
 
 	symptom := facts.Symptom{
@@ -184,7 +184,7 @@ func buildGrowingLagSymptom(f *Membership, group *diagnose.Group, trend lagTrend
 		Under:     facts.OfBroker(group.Coordinator),
 		Odd:       "Group " + group.ID + " is falling behind; I can't tell yet whether it lasts",
 		Urgency:   diagnose.Today,
-		Text:      growth,
+		Now:       growth,
 		Citations: []diagnose.Citation{cite},
 	}
 
@@ -200,7 +200,7 @@ func buildGrowingLagSymptom(f *Membership, group *diagnose.Group, trend lagTrend
 		symptom.Urgency = diagnose.ActNow
 		symptom.Decides = "whether the application runs, and why its members left"
 	default:
-		symptom.Text += ". Consumers came and went meanwhile"
+		symptom.Text = "Consumers came and went meanwhile"
 		symptom.Candidates = []diagnose.Alternative{{
 			Class:   diagnose.RebalanceStorm,
 			Because: "rebalances stop the consumption again and again",

@@ -54,7 +54,7 @@ func describeShift(shift timeline.Shift, outcome *diagnose.Outcome, group *diagn
 	began := shift.Began.Round(time.Minute)
 	outcome.Headline = "Group " + group.ID + " is falling behind: " + cause
 	outcome.Past = "Group " + group.ID + " fell behind: " + cause
-	outcome.Summary = "At about " + say.Clock(began) + " " + figures + ". Lag is " + trend.figure + "."
+	outcome.Summary = "At about " + say.Clock(began) + " " + figures + "."
 
 	outcome.Facts = append(outcome.Facts,
 		diagnose.FactYes("writes_rose", shift.WritesRose),

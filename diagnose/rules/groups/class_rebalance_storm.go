@@ -173,10 +173,12 @@ func (s *groupHistory) buildRepetitionOutcome(churn diagnose.Sign) diagnose.Outc
 func (s *groupHistory) describeChurn(outcome *diagnose.Outcome, churn diagnose.Sign) {
 	words := health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At())
 	outcome.Headline = words.Headline
-	outcome.Summary = words.Detail
+	outcome.Summary = ""
+	outcome.SoFar = words.Detail
+	outcome.Now = ""
 
-	if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
-		outcome.Summary += " It still keeps up: lag is " + lag + "."
+	if s.hasOnlyLostMembers() && churn.Records == 0 {
+		outcome.Now = "The group still keeps up."
 	}
 }
 
@@ -260,13 +262,13 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 		Answer:    diagnose.Yes,
 		Headline:  s.title() + " keeps rebalancing" + stormHeadlineEndings[changed.kind],
 		Past:      s.title() + " rebalanced " + times + " in " + say.Ago(max(time.Second, span)),
-		Summary:   "All its consumers stop reading during each rebalance.",
+		Now:       "All its consumers stop reading during each rebalance.",
 		Citations: append([]diagnose.Citation{rebalances.cite}, changed.cites...),
 		Facts:     values,
 	}
 
 	if s.rebalancesIncrementally() {
-		outcome.Summary = "Only the partitions that move pause during each rebalance."
+		outcome.Now = "Only the partitions that move pause during each rebalance."
 	}
 	if _, churns := s.findSign(diagnose.SignChurn); changed.kind == "scaling" && !churns {
 		outcome.Urgency = diagnose.CanWait
@@ -277,7 +279,7 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 
 	if triggerIsUnknown && len(outcome.Alternatives) > 1 {
 		outcome.NamesOpen = true
-		outcome.Summary += " It may be a deploy, or consumers that time out."
+		outcome.Summary = "It may be a deploy, or consumers that time out."
 	}
 
 	return outcome

@@ -25,16 +25,16 @@ var rebalanceTimeout = lossCause{
 	timer:         rebalanceTimer,
 	recurs:        true,
 	defaultReason: "whether the group waited for it isn't visible",
-	describeWait: func(l *loss) (wait, takeover string) {
-		waited := " waited for it"
+	describeWait: func(l *loss) string {
+		waited := " waited for the consumer"
 		if timeout := l.rebalanceTimeout(); timeout > 0 {
-			waited = " waited up to " + say.Ago(timeout) + " for it"
+			waited = " waited up to " + say.Ago(timeout) + " for the consumer"
 		}
 
 		if l.history.rebalancesIncrementally() {
-			return "The partitions that had to move" + waited, ". Then the others were assigned its partitions"
+			return "The partitions that had to move" + waited
 		}
-		return "The others" + waited, ", then were assigned its partitions"
+		return "The other members" + waited
 	},
 	cause: func(l *loss, n int) clause {
 		if l.history.isClassic() {

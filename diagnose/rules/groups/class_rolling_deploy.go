@@ -164,47 +164,50 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 // writeDeployCard words a group's clean leaves.
 func (s *groupHistory) writeDeployCard(outcome *diagnose.Outcome, kind deployKind, closed []*loss) {
 	allBack := ""
-	outcome.Summary = "No member was evicted, and no record is lost."
+	outcome.SoFar = "No member was evicted, and no record is lost."
 
 	mayBePollTimeout := func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }
 	if slices.ContainsFunc(closed, mayBePollTimeout) || !s.findRecentEviction().IsZero() {
-		outcome.Summary = "No record is lost."
+		outcome.SoFar = "No record is lost."
 	}
 
 	switch kind {
 	case plainDeploy:
 		outcome.Past = s.title() + " was redeployed"
+		outcome.Inferred = []string{"redeployed"}
 		allBack = "; " + describeAllBack(s.countMembers())
 	case stallThenLeave:
 		outcome.Past = s.title() + ": a consumer stalled, then left"
 		outcome.Summary = "It committed nothing for " + say.Ago(closed[0].silence.shortest) +
-			" before it was closed, as after a failed liveness probe. " + s.describeState(closed, "it")
+			" before it was closed, as after a failed liveness probe."
+		outcome.Now = s.describeWhereabouts(closed, "the consumer")
+		outcome.SoFar = ""
 	case runsOfJob:
 		outcome.Past = s.title() + " is a job whose consumers leave after each run"
-		outcome.Summary = "No record is lost."
+		outcome.SoFar = "No record is lost."
 	case scaledAndBack:
 		outcome.Past = s.title() + " was scaled out and back in"
 	case deployOrRemoval, likelyRemoval:
 		outcome.Past = s.title() + " had a clean rebalance"
 		allBack = "; " + describeAllBack(s.countMembers())
-		outcome.Summary = describePossibleRemoval(kind)
+		outcome.Summary, outcome.SoFar = describePossibleRemoval(kind)
 		outcome.NamesOpen = true
 	case workerRestart: // without commits, nothing shows that a worker left by itself
 		outcome.Past = s.title() + " of Connect's workers was probably restarted"
-		outcome.Summary = "Ask about a sink by its own group."
-		outcome.Hedged = true
+		outcome.Now = "Ask about a sink by its own group."
+		outcome.SoFar = ""
 	}
 
 	outcome.Headline = outcome.Past + allBack
 }
 
-func describePossibleRemoval(kind deployKind) string {
+func describePossibleRemoval(kind deployKind) (why, cost string) {
 	if kind == likelyRemoval {
-		return "All left at once, and came back within seconds. Either they were restarted, or an admin " +
-			"removed them and their last records were processed twice."
+		return "All left at once, and came back within seconds. Either they were restarted, or an admin removed them.",
+			"After a removal, their last records were processed twice."
 	}
 
-	return "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
+	return "A deploy or a restart. A removal by an admin looks the same.", "No record is lost."
 }
 
 // usualRestart is for how long a group whose consumers have all closed is taken to be in a deploy.
@@ -216,16 +219,22 @@ func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace tim
 	before := s.countMembersBeforeDeploy()
 	last := s.losses[len(s.losses)-1]
 
+	outcome.Now = ""
+	outcome.SoFar = ""
+
 	switch {
 	case present == 0 && last.timeSinceDrop() < usualRestart:
 		outcome.Headline = s.title() + " is being redeployed; it has no members yet"
-		outcome.Summary = "Lag grows until a consumer is back."
+		outcome.Summary = ""
+		outcome.Now = "Records wait until a consumer is back."
+		outcome.Inferred = []string{"being redeployed", "redeployed"}
 	case present == 0:
 		outcome.Headline = s.title() + " has no consumers: they closed at " + say.Clock(last.droppedBy)
-		outcome.Summary = "That may be a slow deploy. Lag grows until a consumer is back."
+		outcome.Summary = "That may be a slow deploy."
 	default:
 		outcome.Headline = s.title() + " went from " + say.Count(before) + " to " + say.Plural(present, "consumer", "consumers")
-		outcome.Summary = "That looks like a deploy or a scale-down. The others take over the partitions of their topics."
+		outcome.Summary = "That looks like a deploy or a scale-down."
+		outcome.Now = "The others take over the partitions of their topics."
 	}
 
 	outcome.NamesOpen = false
@@ -325,7 +334,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 		Answer:    diagnose.Yes,
 		Headline:  headline,
 		Past:      headline,
-		Summary:   "No record is lost or late.",
+		SoFar:     "No record is lost or late.",
 		Scope:     restarted.toScope(),
 		Facts:     restarted.listFacts(),
 		Citations: []diagnose.Citation{restarted.citeMembers()},
@@ -360,7 +369,8 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	if l := restarted[0]; l.record < 0 {
 		outcome.Headline = "A consumer of group " + s.group.ID + " left and came back"
 		outcome.Past = outcome.Headline
-		outcome.Summary = "It restarted, or it was evicted and its last records were processed twice."
+		outcome.Summary = "It restarted, or it was evicted."
+		outcome.SoFar = "After an eviction, its last records were processed twice."
 		outcome.NamesOpen = true
 		outcome.Urgency = diagnose.CanWait
 		outcome.Impact.Reprocessed = true

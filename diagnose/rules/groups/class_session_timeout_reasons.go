@@ -142,12 +142,3 @@ func (l *loss) fitsBothTimers() bool {
 
 	return !l.tooSoonAfterCommitForPollLimit() && !l.pollDeadline().isMissed()
 }
-
-// describeExpiry ends a headline about a session that ran out for an unknown reason.
-func (l *loss) describeExpiry() string {
-	if l.mayHaveOtherTimer(unlikely) {
-		return l.fillPlaceholders("probably a session timeout ({session})")
-	}
-
-	return l.fillPlaceholders("no heartbeat within the session timeout ({session})")
-}

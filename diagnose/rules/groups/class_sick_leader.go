@@ -28,18 +28,18 @@ var sickLeader = lossCause{
 	rare:          true,
 	recurs:        true,
 	defaultReason: "nothing points to a rebalance that waited for its leader",
-	describeWait: func(l *loss) (string, string) {
+	describeWait: func(l *loss) string {
 		wait := l.findAssignmentWait().length
 		if wait == 0 {
 			wait = max(l.sessionTimeout(), l.silence.longest)
 		}
 
-		waited := "The others waited for it"
+		waited := "The others waited for their leader"
 		if wait > 0 {
-			waited = "The others waited " + say.Ago(wait) + " for it"
+			waited = "The others waited " + say.Ago(wait) + " for their leader"
 		}
 
-		return waited, ", then were assigned its partitions"
+		return waited
 	},
 	cause: says("it", "they", "sent no assignment as group leader"),
 	describeCheck: func(l *loss) string {

@@ -8,9 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -148,7 +146,6 @@ func (f *Membership) hasSingleGroup(broker int32) bool {
 func (f *Membership) describeLockout(group *diagnose.Group, lockout facts.GroupError) diagnose.Outcome {
 	rejected := facts.Total(lockout.Steps)
 	first := lockout.Steps[0].At
-	lag, _ := health.FormatLag(timeline.Of(f, group))
 	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID since %s",
 		say.Plural(rejected, "commit was", "commits were"), say.Clock(first))
 
@@ -157,8 +154,9 @@ func (f *Membership) describeLockout(group *diagnose.Group, lockout facts.GroupE
 		Subject:  facts.OfGroup(group.ID),
 		Headline: fmt.Sprintf("Group %s: its reader of topic %s can no longer commit", group.ID, lockout.Topic),
 		Past:     fmt.Sprintf("Group %s: its reader of topic %s couldn't commit", group.ID, lockout.Topic),
-		Summary: fmt.Sprintf("It commits without joining. Since a subscriber joined at %s, broker %d rejects commits with UNKNOWN_MEMBER_ID. Lag is %s; a restart would read that again.",
-			say.Clock(lockout.Began), lockout.Broker.ID, lag),
+		Summary: fmt.Sprintf("It commits without joining. Since a subscriber joined at %s, broker %d rejects commits with UNKNOWN_MEMBER_ID.",
+			say.Clock(lockout.Began), lockout.Broker.ID),
+		Now:       "A restart would read that again.",
 		Citations: []diagnose.Citation{lockout.Broker.Cite(lockout.Signal, words)},
 		Missing:   []string{"which group the commits were for: the counter is the broker's"},
 		Alternatives: []diagnose.Alternative{
@@ -321,6 +319,7 @@ func (f *Membership) buildStrayOutcome(broker *facts.Broker, steps []facts.Step)
 		Answer:    diagnose.Yes,
 		Citations: []diagnose.Citation{broker.Cite(diagnose.SignalOffsetCommit25, words)},
 		Headline:  "A client commits offsets for a group that it hasn't joined",
+		Inferred:  []string{"commit"},
 		Past:      fmt.Sprintf("Somebody outside committed to a group on broker %d", broker.ID),
 		Summary:   "The coordinator rejects them with UNKNOWN_MEMBER_ID, so they are lost. The group itself is fine.",
 		Facts: []diagnose.Fact{

@@ -187,26 +187,17 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		return outcome
 	}
 
+	// A rare cause that no clue fits is only what is left.
+	if w.rare && len(outcome.Alternatives)+len(outcome.Missing) == 0 && l.decision.assessmentOf(w.Class).fit == possible {
+		outcome.Missing = []string{"evidence for this cause: it is only what is left when the others are ruled out"}
+	}
+
 	outcome.Urgency = lost.judgeUrgency(evictionLoop)
 
-	w.writeCard(&outcome, lost)
-	evictionLoop.rewriteCard(&outcome, l)
+	w.writeCard(&outcome, lost, evictionLoop)
+	evictionLoop.tellPhase(&outcome, l)
+	evictionLoop.citeStuckPartition(&outcome)
 	outcome.Timeline = l.buildTimeline(w, outcome)
-
-	if w.lookAlike != nil && len(outcome.Alternatives) > 0 && !outcome.NamesOpen {
-		if other := w.lookAlike(l); other != "" {
-			outcome.Summary += " I can't tell that from " + other + "."
-			outcome.Facts = append(outcome.Facts, diagnose.FactText("look_alike", other))
-		}
-	}
-
-	if w.causedByBatch && len(outcome.Alternatives) == 0 && evictionLoop.findBacklog() == diagnose.No {
-		outcome.Summary += " It had no backlog before."
-	}
-
-	if overruled := lost.describeOverruledAnswer(); overruled != "" {
-		outcome.Summary += " " + overruled
-	}
 
 	if len(outcome.Alternatives) > 0 {
 		outcome.Alternatives = append(outcome.Alternatives, w.listGroupAlternatives(l)...)
@@ -416,7 +407,10 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Decides = l.nameMissingLog()
 	}
 
-	w.writeCard(&outcome, lost)
+	w.writeCard(&outcome, lost, loop{})
+	if len(outcome.Alternatives) == 0 { // the log says so itself, although a log alone confirms nothing
+		outcome.Inferred = nil
+	}
 
 	var values facts.Values
 	values.Text("protocol", l.protocol())

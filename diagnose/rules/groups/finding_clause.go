@@ -15,8 +15,6 @@ type clause struct{ subject, predicate string }
 
 func (c clause) String() string { return c.subject + " " + c.predicate }
 
-func (c clause) hedge() clause { return clause{c.subject, "probably " + c.predicate} }
-
 // says returns a function that words a cause. Only the subject depends on whether one or many members were lost.
 func says(one, many, predicate string) func(*loss, int) clause {
 	return func(_ *loss, n int) clause { return clause{say.Fitting(n, one, many), predicate} }
@@ -29,27 +27,11 @@ func nameProcesses(n int) string { return say.Fitting(n, "its process", "their p
 // maxCauses is the most causes that one sentence names.
 const maxCauses = 3
 
-// listEither names the causes that are left, likelier subjects first, as in "Either its network failed,
-// or its process froze or died". Where more are left than a sentence can name, the likeliest follow the guess.
-func listEither(causes []clause, guess string) string {
-	if len(causes) > maxCauses {
-		return joinClauses(guess, causes[:maxCauses])
-	}
-
-	return joinClauses("Either ", causes)
-}
-
-// The words that begin a guess. If the headline names the timer that ran out, only the reason for that is open.
-const (
-	guessAtCause  = "Cause unknown: maybe "
-	guessAtReason = "Maybe "
-)
-
-// joinClauses makes one sentence of the causes, and names each subject once. A sentence with one subject mostly needs
-// no prefix.
-func joinClauses(prefix string, causes []clause) string {
+// listEither names the causes that are left, likelier subjects first and each subject once: "Either its network failed,
+// or its process froze or died." Beyond the likeliest three, the thread has them.
+func listEither(causes []clause) string {
 	var subjects, parts []string
-	for _, cause := range sortPredicates(causes) {
+	for _, cause := range sortPredicates(causes[:min(len(causes), maxCauses)]) {
 		if i := slices.Index(subjects, cause.subject); i >= 0 {
 			parts[i] = strings.ReplaceAll(parts[i], " or ", ", ") + joinPredicate(cause.predicate)
 		} else {
@@ -58,17 +40,22 @@ func joinClauses(prefix string, causes []clause) string {
 		}
 	}
 
-	if last := len(parts) - 1; last > 0 {
-		return prefix + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
-	}
-
-	isGuess := prefix == guessAtCause || prefix == guessAtReason
+	last := len(parts) - 1
 	isPronoun := subjects[0] == "it" || subjects[0] == "they"
-	if isGuess || (len(causes) > 1 && isPronoun) {
-		return prefix + parts[0] + "."
+
+	sentence := say.Upper(parts[0]) + "."
+	switch {
+	case last > 0:
+		sentence = "Either " + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
+	case len(causes) > 1 && isPronoun:
+		sentence = "Either " + parts[0] + "."
 	}
 
-	return say.Upper(parts[0]) + "."
+	if len(causes) > maxCauses {
+		return sentence + " Rarer causes fit too."
+	}
+
+	return sentence
 }
 
 // died is the predicate that ends a list, as the gravest.
@@ -116,9 +103,4 @@ func (l *loss) describeMissingLog() string {
 		return "a log line that confirms this: "
 	}
 	return "the consumer's log, which would confirm this: "
-}
-
-// keepFirstSubject returns the causes that share the subject of the likeliest, and so make one short clause.
-func keepFirstSubject(causes []clause) []clause {
-	return slices.DeleteFunc(slices.Clone(causes), func(c clause) bool { return c.subject != causes[0].subject })
 }

@@ -9,7 +9,7 @@ func TestReasonsKeepTheirOrderWhicheverIsLikelier(t *testing.T) {
 
 	const want = "Either its process froze or died, or it was restarted."
 	for _, causes := range [][]clause{{freeze, death, restart}, {death, freeze, restart}, {death, restart, freeze}} {
-		if got := listEither(causes, guessAtCause); got != want {
+		if got := listEither(causes); got != want {
 			t.Errorf("%v: %q, want %q", causes, got, want)
 		}
 	}

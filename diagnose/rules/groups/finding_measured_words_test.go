@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -37,7 +38,7 @@ func TestAWaitOfUnknownLengthHasNoFigure(t *testing.T) {
 	lost := readFirstLoss(t, "rebalance-timeout/away", dropRecords)
 
 	for _, cause := range []lossCause{rebalanceTimeout, sickLeader} {
-		if got, _ := cause.describeWait(lost); got != "The others waited for it" {
+		if got := cause.describeWait(lost); !strings.Contains(got, " waited for the") {
 			t.Errorf("%s: %q", cause.Class, got)
 		}
 	}

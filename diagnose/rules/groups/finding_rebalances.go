@@ -29,7 +29,7 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 		return
 	}
 
-	c.Summary += " It has rebalanced " + say.Count(rebalances.count) + " times since " + say.Clock(rebalances.from) + "."
+	c.SoFar = say.Join(c.SoFar, say.Count(rebalances.count)+" rebalances since "+say.Clock(rebalances.from)+".")
 	c.Citations = append(c.Citations, rebalances.cite)
 	c.Facts = append(c.Facts, diagnose.FactCount("rebalances", float64(rebalances.count)))
 }

@@ -117,7 +117,7 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	}
 
 	if len(names) > 1 {
-		citation.Value += fmt.Sprintf("; %d %s, also %s", len(lost), total, say.List(names[1:]))
+		citation.Value += "; " + say.List(names[1:]) + " dropped out too"
 		return citation
 	}
 

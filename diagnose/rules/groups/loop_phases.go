@@ -54,8 +54,8 @@ func (s *groupHistory) findStandstill() (since time.Time) {
 	return since
 }
 
-// describeNextWait says on the card that the trouble has begun again, and with which member if that is known.
-func (p loop) describeNextWait(outcome *diagnose.Outcome) {
+// describeNextWait says that the trouble has begun again, and with which member if that is known.
+func (p loop) describeNextWait() string {
 	since, _ := p.findNextWait()
 
 	awaited := ""
@@ -63,18 +63,7 @@ func (p loop) describeNextWait(outcome *diagnose.Outcome) {
 		awaited = ", for consumer " + member.ClientID + " on " + hostOf(member)
 	}
 
-	if outcome.NamesOpen { // the summary no longer lists the causes, and a second wait speaks for this one
-		lost := newLossScope(p.losses).keepLatest()
-		cause := p.cause.cause(lost[0], len(lost)).hedge()
-
-		outcome.Past = p.cause.describeWhoWasLost(lost, len(p.losses)) + ": " + cause.String()
-		outcome.Headline = outcome.Past
-		outcome.NamesOpen = false
-		outcome.Hedged = true
-	}
-
-	outcome.Summary = "The next rebalance has been waiting since " + say.Clock(since) + awaited + "."
-	p.addProgress(outcome)
+	return "The next rebalance has been waiting since " + say.Clock(since) + awaited + "."
 }
 
 // findAwaitedMember returns the only member that is left from before the present rebalance. The newcomers have joined

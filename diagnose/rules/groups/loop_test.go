@@ -48,12 +48,12 @@ func loopStories() []loopStory {
 	pair := phase{from: 1, owners: [2]string{"a-0", "b-0"}, silent: [2]bool{true}}
 	lone := phase{from: 1, owners: [2]string{"a-0", "a-0"}, silent: [2]bool{true, true}}
 	return []loopStory{
-		{"two consumers inherit a full batch", diagnose.PollInterval, 900, 300, pair, inheritedBatch, "full", "Nothing was committed for", false},
-		{"two consumers inherit a call that blocks", diagnose.PollInterval, 0, 300, pair, inheritedBatch, "", "Nothing was committed for", false},
+		{"two consumers inherit a full batch", diagnose.PollInterval, 900, 300, pair, inheritedBatch, "full", "No commit since", false},
+		{"two consumers inherit a call that blocks", diagnose.PollInterval, 0, 300, pair, inheritedBatch, "", "No commit since", false},
 		{"a lone consumer starts its batch again", diagnose.PollInterval, 900, 300, lone, func(n int) []phase {
 			again := member("a", n+1)
 			return []phase{{from: 300 + 350*n, signal: diagnose.SignalLeaveRequests}, {from: 350 + 350*n, owners: [2]string{again, again}, silent: [2]bool{true, true}}}
-		}, "full", "Nothing was committed for", false},
+		}, "full", "No commit since", false},
 		{"a call blocks again and again", diagnose.PollInterval, 0, 300, pair, func(n int) []phase {
 			both := [2]string{member("a", n+1), "b-0"}
 			return []phase{{from: 300 + 400*n, owners: [2]string{"b-0", "b-0"}, signal: diagnose.SignalLeaveRequests}, {from: 330 + 400*n, owners: both}, {from: 400 + 400*n, owners: both, silent: [2]bool{true}}}
@@ -61,10 +61,10 @@ func loopStories() []loopStory {
 		{"a pause recurs", diagnose.SessionTimeout, 0, 45, pair, func(n int) []phase {
 			both := [2]string{member("a", n+1), "b-0"}
 			return []phase{{from: 45 + 150*n, owners: [2]string{"b-0", "b-0"}}, {from: 60 + 150*n, owners: both, signal: diagnose.SignalHeartbeat25}, {from: 150 + 150*n, owners: both, silent: [2]bool{true}}}
-		}, "", "The group still commits", false},
+		}, "", "Committing.", false},
 		{"a join keeps failing", diagnose.JoinSyncRace, 0, 305, phase{from: 1, owners: [2]string{"b-0", "b-0"}}, func(n int) []phase {
 			return []phase{{from: 5 + 310*n, owners: [2]string{member("a", n+1), "b-0"}, silent: [2]bool{true}}, {from: 305 + 310*n, owners: [2]string{"b-0", "b-0"}, silent: [2]bool{true}, signal: diagnose.SignalSyncGroup25}}
-		}, "", "Nothing was committed on pay-0", false},
+		}, "", "No commit on pay-0", false},
 	}
 }
 
@@ -207,7 +207,7 @@ func shortLoopAt(now int) diagnose.Evidence {
 func TestAShortLoopWithoutCommitsSaysSo(t *testing.T) {
 	for _, now := range []int{29, 37, 47} {
 		got := rules.Classify(shortLoopAt(now), diagnose.DefaultLimits()).Primary()
-		if !strings.Contains(got.Summary, "Nothing was committed for") {
+		if !strings.Contains(got.Summary, "No commit since") {
 			t.Errorf("after %d s: %s", now, got.Summary)
 		}
 	}

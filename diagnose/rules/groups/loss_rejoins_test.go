@@ -29,7 +29,7 @@ func TestOnlyTheSameProcessHasRejoined(t *testing.T) {
 				t.Errorf("%s: %s", tc.name, words)
 			}
 		}
-		if words := (lossScope{l, l}).describeReturn(""); words != "both are back" {
+		if words := (lossScope{l, l}).describeReturn(""); words != "both consumers are back" {
 			t.Errorf("%s: %s", tc.name, words)
 		}
 	}

@@ -64,13 +64,13 @@ func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
 		urgency    diagnose.Urgency
 		want       string
 	}{
-		{nil, 0, diagnose.Today, "now, and no lag."},
-		{nil, 7, diagnose.ActNow, "so its lag grows."},
-		{[]diagnose.TopicPartition{{Topic: "t"}}, 0, diagnose.ActNow, "so its lag grows."},
+		{nil, 0, diagnose.Today, "no members now."},
+		{nil, 7, diagnose.ActNow, "no members now."},
+		{[]diagnose.TopicPartition{{Topic: "t"}}, 0, diagnose.ActNow, "no members now."},
 	} {
 		l.member.Partitions, l.history.group.LagReading, l.history.group.Lag = tc.partitions, ok, []diagnose.LagPoint{{Total: tc.waiting}}
 		urgency := l.history.judgeEmptiedGroup(lossScope{l})
-		if got := l.history.describeState(lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || urgency != tc.urgency {
+		if got := l.history.describeWhereabouts(lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || urgency != tc.urgency {
 			t.Errorf("%+v: %q, %v", tc, got, urgency)
 		}
 	}

@@ -66,8 +66,8 @@ func newCoordinatorView(l *loss) coordinatorView {
 
 	neighbours := l.history.facts.countGroupsAt(group.Coordinator)
 	if neighbours.Stable > 0 && l.peers.spared > len(l.peers.hit) {
-		onBroker := fmt.Sprintf(" on broker %d kept ", group.Coordinator)
-		why := say.Plural(l.peers.spared, "other group"+onBroker+"its", "other groups"+onBroker+"their") + " members then"
+		others := say.Plural(l.peers.spared, "other group", "other groups")
+		why := fmt.Sprintf("%s on broker %d lost nobody", others, group.Coordinator)
 
 		return coordinatorView{healthy: diagnose.Yes, why: why, cite: neighbours.cite(why)}
 	}

@@ -179,7 +179,8 @@ func judgeExportedLag(f *Membership, id string, fallback diagnose.Outcome) diagn
 	}
 
 	trend.describe(&outcome, id)
-	outcome.Summary = "Either its consumers are too slow, or they are stuck. Lag is " + trend.figure + "."
+	outcome.Summary = "Either its consumers are too slow, or they are stuck."
+	outcome.Now = "Lag is " + trend.figure + ". " + outcome.Now
 	outcome.NamesOpen = true
 	outcome.Decides = "the lag and the commits of each partition"
 

@@ -352,17 +352,17 @@ func (l *loss) describeStall() string {
 	case l.history.group.History.Usable() || l.isFromLogOnly() || l.isFromClientOnly() || l.isWorker():
 		return ""
 	case stalled.isUnusual():
-		return "it had committed nothing for " + l.formatStall() + " while records waited"
+		return "the consumer had committed nothing for " + l.formatStall() + " while records waited"
 	case !stalled.isSampled && len(l.member.Partitions) == 0: // it had no offsets to sample
 		return ""
 	case !stalled.isSampled || stalled.isCoarse:
-		return "I sampled its offsets too rarely"
+		return "my samples of the offsets are too far apart to show how the consumer stopped"
 	case l.crawled():
-		return "it was committing its way through a backlog"
+		return "the consumer was working off a backlog"
 	case l.committedUntilItLeft():
-		return "it committed until it left"
+		return "the consumer committed until it left"
 	default:
-		return "no records waited for it, so its offsets show nothing"
+		return "no records waited for the consumer, so its offsets don't show how it stopped"
 	}
 }
 

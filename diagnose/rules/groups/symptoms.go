@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -66,21 +65,18 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	described := lost[index]
 
 	consumers := lost.keepLatest()
-	text := s.describeState(consumers, described.name())
+	now := s.describeWhereabouts(consumers, described.name())
+
+	var clues []string
 
 	if conflict := described.decision.contradiction; conflict.isSet() {
 		stated := described.fillPlaceholders(conflict.stated)
 		measured := described.fillPlaceholders(conflict.measured)
-		text = say.Upper(stated) + ", but " + measured + ". " + text
+		clues = append(clues, say.Upper(stated)+", but "+measured+".")
 	}
 
-	// The sentence about its offsets follows the one that names the member.
-	switch offsets := described.describeStall(); {
-	case offsets == "":
-	case len(consumers) > 1:
-		text = say.Upper(offsets) + ". " + text
-	default:
-		text += " " + say.Upper(offsets) + "."
+	if offsets := described.describeStall(); offsets != "" {
+		clues = append(clues, say.Upper(offsets)+".")
 	}
 
 	if len(consumers) > 1 {
@@ -89,7 +85,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 			which = "One of them"
 		}
 
-		text = fmt.Sprintf("%s, %s, dropped out at %s. %s", which, described.name(), say.Clock(described.droppedBy), text)
+		clues = slices.Insert(clues, 0, fmt.Sprintf("%s, %s, dropped out at %s.", which, described.name(), say.Clock(described.droppedBy)))
 	}
 
 	// A harmless loss may be a scale-down, so the headline gives no count that would include one.
@@ -103,7 +99,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 
 	headline := s.title() + " lost " + whom + "; I can't tell why"
 	switch {
-	case len(repetition) > 0:
+	case len(repetition) > 0, slices.ContainsFunc(lost, (*loss).isRepeatedEviction) && s.expectsEviction():
 		headline = s.title() + " keeps losing consumers; I can't tell why"
 	case lost.lookRetired():
 		headline = s.title() + ": " + whom + " left, maybe in a deploy or a scale-down"
@@ -115,7 +111,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        headline,
 		Urgency:    cmp.Or(lost.judgeUrgency(loop{}), diagnose.Today),
-		Text:       strings.TrimSpace(text + " " + lost.describeOverruledAnswer()),
+		Text:       say.Join(append(clues, lost.describeOverruledAnswer())...),
+		Now:        now,
 		Scope:      diagnose.Scope{Partitions: lost.listPartitions(), Members: described.putFirst(consumers).toScope().Members},
 		Citations:  lost.listCitations(nil),
 		Candidates: described.listCandidates(),

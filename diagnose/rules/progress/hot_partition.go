@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -92,9 +91,9 @@ func judgeHot(t *table) diagnose.Outcome {
 	}
 
 	o := t.newOutcome(hot, describeRates)
-	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.Name(), say.Percent(r.in/t.measureLoad(r).written))
+	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s", t.g.ID, r.Name())
+	o.Summary = fmt.Sprintf("That partition gets %s of the records.", say.Percent(r.in/t.measureLoad(r).written))
 	o.Past = fmt.Sprintf("Group %s lagged on hot partition %s", t.g.ID, r.Name())
-	o.Summary = t.describeLag() + health.DescribeGrowth(t.g, t.health)
 	o.Facts = append(o.Facts, diagnose.FactCount("written", float64(int64(r.in))), diagnose.FactCount("read", float64(int64(r.out))))
 
 	if t.f.At().Sub(r.Commits[0].T).Minutes() < 5 {

@@ -91,7 +91,7 @@ func judgeLeaps(t *table) diagnose.Outcome {
 func (t *table) describeLeap(l leap, leader *facts.Broker) diagnose.Outcome {
 	size := l.to.Offset - l.from.Offset
 	o := t.newOutcome([]row{l.row}, func(row) string { return l.describe() })
-	o.Headline = fmt.Sprintf("Group %s seems to have lost unread records of %s", t.g.ID, l.Topic)
+	o.Headline = fmt.Sprintf("Group %s probably lost unread records of %s", t.g.ID, l.Topic)
 	o.At = l.to.At
 	o.Past = o.Headline
 	o.Summary = fmt.Sprintf("At %s its offset on %s leapt over up to %s deleted records, as `auto.offset.reset` makes it do. Lag doesn't show such a loss.",

@@ -98,7 +98,7 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	o := t.newOutcome(rows, describeLogStart)
 	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset is", "offsets"))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset was", "offsets"))
-	o.Summary = fmt.Sprintf("Its next %s records were deleted. %s", say.Count(countDeleted(rows)), t.describeLag())
+	o.Summary = fmt.Sprintf("Its next %s records were deleted.", say.Count(countDeleted(rows)))
 	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(rows))), diagnose.FactCount("log_start", float64(r.Start)))
 	o.Facts = append(o.Facts, describeReset(rows, time.Time{})...)

@@ -45,11 +45,14 @@ func judgeRewound(t *table) diagnose.Outcome {
 
 	r, w := rows[0], health.Describe(t.health.Subject, s, t.f.At())
 	o := t.newOutcome(rows[:min(len(rows), s.Count)], describeJump)
-	o.At, o.Headline, o.Past, o.Summary = s.Since, w.Headline, w.Headline, w.Detail+" "+t.describeLag()
+	o.At = s.Since
+	o.Headline = w.Headline
+	o.Past = w.Headline
+	o.SoFar = w.Detail
 	o.Facts = append(o.Facts, diagnose.FactTime("rewound_at", s.Since), diagnose.FactCount("records", float64(s.Records)))
 
 	if !slices.ContainsFunc(rows, func(r row) bool { return r.Committed < r.measured.LastJump().From }) {
-		o.Summary = "After " + say.Clock(s.Since) + ", " + say.Plural(s.Records, "record was", "records were") + " processed a second time. That is over, and none is lost. " + t.describeLag()
+		o.SoFar = "After " + say.Clock(s.Since) + ", " + say.Plural(s.Records, "record was", "records were") + " processed a second time. That is over, and none is lost."
 		o.Facts = append(o.Facts, diagnose.FactYes("replayed", true))
 	}
 

@@ -81,11 +81,12 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	})
 	o.Headline = fmt.Sprintf("Group %s is blocked by an open transaction on %s", t.g.ID, namePartitions(held))
 	o.Past = fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, namePartitions(held))
-	o.Summary = fmt.Sprintf("It has been at the last stable offset since %s. %s", say.Clock(r.stands), t.describeLag())
+	o.Summary = "It has read up to the last stable offset."
+	o.Inferred = []string{"blocked"}
 	o.Facts = append(o.Facts, diagnose.FactCount("first", float64(r.Stable)), diagnose.FactCount("held", float64(r.End-r.Stable)), diagnose.FactTime("since", r.stands))
 
 	if r.waiting > markers {
-		o.Summary = fmt.Sprintf("It stopped at %s, together with the last stable offset. %s", say.Clock(r.stands), t.describeLag())
+		o.Summary = "It stopped when the last stable offset did."
 		o.Missing = append(o.Missing, fmt.Sprintf("whether the %s records before the transaction were aborted, which would leave them uncommitted", say.Count(r.waiting)))
 	}
 
@@ -122,7 +123,7 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 		o.Summary += fmt.Sprintf(" Transaction %s hangs: Kafka won't abort it.", x.ID)
 	default:
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", false), diagnose.FactTime("ends_at", ends))
-		o.Summary += fmt.Sprintf(" Left alone, it is blocked until the transaction times out at %s.", say.Clock(ends))
+		o.Now = fmt.Sprintf("The transaction times out at %s.", say.Clock(ends))
 		o.NextLookSeconds = max(15, int(ends.Sub(now).Seconds())+15)
 	}
 

@@ -116,32 +116,32 @@ func TestStandstill(t *testing.T) {
 		want  diagnose.Class
 		words []string
 	}{
-		{"one partition of a consumer stands", group([]diagnose.PartitionProgress{stuck, moving(1, "a")}), diagnose.StuckPartition, []string{"payments has been stuck on pay-0 for 5 minutes", "past offset 12"}},
+		{"one partition of a consumer stands", group([]diagnose.PartitionProgress{stuck, moving(1, "a")}), diagnose.StuckPartition, []string{"payments is stuck on pay-0", "past offset 12"}},
 		{"the only partition, and commits are repeated", group([]diagnose.PartitionProgress{repeated}), diagnose.StuckPartition, nil},
 		{"still a member after its poll limit", group([]diagnose.PartitionProgress{part(0, "a", 5000, 12, 6*time.Minute, 6*time.Minute)}), diagnose.StuckPartition, nil},
-		{"all of one consumer stand, the other moves", group([]diagnose.PartitionProgress{inBatch(0), inBatch(1), moving(2, "b")}), diagnose.SlowBatch, []string{"committed nothing for 3 minutes", "Consumer a on 10.2.7.31", "At 2026-12-18T11:42:00Z `max.poll.interval.ms` expires"}},
+		{"all of one consumer stand, the other moves", group([]diagnose.PartitionProgress{inBatch(0), inBatch(1), moving(2, "b")}), diagnose.SlowBatch, []string{"has stopped committing", "Consumer a on 10.2.7.31", "At 2026-12-18T11:42:00Z `max.poll.interval.ms` expires"}},
 		{"nothing was committed since a deploy", group([]diagnose.PartitionProgress{older}, started(4*time.Minute)), diagnose.SlowBatch, []string{"committed nothing since its consumers started", "or this version doesn't commit"}},
 		{"its predecessor had stalled there", group([]diagnose.PartitionProgress{older}, started(4*time.Minute), func(g *diagnose.Group) {
 			g.History.Records[0].Members = []diagnose.RecordMember{{ID: "old"}}
-		}), diagnose.SlowBatch, []string{"a consumer has committed nothing"}},
-		{"a consumer of the same deploy commits", group([]diagnose.PartitionProgress{older, moving(1, "b")}, started(4*time.Minute)), diagnose.SlowBatch, []string{"a consumer has committed nothing"}},
+		}), diagnose.SlowBatch, []string{"a consumer has stopped committing"}},
+		{"a consumer of the same deploy commits", group([]diagnose.PartitionProgress{older, moving(1, "b")}, started(4*time.Minute)), diagnose.SlowBatch, []string{"a consumer has stopped committing"}},
 		{"KIP-848 is handing a partition over", group([]diagnose.PartitionProgress{part(0, "", 5000, 4000, 5*time.Minute, 5*time.Minute), moving(1, "a")}, func(g *diagnose.Group) {
 			g.Snapshots[0].State = "Reconciling"
 		}), "", nil},
 		{"a replay goes on", group([]diagnose.PartitionProgress{rewound(3000)}), diagnose.OffsetRewound, []string{"get processed a second time"}},
 		{"a replay has finished", group([]diagnose.PartitionProgress{rewound(4995)}), diagnose.OffsetRewound, []string{"were processed a second time. That is over"}},
-		{"nothing since a deploy, and its poll limit is over", group([]diagnose.PartitionProgress{older}, started(6*time.Minute)), diagnose.StuckPartition, []string{"committed nothing since its consumers started", "Most likely this version doesn't commit"}},
+		{"nothing since a deploy, and its poll limit is over", group([]diagnose.PartitionProgress{older}, started(6*time.Minute)), diagnose.StuckPartition, []string{"committed nothing since its consumers started", "a version that doesn't commit"}},
 		{"nobody has the partition", group([]diagnose.PartitionProgress{part(0, "", 5000, 4000, 5*time.Minute, 5*time.Minute), moving(1, "a")}), diagnose.UnownedPartition, []string{"payments has no consumer for pay-0"}},
-		{"its consumer left a minute ago", group([]diagnose.PartitionProgress{part(0, "", 5000, 4000, time.Minute, time.Minute), moving(1, "a")}, left(50*time.Second)), diagnose.UnownedPartition, []string{"payments has no consumer for pay-0 now", "Lag is 1,005", "If it's a deploy"}},
+		{"its consumer left a minute ago", group([]diagnose.PartitionProgress{part(0, "", 5000, 4000, time.Minute, time.Minute), moving(1, "a")}, left(50*time.Second)), diagnose.UnownedPartition, []string{"payments has no consumer for pay-0 now", "a consumer is back in a minute or two", "If it's a deploy"}},
 		{"a topic got a partition", group([]diagnose.PartitionProgress{added(3 * time.Minute), moving(1, "a")}), diagnose.UnownedPartition, []string{"payments has no consumer for pay-0 yet", "Consumers find new partitions within 5 minutes"}},
 		{"and nobody found it", group([]diagnose.PartitionProgress{added(6 * time.Minute), moving(1, "a")}), diagnose.UnownedPartition, []string{"payments has no consumer for pay-0\n"}},
 		{"a transaction holds it", group([]diagnose.PartitionProgress{held, moving(0, "a")}, open(15*time.Minute)), diagnose.OpenTransaction, []string{"times out at 2026-12-18T11:50:00Z"}},
 		{"a transaction that hangs", group([]diagnose.PartitionProgress{held, moving(0, "a")}, open(time.Minute)), diagnose.OpenTransaction, []string{"Transaction ledger-tx hangs"}},
-		{"most records go to one partition", group([]diagnose.PartitionProgress{rate(part(0, "a", 90000, 60000, time.Second, 9*time.Minute), 50000, 20000), moving(1, "b"), moving(2, "c")}), diagnose.HotPartition, []string{"partition pay-0, which gets 98 %"}},
+		{"most records go to one partition", group([]diagnose.PartitionProgress{rate(part(0, "a", 90000, 60000, time.Second, 9*time.Minute), 50000, 20000), moving(1, "b"), moving(2, "c")}), diagnose.HotPartition, []string{"gets 98 %"}},
 		{"a quota is used up", group([]diagnose.PartitionProgress{rate(part(0, "a", 90000, 60000, time.Second, 9*time.Minute), 20000, 6000), rate(part(1, "b", 90000, 60000, time.Second, 9*time.Minute), 20000, 6000)}, topic(func(x *diagnose.TopicProgress) { x.RecordBytes = 1000 }), func(g *diagnose.Group) {
 			g.Progress.Quotas = []diagnose.ClientQuota{{ClientID: "a", Key: "consumer_byte_rate", Value: 10000}}
 		}), diagnose.ThrottledClient, []string{"client a to 10 kB a second"}},
-		{"a rebalance waits for the one that stopped first", group([]diagnose.PartitionProgress{until(0, "a", 3*time.Minute), until(1, "b", 2*time.Minute), until(2, "c", 2*time.Minute)}, rebalancing), diagnose.SlowBatch, []string{"waits for one consumer", "Consumer a on", "At 2026-12-18T11:43:00Z the coordinator evicts it"}},
+		{"a rebalance waits for the one that stopped first", group([]diagnose.PartitionProgress{until(0, "a", 3*time.Minute), until(1, "b", 2*time.Minute), until(2, "c", 2*time.Minute)}, rebalancing), diagnose.SlowBatch, []string{"waits for one consumer", "Consumer a on", "At 2026-12-18T11:43:00Z the coordinator evicts the consumer"}},
 		{"a rebalance, and all stopped together", group([]diagnose.PartitionProgress{until(0, "a", 2*time.Minute), until(1, "b", 2*time.Minute)}, rebalancing), "", nil},
 		{"a rebalance of seconds", group([]diagnose.PartitionProgress{until(0, "a", time.Minute), until(1, "b", 10*time.Second)}, rebalancing), "", nil},
 		{"the log ends before the offset", group([]diagnose.PartitionProgress{part(0, "a", 107, 578, 2*time.Minute, 0), moving(1, "b")}), diagnose.OffsetOutOfRange, []string{"has committed past the end of pay-0", "truncated"}},
@@ -187,7 +187,7 @@ func TestStandstill(t *testing.T) {
 				t.Fatalf("found %+v, want %q", found, tc.want)
 			}
 			for _, w := range tc.words {
-				if !strings.Contains(o.Headline+"\n"+o.Summary, w) {
+				if !strings.Contains(strings.Join([]string{o.Headline, o.Summary, o.Now, o.SoFar}, "\n"), w) {
 					t.Errorf("%q is not in\n%s\n%s", w, o.Headline, o.Summary)
 				}
 			}
@@ -241,10 +241,10 @@ func TestSomeHungConsumersAreNotTakenForAll(t *testing.T) {
 		changes    []change
 		words, all string
 	}{
-		"keeps up without lag":   {part(2, "c", 5000, 5000, time.Second, 0), nil, "2 of 3 consumers have committed nothing", "no"},
-		"has nothing to read":    {part(2, "c", 5000, 5000, time.Hour, 0), nil, "2 of 3 consumers have committed nothing", "yes"},
-		"hangs too":              {hung(2, "c"), nil, "no consumer has committed for 3 minutes. All 3 consumers", "yes"},
-		"hangs beside a standby": {hung(2, "c"), []change{addStandby}, "no consumer has committed for 3 minutes. Its consumers", "yes"},
+		"keeps up without lag":   {part(2, "c", 5000, 5000, time.Second, 0), nil, "2 of 3 consumers have stopped committing", "no"},
+		"has nothing to read":    {part(2, "c", 5000, 5000, time.Hour, 0), nil, "2 of 3 consumers have stopped committing", "yes"},
+		"hangs too":              {hung(2, "c"), nil, "all consumers have stopped committing. All 3 consumers", "yes"},
+		"hangs beside a standby": {hung(2, "c"), []change{addStandby}, "all consumers have stopped committing. Its consumers", "yes"},
 	} {
 		evidence := group([]diagnose.PartitionProgress{hung(0, "a"), hung(1, "b"), c.third}, c.changes...)
 		outcome := rule.Judge(facts.New(&evidence, diagnose.DefaultLimits()))[0]

@@ -82,7 +82,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	o.Urgency = diagnose.ActNow
 	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one consumer", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s: a rebalance waited for one consumer", t.g.ID)
-	o.Summary = fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s I can't tell slow from hung.", t.describeMember(m), say.Clock(began), t.describeLag())
+	o.Summary = fmt.Sprintf("Consumer %s is slow or hung, and hasn't rejoined.", t.describeMember(m))
 	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(history.StatePath(t.g), "the group is "+t.st.State, t.g.Reading))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
@@ -99,7 +99,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	t.addUnseenPollTimeout(&o)
 
 	if limit, _ := t.findPollLimit(m); limit > 0 && began.Add(limit).After(now) {
-		o.Summary += " At " + say.Clock(began.Add(limit)) + " the coordinator evicts it."
+		o.Now = "At " + say.Clock(began.Add(limit)) + " the coordinator evicts the consumer."
 	}
 
 	return o

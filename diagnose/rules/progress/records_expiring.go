@@ -93,7 +93,7 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 		kept, doubled = say.Bytes(float64(limits.RetentionBytes))+" per partition", diagnose.FactCount("more", float64(2*limits.RetentionBytes))
 	}
 
-	o.Summary = fmt.Sprintf("%s %s keeps only %s, so %s can go %s.", t.describeLag(), who, kept, which, when)
+	o.Summary = fmt.Sprintf("%s keeps only %s, so %s can go %s.", who, kept, which, when)
 	o.Facts = append(o.Facts, doubled)
 	if from.Sub(now) > time.Hour {
 		o.Urgency = diagnose.Today

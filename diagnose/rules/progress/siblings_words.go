@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -25,15 +24,15 @@ func SiblingFacts() []diagnose.FactSpec {
 // tellSlow rewords a finding about lag. What it says of the consumers as a whole isn't true of those that keep up.
 func (s siblings) tellSlow(c *diagnose.Finding, shared trait) {
 	if shared == sharesWrites {
-		c.Summary += " Only " + namePartitions(s.suffering) + say.Fitting(len(s.suffering), " lags; it gets", " lag; they get") + " the most records."
+		c.Summary = say.Join(c.Summary, "Only "+namePartitions(s.suffering)+say.Fitting(len(s.suffering), " lags; it gets", " lag; they get")+" the most records.")
 	} else {
 		who := "Group " + s.g.ID
 		if c.Class.Decides() {
 			c.Headline, c.Past = who+" is falling behind on "+s.countSuffering(), who+" fell behind on "+s.countSuffering()
 		}
 
-		c.Summary = s.describeLag() + " Only " + namePartitions(s.suffering) + say.Fitting(len(s.suffering), " lags. ", " lag. ") +
-			s.describeShared(shared) + health.DescribeGrowth(s.g, s.health)
+		c.Summary = "Only " + namePartitions(s.suffering) + say.Fitting(len(s.suffering), " lags. ", " lag. ") +
+			s.describeShared(shared)
 		c.Citations = slices.Insert(c.Citations, 0, s.citeRow(s.suffering[0], describeRates(s.suffering[0])), s.citeSibling())
 	}
 
@@ -48,7 +47,7 @@ func (s siblings) tellStopped(c *diagnose.Finding) {
 		if len(s.st.Members) == 0 {
 			who, since := "Group "+s.g.ID, say.Clock(s.suffering[0].stands)
 			c.Headline, c.Past = who+" commits nothing on "+s.countSuffering(), who+" committed nothing on "+s.countSuffering()
-			c.Summary = s.describeLag() + " " + namePartitions(s.suffering) + say.Fitting(len(s.suffering), " has", " have") + " had no commit since " + since + "; others keep up."
+			c.Summary = namePartitions(s.suffering) + say.Fitting(len(s.suffering), " has", " have") + " had no commit since " + since + "; others keep up."
 		}
 
 		c.Scope, c.Citations = s.newScope(s.suffering), append(c.Citations, s.citeSibling())

@@ -58,9 +58,9 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 
 	all := len(busy) > 1 && !t.readsOnAfter(lastStop)
 	o := t.newOutcome(rows, t.describeStall)
-	o.Headline = fmt.Sprintf("Group %s: a consumer has committed nothing for %s", t.g.ID, say.Ago(now.Sub(since)))
+	o.Headline = fmt.Sprintf("Group %s: a consumer has stopped committing", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s had a consumer that committed nothing", t.g.ID)
-	o.Summary = fmt.Sprintf("Consumer %s heartbeats, and holds %s. %s", t.describeMember(c.Member), namePartitions(rows), t.describeLag())
+	o.Summary = fmt.Sprintf("Consumer %s is alive, and owns %s.", t.describeMember(c.Member), namePartitions(rows))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
@@ -76,29 +76,27 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 			count += " of " + say.Count(len(t.st.Members))
 		}
 
-		o.Headline = fmt.Sprintf("Group %s: %s consumers have committed nothing for %s", t.g.ID, count, say.Ago(now.Sub(lastStop)))
+		o.Headline = fmt.Sprintf("Group %s: %s consumers have stopped committing", t.g.ID, count)
 		o.Past = fmt.Sprintf("Group %s had %d consumers that committed nothing", t.g.ID, len(busy))
-		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
+		o.Summary = fmt.Sprintf("They are alive, and own %s.", namePartitions(rows))
 	}
 
-	rival := " I can't tell whether " + say.Fitting(len(busy), "it is", "they are") + " slow, hung or retrying."
+	rival := say.Fitting(len(busy), " It is", " They are") + " slow, hung or retrying."
 	if all && len(busy) == t.countOwners() {
-		for _, r := range rows {
-			lastStop = moment.Later(lastStop, r.Still)
-		}
-
-		o.Headline = fmt.Sprintf("Group %s: no consumer has committed for %s", t.g.ID, say.Ago(now.Sub(lastStop)))
+		o.Headline = fmt.Sprintf("Group %s: all consumers have stopped committing", t.g.ID)
 		who := say.Fitting(len(busy)-1, "Both", "All "+say.Count(len(busy)))
 		if len(busy) < len(t.st.Members) {
 			who = "Its"
 		}
 
-		o.Summary = who + " consumers still heartbeat, so they may wait for a database or service. " + t.describeLag()
+		o.Summary = who + " consumers are alive, so they may wait for a database or service."
+		rival = ""
 	}
 
 	if at := findJoinWithoutCommit(busy); !at.IsZero() {
 		o.Headline = t.describeSilent(len(busy))
-		o.Summary = fmt.Sprintf("They started at %s. Either they are still in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
+		o.Summary = fmt.Sprintf("They started at %s. Either they are still in their first batch, or this version doesn't commit.", say.Clock(at))
+		rival = ""
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
 
@@ -113,9 +111,9 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		}
 
 		if limit := c.polled.Add(c.limit); limit.After(now) {
-			o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` expires.", say.Clock(limit))
+			o.Now = fmt.Sprintf("At %s `max.poll.interval.ms` expires.", say.Clock(limit))
 		} else if at.After(now) {
-			o.Summary += " " + say.Fitting(len(busy), "Its", "An") + " eviction is due at " + say.Clock(at) + "."
+			o.Now = "An eviction is due at " + say.Clock(at) + "."
 		}
 
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)

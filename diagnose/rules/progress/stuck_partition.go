@@ -1,7 +1,6 @@
 package progress
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -49,13 +48,12 @@ func judgeStuck(t *table) diagnose.Outcome {
 	rows := listStuck(stuck)
 	r := rows[0]
 	c := stuck[0]
-	stuckSince := cmp.Or(r.measured.RestingSince, r.stands) // under earlier consumers too
 
 	o := t.newOutcome(rows, t.describeStall)
-	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, namePartitions(rows), say.Ago(t.f.At().Sub(stuckSince)))
+	o.Headline = fmt.Sprintf("Group %s is stuck on %s", t.g.ID, namePartitions(rows))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, namePartitions(rows))
-	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record blocks it, or the partition is paused. %s",
-		t.describeMember(c.Member), say.Count(r.Committed), r.Name(), t.describeLag())
+	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s%s. Either that record blocks it, or the partition is paused.",
+		t.describeMember(c.Member), say.Count(r.Committed), say.Fitting(len(rows), "", " of "+r.Name()))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", r.stands))
 
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
@@ -63,7 +61,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	o.Decides = "the log of " + t.describeMember(c.Member) + " since " + say.Clock(r.stands) + ". If an error repeats, a record keeps failing; if there is none, the partition is paused"
 	if at := findJoinWithoutCommit(stuck); !at.IsZero() {
 		o.Headline = t.describeSilent(len(stuck))
-		o.Summary = fmt.Sprintf("They started at %s, and they do poll. Most likely this version doesn't commit, so a restart would reprocess everything since then.", say.Clock(at))
+		o.Summary = fmt.Sprintf("They started at %s, and they do poll. That points to a version that doesn't commit, so a restart would reprocess everything since then.", say.Clock(at))
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}

@@ -198,12 +198,6 @@ func (t *table) describeMember(m diagnose.Member) string {
 
 func (t *table) nameMember(m diagnose.Member) string { return members.Name(m, t.st.Members) }
 
-// describeLag gives the group's lag as records, and as the age of the oldest unread one.
-func (t *table) describeLag() string {
-	lag, _ := health.FormatLag(timeline.Of(t.f, t.g))
-	return "Lag is " + lag + "."
-}
-
 // tables holds each group's table, so that the rules of one diagnosis measure it once.
 type tables struct {
 	mu      sync.Mutex

@@ -10,7 +10,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -239,7 +238,8 @@ func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outc
 	o := t.newOutcome(rows, func(r row) string { return say.Plural(r.Waiting(), "unread record", "unread records") })
 	o.Headline = fmt.Sprintf("Group %s is throttled by a quota", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s was throttled by a quota", t.g.ID)
-	o.Summary = fmt.Sprintf("`consumer_byte_rate` limits %s to %s a second per broker. %s", holder, say.Bytes(q.Value), t.describeLag()+health.DescribeGrowth(t.g, t.health))
+	o.Inferred = []string{"throttled"}
+	o.Summary = fmt.Sprintf("`consumer_byte_rate` limits %s to %s a second per broker.", holder, say.Bytes(q.Value))
 	o.Citations = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.quotas[%d]", q.index)),
 		fmt.Sprintf("quota of %s a second; client %s reads about %s a second from broker %d", say.Bytes(q.Value), client, say.Bytes(q.bytes), q.broker), reading), o.Citations[0]}
 	o.Facts = append(o.Facts, diagnose.FactText("holder", holder), diagnose.Fact{Name: "quota", Unit: diagnose.UnitBytes, Number: q.Value},
@@ -262,7 +262,7 @@ func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outc
 
 	if q.OfNamedUser() {
 		o.Headline = fmt.Sprintf("Group %s may be throttled by the quota of user %s", t.g.ID, q.User)
-		o.Hedged = true
+		o.Inferred = nil
 		o.Past = fmt.Sprintf("Group %s may have been throttled by a quota", t.g.ID)
 	}
 

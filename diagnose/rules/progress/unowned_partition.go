@@ -64,14 +64,14 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	o := t.newOutcome(rows, func(r row) string { return "unassigned, " + say.Plural(r.Waiting(), "unread record", "unread records") })
 	o.Headline = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, namePartitions(rows))
 	o.Past = fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, namePartitions(rows))
-	o.Summary = fmt.Sprintf("The group has %s; none is assigned %s. %s",
-		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag())
+	o.Summary = fmt.Sprintf("The group has %s; none is assigned %s.",
+		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"))
 	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
 
 	if !slices.ContainsFunc(rows, func(r row) bool { return !r.measured.SyncBlocked }) {
 		o.Headline = "Group " + t.g.ID + " gets no new offsets for " + r.Topic
 		o.Past = "Group " + t.g.ID + " got no new offsets for " + r.Topic
-		o.Summary = "It has " + say.Plural(len(t.st.Members), "member", "members") + " here, and only empty groups are synced. " + t.describeLag()
+		o.Summary = "It has " + say.Plural(len(t.st.Members), "member", "members") + " here, and only empty groups are synced."
 		o.Missing = append(o.Missing, "whether this is a failover")
 		o.Urgency, o.Facts = diagnose.Today, append(o.Facts, diagnose.FactYes("sync_blocked", true))
 
@@ -84,7 +84,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	case n == 0:
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", 0))
 		o.Headline, o.Past = fmt.Sprintf("Group %s no longer subscribes to topic %s", t.g.ID, r.Topic), fmt.Sprintf("Group %s no longer subscribed to topic %s", t.g.ID, r.Topic)
-		o.Summary = fmt.Sprintf("%s Its %s other topics.", t.describeLag(), say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
+		o.Summary = fmt.Sprintf("Its %s other topics.", say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
 		o.Missing = append(o.Missing, "whether "+r.Topic+" was dropped on purpose")
 
 		if !r.measured.Held {
@@ -176,10 +176,10 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 	}
 
 	o.Headline = fmt.Sprintf("Group %s has no consumer for %s now", t.g.ID, what)
-	o.Summary = t.describeLag() + " If it's a deploy, a consumer is back in a minute or two."
+	o.Summary = "If it's a deploy, a consumer is back in a minute or two."
 	if !slices.ContainsFunc(rows, func(r row) bool { return !t.mayBeNew(r) }) {
 		o.Headline = fmt.Sprintf("Group %s has no consumer for %s yet", t.g.ID, what)
-		o.Summary = t.describeLag() + " Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
+		o.Summary = "Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
 	}
 
 	o.Urgency = diagnose.Today

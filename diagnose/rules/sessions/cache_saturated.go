@@ -40,6 +40,7 @@ func describeSaturation(broker *facts.Broker, cache cacheState) diagnose.Outcome
 		Answer:    diagnose.Yes,
 		Headline:  fmt.Sprintf("Broker %d's fetch session cache is full", broker.ID),
 		Past:      fmt.Sprintf("Broker %d's fetch session cache was full", broker.ID),
+		Inferred:  []string{"full"},
 		Summary:   "New clients get no session. They keep reading, but their full fetches cost CPU and network.",
 		Citations: append(citeCache(broker, cache), citeEvictionsAndErrors(broker, cache)...),
 		Facts:     cacheFactValues(broker, cache),

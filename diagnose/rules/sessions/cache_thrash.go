@@ -104,6 +104,7 @@ func describeThrashing(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 		Answer:   diagnose.Yes,
 		Headline: fmt.Sprintf("Broker %d's fetch session cache is thrashing", broker.ID),
 		Past:     fmt.Sprintf("Broker %d's fetch session cache was thrashing", broker.ID),
+		Inferred: []string{"thrashing"},
 		Summary:  summariseThrashing(broker, cache) + describeSlotTakers(broker) + thrashingCost,
 		Citations: slices.Concat(
 			citeErrors(broker, cache),

@@ -173,6 +173,7 @@ func describeFollowerChurn(broker *facts.Broker, cache cacheState, restarts []pe
 	case len(restarts) == 0:
 		outcome.Headline = fmt.Sprintf("Replica fetchers keep reconnecting to broker %d", broker.ID)
 		outcome.Past = fmt.Sprintf("Replica fetchers kept reconnecting to broker %d", broker.ID)
+		outcome.Inferred = []string{"keep", "kept"}
 		outcome.Summary = "Consumers keep reading, with harmless FETCH_SESSION_ID_NOT_FOUND errors. But the followers may fall out of the ISR."
 		citeUnderReplication(broker, cache, outcome)
 	case len(restarts) == 1:

@@ -105,6 +105,7 @@ func describeLeak(
 		Answer:    diagnose.Yes,
 		Headline:  fmt.Sprintf("A client leaks fetch sessions on broker %d", broker.ID),
 		Past:      fmt.Sprintf("A client leaked fetch sessions on broker %d", broker.ID),
+		Inferred:  []string{"leak"},
 		Summary:   "It takes up all fetch sessions. Other clients still read without errors, but with full fetches.",
 		Citations: citeUnusedSessions(broker, cache, turnover),
 		Facts:     append(turnoverFactValues(broker, cache, turnover), diagnose.FactCount("opened", abandoned)),

@@ -238,6 +238,7 @@ func describeMisrouting(broker *facts.Broker, signs []diagnose.Citation) diagnos
 		Answer:    diagnose.Yes,
 		Headline:  fmt.Sprintf("Clients end up at broker %d instead of another broker", broker.ID),
 		Past:      fmt.Sprintf("Clients reached broker %d when they meant another broker", broker.ID),
+		Inferred:  []string{"end up", "reached"},
 		Summary:   "Several brokers share one address, which slows reading down.",
 		Citations: signs,
 		Facts: []diagnose.Fact{

@@ -226,6 +226,7 @@ func describeBurst(broker *facts.Broker, errors errorsSinceStart, age time.Durat
 		Provisional: !isOver,
 		Headline:    fmt.Sprintf("Broker %d restarted; its fetch session errors are harmless", broker.ID),
 		Past:        fmt.Sprintf("Broker %d restarted; its clients have new fetch sessions", broker.ID),
+		Inferred:    []string{"harmless", "have new"},
 		Summary:     summariseBurst(broker, errors),
 		Missing:     listBurstGaps(broker, errors),
 		Citations:   citeBurst(broker, errors),

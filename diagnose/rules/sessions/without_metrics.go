@@ -85,7 +85,6 @@ func describeCount(broker *facts.Broker, class diagnose.Class) diagnose.Outcome 
 		Headline:  fmt.Sprintf("Broker %d's fetch session cache %s %s", broker.ID, verb, statesByCount[class]),
 		Past:      fmt.Sprintf("Broker %d's fetch session cache may have been %s", broker.ID, statesByCount[class]),
 		Summary:   count + blindSpot + describeSlotTakers(broker),
-		Hedged:    true,
 		Possible:  !isLikely,
 		Citations: citeDemand(broker, cache),
 		Missing:   missing,

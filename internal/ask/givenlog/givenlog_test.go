@@ -81,8 +81,8 @@ func TestLinesDecideTheTriggerThatKafkaLeavesOpen(t *testing.T) {
 		"poll-interval-java":         {diagnose.PollInterval, diagnose.Confirmed, "it exceeded max.poll.interval.ms"},
 		"poll-interval-librdkafka":   {diagnose.PollInterval, diagnose.Confirmed, "it exceeded max.poll.interval.ms (90 s)"},
 		"join-sync-race-broker":      {diagnose.JoinSyncRace, diagnose.Confirmed, "it stalled between JoinGroup and SyncGroup"},
-		"session-timeout-java":       {diagnose.SessionTimeout, diagnose.Likely, "no heartbeat within the session timeout"},
-		"session-timeout-librdkafka": {diagnose.SessionTimeout, diagnose.Likely, "no heartbeat within the session timeout"},
+		"session-timeout-java":       {diagnose.SessionTimeout, diagnose.Likely, "probably a session timeout"},
+		"session-timeout-librdkafka": {diagnose.SessionTimeout, diagnose.Likely, "probably a session timeout"},
 	} {
 		e := evidencetest.ReadPacked(t, filepath.Join("testdata", name+".json.gz"))
 		lines := e.LogText.Findings

@@ -215,7 +215,8 @@ func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks
 	}
 
 	m.Title = playbooks.Rich{{Text: "⚪ "}, {Text: headline, Style: playbooks.Bold}}
-	m.Also = slices.Concat(playbooks.T("Meanwhile: "+say.Sentence(old)+" "), m.Summary, playbooks.T(" "), m.Also)
+	meanwhile := playbooks.AddParagraph(playbooks.T("Meanwhile: "+say.Sentence(old)), m.Summary)
+	m.Also = playbooks.AddParagraph(meanwhile, m.Also)
 	if m.Summary = lead; len(lead) == 0 {
 		m.Summary = m.Also
 		m.Also = nil

@@ -33,14 +33,15 @@ func (d Departures) SumUp(present diagnose.Class) diagnose.Evictions {
 	sum := ledger.SumUp(counted)
 
 	return diagnose.Evictions{
-		Count:    sum.Times,
-		AtLeast:  sum.AtLeast,
-		First:    sum.First,
-		Last:     sum.Last,
-		Class:    leading.Class,
-		Basis:    leading.Basis,
-		Consumer: sum.Consumer,
-		Host:     sum.Host,
+		Count:     sum.Times,
+		AtLeast:   sum.AtLeast,
+		First:     sum.First,
+		Last:      sum.Last,
+		Class:     leading.Class,
+		Basis:     leading.Basis,
+		Consumer:  sum.Consumer,
+		Host:      sum.Host,
+		LoopUntil: d.FindLoopEnd(),
 	}
 }
 
@@ -55,6 +56,32 @@ func (d Departures) ListLatestEvictions() Departures {
 	}
 
 	return evictions
+}
+
+// FindLoopEnd returns when a loop of evictions counts as over unless another eviction follows: one and a half times its
+// longest pause after the last one, and at least five minutes. It is zero without a loop, and once a restart has
+// followed. So only news can move it: an eviction, or a restart.
+func (d Departures) FindLoopEnd() time.Time {
+	const shortestWatch = 5 * time.Minute
+
+	evictions := d.ListLatestEvictions()
+	if len(evictions) == 0 {
+		return time.Time{}
+	}
+
+	last := evictions[len(evictions)-1].Last
+	restart := d.FindRestart()
+	wasRestarted := len(restart) > 0 && restart[len(restart)-1].Last.After(last)
+	if wasRestarted || last.Sub(evictions[0].First) <= together {
+		return time.Time{}
+	}
+
+	var longestPause time.Duration
+	for i := 1; i < len(evictions); i++ {
+		longestPause = max(longestPause, evictions[i].First.Sub(evictions[i-1].Last))
+	}
+
+	return last.Add(max(shortestWatch, longestPause*3/2+time.Minute))
 }
 
 // Cause is the cause that names a loop of evictions.

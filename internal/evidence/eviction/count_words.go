@@ -80,10 +80,9 @@ func describeWho(evictions diagnose.Evictions) string {
 
 // describeSilentStop explains why a restart shows in the broker's log as sessions that expired.
 func describeSilentStop(restart diagnose.GroupRestart, name string) string {
-	stopped := say.Upper(name) + " stopped " + say.Plural(restart.WithoutLeave, "consumer", "consumers")
+	expired := say.Plural(restart.WithoutLeave, "session", "sessions") + " expired with " + name
 
-	return stopped + " that didn't leave the group, so " + say.Fitting(restart.WithoutLeave, "its", "their") +
-		" partitions waited for the session timeout."
+	return expired + say.Fitting(restart.WithoutLeave, "; I don't count that as an eviction.", "; I don't count those as evictions.")
 }
 
 // NameConsumer returns a consumer's name, with its host if that is known.

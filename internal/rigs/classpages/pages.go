@@ -174,7 +174,12 @@ func (p *page) fillExample() playbooks.View {
 // writeCard quotes the card of the example.
 func (p *page) writeCard(v playbooks.View) {
 	card := playbooks.Root(v)
-	parts := []string{inline(card.Title), inline(card.Summary), inline(card.Also), inline(card.Before)}
+
+	parts := []string{inline(card.Title)}
+	for _, line := range append(card.Summary.Lines(), card.Also, card.Before) {
+		parts = append(parts, inline(line))
+	}
+
 	if len(card.Next) > 0 {
 		parts = append(parts, "**Next:** "+inline(card.Next))
 	}

@@ -76,6 +76,18 @@ func Sentence(s string) string {
 	return strings.TrimSuffix(s, ".") + "."
 }
 
+// Join puts sentences one after the other, and leaves out the empty ones.
+func Join(sentences ...string) string {
+	var kept []string
+	for _, sentence := range sentences {
+		if sentence = strings.TrimSpace(sentence); sentence != "" {
+			kept = append(kept, sentence)
+		}
+	}
+
+	return strings.Join(kept, " ")
+}
+
 // Words: numbers carry units, thousands are grouped, times stand as [Moments] finds
 // them again, so that each reader gets them in their own zone.
 

@@ -62,8 +62,8 @@ type Message struct {
 	// cluster, alert and since when.
 	Title   Rich `json:"title,omitempty"`
 	Subject Rich `json:"subject,omitempty"`
-	// Summary is what it means for the reader, one or two sentences. Also names what
-	// else was found.
+	// Summary is what it means for the reader. About a group it has up to three [Rich.Lines], which begin with Why, Now
+	// and So far. Also names what else was found.
 	Summary Rich `json:"summary,omitempty"`
 	Also    Rich `json:"also,omitempty"`
 	// Unexplained names the firing alerts that nothing on a card explains. It stays below a user's own layout.
@@ -89,7 +89,7 @@ type Message struct {
 	Own []Rich `json:"own,omitempty"`
 	// Details are titled lists for the thread and the terminal.
 	Details []Detail `json:"details,omitempty"`
-	// Footer is small print: the class, how sure, when it is checked again.
+	// Footer is small print: the class, and who is on it.
 	Footer []Rich `json:"footer,omitempty"`
 
 	// Buttons follow the incident's state.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/present"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -118,17 +119,19 @@ func buildSettledAnswer(view View) Message {
 		Subject: buildContextLine(view, finding),
 	}
 
+	var summary lines
 	if blast := view.Diagnosis.Blast; len(blast.Groups) == 1 && blast.LagRecords >= 0 {
-		answer.Summary = T("Lag is " + say.Count(blast.LagRecords) + ".")
+		summary.now = T(present.Group{Lag: present.Lag{IsKnown: true, Records: blast.LagRecords}}.String())
 	}
 
 	if view.Step != nil { // no card has this group's step
-		answer.Summary = richtext.JoinSentences(answer.Summary, richtext.MarkTerms(describePast(finding)))
+		summary.why = markSentences(describeCause(finding))
 		answer.Next, answer.Command = DescribeStep(view.Step.View)
 		answer.Diff = view.Step.View.Diff
 		answer.Next = prefixStep("in working hours, ", answer.Next)
 	}
 
+	answer.Summary = summary.label()
 	answer.Text = buildNotification(view, answer)
 	return answer
 }

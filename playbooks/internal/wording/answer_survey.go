@@ -235,7 +235,7 @@ func replaceHeadline(answer *Message, view View, state string) {
 // moveHeadlineToSummary begins the summary with the finding's headline, for an answer that gets another title.
 func moveHeadlineToSummary(answer *Message, finding diagnose.Finding) {
 	sentence := richtext.AsSentence(Clean(finding.Headline, maxHeadline))
-	answer.Summary = append(T(sentence+" "), answer.Summary...)
+	answer.Summary = richtext.AddParagraph(T(sentence), answer.Summary)
 }
 
 // addGroupCount counts the surveyed groups in the headline. Trouble of brokers keeps the headline, and the count ends
@@ -256,7 +256,7 @@ func addGroupCount(answer *Message, view View) {
 	count := newSurvey(view).describeCount(diagnosis.Survey, noun)
 	finding := diagnosis.Primary()
 	if !isAboutNamedGroup(finding) && finding.Class != diagnose.Quiet {
-		answer.Summary = append(answer.Summary, Span{Text: " " + say.Upper(count) + "."})
+		answer.Summary = richtext.AddParagraph(answer.Summary, T(say.Upper(count)+"."))
 		return
 	}
 

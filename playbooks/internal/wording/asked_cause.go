@@ -47,7 +47,7 @@ func (a answerer) answerSure() reply {
 	answer.details.addList(TitleWhy, a.listEvidence(MaxReasons))
 	answer.details.addList(alternativesLabel(finding), richtext.First(MaxReasons, alternativeLines(finding)))
 	answer.details.addList(a.titleRuledOut(), a.listRuledOut())
-	answer.details.addLine(titleUnseen, describeUnseen(diagnosis, finding))
+	answer.details.addLine(describeUnseen(diagnosis, finding))
 
 	return answer
 }

@@ -28,11 +28,11 @@ func (a answerer) answerChanged() reply {
 	_, hasTrafficChanged := a.finding.Fact("rates_changed_at")
 	switch {
 	case len(answer.lead) == 0 && hasTrafficChanged:
-		answer.lead = richtext.FirstSentence(buildSummary(a.finding))
+		answer.lead = richtext.FirstSentence(markSentences(a.finding.Summary))
 	case len(answer.lead) == 0:
 		answer.lead = T(denyChanges(*report))
 	case hasTrafficChanged:
-		answer.details.addLine("Traffic:", richtext.FirstSentence(buildSummary(a.finding)))
+		answer.details.addLine("Traffic:", richtext.FirstSentence(markSentences(a.finding.Summary)))
 	}
 
 	hasMoreChanges := len(report.List) > min(len(report.JustBefore), maxBefore) || report.Omitted > 0

@@ -318,7 +318,7 @@ func (a answerer) answerFixedWhileOngoing() reply {
 }
 
 func (a answerer) describeFlapping() string {
-	if soFar := describeSoFar(a.view); soFar != "" {
+	if soFar := countEvictions(a.view); soFar != "" {
 		return "it keeps coming back. " + Clean(soFar, maxSummary)
 	}
 	return fmt.Sprintf("it keeps coming back: %d times so far.", a.view.countTimes())
@@ -347,14 +347,14 @@ func (a answerer) answerRecurs() reply {
 	return replyWith("It may: I haven't seen its cause fixed.").andNext()
 }
 
-// answerStatus repeats the card in one paragraph, and says who is on it.
+// answerStatus repeats the card, and says who is on it.
 func (a answerer) answerStatus() reply {
 	card := BuildCard(a.view)
-	status := richtext.JoinSentences(richtext.WithPeriod(card.Title), card.Summary)
-	status = richtext.JoinSentences(status, card.Also)
+	status := richtext.AddParagraph(richtext.WithPeriod(card.Title), card.Summary)
+	status = richtext.AddParagraph(status, card.Also)
 
 	if a.view.AckedBy != "" && !a.isOver() {
-		status = richtext.JoinSentences(status, a.answerOwner().lead)
+		status = richtext.AddParagraph(status, a.answerOwner().lead)
 	}
 
 	return reply{lead: status, withNext: true}

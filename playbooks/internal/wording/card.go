@@ -26,36 +26,35 @@ func BuildCard(view View) Message {
 		return buildSettledAnswer(view)
 	}
 
-	// First the card says what the diagnosis does.
 	finding := primary(view)
+	top := chooseHeadline(view, finding)
 	card := Message{
-		Title:   buildTitle(view, finding),
+		Title:   buildTitle(view, finding, top),
 		Subject: buildContextLine(view, finding),
-		Summary: buildSummary(finding),
-		Also:    buildAlsoLine(view, *view.Diagnosis),
+		Summary: buildSummary(view, finding, top),
 		Before:  buildBeforeLine(view),
 		Footer:  buildFooter(view, finding),
 		Buttons: listButtons(view),
 	}
 
-	switch {
-	case view.Gone && view.Phase != PhaseResolved && !view.Course.Ailed:
-		card.Summary = T("I don't see the problem any more. The alert still fires, and usually clears within minutes.")
-		card.Also = nil
-	case usesPastTense(view, finding):
-		card.Summary = view.Course.harmOf(finding).worst()
+	// The other findings of an earlier check may be over.
+	if !view.seemsOver() && !view.Course.hasRecovered() && !view.Course.Kept {
+		card.Also = buildAlsoLine(view, *view.Diagnosis)
 	}
 
 	if step := shownStep(view); step != nil && !view.withholdsStep() {
 		card.Next, card.Command = DescribeStep(*step)
 		card.Diff = step.Diff
+		card.Next = richtext.JoinSentences(card.Next, describeTurnover(view, finding))
 		card.Next = richtext.JoinSentences(card.Next, DescribeQuestion(*view.Step, view.Situation))
 		card.Outcomes = view.shownOutcomes().Lines
+	}
+	if len(card.Next) == 0 && view.Course.BetweenFlaps && !view.isPlanned() {
+		card.Next = T("read the logs from " + say.Clock(view.Since) + ", when it last began.")
 	}
 
 	card.Avoid = buildAvoidLine(view, finding)
 
-	// What the incident has measured over time then replaces parts of that, or adds to them.
 	tellCourse(&card, view, finding)
 	tellOtherBrokers(&card, view, finding)
 	card.Also = richtext.JoinSentences(describeSecondTrouble(view, finding), card.Also)
@@ -119,33 +118,24 @@ func buildLookingCard(view View) Message {
 	return card
 }
 
-// buildTitle joins the finding's headline, in the tense that fits, with the card's urgency.
-func buildTitle(view View, finding diagnose.Finding) Rich {
-	headline := finding.Headline + countOtherBrokersToFix(view, finding)
-	if usesPastTense(view, finding) {
-		headline = finding.Past
+// buildTitle joins a headline with the card's urgency. "Fixed" needs none.
+func buildTitle(view View, finding diagnose.Finding, top headline) Rich {
+	urgency := chooseMark(view, finding)
+	if view.Course.Fix.Confirmed {
+		urgency.words = ""
 	}
 
-	return makeTitle(chooseMark(view, finding), headline)
+	return makeTitle(urgency, top.text)
 }
 
-// usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
-// would be false.
-func usesPastTense(view View, finding diagnose.Finding) bool {
-	hasEnded := view.Phase == PhaseResolved || view.Gone
-	if finding.Past == "" || !hasEnded {
-		return false
+// buildSummary writes what stands between a card's headline and its step.
+func buildSummary(view View, finding diagnose.Finding, top headline) Rich {
+	all := buildLines(view, finding, top)
+	if view.hasLabelledLines(finding) {
+		return all.label()
 	}
 
-	return shownStep(view) == nil || view.Course.Ailed
-}
-
-// buildSummary says what the finding means.
-func buildSummary(finding diagnose.Finding) Rich {
-	if finding.Summary == "" {
-		return nil
-	}
-	return richtext.MarkTerms(Clean(finding.Summary, maxSummary))
+	return all.join()
 }
 
 // buildContextLine writes the line under the headline: the cluster, the subject, the alert with its severity, and
@@ -230,17 +220,11 @@ func describeAlert(view View) string {
 	return words
 }
 
-// buildFooter says in small print what the verdict is called, how sure it is, and who is on it.
+// buildFooter says in small print what the verdict is called, and who is on it.
 func buildFooter(view View, finding diagnose.Finding) []Rich {
 	var line dottedLine
 	if finding.Class.Decides() && finding.Class != "" {
-		confidence := describeConfidence(finding)
-		if finding.Confidence != "" && finding.Confidence != diagnose.Open {
-			confidence = "diagnosis " + confidence
-		}
-
 		line.addText("playbook: " + say.Cause(finding.Class))
-		line.addText(confidence)
 	}
 
 	if view.Phase == PhaseUnknown {
@@ -249,7 +233,7 @@ func buildFooter(view View, finding diagnose.Finding) []Rich {
 	if view.Phase != PhaseResolved {
 		line.addTime("silenced until ", view.SilencedUntil)
 	}
-	if len(view.LastAnswer) > 0 && shownStep(view) != nil {
+	if len(view.LastAnswer) > 0 && shownStep(view) != nil && !isGroupSubject(finding.Subject) { // a group's has it under Why
 		line.addRich(view.LastAnswer)
 	}
 

@@ -27,19 +27,18 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 		Facts: []diagnose.Fact{diagnose.FactTime("dropped_at", evicted), {Name: "loop_seconds", Number: 600}},
 	}
 	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, Course: Course{Ailed: true}, StepsDone: []Rich{T("anna did it")}}
-	var m Message
-	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about "+say.Clock(evicted.Add(16*time.Minute))) {
-		t.Errorf("it says %q", m.Summary)
+	if said := describeWatch(v, f); !strings.Contains(said, "until "+say.Clock(evicted.Add(16*time.Minute))) {
+		t.Errorf("it says %q", said)
 	}
 	if said := askAbout(v, "did the fix work?").Text; !strings.Contains(said, "Too early to tell: the last eviction") {
 		t.Errorf("between two evictions it answers %q", said)
 	}
-	if said := askAbout(v, "can I sleep?").Text; !strings.Contains(said, "If no consumer is evicted by") {
+	if said := askAbout(v, "can I sleep?").Text; !strings.Contains(said, "I watch for another eviction until") {
 		t.Errorf("it gives no time to wait for: %q", said)
 	}
-	m, v.Course.Halted = Message{}, evicted
-	if tellCourse(&m, v, f); strings.Contains(m.Summary.String(), "the evictions are over") {
-		t.Errorf("while nothing is consumed it says %q", m.Summary)
+	v.Course.Halted = evicted
+	if said := describeWatch(v, f); said != "" {
+		t.Errorf("while nothing is consumed it says %q", said)
 	}
 }
 

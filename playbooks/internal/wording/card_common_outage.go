@@ -34,7 +34,7 @@ func tellCommonOutage(card *Message, view View, urgency mark) {
 		tellGroupsRecovered(card, view)
 	case !slices.ContainsFunc(course.Groups, StoppedGroup.isUnwell):
 		headlines = course.listStoppedHeadlines("had stopped")
-		card.Summary = T("They look healthy now. I'm checking that they stay so, and will update this card.")
+		card.Summary = lines{now: T("They look healthy. I'm checking that they stay so, and will update this card.")}.label()
 	default:
 		headlines = course.listStoppedHeadlines("stopped")
 		tellGroupsStopped(card, view)
@@ -45,8 +45,12 @@ func tellCommonOutage(card *Message, view View, urgency mark) {
 		}
 	}
 
-	headline, named := fitGroups(headlines, course.listGroupNames(), urgency.measureRoom()-replyPrefixWidth)
-	card.Title = makeTitle(urgency, headline)
+	if course.Blind || course.BehindBrokers {
+		card.Summary = lines{now: describeNow(view, primary(view), headline{})}.label()
+	}
+
+	text, named := fitGroups(headlines, course.listGroupNames(), urgency.measureRoom()-replyPrefixWidth)
+	card.Title = makeTitle(urgency, text)
 	card.Also = nil
 
 	if named < len(course.Groups) {
@@ -57,7 +61,11 @@ func tellCommonOutage(card *Message, view View, urgency mark) {
 // tellGroupsRecovered writes the summary and the step for a common outage that is over.
 func tellGroupsRecovered(card *Message, view View) {
 	example := richtext.AsSentence(namePast(primary(view)))
-	card.Summary = describeAftermath(view, "They had stopped together; for example, "+example)
+	card.Summary = lines{
+		why:   markSentences("They had stopped together; for example, " + example),
+		now:   markSentences(describeAftermath(view, headline{})),
+		soFar: view.Course.harmOf(primary(view)).worst(),
+	}.label()
 
 	if needsFollowUp(view) {
 		extendStep(card, view, view.isOtherToFollowUp)
@@ -67,8 +75,6 @@ func tellGroupsRecovered(card *Message, view View) {
 // tellGroupsStopped writes the summary and the step for a common outage in which some group is still unwell.
 func tellGroupsStopped(card *Message, view View) {
 	course := view.Course
-	summary := describeShared(course, view.Diagnosis) + course.describeGroups()
-	card.Summary = richtext.MarkTerms(Clean(summary, maxSummary))
 
 	// The card's step is the leading group's, and of no use once that group is well.
 	unwell := course.selectGroups(StoppedGroup.isUnwell)
@@ -77,10 +83,17 @@ func tellGroupsStopped(card *Message, view View) {
 		card.Diff = ""
 	}
 
+	var example string
 	if len(card.Next) > 0 && !course.Kept {
-		example := richtext.AsSentence(headlineInSentence(primary(view)))
-		card.Summary = richtext.JoinSentences(card.Summary, richtext.MarkTerms("For example, "+example))
+		example = "For example, " + richtext.AsSentence(headlineInSentence(primary(view)))
 	}
+
+	card.Summary = lines{
+		soFar: markSentences(describeWatch(view, primary(view))),
+		why:   markSentences(say.Join(describeShared(course, view.Diagnosis), example)),
+		now:   markSentences(say.Join(course.describeGroups())),
+	}.label()
+
 	if !view.isPlanned() {
 		extendStep(card, view, StoppedGroup.isUnwell)
 	}
@@ -325,13 +338,6 @@ type Company struct {
 	Slowed, Stopped, Recovered []string
 }
 
-func (c Company) describeRebalances() Rich {
-	if c.Rebalances == 0 {
-		return nil
-	}
-	return T("It has rebalanced " + say.Count(c.Rebalances) + " times lately.")
-}
-
 // describeGroups says in a sentence each which other groups slowed down, stopped and recovered; nil without any.
 func (c Company) describeGroups() Rich {
 	var sentences []string
@@ -351,8 +357,8 @@ func (c Company) describeGroups() Rich {
 	}
 
 	const (
-		slowed  = " slowed down in the same minute."
-		stopped = " stopped in the same minute."
+		slowed  = " slowed down then too, perhaps by chance."
+		stopped = " stopped then too, perhaps by chance."
 	)
 
 	add(c.Slowed, slowed, slowed)

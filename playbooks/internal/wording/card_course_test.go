@@ -17,10 +17,10 @@ func TestCardTellsItsCourse(t *testing.T) {
 		course         Course
 		title, summary string
 	}{
-		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a has no consumers — Act now", "Lag is 1,200. Earlier, group a hung."},
-		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for 2 partitions — Act now", "Earlier"},
-		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has committed nothing since 02:00 UTC — Act now", "Earlier"},
-		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has committed nothing on 2 partitions since 02:00 UTC — Act now", "Earlier"},
+		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a has no consumers — Act now", "Why: The group hung.\nNow: Lag is 1,200."},
+		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for 2 partitions — Act now", "Why: The group hung."},
+		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has stopped committing — Act now", "Now: No commit since 02:00 UTC."},
+		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has stopped committing on 2 partitions — Act now", "Now: No commit on 2 partitions since 02:00 UTC."},
 		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading since it stopped at 02:00 UTC."},
 		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
@@ -29,7 +29,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
 		"well, with less lag":  {Course{Kept: true, Well: true, Lead: "a", Lag: 30, PeakLag: 900}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
 		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
-		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again — Over", "Earlier, group a hung. Nothing to do now."},
+		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again — Over", "Why: The group hung.\nNow: Nothing to do now."},
 		"still catching up":    {Course{Recovered: over, Backlog: 26000}, "🟢 Group a has recovered — Over", "still catching up on 26,000 records."},
 		"deleted":              {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
 		"one trigger": {
@@ -40,7 +40,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 			Course{Recovered: over, Fix: Fix{Mended: stopped, Confirmed: true}},
 			"🟢 Fixed: group a no longer loses consumers", "I have seen no eviction since 02:00 UTC.",
 		},
-		"common": {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Still stopped: b."},
+		"common": {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1.\nNow: Still stopped: b."},
 		"fixed": {
 			Course{Recovered: over, Fix: Fix{Setting: "session.timeout.ms", Was: "10000", Now: "45000", Confirmed: true}},
 			"🟢 Fixed: group a no longer loses consumers", "is now 45000 (was 10000)",
@@ -149,8 +149,8 @@ func TestAStallKeepsItsHeadlineThroughACheckThatCannotNameIt(t *testing.T) {
 		want             string
 	}{
 		"the same stall":     {-3 * time.Minute, time.Minute, "Group a hangs"},
-		"it has committed":   {time.Second, time.Minute, "has committed nothing since"},
-		"its figure is aged": {-3 * time.Minute, 3 * time.Minute, "has committed nothing since"},
+		"it has committed":   {time.Second, time.Minute, "has stopped committing"},
+		"minutes later": {-3 * time.Minute, 3 * time.Minute, "Group a hangs"},
 	} {
 		hang := diag(diagnose.SlowBatch, diagnose.Provisional, "group a")
 		hang.Findings[0].Headline = "Group a hangs"
@@ -167,7 +167,7 @@ func TestAStallKeepsItsHeadlineThroughACheckThatCannotNameIt(t *testing.T) {
 
 func TestGroupsThatShareOnlyAMinuteGetNoAdvice(t *testing.T) {
 	got := Company{Slowed: []string{"b"}}.describeGroups().String()
-	if got != "Group b slowed down in the same minute." {
+	if got != "Group b slowed down then too, perhaps by chance." {
 		t.Error(got)
 	}
 }

@@ -24,8 +24,8 @@ func (v View) findEvictions() diagnose.Evictions {
 	return v.Diagnosis.EvictionsOf(group)
 }
 
-// describeSoFar counts the evictions of the card's trouble, and says what was seen since a restart.
-func describeSoFar(view View) string {
+// countEvictions counts the evictions of the card's trouble, and says what was seen since a restart.
+func countEvictions(view View) string {
 	finding := primary(view)
 	evictions := view.findEvictions()
 
@@ -40,6 +40,10 @@ func describeSoFar(view View) string {
 
 	if view.Course.Blind {
 		evictions.Restart.IsCalm = false
+	}
+
+	if view.Course.Fix.Confirmed { // the line Now says since when there has been none
+		evictions.Restart = diagnose.GroupRestart{}
 	}
 
 	// A diagnosis that an earlier release stored has only the sentence.
@@ -72,6 +76,7 @@ func followLateAnswer(finding diagnose.Finding, evictions diagnose.Evictions) di
 
 	finding.Past = finding.Headline
 	finding.Summary = ""
+	finding.Why = ""
 
 	return finding
 }

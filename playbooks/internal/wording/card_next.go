@@ -128,7 +128,7 @@ func isBrief(text Rich) bool {
 // describeTiming returns the words before a step that isn't for now, because the trouble is over or the step before
 // it may still work. It is empty for any other step.
 func describeTiming(view View) string {
-	if view.Course.hasRecovered() && view.wasOnlyRestarted() {
+	if (view.Course.hasRecovered() && view.wasOnlyRestarted()) || view.mayHaveAppliedStep() {
 		return "if its last restart brought no fix, "
 	}
 	if view.Course.hasRecovered() || (view.Course.needsNobodyNow() && !view.isCheckingFix()) {
@@ -144,6 +144,36 @@ func describeTiming(view View) string {
 	}
 
 	return "if your last step doesn't help, "
+}
+
+// mayHaveAppliedStep reports whether a restart that nobody has announced may have brought the change on a kept card.
+func (v View) mayHaveAppliedStep() bool {
+	restart := v.findEvictions().Restart
+	offersChange := shownStep(v) != nil && v.Step.Safety != Look
+
+	return v.Course.Kept && !v.Course.Empty && offersChange && restart.IsCalm && !restart.IsAnnounced
+}
+
+// describeTurnover says what has become of the consumer that a kept step names.
+func describeTurnover(view View, finding diagnose.Finding) Rich {
+	course := view.Course
+	namesFormerConsumer := course.Kept && course.Restarted && len(finding.Scope.Members) > 0
+	if !namesFormerConsumer || view.mayHaveAppliedStep() || course.isCommonOutage() {
+		return nil
+	}
+	if course.Empty {
+		return T("That consumer has left the group since.")
+	}
+
+	for _, line := range view.latest().Partitions {
+		wasTheirs := func(partition diagnose.TopicPartition) bool { return partition.Name() == line.Partition }
+		if line.Consumer != "" && slices.ContainsFunc(finding.Scope.Partitions, wasTheirs) {
+			owner := Clean(line.Consumer+" owns "+line.Partition, richtext.MaxLine)
+			return T("The members have changed since: consumer " + owner + " now.")
+		}
+	}
+
+	return T("The members have changed since, so use the consumer that has its partitions now.")
 }
 
 // isCheckingFix reports whether somebody has made a change whose result is still open. On a card of several groups, it

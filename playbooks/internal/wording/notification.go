@@ -18,13 +18,13 @@ const (
 )
 
 // buildNotification returns a card in one line, for notifications and screen readers: what is true and
-// how urgent it is, where, what it means, and what to do.
+// how urgent it is, where, how its subject is doing, and what to do.
 func buildNotification(view View, card Message) string {
 	headline, urgency := splitTitle(card.Title)
 	title := strings.TrimSpace(richtext.AsSentence(headline.String()) + " " + richtext.AsSentence(urgency.words))
 	parts := []string{openNotification(view, card.Title[1:], title)}
 
-	for _, text := range []string{describeContext(view), richtext.WithCommas(card.Summary)} {
+	for _, text := range []string{describeContext(view), richtext.WithCommas(pickForNotification(card.Summary))} {
 		if text != "" {
 			parts = append(parts, richtext.AsSentence(text))
 		}
@@ -35,6 +35,15 @@ func buildNotification(view View, card Message) string {
 	}
 
 	return Clean(strings.Join(parts, " "), richtext.MaxOneLine)
+}
+
+// pickForNotification returns the line Now of a summary, or else all of it. The reason and the count can wait until
+// somebody opens the card.
+func pickForNotification(summary Rich) Rich {
+	if now := richtext.FindLine(summary, richtext.LabelNow); now != nil {
+		return now
+	}
+	return summary
 }
 
 // describeContext is the card's context line for a notification: cluster, subject and alert, without the times.

@@ -94,8 +94,7 @@ func addOpenIncidents(answer *Message, view View) {
 		leadWithIncidents(answer, view)
 	default:
 		label := Span{Text: say.Upper(countIncidents(open)) + ": "}
-		answer.Summary = append(answer.Summary, Span{Text: " "}, label)
-		answer.Summary = append(answer.Summary, listIncidents(open)...)
+		answer.Summary = richtext.AddParagraph(answer.Summary, append(Rich{label}, listIncidents(open)...))
 	}
 
 	answer.Text = buildNotification(view, *answer)
@@ -118,10 +117,11 @@ func repeatIncident(answer *Message, incident OpenIncident, leads, hasSameVerdic
 	}
 
 	link := Rich{{Text: "This is an "}, {Text: "open incident", URL: incident.URL}, {Text: "."}}
-	answer.Summary = richtext.JoinSentences(answer.Summary, link)
 	if !hasSameVerdict {
-		answer.Summary = richtext.JoinSentences(answer.Summary, T("This diagnosis alone: "+richtext.AsSentence(ownHeadline)))
+		link = richtext.JoinSentences(link, T("This diagnosis alone: "+richtext.AsSentence(ownHeadline)))
 	}
+
+	answer.Summary = richtext.AddParagraph(answer.Summary, link)
 }
 
 // leadWithIncidents makes an answer a list of its target's open incidents, which its own headline follows.
@@ -140,7 +140,7 @@ func leadWithIncidents(answer *Message, view View) {
 // leadWithAbsentError first says that the error which was asked about wasn't found. The urgency is the incidents'.
 func leadWithAbsentError(answer *Message, open []OpenIncident) {
 	answer.Title = makeTitle(open[0].findMark(), answer.Headline().String()+", but "+countIncidents(open))
-	answer.Summary = richtext.JoinSentences(answer.Summary, slices.Concat(T("Still open: "), listIncidents(open)))
+	answer.Summary = richtext.AddParagraph(answer.Summary, slices.Concat(T("Still open: "), listIncidents(open)))
 	pointToThreads(answer, open)
 }
 

@@ -109,7 +109,7 @@ func describePartitionLag(partition diagnose.PartitionLine) string {
 		return words
 	}
 
-	words += " (oldest record: " + formatBehind(partition) + ")"
+	words += " (" + formatBehind(partition) + " behind)"
 	if perMinute, isKnown := lagGrowth(partition); isKnown && int(perMinute) != 0 {
 		words += ", " + formatGrowth(perMinute)
 	}

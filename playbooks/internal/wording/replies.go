@@ -32,7 +32,7 @@ func repeatCard(view View, occasion string) Message {
 // finishReply gives a reply its notification, and formats its times.
 func finishReply(message Message, view View) Message {
 	opening := openNotification(view, message.Title, message.Title.String())
-	text := fmt.Sprintf("%s: %s. %s", opening, describeContext(view), message.Summary)
+	text := fmt.Sprintf("%s: %s. %s", opening, describeContext(view), pickForNotification(message.Summary))
 	if len(message.Next) > 0 {
 		text += " Next: " + message.Next.String()
 	}

@@ -48,7 +48,7 @@ func Thread(v View) Message {
 		explanation = nil
 	}
 	if len(candidateDetail(v)) > 0 {
-		explanation = append(explanation, Detail{Title: "Fixes:", Text: T("More has one for each likely cause.")})
+		explanation = append(explanation, Detail{Title: "Fixes:", Text: T("Press More for each cause's fix.")})
 	}
 	if len(explanation) == 0 && cardTellsAlerts(v) {
 		return Message{}
@@ -60,9 +60,15 @@ func Thread(v View) Message {
 		Details: append(explanation, firingAlertDetail(v)...),
 	}
 
-	// The reply is dated because it is edited only when the conclusion changes.
-	if v.Diagnosis != nil && !v.Diagnosis.At.IsZero() {
-		message.Footer = []Rich{{{Text: "as of "}, {Time: v.Diagnosis.At.UTC()}}}
+	var footer dottedLine
+	if finding.Class.Decides() && finding.Confidence != "" {
+		footer.addText("diagnosis " + describeConfidence(finding))
+	}
+	if v.Diagnosis != nil { // the reply is dated because it is edited only when the conclusion changes
+		footer.addTime("as of ", v.Diagnosis.At)
+	}
+	if len(footer.spans) > 0 {
+		message.Footer = []Rich{footer.spans}
 	}
 
 	return richtext.WithTimes(message, v.now())
@@ -146,7 +152,7 @@ func explainVerdict(view View) []Detail {
 		sections.addLine(alternativesLabel(finding)+":", nameAlternatives(finding))
 	}
 
-	sections.addLine(titleUnseen, describeUnseen(diagnosis, finding))
+	sections.addLine(describeUnseen(diagnosis, finding))
 
 	if view.IncidentID != "" {
 		return append(sections, describeOthers(view)...)
@@ -225,7 +231,7 @@ func nameAlternatives(finding diagnose.Finding) Rich {
 
 // describeUnseen says what would have made the finding certain: the evidence that it lacks, or else the sources that
 // told nothing. Why they didn't is under More.
-func describeUnseen(diagnosis diagnose.Diagnosis, finding diagnose.Finding) Rich {
+func describeUnseen(diagnosis diagnose.Diagnosis, finding diagnose.Finding) (title string, _ Rich) {
 	var missing []string
 	for _, text := range richtext.First(maxUnseen, finding.Missing) {
 		what, _, _ := strings.Cut(text, ": ")
@@ -238,15 +244,26 @@ func describeUnseen(diagnosis diagnose.Diagnosis, finding diagnose.Finding) Rich
 	}
 
 	if len(line.spans) > 0 || finding.Confidence == diagnose.Confirmed {
-		return line.spans
+		return titleUnseen, line.spans
 	}
 
 	relevant := richtext.Without(diagnosis.BlindSpots, func(b diagnose.BlindSpot) bool { return !bearsOn(b, finding) })
-	for _, spot := range richtext.First(maxUnseen, relevant) {
+	relevant = richtext.First(maxUnseen, relevant)
+
+	wasTried := func(spot diagnose.BlindSpot) bool { return spot.Status != diagnose.StatusSkipped }
+	if !slices.ContainsFunc(relevant, wasTried) {
+		for _, spot := range relevant {
+			line.addText(ReadingWords(spot))
+		}
+
+		return "I didn't read", line.spans
+	}
+
+	for _, spot := range relevant {
 		line.addText(ReadingWords(spot) + " (" + BlindWords(spot) + ")")
 	}
 
-	return line.spans
+	return titleUnseen, line.spans
 }
 
 // bearsOn reports whether a blind spot matters to a finding. It doesn't if its source didn't fail, and it leaves open

@@ -35,17 +35,16 @@ func TestFirstReplySaysNothingTwice(t *testing.T) {
 	}
 }
 
-func TestRivalsLeaveOnlyACardThatHedges(t *testing.T) {
-	for headline, onCard := range map[string]bool{"It probably froze": false, "It froze": true} {
-		d := diag(diagnose.SessionTimeout, diagnose.Likely, "group mail")
-		d.Findings[0] = diagnose.NewFinding(diagnose.SessionTimeout, diagnose.Outcome{
-			Answer: diagnose.Yes, Subject: "group mail", Headline: headline, Summary: "It is back.", Hedged: !onCard,
-			Alternatives: []diagnose.Alternative{{Class: diagnose.ClientUnreachable}},
-		}, nil)
-		card, reply := Root(View{Diagnosis: &d}).Summary.String(), replyLines(d)
-		if strings.Contains(card, "network") != onCard || slices.Contains(reply, "Less likely: network failure") == onCard {
-			t.Errorf("%s: card %q, reply %q", headline, card, reply)
-		}
+func TestLessLikelyCausesStandOnlyInTheThread(t *testing.T) {
+	d := diag(diagnose.SessionTimeout, diagnose.Likely, "group mail")
+	d.Findings[0] = diagnose.NewFinding(diagnose.SessionTimeout, diagnose.Outcome{
+		Answer: diagnose.Yes, Subject: "group mail", Headline: "It probably froze", Summary: "It is back.",
+		Alternatives: []diagnose.Alternative{{Class: diagnose.ClientUnreachable}},
+	}, nil)
+
+	card, reply := Root(View{Diagnosis: &d}).Summary.String(), replyLines(d)
+	if strings.Contains(card, "network") || !slices.Contains(reply, "Less likely: network failure") {
+		t.Errorf("card %q, reply %q", card, reply)
 	}
 }
 

@@ -258,7 +258,7 @@ func (t *stack) verifyThread(ctx context.Context) error {
 		if roots := t.slack.Messages(slackdouble.DefaultChannel); len(roots) > 0 {
 			last = roots[0].Terminal()
 		}
-		return strings.Contains(last, t.label()+" · ")
+		return strings.Contains(last, "playbook: "+t.label())
 	})
 
 	if err != nil {

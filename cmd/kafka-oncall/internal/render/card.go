@@ -42,8 +42,8 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 
 	w := Terminal{Zone: zone, live: IsTerminal(out) && hyperlinks(env)}
 	p.Line("%s", lipgloss.NewStyle().Bold(true).Foreground(colour(d)).Render(w.Text(m.Title)))
-	for _, r := range []playbooks.Rich{m.Subject, m.Summary, m.Also, m.Before} {
-		p.Wrapped("", w.Text(r))
+	for _, line := range slices.Concat(m.Subject.Lines(), m.Summary.Lines(), m.Also.Lines(), m.Before.Lines()) {
+		p.Wrapped("", w.Text(line))
 	}
 
 	if len(m.Next) > 0 {

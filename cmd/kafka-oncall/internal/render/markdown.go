@@ -12,7 +12,11 @@ import (
 // outside is escaped.
 func Markdown(w io.Writer, m playbooks.Message) error {
 	p := &Printer{Out: w}
-	p.Line("## %s\n\n%s\n\n%s", markdown.Inline(plainStyle(m.Title)), markdown.Inline(m.Subject), markdown.Inline(m.Summary))
+	p.Line("## %s\n\n%s", markdown.Inline(plainStyle(m.Title)), markdown.Inline(m.Subject))
+	for _, line := range m.Summary.Lines() {
+		p.Line("\n%s", markdown.Inline(line))
+	}
+
 	if len(m.Also) > 0 {
 		p.Line("\n%s", markdown.Inline(m.Also))
 	}

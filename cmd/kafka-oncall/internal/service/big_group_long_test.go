@@ -55,7 +55,7 @@ func wantQuietLoopCard(t *testing.T, script scriptedkafka.BigScript) {
 	if !strings.Contains(card, want) {
 		t.Errorf("the card doesn't name the loop: %s", card)
 	}
-	if strings.Contains(card, "Nothing was committed for") || strings.Contains(card, "I see no commits") {
+	if strings.Contains(card, "No commit since") {
 		t.Errorf("the card overlooks the members that commit: %s", card)
 	}
 }

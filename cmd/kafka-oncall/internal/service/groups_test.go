@@ -92,7 +92,7 @@ func TestStallDuringAGapGetsItsCardWhenTheViewIsBack(t *testing.T) {
 				time.Sleep(patience - 15*time.Second) // too short for a card of its own
 				kafka.SetReachable(true)
 				time.Sleep(35 * time.Second)
-				ch.wantThread(t, 1, g.ID, "for 2 minutes")
+				ch.wantThread(t, 1, g.ID, "(2 min behind)")
 			})
 		})
 	}

@@ -133,7 +133,7 @@ func TestPastTellsLoopsThatADeployEndedAsOver(t *testing.T) {
 
 	followAsOnCall(t, scenario, func(p *attendant) {
 		p.waitUntil(12*minute + 30*time.Second)
-		p.wantAgreement("🟢", "has recovered", "Earlier, group billing00 lost", "if its last restart brought no fix")
+		p.wantAgreement("🟢", "has recovered", "Why: The group lost", "if its last restart brought no fix")
 		p.ask("").want("🟢 Cluster prod: 2 of 2 groups have recovered")
 
 		p.waitUntil(16 * minute)

@@ -83,7 +83,7 @@ func TestAFixIsNoOutageWhilePartitionsWaitForTheirTurn(t *testing.T) {
 
 		thread := threads[0]
 		thread.wantCard(catchesUpAt, fixedAt+10*minute, "🟠", "is catching up", scenario.Groups[0].Topic+"-1")
-		thread.wantNever(catchesUpAt, "🔴", "commits nothing", "hasn't committed", "committed nothing", "Nothing was committed", "growing")
+		thread.wantNever(catchesUpAt, "🔴", "commits nothing", "hasn't committed", "stopped committing", "No commit since", "growing")
 		thread.wantCard(50*minute, 55*minute, "🟢")
 	})
 }

@@ -60,7 +60,7 @@ func TestSymptomComesFirstAndTheCauseFollowsInItsThread(t *testing.T) {
 	}{
 		"left": {func(g *scriptedkafka.Group) { g.Leave(2) }, patience + 90*time.Second, "has no consumers", "has no consumers"},
 		// Samples can't tell that it commits more often than they are taken, so they allow it three of their intervals.
-		"hung": {func(g *scriptedkafka.Group) { g.Hang(2) }, 3*time.Minute + 90*time.Second, "no consumer has committed", "stuck on events-0"},
+		"hung": {func(g *scriptedkafka.Group) { g.Hang(2) }, 3*time.Minute + 90*time.Second, "all consumers have stopped committing", "stuck on events-0"},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

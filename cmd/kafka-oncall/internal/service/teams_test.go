@@ -17,7 +17,7 @@ func TestActingForAnotherTeamTakesAButtonAndIsTold(t *testing.T) {
 		time.Sleep(4 * time.Minute)
 		card := c.lastIn(ordersChannel, 2)
 		c.wantText(card, "team shop", "dashboard")
-		c.wantText(c.ask(ben, ordersChannel, ""), "Group orders: no consumer has committed")
+		c.wantText(c.ask(ben, ordersChannel, ""), "Group orders: all consumers have stopped committing")
 		c.wantText(c.ask(carla, paymentsChannel, "ack"), "no open incident here")
 		offer := c.ask(carla, paymentsChannel, "ack orders")
 		c.wantText(offer, "This concerns team shop")

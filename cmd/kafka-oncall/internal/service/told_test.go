@@ -101,12 +101,15 @@ func TestLogBecomesTheIncidentsEvidence(t *testing.T) {
 		t.Run(way, func(t *testing.T) {
 			inOffice(t, func(t *testing.T, o *office) {
 				card := o.evict()
-				o.wantText(card, "diagnosis provisional")
+				o.wantText(card, "probably exceeded")
 				give(o, card, writeMaxPollLine(2*time.Minute))
 				o.wantText(o.lastReply(card), "anna's log confirms it")
 				o.restart()
 				time.Sleep(3 * time.Minute)
-				o.wantText(o.card("orders"), "🔴", "playbook: poll interval", "diagnosis confirmed", "rests on the log")
+				o.wantText(o.card("orders"), "🔴", "playbook: poll interval", "rests on the log")
+				if card := o.card("orders").Terminal(); strings.Contains(card, "probably") {
+					t.Errorf("the log has confirmed the cause, and the card doubts it:\n%s", card)
+				}
 				if text := o.readPostmortem(card); !strings.Contains(text, "The cause rests on a log that anna gave") {
 					t.Errorf("the postmortem is\n%s", text)
 				}
@@ -123,7 +126,7 @@ func TestLogOfAnotherTimeOrGroupChangesNothing(t *testing.T) {
 		o.pressOnCardOrUnderMore(card, "Paste log…")
 		o.wantText(o.submit(map[string]string{"Log lines of group orders": "all is well"}), "I know none of these lines")
 		time.Sleep(2 * time.Minute)
-		o.wantText(o.card("orders"), "diagnosis provisional")
+		o.wantText(o.card("orders"), "probably exceeded")
 	})
 }
 

@@ -1,0 +1,140 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+)
+
+// describeWhereabouts says whether the lost members are back, and who reads their partitions. who is what to call a
+// single member.
+func (s *groupHistory) describeWhereabouts(lost lossScope, who string) string {
+	opening := say.Upper(lost.describeReturn(who))
+	areAllBack := lost.countRejoined() == len(lost)
+	laterAbsence := lost[0].findLaterAbsence()
+
+	switch {
+	case len(lost) == 1 && laterAbsence != nil:
+		return opening + ", but has been gone again since " + say.Clock(laterAbsence.droppedBy) + "."
+	case areAllBack && s.countMissing() > 0:
+		missing := say.Plural(s.countMissing(), "consumer is", "consumers are")
+
+		return say.Fitting(len(lost), opening, "The lost consumers came back") + ", but " + missing + " missing now."
+	case areAllBack:
+		return opening + "."
+	case s.countMembers() == 0:
+		return s.describeEmptyGroup(lost, opening)
+	case s.countMembers() > 0:
+		return s.describeRemainingMembers(lost, opening)
+	default: // the members are not known
+		return opening + "."
+	}
+}
+
+// describeEmptyGroup is describeWhereabouts for a group without members. opening says since when the lost ones are gone.
+func (s *groupHistory) describeEmptyGroup(lost lossScope, opening string) string {
+	switch {
+	case lost[0].endedInDeploy():
+		return opening + "; the others were closed later, as in a deploy."
+	case !lost.wentLast():
+		return opening + "; the others were lost later."
+	case s.group.LagReading.Status == diagnose.StatusEmpty:
+		return "The group has no members now. It has committed no offset, so its lag is unknown."
+	}
+
+	return "The group has no members now." + health.DescribeBriefLife(s.facts.Facts, s.group)
+}
+
+// describeRemainingMembers is describeWhereabouts for a group that has members, while some of the lost ones aren't back.
+// opening says which.
+func (s *groupHistory) describeRemainingMembers(lost lossScope, opening string) string {
+	members := s.countMembers()
+	leftGap := func(l *loss) bool { return l.rejoin == nil && !l.wasReplaced() }
+	hasSurvivors := lost[0].hasSurvivors()
+	readsOn := s.hasOnlyLostMembers()
+
+	switch {
+	case !slices.ContainsFunc(lost, leftGap):
+		return say.Fitting(len(lost), "A new process has replaced the consumer.", "New processes have replaced the consumers.")
+	case readsOn && !hasSurvivors:
+		return opening + "; " + say.Fitting(members, "a new consumer has", "new consumers have") + " taken over."
+	case readsOn && !s.hasOldRecords():
+		return opening + "; the others keep up."
+	case s.hasStoppedAsWhole():
+		return opening + "."
+	case s.isRebalancing():
+		return opening + "; the rebalance isn't complete yet."
+	case !hasSurvivors:
+		return opening + "; the group has " + say.Plural(members, "consumer", "consumers") + " now."
+	default:
+		return opening + "; the others have " + say.Fitting(len(lost), "its", "their") + " partitions."
+	}
+}
+
+// describeReturn says whether the lost members are back. who is what to call a single one.
+func (lost lossScope) describeReturn(who string) string {
+	total := len(lost)
+	away := total - lost.countRejoined()
+
+	switch {
+	case total == 1 && away == 0:
+		return who + " " + lost[0].nameReturn() + " at " + say.Clock(lost[0].rejoin.at)
+	case total == 1:
+		return who + " has been gone since " + say.Clock(lost[0].droppedBy)
+	case away == 0:
+		return say.Fitting(total-1, "both consumers", "all of the consumers") + " are back"
+	case away == total:
+		return say.Fitting(total-1, "neither consumer", "none of the consumers") + " is back"
+	}
+
+	return say.Count(away) + " of the " + say.Count(total) + " consumers" + say.Fitting(away, " isn't", " aren't") + " back"
+}
+
+// nameReturn is the verb for the member's return, which must exist. A restarted process has the same client id
+// and host, so "rejoined" needs a sign that the old one ran on.
+func (l *loss) nameReturn() string {
+	if l.rejoin.sameID {
+		return "rejoined"
+	}
+
+	processEnded := l.pod.ended == diagnose.Yes ||
+		l.decision.is(diagnose.ProcessGone) ||
+		l.decision.is(diagnose.ProcessReplaced)
+	wouldHaveKeptID := l.protocol() == "consumer"
+
+	switch {
+	case l.rejoin.elsewhere, processEnded, wouldHaveKeptID:
+		return "returned"
+	case l.usedOldID(), l.rejoinedOnExpiry():
+		return "rejoined"
+	default:
+		return "returned"
+	}
+}
+
+// hasOnlyLostMembers reports whether the group's progress was measured, and lost members are its only trouble.
+func (s *groupHistory) hasOnlyLostMembers() bool {
+	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))
+	if !s.group.Progress.Usable() || groupHealth.State == diagnose.HealthUnknown {
+		return false
+	}
+
+	showsOtherTrouble := func(sign diagnose.Sign) bool {
+		return sign.Kind != diagnose.SignMembersLost && (sign.Kind != diagnose.SignChurn || sign.Records > 0)
+	}
+	_, isLagKnown := timeline.Of(s.facts, s.group).CountLag()
+
+	return isLagKnown && !slices.ContainsFunc(groupHealth.Signs, showsOtherTrouble)
+}
+
+// hasOldRecords reports whether a record has waited for longer than a commit takes. Health calls that falling
+// behind only minutes later.
+func (s *groupHistory) hasOldRecords() bool {
+	return slices.ContainsFunc(timeline.Of(s.facts, s.group).Partitions, func(p timeline.Partition) bool {
+		return p.Lag > 0 && !p.Arrived.IsZero() && s.facts.At().Sub(p.Arrived) > firstCommitDelay
+	})
+}

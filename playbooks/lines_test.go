@@ -1,0 +1,68 @@
+package playbooks
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+)
+
+func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
+	t.Parallel()
+
+	form := regexp.MustCompile(`^(Why: [^\n]+\n?)?(Now: [^\n]+\n?)?(So far: [^\n]+)?$`)
+	doubt := regexp.MustCompile(`(?i)probably|likely|maybe|cause unknown`)
+	ticking := regexp.MustCompile(`for \d+ (second|minute|hour)s?\b|\d+ \w+ behind`)
+
+	set := defaultSet(t)
+	for name, d := range corpus(t) {
+		finding := d.Primary()
+		if !strings.HasPrefix(finding.Subject, "group ") || finding.Basis == diagnose.BasisLogs || finding.Class == diagnose.UnexplainedAlert {
+			continue
+		}
+
+		card := Root(set.Fill(View{IncidentID: "i", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
+		headline := card.Headline().String()
+		summary := card.Summary.String()
+
+		isUnconfirmedLoss := eviction.IsTold(finding) && finding.Confidence != diagnose.Confirmed && strings.Contains(headline, " lost ")
+		ownsToDoubt := strings.Contains(headline, "probably") || strings.Contains(headline, "I can't tell")
+
+		switch {
+		case !form.MatchString(summary):
+			t.Errorf("%s: the summary isn't Why, Now and So far:\n%s", name, summary)
+		case doubt.MatchString(summary), strings.Contains(richtext.JoinLines(card.Footer...).String(), "diagnosis"):
+			t.Errorf("%s: doubt stands below the headline:\n%s", name, show(card))
+		case strings.Count(strings.ToLower(summary), "lag is ") > 1:
+			t.Errorf("%s: the lag is told twice:\n%s", name, summary)
+		case isUnconfirmedLoss && !ownsToDoubt, finding.Confidence == diagnose.Confirmed && ownsToDoubt:
+			t.Errorf("%s is %s: %s", name, finding.Confidence, headline)
+		case ticking.MatchString(headline):
+			t.Errorf("%s: the headline would change with each check: %s", name, headline)
+		}
+	}
+}
+
+func TestAFindingOfAnEarlierReleaseKeepsItsSummary(t *testing.T) {
+	d := diagnosisOf(t, "poll-interval/aiokafka")
+	stored := &d.Findings[0]
+	stored.Why, stored.Now, stored.SoFar = "", "", ""
+	stored.Summary = "Recovered: it returned; lag is 4."
+
+	card := Root(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d})
+	if got := card.Summary.String(); !strings.HasPrefix(got, stored.Summary) {
+		t.Errorf("the summary is %q", got)
+	}
+}
+
+func TestANotificationHasOnlyTheLineNow(t *testing.T) {
+	d := diagnosisOf(t, "poll-interval/loop-5-third-round")
+
+	card := Root(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d})
+	if !strings.Contains(card.Summary.String(), "evictions since") || strings.Contains(card.Text, "evictions since") || !strings.Contains(card.Text, "Lag is") {
+		t.Errorf("the notification is %q", card.Text)
+	}
+}
