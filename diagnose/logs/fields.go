@@ -25,16 +25,16 @@ var (
 		"group: ", `\bgroup: ([^\s;,]+)`,
 		"heartbeat-thread | ", `heartbeat-thread \| ([^\])\s"]+)`,
 	)
-	clientForms = forms(
+	clientIDForms = forms(
 		"ReplicaFetcher replicaId=", `(ReplicaFetcher replicaId=\d+, leaderId=\d+, fetcherId=\d+)`,
 		"WorkerSinkTask{id=", `WorkerSinkTask\{id=([^}]+)\}`,
 		"clientId=", `clientId=([^,\]\s]+)`,
 		"#consumer-", `\|([^|\s]+#consumer-\d+)\|`,
 		"#consumer-", `\bname=(\S+#consumer-\d+)`,
 		"client", `client\.?_?id[=:] ?["']?([^\s"',;]+)`,
-		"pod=", `\bpod=(\S+)`,
-		"pod/", `\bpod/([\w.-]+)`,
 	)
+	// clientForms name a client by its pod where its own line has no client id.
+	clientForms = slices.Concat(clientIDForms, forms("pod=", `\bpod=(\S+)`, "pod/", `\bpod/([\w.-]+)`))
 	memberForms = forms(
 		"memberId=", `memberId=['"]?([^',"\s)]+)`,
 		"member_id", `member_id[= ]["']?([^\s"',;)]+)`,
@@ -147,7 +147,12 @@ func fill(f *diagnose.LogFinding, p *pattern, text string) {
 		return first(from, text)
 	}
 
-	f.Group, f.Client = pick("group", groupForms), pick("client", clientForms)
+	clientNames := clientForms
+	if f.By == broker { // the pod on a broker's line is the broker's own
+		clientNames = clientIDForms
+	}
+
+	f.Group, f.Client = pick("group", groupForms), pick("client", clientNames)
 	f.Member, f.Instance = pick("member", memberForms), pick("instance", instanceForms)
 	f.Detail = discreet(strings.TrimSpace(named["detail"]), 160)
 	f.Request, f.HeldBackBy = findRequests(f.Kind, text)
