@@ -46,14 +46,16 @@ func TestADiffKeepsTheBracesOfItsCode(t *testing.T) {
 }
 
 func TestAFactInDoubleBracesGetsAWarning(t *testing.T) {
-	const command, advice = "shopctl status {{group}}", "write {group} for its value"
+	const advice = "write {group} for its value"
 
-	problems, warnings := Review(extendWithCommand(t, command), rules.Rules())
-	if len(problems) > 0 || len(warnings) != 1 || !strings.Contains(warnings[0].Message, advice) {
-		t.Errorf("a step gets %v and %v", problems, warnings)
-	}
+	for _, command := range []string{"shopctl status {{group}}", "shopctl status {{ group }}"} {
+		problems, warnings := Review(extendWithCommand(t, command), rules.Rules())
+		if len(problems) > 0 || len(warnings) != 1 || !strings.Contains(warnings[0].Message, advice) {
+			t.Errorf("%s in a step gets %v and %v", command, problems, warnings)
+		}
 
-	if warning, err := ReviewCommand("restart-consumer", command); err != nil || !strings.Contains(warning, advice) {
-		t.Errorf("a configured command gets %q and %v", warning, err)
+		if warning, err := ReviewCommand("restart-consumer", command); err != nil || !strings.Contains(warning, advice) {
+			t.Errorf("%s as a configured command gets %q and %v", command, warning, err)
+		}
 	}
 }

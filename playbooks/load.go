@@ -8,6 +8,7 @@ import (
 	"path"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -48,7 +49,7 @@ func (s *Set) addOverlay(fsys fs.FS) Problems {
 
 	l := loader{set: s, builtIn: maps.Clone(s.byClass), fileOf: map[diagnose.Class]string{}}
 	for _, entry := range entries {
-		if ext := path.Ext(entry.Name()); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
+		if ext := strings.ToLower(path.Ext(entry.Name())); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
 			l.readFile(fsys, entry.Name())
 		}
 	}

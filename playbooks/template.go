@@ -110,8 +110,8 @@ func placeholder(s string) (segment, int, error) {
 	return segment{name: name, exact: exact}, end + 1, nil
 }
 
-// doubledBraces matches what is left of {{name}} after parsing.
-var doubledBraces = regexp.MustCompile(`\{([a-z_][a-z_0-9]*)\}\}`)
+// doubledBraces matches what is left of {{name}} or {{ name }} after parsing.
+var doubledBraces = regexp.MustCompile(`\{ *([a-z_][a-z_0-9]*) *\}\}`)
 
 // listDoublyBraced returns the names that stand in double braces, as other templates would have them.
 func (t template) listDoublyBraced() []string {
@@ -124,7 +124,7 @@ func (t template) listDoublyBraced() []string {
 }
 
 func describeDoubledBraces(name string) string {
-	return fmt.Sprintf("{{%[1]s}} is shown as the text {%[1]s}}: write {%[1]s} for its value", name)
+	return fmt.Sprintf("%[1]s in double braces is shown as text: write {%[1]s} for its value", name)
 }
 
 func isName(s string) bool {
