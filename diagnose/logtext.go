@@ -22,6 +22,8 @@ type LogText struct {
 	// Groups is how many groups the recognised lines name, those of dropped ones
 	// too; 0 when nobody counted.
 	Groups int64 `json:"groups,omitempty"`
+	// Fetched says that a query of a log store found the lines. Nobody chose them, so they may be any application's.
+	Fetched bool `json:"fetched,omitempty"`
 	// Gaps is what could not be read, or not for certain.
 	Gaps LogGaps `json:"gaps,omitzero"`
 	// From and To bound the stamps of recognised lines; zero when none has one.

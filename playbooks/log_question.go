@@ -161,7 +161,8 @@ const logLeadIn = 2 * time.Minute
 func completeLogCommand(command template, facts values) template {
 	droppedAt, err := time.Parse(time.RFC3339Nano, facts["dropped_at"].Original)
 	wasRestarted := facts.has("end_reason")
-	if err != nil || (facts.has("ended") && !wasRestarted) {
+	mayBeGone := facts.has("pod_gone") || (facts.has("ended") && !wasRestarted)
+	if err != nil || mayBeGone {
 		return nil
 	}
 

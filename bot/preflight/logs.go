@@ -1,8 +1,18 @@
 package preflight
 
-import "context"
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
 
-// checkLogs proves that a configured Loki lets the bot in. The bot works without logs.
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+)
+
+// logQueryTime is about what a diagnosis leaves a query of Loki.
+const logQueryTime = 7 * time.Second
+
+// checkLogs proves that a configured Loki lets the bot in, and takes its queries. The bot works without logs.
 func (site Site) checkLogs(ctx context.Context) []Result {
 	if site.Loki.URL == "" {
 		return nil
@@ -11,8 +21,26 @@ func (site Site) checkLogs(ctx context.Context) []Result {
 	f := &findings{about: "Logs of " + site.Name}
 	if _, t := site.Loki.get(ctx, "/loki/api/v1/labels", &struct{}{}); t != nil {
 		f.add(Warning, t.what, t.fix)
-	} else {
+		return f.all
+	}
+
+	if site.TryLogQueries == nil {
 		f.fine("Loki answers; only a diagnosis runs the queries")
+		return f.all
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, logQueryTime)
+	defer cancel()
+
+	for i, reading := range site.TryLogQueries(ctx) {
+		if !reading.OK() {
+			fix := cmp.Or(reading.Hint, "add labels to its selector")
+			f.add(Warning, fmt.Sprintf("%s.queries[%d] fails: %s", site.Loki.Key, i, reading.Error), say.Upper(fix)+".")
+		}
+	}
+
+	if len(f.all) == 0 {
+		f.fine("Loki answers each query")
 	}
 
 	return f.all

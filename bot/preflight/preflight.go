@@ -35,6 +35,8 @@ type Site struct {
 	Prometheus API
 	// Loki and Connect have no URL where none is configured.
 	Loki, Connect API
+	// TryLogQueries runs each of Loki's queries once, and returns how that went. It may be nil.
+	TryLogQueries func(ctx context.Context) []diagnose.Reading
 	// Admin is what kafka-acls.sh needs to reach the cluster.
 	Admin string
 }

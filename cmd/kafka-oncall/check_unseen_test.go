@@ -85,6 +85,12 @@ func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 		{"Loki is away", func(w *world) {
 			w.more = `    loki: {url: "http://CLOSED", queries: ['{app="kafka"}']}`
 		}, 0, "Check the port in clusters[0].loki.url", "Everything is fine"},
+		{"Loki refuses one query", func(w *world) {
+			w.more = `    loki: {url: "` + w.serve(lokiRefusing("oops")) + `", queries: ['{app="kafka"}', '{pod="{{member_pod}}"} oops']}`
+		}, 0, "clusters[0].loki.queries[1] fails: Loki answered with status 400", "queries[0]"},
+		{"Loki takes its queries", func(w *world) {
+			w.more = `    loki: {url: "` + w.serve(lokiRefusing("{{")) + `", queries: ['{pod="{{member_pod}}"} |= "{{group}}"']}`
+		}, 0, "Loki answers each query", "! "},
 		{"an unused database", func(w *world) { w.write("bot.db", "") }, 0, "✓ Storage", "! "},
 		{"an older database", func(w *world) { w.seedDatabase(schema + "(1)") }, 0, "✓ Storage", "! "},
 		{"a newer database", func(w *world) { w.seedDatabase(schema + "(999)") }, 1, "A newer version has written", "✓ Storage"},
@@ -103,5 +109,17 @@ func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 				t.Errorf("want exit code %d, %q and no %q; got %d:\n%s", tc.code, tc.says, tc.never, code, out)
 			}
 		})
+	}
+}
+
+// lokiRefusing stands in for a Loki that has no lines, and can't parse a query with a certain text.
+func lokiRefusing(text string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if strings.Contains(r.FormValue("query"), text) {
+			http.Error(w, "parse error", http.StatusBadRequest)
+			return
+		}
+
+		_, _ = w.Write([]byte(`{"status":"success","data":{"resultType":"streams","result":[]}}`))
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -188,6 +189,10 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 		Prometheus: api("Prometheus", strings.TrimPrefix(key+".prometheus", "."), c.Prometheus.URL, c.Prometheus.HTTP),
 		Loki:       api("Loki", key+".loki", c.Loki.URL, c.Loki.HTTP),
 		Connect:    api("Kafka Connect", key+".connect", c.Connect.URL, c.Connect.HTTP),
+	}
+
+	if r.Loki != nil {
+		site.TryLogQueries = func(ctx context.Context) []diagnose.Reading { return r.Loki.TryQueries(ctx, a.now()) }
 	}
 
 	if c.Kafka.TLS.Enabled || c.Kafka.SASL.Mechanism != "" {

@@ -107,7 +107,8 @@ func (c *collection) run(outer context.Context) {
 
 	// These need only the topology, and run beside each other.
 	prom := c.beginPrometheus(ctx)
-	logs := c.beginLogs(ctx)
+	losses := make(chan []loki.Loss, 1)
+	logs := c.beginLogs(ctx, losses)
 	facts := c.beginFacts(ctx)
 	basics := c.beginBasics(ctx)
 	groups := c.beginSweep(ctx)
@@ -161,12 +162,15 @@ func (c *collection) run(outer context.Context) {
 	exported := c.beginExported(ctx)
 	locks := c.beginLocks(ctx)
 	pods := c.beginPods(ctx)
+	connectors := c.beginConnect(ctx)
 
-	c.connect = c.beginConnect(ctx).wait(outer)
+	c.pods = pods.wait(outer)
+	losses <- c.listLossesForLogs()
+
+	c.connect = connectors.wait(outer)
 	c.clients = clients.wait(outer)
 	c.exported = exported.wait(outer)
 	c.addLocks(locks.wait(outer))
-	c.pods = pods.wait(outer)
 	c.facts = facts.wait(outer)
 	c.basics = basics.wait(outer)
 	c.keepBrokerSample()
@@ -289,15 +293,6 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 	asked := c.q // a copy, since the window may be widened meanwhile
 
 	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, asked.At, asked.metricsRange, *t) })
-}
-
-func (c *collection) beginLogs(ctx context.Context) section[loki.Result] {
-	l := c.r.cfg.Loki
-	if l == nil {
-		return never(loki.Result{Reading: outcome.Skipped("no log source is configured")})
-	}
-	fail := func(f outcome.Failure) loki.Result { return loki.Result{Reading: f.Reading(loki.Source, c.now())} }
-	return begin(c.r, "logs", fail, func() loki.Result { return l.client.Read(ctx, c.q.Request, c.now) })
 }
 
 // beginConnect needs the groups, to tell whose they are. Connect knows only the present.

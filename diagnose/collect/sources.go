@@ -36,6 +36,12 @@ func NewLoki(cfg LokiConfig) (*Loki, error) {
 	return &Loki{client}, nil
 }
 
+// TryQueries runs each query once, with a made-up name for each placeholder. It returns their readings in the order of
+// [LokiConfig.Queries].
+func (l *Loki) TryQueries(ctx context.Context, now time.Time) []diagnose.Reading {
+	return l.client.Try(ctx, now)
+}
+
 // Prometheus reads one cluster's series. What could not be read says so in its Reading.
 // It is safe for concurrent use.
 type Prometheus struct{ client *prom.Client }

@@ -63,7 +63,8 @@ type LokiConfig struct {
 	// Queries are LogQL log queries, at most five. In double-quoted strings
 	// {{group}}, {{broker}}, {{pod}} and {{cluster}} stand for the question's
 	// values, escaped; {{group_re}} and so on for use in a regular expression. A
-	// query whose value the question does not have is left out.
+	// query whose value the question does not have is left out. One with
+	// {{member_pod}} or {{member_namespace}} runs for each pod that lost a member.
 	Queries []string `yaml:"queries"`
 	// MaxLines bounds each query's lines; 0 = 5000, the default limit of Loki.
 	MaxLines int `yaml:"max_lines"`

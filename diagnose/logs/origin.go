@@ -66,12 +66,17 @@ const maxInputNames = 10_000
 type origins struct {
 	// input is the origin of the present input, row that of the present row of a table or export.
 	input, row string
+	// trustsInput says that an input's name counts before what its lines say, such as a container's id.
+	trustsInput bool
 	// byPath holds the origin of each file, and taken counts the files of each base name.
 	byPath map[string]string
 	taken  map[string]int
 }
 
 func (o *origins) find(line string) string {
+	if o.trustsInput && o.input != "" {
+		return o.input
+	}
 	if o.row != "" {
 		return o.row
 	}

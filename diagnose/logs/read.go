@@ -35,6 +35,9 @@ type Options struct {
 	// Group has as many findings of its own, however many groups are named before
 	// it; "" for none.
 	Group string
+	// Fetched says that the inputs are the pods or hosts of a log store, and may be of unrelated applications. A line's
+	// origin is then the name of its input, and no line gets its group from another input.
+	Fetched bool
 }
 
 func (o Options) withDefaults() Options {
@@ -119,7 +122,11 @@ type Reader struct {
 // NewReader returns a reader with nothing read.
 func NewReader(o Options) *Reader {
 	o = o.withDefaults()
-	return &Reader{o: o, table: known(), clock: clockOf{now: o.Now}, kept: keeper{most: o.MaxFindings, group: o.Group}, others: keeper{most: maxOthers}, ends: map[int]int{}}
+
+	return &Reader{
+		o: o, table: known(), clock: clockOf{now: o.Now}, origins: origins{trustsInput: o.Fetched},
+		kept: keeper{most: o.MaxFindings, group: o.Group}, others: keeper{most: maxOthers}, ends: map[int]int{},
+	}
 }
 
 // sniffedLines is how many lines tell a binary file from text.
@@ -134,6 +141,11 @@ func (r *Reader) Add(in io.Reader) error { return r.AddFrom("", in) }
 func (r *Reader) AddFrom(name string, in io.Reader) error {
 	r.origins.input = r.origins.nameInput(name)
 	r.csv = csvTable{}
+
+	if r.o.Fetched {
+		r.closeTrace()
+		clear(r.groups.of)
+	}
 
 	b := bufio.NewReaderSize(textfile.NewReader(counted{in, &r.bytes}), 16<<10)
 	isBinary := false
@@ -226,7 +238,12 @@ func (r *Reader) Text() diagnose.LogText {
 	}
 
 	setSpan(&t)
-	r.groups.only(t.Findings)
+
+	t.Fetched = r.o.Fetched
+	if !t.Fetched {
+		r.groups.only(t.Findings)
+	}
+
 	e := diagnose.Evidence{LogText: t}.Sorted()
 
 	return e.LogText

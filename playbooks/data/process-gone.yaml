@@ -19,6 +19,7 @@ runbook:
     session_needed_by: Take 1.5 times the silence, here of a minute.
 conditions:
   ended_otherwise: has(ended) and not (has(end_reason) and end_reason == "OOMKilled")
+  went_with_its_pod: has(ended) and has(pod_gone) and not (has(end_reason) and end_reason == "OOMKilled")
   is_known_to_have_failed: (has(reason) and reason == "crash") or (has(end_reason) and end_reason == "OOMKilled")
 steps:
   - id: outlast-the-restart
@@ -57,15 +58,32 @@ steps:
     safety: look
     if: its pod shows that the process ended for another reason
     when: ended_otherwise
+    unless: has(pod_gone)
     text: >-
       Kubernetes shows: {ended}. Its last lines and its events say why: an exception, a failed probe, an eviction, a lost node.
-    command: kubectl logs --namespace {namespace} {pod} --all-containers --previous --tail=200
+    command: kubectl logs --namespace {namespace} {pod} --all-containers --previous --ignore-errors --tail=200
     avoid: *nolonger
     general:
       text: >-
         Its last lines and the pod's events say why: an exception, a failed probe, an eviction or a lost node.
     verify:
       read: The members of the group, and the restarts of the pod.
+      shows: No further member is lost.
+      wait: 15m
+  - id: read-the-pods-events
+    title: Read the events of pod {pod}, and its last lines in your log store
+    safety: look
+    if: its pod is gone
+    when: went_with_its_pod
+    text: >-
+      Kubernetes shows: {ended}. A deleted pod has no log, and its events are kept for an hour by default. They show an
+      eviction, a lost node or a scale-in.
+    command: kubectl get events --namespace {namespace} --field-selector involvedObject.name={pod}
+    avoid: *nolonger
+    general:
+      text: A deleted pod has no log, and its events are kept for an hour by default. They show an eviction, a lost node or a scale-in.
+    verify:
+      read: The members of the group.
       shows: No further member is lost.
       wait: 15m
   - id: find-why-it-died

@@ -1,4 +1,4 @@
-// Package members names a group's members so that people can tell them apart.
+// Package members names a group's members so that people can tell them apart, and finds their pods.
 package members
 
 import (

@@ -48,6 +48,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "pod", Unit: diagnose.UnitText, Meaning: "its pod", Optional: true},
 		{Name: "ended", Unit: diagnose.UnitText, Meaning: "what its pod shows of the end of the process, as in: container app of pod shop/orders-0 was restarted by 02:27:15 (OOMKilled)", Optional: true},
 		{Name: "end_reason", Unit: diagnose.UnitText, Meaning: "the reason that Kubernetes gives, as in OOMKilled, Error", Optional: true},
+		{Name: "pod_gone", Unit: diagnose.UnitText, Meaning: "yes if that pod has been deleted, so that Kubernetes has no log of it", Optional: true},
 		{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many members were lost alike in the window"},
 		{Name: "lost_consumers", Unit: diagnose.UnitCount, Meaning: "how many consumers those were, where one rejoined and was lost again", Optional: true},
 		{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest time between two evictions of a loop, while the next one is to be expected", Optional: true},

@@ -262,11 +262,11 @@ func (l *loss) readSources() {
 	l.oldIDUse = l.checkOldIDUse()
 	l.peers = l.findPeers()
 
+	l.pod = newPodView(l)
 	l.client = newClientView(l)
-	l.library = nil // find it again: the client's metrics may show it
+	l.library = nil // find it again: the client's metrics or its pod's log may show it
 
 	l.coordinator = newCoordinatorView(l)
-	l.pod = newPodView(l)
 	l.gc = newGCView(l)
 
 	l.logLines = l.findLogLines()

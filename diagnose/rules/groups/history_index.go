@@ -56,6 +56,7 @@ type groupCache struct {
 
 	joinedByRecord lazyMap[int, map[clientKey]bool]
 	waitedAt       lazyMap[time.Time, bool]
+	logOrigins     lazyMap[string, logOrigin]
 }
 
 // clientKey is what stays when a member gets a new id: its instance id or, without one, its client id.

@@ -129,6 +129,9 @@ func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 	if clientID := clientIDOfLine(line); clientID != "" && clientID != l.member.ClientID {
 		return false
 	}
+	if l.isFromOtherPod(line) {
+		return false
+	}
 
 	latestDrop := line.GivenAt.Add(max(l.sessionTimeout(), time.Minute))
 
@@ -172,7 +175,7 @@ func (l *loss) matchesLogLine(line diagnose.LogFinding) bool {
 		return l.matchesGivenLine(line)
 	case lineNamesMemberID(line):
 		return line.Member == l.member.ID
-	case line.First.IsZero(), l.history.isLineOfOtherGroup(line):
+	case line.First.IsZero(), l.history.isLineOfOtherGroup(line), !l.mayBeFromItsOrigin(line), l.namesOtherPollLimit(line):
 		return false
 	}
 
@@ -183,7 +186,7 @@ func (l *loss) matchesLogLine(line diagnose.LogFinding) bool {
 		}
 		wasWrittenAtDrop := isAtDrop(line.First) || isAtDrop(line.Last)
 
-		return line.By != "broker" && wasWrittenAtDrop && l.history.ownsLog()
+		return line.By != "broker" && wasWrittenAtDrop && (l.history.isFetched(line) || l.history.ownsLog())
 	}
 
 	if clientIDOfLine(line) != l.member.ClientID {

@@ -92,7 +92,9 @@ func (l *loss) mayBeOwnLine(line diagnose.LogFinding, hasLossLine bool) bool {
 		return false
 	case !line.GivenAt.IsZero():
 		return l.mayHaveWritten(line)
-	case line.Group != "" || hasLossLine:
+	case !l.mayBeFromItsOrigin(line):
+		return false
+	case line.Group != "" || hasLossLine || l.history.isFetched(line):
 		return true
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -67,61 +68,8 @@ func podName(p *diagnose.Pod) string {
 	return p.Namespace + "/" + p.Name
 }
 
-// pickPod finds the pod that had the member's address while the member was
-// silent, or whose name the member carries: -1 if there is none, or more than one.
 func (l *loss) pickPod() (index int, byName bool) {
-	address := diagnose.MemberAddress(l.member.Host)
-	hasAddress := func(pod *diagnose.Pod) bool {
-		return address != "" && pod.IP != "" && diagnose.MemberAddress(pod.IP) == address
-	}
-
-	if i, matches := l.findSinglePod(hasAddress); matches > 0 {
-		return i, false
-	}
-
-	for _, name := range diagnose.PodNames(l.member.InstanceID, l.member.ClientID, l.member.Host) {
-		hasName := func(pod *diagnose.Pod) bool { return pod.Name == name && l.isNamedAfterPod(pod) }
-		if i, matches := l.findSinglePod(hasName); matches > 0 {
-			return i, true
-		}
-	}
-
-	return -1, false
-}
-
-// findSinglePod counts the matching pods that existed when the member fell silent. It returns the pod's index if
-// there is exactly one, else -1.
-func (l *loss) findSinglePod(isMatch func(pod *diagnose.Pod) bool) (index, matches int) {
-	pods := l.history.facts.Evidence.PodList
-	silentSince := l.silentSince()
-
-	for i := range pods {
-		pod := &pods[i]
-		cameLater := pod.FirstSeen.After(silentSince.Add(time.Minute))
-		wentEarlier := pod.LastSeen.Before(silentSince.Add(-2 * time.Minute))
-		if cameLater || wentEarlier || !isMatch(pod) {
-			continue
-		}
-
-		index = i
-		matches++
-	}
-
-	if matches != 1 {
-		return -1, matches
-	}
-
-	return index, matches
-}
-
-// isNamedAfterPod reports whether the member's name is the pod's by design. "orders-0" may as well be a
-// process's first consumer, so it counts only as a group.instance.id, or if the broker saw the pod's node.
-func (l *loss) isNamedAfterPod(pod *diagnose.Pod) bool {
-	hasGeneratedName := diagnose.PodHash.MatchString(pod.Name)
-	isInstanceID := slices.Contains(diagnose.PodNames(l.member.InstanceID), pod.Name)
-	isOnItsNode := pod.HostIP != "" && diagnose.MemberAddress(pod.HostIP) == diagnose.MemberAddress(l.member.Host)
-
-	return hasGeneratedName || isInstanceID || isOnItsNode
+	return members.FindPod(l.history.facts.Evidence.PodList, l.member, l.silentSince())
 }
 
 // noteRestart records whether a container was restarted while the member was silent.
@@ -208,15 +156,18 @@ func (v *podView) noteOOMKill(l *loss, pod *diagnose.Pod, podPath string) {
 
 // noteDeletion records that the pod itself went away around the loss.
 func (v *podView) noteDeletion(l *loss, pod *diagnose.Pod, podPath string) {
-	isGone := !pod.LastSeen.IsZero() && l.history.facts.At().Sub(pod.LastSeen) >= podGoneAfter
 	outlivedLoss := pod.LastSeen.After(l.droppedBy.Add(restartDelay))
-	if !isGone || outlivedLoss {
+	if !l.isPodGone(pod) || outlivedLoss {
 		return
 	}
 
 	v.ended = diagnose.Yes
 	v.words = fmt.Sprintf("pod %s is gone, last seen at %s", v.label, say.Clock(pod.LastSeen))
 	v.cites = []diagnose.Citation{facts.Cite(podPath, v.words, l.history.facts.Evidence.Pods)}
+}
+
+func (l *loss) isPodGone(pod *diagnose.Pod) bool {
+	return !pod.LastSeen.IsZero() && l.history.facts.At().Sub(pod.LastSeen) >= podGoneAfter
 }
 
 // noteThrottling records the share of throttled CPU periods of the container for which it is highest.
@@ -265,6 +216,10 @@ func (l *loss) addPodFacts(values *facts.Values) {
 	if pod := l.pod.pod; pod != nil {
 		values.Text("namespace", pod.Namespace)
 		values.Text("pod", pod.Name)
+
+		if l.isPodGone(pod) {
+			values.Text("pod_gone", "yes")
+		}
 	}
 
 	if l.pod.ended == diagnose.Yes {

@@ -53,6 +53,11 @@ func (c Config) Warnings() []playbooks.Problem {
 		http(field+".loki", cl.Loki.HTTP)
 		http(field+".connect", cl.Connect.HTTP)
 
+		needsPod := func(query string) bool { return strings.Contains(query, "{{member_") }
+		if i := slices.IndexFunc(cl.Loki.Queries, needsPod); i >= 0 && cl.Prometheus.URL == "" {
+			k.add(fmt.Sprintf("%s.loki.queries[%d]", field, i), "never runs, since only Prometheus knows a member's pod: set prometheus.url")
+		}
+
 		for _, warning := range cl.Kafka.Warnings() {
 			k.add(field+".kafka.command_config", "%s", warning)
 		}

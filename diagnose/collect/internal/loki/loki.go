@@ -21,7 +21,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
@@ -95,7 +94,13 @@ func New(cfg Config) (*Client, error) {
 // placeholder is a value of the question in a query.
 var placeholder = regexp.MustCompile(`\{\{(\w*)\}\}`)
 
-var placeholders = []string{"group", "broker", "pod", "cluster"}
+var placeholders = []string{"group", "broker", "pod", "cluster", memberPod, memberNamespace}
+
+// The placeholders for the pod of a lost member.
+const (
+	memberPod       = "member_pod"
+	memberNamespace = "member_namespace"
+)
 
 // checkLogQL checks what substitution relies on: a stream selector at the start,
 // known placeholders, each of them inside a double-quoted string, and those in a
@@ -111,7 +116,7 @@ func checkLogQL(q string) error {
 	for _, m := range placeholder.FindAllStringSubmatchIndex(q, -1) {
 		name := strings.TrimSuffix(q[m[2]:m[3]], "_re")
 		if !slices.Contains(placeholders, name) {
-			return fmt.Errorf("{{%s}} is not known; there are {{group}}, {{broker}}, {{pod}} and {{cluster}}, each also with _re", q[m[2]:m[3]])
+			return fmt.Errorf("{{%s}} is not known; there are {{%s}}, each also with _re", q[m[2]:m[3]], strings.Join(placeholders, "}}, {{"))
 		}
 
 		quoted, pattern := quotedAt(q, m[0])
@@ -191,75 +196,6 @@ func bind(q string, values map[string]string) (string, bool) {
 	return out, complete
 }
 
-// Result is what the lines said, and how reading them went.
-type Result struct {
-	Reading diagnose.Reading
-	Text    diagnose.LogText
-}
-
-// Source names Loki in a reading.
-const Source = "loki: query_range"
-
-// Read asks all queries one after the other and recognises their lines.
-func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.Time) Result {
-	start := now()
-	rd := logs.NewReader(logs.Options{Now: q.At})
-	values := placeholderValues(q)
-	asked := 0
-	full := false
-	var failed []diagnose.Reading
-
-	for _, template := range l.cfg.Queries {
-		query, ok := bind(template, values)
-		if !ok {
-			continue
-		}
-
-		asked++
-		n, err := l.query(ctx, query, q.At.Add(-q.Window-logMargin), q.At, rd)
-		if err != nil {
-			failed = append(failed, explainError(err))
-			if ctx.Err() != nil {
-				break
-			}
-			continue
-		}
-
-		full = full || n >= l.cfg.MaxLines
-	}
-
-	stamp := func(r diagnose.Reading) diagnose.Reading {
-		r.Source, r.AsOf, r.DurationMS = Source, q.At, now().Sub(start).Milliseconds()
-		return r
-	}
-
-	if asked > 0 && len(failed) == asked {
-		return Result{Reading: stamp(failed[0])}
-	}
-	if asked == 0 {
-		return Result{Reading: failure(diagnose.StatusSkipped, "no log query fits this question: each needs a value that it does not name", "")}
-	}
-
-	out := Result{Text: rd.Text(), Reading: stamp(diagnose.Reading{Status: diagnose.StatusOK})}
-	out.Text.Outline = nil // the queries filter the lines, so these show no log as a whole
-
-	switch {
-	case len(failed) > 0:
-		// The others' lines still count.
-		out.Reading.Status = diagnose.StatusPartial
-		out.Reading.Hint = failed[0].Hint
-		out.Reading.Error = fmt.Sprintf("%d of %d queries failed: %s", len(failed), asked, failed[0].Error)
-	case out.Text.Lines == 0:
-		out.Reading.Status = diagnose.StatusEmpty
-		out.Reading.Hint = "the queries match no line; check loki.queries"
-	case full || out.Text.Dropped > 0:
-		out.Reading.Status = diagnose.StatusPartial
-		out.Reading.Error = "there are more lines than were read; the latest were"
-	}
-
-	return out
-}
-
 // answer is the part of query_range's answer that is used.
 type answer struct {
 	Data struct {
@@ -282,78 +218,72 @@ func (e *statusError) Error() string { return "status " + strconv.Itoa(e.code) }
 
 var errNoStreams = errors.New("the query does not return log lines")
 
-// query reads the latest lines of a span, in the order of time, and returns
-// their number.
-func (l *Client) query(ctx context.Context, query string, from, to time.Time, rd *logs.Reader) (int, error) {
+// direction says from which end of a span Loki returns lines, if it has more than are asked for.
+type direction string
+
+const (
+	newestFirst direction = "backward"
+	oldestFirst direction = "forward"
+)
+
+// query returns the lines of a span in the order of time.
+func (l *Client) query(ctx context.Context, query string, from, to time.Time, order direction) ([]entry, error) {
 	u := l.base.JoinPath("loki/api/v1/query_range")
 	u.RawQuery = url.Values{
 		"query": {query}, "start": {strconv.FormatInt(from.UnixNano(), 10)}, "end": {strconv.FormatInt(to.UnixNano(), 10)},
-		"limit": {strconv.Itoa(l.cfg.MaxLines)}, "direction": {"backward"},
+		"limit": {strconv.Itoa(l.cfg.MaxLines)}, "direction": {string(order)},
 	}.Encode()
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), http.NoBody)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 
 	resp, err := l.client.Do(req)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	defer resp.Body.Close()
 
 	if resp.StatusCode != http.StatusOK {
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, 2000))
-		return 0, &statusError{resp.StatusCode, bytes.Contains(b, []byte("max entries limit"))}
+		return nil, &statusError{resp.StatusCode, bytes.Contains(b, []byte("max entries limit"))}
 	}
 
 	var a answer
 	if err := json.NewDecoder(resp.Body).Decode(&a); err != nil {
-		return 0, err
+		return nil, err
 	}
 
 	if a.Data.ResultType != "streams" {
-		return 0, errNoStreams
+		return nil, errNoStreams
 	}
 
-	lines := a.lines(l.cfg.MaxLines)
-	for _, x := range lines {
-		if err := ctx.Err(); err != nil {
-			return 0, err // nobody waits any more
-		}
-		if err := rd.AddFrom(x.origin, strings.NewReader(x.text)); err != nil {
-			return 0, err
-		}
-	}
-
-	return len(lines), nil
+	return a.lines(l.cfg.MaxLines, order), nil
 }
 
 // entry is a line, with the pod or host of its stream.
 type entry struct {
-	at           int64
+	at           time.Time
 	origin, text string
 }
 
-// lines are all lines in the order of time, each behind the time of its
-// collector, which counts where the line has none of its own.
-func (a answer) lines(most int) []entry {
+func (a answer) lines(most int, order direction) []entry {
 	var all []entry
 	for _, r := range a.Data.Result {
 		origin := cmp.Or(r.Stream["pod"], r.Stream["pod_name"], r.Stream["k8s_pod_name"], r.Stream["instance"], r.Stream["host"])
 		for _, v := range r.Values {
 			if n, err := strconv.ParseInt(v[0], 10, 64); err == nil && len(all) < most {
-				all = append(all, entry{n, origin, v[1]})
+				all = append(all, entry{time.Unix(0, n).UTC(), origin, v[1]})
 			}
 		}
 	}
 
-	slices.Reverse(all)
-	slices.SortStableFunc(all, func(a, b entry) int { return int(min(1, max(-1, a.at-b.at))) })
-	for i, e := range all {
-		all[i].text = time.Unix(0, e.at).UTC().Format(time.RFC3339Nano) + " " + strings.TrimRight(e.text, "\r\n") + "\n"
+	if order == newestFirst {
+		slices.Reverse(all) // lines with the same stamp keep the order in which they were written
 	}
 
+	slices.SortStableFunc(all, func(a, b entry) int { return a.at.Compare(b.at) })
 	return all
 }
 

@@ -31,7 +31,7 @@ func readLoki(t *testing.T, handler http.HandlerFunc, cfg Config, q diagnose.Req
 	if err != nil {
 		t.Fatal(err)
 	}
-	return l.Read(context.Background(), q, func() time.Time { return lokiAt })
+	return l.Read(context.Background(), q, lost(), func() time.Time { return lokiAt })
 }
 
 func streams(lines ...[2]string) string {
@@ -170,7 +170,7 @@ func TestLokiStopsReadingLinesInTime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := l.Read(overdue{t.Context()}, lokiQuestion("g"), time.Now); got.Reading.Status != diagnose.StatusTimeout || got.Text.Lines > 0 {
+	if got := l.Read(overdue{t.Context()}, lokiQuestion("g"), lost(), time.Now); got.Reading.Status != diagnose.StatusTimeout || got.Text.Lines > 0 {
 		t.Errorf("%+v", got)
 	}
 }

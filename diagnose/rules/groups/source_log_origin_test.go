@@ -1,0 +1,156 @@
+package groups
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+)
+
+// readPair returns the evidence of a recorded eviction, and its last loss.
+func readPair(t *testing.T, file string) (diagnose.Evidence, *loss) {
+	t.Helper()
+
+	evidence := evidencetest.ReadPacked(t, evidencetest.RepoPath("internal/rigs/matrix/testdata/seed-1/"+file+".json.gz"))
+
+	return evidence, findLastLoss(evidence)
+}
+
+func findLastLoss(evidence diagnose.Evidence) (last *loss) {
+	for _, l := range lossesOf(evidence) {
+		if l.history.group.ID == evidence.Target.Group {
+			last = l
+		}
+	}
+
+	return last
+}
+
+// withPods gives the lost member the pod "own", beside a pod "replica".
+func withPods(evidence diagnose.Evidence, lost *loss) diagnose.Evidence {
+	evidence.Pods = diagnose.Reading{Status: diagnose.StatusOK}
+	evidence.PodList = []diagnose.Pod{
+		{Name: "own", IP: diagnose.MemberAddress(lost.member.Host), LastSeen: evidence.At},
+		{Name: "replica", IP: "10.9.9.9", LastSeen: evidence.At},
+	}
+
+	return evidence
+}
+
+// withFetchedLog adds each pod's lines, all stamped with one moment.
+func withFetchedLog(t *testing.T, evidence diagnose.Evidence, at time.Time, byPod map[string][]string) diagnose.Evidence {
+	t.Helper()
+
+	reader := logs.NewReader(logs.Options{Now: evidence.At, Fetched: true})
+	for pod, lines := range byPod {
+		for _, line := range lines {
+			if err := reader.AddFrom(pod, strings.NewReader(at.Format(time.RFC3339Nano)+" "+line+"\n")); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
+	logs.Attach(&evidence, reader.Text(), "a log store")
+	return evidence
+}
+
+func writeJoinLine(clientID, group, memberID string) string {
+	return fmt.Sprintf("INFO [Consumer clientId=%s, groupId=%s] Successfully joined group with generation "+
+		"Generation{generationId=4, memberId='%s', protocol='range'}", clientID, group, memberID)
+}
+
+func TestALineWithoutAGroupCountsOnlyFromTheMembersOrigin(t *testing.T) {
+	evidence, lost := readPair(t, "librdkafka-crash-for-good/full")
+	inPods := withPods(evidence, lost)
+
+	writeMaxPoll := func(limit time.Duration) string {
+		return fmt.Sprintf("MAXPOLL|%s#consumer-1| [thrd:main]: Application maximum poll interval (%dms) exceeded by 80ms: leaving group",
+			lost.member.ClientID, limit.Milliseconds())
+	}
+
+	maxPoll := writeMaxPoll(lost.rebalanceTimeout())
+	ofGroup := writeJoinLine("other-client", evidence.Target.Group, "other-client-1")
+	ofOtherGroup := writeJoinLine("other-client", "audit", "other-client-2")
+
+	for name, tc := range map[string]struct {
+		evidence diagnose.Evidence
+		pod      string
+		lines    []string
+		counts   bool
+	}{
+		"its pod":                    {inPods, "own", []string{maxPoll}, true},
+		"its pod, another limit":     {inPods, "own", []string{writeMaxPoll(lost.rebalanceTimeout() + time.Minute)}, false},
+		"another service":            {inPods, "stranger", []string{maxPoll}, false},
+		"a replica":                  {inPods, "replica", []string{ofGroup, maxPoll}, false},
+		"no pods":                    {evidence, "host-1", []string{maxPoll}, false},
+		"no pods, this group alone":  {evidence, "host-1", []string{ofGroup, maxPoll}, true},
+		"no pods, another group too": {evidence, "host-1", []string{ofGroup, ofOtherGroup, maxPoll}, false},
+	} {
+		logged := withFetchedLog(t, tc.evidence, lost.droppedBy.Add(-20*time.Second), map[string][]string{tc.pod: tc.lines})
+
+		if counts := findLastLoss(logged).hasLogLine(diagnose.LogPollTimeout); counts != tc.counts {
+			t.Errorf("%s: the line counts: %t", name, counts)
+		}
+	}
+}
+
+func TestAReplicasPollTimeoutConfirmsNothing(t *testing.T) {
+	evidence, lost := readPair(t, "java-crash-restart/restricted")
+	pollTimeout := fmt.Sprintf("WARN [Consumer clientId=%s, groupId=%s] consumer poll timeout has expired.", lost.member.ClientID, evidence.Target.Group)
+
+	var replica diagnose.RecordMember
+	for _, member := range lost.history.listings[lost.lastListing].Members {
+		if member.Host != lost.member.Host {
+			replica = member
+		}
+	}
+
+	knownByPod := withFetchedLog(t, withPods(evidence, lost), lost.droppedBy, map[string][]string{"replica": {pollTimeout}})
+	knownByMemberID := withFetchedLog(t, evidence, lost.droppedBy, map[string][]string{
+		"host-2": {writeJoinLine(lost.member.ClientID, evidence.Target.Group, replica.ID), pollTimeout},
+	})
+
+	for name, logged := range map[string]diagnose.Evidence{"pod": knownByPod, "member id": knownByMemberID} {
+		if findLastLoss(logged).hasLogLine(diagnose.LogPollTimeout) {
+			t.Errorf("the line of a replica that is known by its %s counts", name)
+		}
+	}
+}
+
+func TestAnotherGroupsPodTakesNothingFromAPythonLine(t *testing.T) {
+	evidence, lost := readPair(t, "kafka-python-slow-record/restricted")
+
+	logged := withFetchedLog(t, evidence, lost.droppedBy, map[string][]string{
+		"python-0": {
+			"WARNING kafka.coordinator Heartbeat poll expired, leaving group",
+			"INFO kafka.coordinator Successfully joined group " + evidence.Target.Group + " with generation 7",
+		},
+		"java-0": {writeJoinLine("audit-1", "audit", "audit-1-1")},
+	})
+
+	if class := findLastLoss(logged).decision.class(); class != diagnose.PollInterval {
+		t.Errorf("the cause is %q", class)
+	}
+}
+
+func TestOnlyADeletedPodIsGone(t *testing.T) {
+	evidence, lost := readPair(t, "librdkafka-crash-for-good/full")
+
+	for lastSeen, isGone := range map[time.Time]bool{evidence.At: false, evidence.At.Add(-podGoneAfter): true} {
+		inPods := withPods(evidence, lost)
+		inPods.PodList[0].LastSeen = lastSeen
+
+		var values facts.Values
+		findLastLoss(inPods).addPodFacts(&values)
+
+		if slices.ContainsFunc(values, func(fact diagnose.Fact) bool { return fact.Name == "pod_gone" }) != isGone {
+			t.Errorf("last seen at %s: %v", lastSeen, values)
+		}
+	}
+}
