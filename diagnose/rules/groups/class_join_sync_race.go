@@ -143,7 +143,9 @@ func citeUnfinishedJoin(l *loss) []diagnose.Citation {
 
 // expiredAtRebalanceTimeout reports whether the member never committed, and was evicted one rebalance timeout
 // after it joined.
-func (l *loss) expiredAtRebalanceTimeout() bool { return l.syncDeadline(l.rebalanceTimeout()).isDue() }
+func (l *loss) expiredAtRebalanceTimeout() bool {
+	return l.syncDeadline(l.groupRebalanceTimeout()).isDue()
+}
 
 // syncedTooLate reports whether the member's session expired before its SyncGroup, again and again; some clients
 // send no heartbeat until then. A crash at start has the same timing, so a rejected SyncGroup must have been

@@ -425,7 +425,7 @@ func (l *loss) revokeDeadline() deadline {
 // listedRebalanceDeadline is one rebalance timeout after the start of a rebalance in which snapshots list the member.
 func (l *loss) listedRebalanceDeadline() deadline {
 	wait := l.wait
-	timeout := l.rebalanceTimeout()
+	timeout := l.groupRebalanceTimeout()
 	sawMostOfIt := wait.at >= 0 && wait.least >= timeout/2
 	if timeout == 0 || !sawMostOfIt || l.isStatic() {
 		return deadline{}
@@ -445,7 +445,7 @@ func (l *loss) listedRebalanceDeadline() deadline {
 // standstillDeadline is one rebalance timeout after the other members' last commit.
 func (l *loss) standstillDeadline() deadline {
 	still := l.standstill
-	timeout := l.rebalanceTimeout()
+	timeout := l.groupRebalanceTimeout()
 	if !still.known || timeout == 0 {
 		return deadline{}
 	}
@@ -456,7 +456,7 @@ func (l *loss) standstillDeadline() deadline {
 // joinDeadline is when the coordinator gave up on the SyncGroup of a classic member that never committed. That takes
 // its rebalance timeout if it sends heartbeats meanwhile, and else its session timeout.
 func (l *loss) joinDeadline() deadline {
-	if withHeartbeats := l.syncDeadline(l.rebalanceTimeout()); withHeartbeats.isDue() {
+	if withHeartbeats := l.syncDeadline(l.groupRebalanceTimeout()); withHeartbeats.isDue() {
 		return withHeartbeats
 	}
 

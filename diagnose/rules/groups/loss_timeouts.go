@@ -39,6 +39,21 @@ func (l *loss) sessionTimeout() time.Duration { return millis(l.member.SessionTi
 // librdkafka set it to max.poll.interval.ms.
 func (l *loss) rebalanceTimeout() time.Duration { return millis(l.member.RebalanceTimeoutMS) }
 
+// groupRebalanceTimeout is how long a rebalance waits for the member, 0 if no source shows it. A classic group waits
+// for the longest rebalance timeout of any member, and these differ while a raised timeout rolls out.
+func (l *loss) groupRebalanceTimeout() time.Duration {
+	longest := l.rebalanceTimeout()
+	if longest == 0 || l.dropListing < 0 || !l.history.isClassic() {
+		return longest
+	}
+
+	for _, survivor := range l.history.listings[l.dropListing].Members {
+		longest = max(longest, millis(survivor.RebalanceTimeoutMS))
+	}
+
+	return longest
+}
+
 // adoptLoggedTimeouts takes the member's timeouts from its log, where no record has them. A KIP-848 client logs a
 // session timeout that it doesn't use.
 func (l *loss) adoptLoggedTimeouts() {

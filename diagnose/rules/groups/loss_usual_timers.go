@@ -25,7 +25,7 @@ func (l *loss) likelySession() time.Duration {
 		return cmp.Or(l.sessionTimeout(), defaultSession)
 	}
 
-	return cmp.Or(l.sessionTimeout(), l.profile().Defaults.Session, defaultSession)
+	return cmp.Or(l.sessionTimeout(), l.profile().DefaultSession(l.member.ClientID), defaultSession)
 }
 
 // likelyPollLimit is the member's max.poll.interval.ms, or else the default.

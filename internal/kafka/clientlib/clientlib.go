@@ -188,6 +188,16 @@ func RecognizeAssignor(name string) diagnose.Library {
 // IsKnown reports whether the profile is that of one library.
 func (p Profile) IsKnown() bool { return p.Library != "" }
 
+// DefaultSession returns the default session timeout of a client's version, or 0 if it isn't known. Only kafka-python
+// shows its version, in its default client id.
+func (p Profile) DefaultSession(clientID string) time.Duration {
+	if oldKafkaPython.MatchString(clientID) {
+		return oldKafkaPythonSession
+	}
+
+	return p.Defaults.Session
+}
+
 // MayHavePollTimer reports whether a late poll may end the membership.
 func (p Profile) MayHavePollTimer() bool { return p.PollTimer != PollTimerNone }
 

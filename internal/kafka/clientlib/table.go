@@ -257,7 +257,12 @@ var kafkaGo = Profile{
 	},
 }
 
-// kafkaPython rests on consumer/group.py and coordinator/base.py. Before 3.0 its session timeout is 10 s.
+// oldKafkaPython matches the default client id of the versions before 3.0, whose session is oldKafkaPythonSession.
+var oldKafkaPython = regexp.MustCompile(`^kafka-python-[12]\.\d`)
+
+const oldKafkaPythonSession = 10 * time.Second
+
+// kafkaPython rests on consumer/group.py and coordinator/base.py.
 var kafkaPython = Profile{
 	Library:          diagnose.LibraryKafkaPython,
 	Name:             "kafka-python",
