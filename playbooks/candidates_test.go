@@ -23,7 +23,7 @@ func requireInOrder(t *testing.T, text string, parts ...string) {
 func showCandidates(set *Set, d diagnose.Diagnosis, answers map[string]diagnose.Answer) string {
 	filled := set.Fill(View{Diagnosis: &d, Situation: Situation{Answers: answers}}, nil)
 
-	return show(Message{Details: []Detail{{Lines: set.summariseCandidates(filled)}}})
+	return show(Message{Details: []Detail{set.summariseCandidates(filled)}})
 }
 
 func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
@@ -39,9 +39,14 @@ func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
 				t.Fatalf("it is decided as %s", class)
 			}
 
+			title := "Likeliest causes"
+			if view(t, d).Step.ID == logQuestionID {
+				title = "If nothing above fits"
+			}
+
 			requireInOrder(t, show(Answer(view(t, d))), parts...)
 			requireInOrder(t, show(Thread(view(t, d))), "More has one for each likely cause")
-			requireInOrder(t, show(Full(view(t, d))), "Likeliest causes", parts[len(parts)-1])
+			requireInOrder(t, show(Full(view(t, d))), title, parts[len(parts)-1])
 		})
 	}
 }

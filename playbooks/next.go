@@ -45,7 +45,7 @@ func (s *Set) Fill(v View, done []string) View {
 	v.Impact = ""
 	wording.SetPrevention(&v, nil)
 	wording.SetSpringAdvice(&v, nil)
-	wording.SetCandidates(&v, nil)
+	wording.SetCandidates(&v, Detail{})
 
 	if v.Diagnosis == nil {
 		return v
@@ -57,8 +57,13 @@ func (s *Set) Fill(v View, done []string) View {
 
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
-	if v.Step != nil {
+
+	switch {
+	case v.Step == nil:
+	case v.Step.Question != nil:
 		richtext.TraitsOf(v.Step).Outcomes = s.listOutcomes(*v.Step, v, done)
+	case v.Diagnosis.Primary().Basis == diagnose.BasisLogs:
+		richtext.TraitsOf(v.Step).Outcomes.Lines = s.listFurtherSteps(v, done)
 	}
 
 	wording.SetCandidates(&v, s.summariseCandidates(v))

@@ -39,6 +39,23 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 	return outcomes
 }
 
+// listFurtherSteps says what follows a step that doesn't help. A log alone gets no later check, so a second
+// diagnosis would only repeat the first step.
+func (s *Set) listFurtherSteps(v View, done []string) []Rich {
+	done = append(slices.Clone(done), v.Step.ID)
+	heading := richtext.InBold("If it goes on:")
+
+	following, found := findFirstOpen(v.Steps, done)
+	if !found {
+		return nil
+	}
+
+	line := richtext.JoinSentences(heading, wording.DescribeOutcome([]Step{*following}))
+	line = richtext.JoinSentences(line, wording.DescribeQuestion(*following, v.Situation))
+
+	return append([]Rich{line}, s.listOutcomes(*following, v, done).Lines...)
+}
+
 // pickStepsOfAnswers returns the steps to name for each of [listAnswers].
 func (s *Set) pickStepsOfAnswers(asking Step, v View, done []string) (picked [][]Step) {
 	var following [][]Step

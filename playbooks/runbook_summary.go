@@ -73,14 +73,15 @@ func (c exampleClient) fitSessionToProtocol(fix string, protocol groupProtocol) 
 	}
 }
 
-// summariseCandidates gives the sign and the fix of an undecided finding's likeliest causes, each in one line.
-func (s *Set) summariseCandidates(v View) []Rich {
+// summariseCandidates gives the sign and the fix of an undecided finding's likeliest causes, each in one line. Where the
+// question about the log covers the likeliest ones, it gives a further cause.
+func (s *Set) summariseCandidates(v View) Detail {
 	facts := factsOf(*v.Diagnosis)
 
 	// With an answer the cause is known, and the steps are its own. Only a gap has further causes, in a rebalance.
 	answer := readLogAnswer(facts, v.Diagnosis.Primary(), v.Situation.Answers)
 	if answer.sign != signUnknown && answer.sign != signGap {
-		return nil
+		return Detail{}
 	}
 
 	// The question about the log has the signs of these causes, and leads to their fixes.
@@ -89,8 +90,11 @@ func (s *Set) summariseCandidates(v View) []Rich {
 		return class.Trigger() == diagnose.PollInterval || class == diagnose.SessionTimeout || class == diagnose.ProcessGone
 	}
 
+	title := "Likeliest causes: fix only the one that you can confirm"
 	room := maxCandidates
+
 	if asksAboutLog {
+		title = "If nothing above fits"
 		room = 1
 	}
 
@@ -115,7 +119,7 @@ func (s *Set) summariseCandidates(v View) []Rich {
 		lines = append(lines, slices.Concat(name, T(" "), sign, T(" "), fix))
 	}
 
-	return richtext.First(room, lines)
+	return Detail{Title: title, Lines: richtext.First(room, lines)}
 }
 
 // listCandidates returns the client as the playbook of each cause sees it, the likeliest first.

@@ -21,6 +21,9 @@ const (
 	longestSession      = 300.0
 )
 
+// usualPause stands in for a pause that wasn't measured, in seconds.
+const usualPause = 60.0
+
 // The values of process_fate.
 const (
 	fateLived   = "lived"
@@ -220,6 +223,17 @@ func measureSilence(facts values) float64 {
 	}
 }
 
+// guessSilence returns a minute, or the session if that is longer, where a log alone shows that the process paused and
+// lived, but not for how long. Otherwise it returns zero.
+func guessSilence(facts values, class diagnose.Class) float64 {
+	isLoggedPause := facts.has("session_timeout_logged") && facts["silence_cause"].Text == silencePaused
+	if class != diagnose.SessionTimeout || !isLoggedPause || facts["basis"].Text != diagnose.BasisLogs {
+		return 0
+	}
+
+	return max(usualPause, findPresentSession(facts))
+}
+
 // adviseSession returns 1.5 times the silence within the bounds, or zero where a longer session is no advice.
 func adviseSession(facts values, class diagnose.Class) float64 {
 	hasNoWayBack := facts.kip848() && findPresentSession(facts) == 0
@@ -243,7 +257,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 		longest = min(longest, cmp.Or(facts["rebalance_timeout_seconds"].Number, longest))
 	}
 
-	silence := measureSilence(facts)
+	silence := cmp.Or(measureSilence(facts), guessSilence(facts, class))
 	if round := math.Floor(longest/5) * 5; round > silence {
 		longest = round
 	}
@@ -293,7 +307,7 @@ func explainSession(facts values) string {
 	switch {
 	case !facts.has("session_needed_ms"):
 		return ""
-	case !facts.has("session_now_ms"):
+	case !facts.has("session_now_ms"), measureSilence(facts) == 0:
 		return guessedTimeout
 	default:
 		return "Heartbeats stopped for " + richtext.Seconds(math.Round(measureSilence(facts))) + "."

@@ -231,6 +231,10 @@ branches:
         text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
       - id: end-the-crashes
         uses: end-the-crashes
+        tells: "`OutOfMemoryError` or code 137 needs more memory. A normal stop needs close() on SIGTERM."
+        text: >-
+          Smaller fetches save memory too. On Kubernetes, use `kubectl logs --previous`. If it died of a rejected commit, it
+          had paused before, so check GC and CPU throttling.
 
   - id: blocked-handler
     if: a slow handler blocks the heartbeats (kafkajs and aiokafka)

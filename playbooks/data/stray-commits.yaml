@@ -9,8 +9,10 @@ symptoms:
   logs: ["Offset commit failed on partition"]
   alerts: [KafkaGroupUnknownMember]
 runbook:
-  sign: The consumer uses assign(), with the `group.id` of others that subscribe.
-  fix: Give one of the two applications its own `group.id`, and copy its offsets there first.
+  sign: The client uses assign() or sets offsets, with the `group.id` of others that subscribe.
+  fix: >-
+    Give one of the two applications its own `group.id`, and copy its offsets there first. For a tool that sets offsets,
+    stop the group's members first.
   order: [find-the-outsider, own-group-id]
 steps:
   - id: move-the-subscriber

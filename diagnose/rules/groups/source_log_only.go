@@ -170,7 +170,18 @@ func (l *loss) listLoggedCandidates() []diagnose.Alternative {
 		return cmp.Or(byFit, cmp.Compare(place(a.Class), place(b.Class)))
 	})
 
-	return candidates
+	if !l.mayNeverHaveJoined() {
+		return candidates
+	}
+
+	// A commit from outside the group is likelier than a missing SyncGroup, whose member has nothing to commit yet.
+	outsider := diagnose.Alternative{Class: diagnose.StrayCommits, Because: "no line shows that it was ever a member"}
+	afterTimers := slices.IndexFunc(candidates, func(c diagnose.Alternative) bool { return place(c.Class) >= place(diagnose.JoinSyncRace) })
+	if afterTimers < 0 {
+		afterTimers = len(candidates)
+	}
+
+	return slices.Insert(candidates, afterTimers, outsider)
 }
 
 // areAboutDifferentMembers reports whether two log lines are about different members. A classic member id begins
@@ -366,12 +377,18 @@ func (l *loss) explainRejection() string {
 		words = " A rejected commit mentions max.poll.interval.ms whatever the cause."
 	}
 
-	wasMember := l.text.Has(diagnose.LogHeartbeatUnknown, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogRejoin)
-	if l.hasLogLine(diagnose.LogMemberUnknown, diagnose.LogCommitFailed) && !wasMember {
-		words += " If it uses assign(), it never joined."
+	if l.mayNeverHaveJoined() {
+		words += " If it uses assign(), it never joined: use another group.id, or stop the group's members first."
 	}
 
 	return words
+}
+
+// mayNeverHaveJoined reports whether a client was rejected, and no line shows that it was ever a member.
+func (l *loss) mayNeverHaveJoined() bool {
+	wasMember := l.sentLeave() || l.text.Has(diagnose.LogHeartbeatUnknown, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogRejoin)
+
+	return !wasMember && l.hasLogLine(diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 }
 
 // nameMissingLog says what to read in order to decide. The consumer's log comes first, since its team can read that.

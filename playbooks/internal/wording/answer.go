@@ -12,9 +12,6 @@ import (
 // HeadingSpring stands above the advice for Spring Boot, in an answer and in a runbook.
 const HeadingSpring = "With Spring Boot"
 
-// titleCandidates stands above the causes that an undecided finding leaves.
-const titleCandidates = "Likeliest causes: fix only the one that you can confirm"
-
 // Answer is the private answer to /kafka-diagnose and a mention, and what the
 // terminal prints: the card's content and the thread's in one message.
 func Answer(v View) Message { return richtext.WithTimes(buildAnswer(v), v.now()) }
@@ -136,7 +133,7 @@ func buildSettledAnswer(view View) Message {
 // candidateDetail lists the likeliest causes with their fixes, unless there is nothing to fix.
 func candidateDetail(v View) (out details) {
 	if shownStep(v) != nil && !v.IsSettled {
-		out.addList(titleCandidates, v.candidates)
+		out.addList(v.candidates.Title, v.candidates.Lines)
 	}
 	return out
 }

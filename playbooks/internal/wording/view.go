@@ -134,7 +134,7 @@ type View struct {
 	// that is known to be Spring.
 	prevent, spring []Rich
 	// candidates have the sign and the fix of each likely cause of an undecided finding.
-	candidates []Rich
+	candidates Detail
 	// isAskedForStep says that somebody wants to know the next step, even while the last one is being checked.
 	isAskedForStep bool
 	// isMention says that the message calls for somebody, so it says "Act now" even while the card waits for a change.
@@ -150,7 +150,7 @@ func SetPrevention(view *View, paragraphs []Rich) { view.prevent = paragraphs }
 func SetSpringAdvice(view *View, paragraphs []Rich) { view.spring = paragraphs }
 
 // SetCandidates gives a view the sign and the fix of each likely cause, where none is decided.
-func SetCandidates(view *View, lines []Rich) { view.candidates = lines }
+func SetCandidates(view *View, candidates Detail) { view.candidates = candidates }
 
 // primary returns the finding that names the cause, at the incident's urgency. It is zero without a diagnosis.
 func primary(view View) diagnose.Finding {
