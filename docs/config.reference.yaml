@@ -256,10 +256,12 @@ clusters:
       # LogQL log queries, at most five. {{group}}, {{broker}}, {{pod}} and
       # {{cluster}} stand for the question's values, escaped, inside double
       # quotes; {{group_re}} and so on inside a regular expression. A query whose
-      # value the question does not have is left out.
+      # value the question does not have is left out. One with {{member_pod}} or
+      # {{member_namespace}} runs for each pod that lost a member, which takes
+      # kube-state-metrics in Prometheus. Don't filter that query's lines.
       queries:
         - '{app="kafka"} |= "{{group}}"'
-        - '{app=~".+"} |= "groupId={{group}}"'
+        - '{namespace="{{member_namespace}}", pod="{{member_pod}}"}'
       # Bounds: lines of each query (0 = 5000) and bytes of one answer (0 = 16 MiB).
       max_lines: 0
       max_body_bytes: 0
