@@ -1,8 +1,13 @@
 package collect
 
 import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -30,4 +35,41 @@ func TestLokiLearnsThePodsOfLostMembers(t *testing.T) {
 	if got := c.listLossesForLogs(); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
+}
+
+// onePod is a Prometheus by which all members run in the pod orders-0.
+type onePod struct{ fakeMetrics }
+
+func (*onePod) Pods(_ context.Context, at time.Time, _ time.Duration, hosts, _ []string) (diagnose.Reading, []diagnose.Pod) {
+	pod := diagnose.Pod{Namespace: "shop", Name: "orders-0", IP: diagnose.MemberAddress(hosts[0]), LastSeen: at}
+
+	return diagnose.Reading{Status: diagnose.StatusOK, AsOf: at}, []diagnose.Pod{pod}
+}
+
+func TestADiagnosisReadsTheLostMembersPod(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if query := r.FormValue("query"); query != `{namespace="shop", pod="orders-0"}` {
+			t.Errorf("asked %s", query)
+		}
+
+		w.Header().Set("Connection", "close") // an idle socket would stop the fake clock
+		fmt.Fprintf(w, `{"data":{"resultType":"streams","result":[{"stream":{"pod":"orders-0"},"values":[["%s","Heartbeat poll expired"]]}]}}`, r.FormValue("start"))
+	}))
+	defer server.Close()
+
+	synctest.Test(t, func(t *testing.T) {
+		logs, err := NewLoki(LokiConfig{URL: server.URL, Queries: []string{`{namespace="{{member_namespace}}", pod="{{member_pod}}"}`}})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		kafka := busy(t)
+		runner := kafka.runner(&onePod{}, nil)
+		runner.cfg.Loki = logs
+
+		evidence := kafka.collect(runner, diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if found := evidence.LogText.Findings; !evidence.Logs.OK() || len(found) != 1 || found[0].Origin != "orders-0" {
+			t.Errorf("%+v, %+v", evidence.Logs, found)
+		}
+	})
 }
