@@ -1,6 +1,7 @@
 package prom
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -91,7 +92,7 @@ func TestSecretsFollowNoRedirectToAnotherHost(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			l.Read(t.Context(), diagnose.Request{At: lookAt}, time.Now)
+			l.Read(t.Context(), diagnose.Request{At: lookAt}, func(context.Context) []loki.Loss { return nil }, time.Now)
 			if arrived != c.want {
 				t.Errorf("Loki: %d requests behind the redirect, want %d", arrived, c.want)
 			}
