@@ -128,6 +128,12 @@ var logClues = []clue{
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
+		says:        "its SyncGroup was rejected, and no commit of it was seen since it joined",
+		seen:        func(l *loss) bool { return l.logsLateSync() && l.wasLastSeenJoining() },
+		isStatement: true,
+		only:        []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
 		says: "its log shows that it came back with a new member id only after that had expired, so it never finished joining",
 		seen: (*loss).logsExpiredNewID,
 		fits: []diagnose.Class{diagnose.JoinSyncRace},

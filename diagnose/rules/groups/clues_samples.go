@@ -20,6 +20,17 @@ var sampleClues = []clue{
 		unlikely: pollTimeouts,
 	},
 	{
+		says:     "it never committed after it joined, and went when its session usually runs out ({stall})",
+		seen:     func(l *loss) bool { return l.mayHaveMissedFirstSync() && !l.likelyPollDeadline().isDue() },
+		assumes:  hasUsualTimers,
+		unlikely: pollTimeouts,
+	},
+	{
+		says: "it committed nothing after it joined, and a SyncGroup was rejected just as it came back",
+		seen: (*loss).returnedWithRejectedSync,
+		fits: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
 		says:     "it had stalled for as long as max.poll.interval.ms usually allows ({stall})",
 		seen:     (*loss).stalledForPollLimit,
 		assumes:  hasUsualTimers,

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -41,10 +42,14 @@ func (l *loss) likelyPollDeadline() deadline {
 	return l.sampledPollDeadline(l.likelyPollLimit())
 }
 
-// isLeftToItsStall reports whether only the member's stall can tell which timer ran out. A wait for the group's leader
-// and the client's own metrics go first.
+// isLeftToItsStall reports whether only the member's stall can tell which timer ran out. A wait for the group's leader,
+// the client's own metrics and a rejected SyncGroup go first.
 func (l *loss) isLeftToItsStall() bool {
-	return l.stall.isEviction() && !l.wentAmidLeaderStall() && l.client.trouble == noTrouble
+	if !l.stall.isEviction() || l.wentAmidLeaderStall() || l.client.trouble != noTrouble {
+		return false
+	}
+
+	return !l.logsLateSync() && !l.returnedWithRejectedSync()
 }
 
 // stalledForSession reports whether the stall fits the session timeout, and nothing blames the records. A poll limit
@@ -53,7 +58,7 @@ func (l *loss) stalledForSession() bool {
 	if !l.isLeftToItsStall() || l.stall.isCoarse || !l.likelySessionDeadline().isDue() {
 		return false
 	}
-	if l.likelyPollDeadline().isDue() || l.heldUpRebalanceForLong() {
+	if l.likelyPollDeadline().isDue() || l.heldUpRebalanceForLong() || l.mayHaveMissedFirstSync() {
 		return false
 	}
 	if l.lacksPollLimit() || l.pollDeadline().isTooEarly() {
@@ -83,7 +88,7 @@ func (l *loss) stalledOnItsRecords() bool {
 	if !l.isLeftToItsStall() || l.lacksPollLimit() || l.pollDeadline().isMissed() {
 		return false
 	}
-	if l.successorWaited || l.showsRestartsOnHost() || l.stalledWithRebalance() {
+	if l.successorWaited || l.showsRestartsOnHost() || l.stalledWithRebalance() || l.mayHaveMissedFirstSync() {
 		return false
 	}
 
@@ -101,6 +106,42 @@ func (l *loss) stalledOnItsRecords() bool {
 	}
 
 	return signs >= 2
+}
+
+// mayHaveMissedFirstSync reports whether a classic member was seen to join, never committed, and went when its session
+// usually runs out. A member that sends no SyncGroup looks just like one that freezes on its first records. After a
+// poll timeout in the same loop, a first batch that is as slow is likelier than either.
+func (l *loss) mayHaveMissedFirstSync() bool {
+	neverCommitted := !l.findLastAbsence().IsZero() && l.stall.Commit.To.IsZero()
+	if !l.history.isClassic() || !neverCommitted || !l.isLeftToItsStall() || !l.likelySessionDeadline().isDue() {
+		return false
+	}
+
+	wasPollTimeout := func(before *loss) bool {
+		return before != nil && cmp.Or(before.decision.class(), before.stored.Class).Trigger() == diagnose.PollInterval
+	}
+
+	return !wasPollTimeout(l.stall.inheritedFrom) && !wasPollTimeout(l.findPreviousLoss())
+}
+
+// returnedWithRejectedSync reports whether a member stalled from its join on, and its coordinator rejected a SyncGroup
+// just as it came back. That count names no group, but a client whose SyncGroup is rejected joins again at once.
+func (l *loss) returnedWithRejectedSync() bool {
+	broker := l.history.coordinator()
+	if broker == nil || !l.stall.isEviction() || !l.isBackOnItsHost() {
+		return false
+	}
+
+	rejections := l.listPossiblyOwnErrors(broker.Counter(diagnose.SignalSyncGroup25).Steps...)
+
+	return slices.ContainsFunc(rejections, l.returnedWith) && l.wasLastSeenJoining()
+}
+
+// wasLastSeenJoining reports whether snapshots show the member join a rebalance that ended, and nothing of it since.
+func (l *loss) wasLastSeenJoining() bool {
+	hasOnlySnapshots := !l.history.hasRecords() && l.lastListing >= 0
+
+	return hasOnlySnapshots && l.mayHaveJustJoined() && !l.sawLeaderStall() && !l.sentLeave()
 }
 
 // showsRestartsOnHost reports whether a second process of the client has run on the member's host, beside it or beside

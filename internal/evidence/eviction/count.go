@@ -80,6 +80,9 @@ func (d Departures) FindLeadingCause(present diagnose.Class) Cause {
 		return entry.Basis == diagnose.BasisLogLine || entry.Basis == diagnose.BasisAnswer
 	})
 
+	// A line outranks an answer. For example, a consumer that sends no SyncGroup also leaves a gap in its log.
+	voters = voters.preferThose(func(entry diagnose.EarlierLoss) bool { return entry.Basis == diagnose.BasisLogLine })
+
 	byTimer := map[diagnose.Class]Cause{}
 	var leading Cause
 
