@@ -50,6 +50,8 @@ type groupCache struct {
 	kind     lazy[readers.Kind]
 	outages  lazy[[]diagnose.GroupOutage]
 
+	answerTimes lazy[[]time.Time]
+
 	// These are by listing.
 	members, newcomers lazyMap[int, map[clientKey][]string]
 	sizeBeforeScaleUp  lazyMap[int, int]

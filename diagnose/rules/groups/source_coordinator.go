@@ -107,13 +107,14 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 			return view, true
 		}
 
-		if l.sawBrokerRunning(broker) {
+		// An exporter in a process of its own answers while the broker is frozen, but without request metrics.
+		if broker.Counter(diagnose.SignalHeartbeat25).Known && l.rulesOutFreeze(broker.Scrapes.Times) {
 			return coordinatorView{}, false
 		}
 	}
 
 	// Consumers that hang on a shared dependency also time out together, or are restarted together.
-	if l.hungWhileCoordinatorAnswered() {
+	if l.hungWhileCoordinatorAnswered() || l.rulesOutFreeze(l.history.listAnswerTimes()) {
 		return coordinatorView{}, false
 	}
 
@@ -147,16 +148,11 @@ func (l *loss) wentWithMostOfCoordinatorsGroups() bool {
 	return nearlyAllHit && l.survivors == 0 && isDatedToMinute
 }
 
-// sawBrokerRunning reports whether the broker's scrapes leave no room for a freeze that would end a session.
-func (l *loss) sawBrokerRunning(broker *facts.Broker) bool {
-	// An exporter in a process of its own answers while the broker is frozen, but without request metrics.
-	if !broker.Counter(diagnose.SignalHeartbeat25).Known {
-		return false
-	}
-
+// rulesOutFreeze reports whether the coordinator's answers leave no room for a freeze that would end the member's session.
+func (l *loss) rulesOutFreeze(answeredAt []time.Time) bool {
 	freeze := cmp.Or(l.silenceSureToExpire(), defaultSession-defaultHeartbeat)
 
-	return longestPause(broker.Scrapes.Times, l.droppedAfter.Add(-freeze), l.droppedBy) < freeze
+	return longestPause(answeredAt, l.droppedAfter.Add(-freeze), l.droppedBy) < freeze
 }
 
 // findCoordinatorRestart finds a start of the coordinator between the member's last activity and its loss. A
@@ -207,7 +203,8 @@ func (l *loss) findCoordinatorFreeze(broker *facts.Broker) (coordinatorView, boo
 	minFreeze := minScrapeGap(broker, l.minSilenceToExpire())
 
 	for _, gap := range findScrapeGaps(broker, minFreeze) {
-		if !gap.to.After(silentSince) || !gap.from.Before(l.droppedBy) || l.keptSessionAfter(gap.to) {
+		overlapsSilence := gap.to.After(silentSince) && gap.from.Before(l.droppedBy)
+		if !overlapsSilence || l.keptSessionAfter(gap.to) || l.history.answeredDuring(gap) {
 			continue
 		}
 

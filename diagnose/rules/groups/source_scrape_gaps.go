@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -29,6 +30,39 @@ func findScrapeGaps(broker *facts.Broker, silence time.Duration) []scrapeGap {
 	}
 
 	return gaps
+}
+
+// answeredDuring reports whether the group's coordinator answered the watcher while its scrapes failed. After an outage,
+// the answers may be those of a broker that took the group over.
+func (s *groupHistory) answeredDuring(gap scrapeGap) bool {
+	overlapsGap := func(outage diagnose.GroupOutage) bool {
+		return outage.From.Before(gap.to) && (outage.To.IsZero() || outage.To.After(gap.from))
+	}
+
+	edge := max(s.coordinator().Scrapes.Every, watcherInterval)
+	isWellWithin := func(at time.Time) bool { return at.Sub(gap.from) > edge && gap.to.Sub(at) > edge }
+
+	return slices.ContainsFunc(s.listAnswerTimes(), isWellWithin) && !slices.ContainsFunc(s.group.Outages, overlapsGap)
+}
+
+// listAnswerTimes returns the moments at which the group's offsets are known to have been read from its coordinator,
+// oldest first.
+func (s *groupHistory) listAnswerTimes() []time.Time {
+	return s.cache.answerTimes.get(func() (times []time.Time) {
+		for _, point := range s.group.Lag {
+			times = append(times, point.At)
+		}
+
+		for _, member := range s.group.LostMembers {
+			for _, sample := range member.Samples {
+				times = append(times, sample.At)
+			}
+		}
+
+		slices.SortFunc(times, time.Time.Compare)
+
+		return slices.CompactFunc(times, time.Time.Equal)
+	})
 }
 
 // minScrapeGap is the length from which a gap between scrapes counts: the given silence, and more than one
