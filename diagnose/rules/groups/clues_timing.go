@@ -117,7 +117,11 @@ var timingClues = []clue{
 			mayHaveStayed := l.leave.answer == diagnose.Unknown && (l.history.noisyLeaves || !poll.isDue())
 			mayBeRebalanceTimeout := mayHaveStayed && l.blockedRebalance()
 
-			return l.outlivedSession() && !poll.isMissed() && !mayBeRebalanceTimeout
+			// A consumer may poll on until its buffer is full, and so leave a little late. A rebalance timeout would too.
+			isSlightlyLate := poll.isOutlived() && l.droppedAfter.Sub(poll.To) <= l.likelyPollLimit()/4
+			mayHaveRunOut := !poll.isMissed() || (isSlightlyLate && l.rebalanceDeadline().isTooEarly())
+
+			return l.outlivedSession() && mayHaveRunOut && !mayBeRebalanceTimeout
 		},
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
