@@ -126,7 +126,7 @@ func deriveSlotsNeeded(facts values, diagnosis diagnose.Diagnosis) (value, bool)
 		}
 	}
 
-	slots := facts["slots"].Number
+	slots := cmp.Or(facts["slots"].Number, facts["capacity"].Number)
 	needed := number(diagnose.UnitCount, sizing.AdviseSlots(clients))
 
 	reason := "room for clients outside groups, which can't be counted"
@@ -153,7 +153,11 @@ func countLeastClients(finding diagnose.Finding) float64 {
 	followers, _ := finding.Fact("demand_followers")
 	counted := consumers.Number + followers.Number
 
-	slots, _ := finding.Fact("slots")
+	slots, isRead := finding.Fact("slots")
+	if !isRead {
+		slots, _ = finding.Fact("capacity")
+	}
+
 	refused, _ := finding.Fact("refused")
 	overflows := cacheslots.AreTooFew(finding) || refused.Text == "yes"
 

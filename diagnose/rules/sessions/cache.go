@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
@@ -17,7 +18,7 @@ type cacheState struct {
 	// sampled is the part of the span for which errors and evictions were counted.
 	sampled time.Duration
 
-	// capacity is the number of sessions that it can hold, -1 when unknown.
+	// capacity is the number of sessions that it can hold, -1 when unknown. Without the slots setting it may be an estimate.
 	capacity float64
 	// sessions is the highest number of the span, since an evicted session is replaced at once. It is -1 when unknown.
 	sessions float64
@@ -87,10 +88,30 @@ func measureSpan(broker *facts.Broker, from, to time.Time) cacheState {
 		cache.sessions = 0
 	}
 
+	if broker.SlotCount < 0 && cache.evictsAtSteadyFill(broker, processFrom) {
+		cache.capacity = cache.sessions
+	}
+
 	// Unless the client libraries were read, the demand may count consumers that use no sessions.
 	cache.willOverflow = isRefilling(broker) && cache.isTooSmall() && broker.SoftwareReading.Usable()
 
 	return cache
+}
+
+// evictsAtSteadyFill reports whether the broker's present process evicted sessions in use, and their number had stayed
+// at its peak for a whole wave by then. A broker evicts only to make room, so that number is the cache's size.
+func (c cacheState) evictsAtSteadyFill(broker *facts.Broker, processFrom time.Time) bool {
+	limits := broker.Facts.Limits
+	if c.sessions <= 0 || !c.evictsSessionsInUse(limits) || !c.lastEviction().After(processFrom) {
+		return false
+	}
+
+	lastWave := timeline.Span{From: c.lastEviction().Add(-broker.Facts.Wave()), To: c.lastEviction()}
+	hadRoom := func(sample diagnose.Sample) bool {
+		return lastWave.Holds(sample.T) && sample.V < limits.FullShare*c.sessions
+	}
+
+	return !slices.ContainsFunc(broker.Gauge(diagnose.SignalSessions), hadRoom)
 }
 
 // outlastsRestart reports whether an episode of the former process goes on, because the restart changed nothing about

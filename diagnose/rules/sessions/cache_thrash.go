@@ -25,6 +25,7 @@ func cacheThrashRule() facts.Rule {
 				"evictions in the window (600 s, never under 360 s); more than 1 % of the slots if the cache refuses clients anyway",
 				"errors 70 ÷ evictions ≥ 0.5: live sessions are evicted; any ratio while the demand exceeds the capacity; likely if errors aren't exported",
 				"sessions ≥ 95 % of the capacity, or a restart has just emptied a cache that is as small as before",
+				"without the slots setting: the number of sessions stayed within 5 % of its peak for the 120 s up to the last eviction, and stands for the capacity",
 				"the connections, if they are exported, exceed 85 % of the capacity, or the errors came with other brokers' partitions",
 				"errors at the return of leadership after a restart are left out",
 				"it is over after 240 s and a scrape without an error, counted from the return of the leaders",
@@ -120,6 +121,11 @@ func describeThrashing(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(untilSecondWave))
 	}
 
+	if broker.SlotCount < 0 {
+		outcome.Missing = append(outcome.Missing, "the number of slots, which needs DescribeConfigs on the cluster")
+		outcome.Blind = append(outcome.Blind, diagnose.NeedSlots)
+	}
+
 	noteUncountedErrors(broker, &outcome)
 
 	if cache.takeover != nil {
@@ -146,6 +152,9 @@ func describeThrashing(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 // summariseThrashing says who evicts whom, with the number of clients if that explains it.
 func summariseThrashing(broker *facts.Broker, cache cacheState) string {
 	slots := say.Count(cache.capacity)
+	if broker.SlotCount < 0 {
+		slots = "about " + slots
+	}
 
 	switch {
 	case cache.isTooSmall():

@@ -94,7 +94,10 @@ func citeCache(broker *facts.Broker, cache cacheState) []diagnose.Citation {
 
 // citeDemand cites the slots, and what shows how many clients need one.
 func citeDemand(broker *facts.Broker, cache cacheState) []diagnose.Citation {
-	citations := []diagnose.Citation{citeSlots(broker)}
+	var citations []diagnose.Citation
+	if broker.SlotCount >= 0 {
+		citations = append(citations, citeSlots(broker))
+	}
 
 	if cache.demand.hasLow() {
 		citations = append(citations, facts.Cite(broker.Path("demand"), describeDemand(broker), broker.Demand.Reading))

@@ -212,8 +212,8 @@ func listMissingSources(broker *facts.Broker, cache cacheState) []cacheClue {
 		// The cache's size and fill.
 		leavesOpen(broker.SlotCount < 0, diagnose.NeedSlots,
 			"the number of session slots is not known",
-			all...),
-		leavesOpen(broker.Capacity < 0, diagnose.NeedAdmin,
+			listClassesThatNeedSlots(broker, cache)...),
+		leavesOpen(cache.capacity < 0, diagnose.NeedAdmin,
 			"whether the cache is sharded (Kafka 3.8 and newer) is not known, so neither is its capacity",
 			all...),
 		leavesOpen(cache.sessions < 0, diagnose.NeedBrokerMetrics,
@@ -235,6 +235,23 @@ func listMissingSources(broker *facts.Broker, cache cacheState) []cacheClue {
 			"the cache is full and the number of clients that need a session is not known",
 			saturated),
 	}
+}
+
+// listClassesThatNeedSlots lists the classes that stay open without the slots setting. An estimate of the cache's size
+// is enough for thrashing, unless replica fetchers or another broker's consumers may be behind the evictions.
+func listClassesThatNeedSlots(broker *facts.Broker, cache cacheState) []diagnose.Class {
+	if broker.SlotCount >= 0 {
+		return nil
+	}
+
+	classes := []diagnose.Class{saturated, nearLimit, dead, churn, leak}
+
+	_, hasOverrun := findOverrun(broker, cache)
+	if cache.capacity < 0 || hasOverrun || len(listTakeovers(broker)) > 0 {
+		return append(classes, thrash)
+	}
+
+	return classes
 }
 
 func describeRoom(cache cacheState) string {

@@ -12,7 +12,7 @@ import (
 // cacheFacts are the facts that the rules of a cache that is too small share.
 func cacheFacts() []diagnose.FactSpec {
 	return []diagnose.FactSpec{
-		{Name: "slots", Unit: diagnose.UnitCount, Meaning: "configured session slots"},
+		{Name: "slots", Unit: diagnose.UnitCount, Meaning: "configured session slots", Optional: true},
 		{Name: "capacity", Unit: diagnose.UnitCount, Meaning: "sessions the cache can hold"},
 		{Name: "sessions", Unit: diagnose.UnitCount, Meaning: "sessions in the cache", Optional: true},
 		{Name: "demand_consumers", Unit: diagnose.UnitCount, Meaning: "consumers in groups that need a session here", Optional: true},
@@ -30,10 +30,12 @@ func cacheFacts() []diagnose.FactSpec {
 
 // sizeFactValues fills in those of cacheFacts that don't depend on the demand.
 func sizeFactValues(broker *facts.Broker, cache cacheState) []diagnose.Fact {
-	values := []diagnose.Fact{
-		diagnose.FactCount("slots", float64(broker.SlotCount)),
-		diagnose.FactCount("capacity", cache.capacity),
+	var values []diagnose.Fact
+	if broker.SlotCount >= 0 {
+		values = append(values, diagnose.FactCount("slots", float64(broker.SlotCount)))
 	}
+
+	values = append(values, diagnose.FactCount("capacity", cache.capacity))
 	if cache.sessions >= 0 {
 		values = append(values, diagnose.FactCount("sessions", cache.sessions))
 	}

@@ -1,6 +1,7 @@
 package sessions
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -35,7 +36,7 @@ func (o overrun) excess() float64 { return o.evicted - o.evictable }
 
 // findOverrun finds the span of up to 120 s in which evictions most exceed what consumers can cause.
 func findOverrun(broker *facts.Broker, cache cacheState) (worst overrun, found bool) {
-	if broker.Capacity <= 0 {
+	if cache.capacity <= 0 {
 		return overrun{}, false
 	}
 
@@ -66,7 +67,7 @@ func findOverrun(broker *facts.Broker, cache cacheState) (worst overrun, found b
 			from:      from,
 			to:        step.At,
 			evicted:   evicted,
-			evictable: countEvictableSessions(broker, sessions, from, step.At),
+			evictable: min(cache.capacity, countEvictableSessions(broker, sessions, from, step.At)),
 		}
 
 		tolerance := max(1, overrunShare*span.evictable)
@@ -97,7 +98,7 @@ func countEvictableSessions(broker *facts.Broker, sessions facts.Chain, from, to
 		return sample.T.Compare(at)
 	})
 
-	lowest := float64(broker.Capacity)
+	lowest := math.Inf(1)
 	for _, sample := range sessions[first:] {
 		if sample.T.After(from) {
 			break

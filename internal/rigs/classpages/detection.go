@@ -14,7 +14,7 @@ var detection = map[diagnose.Class]string{
 	"broker-unresponsive":   "The broker takes connections but doesn't answer in time, or a client logs request timeouts. A broker also counts as hanging if one of the bot's requests times out while even simple ones take half a second.",
 	"cache-near-limit":      "No session has been evicted yet, but the clients need at least 80 % of the cache's slots. A full cache counts too if the bot can't tell who fills it.",
 	"cache-saturated":       "The cache is full and more clients need a session than it has slots, yet no session is evicted.",
-	"cache-thrash":          "The broker's metrics show a full cache that evicts sessions. At least half of the evictions are followed by a `FETCH_SESSION_ID_NOT_FOUND`, so those sessions were in use. The bot also counts the clients, to check that there are enough to fill the cache.",
+	"cache-thrash":          "The broker's metrics show a full cache that evicts sessions. At least half of the evictions are followed by a `FETCH_SESSION_ID_NOT_FOUND`, so those sessions were in use. The bot also counts the clients, to check that there are enough to fill the cache. If it may not read the number of slots, it takes the steady number of sessions at which the broker evicts.",
 	"client-misconfigured":  "A client's log names a setting that can't work here, or brokers began to reject a group's requests because of such a setting, just as the group's trouble began.",
 	"client-unreachable":    "A consumer's session ran out while its own log or metrics show that it kept running. So its heartbeats didn't reach the broker.",
 	"connect-task-failed":   "Kafka Connect's REST API reports a connector or one of its tasks as `FAILED`. The bot needs `connect.url` for this.",
