@@ -47,6 +47,8 @@ func saysNothing(c diagnose.Finding) bool {
 // outranksAnomaly reports whether a finding is more urgent than an anomaly, may be its cause, or is as much about the question.
 func outranksAnomaly(f *facts.Facts, other, c diagnose.Finding) bool {
 	switch _, isOfTopic := c.Fact("topic"); {
+	case !other.Aside && other.Subject == f.TargetSubject() && mayBeBehind(f.HealthOf(other.Subject)):
+		return true
 	case other.Aside || !other.Urgency.Exceeds(diagnose.CanWait):
 		return false
 	case other.Urgency == diagnose.ActNow, other.Class == diagnose.Anomaly:
@@ -58,6 +60,12 @@ func outranksAnomaly(f *facts.Facts, other, c diagnose.Finding) bool {
 	}
 
 	return true
+}
+
+// mayBeBehind reports whether a group has a backlog that hasn't been measured for long enough to be judged.
+func mayBeBehind(group diagnose.Health) bool {
+	backlog, found := group.Sign(diagnose.SignBehind)
+	return found && backlog.State == diagnose.HealthUnknown
 }
 
 // addRepeatedStalls lets such stalls stand for a group's symptoms, which only tell of the present one. A cause, or

@@ -129,6 +129,8 @@ func troublesSubject(f *facts.Facts, finding diagnose.Finding) bool {
 		return true
 	case subjects.Parse(finding.Subject).Kind == subjects.Group:
 		return false
+	case finding.Class == diagnose.Anomaly && f.SubjectBroker(finding.Subject) == nil: // such as another topic's writes
+		return false
 	}
 
 	return f.Evidence.Target.Group == "" || finding.Family == diagnose.FamilyBasics

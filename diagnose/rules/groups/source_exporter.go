@@ -247,6 +247,8 @@ func (f *Membership) membershipKnown(id string) bool {
 		return false
 	case len(past.losses) > 0, past.hasSeenMembers() && past.baselineKnown():
 		return true
+	case past.isBetweenRuns(): // the member that an exporter saw go was a job's last run
+		return true
 	default:
 		return group.Usable() && f.Stability(group).Changed
 	}

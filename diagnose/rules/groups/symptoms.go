@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -49,6 +50,9 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 
 	// The card describes one member. One that may just have been closed would hide the candidates of an evicted one.
 	index := slices.IndexFunc(lost, func(l *loss) bool { return !l.mayBeCausedBy(diagnose.RollingDeploy) })
+	if index < 0 {
+		index = slices.IndexFunc(lost, func(l *loss) bool { return l.stall.isEviction() })
+	}
 	if index < 0 {
 		index = max(0, slices.IndexFunc(lost, (*loss).isBackOnItsHost))
 	}
@@ -327,7 +331,7 @@ func (f *Membership) findErrorsWithoutLossAt(broker *facts.Broker) (_ facts.Symp
 	}
 
 	if withUnknownPast != nil {
-		symptom.Odd = withUnknownPast.title() + " may have lost a consumer"
+		symptom.Odd = withUnknownPast.headlineErrorsAt(broker)
 		symptom.Text = rejection + ", and I can't see the group's earlier members"
 		symptom.Under = broker.Subject()
 
@@ -343,6 +347,22 @@ func (f *Membership) findErrorsWithoutLossAt(broker *facts.Broker) (_ facts.Symp
 	}
 
 	return symptom, true
+}
+
+// headlineErrorsAt is the headline for a group whose coordinator rejected requests that may be any group's. It leads with
+// what was measured of the group, and suspects a lost consumer only if the group is unwell.
+func (s *groupHistory) headlineErrorsAt(broker *facts.Broker) string {
+	measured := s.facts.HealthOf(facts.OfGroup(s.group.ID))
+	backlog, isBehind := measured.Sign(diagnose.SignBehind)
+
+	switch {
+	case measured.Healthy():
+		return fmt.Sprintf("%s looks fine, but broker %d rejected some client's requests", s.title(), broker.ID)
+	case isBehind && measured.State == diagnose.HealthUnknown:
+		return health.Describe(measured.Subject, backlog, s.facts.At()).Headline
+	default:
+		return s.title() + " may have lost a consumer"
+	}
 }
 
 // topicReadersAreKnown reports whether the question is about a topic, and none of its groups at this coordinator
