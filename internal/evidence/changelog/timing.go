@@ -13,13 +13,20 @@ import (
 const (
 	// actsAtOnce is for a broker that is back: its clients reconnect, or fail to, within seconds.
 	actsAtOnce = time.Minute
+	// defaultSession is the default of session.timeout.ms.
+	defaultSession = 45 * time.Second
 	// actsWithRefresh outlasts metadata.max.age.ms and log.retention.check.interval.ms.
 	actsWithRefresh = 6 * time.Minute
 )
 
 // measureTimeToAct returns how long after a change's end a trouble may begin, and be its effect.
 func measureTimeToAct(c diagnose.Change, f diagnose.Finding) time.Duration {
+	_, knowsSession := f.Fact("session_timeout_seconds")
+	isDatedByEviction := !knowsSession && !findSilenceOnset(f).IsZero()
+
 	switch {
+	case isReturnOfBroker(c) && isDatedByEviction: // the member fell silent a session earlier
+		return actsAtOnce + defaultSession
 	case isReturnOfBroker(c):
 		return actsAtOnce
 	case c.Aspect == diagnose.AspectRecordSizes && (f.Class.Is(diagnose.Lags) || f.Family == diagnose.FamilyBasics):
