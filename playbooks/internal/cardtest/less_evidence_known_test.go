@@ -87,6 +87,9 @@ var knownToMislead = map[string][]string{
 		"late-or-silent without client ids",
 		"seed-2/sarama-late-in-handler/full without client ids",
 	},
+	"An earlier release stored the loss of the pasted line in a sum, so a person's answer names the loop.": {
+		"race-log-forgotten without the watcher",
+	},
 	"The watcher hadn't seen the neighbour, whose LeaveGroup request passes for the member's own.": {
 		"join-sync-race/live-4.4.0-stable during a neighbour's deploy",
 	},
