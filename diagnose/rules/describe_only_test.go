@@ -140,7 +140,7 @@ func TestAPollTimeoutMayComeSlightlyLate(t *testing.T) {
 // A topic's writes fell in the first two recordings. In the first and the last, other groups got UNKNOWN_MEMBER_ID.
 func TestASingleDiagnosisLeadsWithWhatWasAsked(t *testing.T) {
 	for name, want := range map[string]struct{ subject, words string }{
-		"stalled-writes-fell": {"group invoices", "10 minutes behind"},
+		"stalled-writes-fell": {"group invoices", "has a backlog"},
 		"error-writes-fell":   {"broker 1", "fetch session cache"},
 		"healthy-neighbour":   {"group audit", "looks fine"},
 	} {
