@@ -59,7 +59,8 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 	absorbed.state.Into = s.ID
 	absorbed.state.Pages = nil
 
-	// A page that was sent lasts as long as its trouble. One that began with this very verdict hasn't been sent yet.
+	// The pages that Alertmanager already has move to the absorbing incident, and go on until their trouble ends. A
+	// page that began in this very step hasn't been sent yet, and is dropped.
 	sentPages := slices.DeleteFunc(slices.Clone(o.Pages), func(page Page) bool { return page.Began.Equal(now) })
 	m.state.Pages = slices.Concat(m.state.Pages, sentPages)
 

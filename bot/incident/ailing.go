@@ -39,7 +39,8 @@ func (s *State) listAiling() []ailing {
 	return all
 }
 
-// listUnmeasuredAiling returns the subjects of the card's cause, for a card on which no health was measured to be bad.
+// listUnmeasuredAiling returns the subjects in trouble on a card where no check has measured bad health. They are the
+// subjects of the card's cause, if that cause needs action now or today.
 func (s *State) listUnmeasuredAiling() []ailing {
 	cause := s.cause()
 	if cause.Urgency != diagnose.ActNow && cause.Urgency != diagnose.Today {
@@ -61,7 +62,7 @@ func (s *State) listUnmeasuredAiling() []ailing {
 	return all
 }
 
-// hasRecoveredAlone reports whether a subject has recovered, and only others keep its card open.
+// hasRecoveredAlone reports whether a subject has recovered while its card stays open for other subjects.
 func (s *State) hasRecoveredAlone(x Standing) bool {
 	if !x.HasRecovered() || s.Flapping {
 		return false
@@ -71,8 +72,9 @@ func (s *State) hasRecoveredAlone(x Standing) bool {
 	return s.Gathers() || slices.ContainsFunc(s.Standings, isAnotherUnwell)
 }
 
-// listSubjectsOf returns the subjects that a standing covers. Brokers, topics and connectors share the cluster's
-// standing, so they are taken from its cause, or else from the alerts.
+// listSubjectsOf returns the subjects that a standing is about. A group has its own standing. Brokers, topics and
+// connectors all share the cluster's, so the affected ones are read from the standing's cause, or else from the firing
+// alerts.
 func (s *State) listSubjectsOf(standing Standing) []Subject {
 	if standing.Subject.Kind != SubjectCluster || s.Gathers() {
 		return []Subject{standing.Subject}
@@ -107,7 +109,8 @@ func (s *State) listSubjectsOf(standing Standing) []Subject {
 	return []Subject{cmp.Or(s.findOpener().Subject, s.firstAlert().Subject)}
 }
 
-// findOpener returns the alert that began this occurrence, zero for a relapse that a check has found.
+// findOpener returns the first alert of this occurrence. It is zero if a check found the relapse and no alert has
+// fired.
 func (s *State) findOpener() Alert {
 	for _, alert := range s.Alerts {
 		if alert.Occurrence == s.Occurrence {

@@ -63,8 +63,9 @@ func (s Subject) String() string {
 	return string(s.Kind) + " " + s.Name
 }
 
-// Wide reports whether several such subjects are diagnosed together, as the whole cluster. Groups and topics are not:
-// the cause of their trouble is in their own history.
+// Wide reports whether several subjects of this kind are diagnosed together, in one check of the whole cluster, as
+// brokers are. Each group and each topic needs a check of its own, because the cause of its trouble is in its own
+// history.
 func (s Subject) Wide() bool { return s.Kind != SubjectGroup && s.Kind != SubjectTopic }
 
 // Alert is one alert of an incident, and one member of a delivery.
@@ -78,60 +79,69 @@ type Alert struct {
 	EndsAt   time.Time `json:"ends_at,omitzero"`
 	Severity string    `json:"severity,omitempty"`
 	Subject  Subject   `json:"subject"`
-	// Cluster is set where the incident gathers alerts of several.
+	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string `json:"cluster,omitempty"`
-	// Topic narrows a group subject.
+	// Topic is the topic that an alert on a group names, if it names one.
 	Topic string `json:"topic,omitempty"`
 	// Fall is set where the watcher reports that a topic's writes fell.
 	Fall diagnose.FallenTopic `json:"fall,omitzero"`
-	// Unproven is set where the watcher only lists a group, because it hasn't seen it work yet.
+	// Unproven is set on the watcher's report of a group that it has never seen work. Such a group is only listed.
 	Unproven bool `json:"unproven,omitempty"`
-	// Summary is the newest text, and First the one with which it fired.
+	// Summary is the alert's newest text, and First the text with which it began to fire.
 	Summary    string            `json:"summary,omitempty"`
 	First      string            `json:"first,omitempty"`
 	Labels     map[string]string `json:"labels,omitempty"`
 	RunbookURL string            `json:"runbook_url,omitempty"`
 	SourceURL  string            `json:"source_url,omitempty"`
-	// Expression is the query of the alert's rule, as far as its link shows it.
+	// Expression is the query of the alert's rule, as far as the alert's source URL shows it.
 	Expression string    `json:"expression,omitempty"`
 	LastSeen   time.Time `json:"last_seen,omitzero"`
 	// AtSender is the alert's status when its sender was last asked.
 	AtSender AtSender `json:"at_sender,omitempty"`
-	// Missed is when its sender first failed to list it, while AtSender is SenderForgot.
+	// Missed is when Alertmanager's API first failed to list the alert. It counts only while AtSender is SenderForgot.
 	Missed time.Time `json:"missed,omitzero"`
-	// Interval names the time interval in which the sender mutes it.
+	// Interval names the time interval, such as a weekend, during which Alertmanager mutes the alert's route.
 	Interval string `json:"interval,omitempty"`
 	// Occurrence is the incident's occurrence in which it last fired.
 	Occurrence int `json:"occurrence,omitempty"`
-	// Joined is true for an alert on another subject that the incident explains.
+	// Joined is true for an alert that is on this card only because the card's cause explains it, such as a group's lag
+	// alert on the card of an offline broker.
 	Joined bool `json:"joined,omitempty"`
-	// Trouble is set where the check of another card has found what the alert is about.
+	// Trouble is set if another card's check has already found what the alert is about. The first verdict then shows
+	// that trouble.
 	Trouble Key `json:"trouble,omitzero"`
-	// Measure is what its series measure, "" if that is unknown.
+	// Measure is what the alert's rule measures, such as fetch sessions. It is "" if that is unknown.
 	Measure string `json:"measure,omitempty"`
-	// ErrorName is the error that its annotations name, unless it measures a known Kafka signal.
+	// ErrorName is the Kafka error that the alert's annotations name. It is empty if the rule measures a known Kafka
+	// signal.
 	ErrorName diagnose.ErrorName `json:"error_name,omitempty"`
-	// ExplainedAt is when a finding last explained it. Unexplained says that the latest check had no answer for it.
+	// ExplainedAt is when a finding last explained the alert. Unexplained says that the latest check found no reason
+	// for it.
 	ExplainedAt time.Time `json:"explained_at,omitzero"`
 	Unexplained bool      `json:"unexplained,omitempty"`
-	// Channel is where its route leads. It is empty in incidents that an earlier release stored.
+	// Channel is the Slack channel that the alert is routed to. It is empty in incidents that an earlier release
+	// stored.
 	Channel string `json:"channel,omitempty"`
-	// Team owns its subject, if any does.
+	// Team is the team that owns the alert's subject, if any does.
 	Team string `json:"team,omitempty"`
-	// ClusterAdvice says why its cluster wasn't found, and what to set.
+	// ClusterAdvice is set if the alert matches no configured cluster. It tells the user why, and what to set.
 	ClusterAdvice string `json:"cluster_advice,omitempty"`
-	// Shipped says that its rule comes with the bot, and ReadsBot that this rule reads the bot's own metrics.
+	// Shipped says that the alert's rule is one of those that come with the bot. ReadsBot says that the rule reads the
+	// bot's own metrics.
 	Shipped  bool `json:"shipped,omitempty"`
 	ReadsBot bool `json:"reads_bot,omitempty"`
-	// Grafana sent it, so Alertmanager can neither silence it nor tell whether it fires.
+	// Grafana says that Grafana sent the alert, so Alertmanager can neither silence it nor tell whether it fires.
 	Grafana bool `json:"grafana,omitempty"`
-	// Local says that the bot itself raises and ends it, whatever a diagnosis finds. No sender knows it.
+	// Local says that the bot itself raises and ends the alert, whatever a diagnosis finds. Alertmanager doesn't know
+	// it.
 	Local bool `json:"local,omitempty"`
-	// Watcher says that no sender knows it: the bot's watcher reported the trouble, and health ends it.
+	// Watcher says that this is no real alert, but a report of the bot's watcher. It ends when checks measure the
+	// recovery.
 	Watcher bool `json:"watcher,omitempty"`
 }
 
-// WatcherFingerprint identifies what the watcher reports of a subject to a channel.
+// WatcherFingerprint returns the fingerprint for the watcher's report on a subject. Each Slack channel gets its own
+// report.
 func WatcherFingerprint(cluster, channel string, sub Subject) string {
 	return "watcher " + strconv.Quote(cluster) + " " + channel + " " + sub.String()
 }
@@ -146,7 +156,8 @@ func (a Alert) IsOwn() bool {
 	return a.Watcher || isOnGroupTrouble || strings.Contains(a.Expression, TroubleSeries)
 }
 
-// IsAtAlertmanager reports whether Alertmanager can silence it, and tell whether it fires.
+// IsAtAlertmanager reports whether the alert came from Alertmanager, which can then silence it and tell whether it
+// still fires.
 func (a Alert) IsAtAlertmanager() bool { return !a.Grafana && !a.Watcher && !a.Local }
 
 // WorstRank is the rank of a critical alert.
@@ -160,12 +171,12 @@ func (a Alert) LostMembers() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectGroup
 }
 
-// CountsFetchErrors reports whether the alert is about fetch sessions, which are the brokers' even if it names a group.
+// CountsFetchErrors reports whether the alert is about fetch session errors. Their cause is on a broker, even if the
+// alert names the group whose consumers log them.
 func (a Alert) CountsFetchErrors() bool {
 	return a.Kind == KindFetch || a.ErrorName.IsAboutFetchSessions()
 }
 
-// findMeasure works out what the alert measures.
 func (a Alert) findMeasure() measure.Measure {
 	if a.ErrorName != "" {
 		return measure.OfError(string(a.ErrorName))

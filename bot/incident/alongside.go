@@ -9,11 +9,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
-// Groups whose troubles begin together share a card only where more than the time ties them. Otherwise each keeps its
-// own card, cause and mention, and names the others.
+// Two groups may get into trouble in the same minute by chance. They share a card only if they also have something in
+// common, such as a topic or a host. Otherwise each keeps its own card, cause and mention, and the cards name each
+// other.
 
 const (
-	// minCrowd is how many groups must stop alike before that alone counts as a common origin.
+	// minCrowd is how many groups must stop at the same time and in the same way to share a card although they have no
+	// topic, host or client id in common.
 	minCrowd = 3
 	// sameMinute is how far apart two troubles may begin for their cards to name each other.
 	sameMinute = time.Minute
@@ -28,7 +30,8 @@ type Beginning struct {
 	Stopped bool      `json:"stopped,omitempty"`
 }
 
-// findBeginning returns the Beginning of the card's group, while its trouble lasts.
+// findBeginning returns when the card's group stopped or slowed down. It returns false if the trouble is over, or has a
+// cause that other groups can't share.
 func (s *State) findBeginning() (Beginning, bool) {
 	if !s.Lead.isGroup() || !s.IsAiling() || s.Hidden {
 		return Beginning{}, false
@@ -51,7 +54,8 @@ func (s *State) findBeginning() (Beginning, bool) {
 	return Beginning{}, false
 }
 
-// ListBeginnings returns the beginnings of the other incidents of an incident's cluster, in whichever channel.
+// ListBeginnings returns when the groups of the cluster's other incidents stopped or slowed down, whichever Slack
+// channel their cards are in.
 func (b *Index) ListBeginnings(of State) (all []Beginning) {
 	for _, other := range b.byID {
 		beginning, found := other.findBeginning()
@@ -64,7 +68,8 @@ func (b *Index) ListBeginnings(of State) (all []Beginning) {
 	return all
 }
 
-// noteAlongside keeps the troubles of other cards that began in the same minute as this one's.
+// noteAlongside records the groups on other cards whose trouble began within a minute of this card's, so that the card
+// can name them.
 func (m *move) noteAlongside(others []Beginning) {
 	state := &m.state
 	own, found := state.findBeginning()
@@ -105,15 +110,17 @@ func (s Standing) sharesWith(other Standing) bool {
 	return sharesTrait || sharesChange
 }
 
-// isTiedTo reports whether a group shares something with another that has stopped on the card.
+// isTiedTo reports whether a group has a topic, a host, a client id or a recent change in common with another group
+// that has stopped on this card.
 func (s *State) isTiedTo(x Standing) bool {
 	return slices.ContainsFunc(s.Standings, func(o Standing) bool {
 		return o.Subject != x.Subject && !o.Course.Stopped.IsZero() && o.sharesWith(x)
 	})
 }
 
-// countStoppedAlike counts the groups of an incident's channel that have stopped like its own, that one included. Those
-// that were reported with it and wait for their first verdict count too.
+// countStoppedAlike counts the groups in an incident's cluster and Slack channel that stopped at the same time and in
+// the same way as the incident's group, which is counted too. So are groups that were reported at that time and have no
+// verdict yet.
 func (b *Index) countStoppedAlike(of State) int {
 	standing := of.LeadStanding()
 	alike := map[Subject]bool{of.Lead: true}

@@ -8,10 +8,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
-// Every firing alert on a card gets its own answer. A diagnosis is told about one alert, but lists all that it found.
+// A card may have several firing alerts, but a diagnosis is told about only one of them. This file uses the diagnosis's
+// findings to decide, for each alert, whether anything explains it.
 
-// relateToAllAlerts returns a copy of a diagnosis in which trouble that explains any firing alert is no longer marked
-// Unrelated. Such trouble becomes the leading finding, unless other trouble leads already.
+// relateToAllAlerts corrects a diagnosis for the alerts that it wasn't told about.
+//
+// The rules mark a finding as Unrelated if it doesn't explain the one alert that they were given. In the returned copy,
+// a finding that explains another of the card's firing alerts loses that mark. It also becomes the leading finding,
+// unless real trouble leads already.
 func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnosis {
 	trigger, _ := s.findAlertToRead()
 	diagnosis.Findings = slices.Clone(diagnosis.Findings)
@@ -22,7 +26,8 @@ func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnos
 		}
 
 		isExplained := func(alert Alert) bool {
-			// The rules have answered the trigger, and alerts like it, from more evidence than a finding holds.
+			// The rules have already judged the alert that they were given, and so any alert like it. They had all of
+			// the evidence, so their answer stands.
 			if alert.IsOwn() || alert.Resembles(trigger) {
 				return false
 			}
@@ -43,14 +48,15 @@ func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnos
 	return diagnosis
 }
 
-// isAboutSubjectOf reports whether a finding is about an alert's subject. An alert that names none is about all
-// brokers.
+// isAboutSubjectOf reports whether a finding is about an alert's subject. An alert that names no group, topic or broker
+// id matches any finding that isn't about a group.
 func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	namesNothing := a.Subject.Kind == SubjectCluster || a.Subject.Kind == SubjectInstance
 	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
 }
 
-// withFirst returns a copy of a diagnosis in which finding i leads. It drops a chart that is of another subject.
+// withFirst returns a copy of a diagnosis in which finding i leads. The chart belongs to the former leading finding, so
+// it is dropped if finding i is about another subject.
 func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
 	if d.Findings[i].Subject != d.Primary().Subject {
 		d.Chart = nil
@@ -60,8 +66,8 @@ func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
 	return d
 }
 
-// answerAlerts notes for each firing alert that a diagnosis covers whether anything explains it. An alert's rule looks
-// back some minutes, so trouble that has just ended explains it too.
+// answerAlerts marks each firing alert as explained or unexplained, if the diagnosis has looked at the alert's subject.
+// An alert's rule looks back some minutes, so trouble that has just ended still explains the alert.
 func (m *move) answerAlerts(diagnosis diagnose.Diagnosis) {
 	state := &m.state
 	isCauseRecent := state.hasCause() && (state.Gone.IsZero() || m.now.Sub(state.Gone) < alertLingers)
@@ -136,8 +142,8 @@ func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure)
 
 func isOfBroker(f diagnose.Finding) bool { return subjects.Parse(f.Subject).Kind == subjects.Broker }
 
-// findsOnlyTheEnd reports whether a leading finding says that nothing is wrong, so that any alert which still fires is
-// merely late.
+// findsOnlyTheEnd reports whether a leading finding says that nothing is wrong any more, so that any alert which still
+// fires is merely slow to resolve.
 func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
 	if finding.Class == diagnose.UnexplainedAlert {
 		return !s.hasFiring(func(a Alert) bool { return a.Unexplained })

@@ -7,14 +7,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
-// A team's card stays about its group while an offline broker is on the card of the brokers' owner.
+// When a broker is offline, the team that owns the brokers gets the card for it. The card of a team that owns a
+// consumer group stays about that group.
 
-// isBrokerElsewhere reports whether a group's check has found an offline broker that another owner's card holds.
+// isBrokerElsewhere reports whether a group's check has found an offline broker for which the brokers' owner already
+// has a card.
 func (m *move) isBrokerElsewhere(finding diagnose.Finding) bool {
 	return m.state.Lead.isGroup() && finding.Class == diagnose.BrokerDown && hasKey(finding, m.elsewhere.ofOtherOwners...)
 }
 
-// handOverOutage gives the brokers' owner a card for an outage that a team's check has found before any alert did.
+// handOverOutage handles a group's check that finds a broker down before any alert has reported it. If another team
+// owns the brokers, that team gets a card for the outage, but only once the broker has been away for longer than a
+// restart takes.
 func (m *move) handOverOutage(diagnosis diagnose.Diagnosis) {
 	isOutage := func(f diagnose.Finding) bool { return f.Class == diagnose.BrokerDown && f.Urgency == diagnose.ActNow }
 
@@ -36,7 +40,8 @@ func (m *move) handOverOutage(diagnosis diagnose.Diagnosis) {
 	}
 }
 
-// noteBrokerElsewhere sets [State.BrokerElsewhere]. It changes the card's words, and no mention or page.
+// noteBrokerElsewhere sets [State.BrokerElsewhere] after a check. The field only changes the card's words, and has no
+// effect on mentions or pages.
 func (m *move) noteBrokerElsewhere() {
 	state := &m.state
 	isCurrent := !state.Kept && state.Gone.IsZero() && !state.hasEnded()
@@ -46,8 +51,9 @@ func (m *move) noteBrokerElsewhere() {
 	state.BrokerElsewhere = isElsewhere
 }
 
-// leaveOutOfflineBroker gives a group's card the group's own findings, where an offline broker leads that is for another
-// card: one that stops no client while the group is unwell, or one that spares the group and has its card.
+// leaveOutOfflineBroker keeps an offline broker from taking the headline of a group's card that it has nothing to do
+// with. The group's own findings lead instead in two cases: the broker's absence stops no client and the group has
+// trouble of its own, or the group is still served and the broker is on its owner's card.
 func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
 	state := &m.state
 	broker := diagnosis.Primary()
@@ -72,7 +78,7 @@ func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits
 		return diagnosis
 	}
 
-	// A diagnosis has a finding for a healthy group only if it has no other.
+	// The rules write no finding about a healthy group when they have found an offline broker, so one is made here.
 	healthy := diagnose.Outcome{
 		Answer:   diagnose.Yes,
 		Subject:  group,
@@ -84,8 +90,8 @@ func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits
 	return diagnosis
 }
 
-// sparesGroup reports whether the brokers were seen to serve all of a group's partitions in spite of an outage. Rejected
-// writes may be its commits.
+// sparesGroup reports whether the remaining brokers were seen to serve all of a group's partitions during an outage. It
+// is false if any partition is under min.insync.replicas, because the group's commits may then be rejected.
 func sparesGroup(outage diagnose.Finding, traits Traits) bool {
 	isServed := traits.Measured && !traits.Partial && !traits.ServedSince.IsZero()
 	rejectsWrites := outage.Impact != nil && outage.Impact.UnderMinISR > 0

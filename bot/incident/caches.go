@@ -12,8 +12,8 @@ import (
 
 // How a card follows the fetch session caches of its brokers.
 
-// isAboutFetchSessions reports whether a finding says how a broker's cache is doing. A broker's restart is one of
-// those.
+// isAboutFetchSessions reports whether a finding is about a broker's fetch session cache. The burst of errors after a
+// broker's restart counts too.
 func isAboutFetchSessions(f diagnose.Finding) bool {
 	isOfCache := f.Class.Decides() && f.Family != diagnose.FamilyBasics && f.Class.CanExplain(measure.FetchSessions)
 	return isOfBroker(f) && isOfCache
@@ -28,14 +28,16 @@ func isStillFullCache(f diagnose.Finding) bool {
 	return f.Class.Is(diagnose.FullCache) && !f.IsOver()
 }
 
-// overflows reports whether a class is a cache that was seen to evict sessions or to refuse them.
+// overflows reports whether a class means that a fetch session cache was seen to evict or refuse sessions, rather than
+// just being nearly full.
 func overflows(c diagnose.Class) bool {
 	return c.Is(diagnose.FullCache) && c != diagnose.CacheNearLimit
 }
 
 func isGroupsFetchError(a Alert) bool { return a.Subject.isGroup() && a.CountsFetchErrors() }
 
-// onlyLogsFetchErrors reports whether the card has groups, and nothing but fetch session errors is known against them.
+// onlyLogsFetchErrors reports whether the card's groups are on it only because their consumers log fetch session
+// errors: no other alert on a group fires, and no check has found a group unwell.
 func (s *State) onlyLogsFetchErrors() bool {
 	isOtherAlert := func(a Alert) bool { return a.Subject.isGroup() && !a.CountsFetchErrors() }
 	return !s.Ailed() && slices.ContainsFunc(s.Alerts, isGroupsFetchError) && !s.hasFiring(isOtherAlert)
@@ -53,9 +55,11 @@ func (s *State) hasFetchErrorsOfSeveralGroups() bool {
 	return len(groups) > 1 && s.Kind == KindFetch && s.onlyLogsFetchErrors()
 }
 
-// adoptBrokers turns a card of groups into one of brokers, and reports whether it did. That happens if its groups only
-// log the errors of a cache in trouble, or if several groups log such errors: a group's health shows neither that
-// trouble nor its end.
+// adoptBrokers turns a card about groups into a card about brokers, and reports whether it did.
+//
+// Consumers log fetch session errors when a broker's cache is full, so the alert may name a group although the trouble
+// is the broker's. The group's health shows neither that trouble nor its end. So the card changes over if its group
+// only logs such errors and a cache is in trouble, or if several groups log them.
 func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	state := &m.state
 	finding := d.Primary()
@@ -86,8 +90,11 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	return true
 }
 
-// keepToShownCache takes other brokers' caches out of the card's own findings, while the one that it shows is still
-// full. After a restart that one is only near its limit until it evicts again, and a diagnosis doesn't know its past.
+// keepToShownCache keeps the headline on one broker while that broker's fetch session cache is still full. It returns
+// own, the indexes of the card's findings, without the other brokers' caches, unless those are Act now.
+//
+// After a restart, the shown cache is only "near its limit" until it evicts again. A diagnosis doesn't know that the
+// cache has overflowed before, and would put another broker first.
 func (s *State) keepToShownCache(diagnosis diagnose.Diagnosis, own []int) []int {
 	cause := s.cause()
 
@@ -106,8 +113,9 @@ func (s *State) keepToShownCache(diagnosis diagnose.Diagnosis, own []int) []int 
 	})
 }
 
-// isBystander reports whether a card of full caches has a mild finding only because it looks at all brokers. No alert
-// is about that broker and it needs no more slots, so the finding neither holds the card open nor takes its alerts.
+// isBystander reports whether a finding is a mild one about the fetch session cache of a broker that the card isn't
+// about. A card about full caches checks all brokers, and so comes across such findings. If no alert names that broker
+// and it needs no more slots, the finding neither keeps the card open nor gets any of its alerts.
 func (s *State) isBystander(finding diagnose.Finding) bool {
 	isMild := isAboutFetchSessions(finding) && !finding.Urgency.Exceeds(diagnose.CanWait)
 	if !isMild || !s.holdsKind(troubleCache) || cacheslots.AreTooFew(finding) {
@@ -118,8 +126,9 @@ func (s *State) isBystander(finding diagnose.Finding) bool {
 	return !s.About(broker) && !s.About(Subject{Kind: SubjectCluster})
 }
 
-// awaitsBrokerOfCache reports whether a restart hides how the card's full cache is doing. A broker that is offline, or
-// leads no partition yet, has no clients: its cache seems fixed, and its neighbours' carry them meanwhile.
+// awaitsBrokerOfCache reports whether a broker's restart hides how the card's full cache is doing. A broker that is
+// offline, or leads no partition yet, has no clients. Its cache then seems fixed, and the other brokers' caches seem
+// fuller than they normally are.
 func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits) bool {
 	cause := s.cause()
 	if !s.hasClusterCause() || !cause.Class.Is(diagnose.FullCache) || !s.IsAiling() {
@@ -135,18 +144,20 @@ func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits)
 	return len(idle) > 0
 }
 
-// noteDisplacedCache keeps the card's diagnosis of a full cache when other trouble takes the headline.
+// noteDisplacedCache saves the card's diagnosis of a full fetch session cache when a broker's fault or restart takes
+// the headline, so that returnToCache can bring it back.
 func (s *State) noteDisplacedCache(next diagnose.Finding) {
 	switch {
 	case isAboutFetchSessions(next):
 		s.Displaced = nil
-	case s.IsAiling() && cacheslots.AreTooFew(s.cause()) && isOutage(next):
+	case s.IsAiling() && cacheslots.AreTooFew(s.cause()) && isBrokerFaultOrRestart(next):
 		s.Displaced = s.Diagnosis
 	}
 }
 
-// returnToCache gives the headline back to a full cache once the card's other trouble is over. The check that sees a
-// broker return can't judge its cache yet, and would leave the card to a neighbour that has carried its clients.
+// returnToCache gives the headline back to a full fetch session cache once the card's other trouble, such as an offline
+// broker, is over. It uses the saved diagnosis. The check that sees the broker return can't judge its cache yet, and
+// would blame another broker that has served its clients meanwhile.
 func (m *move) returnToCache() {
 	state := &m.state
 	isOtherTrouble := func(t Trouble) bool { return t.Kind != troubleCache && t.Sight != sightAbsent }
@@ -226,8 +237,8 @@ func (m *move) noteBrokerFindings(diagnosis diagnose.Diagnosis) {
 	m.state.BrokerFindings = briefs
 }
 
-// leaveCachesToTheirCards drops the full caches that another card holds, or gets with this check. They must not colour
-// this card too.
+// leaveCachesToTheirCards removes from [State.BrokerFindings] the full fetch session caches that have another card, or
+// get one with this check. Otherwise one cache would colour two cards.
 func (m *move) leaveCachesToTheirCards() {
 	state := &m.state
 
@@ -247,8 +258,9 @@ func (m *move) leaveCachesToTheirCards() {
 	state.BrokerFindings = slices.DeleteFunc(state.BrokerFindings, func(f diagnose.Finding) bool { return hasKey(f, keys...) })
 }
 
-// listRecentCaches returns the card's full caches that an alert may still be about. While a broker restarts, no check
-// has a finding on its cache.
+// listRecentCaches returns the card's full fetch session caches that can still explain an alert, because they aren't
+// known to be fixed or were fixed only minutes ago. They are read from the incident, since no check has a finding on a
+// broker's cache while that broker restarts.
 func (s *State) listRecentCaches(now time.Time) (caches []diagnose.Finding) {
 	for _, trouble := range s.listHeld() {
 		isRecent := trouble.Sight != sightAbsent || now.Sub(trouble.Since) < alertLingers

@@ -33,26 +33,28 @@ func isRestartOrFullCache(f diagnose.Finding) bool {
 	return isRestart(f) || f.Class.Is(diagnose.FullCache)
 }
 
-// isOutage reports whether a finding is a fault or a restart of brokers.
-func isOutage(f diagnose.Finding) bool {
+// isBrokerFaultOrRestart reports whether a finding is a fault of the cluster itself, such as an offline broker, or the
+// burst of errors after a broker restarts.
+func isBrokerFaultOrRestart(f diagnose.Finding) bool {
 	return !isOfGroup(f) && (familyOf(f.Class) == diagnose.FamilyBasics || f.Class == diagnose.RestartBurst)
 }
 
-// areBoth reports whether two classes both have a nature.
+// areBoth reports whether both classes have the nature n, such as [diagnose.Hangs].
 func areBoth(a, b diagnose.Class, n diagnose.Nature) bool { return a.Is(n) && b.Is(n) }
 
 // togetherWithin is how far apart groups may stop and still have one origin.
 const togetherWithin = 90 * time.Second
 
-// stoppedWith reports whether two groups stopped at the same time, in the same way and after the same change. If either
-// has a cause of its own, both must have that class, and on the same topic.
+// stoppedWith reports whether two groups stopped consuming at the same time, in the same way and after the same change,
+// so that one thing may have stopped both. If either group has a cause inside itself, such as one stuck partition, both
+// must have that class on the same topic.
 func (s Standing) stoppedWith(other Standing) bool {
 	switch {
 	case s.Course.Stopped.IsZero(), !other.HasStopped():
 		return false
 	case s.Course.Stopped.Sub(other.Sign.Since).Abs() > togetherWithin:
 		return false
-	case s.differsInEvictions(other), s.origin() != other.origin():
+	case s.differsInEvictions(other), s.stopContext() != other.stopContext():
 		return false
 	case !s.lacksOwnCause(), !other.lacksOwnCause():
 		return s.Class == other.Class && s.Sign.Partition.Topic == other.Sign.Partition.Topic
@@ -64,19 +66,21 @@ func (s Standing) stoppedWith(other Standing) bool {
 	return s.Sign.Kind == other.Sign.Kind && evicted == otherEvicted
 }
 
-// origin is what groups must have in common to have stopped alike. A reader that never joins its group stops in
-// another way than a member does, and a standby has no consumer that could have stopped.
-type origin struct {
+// stopContext is what two groups must have in common to count as having stopped in the same way: the change that came
+// before, and the kind of reader. A reader that assigns its own partitions and never joins its group stops differently
+// from a member, and a standby group has no consumer that could have stopped.
+type stopContext struct {
 	after               uint32
 	neverJoins, standby bool
 }
 
-func (s Standing) origin() origin {
+func (s Standing) stopContext() stopContext {
 	kind := readers.Of(s.Traits.Reader)
-	return origin{s.After, kind.NeverJoins, kind.Standby}
+	return stopContext{s.After, kind.NeverJoins, kind.Standby}
 }
 
-// lacksOwnCause reports whether something outside the group could have stopped it like this.
+// lacksOwnCause reports whether the group's trouble could come from outside it, as from a database that is down: its
+// consumers hang or die, or most of its partitions are stuck.
 func (s Standing) lacksOwnCause() bool {
 	return s.Class.Is(diagnose.StopsGroup) || (s.Class == diagnose.StuckPartition && s.Whole)
 }
@@ -88,7 +92,7 @@ func groupOf(f diagnose.Finding) Subject {
 	return Subject{SubjectGroup, subjects.Parse(f.Subject).Name}
 }
 
-// namesTrouble reports whether a finding has a cause that isn't measured to be harmless.
+// namesTrouble reports whether a finding names a cause, and doesn't rate it as harmless.
 func namesTrouble(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Urgency != diagnose.NothingToDo
 }

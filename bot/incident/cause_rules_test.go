@@ -40,7 +40,7 @@ func TestWhichFindingsAreOneTrouble(t *testing.T) {
 		{"two faults without a timeout", g(diagnose.CrashLoop, diagnose.OpenTransaction), false},
 	})
 	checkVerdictRows(t, func(c *verdictScene) any {
-		return fmt.Sprint(isRestart(*c.f()), isRestartOrFullCache(*c.f()), isOutage(*c.f()))
+		return fmt.Sprint(isRestart(*c.f()), isRestartOrFullCache(*c.f()), isBrokerFaultOrRestart(*c.f()))
 	}, []verdictRow{
 		{"a burst", b("", diagnose.RestartBurst), "true true true"},
 		{"a broker briefly away", b("", diagnose.BrokerDown).urgency(diagnose.CanWait), "true true true"},

@@ -9,7 +9,8 @@ import (
 // shortestColour is the least time for which a card keeps a colour, unless the trouble gets worse.
 const shortestColour = 50 * time.Second
 
-// rankColour ranks the colour that a standing gives its card: 0 if it is well, 2 if it is Act now, and 1 in between.
+// rankColour ranks the colour that a standing gives its card: 0 for a subject that is well, 2 for Act now, and 1 for
+// anything in between.
 func rankColour(standing Standing) int {
 	switch {
 	case standing.State == diagnose.Well:
@@ -41,7 +42,8 @@ func (s *State) findColourWait(standing Standing, now time.Time) time.Duration {
 		return 0
 	}
 
-	// The new colour would give way at once: to red, or as a restart ends.
+	// The card would turn from green to "can't tell yet", and change again within seconds: to red when the pause
+	// becomes a stall, or back to green when the consumers' restart ends.
 	untilVerdict := standing.Sign.Due.Sub(now)
 	mayBeRestarting := standing.Sign.Kind == diagnose.SignUnread && now.Sub(before.At) < restartAfter+confirmWithin
 	if untilVerdict < shortestColour || mayBeRestarting {

@@ -12,21 +12,22 @@ import (
 // A card's cause is what explains the beginning of its trouble. This file recognises findings that are only
 // consequences: of that cause, of the restart that is to fix it (the remedy), or of an outage of the brokers.
 
-// isConsequence reports whether the leading finding only follows from a restart, or from an outage of brokers.
+// isConsequence reports whether the leading finding only follows from a restart that is to fix the group, or from an
+// outage of brokers.
 func (s Standing) isConsequence() bool { return s.Remedy || s.ByBroker }
 
-// restartAfter is how soon after its trouble began somebody may restart a consumer.
+// restartAfter is the least time that a person or a supervisor is assumed to need to restart a consumer in trouble.
 const restartAfter = time.Minute
 
-// isRemedy reports whether a group's leading finding is a restart that followed its trouble. One that begins a new outage
-// is a cause instead.
+// isRemedy reports whether a group's leading finding is a deploy that came after its trouble began, and so is an
+// attempt to fix it. A deploy that stops a group which was reading is a cause instead.
 func (s Standing) isRemedy(course Course) bool {
 	beginsOutage := s.HasStopped() && !course.Halt.isActive()
 
 	return s.Class == diagnose.RollingDeploy && course.Ailed && !beginsOutage
 }
 
-// isHang reports whether a class is about a consumer that runs and doesn't get on, in a batch or in a rebalance.
+// isHang reports whether a class is about a consumer whose process is alive but stuck, in a batch or in a rebalance.
 func isHang(class diagnose.Class) bool {
 	trigger := class.Trigger()
 	missesRebalance := trigger == diagnose.JoinSyncRace || class == diagnose.RebalanceTimeout
@@ -34,8 +35,9 @@ func isHang(class diagnose.Class) bool {
 	return class.Is(diagnose.Hangs) || trigger == diagnose.PollInterval || missesRebalance
 }
 
-// markConsequence sets Remedy or ByBroker on a measurement whose leading finding is no trouble of the group's own. Its
-// state then follows measured health alone.
+// markConsequence recognises a leading finding that isn't the group's own trouble. It sets Remedy for a restart that is
+// to fix the group, and ByBroker for the effects of an outage of brokers. Such a finding doesn't make the group unwell:
+// only its measured health can.
 func (m *move) markConsequence(standing Standing) Standing {
 	state := &m.state
 	course := state.standingOf(standing.Cluster, standing.Subject).Course
@@ -48,7 +50,8 @@ func (m *move) markConsequence(standing Standing) Standing {
 	standing.ByBroker = m.followsOutage(standing)
 	standing.Remedy = standing.isRemedy(course)
 
-	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
+	// As old evictions drop out of the evidence, a loop's period can seem longer, as if another eviction were still
+	// due. After the recovery, only a new eviction shows that the loop goes on.
 	showsOnlyLoop := standing.isLooping() && standing.Sign.Kind == ""
 	if state.hasRecovered() && showsOnlyLoop {
 		known := state.recallAfterEnd(standing.Cluster, standing.Subject)
@@ -68,7 +71,7 @@ func (m *move) markConsequence(standing Standing) Standing {
 		standing.markPending()
 		standing.Urgency = diagnose.UrgencyUnknown
 		standing.Sign = diagnose.Sign{}
-	case !isUnwellByRestart, standing.Sign.State == diagnose.Unwell, standing.isLooping(): // its state is right
+	case !isUnwellByRestart, standing.Sign.State == diagnose.Unwell, standing.isLooping(): // keep the state
 	case standing.Sign.State == diagnose.HealthUnknown:
 		standing.markPending()
 	default:
@@ -79,16 +82,18 @@ func (m *move) markConsequence(standing Standing) Standing {
 	return standing
 }
 
-// recallAfterEnd returns a subject's last standing, in which every loss from before the recovery counts as known. A
-// diagnosis may only now take an old loss for an eviction.
+// recallAfterEnd returns a subject's last standing, for comparing with a check after the recovery. Evicted is moved up
+// to a minute before the recovery. So an old loss that a diagnosis only now takes for an eviction doesn't count as a
+// relapse.
 func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
 	known := s.standingOf(cluster, sub)
 	known.Evicted = moment.Later(s.recoveredAt().Add(-time.Minute), known.Evicted)
 	return known
 }
 
-// explainsAsConsequence reports whether the card keeps its cause, although the diagnosis of its unwell group leads with
-// another finding. before is the group's standing at the previous check.
+// explainsAsConsequence reports whether the new leading finding about an unwell group only follows from the card's
+// cause, so that the card keeps that cause. An example is a group that is empty after its last consumer was evicted.
+// before is the group's standing at the previous check.
 func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing Standing) bool {
 	cause := s.cause()
 	isBehind := standing.Sign.Kind == diagnose.SignBehind
@@ -128,22 +133,24 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 
 	isUnconfirmedLoss := finding.Class.Is(diagnose.TellsLosses) && finding.Confidence != diagnose.Confirmed
 
-	// While the brokers are away, the diagnosis itself weighs a loss against their outage.
+	// An outage of brokers on the card explains a lost member only once the brokers are back. While they are away, the
+	// rules have already weighed the loss against the outage.
 	followsBrokers := cause.Class.Is(diagnose.CutsOffClients) && !standing.BrokersDown
 	mayCauseLoss := cause.Class.Is(diagnose.KillsMembers) || followsBrokers
 
 	return isUnconfirmedLoss && mayCauseLoss && !correctsGuess(cause, finding) && !s.outlivesGuess(finding)
 }
 
-// correctsGuess reports whether consumers that seemed to crash have turned out to overrun their poll limit. A crash
-// ends a session, but can't keep a member for that long.
+// correctsGuess reports whether the card shows an unconfirmed crash loop, and a new finding shows that the consumers
+// exceed max.poll.interval.ms instead. A crashed consumer is evicted at its session timeout, and can't stay a member
+// until the poll limit.
 func correctsGuess(cause, finding diagnose.Finding) bool {
 	isGuess := cause.Class == diagnose.CrashLoop && cause.Confidence != diagnose.Confirmed
 	return isGuess && finding.Class.Trigger() == diagnose.PollInterval && !mayBe(finding, diagnose.CrashLoop)
 }
 
-// outlivesGuess reports whether evictions go on for a named reason, while checks no longer find the unconfirmed crash
-// loop that the card shows.
+// outlivesGuess reports whether the card shows an unconfirmed crash loop, and a new finding names another cause for
+// evictions that have gone on since. The new cause then replaces the guess.
 func (s *State) outlivesGuess(finding diagnose.Finding) bool {
 	cause := s.cause()
 	isGuess := cause.Class == diagnose.CrashLoop && cause.Confidence != diagnose.Confirmed
@@ -152,8 +159,8 @@ func (s *State) outlivesGuess(finding diagnose.Finding) bool {
 	return isGuess && finding.Class.Is(diagnose.Recurs) && repeats && finding.Dropout().At.After(s.Diagnosis.At)
 }
 
-// beganAfterImprovement reports whether a group was measured healthy after the card's cause last showed, and has
-// stopped or begun to lose members only since.
+// beganAfterImprovement reports whether a group's present stop or loop of evictions is new trouble: a check found the
+// group healthy after the card's cause was last seen, and the trouble began only after that check.
 func (s *State) beganAfterImprovement(standing Standing) bool {
 	var began time.Time
 	switch {
@@ -172,7 +179,8 @@ func (s *State) beganAfterImprovement(standing Standing) bool {
 	return improved.After(causeLastShowed) && began.After(improved)
 }
 
-// isAboutEarlierLosses reports whether a finding is about losses that the card showed before its present cause.
+// isAboutEarlierLosses reports whether a finding is about evictions that the card has shown before, and that are older
+// than its present cause. Such a finding must not take the headline back.
 func (s *State) isAboutEarlierLosses(finding diagnose.Finding, standing Standing) bool {
 	if !finding.Class.Is(diagnose.TellsLosses) || s.cause().Class.Is(diagnose.TellsLosses) {
 		return false
@@ -182,13 +190,14 @@ func (s *State) isAboutEarlierLosses(finding diagnose.Finding, standing Standing
 	return s.hasShown(isSameLoss) && standing.Evicted.Before(s.findNamedAt())
 }
 
-// isSymptomOf reports whether the card shows only a symptom, or an open question, of the eviction that a finding tells.
-// That eviction takes the card at once, however the group is doing: it may read for a moment between two stalls.
+// isSymptomOf reports whether the card shows only a symptom, such as a stall, and a new finding names the eviction
+// behind that symptom. The eviction then becomes the card's cause at once, even if the group looks well: it may be
+// reading for a moment between two stalls.
 func (s *State) isSymptomOf(finding diagnose.Finding, standing Standing) bool {
 	cause := s.cause()
 	endsHangUnexplained := cause.Class == diagnose.SlowBatch && eviction.IsUnexplained(finding) && !standing.Evicted.IsZero()
 	isEviction := finding.Family == diagnose.FamilyEvictionTrigger || endsHangUnexplained
-	endsHang := cause.Class.Is(diagnose.Hangs) && isHang(finding.Class) // however well the group has taken that
+	endsHang := cause.Class.Is(diagnose.Hangs) && isHang(finding.Class) // counts even if the eviction did no harm
 	isHarmfulEviction := isEviction && (finding.Urgency != diagnose.CanWait || endsHang)
 
 	switch {
@@ -204,14 +213,15 @@ func (s *State) isSymptomOf(finding diagnose.Finding, standing Standing) bool {
 	return false
 }
 
-// isNextStall reports whether a finding is the stall with which a card's eviction begins again. After a redeploy it may
-// have another cause.
+// isNextStall reports whether the card shows the eviction of a consumer that hung, and a new finding is the stall that
+// leads to the next such eviction. It is false after a redeploy, when a stall may have another cause.
 func isNextStall(cause, finding diagnose.Finding, standing Standing) bool {
 	endedStall := cause.Family == diagnose.FamilyEvictionTrigger && isHang(cause.Class)
 	return endedStall && finding.Class == diagnose.SlowBatch && !standing.Mended.After(cause.Dropout().At)
 }
 
-// isOwnEviction reports whether the diagnosis of a group that is well tells the eviction that its card is about.
+// isOwnEviction reports whether a finding about a group that is well again describes the eviction that the group's card
+// is about, so that the finding may update the card.
 func isOwnEviction(cause, finding diagnose.Finding, standing Standing) bool {
 	isStillUnexplained := eviction.IsUnexplained(finding) && cause.Class == diagnose.Undecided && !standing.Evicted.IsZero()
 	isEvictionOfGroup := (finding.Family == diagnose.FamilyEvictionTrigger || isStillUnexplained) && cause.Subject == finding.Subject
@@ -229,10 +239,12 @@ func isOwnEviction(cause, finding diagnose.Finding, standing Standing) bool {
 	return correctsGuess(cause, finding)
 }
 
-// catchUpWindow is how long after a stop lag is still put down to that stop: rates are measured over this span.
+// catchUpWindow is how long after a stop a group's lag is still put down to that stop. Diagnoses measure read and write
+// rates over this span, so until then the rates include the stop.
 const catchUpWindow = 5 * time.Minute
 
-// CatchUpBy is when the rates of a group that is behind will no longer include its stop. It is zero once they don't.
+// CatchUpBy returns when the bot can tell whether a group that reads again after a stop is catching up. Until then, the
+// measured rates still include the stop. It is zero after that time, and for a group that isn't merely behind.
 func (s Standing) CatchUpBy() time.Time {
 	isOnlyBehind := s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && !s.isLooping()
 	deadline := s.Course.LastStopped.Add(catchUpWindow)
@@ -243,7 +255,9 @@ func (s Standing) CatchUpBy() time.Time {
 	return deadline
 }
 
-// needsOwnSteps reports whether a consequence has become trouble that the steps of the card's cause don't fix.
+// needsOwnSteps reports whether a finding that follows from the card's cause has become trouble which the steps for
+// that cause don't fix. Examples are a group that a restart has left without consumers, and lag that stays long after
+// an eviction.
 func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 	staysEmpty := finding.Class == diagnose.GroupWithoutMembers && finding.Confidence == diagnose.Confirmed
 
@@ -274,7 +288,8 @@ func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 	return hadTimeToCatchUp && (areStepsOutdated || standing.Sign.Kind == diagnose.SignBehind)
 }
 
-// hasOutlivedDeaths reports whether a group whose processes died has stalled under consumers that stay alive.
+// hasOutlivedDeaths reports whether the card blames consumer processes that died, but the group now stalls although no
+// consumer has died for some minutes.
 func (s Standing) hasOutlivedDeaths(cause diagnose.Finding) bool {
 	haveDied := cause.Class == diagnose.CrashLoop || cause.Class.Is(diagnose.ProcessDied)
 	lastDeath := moment.Later(cause.At, s.Evicted)
@@ -283,8 +298,8 @@ func (s Standing) hasOutlivedDeaths(cause diagnose.Finding) bool {
 	return haveDied && s.Sign.Kind == diagnose.SignStalled && staysAlive
 }
 
-// isOutlastedBy reports whether a consequence that needs its own steps becomes the card's new cause. A restart never
-// does, and neither does an outage of the brokers.
+// isOutlastedBy reports whether a finding that began as a consequence of the card's cause is now trouble of its own,
+// and replaces that cause. A restart never replaces the cause, and neither does an outage of brokers.
 func (s *State) isOutlastedBy(finding diagnose.Finding, standing Standing) bool {
 	isGroupsOwn := !standing.isConsequence() && isOfGroup(finding) && !finding.Class.Is(diagnose.CutsOffClients)
 	return isGroupsOwn && needsOwnSteps(s.cause(), finding, standing)
@@ -298,7 +313,8 @@ func (s *State) advisedClass() diagnose.Class {
 }
 
 // IsCatchingUp reports whether the group reads again after an outage, so that the steps to end the outage are no longer
-// needed. It is false after an eviction, a near miss or a row of stalls, whose steps are about the next one.
+// needed. It is false after an eviction, a near eviction or repeated stalls, because the steps for those are meant to
+// prevent the next one.
 func (s State) IsCatchingUp() bool {
 	course := s.LeadStanding().Course
 	showsEarlierCause := s.Kept && s.Present == nil
@@ -310,8 +326,8 @@ func (s State) IsCatchingUp() bool {
 	return showsEarlierCause && readsAgain && !isAboutEviction && !isAboutNextStall
 }
 
-// Knows reports whether the card already accounts for the leading finding in a diagnosis of one of its groups. That is
-// so for the remedy of its trouble, and for a member that was lost before the group was well again.
+// Knows reports whether a diagnosis of one of the card's groups has nothing new for the card. That is so if it only
+// finds the restart that is to fix the group, or a member that was lost before the group was well again.
 func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	group := Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)
@@ -325,8 +341,9 @@ func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	return known.Course.Ailed && (showsNothingNew || showsRemedy)
 }
 
-// HasEvidenceForChanges reports whether the latest diagnosis supports the steps that change something. Steps against an
-// eviction or a near miss need no such support, as they rest on that past event.
+// HasEvidenceForChanges reports whether the card may advise steps that change something, such as a setting. For a
+// group, that needs a current diagnosis behind the steps. Steps against an eviction or a near eviction are always
+// allowed, because they rest on an event that has happened.
 func (s State) HasEvidenceForChanges() bool {
 	wasCurrentUntilBlind := s.IsBlind() && s.Latest == nil
 	isCurrent := !s.Kept || s.Present != nil || wasCurrentUntilBlind

@@ -12,72 +12,81 @@ import (
 
 // Course is what an incident has seen of a subject over all checks of the current occurrence.
 type Course struct {
-	// Ailed says that the subject was unwell, or had a member evicted. Urgent says that it was Act now.
+	// Ailed says that the subject was unwell at some check, or had a member evicted. Urgent says that its urgency was
+	// Act now at some check.
 	Ailed  bool `json:"ailed,omitempty"`
 	Urgent bool `json:"urgent,omitempty"`
-	// Eased says that its urgency has stepped down from Act now during a loop of evictions.
+	// Eased says that the group's urgency was lowered from Act now, because the group keeps up between its evictions.
+	// That happens only once, or the card would change colour with each eviction.
 	Eased bool `json:"eased,omitempty"`
-	// OutageAt is when a diagnosis last found it Act now because of an outage of brokers.
+	// OutageAt is when a diagnosis last found the subject to be Act now because of an outage of brokers.
 	OutageAt time.Time `json:"outage_at,omitzero"`
 	// UrgentFor is no longer set.
 	//
 	// Deprecated: see [State.Known].
 	UrgentFor []string `json:"urgent_for,omitempty"`
-	// Began is when its trouble began. If it has had outages, that is the start of the latest one.
+	// Began is when the subject's trouble began. For a group that has stopped consuming more than once, it is the start
+	// of the latest stop.
 	Began time.Time `json:"began,omitzero"`
-	// Onset is when the trouble began with which it was first seen, be that lag or a loss.
+	// Onset is when the subject's first trouble of this occurrence began, be that lag or a lost member. Unlike Began,
+	// it doesn't move with a later stop.
 	Onset time.Time `json:"onset,omitzero"`
-	// WellBefore is when a check last found it healthy before any trouble, as under an alert without a reason.
+	// WellBefore is when a check last found the subject healthy before any trouble. That happens when an alert fires
+	// although nothing is wrong yet.
 	WellBefore time.Time `json:"well_before,omitzero"`
-	// CaughtUp says that the backlog with which its card ended is gone. A later one is no part of this incident.
+	// CaughtUp says that the group has worked off the backlog that it still had when its card ended. A later backlog is
+	// no part of this incident.
 	CaughtUp bool `json:"caught_up,omitempty"`
-	// Halt is set from the start of an outage until progress is measured. Resumed is when that progress was measured.
+	// Halt has the offsets at which the group stopped consuming, and is cleared once the group makes progress. Resumed
+	// is when a check measured that progress.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
-	// Extent is how much of the group its latest outage stopped. ExtentChanging is since when checks have measured
-	// another.
+	// Extent is how much of the group stood still in its latest outage. ExtentChanging is when checks began to measure
+	// a different extent, which counts only once it has lasted longer than a restart.
 	Extent         Extent    `json:"extent,omitempty"`
 	ExtentChanging time.Time `json:"extent_changing,omitzero"`
-	// LastExtent is what checks have measured since LastExtentSince, whether or not it has become the Extent yet.
+	// LastExtent is the extent that the latest check measured, whether or not it has become Extent yet. LastExtentSince
+	// is when checks first measured that extent.
 	LastExtent      Extent    `json:"last_extent,omitempty"`
 	LastExtentSince time.Time `json:"last_extent_since,omitzero"`
-	// BeganWith is the class with which it was first seen stopped.
+	// BeganWith is the class of the diagnosis that first found the group stopped.
 	BeganWith diagnose.Class `json:"began_with,omitempty"`
-	// HungWith counts its members when it was first seen to hang. Beside other trouble the count may include dead ones.
-	// It is 0 once the group has recovered with as many.
+	// HungWith is how many members the group had when it was first seen to hang. The count may include dead members
+	// that weren't evicted yet. It is reset to 0 if the group recovers with at least that many members.
 	HungWith int `json:"hung_with,omitempty"`
-	// MissingAtEnd counts the lost consumers that were still away at the recovery, unless HungWith tells of them.
+	// MissingAtEnd counts the lost consumers that were still away when the group recovered. It is 0 if HungWith is
+	// still set, which already shows that members are missing.
 	MissingAtEnd int `json:"missing_at_end,omitempty"`
-	// StoppedBy is the class with which it was last seen stopped. Rested is when that stop began.
+	// StoppedBy is the class of the diagnosis that last found the group stopped. Rested is when that stop began.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	Rested    time.Time      `json:"rested,omitzero"`
-	// Restarted says that its consumers are no longer those with which the trouble began.
+	// Restarted says that the group's consumers have been restarted since the trouble began.
 	Restarted bool `json:"restarted,omitempty"`
-	// Trigger and Backlog describe its last eviction: which timer ran out, and whether the member had a backlog.
-	// Period is the longest time between two evictions of its loop, 0 without a loop.
+	// Trigger is the timeout that caused the group's last eviction, and Backlog says whether the evicted member had
+	// full batches. Period is the longest time between two evictions, and 0 unless the evictions repeat.
 	Trigger diagnose.Class  `json:"trigger,omitempty"`
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	Period  time.Duration   `json:"period,omitempty"`
-	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
+	// Stopped is when the group first stopped consuming. LastStopped is the last check that found it stopped.
 	Stopped     time.Time `json:"stopped,omitzero"`
 	LastStopped time.Time `json:"last_stopped,omitzero"`
-	// Stops counts its outages.
+	// Stops counts how often the group has stopped consuming.
 	Stops int `json:"stops,omitempty"`
-	// PeakLag is the highest lag that a check found before it had recovered.
+	// PeakLag is the highest lag that a check found before the group had recovered.
 	PeakLag int64 `json:"peak_lag,omitempty"`
-	// HasGap says that some check of its trouble could not read its lag.
+	// HasGap says that a check during the trouble couldn't read the group's lag, so the real peak may be above PeakLag.
 	HasGap bool `json:"has_gap,omitempty"`
-	// PeakWait is the greatest age of an unread record that such a check found.
+	// PeakWait is the greatest age of an unread record that a check found before the group had recovered.
 	PeakWait time.Duration `json:"peak_wait,omitempty"`
 	// LastMeasured holds the figures that the card shows while checks can measure nothing.
 	LastMeasured Figures `json:"last_measured,omitzero"`
-	// Relapsed is when it was last seen to stop right after it had been measured healthy.
+	// Relapsed is when a check last found the group stopped although the check before had found it healthy again.
 	Relapsed time.Time `json:"relapsed,omitzero"`
-	// ColouredAt is when it last gave its card another colour.
+	// ColouredAt is when a change in the subject's health last gave the card another colour.
 	ColouredAt time.Time `json:"coloured_at,omitzero"`
-	// UnwellSince is since when it has not been measured healthy.
+	// UnwellSince is when a check first found the subject unwell. The next healthy check clears it.
 	UnwellSince time.Time `json:"unwell_since,omitzero"`
-	// Improved is when it was last measured healthy after it had not been.
+	// Improved is when a check last found the subject healthy after it had been unwell.
 	Improved time.Time `json:"improved,omitzero"`
 	// WellSince is when the current run of healthy measurements began, and Wells is how many it has.
 	WellSince time.Time `json:"well_since,omitzero"`
@@ -91,7 +100,8 @@ type Figures struct {
 	Lag     int64     `json:"lag"`
 }
 
-// recordStanding stores a subject's measurement and returns it with its course.
+// recordStanding stores what a check has measured of a subject, and asks for an edit if the card would read
+// differently. It returns the standing with the subject's history in Course.
 func (m *move) recordStanding(standing Standing) Standing {
 	state := &m.state
 	before := state.standingOf(standing.Cluster, standing.Subject)
@@ -153,8 +163,10 @@ func (s Standing) stopsForNewCause(before Course) bool {
 	return !formerCause.IsSameCause(s.Class) && s.Course.Period == 0
 }
 
-// continueCourse takes over the course of the previous measurement, and adds this one to it. The course may in turn
-// correct the measurement's state and urgency, so the order of the parts matters.
+// continueCourse copies the subject's history from the previous standing, and adds this measurement to it.
+//
+// The history may in turn correct the measurement. A stalled group that has committed one record looks healthy to a
+// diagnosis, but stays Act now until it makes real progress. So the order of the calls matters.
 func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.At = now
 	s.Course = before.Course
@@ -180,7 +192,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.followHungMember(before)
 	s.followMissing(before)
 
-	// A backlog that drains keeps the card calm, but only a diagnosis that agrees completes the recovery.
+	// The diagnosis didn't find the group well, and only its shrinking backlog makes it count as well. That keeps the
+	// card calm, but must not count as the second healthy check, which would end the incident.
 	if !isFoundWell && !before.HasRecovered() {
 		course.Wells = min(course.Wells, 1)
 	}
@@ -194,7 +207,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	course.Backlog = cmp.Or(s.Backlog, course.Backlog)
 	course.Period = max(s.Period, course.Period)
 
-	// The halt keeps the offsets that matter.
+	// These lists are too large to store. Course.Halt has kept the offsets that later checks compare.
 	s.Traits.Offsets = nil
 	s.Traits.Resting = nil
 	s.Traits.Joins = nil
@@ -202,8 +215,9 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	return s
 }
 
-// followBacklog corrects the state by the backlog. A group isn't known to be well while that is overdue or grows, and
-// it stays well while that drains.
+// followBacklog corrects a group's state by what its backlog does. A group that seems to have recovered counts as
+// unknown while its records are overdue or its backlog grows. A group that was catching up stays well for as long as
+// its backlog shrinks.
 func (s *Standing) followBacklog(before Standing) {
 	seemsRecovered := s.Course.Ailed && s.State == diagnose.Well
 	mustRead := !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns
@@ -238,7 +252,7 @@ func (s *Standing) noteTrouble(before Standing) {
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		course.Urgent = true
 	}
-	if s.IsUrgent() && course.Stopped.IsZero() { // a later stop counts as growth, unless the card shows it already
+	if s.IsUrgent() && course.Stopped.IsZero() { // urgent without a stop: a later stop counts as growth
 		course.Extent = max(ExtentPart, s.AtRest)
 	}
 
@@ -248,22 +262,25 @@ func (s *Standing) noteTrouble(before Standing) {
 	}
 }
 
-// followRestarts keeps the times of the last eviction and the last redeploy, and the timer that caused the eviction.
+// followRestarts carries over from the previous check when the group last lost a member, when it was last redeployed,
+// and which timeout caused the eviction. A changed timeout setting counts as a redeploy.
 func (s *Standing) followRestarts(before Standing) {
 	s.Evicted = moment.Later(before.Evicted, s.Evicted)
 	s.Mended = moment.Later(before.Mended, s.Mended)
 
 	oldSettings := before.Traits.Settings
 	if len(oldSettings) == len(s.Traits.Settings) && !slices.Equal(oldSettings, s.Traits.Settings) {
-		s.Mended = s.At // a new timeout needs a new process, however the old one ended
+		s.Mended = s.At // a consumer gets a new timeout only by a restart
 	}
 
 	s.Course.Trigger = cmp.Or(s.Class.Trigger(), s.Course.Trigger)
 	s.Course.Restarted = s.Course.Restarted || s.Remedy
 }
 
-// keepEvictions keeps the count of the previous check where this one has none. A card that has ended keeps its count too,
-// and only an answer still changes the cause: a deploy after the end may be any deploy.
+// keepEvictions keeps the previous check's summary of evictions if this check has none.
+//
+// A card that has ended always keeps its summary, because members that leave later may belong to any ordinary deploy.
+// Only a person's answer to the card's question can then still change the cause of the evictions.
 func (s *Standing) keepEvictions(before Standing, hasEnded bool) {
 	latest := s.Evictions
 	if before.Evictions.Group == "" && !hasEnded {
@@ -278,8 +295,9 @@ func (s *Standing) keepEvictions(before Standing, hasEnded bool) {
 	}
 }
 
-// hasLateBacklogGrown reports whether a backlog of late records is larger and no younger than at the previous check,
-// which didn't find the group well either.
+// hasLateBacklogGrown reports whether a group whose records are already late has fallen further behind: its lag has
+// grown since the previous check, and its oldest record is no younger. It is false if the previous check found the
+// group well.
 func (s Standing) hasLateBacklogGrown(before Standing) bool {
 	isLate := s.Sign.Kind == diagnose.SignBehind && s.Traits.Wait >= timeline.OutageWait
 	isComparable := before.State != diagnose.Well && before.Traits.Measured
@@ -288,8 +306,8 @@ func (s Standing) hasLateBacklogGrown(before Standing) bool {
 	return isLate && isComparable && hasGrown
 }
 
-// goesOnCatchingUp reports whether a backlog still drains. A diagnosis may miss that, because the rates that it
-// compares can include the time in which the backlog built up.
+// goesOnCatchingUp reports whether a group that was catching up at the previous check has less lag again. A diagnosis
+// may still call such a group behind, because it averages rates over minutes in which the backlog was building up.
 func (s Standing) goesOnCatchingUp(before Standing) bool {
 	wasCatchingUp := before.Course.Ailed && before.State == diagnose.Well && before.Sign.State == diagnose.Recovering
 	isOnlyBehind := s.Sign.Kind == diagnose.SignBehind && !s.IsUrgent() && !s.isLooping()
@@ -298,7 +316,9 @@ func (s Standing) goesOnCatchingUp(before Standing) bool {
 	return wasCatchingUp && isOnlyBehind && hasShrunk
 }
 
-// findBeginning estimates when trouble began that is no outage. Growing lag has no date, and takes minutes to show.
+// findBeginning estimates when the trouble began for a group that hasn't stopped consuming. An eviction's trouble began
+// at least a session timeout before the eviction. Growing lag has no date, and is taken to have begun catchUpWindow
+// ago.
 func (s *Standing) findBeginning() time.Time {
 	if s.Evicted.IsZero() {
 		return cmp.Or(s.Sign.Since, s.At.Add(-catchUpWindow))
@@ -306,7 +326,8 @@ func (s *Standing) findBeginning() time.Time {
 	return s.Evicted.Add(-s.Period - s.Traits.sessionTimeout())
 }
 
-// followHalt begins or ends a halt. During one, a group that seems well or merely behind counts as unknown.
+// followHalt notes when a group stops consuming, and when it makes progress again. Until that progress is measured, a
+// diagnosis that finds the group well or merely behind isn't believed, and the group's state is unknown.
 func (s *Standing) followHalt(before Standing) {
 	course := &s.Course
 	previous := before.Course.Halt
@@ -327,7 +348,8 @@ func (s *Standing) followHalt(before Standing) {
 	}
 }
 
-// noteStop records in the course that the group is stopped. previous is its halt as of the check before.
+// noteStop records in the course that the group has stopped consuming. previous is the group's [Halt] as of the check
+// before, and is zero if this stop is new.
 func (s *Standing) noteStop(previous Halt) {
 	course := &s.Course
 	if !previous.isActive() { // a new outage
@@ -354,8 +376,11 @@ func (s *Standing) noteStop(previous Halt) {
 	course.followExtent(s.Sign, s.At)
 }
 
-// holdUrgency keeps Act now during a halt, and during a loop until a restart comes or the loop eases. A subject that
-// couldn't be measured keeps its last cause, and its last urgency too unless it has just made progress.
+// holdUrgency keeps the card from calming down too early.
+//
+// A group stays Act now until it makes progress after a stop. A group that is evicted again and again stays Act now
+// between two evictions, until somebody restarts it or it has kept up for long enough. A subject that couldn't be
+// measured keeps its last cause, and also its last urgency unless it has just made progress.
 func (s *Standing) holdUrgency(before Standing) {
 	course := &s.Course
 	if s.State == diagnose.HealthUnknown && course.Ailed {
@@ -387,8 +412,8 @@ func (s *Standing) holdUrgency(before Standing) {
 	}
 }
 
-// hasOutlastedOutage reports whether a group is measured to keep up, and has read for longer than its last outage took.
-// Act now needs harm, so if no record is late, the time in which a new stall would show is enough.
+// hasOutlastedOutage reports whether a group has kept up for long enough to be no longer Act now. If its records are
+// still late, the group must have read for as long as its last outage took. Otherwise calmAfterEviction is enough.
 func (s *Standing) hasOutlastedOutage() bool {
 	if len(s.Traits.Offsets) == 0 || !s.keepsUp() || s.IsUrgent() {
 		return false
@@ -408,7 +433,7 @@ func (s *Standing) hasOutlastedOutage() bool {
 // seconds.
 const shortestRecovery = 55 * time.Second
 
-// calmAfterEviction is how long a group must keep its members before it counts as well. A new
+// calmAfterEviction is how long a group must go without an eviction before a check counts towards its recovery. A new
 // stall takes that long to show.
 const calmAfterEviction = 2 * time.Minute
 
@@ -438,8 +463,9 @@ func (s *Standing) countWells(before Standing) {
 	}
 }
 
-// isTooLateToRecover reports whether a group catches up, but its records are still so late that the trouble isn't over.
-// A loop is over sooner: once the evictions stay away and all of its backlog shrinks.
+// isTooLateToRecover reports whether a group is catching up, but its records are still so late that the incident must
+// stay open. A group that had a loop of evictions may recover sooner: as soon as its lag shrinks and none of its
+// partitions may be left unread.
 func (s Standing) isTooLateToRecover(before Standing) bool {
 	isLate := s.Sign.State == diagnose.Recovering && s.Traits.Wait >= timeline.OutageWait
 	if !isLate {
@@ -450,8 +476,9 @@ func (s Standing) isTooLateToRecover(before Standing) bool {
 	return !hadLoop || s.lag() >= before.lag() || s.mayLeavePartitionUnread()
 }
 
-// findOnsetAfter returns when a trouble began that followed a recovery. Lag that nothing else dates is as old as its
-// oldest record.
+// findOnsetAfter returns when the subject's present trouble began, given when it last recovered. Lag that the diagnosis
+// doesn't date is taken to be as old as the oldest unread record, but no older than the recovery. The result is zero if
+// nothing dates the trouble.
 func (s Standing) findOnsetAfter(recovered time.Time) time.Time {
 	switch {
 	case s.Onset.After(recovered):
@@ -465,8 +492,9 @@ func (s Standing) findOnsetAfter(recovered time.Time) time.Time {
 	return time.Time{}
 }
 
-// mayLeavePartitionUnread reports whether a partition rests while others have a backlog too, so that a fall of lag may
-// be theirs alone. A partition that has all the lag only rests between its own long batches.
+// mayLeavePartitionUnread reports whether a fall of the group's lag may hide a stuck partition: one partition commits
+// nothing, and others have lag too, so the fall may be theirs alone. If the resting partition has all of the lag, any
+// fall is its own, and it only rests between long batches.
 func (s Standing) mayLeavePartitionUnread() bool {
 	if len(s.Traits.Resting) == 0 {
 		return false

@@ -38,6 +38,6 @@ const (
 	WhyClosed        Reason = "closed"
 	// WhyOwnPage: the bot has posted this alert itself.
 	WhyOwnPage Reason = "own_incident"
-	// WhyGroup is never given: the sender's grouping joins nothing.
+	// WhyGroup is never given: that Alertmanager sends two alerts in one group is no reason to put them on one card.
 	WhyGroup Reason = "same_group"
 )

@@ -12,8 +12,8 @@ import (
 type alertChanges struct {
 	// began says that an alert is new or fires again, ended that one was resolved, and text that a summary changed.
 	began, ended, text bool
-	// alerting says that an alert fired before the delivery, news that the sender confirmed that one still fires, and
-	// repeat that the delivery is only a reminder.
+	// alerting says that an alert was firing before the delivery. news says that the sender has confirmed that an alert
+	// still fires. repeat says that the delivery is only a reminder.
 	alerting, news, repeat bool
 	// dropped counts the alerts for which the incident has no room.
 	dropped int
@@ -82,7 +82,7 @@ func (m *move) applyAlert(placed Placed, ifNew Decision, changes *alertChanges) 
 	alert.LastSeen = m.now
 	alert.Occurrence = state.Occurrence
 	alert.EndsAt = time.Time{}
-	alert.Unexplained = false // that was another card's answer
+	alert.Unexplained = false // only this card's checks decide that
 	alert.Joined = placed.Why == WhyExplained || slices.Contains(state.Joined, alert.Subject)
 
 	state.Alerts = append(state.Alerts, alert)
@@ -96,14 +96,14 @@ func (m *move) applyAlert(placed Placed, ifNew Decision, changes *alertChanges) 
 		state.Subjects = appendNew(state.Subjects, alert.Subject)
 	}
 
-	if placed.Why == WhyLater { // it had ended in the suspected incident
+	if placed.Why == WhyLater { // the alert had resolved in the incident State.Suspected
 		return Refired, WhyLater
 	}
 	return ifNew, placed.Why
 }
 
-// trimAt drops the labels, texts and links of an alert whose place is beyond those that a card shows. The
-// bot's own alerts keep theirs, by which they are recognised and routed.
+// trimAt drops an alert's labels, texts and links if its position in the incident is maxShown or more, since a card
+// doesn't show that many. The bot's own alerts keep everything, because they are recognised and routed by it.
 func (a Alert) trimAt(place int) Alert {
 	if place >= maxShown && !a.IsOwn() {
 		a.Labels = nil
@@ -117,12 +117,13 @@ func (a Alert) trimAt(place int) Alert {
 	return a
 }
 
-// resentWithin is the time in which the same alert counts as a duplicate, from another replica, another route or a
-// retry. After that it is a repeat.
+// resentWithin is the time in which a second delivery of a firing alert counts as a duplicate, from another
+// Alertmanager replica, another route or a retry. A later delivery counts as a repeat.
 const resentWithin = 30 * time.Second
 
-// updateAlert updates alert i of the incident from a delivered one. StartsAt differs between Alertmanager's replicas
-// and moves with repeats, so it is compared only with an end.
+// updateAlert updates alert i of the incident from a new delivery of that alert. Deliveries can arrive out of order.
+// StartsAt differs between Alertmanager's replicas and moves with repeats, so two starts are never compared: a start is
+// only compared with an end.
 func (m *move) updateAlert(i int, delivered Alert, changes *alertChanges) (Decision, Reason) {
 	known := &m.state.Alerts[i]
 	delivered = delivered.trimAt(i)
@@ -171,7 +172,6 @@ func (m *move) repeatAlert(known *Alert, delivered Alert, changes *alertChanges)
 	return Repeated, WhyKnown
 }
 
-// refireAlert makes a resolved alert fire again.
 func (m *move) refireAlert(known *Alert, delivered Alert) {
 	known.Firing = true
 	known.StartsAt = delivered.StartsAt
@@ -190,13 +190,15 @@ func (m *move) refireAlert(known *Alert, delivered Alert) {
 	known.ExplainedAt = time.Time{}
 	known.Unexplained = false
 
-	// adoptBrokers has moved this group's alert to a broker. This time the errors may come from another one.
+	// The alert names a group, and adoptBrokers had filed it under the broker whose cache was full. This time the
+	// errors may come from another broker, so the whole cluster is checked.
 	if delivered.Subject.isGroup() && known.Subject.Kind == SubjectBroker {
 		known.Subject = Subject{Kind: SubjectCluster}
 	}
 }
 
-// isWokenBy reports whether the incident is over, and an alert fires that is new to it or began after its last end.
+// isWokenBy reports whether an alert makes this ended incident fire again. The alert must be firing, and either be new
+// to the incident or have started again after it last resolved.
 func (s State) isWokenBy(alert Alert) bool {
 	hasEndedSince := func(known Alert) bool {
 		return known.Fingerprint == alert.Fingerprint && !alert.StartsAt.After(known.EndsAt)
@@ -204,7 +206,8 @@ func (s State) isWokenBy(alert Alert) bool {
 	return s.isOver() && alert.Firing && !slices.ContainsFunc(s.Alerts, hasEndedSince)
 }
 
-// followAlerts asks for the replies, the edit and the diagnosis that follow from changed alerts.
+// followAlerts reacts to alerts that have begun, ended or changed. It replies if the severity has risen or the sender
+// is heard from again, and asks for an edit of the card and for a check.
 func (m *move) followAlerts(changes alertChanges) {
 	state := &m.state
 

@@ -19,7 +19,7 @@ const (
 	AsIgnored      DismissReason = "ignored"
 )
 
-// DismissalHolds is how long a closed card keeps quiet about trouble that is still Act now.
+// DismissalHolds is how long a card that somebody has closed stays quiet although its trouble is still Act now.
 const DismissalHolds = time.Hour
 
 // Dismissal is a command that closes a card, whatever is measured.
@@ -29,15 +29,16 @@ type Dismissal struct {
 	ByID   string        `json:"by_id,omitempty"`
 	// Group is the group that is declared a job, or is ignored.
 	Group string `json:"group,omitempty"`
-	// Topic is the topic that is ignored, on a card that has no other.
+	// Topic is the topic that is ignored. It is set only on a card that is about no other topic.
 	Topic string `json:"topic,omitempty"`
 	// Retired says that the group is ignored only until it reads again.
 	Retired bool `json:"retired,omitempty"`
-	// ByRule says that the configuration ignores it, for as long as it has that rule.
+	// ByRule says that a rule in the configuration ignores the subject, for as long as that rule exists.
 	ByRule bool `json:"by_rule,omitempty"`
 	// Period is how often a job runs.
 	Period time.Duration `json:"period,omitempty"`
-	// At is set by [Policy.Step]. So is Until, to [DismissalHolds] later, unless the command names an end.
+	// At and Until are when the dismissal begins and ends. [Policy.Step] sets At, and sets Until to [DismissalHolds]
+	// later unless the command names an end.
 	At    time.Time `json:"at"`
 	Until time.Time `json:"until"`
 }
@@ -63,7 +64,7 @@ func (e Dismissed) apply(m *move) {
 	case dismissal.Group != "" && (m.state.hasOthersAiling(dismissal) || m.state.Lead != group):
 		m.splitSubjects([]Subject{group}, &dismissal)
 		m.checkNow = true // the card may show that group's diagnosis
-	case m.state.goesBeyond(dismissal): // the card stays, for the brokers
+	case m.state.exceedsDismissal(dismissal): // the card stays open for the outage of brokers
 	default:
 		m.state.Dismissal = &dismissal
 		m.state.Again = true
@@ -80,9 +81,9 @@ func (s *State) hasOthersAiling(command Dismissal) bool {
 	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != group })
 }
 
-// goesBeyond reports whether a command names a group, and the card has trouble that isn't that group's: another
-// group's, or a brokers' outage that has no other thread.
-func (s *State) goesBeyond(command Dismissal) bool {
+// exceedsDismissal reports whether a command to close the card names one group, and the card also has trouble that the
+// command doesn't cover: another group's, or an outage of brokers that has no other thread.
+func (s *State) exceedsDismissal(command Dismissal) bool {
 	if command.Group == "" {
 		return false
 	}
@@ -93,8 +94,9 @@ func (s *State) goesBeyond(command Dismissal) bool {
 	return s.hasOthersAiling(command) || isOnlyThreadOfOutage
 }
 
-// reinstateIfWorse opens a closed card again in three cases: it has trouble that the command isn't about, its trouble has
-// got worse and isn't ignored, or it is still Act now when the command's time is up.
+// reinstateIfWorse reopens a card that somebody has closed, in three cases: the card has trouble that their command
+// doesn't cover, the trouble has got worse and wasn't declared ignored, or it is still Act now when the command's time
+// is up.
 func (m *move) reinstateIfWorse() {
 	state := &m.state
 	command := state.Dismissal
@@ -108,7 +110,7 @@ func (m *move) reinstateIfWorse() {
 	isWorse := m.outageGrew || state.hasNewOutage() || isMoreUrgentNow
 	outlastsCommand := m.checked && !m.now.Before(command.Until) && len(state.listOutages()) > 0
 
-	if state.goesBeyond(*command) || (isWorse && command.Reason != AsIgnored) || outlastsCommand {
+	if state.exceedsDismissal(*command) || (isWorse && command.Reason != AsIgnored) || outlastsCommand {
 		m.liftDismissal()
 		m.reply(Say{Line: LineReinstated, Dismissal: command})
 	}

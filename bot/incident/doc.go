@@ -30,6 +30,10 @@
 //   - A [Standing] is how a subject is doing by one check, and its [Course] is what all checks have seen so far. A
 //     subject has ailed once it was measured to be in trouble.
 //   - An [Outage] is a subject whose urgency is Act now.
+//   - A mention is a reply that names the people on call. A [Page] is an alert that the bot posts to Alertmanager.
+//   - A group has stopped if it has records to read and commits nothing. It is in a loop if its members are evicted
+//     again and again.
+//   - A gathering incident only lists alerts that get no thread of their own.
 //   - An occurrence lasts from the start of trouble to the recovery. A relapse begins the next one, in the same thread.
 //     Each field of [State] declares whether it lives for the thread, an occurrence or a check.
 //   - The sender is Alertmanager or Grafana. The watcher is the part of the bot that finds trouble without an alert.

@@ -12,8 +12,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A step that somebody did has worked once its effect is seen, and its subject is measured to be better
-// soon after. It has failed if that isn't so by the end of the playbook's wait, or once the evictions go on.
+// This file judges whether a playbook step that somebody did has helped. The step has worked if its effect is seen, and
+// the subject is measured to be better soon after. It has failed if the subject is no better when the playbook's
+// waiting time is over, or if the evictions go on.
 
 // Done is a playbook step that somebody did.
 type Done struct {
@@ -24,12 +25,12 @@ type Done struct {
 	// ByID is the same person's id in Slack.
 	ByID string    `json:"by_id,omitempty"`
 	At   time.Time `json:"at"`
-	// Question is what the step asked, if it asked anything. Found words the Answer as a clause; if the answer is
-	// Unknown, it says what couldn't be told.
+	// Question is what the step asked, if it asked anything. Found puts the Answer into words, as a clause for the
+	// card. For the answer Unknown, Found says what the person couldn't tell.
 	Question string          `json:"question,omitempty"`
 	Answer   diagnose.Answer `json:"answer,omitzero"`
 	Found    string          `json:"found,omitempty"`
-	// Loss is the one that the question was about. It is zero for other trouble.
+	// Loss is the lost consumer that the question was about. It is zero for other trouble.
 	Loss diagnose.EarlierLoss `json:"loss,omitzero"`
 	// WithdrawnBy is who took the answer back, which opens the step again.
 	WithdrawnBy string `json:"withdrawn_by,omitempty"`
@@ -37,13 +38,14 @@ type Done struct {
 	Occurrence int              `json:"occurrence,omitempty"`
 	Subject    Subject          `json:"subject,omitzero"`
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
-	// Wait is how long its effect may take to show. It is 0 for a step that isn't judged.
+	// Wait is how long the step's effect may take to show. It is 0 for a step that isn't judged.
 	Wait time.Duration `json:"wait,omitempty"`
 	// Restarts says that the step only restarts something. That ends an outage, but doesn't keep a fault away.
 	Restarts bool `json:"restarts,omitempty"`
 	// StopsConsumers says that the step restarts the group's consumers, as any change to their settings or code does.
 	StopsConsumers bool `json:"stops_consumers,omitempty"`
-	// Before and After word the measure that the step should move: when it was done, and when it was judged.
+	// Before and After are the figure that the step should improve, in words such as "lag 1,200". Before is from when
+	// the step was done, and After from when it was judged.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 	// Judged is when the step was judged, and Worked is the result.
@@ -51,12 +53,14 @@ type Done struct {
 	Worked bool      `json:"worked,omitempty"`
 	// Uncredited says that the trouble ended after the step, but nothing shows that the step ended it.
 	Uncredited bool `json:"uncredited,omitempty"`
-	// Passed says that the step's own check passed although the trouble goes on. Saw is what that check saw.
+	// Passed says that the playbook's condition for the step's success is met, although the trouble goes on. Saw is
+	// what the bot observed then, such as "the group has 3 members".
 	Passed bool   `json:"passed,omitempty"`
 	Saw    string `json:"saw,omitempty"`
-	// Later is the last change between the step and its judgement: that may be what helped.
+	// Later is the last change, such as a deploy, that came between the step and its judgement. That change may be what
+	// helped, so the step gets no credit.
 	Later *diagnose.Change `json:"later,omitempty"`
-	// LastStopped is when its group had last been seen stopped, as of the judgement.
+	// LastStopped is when the group had last been seen stopped, at the time when the step was judged.
 	LastStopped time.Time `json:"last_stopped,omitzero"`
 }
 
@@ -76,9 +80,11 @@ func (s State) DoneSteps() []string {
 	return ids
 }
 
-// isDoneForCard reports whether a step is done for the playbook that the card shows.
+// isDoneForCard reports whether a step that somebody did still counts as done in the playbook that the card shows now.
+// It doesn't if it was for another occurrence, cause or lost consumer, if its answer was taken back, or if it has to be
+// done again.
 func (s *State) isDoneForCard(step Done) bool {
-	isOfPlaybook := s.isOfOccurrence(step) && (step.Class == s.advisedClass() || s.isForSameSilence(step))
+	isOfPlaybook := s.isOfOccurrence(step) && (step.Class == s.advisedClass() || s.survivesNewClass(step))
 	if step.Loss.Times > 0 {
 		isOfLoss := s.isAboutShownLoss(step) || (isOfPlaybook && !s.showsSeparateLoss(step))
 		isOfPlaybook = isOfLoss && !eviction.HitsOthers(s.describeShownLoss(), step.Loss)
@@ -87,9 +93,10 @@ func (s *State) isDoneForCard(step Done) bool {
 	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
 }
 
-// isForSameSilence reports whether a step was for a loss that checks have since given another class. What somebody has
-// found in the consumer's log still holds, and so does all about a session timeout that is put down to a dead process.
-func (s *State) isForSameSilence(step Done) bool {
+// survivesNewClass reports whether a step stays done although checks have since given the same lost consumer another
+// class. What somebody has found in the consumer's log stays true under any class. And all steps for a session timeout
+// stay done when the timeout turns out to be a dead process.
+func (s *State) survivesNewClass(step Done) bool {
 	isRenamed := step.Class == diagnose.SessionTimeout && s.advisedClass() == diagnose.ProcessGone
 	mayStillHold := isRenamed || step.isChoice()
 
@@ -158,8 +165,9 @@ func (e StepDone) apply(m *move) {
 	m.checkNow = m.checkNow || step.isClue()
 }
 
-// describeMeasure words what a step should move: the lag where that is the trouble, else the strongest
-// observation of the class. It is empty where the diagnosis no longer has either.
+// describeMeasure returns, in words, the figure that a step should improve. For a group that has stopped or is behind,
+// that is the lag. Otherwise it is the strongest observation for the class, and empty if the diagnosis no longer finds
+// that class.
 func (s Standing) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.Class) string {
 	if !s.Course.Stopped.IsZero() || s.Sign.Kind == diagnose.SignBehind {
 		return "lag " + say.Count(s.lag())
@@ -170,7 +178,8 @@ func (s Standing) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.C
 	return ""
 }
 
-// describeMembers words the group's size, which is what most checks of a group's steps read.
+// describeMembers says how many members the group has, or "" if it has none. Most playbook steps for a group test their
+// success by that number.
 func (s Standing) describeMembers() string {
 	if s.Traits.Members == 0 {
 		return ""
@@ -178,10 +187,10 @@ func (s Standing) describeMembers() string {
 	return "the group has " + say.Plural(s.Traits.Members, "member", "members")
 }
 
-// restartShowsWithin is how long a restart takes to show: the default session timeout, a rebalance and a commit.
+// restartShowsWithin is how long a group needs to commit again after a restart: the default session timeout, a
+// rebalance and a commit. A step gets no credit if the group stayed stopped for longer after it.
 const restartShowsWithin = time.Minute
 
-// checkSteps judges the steps whose time has come.
 func (m *move) checkSteps(e Examined) {
 	for i := range m.state.Done {
 		if step := &m.state.Done[i]; step.Pending() {
@@ -205,7 +214,8 @@ func (m *move) judgeStepIfDue(step *Done, e Examined) {
 	hasRecovered := state.recoveredAt().After(step.At)
 	passesOwnCheck := slices.Contains(e.Worked, step.Step) && diagnosis.At.After(step.At)
 
-	// After a change, an intermittent fault has to stay away for the whole wait.
+	// A fault that comes and goes, such as evictions, has to stay away for the step's whole waiting time. A continuous
+	// fault can be judged at once, and so can a mere restart once the group has recovered.
 	isDue := isWaitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && hasRecovered)
 	isBetter := isDue && standing.isBetterSince(step.At) && (passesOwnCheck || hasRecovered)
 	hasFailed := (isWaitOver && !standing.isUnsettledSince(step.At)) || standing.isEvictedDespite(*step)
@@ -228,7 +238,8 @@ func (m *move) judgeStepIfDue(step *Done, e Examined) {
 		step.Saw = cmp.Or(findRuledOut(diagnosis, step.Class), standing.describeMembers())
 	}
 
-	// The incident's end has its own reply, so only a step that wasn't enough gets one.
+	// A step that has worked needs no reply, because the incident's end gets one. Only a step that wasn't enough is
+	// reported.
 	m.requestEdit()
 	if !isBetter || standing.fallsBehind() {
 		m.reply(Say{Line: LineStep, Step: new(*step)})
@@ -251,15 +262,16 @@ func (s Standing) fallsBehind() bool {
 	return s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
 }
 
-// isUnsettledSince reports whether it is too early to say that the trouble goes on: health can't be measured, or the
-// next eviction of a loop has yet to come.
+// isUnsettledSince reports whether it is too early to say that a step done at the given time has failed: the subject's
+// health can't be measured, or the group is in a loop of evictions and the next one has yet to come.
 func (s Standing) isUnsettledSince(at time.Time) bool {
 	isUnmeasured := s.Course.Ailed && s.State == diagnose.HealthUnknown
 	awaitsEviction := s.isLooping() && s.Evicted.Before(at)
 	return isUnmeasured || awaitsEviction
 }
 
-// CheckBy is when the next step has to be judged, zero without one.
+// CheckBy returns the earliest time at which a done step's waiting time ends, so that a check has to judge the step. It
+// is zero if no step waits.
 func (s State) CheckBy() (at time.Time) {
 	for _, x := range s.Done {
 		if x.Pending() {

@@ -8,11 +8,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
-// A step may ask a question, and the answer picks the playbook's branch. An answer about a lost consumer holds for that
-// loss, and is carried over to its repeats. The rules also take an answer about the consumer's log as a clue.
+// A playbook step may ask a question, such as what the consumer's log says, and the answer picks the next step. An
+// answer about a lost consumer holds for that loss, and is carried over when the same kind of loss repeats. The rules
+// also take an answer about the consumer's log as evidence.
 
-// FindAskingStep returns the id of the step that an id belongs to. A choice among several answers is stored as a Yes
-// under STEP/CHOICE.
+// FindAskingStep returns the id of the step that asked a question, given the id under which the answer is stored. An
+// answer that picks one of several choices is stored as a Yes under "STEP/CHOICE", for which the result is "STEP".
 func FindAskingStep(id string) string {
 	step, _, _ := strings.Cut(id, "/")
 	return step
@@ -20,7 +21,8 @@ func FindAskingStep(id string) string {
 
 func (d Done) isChoice() bool { return FindAskingStep(d.Step) != d.Step }
 
-// isClue reports whether the rules weigh the answer, so that a check has to follow it at once.
+// isClue reports whether the answer is about a consumer's log and can change the diagnosis, so that a check has to
+// follow it at once.
 func (d Done) isClue() bool { return eviction.ReadLogSign(d.toGiven(d.Loss)) != "" }
 
 // Answers returns the answers that hold for the card's playbook, by the id of the step that asked.
@@ -34,7 +36,8 @@ func (s State) Answers() map[string]diagnose.Answer {
 	return answers
 }
 
-// describeShownLoss describes the finding that the card's steps are for.
+// describeShownLoss returns the lost consumer, or the row of losses, that the card's steps are for. It is zero if the
+// card is about other trouble.
 func (s *State) describeShownLoss() diagnose.EarlierLoss {
 	if s.Advised() == nil {
 		return diagnose.EarlierLoss{}
@@ -46,18 +49,21 @@ func (s *State) isAboutShownLoss(answer Done) bool {
 	return answer.Subject == s.Lead && eviction.IsSameLoss(answer.Loss, s.describeShownLoss())
 }
 
-// IsAboutEarlierLoss reports whether the card's group has lost a consumer again since an answer's loss.
+// IsAboutEarlierLoss reports whether the card's group has lost a consumer again since the loss that an answer was
+// about.
 func (s State) IsAboutEarlierLoss(answer Done) bool {
 	return answer.Loss.Times > 0 && eviction.EndsLater(s.describeShownLoss(), answer.Loss)
 }
 
-// showsSeparateLoss reports whether the card has gone on to a later loss than an answer's, other than in a loop.
+// showsSeparateLoss reports whether the card now shows a loss that began after an answer was given. The next eviction
+// of a loop doesn't count as a separate loss.
 func (s *State) showsSeparateLoss(answer Done) bool {
 	isLater := s.describeShownLoss().First.After(answer.At)
 	return isLater && s.LeadStanding().Course.Period == 0
 }
 
-// isCarried reports whether Done[i] is the last word on its question, and was said of an earlier loss like the card's.
+// isCarried reports whether the answer Done[i] is carried over to the loss that the card shows now. That is so if the
+// answer was about an earlier loss of the same kind, and nobody has withdrawn it or answered the question anew.
 func (s *State) isCarried(i int) bool {
 	answer := s.Done[i]
 	isSettled := answer.Answer != diagnose.Unknown && answer.WithdrawnBy == ""
@@ -68,7 +74,7 @@ func (s *State) isCarried(i int) bool {
 	return !s.isSuperseded(i) && eviction.Repeats(s.describeShownLoss(), answer.Loss)
 }
 
-// isSuperseded reports whether somebody has since answered the same question about the same consumer.
+// isSuperseded reports whether somebody has answered the question of Done[i] again later, about the same consumer.
 func (s *State) isSuperseded(i int) bool {
 	answer := s.Done[i]
 
@@ -78,8 +84,8 @@ func (s *State) isSuperseded(i int) bool {
 	})
 }
 
-// CarriedAnswers returns the answers about earlier losses that the card's loss repeats, oldest first. The playbooks
-// decide whether they count.
+// CarriedAnswers returns what people have answered about earlier losses of the same kind as the card's, oldest first.
+// The playbooks decide whether those answers spare people the question.
 func (s State) CarriedAnswers() []diagnose.GivenAnswer {
 	var answers []diagnose.GivenAnswer
 	for i, answer := range s.Done {
@@ -90,8 +96,9 @@ func (s State) CarriedAnswers() []diagnose.GivenAnswer {
 	return answers
 }
 
-// listGivenAnswers returns the answers that may hold in a fresh diagnosis of the leading group. After a recovery, a
-// step that was done or skipped counts as one without a result, so that no answer advises it again.
+// listGivenAnswers returns people's answers about the leading group, for a new diagnosis of that group to use. After a
+// recovery, the steps that were done or skipped are listed too, as answers without a result, so that the bot doesn't
+// advise them again.
 func (s *State) listGivenAnswers() []diagnose.GivenAnswer {
 	shown := s.describeShownLoss()
 
@@ -161,7 +168,7 @@ type Question struct {
 	Class diagnose.Class `json:"class"`
 	Step  string         `json:"step"`
 	Title string         `json:"title"`
-	// Text is the question. Yes and No word its answers as clauses.
+	// Text is the question. Yes and No say what each answer means, as clauses for the card.
 	Text string `json:"text"`
 	Yes  string `json:"yes"`
 	No   string `json:"no"`
@@ -169,8 +176,8 @@ type Question struct {
 
 const maxQuestions = 4
 
-// noteQuestion remembers what the card has asked. Finding out takes minutes, in which a check may change the step and
-// the next one change it back.
+// noteQuestion remembers the question that the card has asked, so that a late answer is still accepted. People need
+// minutes to find the answer, and a check may put another step on the card meanwhile.
 func (m *move) noteQuestion(asked Question) {
 	if asked.Step == "" {
 		return
@@ -194,8 +201,9 @@ func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
 	return s.Questions[i], true
 }
 
-// followsAnswer reports whether a finding tells the card's loss under another cause, because somebody has given an answer
-// about it or taken one back. before is the group's standing at the previous check.
+// followsAnswer reports whether a finding gives the card's lost consumer another cause only because somebody has
+// answered a question about that loss, or has taken an answer back. before is the group's standing at the previous
+// check.
 func followsAnswer(cause, finding diagnose.Finding, before, standing Standing) bool {
 	restsOnAnswer := before.Evictions.Basis == diagnose.BasisAnswer || standing.Evictions.Basis == diagnose.BasisAnswer
 	isSameLoss := cause.Subject == finding.Subject && eviction.IsSameLoss(eviction.Describe(cause), eviction.Describe(finding))

@@ -8,8 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Earlier returns what the incident's next check needs to know of the previous ones. recovered is when its group's
-// trouble on another card was over: see [Index.FindLastRecovery].
+// Earlier returns what the next diagnosis needs to know of the incident's past: when the trouble began, which causes
+// were named, and when the group last recovered. recovered is when the group's trouble on another card was over: see
+// [Index.FindLastRecovery].
 func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	earlier := &diagnose.Earlier{Recovered: moment.Later(recovered, s.EndedBefore)}
 

@@ -10,11 +10,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
-// maxRecalledGroups bounds the groups whose past goes into a question about a topic, a broker or the cluster.
+// maxRecalledGroups is the most groups that [RecallGroups] returns, as for a question about a topic, a broker or the
+// whole cluster.
 const maxRecalledGroups = 50
 
-// RecallGroups returns what incidents know of the groups that a target may include, sorted by id. A group's incident
-// that goes on counts before those that have ended, and then the one that has ended last.
+// RecallGroups returns what incidents know about the past of the groups that a diagnosis of target may look at, sorted
+// by id. If a group is in several incidents, the one that is still open counts, or else the one that ended last.
 func RecallGroups(states []State, target diagnose.Target) []diagnose.EarlierGroup {
 	byID := map[string]diagnose.EarlierGroup{}
 
@@ -100,7 +101,8 @@ func (s *State) recallGroup(standing Standing) diagnose.EarlierGroup {
 	return group
 }
 
-// RecallOthers returns what the rules need to tell a restart of the further groups that share the card.
+// RecallOthers returns, for each unrecovered group on the card besides the one that is diagnosed, when the trouble
+// began and when people reported restarts. With that, the rules can tell a restart from an eviction.
 func (s State) RecallOthers() (groups []diagnose.EarlierGroup) {
 	began, _ := s.Span()
 	target, _ := s.Target()
@@ -125,7 +127,8 @@ func (s *State) listRestartsDone() (pressed []time.Time) {
 	return pressed
 }
 
-// findRecovery returns a moment before which all of a group's losses are over. It is zero while its card waits for it.
+// findRecovery returns when a group recovered, so that a diagnosis can ignore the members that it lost before then. It
+// is zero while the group hasn't recovered.
 func (s *State) findRecovery(standing Standing) time.Time {
 	switch {
 	case s.hasRecoveredAlone(standing) && !standing.LacksHungMember():
@@ -134,6 +137,7 @@ func (s *State) findRecovery(standing Standing) time.Time {
 		return time.Time{}
 	}
 
-	// The check that ended the trouble may have missed a loss of its last seconds.
+	// The check that found the recovery may have missed an eviction in its last seconds, so the time is moved back a
+	// little.
 	return s.Gone.Add(-sameEviction)
 }

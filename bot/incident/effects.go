@@ -40,11 +40,12 @@ type AskSender struct{ Fingerprints []string }
 // Split opens another incident for alerts that turned out to have another cause.
 type Split struct {
 	Alerts []Alert
-	// Dismissal closes that incident's card, where a command on one group took it off this one.
+	// Dismissal is set if the new incident's card is to begin closed, because somebody has dismissed one of the several
+	// groups on this card.
 	Dismissal *Dismissal
-	// Carried is for that incident's [State.Carried].
+	// Carried is the history of the groups that move, for the new incident's [State.Carried].
 	Carried []Carried
-	// Pages are those of the subjects that move: see [PagesCarried].
+	// Pages are the firing pages of the subjects that move: see [PagesCarried].
 	Pages []Page
 	// NeedsThread says that somebody has asked for the subject's own thread, so the limits on threads don't apply.
 	// Mentioned is when people were mentioned for its outage, if they were.
@@ -52,8 +53,8 @@ type Split struct {
 	Mentioned   time.Time
 }
 
-// TroubleFound opens an incident for a trouble that has neither a card nor an alert, as if the watcher had reported it.
-// It comes only with [Elsewhere.OpensThreads]. That incident's alert has the Key as its [Alert.Trouble].
+// TroubleFound opens an incident for a trouble that a check has come across, and that has neither a card nor an alert.
+// The new incident begins as if the watcher had reported the trouble, with Key as its alert's [Alert.Trouble].
 type TroubleFound struct {
 	Key      Key
 	Headline string
@@ -81,7 +82,8 @@ type Say struct {
 	Lasted     time.Duration
 	// Broadcast also shows the reply in the channel, because something got worse.
 	Broadcast bool
-	// Late says that the reply is needed only if the card was posted already. Otherwise it would repeat the card.
+	// Late says that the reply is needed only if the card is in Slack already. A card that still waits to be posted
+	// will say the same.
 	Late bool
 	// Severity is the new severity.
 	Severity string
@@ -89,17 +91,19 @@ type Say struct {
 	Trouble string
 	// Step is the step that was judged.
 	Step *Done
-	// Silence and Correction are for the lines about them.
+	// Silence and Correction are set on the replies about a silence and about a corrected verdict.
 	Silence    *Silence
 	Correction *Correction
-	// Reason is why people are mentioned. Outage is the first subject that they didn't know of, named as in [Known].
+	// Reason is why people are mentioned. Outage names the first subject in an outage that they didn't know of, in the
+	// form that [Known] uses.
 	Reason MentionReason
 	Outage string
-	// Dismissal is the command that was given, outgrown or taken back. By is who took it back. In a mention, By is who
-	// had acknowledged a lesser trouble.
+	// Dismissal is the command to close the card, on the replies that say that it was given, no longer holds, or was
+	// taken back. By is who took it back. In a mention, By is who had acknowledged the card before the trouble got
+	// worse.
 	Dismissal *Dismissal
 	By        string
-	// Plan is the planned work that covers the card, or that its trouble has outlasted.
+	// Plan is the planned work that covers the card, or that has ended while the trouble goes on.
 	Plan *ledger.Plan
 	// Owner is the incident's new owner.
 	Owner Owner
@@ -150,7 +154,8 @@ const (
 	LineSkipped   Line = "skipped"
 	LineCall      Line = "call"
 	LineSilenced  Line = "silenced"
-	// LineLoud: a silence has ended and the trouble or its alert goes on; LineBlind: nobody could say.
+	// LineLoud: a silence has ended, and the trouble or its alert goes on. LineBlind: a silence has ended, and
+	// Alertmanager couldn't say whether the alert still fires.
 	LineLoud      Line = "silence_over"
 	LineBlind     Line = "silence_over_unknown"
 	LineCorrected Line = "corrected"

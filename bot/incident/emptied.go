@@ -8,11 +8,12 @@ import (
 // An eviction explains an empty group only if it took the last consumer. If that one went later, the group needs its
 // consumers started, and the steps against the eviction don't help.
 
-// wasEmptiedAfter reports whether a group has no consumers, and still had one well after an eviction.
+// wasEmptiedAfter reports whether a group has no consumers now, and still had one well after the given eviction. That
+// eviction then isn't why the group is empty.
 func (s Standing) wasEmptiedAfter(eviction diagnose.Finding) bool {
 	evicted := eviction.Dropout().At
 	isDatedEviction := eviction.Family == diagnose.FamilyEvictionTrigger && !evicted.IsZero()
-	if !isDatedEviction || eviction.Class.Is(diagnose.ProcessDied) { // its steps start the consumers anyway
+	if !isDatedEviction || eviction.Class.Is(diagnose.ProcessDied) { // those steps restart the consumers anyway
 		return false
 	}
 

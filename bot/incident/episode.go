@@ -11,15 +11,17 @@ import (
 // An incident lasts as long as its trouble. This file has the recovery, and the relapse that may follow it.
 
 const (
-	// relapseWithin is how soon trouble must be back to count towards flapping. It is also how long a flapping subject
-	// must stay well to recover.
+	// relapseWithin is how soon after a recovery the trouble must be back to count towards flapping. It is also how
+	// long a flapping subject must stay healthy before its incident ends.
 	relapseWithin = time.Hour
-	// ackHoldsFor is how long an acknowledgement holds after the recovery. Whoever fixed it may have gone home since.
+	// ackHoldsFor is how long after the recovery an acknowledgement still keeps a relapse from mentioning people. After
+	// that, whoever fixed the trouble may have gone home.
 	ackHoldsFor = 10 * time.Minute
 )
 
-// hasBotAlertOnUnmeasured reports whether a shipped rule repeated the bot's own judgement of a group
-// that can't be measured now. Something was wrong with it, so the alert's end is no recovery.
+// hasBotAlertOnUnmeasured reports whether an alert has repeated the bot's own judgement that a group is in trouble, and
+// the bot can't measure that group now. Such an alert also resolves when the bot merely loses sight of the group, so
+// its end must not end the incident.
 func (s *State) hasBotAlertOnUnmeasured() bool {
 	isOnUnmeasured := func(alert Alert) bool {
 		if !alert.IsOwn() || alert.Occurrence != s.Occurrence {
@@ -31,8 +33,9 @@ func (s *State) hasBotAlertOnUnmeasured() bool {
 	return !s.hasRecovered() && slices.ContainsFunc(s.Alerts, isOnUnmeasured)
 }
 
-// isCutOffFromGroup reports whether the card says that Kafka can't be reached, and its group hasn't been measured
-// since. An alert's end says nothing of either.
+// isCutOffFromGroup reports whether a group's card says that Kafka can't be reached, and the group hasn't been measured
+// since. The card then stays open even if its alert resolves, which proves neither that Kafka is back nor that the
+// group is well.
 func (s *State) isCutOffFromGroup() bool {
 	if s.hasRecovered() || s.cause().Class != diagnose.KafkaUnreachable || !s.Lead.isGroup() {
 		return false
@@ -66,7 +69,8 @@ func (m *move) followHealth(e Examined) {
 
 	m.noteLull()
 
-	// The reply about a confirmed fix stands for the one about the end, so it goes first.
+	// A reply that the fix has worked also says that the trouble is over. So the fix is followed first, and the plain
+	// reply about the end is posted only if there was no such reply.
 	m.followFix(e)
 	if recovers {
 		m.replyOverIfInvolved()
@@ -92,7 +96,7 @@ func (m *move) isStillUnwell(standing Standing) bool {
 	return standing.LacksHungMember() || !standing.hasBeenWellFor(needed, m.now)
 }
 
-// hasEnded reports whether trouble that is found now would be a relapse.
+// hasEnded reports whether the trouble is over or between two flaps, so that trouble found now would be a relapse.
 func (s *State) hasEnded() bool { return s.hasRecovered() || s.IsBetweenFlaps() }
 
 func (m *move) endWatcherAlerts() {
@@ -117,8 +121,8 @@ func (m *move) replyOverIfInvolved() {
 	m.reply(Say{Line: LineResolved, Lasted: m.now.Sub(state.Since), Occurrence: state.Occurrence, Now: state.Diagnosis})
 }
 
-// wakeForAlert makes an ended incident fire again, but posts nothing yet. Only a diagnosis can tell a relapse from a
-// late alert or from another cause.
+// wakeForAlert handles an alert that fires after the incident has ended. It sets the incident firing and starts a
+// check, but posts nothing yet: only the diagnosis can tell a relapse from a late alert or from another cause.
 func (m *move) wakeForAlert(alert Alert) {
 	state := &m.state
 	if !state.isWokenBy(alert) {
@@ -142,24 +146,27 @@ func (m *move) wakeForAlert(alert Alert) {
 	m.enter(Firing)
 }
 
-// hasUndiagnosedAlert reports whether a sender's alert has woken the incident, and no diagnosis has answered it.
+// hasUndiagnosedAlert reports whether an alert from Alertmanager or Grafana has fired after the incident's end, and no
+// check has looked into it yet.
 func (s *State) hasUndiagnosedAlert() bool { return s.Waking && s.isAlerting() }
 
-// reopenUndiagnosed begins a new occurrence that has no verdict yet.
+// reopenUndiagnosed treats an alert after the end as a relapse although there is no diagnosis, and replies that the
+// alert fires again.
 func (m *move) reopenUndiagnosed() {
 	m.reopen(true)
 	m.reply(Say{Line: LineRefired, Occurrence: m.state.Occurrence, Broadcast: m.policy.BroadcastRefired})
 }
 
-// reopen is the only way back from a recovery. A relapse begins a new occurrence. Otherwise the incident had ended
-// before its trouble was measured, and the same occurrence goes on.
+// reopen opens an incident again after its end.
 //
-// What people know of the trouble is forgotten, unless an acknowledgement, a silence or flapping keeps it.
+// With isRelapse the trouble has come back, and a new occurrence begins. Otherwise the alert had resolved before a
+// check measured the trouble, and the same occurrence goes on. People are mentioned anew, unless a recent
+// acknowledgement, a silence or flapping still holds.
 func (m *move) reopen(isRelapse bool) {
 	state := &m.state
 	previous := m.state
 
-	if isRelapse || state.Phase != Unknown { // another verdict is no news of the alert
+	if isRelapse || state.Phase != Unknown { // a verdict doesn't tell whether the alert still fires
 		m.enter(Firing)
 	}
 	m.requestEdit()
@@ -191,7 +198,8 @@ func (m *move) reopen(isRelapse bool) {
 	state.Known.Outages = nil
 }
 
-// beginOccurrence resets the fields that live for one occurrence, and carries over what the next needs of the previous.
+// beginOccurrence resets the state for a relapse. It carries over the count of quick relapses, by which flapping is
+// recognised, and the time of each group's last eviction.
 func (m *move) beginOccurrence(previous *State, isQuickRelapse bool) {
 	state := &m.state
 	state.forget(oneOccurrence)

@@ -2,8 +2,9 @@ package incident
 
 import "time"
 
-// A pager rings once for each group of alerts, until it hears of their end. So what has to ring after a silence gets a
-// higher label escalation, by which the route groups.
+// Alertmanager notifies a pager once for each group of alerts, and not again until that group has resolved. So a page
+// that has to ring again, as after a silence, gets a higher value in its label "escalation". The route groups by that
+// label, and so takes the page for a new group.
 
 // PageSilenced says until when Alertmanager silences a page, whoever made the silence. Until has passed if the silence
 // was expired.
@@ -20,11 +21,13 @@ func (e PageSilenced) apply(m *move) {
 	}
 }
 
-// escalatePast keeps all further pages out of a page's group.
+// escalatePast gives all further pages a higher label "escalation" than this page has, so that Alertmanager puts them
+// into a new group and the pager rings again.
 func (s *State) escalatePast(page Page) { s.Escalation = max(s.Escalation, page.Escalation+1) }
 
-// escalatePastSilencedEnds gives up the labels of each page that ended while it was silenced. Alertmanager's
-// notification log may still have it as firing, and would take a relapse for a repeat.
+// escalatePastSilencedEnds makes sure that a relapse rings after a page has ended under a silence. Alertmanager sends
+// no end while it is silenced, so its notification log may still have the page as firing. It would take a new page with
+// the same labels for a repeat.
 func (s *State) escalatePastSilencedEnds() {
 	for _, page := range s.Pages {
 		if !page.Ended.IsZero() && page.SilencedUntil.After(page.Ended) {
@@ -33,12 +36,14 @@ func (s *State) escalatePastSilencedEnds() {
 	}
 }
 
-// escalatePages adds a page for each outage that has got worse. Alertmanager doesn't notify again of an alert that it
-// has notified of before a silence. The earlier page goes on: its end would read as a recovery.
+// escalatePages adds a second page for each silenced outage that has got worse. Alertmanager has notified of the first
+// page before the silence, and wouldn't do so again. The first page keeps firing, because its end would read as a
+// recovery.
 func (m *move) escalatePages() {
 	state := &m.state
 
-	// After mere warnings, the severity already makes a new page.
+	// Only critical pages need a higher label. After a warning, the label "severity" already makes a critical page a
+	// new alert.
 	for _, page := range state.Pages {
 		if page.Severity == PageCritical {
 			state.escalatePast(page)
@@ -56,12 +61,12 @@ func (m *move) escalatePages() {
 				latest = page
 			}
 		}
-		if latest.Began.IsZero() { // followPages begins its first
+		if latest.Began.IsZero() { // it has no page yet, and followPages begins one
 			continue
 		}
 
 		labels := latest.PageLabels
-		labels.Incident = state.ID // the card that a page was carried from counts for itself
+		labels.Incident = state.ID // the copied page may have come from another card
 		labels.Escalation = state.Escalation
 		state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
 	}

@@ -12,7 +12,7 @@ type Event interface{ apply(*move) }
 // Delivered holds the alerts of one delivery that belong to the incident. The first such event opens it.
 type Delivered struct {
 	Alerts []Placed
-	// GroupKey is the sender's group.
+	// GroupKey identifies the alert group in Alertmanager or Grafana that the delivery is for.
 	GroupKey string
 	// Truncated counts the alerts that the sender left out.
 	Truncated int
@@ -30,9 +30,9 @@ type Placed struct {
 type Diagnosed struct {
 	Seq       int64
 	Diagnosis diagnose.Diagnosis
-	// Worked are the ids of the done steps whose own check passes in this diagnosis.
+	// Worked are the ids of the done steps whose playbook condition for success is true in this diagnosis.
 	Worked []string
-	// Skipped is the title of the step that was next and doesn't apply any more.
+	// Skipped is the title of the step that the card was advising, if this diagnosis shows that it no longer applies.
 	Skipped string
 }
 
@@ -41,21 +41,22 @@ type Examined struct {
 	Diagnosed
 	Traits Traits
 	Others []Standing
-	// OutageAt is when the brokers' own thread was last Act now: see [Index.FindOutage].
+	// OutageAt is when a card about an outage of brokers was last Act now: see [Index.FindOutage].
 	OutageAt time.Time
 	// OutageFrom is when that outage began, zero if that is unknown: see [Index.FindOutageStart].
 	OutageFrom time.Time
-	// EndedBefore is when its group recovered on another card: see [Index.FindLastRecovery].
+	// EndedBefore is when the incident's group last recovered on another card: see [Index.FindLastRecovery].
 	EndedBefore time.Time
-	// Beginnings are those of the cluster's other incidents: see [Index.ListBeginnings].
+	// Beginnings say when the groups of the cluster's other incidents got into trouble: see [Index.ListBeginnings].
 	Beginnings []Beginning
-	// Elsewhere is what the cluster's other cards hold.
+	// Elsewhere has the troubles that already have another card in this cluster.
 	Elsewhere Elsewhere
 	// Question is what the card asked until this check, zero if nothing.
 	Question Question
 	// EvidenceID is the id of the check's stored evidence, empty if none was stored.
 	EvidenceID string
-	// Unseen are the ids of the done steps whose own effect the check didn't see.
+	// Unseen are the ids of the done steps whose direct effect the check didn't see. Such a step gets no credit for a
+	// recovery.
 	Unseen []string
 }
 
@@ -82,8 +83,8 @@ type TimerDue struct {
 type Asked struct {
 	// Known is false if the sender gave no answer.
 	Known bool `json:"known"`
-	// Firing are the fingerprints that still fire, Muted those of them that the sender
-	// sends nothing about.
+	// Firing are the fingerprints of the alerts that still fire. Muted are the firing alerts for which the sender sends
+	// no notifications, as under a silence.
 	Firing []string `json:"firing,omitempty"`
 	Muted  []Muted  `json:"muted,omitempty"`
 }
@@ -112,16 +113,16 @@ type StepDone struct {
 	Step, Title, By, ByID string
 	Class                 diagnose.Class
 	Count                 int
-	// Wait, Restarts and StopsConsumers are those of [Done].
+	// Wait, Restarts and StopsConsumers are copied to the fields with these names in [Done].
 	Wait           time.Duration
 	Restarts       bool
 	StopsConsumers bool
-	// Question, Answer and Found are those of [Done].
+	// Question, Answer and Found are copied to the fields with these names in [Done].
 	Question, Found string
 	Answer          diagnose.Answer
 	// Skipped says that the step was skipped instead of done.
 	Skipped bool
 }
 
-// MovedOut says that a gathered alert gets a thread of its own.
+// MovedOut says that an alert which this incident only listed has got a thread of its own, and leaves the list.
 type MovedOut struct{ Fingerprint string }

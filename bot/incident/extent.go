@@ -7,16 +7,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Extent is how much of a group has stopped. A higher one is worse, and zero was not measured.
+// Extent is how much of a group has stopped consuming. A higher value is worse, and zero means that it wasn't measured.
 type Extent int
 
 // The extents. Their numbers are stored.
 const (
-	// ExtentPart: some partitions stand still and others are consumed, or it is urgent without having stopped.
+	// ExtentPart: some partitions stand still while others are consumed, or the group is Act now without having
+	// stopped.
 	ExtentPart Extent = iota + 1
 	// ExtentAll: no consumer makes progress.
 	ExtentAll
-	// ExtentEmpty: no consumer is left to make any.
+	// ExtentEmpty: the group has no consumers left.
 	ExtentEmpty
 )
 
@@ -30,12 +31,13 @@ func extentOf(sign diagnose.Sign) Extent {
 	return ExtentAll
 }
 
-// restartWithin is a little longer than a restart of two minutes. A restart changes the extent for a while: it stops
-// the consumers that still worked, and lets one that hangs take a record.
+// restartWithin is how long a new extent must last before it counts: a little longer than a restart of two minutes. A
+// restart changes the extent for a while, because it stops the consumers that still worked, and lets one that hangs
+// take a record.
 const restartWithin = 150 * time.Second
 
-// followExtent updates the extent from the sign of a stopped group. A new extent counts once it has outlasted a
-// restart.
+// followExtent updates how much of a stopped group stands still. A change counts only once it has lasted for
+// restartWithin, so that a restart of the consumers doesn't look like a growing outage.
 func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	seen := extentOf(s)
 	if seen != c.LastExtent {
@@ -51,17 +53,20 @@ func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	}
 }
 
-// isChangingExtent reports whether a check soon may tell a restart from an outage that grows or shrinks.
+// isChangingExtent reports whether more or less of a stopped group stands still than before, and it is too early to
+// tell whether that is only a restart.
 func (s Standing) isChangingExtent() bool { return s.HasStopped() && !s.Course.ExtentChanging.IsZero() }
 
-// shownWithin is how long a card takes to name the partitions that health first finds at rest.
+// shownWithin is how long it takes from a check first finding more partitions stopped until the card names them. People
+// who were mentioned or answered later than that have seen them.
 const shownWithin = time.Minute
 
-// noteGrowth compares an outage's extent with the one that people know of. That includes a change which the card
-// showed when they answered it or were mentioned.
+// noteGrowth notices when more of a group has stopped than people know of. Growth that the card already showed when
+// they answered it, or were mentioned, is known to them.
 //
-// Growth from a partial stop is a new outage. Other growth only reopens a closed card, because whoever takes on a group
-// that consumes nothing expects its consumers to be evicted.
+// If only some partitions had stopped and now all have, that is a new outage, and people are mentioned again. If a
+// group that consumed nothing becomes empty, that only reopens a closed card: whoever took on such a group expects its
+// consumers to be evicted.
 func (m *move) noteGrowth(before Course, standing Standing) {
 	known := &m.state.Known
 	name := standing.outageName()

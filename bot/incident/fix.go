@@ -13,8 +13,8 @@ import (
 
 // Fix tracks whether the change that the card's playbook advises was made, and has worked.
 type Fix struct {
-	// Setting is the advised setting, and Of the subject that has it. Was is its value during the trouble, Now its
-	// latest.
+	// Setting is the setting that the playbook advises to raise, and Of is the broker or group that has it. Was is the
+	// setting's value during the trouble, and Now is its latest value.
 	Of      string `json:"of,omitempty"`
 	Setting string `json:"setting,omitempty"`
 	Was     string `json:"was,omitempty"`
@@ -22,10 +22,11 @@ type Fix struct {
 	// Mended is when a loop of evictions ended with a redeploy. That is
 	// all that Kafka shows of a change to the code, or to a setting such as max.poll.records.
 	Mended time.Time `json:"mended,omitzero"`
-	// Before is the strongest observation of the trouble, After the one that rules it out.
+	// Before is the strongest observation that showed the trouble. After is the observation that rules the trouble out
+	// since the fix.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
-	// At is when a whole period of the fault had passed without it.
+	// At is when the fix was confirmed, because the fault had stayed away for longer than it used to take to come back.
 	At time.Time `json:"at,omitzero"`
 }
 
@@ -39,11 +40,12 @@ func (f Fix) ChangesSetting() bool {
 // isPending reports whether a change was seen, and isn't confirmed yet to have worked.
 func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
-// redeployShowsWithin is how soon after a loop's recovery its redeploy is seen. Checks that went on for longer could
-// take up a new trouble that has a card of its own.
+// redeployShowsWithin is how long the checks go on after a loop of evictions has ended, to see the redeploy that fixed
+// it. Checks that went on for longer could pick up new trouble that has a card of its own.
 const redeployShowsWithin = 3 * time.Minute
 
-// awaitsFix reports whether later checks may show a fix.
+// awaitsFix reports whether checks have to go on for the sake of a fix: a change was seen and isn't confirmed yet, or a
+// loop of evictions has just ended and its redeploy may still show.
 func (s *State) awaitsFix() bool {
 	looped := slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Period > 0 })
 	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < redeployShowsWithin)
@@ -88,14 +90,15 @@ func (m *move) isFreeOfTrouble(diagnosis diagnose.Diagnosis) bool {
 	return !hasOtherCard && !isInDoubt && !current.hasEvictionSince(lead)
 }
 
-// noteAdvisedChange keeps the advised setting as it was during the trouble and as it is now, and the last redeploy.
+// noteAdvisedChange updates [State.Fix] after a check. It records the value that the advised setting had during the
+// trouble, the value that it has now, and when the consumers were last redeployed.
 func (m *move) noteAdvisedChange() {
 	fix := &m.state.Fix
 	cause := m.state.cause()
 	traits := m.state.LeadStanding().Traits
 
 	setting := cause.Class.Raise().Setting
-	if m.state.holdsKind(troubleCache) { // a guest may have the headline for a while
+	if m.state.holdsKind(troubleCache) { // other trouble may have the headline for a while
 		setting = cmp.Or(setting, fix.Setting)
 	}
 
@@ -105,7 +108,7 @@ func (m *move) noteAdvisedChange() {
 
 	wasRaised := fix.ChangesSetting()
 	endedWithRedeploy := !fix.Mended.IsZero() && fix.Mended.Before(m.state.Gone)
-	if !endedWithRedeploy { // else a later restart is no part of this story
+	if !endedWithRedeploy { // a restart after the recovery is no part of the fix
 		fix.Mended = m.state.findLastRedeploy()
 	}
 
@@ -122,7 +125,7 @@ func (m *move) confirmFix(e Examined) {
 	state := &m.state
 
 	for i := range state.Done {
-		if step := &state.Done[i]; step.Pending() { // the reply about the fix stands for the steps too
+		if step := &state.Done[i]; step.Pending() { // the confirmed fix settles the done steps too
 			isUnseen := slices.Contains(e.Unseen, step.Step)
 			step.Judged = m.now
 			step.Worked = !isUnseen
@@ -141,9 +144,9 @@ func (m *move) confirmFix(e Examined) {
 	}
 }
 
-// showsChange reports whether somebody has changed something, and no further loss followed: a setting was raised, the
-// consumers were deployed, or a person says so. A consumer that merely left and came back may have been evicted, or
-// scaled away.
+// showsChange reports whether there is evidence that somebody has changed something, with no eviction after it: a
+// setting was raised, the consumers were deployed, or a person has marked a step as done. A consumer that merely left
+// and came back is no such evidence. It may have been evicted, or scaled away.
 func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
 	lead := s.LeadStanding()
 	from := moment.Later(s.Since, lead.Evicted.Add(-lead.Course.evictionGrace()))
@@ -173,7 +176,8 @@ func findRuledOut(d diagnose.Diagnosis, c diagnose.Class) string {
 	return ""
 }
 
-// hasFaultStayedAway reports whether the fault would have come again by now, in each of the card's subjects.
+// hasFaultStayedAway reports whether each subject that was in trouble has been healthy for so long that its fault would
+// have come back by now without a fix.
 func (s *State) hasFaultStayedAway(now time.Time) bool {
 	for _, standing := range s.listAiled() {
 		if !s.provesFix(standing, now) {
@@ -183,8 +187,9 @@ func (s *State) hasFaultStayedAway(now time.Time) bool {
 	return true
 }
 
-// provesFix reports whether one subject has been well for long enough. After a loop, the time counts from the redeploy.
-// After a changed setting it counts from the recovery, and proves nothing on a card of several groups.
+// provesFix reports whether one subject has been well for long enough to confirm a fix. If a redeploy ended a loop of
+// evictions, the time counts from that redeploy. If a setting was raised, it counts from the recovery. One group's
+// setting proves nothing on a card where several groups had stopped.
 func (s *State) provesFix(standing Standing, now time.Time) bool {
 	if standing.Retired || standing.Sign.Kind == diagnose.SignBetweenRuns {
 		return false

@@ -8,31 +8,37 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Flapping spares people the mentions and the rings of a trouble that they know to pass. It must spare them no other.
+// Trouble that keeps coming back and passing by itself is flapping. The card then stays open, and people aren't
+// mentioned or paged anew for each flap. An outage that differs from the earlier flaps must still reach them.
 
 const (
 	// relapsesToFlap is the number of quick relapses from which an incident is flapping, and stays open between them.
 	relapsesToFlap = 3
-	// flappingEndsAfter is how long any unbroken trouble may last and still be a flap.
+	// flappingEndsAfter is how long trouble may last without a break and still count as one more flap.
 	flappingEndsAfter = 30 * time.Minute
-	// shortestFlapLimit is how long an outage may last after even the briefest flaps. Checks time those only roughly.
+	// shortestFlapLimit is how long an outage may always last and still count as a flap, however brief the earlier
+	// flaps were. Checks measure the length of a brief flap only roughly.
 	shortestFlapLimit = 5 * time.Minute
 )
 
-// Flaps sums up the spells of trouble that have passed, through a row of quick relapses. One occurrence may have several.
+// Flaps sums up the spells of trouble that came and passed in a row of quick relapses. One occurrence may have several
+// such spells.
 type Flaps struct {
-	// Causes are those that the card has named, each as its [diagnose.Class.Timeout].
+	// Causes are the classes that the card has named for the flaps. Each is stored as its [diagnose.Class.Timeout], so
+	// that a hang and the eviction that ends it count as one cause.
 	Causes []diagnose.Class `json:"causes,omitempty"`
-	// Longest is the most time that one took to become healthy, and Extent the most that one stopped.
+	// Longest is the length of the longest flap. Extent is how much of the group stood still in the worst flap.
 	Longest time.Duration `json:"longest,omitempty"`
 	Extent  Extent        `json:"extent,omitempty"`
-	// Further counts the outages that shared an occurrence with another.
+	// Further counts the stops that had no occurrence of their own, because the card hadn't recovered since the stop
+	// before.
 	Further int `json:"further,omitempty"`
-	// Ended is when the trouble began that ended the flapping.
+	// Ended is set when an outage was too long or too different to count as a flap. It is when that outage began.
 	Ended time.Time `json:"ended,omitzero"`
 }
 
-// noteFlap adds a spell of trouble that is over now. course is that of its last check.
+// noteFlap adds a spell of trouble that has just ended to [State.Flaps]. course is the subject's history as of the last
+// check before that end.
 func (m *move) noteFlap(course Course) {
 	flaps := &m.state.Flaps
 	flaps.Longest = max(flaps.Longest, m.now.Sub(course.UnwellSince))
@@ -45,8 +51,10 @@ func (m *move) noteFlap(course Course) {
 	}
 }
 
-// takeStallsAsFlaps counts a group as well that reads again, and is only unwell because it has stalled so often. Its
-// card would never recover between such outages, so no relapse would make it flap.
+// takeStallsAsFlaps lets a group that stalls again and again count as well between two stalls.
+//
+// A diagnosis calls such a group unwell even while it reads, because of its many stalls. Its card would then never
+// recover, so no stall would be a relapse, and the incident would never be recognised as flapping.
 func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 	state := &m.state
 	course := state.LeadStanding().Course
@@ -57,7 +65,7 @@ func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 		return standing
 	}
 
-	if standing.AtRest > 0 || course.Halt.follow(standing).isActive() { // the next may have begun, or the last not ended
+	if standing.AtRest > 0 || course.Halt.follow(standing).isActive() { // it may be in a stall right now
 		standing.markPending()
 		return standing
 	}
@@ -66,7 +74,8 @@ func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 	return standing
 }
 
-// beginLullBetweenStalls shows that the stalls repeat, and leaves the next one to begin an occurrence.
+// beginLullBetweenStalls marks the incident as flapping when a group that keeps stalling reads again. The card says
+// that the stalls repeat, and the next stall begins a new occurrence.
 func (m *move) beginLullBetweenStalls(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	state.Flapping = true
@@ -79,8 +88,9 @@ func (m *move) beginLullBetweenStalls(diagnosis diagnose.Diagnosis, standing Sta
 	m.shown = true
 }
 
-// resemble reports whether an outage is like the flaps: it has one of their causes, stops no more, and hasn't lasted
-// twice as long. As in [move.noteGrowth], an empty group is no worse than one that consumes nothing.
+// resemble reports whether an outage is just one more flap: it has one of the flaps' causes, stops no more of the
+// group, and hasn't lasted twice as long as the longest flap. As in [move.noteGrowth], an empty group is no worse than
+// one whose members consume nothing.
 func (f Flaps) resemble(cause diagnose.Class, extent Extent, lasted time.Duration) bool {
 	hasOtherCause := cause.Decides() && !slices.Contains(f.Causes, cause.Timeout())
 	stopsMore := min(extent, ExtentAll) > f.Extent
@@ -89,7 +99,8 @@ func (f Flaps) resemble(cause diagnose.Class, extent Extent, lasted time.Duratio
 	return !hasOtherCause && !stopsMore && !lastsLonger
 }
 
-// reviewFlapping ends the flapping once the trouble is no longer one more flap. It then mentions and pages like any other.
+// reviewFlapping ends the flapping when the present trouble differs from the earlier flaps, or has lasted for
+// flappingEndsAfter. The incident then mentions and pages people like any other.
 func (m *move) reviewFlapping() {
 	state := &m.state
 	if !state.Flapping {
@@ -112,8 +123,8 @@ func (m *move) reviewFlapping() {
 	state.Calls = 0
 	m.requestEdit()
 
-	// Whoever was mentioned for this very trouble, or has answered it, needs no second mention. A reminder that came
-	// meanwhile still called it a flap.
+	// People need no second mention if they were mentioned after this outage began, or have answered the card since. A
+	// mere reminder doesn't count, because it still called the outage a flap.
 	knowsOnlyFlaps := state.Known.At.Before(began) || state.Unanswered.IsReminder
 
 	switch {
@@ -124,8 +135,8 @@ func (m *move) reviewFlapping() {
 	}
 }
 
-// noteLull notes that a flap is over. The lull lasts until trouble is measured again, whatever checks can't tell
-// meanwhile, so that the next flap counts as an occurrence.
+// noteLull records in [State.Lull] that a flap is over. The lull lasts until a check finds trouble again, even if
+// checks in between can't tell, so that the next flap counts as a new occurrence.
 func (m *move) noteLull() {
 	state := &m.state
 	if state.Lull.IsZero() && state.IsAiling() && state.IsBetweenFlaps() {
@@ -134,7 +145,8 @@ func (m *move) noteLull() {
 	}
 }
 
-// CountTimes returns how often the incident's trouble has come. A relapse with a new cause is the first time of that.
+// CountTimes returns how often the incident's trouble has come. If a relapse is an eviction with a cause that the card
+// hasn't named before, the count is 1.
 func (s State) CountTimes() int {
 	cause := s.cause().Class
 
@@ -153,7 +165,8 @@ func (s State) CountTimes() int {
 	return s.Occurrence + s.Flaps.Further
 }
 
-// IsBetweenFlaps reports whether only its flapping keeps the card open.
+// IsBetweenFlaps reports whether the incident is flapping and its subjects are healthy at the moment. The card stays
+// open only because the trouble is expected back.
 func (s State) IsBetweenFlaps() bool {
 	isUnrecovered := func(x Standing) bool { return !x.HasRecovered() }
 	isUnwell := func(x Standing) bool { return x.State == diagnose.Unwell }

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// Some incidents only gather alerts that get no thread of their own. They list
-// and count them. Only those beyond the bounds on threads are diagnosed, to find what is urgent.
+// Some alerts get no thread of their own, for example when too many threads are open. A gathering incident lists and
+// counts such alerts on one card. Only KindRest is diagnosed, to find out which of its subjects are urgent.
 const (
 	// KindUnknownCluster gathers alerts of clusters that nobody configured.
 	KindUnknownCluster Kind = "unknown_cluster"
-	// KindRest gathers alerts beyond the bounds on threads.
+	// KindRest gathers the alerts that would exceed the limits on the number of threads.
 	KindRest Kind = "rest"
-	// KindEarlier gathers what was unwell before the watcher began.
+	// KindEarlier gathers the subjects that were already unwell when the watcher started.
 	KindEarlier Kind = "earlier"
 	// KindSelf gathers the shipped alerts about the bot itself.
 	KindSelf Kind = "self"
@@ -40,15 +40,16 @@ func (s State) Gathers() bool {
 	return slices.Contains([]Kind{KindUnknownCluster, KindRest, KindEarlier, KindSelf, KindTest}, s.Kind)
 }
 
-// Gathering finds the incident of a kind that gathers a channel's alerts now.
+// Gathering returns the incident of the given kind that currently lists a channel's alerts, if one was opened within
+// gatherFor.
 func (b *Index) Gathering(channel string, kind Kind, now time.Time) (State, bool) {
 	return b.findAbout("", Subject{SubjectChannel, channel}, func(s State) bool {
 		return s.Kind == kind && now.Sub(s.Opened) < gatherFor
 	})
 }
 
-// Threads counts the incidents that have a thread of their own. open are all that aren't closed, and young are those of
-// them that were opened after a moment.
+// Threads counts the incidents that have a Slack thread of their own. open counts all that aren't closed, and young
+// counts only those that were opened after the given time.
 func (b *Index) Threads(after time.Time) (open, young int) {
 	for _, state := range b.byID {
 		if state.Gathers() {

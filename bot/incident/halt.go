@@ -8,26 +8,30 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// Halt records the offsets at which a group stopped consuming. It lasts until progress is measured, whatever the signs
-// say meanwhile: after a single record, health finds a group merely behind, or well.
+// Halt records the offsets at which a group stopped consuming. It lasts until those offsets show real progress,
+// whatever a diagnosis says meanwhile: after a single committed record, a diagnosis finds the group merely behind, or
+// even well.
 type Halt struct {
 	Kind diagnose.SignKind `json:"kind,omitempty"`
-	// At is when the group was last seen stopped. Offset sums the offsets that its worst partition and the Resting ones
-	// had then, because a consumer may work on one of them for long before it turns to the next.
+	// At is when the group was last seen stopped. Resting are the partitions that stood still then. Offset is the sum
+	// of the offsets in those partitions and the worst one. A sum is used because a consumer may work on one partition
+	// for a long time before it turns to the next.
 	At      time.Time                 `json:"at,omitzero"`
 	Offset  Offset                    `json:"offset,omitzero"`
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
-	// Summed counts the partitions in Offset. A later sum that lacks one, as while it has no leader, shows no move.
+	// Summed counts the partitions in Offset. A later sum of fewer partitions, as while one has no leader, can't be
+	// compared with Offset.
 	Summed int64 `json:"summed,omitempty"`
-	// Moves counts the checks that found the sum moved by more than one record per partition. Reached is the sum at the
-	// last of them.
+	// Moves counts the checks that found the sum of committed offsets moved by more than one record per partition.
+	// Reached is that sum at the last such check.
 	Moves   int   `json:"moves,omitempty"`
 	Reached int64 `json:"reached,omitempty"`
 }
 
 func (h Halt) isActive() bool { return h.Kind != "" }
 
-// follow returns the halt after a measurement, and zero once the group has made progress.
+// follow updates the halt with a new measurement of the group. It returns the zero Halt once the group has made
+// progress.
 func (h Halt) follow(standing Standing) Halt {
 	traits := standing.Traits
 
@@ -65,7 +69,9 @@ func (h Halt) follow(standing Standing) Halt {
 	return h
 }
 
-// isEndedByHealth reports whether a group's health alone shows progress. A stall would show again within catchUpWindow.
+// isEndedByHealth reports whether a stopped group has made progress, for a check whose offsets can't be compared with
+// the halt's. The group must be well, or have been merely behind for catchUpWindow, in which time a stall would have
+// shown again.
 func (h Halt) isEndedByHealth(standing Standing) bool {
 	hasNotRun := standing.Sign.Kind == diagnose.SignBetweenRuns && standing.Sign.Since.Before(h.At)
 	isWell := standing.State == diagnose.Well && !hasNotRun
@@ -74,14 +80,16 @@ func (h Halt) isEndedByHealth(standing Standing) bool {
 	return isWell || staysOnlyBehind
 }
 
-// isEndedByCatchUp reports whether partitions that seemed stopped only wait for their turn. The short backlog that any
-// restart leaves doesn't show that, so a restart doesn't end the halt of a blocked partition.
+// isEndedByCatchUp reports whether the partitions that seemed stopped are only waiting for their turn, while the
+// consumer works off a long backlog in other partitions. The short backlog after any restart doesn't count, so a
+// restart doesn't end the halt of a partition that is really blocked.
 func (h Halt) isEndedByCatchUp(standing Standing) bool {
 	return standing.Sign.QueuedCount > 0 && standing.At.Sub(h.At) >= timeline.MinStallTimeout
 }
 
-// isEndedByOffset reports whether a sum of committed offsets shows progress. One batch may be all that a new consumer
-// takes before it hangs, so a single move must cover half of what waited.
+// isEndedByOffset reports whether the sum of a stopped group's committed offsets shows real progress. A new consumer
+// may commit one batch and then hang too. So the offsets must have moved at two checks, or by at least half of the
+// backlog.
 func (h Halt) isEndedByOffset(committed int64) bool {
 	hasReadAll := committed >= h.Offset.End
 	hasReadHalf := 2*committed >= h.Offset.Committed+h.Offset.End
@@ -89,8 +97,9 @@ func (h Halt) isEndedByOffset(committed int64) bool {
 	return hasReadAll || h.Moves > 1 || (h.Moves == 1 && hasReadHalf)
 }
 
-// isJobsPause reports whether a job's halt is only the pause that it is still in. While somebody's alert on its lag
-// fires, a diagnosis takes that for an outage, which the bot by itself has never reported.
+// isJobsPause reports whether a group that the card has found empty is only a job between two runs. While a user's
+// alert on the job's lag fires, a diagnosis takes that pause for an outage. It is false if a member was evicted, or if
+// the bot itself has reported the group.
 func (s *State) isJobsPause(standing Standing, course Course) bool {
 	wasOnlyEmpty := course.BeganWith == diagnose.GroupWithoutMembers && course.Trigger == ""
 	wasReported := slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.IsOwn() && a.Occurrence == s.Occurrence })

@@ -50,22 +50,23 @@ type Entry struct {
 	What Happening `json:"what"`
 	// By is who did it, in the words that the card uses.
 	By string `json:"by,omitempty"`
-	// Alert, Severity and Subject are the alert's; More counts others that did the same
-	// at once and aren't listed.
+	// Alert, Severity and Subject describe the alert that began or ended. More counts the further alerts that did so at
+	// the same time, and that have no entries of their own.
 	Alert    string `json:"alert,omitempty"`
 	Severity string `json:"severity,omitempty"`
 	Subject  string `json:"subject,omitempty"`
 	More     int    `json:"more,omitempty"`
-	// Moved says that the alert has ended only here: it fires on in another incident.
+	// Moved says that the alert hasn't resolved, but has moved to another incident.
 	Moved bool `json:"moved,omitempty"`
-	// Verdict is the new one, Step the one that was done or checked.
+	// Verdict is the card's new verdict. Step is the playbook step that was done or judged.
 	Verdict *Verdict `json:"verdict,omitempty"`
 	Step    *Done    `json:"step,omitempty"`
 	// Silence and Correction are what somebody did about the alerts or the verdict.
 	Silence    *Silence    `json:"silence,omitempty"`
 	Correction *Correction `json:"correction,omitempty"`
 	Dismissal  *Dismissal  `json:"dismissal,omitempty"`
-	// Plan covers the card, or has ended before the trouble that people were mentioned for.
+	// Plan is the planned work that covers the card. In an entry about a mention, it is the plan that has ended while
+	// the trouble went on.
 	Plan *ledger.Plan `json:"plan,omitempty"`
 	// Text is why a check failed or people were mentioned, what the channel was told, a note, or the new team.
 	Text string `json:"text,omitempty"`
@@ -154,7 +155,7 @@ func findInputEntry(was, now State, e Event) (Entry, bool) {
 	return Entry{}, false
 }
 
-// entryOfLine makes the entries for those replies that the timeline lists.
+// entryOfLine has, for each kind of reply that the timeline lists, the function that makes its entry.
 var entryOfLine = map[Line]func(Say) Entry{
 	LineCall:       func(s Say) Entry { return Entry{What: PeopleCalled, Text: string(s.Reason), Plan: s.Plan} },
 	LinePlanned:    func(s Say) Entry { return Entry{At: s.Plan.At, What: WorkPlanned, By: s.Plan.By, Plan: s.Plan} },

@@ -7,8 +7,8 @@ import (
 // A consumer that is evicted at its poll limit rejoins with its next poll. One that stays away still hangs, and as its
 // process runs, nothing restarts it. That the others keep up doesn't end that trouble.
 
-// countMembersBeforeHang returns the size of a group before it lost a consumer at its poll limit, 0 unless that one is
-// still away.
+// countMembersBeforeHang returns how many members a group had before one was evicted at max.poll.interval.ms. It is 0
+// unless that consumer is still away.
 func countMembersBeforeHang(d diagnose.Diagnosis, subject string) int {
 	for _, finding := range d.Findings {
 		_, isAway := finding.Fact("away_seconds")
@@ -19,8 +19,9 @@ func countMembersBeforeHang(d diagnose.Diagnosis, subject string) int {
 	return 0
 }
 
-// followHungMember remembers the missing consumer for longer than a diagnosis does. It is no longer missed once the
-// group has its former size, or was redeployed.
+// followHungMember remembers that a consumer which was evicted at max.poll.interval.ms hasn't come back, even after the
+// eviction has dropped out of the evidence. The consumer no longer counts as missing once the group has its former
+// size, or was redeployed.
 func (s *Standing) followHungMember(before Standing) {
 	s.MembersBeforeHang = max(s.MembersBeforeHang, before.MembersBeforeHang)
 

@@ -107,8 +107,8 @@ func (b *Index) All() []State {
 // Known returns the incident that holds a fingerprint.
 func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFingerprint[fingerprint]) }
 
-// About returns the incident about a subject: one that fires, or else the
-// newest. A group that has recovered is no longer in the incident of those that haven't.
+// About returns the incident about a subject: an open one, or else the newest. A group that has recovered doesn't count
+// as part of an incident that stays open for other groups.
 func (b *Index) About(cluster string, sub Subject) (State, bool) {
 	return b.findAbout(cluster, sub, func(s State) bool { return !s.HasReleased(sub) })
 }
@@ -117,7 +117,7 @@ func (b *Index) findAbout(cluster string, sub Subject, fits func(State) bool) (S
 	return b.findBest(slices.Values(b.bySubject[subjectKey{cluster, sub}]), fits)
 }
 
-// findBest returns the preferred one of the incidents that fit.
+// findBest returns, among the incidents that pass the test fits, the one that isPreferred ranks first.
 func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best State, found bool) {
 	for id := range ids {
 		if s := b.byID[id]; fits(s) && (!found || isPreferred(s, best)) {
@@ -128,20 +128,21 @@ func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best Stat
 	return best, found
 }
 
-// isPreferred prefers an incident of its own to one that only gathers alerts, then one
-// that fires, then the newer one.
+// isPreferred reports whether an alert should go to incident a rather than b. An incident with its own thread wins over
+// one that only lists alerts. Next, an open incident wins over an ended one, and last, the newer one wins.
 func isPreferred(a, b State) bool {
-	command := cmp.Or(
+	order := cmp.Or(
 		countTrue(b.Gathers())-countTrue(a.Gathers()),
 		countTrue(b.isOver())-countTrue(a.isOver()),
 		a.Opened.Compare(b.Opened),
 		cmp.Compare(a.ID, b.ID),
 	)
-	return command > 0
+	return order > 0
 }
 
-// Place finds the incident that an alert belongs to, and says why. If ok is false, a reason means that the alert is to
-// be ignored, and none that it needs a new incident. The third argument, the sender's group key, is unused.
+// Place finds the incident that an alert belongs to, and says why. If ok is false and why is set, the alert is to be
+// ignored. If ok is false and why is empty, the alert needs a new incident. The third argument, the sender's group key,
+// is unused.
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
 	if holder, ok := b.Known(a.Fingerprint); ok && holder.keepsAlert(a) {
 		if holder.isWokenBy(a) {
@@ -177,8 +178,9 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	return "", "", false
 }
 
-// keepsAlert reports whether an incident takes an alert that it has had before. One that fires again is placed like a
-// new one if it was only gathered, if the card is done with it, or if a relapse has given the card other trouble.
+// keepsAlert reports whether an alert stays with the incident that has had it before. An alert that fires again after
+// it had resolved is placed like a new one in three cases: the incident only listed it, the alert may now be about
+// another group (see isDoneWith), or the card has since moved on to other trouble.
 func (s State) keepsAlert(alert Alert) bool {
 	firesAgain := alert.Firing && !s.Fires(alert.Fingerprint)
 	if !firesAgain {
@@ -188,9 +190,9 @@ func (s State) keepsAlert(alert Alert) bool {
 	return !s.Gathers() && !s.isDoneWith(alert) && s.answersAlert(alert)
 }
 
-// isDoneWith reports whether a group's card is green, and an alert on a broker began afterwards. All groups on a broker
-// share its counters, so only a diagnosis shows whose alert it is. If it is this group's, [Index.FindHome] brings it
-// back.
+// isDoneWith reports whether a group's card has recovered, and an alert on a broker began only afterwards. A broker's
+// counters, such as those of lost members, cover all of its groups, so only a diagnosis shows which group the alert is
+// about. If it is this card's group again, [Index.FindHome] brings the alert back.
 func (s State) isDoneWith(alert Alert) bool {
 	if !s.hasRecovered() || !s.Lead.isGroup() || alert.Subject.Kind != SubjectBroker {
 		return false
@@ -200,8 +202,9 @@ func (s State) isDoneWith(alert Alert) bool {
 	return !blamesThatBroker && alert.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(alertDelay))
 }
 
-// findNewHome finds the open incident for an alert whose own incident has ended. A group has one card at a time, and
-// an alert on a coordinator's counters may come back for another group.
+// findNewHome finds an open incident for an alert that fires again after its own incident has ended. The alert's group
+// may have got a newer card meanwhile. And an alert on a coordinator's counters names no group, so this time it may be
+// about the group of another card.
 func (b *Index) findNewHome(cluster string, alert Alert, now time.Time) (State, Reason, bool) {
 	if alert.countsAtCoordinator() {
 		home, found := b.findExplaining(cluster, alert, now)
@@ -221,11 +224,11 @@ func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, b
 	})
 }
 
-// FindHome returns the incident into which a newly diagnosed one should be merged.
+// FindHome returns the incident into which a new one should be merged, now that it has its first diagnosis.
 //
-// That is the oldest one that has its cause, began with it by more than chance, or is the outage of brokers behind it.
-// Failing that, it is the suspected one if its trouble is back, or else the preferred one that takes its restart, or
-// that is about the group which its verdict found.
+// The first choice is the oldest incident that has the same cause, whose groups stopped together with the new one's, or
+// that is the outage of brokers behind it. Next comes the ended incident in [State.Suspected], if its trouble is back.
+// The last choice is an incident about the group that the diagnosis found, or one that expects the broker's restart.
 func (b *Index) FindHome(o State) (home State, found bool) {
 	lead := o.LeadStanding()
 	isCrowd := b.countStoppedAlike(o) >= minCrowd
@@ -235,14 +238,15 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 	}
 
 	mayTake := func(candidate State) bool {
-		// A closed card takes only what its command was about: its own group, or what its outage did to one.
+		// A card that somebody has closed takes in only what they closed it for: its own group, or a group that its
+		// outage of brokers has stopped.
 		fitsCommand := candidate.Dismissal == nil || lead.ByBroker || isOfItsGroup(candidate)
 		return !candidate.Hidden && fitsCommand && o.canMoveTo(candidate)
 	}
 
 	suspected, isSuspected := b.Get(o.Suspected)
 	isBack := isSuspected && suspected.takesBack(o)
-	if isBack && o.Lead.isGroup() && !lead.ByBroker { // its own past ties a group closer than others that stop with it
+	if isBack && o.Lead.isGroup() && !lead.ByBroker { // a relapse counts before other groups' stops
 		return suspected, true
 	}
 
@@ -261,7 +265,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		case isIgnored && isOfItsGroup(candidate), // an ignored group must join no other group's card
 			candidate.SharesCause(o),
 			candidate.holdsTroubleOf(o),
-			isOnlyRestart && candidate.awaitsSlots(), // the fix is no relapse of an earlier roll
+			isOnlyRestart && candidate.awaitsSlots(), // a restart for more slots belongs on the cache's card
 			isPlannedAlike && candidate.beganWith(o) && (isCrowd || candidate.isTiedTo(lead)),
 			lead.ByBroker && candidate.isBrokerOutage() && !candidate.isOver():
 			return candidate, true
@@ -277,8 +281,8 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 	})
 }
 
-// Covers reports whether an incident has, or had, the trouble that the watcher saw at a moment.
-// A thread in another channel counts unless the trouble is urgent.
+// Covers reports whether an incident already deals with the trouble that the watcher saw at the time seen, so that the
+// watcher needn't report it. An incident in another Slack channel counts too, unless the trouble is critical.
 func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 	_, found := b.findBest(maps.Keys(b.byID), func(state State) bool {
 		isOngoing := !state.hasRecovered() && (state.Ailed() || state.Looking)
@@ -294,7 +298,7 @@ func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 // hasTroubleOf reports whether the incident is, or was, about the trouble of a subject.
 func (s *State) hasTroubleOf(cluster string, subject Subject) bool {
 	if subject.Kind == SubjectCluster {
-		return s.Cluster == cluster && s.Ailed() && isOutage(s.cause())
+		return s.Cluster == cluster && s.Ailed() && isBrokerFaultOrRestart(s.cause())
 	}
 
 	isOnSubject := func(a Alert) bool { return cmp.Or(a.Cluster, s.Cluster) == cluster && a.Subject == subject }
@@ -305,11 +309,12 @@ func (s *State) hasTroubleOf(cluster string, subject Subject) bool {
 	return s.Cluster == cluster && (s.Lead == subject || s.standingOf("", subject).Course.Ailed)
 }
 
-// Explains reports whether an alert on another subject belongs to this incident, because its diagnosis accounts for it.
-// That holds for [Policy.Join] after the incident's start or its latest change of verdict.
+// Explains reports whether this incident's diagnosis accounts for an alert on another subject, such as a group's lag
+// during a broker's outage. The alert then joins this card.
 //
-// A subject that the evidence doesn't show to be affected gets an incident of its own, or nobody would see it. So does
-// trouble that the bot has judged itself.
+// Alerts join only within [Policy.Join] of the incident's start or its latest new verdict. The evidence must show that
+// the subject is affected, or its own trouble would be hidden on this card. An alert that repeats the bot's own
+// judgement never joins.
 func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 	if s.Diagnosis == nil || s.isDoneWith(a) || a.IsOwn() {
 		return false
@@ -325,7 +330,8 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 			continue
 		}
 
-		// A basic fault that the card names in passing has no thread yet.
+		// A fault of the brokers that isn't the leading finding is only named in passing on this card. An alert on that
+		// broker needs its own thread.
 		isNamedInPassing := i > 0 && finding.Family == diagnose.FamilyBasics
 		isOnSubject := !isNamedInPassing && finding.Subject == a.Subject.String()
 		isLinked := isOnSubject || affectsSubject(finding, a) || s.sharesCoordinator(finding, a)
@@ -338,8 +344,9 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 	return false
 }
 
-// affectsSubject reports whether the finding's cause was seen to affect the alert's subject, in a way that fires such
-// an alert: a broker's replicas and leaders, a group's members, or its lag where the class explains that.
+// affectsSubject reports whether the finding's cause was seen to affect the alert's subject in a way that fires this
+// kind of alert. That covers alerts on a broker's replicas and leaders, on a group's lost members, and on a group's lag
+// if the finding explains lag.
 func affectsSubject(finding diagnose.Finding, alert Alert) bool {
 	isOnBroker := alert.Subject.Kind == SubjectBroker && alert.Kind == KindBroker
 	isOnLag := alert.Subject.Kind == SubjectGroup && alert.Kind == KindLag
@@ -354,8 +361,8 @@ func affectsSubject(finding diagnose.Finding, alert Alert) bool {
 	})
 }
 
-// alertDelay is how long after a diagnosis an alert may begin on errors that the diagnosis
-// already saw: a scrape and the evaluation of its rule.
+// alertDelay is how much later than a diagnosis an alert may begin and still be about the errors that the diagnosis
+// saw. Prometheus needs a scrape and an evaluation of the rule first.
 const alertDelay = time.Minute
 
 // sharesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names.

@@ -113,7 +113,7 @@ func TestFindingsOnGroupsExplainTheirAlerts(t *testing.T) {
 	}
 }
 
-func TestBookForgetsWhatIsClosedOrChanged(t *testing.T) {
+func TestIndexForgetsWhatIsClosedOrChanged(t *testing.T) {
 	b := NewIndex(DefaultPolicy())
 	s := opened("i", "")
 	b.Put(s)

@@ -16,7 +16,8 @@ import (
 
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
-// apply takes a check's result. After the diagnosis, it follows other subjects, health and the steps that were done.
+// apply takes in a check's result. It first decides what the card shows, and then goes through the card's other groups,
+// the recovery, and the steps that people have done.
 func (e Examined) apply(m *move) {
 	state := &m.state
 	diagnosis := e.Diagnosis
@@ -66,7 +67,7 @@ func (e Examined) apply(m *move) {
 	m.requestEditIf(hasOtherNextStep)
 }
 
-// takeDiagnosis answers the card's alerts from a diagnosis, and then judges it.
+// takeDiagnosis notes which of the card's firing alerts a diagnosis explains, and then decides what the card shows.
 func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	hadEnded := state.hasRecovered()
@@ -87,7 +88,7 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.judgeDiagnosis(related, traits)
 	m.followSlots(diagnosis, traits)
 
-	if hadEnded && state.hasRecovered() { // what the caches do now is no longer this card's story
+	if hadEnded && state.hasRecovered() { // an ended card keeps showing the caches as they were
 		state.BrokerFindings = toldOfBrokers
 	} else {
 		m.leaveCachesToTheirCards()
@@ -110,7 +111,8 @@ func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	}
 }
 
-// judgeFirst gives the card its first verdict: the trouble for which it was opened, or else the answer to its alert.
+// judgeFirst gives the card its first verdict. If the card was opened for a trouble that another card's check came
+// across, the finding about that trouble leads. Otherwise the diagnosis's leading finding does.
 func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 
@@ -118,7 +120,8 @@ func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	diagnosis = withLead(diagnosis, slices.IndexFunc(diagnosis.Findings, isWanted))
 	m.nameCause(verdict{diagnosis: diagnosis})
 
-	// Strays wait for the second check, as this card may yet be merged into another.
+	// Findings that aren't this card's get no cards of their own before the second check, because this card may yet be
+	// merged into another.
 	var own []int
 	if state.hasClusterCause() {
 		own, _ = m.sortFindings(diagnosis)
@@ -131,8 +134,8 @@ func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true}) // dropped if the card still waits in the outbox
 }
 
-// judgeTroubles judges a card of brokers, topics or connectors. It shows the first of its own troubles, and sees to it
-// that the others have a card.
+// judgeTroubles applies a check to a card about brokers, topics or connectors. The card shows the first finding that is
+// its own. Any other trouble that the check has found is given to another card.
 func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 
@@ -154,17 +157,19 @@ func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 		return
 	}
 
-	// What is no stray may still be the answer to an alert: a group's trouble, or something harmless.
+	// The leading finding isn't this card's. placeStrays has left it alone if it is a group's trouble or harmless. It
+	// may still be why an alert fires, and that alert then gets its own card.
 	isExpected := state.coversRestart(finding, m.now) || state.isBystander(finding)
 	isPlaced := isExpected || (isTrouble(finding) && !isOfGroup(finding))
-	if (state.Waking || !isPlaced) && state.isNews(diagnosis, standing) {
+	if (state.Waking || !isPlaced) && state.deservesOwnCard(diagnosis, standing) {
 		m.splitAlerts(finding)
 	}
 
 	m.recordOnly(standing)
 }
 
-// judgeLead judges the card of a group, or one without a cause, by the leading finding.
+// judgeLead applies a check to a group's card, or to a card that has no cause yet. If the leading finding is about
+// other trouble than the card's, the alerts that it explains move to a new card.
 func (m *move) judgeLead(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	finding := diagnosis.Primary()
@@ -176,7 +181,7 @@ func (m *move) judgeLead(diagnosis diagnose.Diagnosis, traits Traits) {
 	}
 
 	isOther := state.isOtherTrouble(finding) || (standing.ByBroker && state.hasEnded())
-	needsOwnCard := isOther && state.isNews(diagnosis, standing)
+	needsOwnCard := isOther && state.deservesOwnCard(diagnosis, standing)
 	if needsOwnCard {
 		m.splitAlerts(finding)
 	}
@@ -195,14 +200,16 @@ func (m *move) assessLead(diagnosis diagnose.Diagnosis, traits Traits) Standing 
 	return m.markConsequence(Assess(diagnosis, m.state.leadSubject(), traits))
 }
 
-// recordOnly takes the measurement of a check whose diagnosis is not for this card.
+// recordOnly stores the health that a check has measured, but leaves the card's cause alone, because the diagnosis is
+// about other trouble.
 func (m *move) recordOnly(standing Standing) {
 	m.state.Over = m.state.hasEnded()
 	m.state.Waking = false
 	m.recordStanding(standing)
 }
 
-// judgeOwn judges a diagnosis that is about the card's own trouble.
+// judgeOwn applies a diagnosis that is about the card's own trouble. After the card's end, that diagnosis may be a
+// relapse.
 func (m *move) judgeOwn(diagnosis diagnose.Diagnosis, standing Standing) {
 	if m.state.hasEnded() {
 		m.judgeAfterEnd(diagnosis, standing)
@@ -222,8 +229,10 @@ func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing)
 	m.shown = true
 }
 
-// judgeOpen puts the latest diagnosis on an open card, unless it shows only a consequence of the card's cause, its
-// remedy, its recovery or a gap in the evidence. The urgency is always that of the lead's standing.
+// judgeOpen decides whether an open card shows the latest diagnosis or keeps its cause.
+//
+// The card keeps its cause if the diagnosis only shows what followed: a group that is empty after an eviction, the
+// restart that is to fix it, its recovery, or a gap in the evidence. Either way, the urgency comes from the standing.
 func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	cause := state.cause()
@@ -250,7 +259,8 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 		state.Gone = m.now
 		m.requestEdit()
 	case neverAiled && hasCause && isOfGroup(cause) && standing.isObscured():
-		// It was too early to tell, and now the evidence is missing. The card stays as it is.
+		// The earlier checks were too early to tell whether the group is unwell, and this one lacks the evidence. The
+		// card stays as it is.
 	case followsAnswer(cause, finding, before, standing): // whoever answered sees the card change, and needs no reply
 		m.showVerdict(verdict{diagnosis, standing.Urgency})
 		m.shown = standing.State == diagnose.Unwell || standing.Course.Stopped.IsZero()
@@ -264,7 +274,7 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 		m.awaitSecondCheck(diagnosis, standing)
 	case standing.State != diagnose.Well:
 		m.keepCause(diagnosis, standing)
-	case isOwnEviction(cause, finding, standing) && !forgetsLoop(cause, finding): // it says that the member is back
+	case isOwnEviction(cause, finding, standing) && !forgetsLoop(cause, finding): // it may add that the member is back
 		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
 		m.shown = standing.Course.Stopped.IsZero()
 	case isEndOfLongPoll(cause, finding):
@@ -275,7 +285,8 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 	}
 }
 
-// isEndOfLongPoll reports whether the batch that a card took for a hang has finished, close to its consumer's eviction.
+// isEndOfLongPoll reports whether the card shows a consumer that hangs in a batch, and the new finding says that this
+// batch has finished, shortly before max.poll.interval.ms would have evicted the consumer.
 func isEndOfLongPoll(cause, finding diagnose.Finding) bool {
 	return cause.Class == diagnose.SlowBatch && finding.Class == diagnose.NearEviction && finding.Subject == cause.Subject
 }

@@ -225,12 +225,12 @@ func TestVerdictStaysOrGetsItsOwnCard(t *testing.T) {
 	})
 }
 
-func TestWhichFindingIsNews(t *testing.T) {
+func TestWhichFindingDeservesItsOwnCard(t *testing.T) {
 	own := func() *verdictScene { return groupVerdict(diagnose.SlowBatch, diagnose.OpenTransaction).gone(m) }
 	other := func(class diagnose.Class) *verdictScene {
 		return groupVerdict(diagnose.SlowBatch, class).about("group b")
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.state.isNews(c.d, c.x) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.deservesOwnCard(c.d, c.x) }, []verdictRow{
 		{"the lead is unwell", own(), true},
 		{"the lead is well", own().well(), false},
 		{"a known eviction", own().well().evicted(h).with(func(c *verdictScene) { c.lead().Evicted = at(-h) }), false},

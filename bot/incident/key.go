@@ -45,7 +45,8 @@ var kindOfClass = map[diagnose.Class]TroubleKind{
 	diagnose.LagStableGroup:     troubleLag,
 }
 
-// outageKinds are a broker's absence, and what it does to the cluster.
+// outageKinds are the troubles that make up an outage of brokers: a broker's absence, and what that does to replicas,
+// partitions, coordinators and the controller.
 var outageKinds = []TroubleKind{
 	troubleAbsence,
 	troubleReplicas,
@@ -57,7 +58,8 @@ var outageKinds = []TroubleKind{
 
 func (k TroubleKind) isPartOfOutage() bool { return slices.Contains(outageKinds, k) }
 
-// listKeys returns the keys of a finding. There is at least one.
+// listKeys returns the troubles that a finding stands for: one key for each of its subjects and kinds, and at least
+// one.
 func listKeys(finding diagnose.Finding) (keys []Key) {
 	for _, subject := range listSubjects(finding) {
 		for _, kind := range listKinds(finding) {
@@ -67,8 +69,11 @@ func listKeys(finding diagnose.Finding) (keys []Key) {
 	return keys
 }
 
-// listKinds returns the kinds of a finding. A poll timeout has two, as it is the loss in which a hang ends. So has a
-// group's trouble without a known cause, which may be either.
+// listKinds returns the kinds of trouble under which a finding is filed.
+//
+// A consumer that hangs first stops committing (troubleProgress), and later loses its membership at
+// max.poll.interval.ms (troubleMembers). So a poll timeout has both kinds, and the stall and the eviction share a card.
+// An undecided finding about a group has both as well, unless none of its candidates involves a hang.
 func listKinds(finding diagnose.Finding) []TroubleKind {
 	class := finding.Class
 
@@ -102,7 +107,8 @@ func isOnlyOfMembers(finding diagnose.Finding) bool {
 
 func kindOf(finding diagnose.Finding) TroubleKind { return listKinds(finding)[0] }
 
-// listSubjects returns a finding's subject, or the offline brokers that it sums up.
+// listSubjects returns what a finding is about. A finding that several brokers are down gives one subject for each
+// broker. Any other finding without a subject is about the cluster.
 func listSubjects(finding diagnose.Finding) (all []Subject) {
 	subject := subjects.Parse(finding.Subject)
 
@@ -128,12 +134,13 @@ func hasKey(finding diagnose.Finding, keys ...Key) bool {
 	return slices.ContainsFunc(listKeys(finding), func(key Key) bool { return slices.Contains(keys, key) })
 }
 
-// isTrouble reports whether a finding needs somebody, sooner or later. What every restart brings doesn't.
+// isTrouble reports whether somebody has to act on a finding, now or later. The brief errors that any restart of a
+// broker brings are no trouble.
 func isTrouble(finding diagnose.Finding) bool {
 	return urgencyOf(finding).Exceeds(diagnose.UrgencyUnknown) && !isRestart(finding)
 }
 
-// Sight is what a check says of a trouble: "present", "absent" or "unseen".
+// Sight is what a check says of a trouble: "present", "absent", or "unseen" if the check lacked the evidence to tell.
 type Sight string
 
 const (
@@ -142,21 +149,23 @@ const (
 	sightUnseen  Sight = "unseen"
 )
 
-// readSight says what a check has found of a trouble. All findings count alike, whatever their order, and whether or
-// not they explain an alert.
+// readSight says whether a check has found a trouble to be present or absent, or couldn't see it. Every finding of the
+// diagnosis counts, not only the leading one or those that explain an alert.
 func readSight(trouble Trouble, diagnosis diagnose.Diagnosis, traits Traits) Sight {
 	showsIt := func(f diagnose.Finding) bool { return isTrouble(f) && hasKey(f, trouble.Key) }
 	leavesItOpen := func(spot diagnose.BlindSpot) bool { return slices.Contains(spot.LeavesOpen, trouble.Class) }
 	doubtsIt := func(f diagnose.Finding) bool { return onlyDoubts(f, trouble.Class) }
 	isItsBroker := func(id int32) bool { return Broker(id) == trouble.Subject }
 
-	// A blind spot names no broker, and one broker's missing metrics hide no other's cache.
+	// A blind spot doesn't say which broker's metrics are missing. It hides a full cache only if the cache's own broker
+	// is among those without metrics.
 	isHidden := slices.ContainsFunc(diagnosis.BlindSpots, leavesItOpen)
 	if trouble.Kind == troubleCache && len(traits.Unmetered) > 0 {
 		isHidden = isHidden && slices.ContainsFunc(traits.Unmetered, isItsBroker)
 	}
 
-	// A cache of the advised size that is merely full was measured as far as it can be. Stale sessions keep it full.
+	// Stale sessions can keep even a large enough cache full. A check that finds the cache merely near its limit has
+	// seen all that there is to see, so a blind spot doesn't count.
 	isMerelyFull := func(f diagnose.Finding) bool { return f.Class == diagnose.CacheNearLimit && hasKey(f, trouble.Key) }
 	isHidden = isHidden && !slices.ContainsFunc(diagnosis.Findings, isMerelyFull)
 
@@ -173,8 +182,9 @@ func readSight(trouble Trouble, diagnosis diagnose.Diagnosis, traits Traits) Sig
 	return sightAbsent
 }
 
-// onlyDoubts reports whether a finding is a mild symptom that a class may still be behind. Its check saw less than the
-// one that named that class, as happens while a broker restarts.
+// onlyDoubts reports whether a finding is a mild, undecided symptom that still lists a class among its possible causes.
+// Such a check has seen less than the one that named the class, as while a broker restarts, and doesn't show that the
+// trouble is gone.
 func onlyDoubts(finding diagnose.Finding, class diagnose.Class) bool {
 	isMild := !urgencyOf(finding).Exceeds(diagnose.CanWait)
 	return finding.Class == diagnose.Undecided && isMild && mayBe(finding, class)

@@ -21,7 +21,8 @@ func (m *move) checkWithin(wait time.Duration) {
 	m.wantedChecks = append(m.wantedChecks, m.now.Add(wait))
 }
 
-// isDiagnosed reports whether the incident gets diagnoses at all.
+// isDiagnosed reports whether the incident gets checks at all. A closed incident gets none. Of the incidents that only
+// list alerts, just KindRest does.
 func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
 
 // awaitsVerdict reports whether the card is to show a diagnosis, and has none yet.
@@ -46,14 +47,15 @@ func (m *move) startCheck() {
 	target, scan := state.Target()
 	if target.Group != "" && !state.Gathers() {
 		state.Lead = Subject{SubjectGroup, target.Group}
-	} else if state.haveBrokersAiled() { // one of their groups may have led meanwhile
+	} else if state.haveBrokersAiled() { // a group that the brokers' trouble hit may have led meanwhile
 		state.Lead = Subject{}
 	}
 
 	isFirst := state.awaitsVerdict() || state.Waking
 	trigger := state.pickTriggerAlert()
 
-	// A new alert, or new trouble of the brokers, may rest on the very last scrape.
+	// The first check must read the metrics anew if it is for an alert or for brokers, because only the very last
+	// scrape may show the trouble.
 	needsFreshMetrics := isFirst && (trigger != nil || target.Group == "")
 
 	m.addEffect(Look{
@@ -83,7 +85,8 @@ func (m *move) endCheck(seq int64) bool {
 	return true
 }
 
-// scheduleCheck moves the timer for the next check forward, to the earliest moment at which anything needs one.
+// scheduleCheck sets the timer for the next check to the earliest time at which anything needs one. A timer that is due
+// sooner stays as it is.
 func (m *move) scheduleCheck() {
 	state := &m.state
 	if state.Looking || !state.isDiagnosed() {
@@ -109,8 +112,9 @@ func (m *move) scheduleCheck() {
 	}
 }
 
-// findEarliestWantedCheck returns the first moment at which a check is needed: for a step, a mention, health, a
-// verdict, the current event, a page that is held back, or the policy's schedule.
+// findEarliestWantedCheck returns when the next check is needed. That is the earliest of: judging a done step, a
+// mention that is due, measuring health, deciding whether a paused group has stopped, a wish of the current event,
+// deciding on a page that is held back, and the policy's schedule.
 func (m *move) findEarliestWantedCheck() time.Time {
 	state := &m.state
 
@@ -131,7 +135,8 @@ func (m *move) findEarliestWantedCheck() time.Time {
 // confirmWithin is how soon the next check comes after one whose result needs a second check to confirm it.
 const confirmWithin = 20 * time.Second
 
-// healthInterval is how soon health has to be measured again, 0 where nothing depends on it.
+// healthInterval returns how soon the subjects' health has to be measured again. It is short while a recovery may be
+// near, and 0 if nothing on the card depends on health.
 func (s *State) healthInterval() time.Duration {
 	switch {
 	case s.hasUnchecked():
@@ -197,7 +202,8 @@ func (e LookFailed) apply(m *move) {
 		lastMeasured = moment.Later(standing.At, lastMeasured)
 	}
 
-	// Checks may fail for good, as on a cluster that is no longer configured.
+	// Checks may fail for good, as on a cluster that is no longer configured. If no alert fires either, nothing else
+	// would ever close the incident.
 	if !state.isAlerting() && m.now.Sub(lastMeasured) > m.policy.Reopen {
 		m.closeIncident()
 	}

@@ -11,12 +11,13 @@ import (
 // isLooping reports whether the group is in a loop of evictions, so that another one is expected.
 func (s Standing) isLooping() bool { return s.Period > 0 }
 
-// outlastLoop returns how long a group must keep its members to show that a fix worked: a quarter
-// more than the period of its loop, and at least the given time.
+// outlastLoop returns how long a group must go without an eviction to show that a fix has worked: 1.25 times the time
+// between its earlier evictions, and no less than atLeast.
 func (c Course) outlastLoop(atLeast time.Duration) time.Duration { return max(atLeast, c.Period*5/4) }
 
-// differsInEvictions reports whether another group's evictions need another first step than this one's:
-// another timer, full batches against a blocked call, or a process that returns against one that died.
+// differsInEvictions reports whether two groups lose members for different reasons, and so need different fixes and
+// separate cards. They do if different timeouts evict their members, if one has full batches while the other hangs in a
+// blocked call, or if one's process died for good while the other's keeps coming back.
 func (s Standing) differsInEvictions(other Standing) bool {
 	course := s.Course
 	otherTimeout := areKnownToDiffer(course.Trigger, other.Class.Trigger())
@@ -26,16 +27,20 @@ func (s Standing) differsInEvictions(other Standing) bool {
 }
 
 // areKnownToDiffer reports whether two values differ, and neither is zero.
-func areKnownToDiffer[T comparable](a, b T) bool { return cmp.Or(a, b) != cmp.Or(b, a) }
+func areKnownToDiffer[T comparable](a, b T) bool {
+	var unknown T
+	return a != unknown && b != unknown && a != b
+}
 
-// backlogOf says whether a member had a backlog, by the size of its batches.
+// backlogOf says whether a member had a backlog, by the size of its batches. Full batches mean that records were
+// waiting.
 var backlogOf = map[diagnose.Batches]diagnose.Answer{
 	diagnose.BatchesFull:  diagnose.Yes,
 	diagnose.BatchesSmall: diagnose.No,
 }
 
-// readLoop takes from the group's findings the period of its evictions, whether its batches are full, and when it was
-// last redeployed.
+// readLoop reads from a group's findings how often its members are evicted, whether their batches are full, and when
+// the group was last redeployed.
 func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 	s.Repeats = s.Class.Is(diagnose.ProcessDied) && diagnosis.Primary().Dropout().Period > 0
 
@@ -65,8 +70,9 @@ func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 // minEvictionGrace is twice the default session timeout.
 const minEvictionGrace = 90 * time.Second
 
-// evictionGrace is how long after a deploy the old consumers may still be evicted: at the end of their session, or of
-// their batch.
+// evictionGrace returns how long after a deploy an eviction may still be that of an old consumer, and so doesn't show
+// that the fix has failed. An old consumer stays a member until its session times out or, if it hangs, until its poll
+// limit.
 func (c Course) evictionGrace() time.Duration {
 	if c.Trigger == diagnose.PollInterval {
 		return max(minEvictionGrace, c.Period)
@@ -77,8 +83,9 @@ func (c Course) evictionGrace() time.Duration {
 // doneWithin is how long before pressing Done somebody may have carried a step out.
 const doneWithin = 10 * time.Minute
 
-// isEvictedDespite reports whether a consumer that had a step's change was evicted. Where no restart was seen, the loop
-// must have gone on for longer than the batches take that were under way at the step.
+// isEvictedDespite reports whether the evictions have gone on after a step, so that the step has failed. If the
+// consumers were seen to restart for the step, any eviction of the new consumers counts. Otherwise only an eviction
+// after evictionGrace does, because an earlier one may be of a batch that began before the step.
 func (s Standing) isEvictedDespite(step Done) bool {
 	if restart := s.Evictions.Restart; restart.At.After(step.At.Add(-doneWithin)) && step.StopsConsumers {
 		return restart.Relapses > 0 && s.Evictions.Last.After(step.At)
@@ -89,8 +96,9 @@ func (s Standing) isEvictedDespite(step Done) bool {
 	return s.isLooping() && s.Evicted.After(changed.Add(s.Course.evictionGrace()))
 }
 
-// findLastRedeploy returns when the last of the groups in a loop of evictions was redeployed. It is zero if one of them
-// wasn't, or was only after its next eviction had already failed to come.
+// findLastRedeploy returns when the last of the card's groups with a loop of evictions was redeployed. It is zero
+// unless a redeploy has ended the loop of each such group. A redeploy doesn't count if it came when the evictions had
+// already stopped by themselves.
 func (s *State) findLastRedeploy() (last time.Time) {
 	for _, standing := range s.Standings {
 		course := standing.Course

@@ -5,7 +5,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
-// maskPeoplesText masks what an earlier release stored as it was typed, or masked less well.
+// maskPeoplesText masks secrets in the notes, corrections, plans and logs of a stored incident. Earlier releases stored
+// that text as it was typed, or masked fewer secrets.
 func (s *State) maskPeoplesText() {
 	for i, note := range s.Notes {
 		s.Notes[i].Text = secret.Mask(note.Text)

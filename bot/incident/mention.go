@@ -35,7 +35,8 @@ const (
 // Mention is the decision on an incident's next mention.
 type Mention struct {
 	Reason MentionReason `json:"reason,omitempty"`
-	// At is when the mention is due, or when what mutes it ends. It is zero if time changes nothing.
+	// At is when the mention is due, or when the silence or plan that mutes it ends. It is zero if waiting changes
+	// nothing.
 	At time.Time `json:"at,omitzero"`
 }
 
@@ -48,34 +49,35 @@ type Call struct {
 	IsReminder bool `json:"is_reminder,omitempty"`
 }
 
-// Known is the trouble that people know of, from a mention or because they answered the card.
-// An acknowledgement, a silence and a dismissal hold for that, and for nothing else.
+// Known is the trouble that people know of, because they were mentioned for it or have answered the card. An
+// acknowledgement, a silence and a dismissal hold only for this trouble. A further outage mentions people again.
 type Known struct {
 	Occurrence int              `json:"occurrence,omitempty"`
 	Class      diagnose.Class   `json:"class,omitempty"`
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Outages are the subjects that were Act now.
 	Outages []string `json:"outages,omitempty"`
-	// Extents has the greatest extent that each group has had since At, by the names of Outages. They outlast an
-	// occurrence.
+	// Extents says how much of each group has stood still at worst since At. Its keys are names as in Outages. The
+	// values are kept through a relapse.
 	Extents map[string]Extent `json:"extents,omitempty"`
 	// At is when people last learnt of the trouble.
 	At time.Time `json:"at,omitzero"`
 }
 
-// forget removes a subject's outage, so that its next one counts as new.
+// forget removes a subject from the outages that people know of, so that its next outage mentions them again.
 func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
 
-// mentionReadWithin is how long people take to open the card after a mention. They also see a group that joins it by
-// then.
+// mentionReadWithin is how long people take to open the card after a mention. A group that joins the card within this
+// time needs no mention of its own, because they will see it.
 const mentionReadWithin = 8 * time.Second
 
 // maxCalls bounds the mentions of one outage while no alert fires.
 const maxCalls = 3
 
-// decideMention says whether people are mentioned for the card. Only outages that nothing mutes count.
+// decideMention decides whether and when people are mentioned for the card, or why not. Only an outage that no silence,
+// plan or other mute covers can cause a mention.
 func (m *move) decideMention() Mention {
 	state := &m.state
 
@@ -107,7 +109,8 @@ func (m *move) decideMention() Mention {
 
 	due := state.Called.Add(m.policy.CallAgain)
 
-	// Nobody is woken again while no record waits, or just as the outage ends.
+	// A reminder is put off while the group keeps up between two evictions, or has just begun to commit again. Nobody
+	// should be woken for an outage that does no harm at the moment, or is about to end.
 	if state.readsBetweenEvictions() || state.hasJustResumed() {
 		due = moment.Later(m.now.Add(time.Minute), due)
 	}
@@ -115,8 +118,8 @@ func (m *move) decideMention() Mention {
 	return Mention{Reason: MentionRepeat, At: due}
 }
 
-// listMentionable returns the subjects for which people may be mentioned: those in an outage, or else the trouble that
-// has outlasted a plan.
+// listMentionable returns the subjects for which people may be mentioned. Those are the subjects that are Act now. If
+// there are none, lesser trouble counts too when it goes on after the end of planned work.
 func (m *move) listMentionable() []ailing {
 	state := &m.state
 
@@ -139,7 +142,8 @@ func (m *move) listMentionable() []ailing {
 	return []ailing{{subject: state.leadSubject()}}
 }
 
-// findUnmutedNews names an outage that people don't know of and that nothing mutes, "" if there is none.
+// findUnmutedNews returns the name of a subject that is Act now, that people don't know of, and that nothing mutes. It
+// returns "" if there is none.
 func (m *move) findUnmutedNews() string {
 	for _, a := range m.state.listAiling() {
 		if a.isNews(m.state.Known) && !m.findHold(a).mutesMentions() {
@@ -149,7 +153,8 @@ func (m *move) findUnmutedNews() string {
 	return ""
 }
 
-// readsBetweenEvictions reports whether every urgent subject is a group in a loop that was last measured to keep up.
+// readsBetweenEvictions reports whether nothing on the card does harm at the moment: every subject that is Act now is a
+// group in a loop of evictions, and was keeping up at its last check.
 func (s *State) readsBetweenEvictions() bool {
 	isHarmedNow := func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) }
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isHarmedNow)
@@ -182,7 +187,8 @@ func (m *move) mentionIfDue() {
 // mentionCovers is how long people who were mentioned are on their way to the card.
 const mentionCovers = time.Minute
 
-// extendLastMention lets a recent mention that nobody has answered stand for a new phase of the same outages.
+// extendLastMention avoids a second mention within a minute of one that nobody has answered yet. If the same subjects
+// have only entered a new phase, such as a stalled group that has become empty, the first mention counts for that too.
 func (m *move) extendLastMention() {
 	state := &m.state
 	last := state.Unanswered
@@ -201,8 +207,8 @@ func (m *move) extendLastMention() {
 	state.Unanswered = last
 }
 
-// mentionPeople mentions people in a reply. That reply replaces this event's other replies that would repeat the card.
-// An acknowledgement ends, because it was for lesser trouble.
+// mentionPeople posts a reply that mentions people. If this event has also added a reply about a worse, changed or
+// returned trouble, the mention takes its place. Any acknowledgement ends, because it was for lesser trouble.
 func (m *move) mentionPeople() {
 	state := &m.state
 	mention := Say{
@@ -231,7 +237,7 @@ func (m *move) mentionPeople() {
 	state.Mention = m.decideMention()
 }
 
-// listOutages names what is Act now, as far as was last measured.
+// listOutages returns the names of the subjects that were Act now at their last check.
 func (s *State) listOutages() (names []string) {
 	for _, a := range s.listAiling() {
 		if a.isOutage {
@@ -241,8 +247,9 @@ func (s *State) listOutages() (names []string) {
 	return names
 }
 
-// outageName is the name by which [Known] tells outages apart. All brokers share one standing, so for them it is the
-// subject of the cause, unless that is a group: only a group's own standing measures it.
+// outageName returns the name under which [Known] lists the subject's outage. A group goes by its own name. All brokers
+// share the cluster's standing, so their outage goes by the subject of its cause, such as "broker 3". If that cause is
+// a group, the name stays "cluster", since only the group's own standing may stand for it.
 func (s Standing) outageName() string {
 	if s.Subject.Kind == SubjectCluster && !isGroup(s.Cause) {
 		return s.Cluster + s.Cause
@@ -283,7 +290,8 @@ func (s *State) markTroubleKnown(now time.Time) {
 // isTakenOn reports whether somebody has acknowledged or silenced the card.
 func (s *State) isTakenOn() bool { return s.AckedBy != "" || s.Silence != nil }
 
-// AckedUntil is until when a relapse keeps the acknowledgement of a card that has recovered. It is zero without one.
+// AckedUntil returns until when the acknowledgement of a recovered card would still hold for a relapse. It is zero if
+// nobody has acknowledged the card.
 func (s State) AckedUntil() time.Time {
 	if s.AckedBy == "" {
 		return time.Time{}
@@ -296,9 +304,11 @@ func (s *State) isInvolved() bool {
 	return s.Known.Occurrence == s.Occurrence || slices.ContainsFunc(s.Done, s.isOfOccurrence)
 }
 
-// reviewKnown updates what people know. It carries that over to a relapse, once the cause is known to be the same and
-// the urgency no higher. Within an occurrence it follows the cause, drops the outages that are over, and adds the
-// groups that had already stopped when the last mention came.
+// reviewKnown updates [State.Known], which decides whether people are mentioned again.
+//
+// After a relapse, people still count as knowing the trouble only if its cause is the same and its urgency no higher.
+// Within an occurrence, a subject that has recovered is dropped, so that its next outage is new. A group that had
+// already stopped when the last mention came is added.
 func (m *move) reviewKnown() {
 	state := &m.state
 	known := &state.Known
@@ -331,8 +341,9 @@ func (m *move) reviewKnown() {
 	}
 }
 
-// renameKnownOutage keeps a broker's outage known once the card's group is measured to have stopped by it. From then on
-// that outage goes by the group's name.
+// renameKnownOutage avoids a second mention for one outage of brokers. People were mentioned for "broker 3", say. Once
+// the card's group is measured to have stopped because of that broker, the outage goes by the group's name, and would
+// look new. So the entry in [State.Known] is renamed.
 func (s *State) renameKnownOutage() {
 	lead := s.LeadStanding()
 	isStoppedByBrokers := lead.Course.Ailed && lead.IsUrgent() && lead.Class.Is(diagnose.CutsOffClients)
@@ -342,7 +353,8 @@ func (s *State) renameKnownOutage() {
 	}
 }
 
-// wouldBeNewOutage reports whether a subject has been well for so long that people no longer expect its outage.
+// wouldBeNewOutage reports whether a subject has been well for so long that another outage should mention people again.
+// That takes longer if the card is acknowledged, silenced or flapping.
 func (m *move) wouldBeNewOutage(standing Standing) bool {
 	state := &m.state
 
@@ -375,7 +387,8 @@ func (m *move) isCoveredByLastMention(standing Standing) bool {
 	return sinceMention <= mentionReadWithin || state.isCommonOutage(standing)
 }
 
-// forgetKnown ends an acknowledgement, and what people know. A silence holds for its outages until its own end.
+// forgetKnown ends the acknowledgement and forgets which trouble people know of, so that the next outage mentions them.
+// Under a silence the known outages stay, because the silence holds for them until it ends.
 func (m *move) forgetKnown() {
 	m.resetMentions()
 
@@ -407,7 +420,8 @@ func (e Acknowledged) apply(m *move) {
 	mentioned := state.Known
 	state.markTroubleKnown(m.now)
 
-	// Whoever comes when the outage has just passed answers the mention, and not the calmer card.
+	// Somebody may acknowledge just after the outage has passed, when the card is already calmer. They are answering
+	// the mention, so the acknowledgement holds for the outage that they were mentioned for.
 	hasJustPassed := state.LeadStanding().State == diagnose.Well && len(state.Known.Outages) == 0
 	if hasJustPassed && mentioned.Occurrence == state.Occurrence {
 		state.Known.Urgency = mentioned.Urgency

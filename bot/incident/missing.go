@@ -8,16 +8,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
-// A diagnosis forgets a lost member after its window. The incident remembers it for as long as it stays away, whichever
-// cause leads the card.
+// A diagnosis sees a lost member only while the loss is within its window of evidence. The incident remembers the
+// consumer for as long as it stays away, whichever cause the card shows.
 
 // Missing is a consumer that was lost, and is neither back nor replaced.
 type Missing struct {
-	// Consumer and Host name the last one to go, as far as they are known. At is when it went.
+	// Consumer and Host name the consumer that was lost last, as far as they are known. At is when it was lost.
 	Consumer string    `json:"consumer,omitempty"`
 	Host     string    `json:"host,omitempty"`
 	At       time.Time `json:"at"`
-	// ClientID and Host tell its return.
+	// ClientID is the lost consumer's client id. A new member with this id on the same Host is that consumer coming
+	// back.
 	ClientID string `json:"client_id,omitempty"`
 	// MembersBefore is the size that the group had.
 	MembersBefore int `json:"members_before"`
@@ -59,7 +60,8 @@ type Join struct {
 	At       time.Time `json:"at"`
 }
 
-// listLatestJoins leaves out the members of the oldest listing, which may have joined at any time before.
+// listLatestJoins returns when each consumer, by client id and host, last joined the group. It leaves out the members
+// of the oldest member list in the evidence, which may have joined at any time before.
 func listLatestJoins(group *diagnose.Group) (joins []Join) {
 	stays := history.ListStays(group)
 	isListed := map[Join]bool{}
@@ -82,8 +84,8 @@ func (m Missing) isEndedBy(join Join) bool {
 	return join.ClientID == m.ClientID && join.Host == m.Host && join.At.After(m.At)
 }
 
-// followMissing remembers the missing consumer. It is no longer missed once it has rejoined, or the group has its former
-// size. In a loop, each check may fall into a moment at which somebody is out.
+// followMissing carries a lost consumer over from the previous check, until it has rejoined or the group has its former
+// size. The size alone isn't enough: in a loop of evictions, every check may find some other consumer away.
 func (s *Standing) followMissing(before Standing) {
 	if s.Traits.LostAddedMember {
 		s.Missing = Missing{}
@@ -105,7 +107,8 @@ func (s *Standing) followMissing(before Standing) {
 	}
 }
 
-// noteMissingAtEnd records how many consumers each group lacks at the recovery. What it loses later isn't for this card.
+// noteMissingAtEnd records how many consumers each group lacks at the recovery. Consumers that the group loses later
+// are no part of this incident.
 func (s *State) noteMissingAtEnd() {
 	for i, standing := range s.Standings {
 		course := &s.Standings[i].Course
@@ -118,8 +121,8 @@ func (s *State) noteMissingAtEnd() {
 	}
 }
 
-// missesMemberOf reports whether a finding is about the missing consumer, and a restart would have brought that back by
-// now.
+// missesMemberOf reports whether a finding is about a lost consumer that has stayed away for longer than a restart
+// takes, while the group still has other members.
 func (s Standing) missesMemberOf(finding diagnose.Finding) bool {
 	isAboutMissing := !s.Missing.At.IsZero() && finding.Dropout().At.Equal(s.Missing.At)
 	isOverdue := s.At.Sub(s.Missing.At) >= restartAfter
@@ -127,8 +130,8 @@ func (s Standing) missesMemberOf(finding diagnose.Finding) bool {
 	return isAboutMissing && isOverdue && s.Traits.Members > 0
 }
 
-// FindFurtherLoss returns when the leading group last lost a consumer, if that is recent and isn't how its cause began.
-// Otherwise it is zero.
+// FindFurtherLoss returns when the leading group last lost a consumer, if that was in the last ten minutes and is a
+// further loss: it came after the card named its cause, or is part of a loop. Otherwise the result is zero.
 func (s State) FindFurtherLoss() time.Time {
 	const recent = 10 * time.Minute
 
@@ -141,8 +144,8 @@ func (s State) FindFurtherLoss() time.Time {
 	return standing.Evicted
 }
 
-// countMembersBefore returns the size of a group before a finding's losses. The finding's own count may date from
-// before a scale-down.
+// countMembersBefore returns how many members a group had before the losses in a finding. The finding's fact
+// "baseline_members" may date from before a scale-down, so it is capped at the present members plus the lost ones.
 func countMembersBefore(finding diagnose.Finding) int {
 	before, _ := finding.Fact("baseline_members")
 	members, hasMembers := finding.Fact("members")

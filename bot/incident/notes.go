@@ -9,7 +9,7 @@ import (
 
 // What people know and Kafka doesn't show: a log, and a remark.
 
-// Bounds of what the state keeps. The timeline has the notes that it drops.
+// The state keeps only the newest logs and notes. Older notes remain in the timeline.
 const maxLogs, maxNotes = 3, 20
 
 // Note is what somebody said in the thread.
@@ -36,7 +36,7 @@ type GivenLog struct {
 	ByID  string                `json:"by_id,omitempty"`
 	At    time.Time             `json:"at"`
 	Lines []diagnose.LogFinding `json:"lines"`
-	// Decided is the cause that it decided, empty if it decided none.
+	// Decided is the cause that the log has established. It is empty if the log established none.
 	Decided diagnose.Class `json:"decided,omitempty"`
 }
 
@@ -49,7 +49,8 @@ type LogGiven struct {
 	EvidenceID string
 }
 
-// apply changes only the cause. Health, and with it the colour, is left to the checks.
+// apply stores the log, and puts the cause that it has established on the card. The card's colour stays as it is,
+// because only checks measure health.
 func (e LogGiven) apply(m *move) {
 	state := &m.state
 
@@ -75,7 +76,7 @@ func (e LogGiven) apply(m *move) {
 	m.checkNow = e.Log.Decided == "" && !state.isOver()
 }
 
-// ListGivenLines returns the lines that join each diagnosis of this occurrence.
+// ListGivenLines returns the log lines that people have given in this occurrence. Each check adds them to its evidence.
 func (s State) ListGivenLines() (lines []diagnose.LogFinding) {
 	for _, l := range s.Logs {
 		lines = append(lines, l.Lines...)
@@ -93,7 +94,7 @@ func (s State) FindDecidingLog() (GivenLog, bool) {
 	return GivenLog{}, false
 }
 
-// keepLast adds to a copy of a list, and drops its oldest entries beyond a bound.
+// keepLast returns a copy of a list with x appended, without the oldest entries if there would be more than most.
 func keepLast[T any](all []T, x T, most int) []T {
 	return slices.Concat(all[max(0, len(all)+1-most):], []T{x})
 }

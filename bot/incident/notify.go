@@ -8,12 +8,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Whether people are notified is decided for each subject in an outage, and never for its card. Mentions, pages and the
-// list of what is muted all follow from that decision.
+// A card may have several subjects that are Act now, and a silence or a plan may cover only some of them. So whether
+// people are notified is decided for each subject, never for the card. Mentions, pages and the list of what is muted
+// all follow from that decision.
 
-// Outage is a group, broker, topic or connector that is Act now, with the decision on it.
+// Outage is a group, broker, topic or connector whose urgency is Act now, with the decision whether it notifies people.
 type Outage struct {
-	// Cluster is set where the incident gathers alerts of several.
+	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string  `json:"cluster,omitempty"`
 	Subject Subject `json:"subject"`
 	// Hold is zero if people are both mentioned and paged.
@@ -23,7 +24,7 @@ type Outage struct {
 // Hold is why an outage pages nobody.
 type Hold struct {
 	Reason HoldReason `json:"reason,omitempty"`
-	// By is the person or the alert behind it, and Until its end, as far as they are known.
+	// By is the person or the alert that causes the hold, and Until is when the hold ends, as far as they are known.
 	By    string    `json:"by,omitempty"`
 	Until time.Time `json:"until,omitzero"`
 }
@@ -33,22 +34,24 @@ type HoldReason string
 
 // The reasons that also keep people from being mentioned.
 const (
-	// HoldClosed, HoldPlanned, HoldSilenced and HoldInhibited are the mutes of a person or of a configuration.
+	// HoldClosed, HoldPlanned, HoldSilenced and HoldInhibited: somebody has closed the card, announced planned work or
+	// made a silence, or Alertmanager inhibits the card's alerts.
 	HoldClosed    HoldReason = "closed"
 	HoldPlanned   HoldReason = "planned"
 	HoldSilenced  HoldReason = "silenced"
 	HoldInhibited HoldReason = "inhibited"
-	// HoldMayBeJob: an earlier release has opened the card for a group that had closed normally before its first start.
+	// HoldMayBeJob: the group may be a job between two runs, because its consumers had closed normally before the bot's
+	// first start. Only cards that an earlier release opened have this hold.
 	HoldMayBeJob HoldReason = "may_be_a_job"
-	// HoldBrokers: an outage of brokers explains it, and is decided for itself.
+	// HoldBrokers: an outage of brokers explains the group's trouble. People are notified of that outage instead.
 	HoldBrokers HoldReason = "brokers"
 )
 
 // The reasons that only hold the page back.
 const (
 	HoldPagingOff HoldReason = "paging_off"
-	// HoldOwnAlert: an alert of the user's own has paged for it. Once that has resolved, the hold has an Until, after
-	// which the first check that shows no progress ends it.
+	// HoldOwnAlert: one of the user's own alerts has already paged for the outage. Once that alert has resolved, the
+	// hold gets an Until. The first check after Until that shows no progress ends the hold, and the bot pages.
 	HoldOwnAlert HoldReason = "own_alert"
 )
 
@@ -69,19 +72,19 @@ func (h Hold) mutesMentions() bool {
 // ailing is one subject of a card that is in trouble.
 type ailing struct {
 	subject Subject
-	// standing is the measurement that covers it. Brokers, topics and connectors share the cluster's.
+	// standing is the measurement that covers the subject. Brokers, topics and connectors share the cluster's standing.
 	standing Standing
-	// name is the one by which people know its outage: see [Known].
+	// name is the name under which [Known] lists the subject's outage.
 	name     string
 	isOutage bool
 }
 
-// is reports whether this is the given subject, in the given cluster.
 func (a ailing) is(cluster string, sub Subject) bool {
 	return a.standing.Cluster == cluster && a.subject == sub
 }
 
-// decideOutages notes the decision on each subject that is in an outage.
+// decideOutages updates [State.Outages]: for each subject that is Act now, whether people are notified or why not. If a
+// user's alert has just begun to hold a page back, Alertmanager is asked whether that alert still fires.
 func (m *move) decideOutages() {
 	var outages []Outage
 	for _, a := range m.state.listAiling() {
@@ -98,8 +101,9 @@ func (m *move) decideOutages() {
 	}
 }
 
-// isUnseenUnderAlert reports whether the bot has lost sight of a group's own trouble, for which an alert of the
-// user's has paged. That trouble may be an outage by now, and the brokers don't explain it.
+// isUnseenUnderAlert reports whether a group was in trouble, can't be measured any more, and has a firing alert of the
+// user's that pages. The group may have stopped by now, so it is listed as an outage, and isn't put down to the
+// brokers.
 func (m *move) isUnseenUnderAlert(troubled ailing) bool {
 	standing := troubled.standing
 	isUnseen := standing.State == diagnose.HealthUnknown && !standing.Traits.Measured && !standing.Traits.Partial
@@ -111,14 +115,16 @@ func (m *move) isUnseenUnderAlert(troubled ailing) bool {
 	return covers && alert.Firing && !alert.isMereWarning()
 }
 
-// isHeldByFiringAlert reports whether a page waits for the end of an alert of the user's own.
+// isHeldByFiringAlert reports whether the bot holds a page back because one of the user's own alerts still fires for
+// the same outage.
 func (s *State) isHeldByFiringAlert() bool {
 	return slices.ContainsFunc(s.Outages, func(o Outage) bool {
 		return o.Hold.Reason == HoldOwnAlert && o.Hold.Until.IsZero()
 	})
 }
 
-// listDecidingChecks returns when a check decides on a page that a resolved alert has held back.
+// listDecidingChecks returns the times at which a check has to decide whether the bot pages after all. Each is for an
+// outage that goes on although the user's alert, which had paged for it, has resolved.
 func (s *State) listDecidingChecks() (moments []time.Time) {
 	for _, o := range s.Outages {
 		if o.Hold.Reason == HoldOwnAlert {
@@ -167,8 +173,9 @@ func (a ailing) isNews(known Known) bool {
 	return a.isOutage && !slices.Contains(known.Outages, a.name)
 }
 
-// mayBeJob reports whether a card that an earlier release has kept quiet, because its group may be a job, stays so
-// through the upgrade. The group's next run doesn't change that, but one of the user's alerts does.
+// mayBeJob reports whether a card stays quiet because its empty group may be a job between two runs. Only earlier
+// releases made cards quiet for that reason, and this keeps them so after an upgrade. The group's next run doesn't end
+// the quiet, but one of the user's alerts on the group does.
 func (m *move) mayBeJob(troubled ailing) bool {
 	state := &m.state
 	standing := troubled.standing
@@ -202,8 +209,9 @@ func (m *move) isInhibited(a ailing) bool {
 	return m.state.Inhibited() && (isFirst || !a.isNews(m.state.Known))
 }
 
-// isSilenced reports whether a silence holds for a subject. A silence that was made for the card holds only for the
-// outages that people knew then. One that fits the watcher's report always holds, as it has matched its severity too.
+// isSilenced reports whether a silence mutes a subject's outage. A silence that was made for the card holds only for
+// the outages that people knew of then. A silence in Alertmanager that matches the watcher's report always holds,
+// because its matchers fit the report's present severity too.
 func (m *move) isSilenced(troubled ailing) bool {
 	state := &m.state
 
@@ -222,11 +230,12 @@ func (m *move) isSilenced(troubled ailing) bool {
 	return silence.Until.After(m.now) && !silence.Outgrown && !troubled.isNews(state.Known)
 }
 
-// alertEndGrace is how long after the end of the user's own alert its outage may take to end too.
+// alertEndGrace is how long the bot waits, after the user's own alert has resolved, before it pages for an outage that
+// seems to go on. The outage may be ending too.
 const alertEndGrace = 2 * time.Minute
 
-// findEndOfGrace returns when alertEndGrace is over for an alert, and zero while it fires. If its end was never
-// delivered, the time counts from when Alertmanager first failed to list it.
+// findEndOfGrace returns the time alertEndGrace after the alert's end, and zero while the alert fires. If the end was
+// never delivered, the time counts from when Alertmanager first failed to list the alert.
 func (a Alert) findEndOfGrace() time.Time {
 	switch {
 	case a.AtSender == SenderForgot && !a.Missed.IsZero():
@@ -237,7 +246,8 @@ func (a Alert) findEndOfGrace() time.Time {
 	return time.Time{}
 }
 
-// findPagingAlert returns an alert of the user's own that has paged for a subject, and still stands for its trouble.
+// findPagingAlert returns one of the user's own alerts that has already paged for a subject's trouble, so that the bot
+// needn't page too. An alert that has resolved stops counting once a check after alertEndGrace shows no progress.
 func (m *move) findPagingAlert(troubled ailing) (_ Alert, found bool) {
 	if m.policy.Paging == PageAll {
 		return Alert{}, false
@@ -249,7 +259,7 @@ func (m *move) findPagingAlert(troubled ailing) (_ Alert, found bool) {
 			continue
 		}
 
-		if !troubled.isOutage { // a warning of the bot's would only repeat it
+		if !troubled.isOutage { // the bot's warning page would only repeat the alert
 			return alert, true
 		}
 
@@ -274,8 +284,8 @@ func (s *State) showsNoProgressAfter(troubled ailing, moment time.Time) bool {
 	return !checked.Before(moment) && !makesProgress
 }
 
-// isAlertOn reports whether an alert is about a subject of the card. One that names no group or topic is about what the
-// card has found for it.
+// isAlertOn reports whether an alert is about one of the card's subjects in trouble. An alert that names no group, such
+// as one on a coordinator's counters, counts as being about the leading group that the diagnosis found.
 func (s *State) isAlertOn(alert Alert, troubled ailing) bool {
 	switch {
 	case alert.Cluster != troubled.standing.Cluster:

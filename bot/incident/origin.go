@@ -10,16 +10,16 @@ import (
 // Origin is how the trouble of a card's cause began. Later checks read it, because their evidence no longer reaches
 // back that far.
 type Origin struct {
-	// Subject is that of the cause.
+	// Subject is the subject of the card's cause. The origin is dropped when that subject changes.
 	Subject string `json:"subject"`
-	// Onset is fixed by the first verdict that names a cause.
+	// Onset is when the trouble began, by the first verdict that named a cause. Later verdicts don't change it.
 	Onset time.Time `json:"onset,omitzero"`
-	// Rates are a group's before its lag began to grow.
+	// Rates are the group's read and write rates from before its lag began to grow.
 	Rates *diagnose.EarlierRates `json:"rates,omitempty"`
 }
 
-// findOrigin returns the stored origin, with what the card's diagnosis adds to it. An incident of an earlier release
-// has only that diagnosis.
+// findOrigin returns [State.Origin], completed from the card's diagnosis. An incident that an earlier release stored
+// has no origin, so there everything comes from the diagnosis.
 func (s *State) findOrigin() Origin {
 	cause := s.Diagnosis.Primary()
 
@@ -32,9 +32,10 @@ func (s *State) findOrigin() Origin {
 		origin.Onset = cmp.Or(origin.Onset, changes.Onset)
 	}
 
-	// A finding repeats the stored rates, unless they have changed in another way since.
+	// The finding's rates win. They are the stored ones again, unless the group's rates have since changed in another
+	// way.
 	origin.Rates = cmp.Or(cause.EarlierRates(), origin.Rates)
-	if cause.Class == diagnose.HotPartition { // the skew came with the writes, and is the better answer
+	if cause.Class == diagnose.HotPartition { // the hot partition explains the lag better than the rates
 		origin.Rates = nil
 	}
 

@@ -13,12 +13,13 @@ import (
 
 // Other is a subject that a check measures besides the lead.
 type Other struct {
-	// Cluster is set where the incident gathers alerts of several.
+	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string  `json:"cluster,omitempty"`
 	Subject Subject `json:"subject"`
 }
 
-// Others lists the subjects that a check has to measure besides its request, the longest unmeasured first.
+// Others lists the subjects that a check has to measure besides the one that it diagnoses. The subject that has gone
+// unmeasured for longest comes first.
 func (s State) Others() []Other {
 	if !s.isDiagnosed() {
 		return nil
@@ -50,7 +51,8 @@ func (s State) Others() []Other {
 	return others
 }
 
-// measuresApart reports whether a subject gets a standing of its own.
+// measuresApart reports whether checks measure a subject by itself, and keep a separate [Standing] for it. That is so
+// for the groups of an ordinary card, and for every subject of a KindRest card.
 func (s *State) measuresApart(sub Subject) bool {
 	return s.Kind == KindRest || (sub.isGroup() && !s.Gathers())
 }
@@ -100,7 +102,8 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 	m.splitSubjects(leaving, nil)
 	m.passLead()
 
-	// A group that seems to have relapsed leads the next check: only its own diagnosis makes it a relapse.
+	// If another group of a recovered card seems to be in trouble again, the next check diagnoses that group. Only its
+	// own diagnosis can confirm a relapse.
 	state.Lead = cmp.Or(relapsed, state.Lead)
 }
 
@@ -127,7 +130,8 @@ func (m *move) belongsOnCard(lead, before, other Standing) bool {
 	return !lead.Course.Ailed || slices.Contains(state.Joined, other.Subject) || isOnlyBotsCard
 }
 
-// stoppedByChance reports whether a group is newly seen stopped, and only the time ties it to the card's groups.
+// stoppedByChance reports whether a group is newly seen to have stopped at the same time as the lead, but has nothing
+// else in common with the card's groups: no cause, topic, host, client id or recent change.
 func (s *State) stoppedByChance(lead, before, other Standing) bool {
 	if !s.Lead.isGroup() || before.Course.Ailed || !lead.stoppedWith(other) {
 		return false
@@ -137,8 +141,8 @@ func (s *State) stoppedByChance(lead, before, other Standing) bool {
 	return !isLinked
 }
 
-// countStoppedWithLead counts the lead, the groups that have stopped on its card, and those among others that have
-// newly stopped with it.
+// countStoppedWithLead counts the groups that have stopped together: those that the card already has as stopped, or
+// else the lead alone, and those in others that are newly seen to have stopped with the lead.
 func (s *State) countStoppedWithLead(others []Standing) int {
 	lead := s.LeadStanding()
 	count := max(1, len(s.Common()))
@@ -196,8 +200,8 @@ func (m *move) splitSubjects(leaving []Subject, dismissal *Dismissal) {
 	m.addEffect(Split{Alerts: moved, Dismissal: dismissal, Carried: carried, Pages: pages})
 }
 
-// listAlertsToMove returns the firing alerts of a group that leaves the card. One whose alerts have ended is still
-// unwell, so it moves with an alert of the watcher.
+// listAlertsToMove returns the firing alerts of a group that leaves the card. If all of them have resolved, the group
+// may still be unwell. It then gets a watcher's alert, because a new incident needs a firing alert.
 func (s *State) listAlertsToMove(group Subject) []Alert {
 	own := slices.DeleteFunc(slices.Clone(s.Alerts), func(a Alert) bool { return a.Subject != group })
 	firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
@@ -213,7 +217,8 @@ func (s *State) listAlertsToMove(group Subject) []Alert {
 	return []Alert{s.makeWatcherAlert(model, group)}
 }
 
-// removeSubjects takes groups off the card. A fix of theirs goes too, unless it is confirmed already.
+// removeSubjects takes groups off the card, with their alerts and standings. If [State.Fix] is about one of these
+// groups and isn't confirmed yet, it is dropped too.
 func (m *move) removeSubjects(leaving ...Subject) {
 	state := &m.state
 	leaves := func(subject Subject) bool { return slices.Contains(leaving, subject) }
@@ -232,8 +237,8 @@ func (m *move) removeSubjects(leaving ...Subject) {
 	m.requestEdit()
 }
 
-// makeWatcherAlert returns an alert of the watcher on a group. It is routed like the given alert, which has ended or
-// doesn't name the group.
+// makeWatcherAlert makes a firing alert on a group, as if the watcher had reported the group. It is a copy of the given
+// alert, and so goes to the same channel and team.
 func (s *State) makeWatcherAlert(alert Alert, group Subject) Alert {
 	alert.Fingerprint = WatcherFingerprint(s.Cluster, alert.Channel, group)
 	alert.Subject = group
@@ -242,8 +247,8 @@ func (s *State) makeWatcherAlert(alert Alert, group Subject) Alert {
 	return alert
 }
 
-// moveAlerts gives the firing alerts that fit to another incident. That incident is also about the given groups, even if
-// none of the alerts names them.
+// moveAlerts moves the firing alerts that pass the test fits to a new incident. Each of the given groups that none of
+// those alerts names gets a watcher's alert, so that the new incident is about it too.
 func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 	moved := m.takeAlerts(fits)
 	if len(moved) == 0 {
@@ -259,7 +264,8 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 	m.addEffect(Split{Alerts: moved})
 }
 
-// takeAlerts ends the firing alerts that fit on this card, and returns copies that still fire.
+// takeAlerts prepares moving the firing alerts that pass the test fits. It marks them as ended on this card, and
+// returns copies that still fire, for the other card.
 func (m *move) takeAlerts(fits func(Alert) bool) (taken []Alert) {
 	state := &m.state
 
@@ -283,8 +289,9 @@ func (m *move) takeAlerts(fits func(Alert) bool) (taken []Alert) {
 	return taken
 }
 
-// splitAlerts gives the firing alerts that an independent cause explains to another incident.
-// A new trouble of the lead takes all of them: this card must not stay green beside it.
+// splitAlerts handles a finding that is independent of the card's cause: the firing alerts that the finding explains
+// move to a new incident. If the finding is new trouble of the card's own group, all of the group's alerts move, since
+// they must not fire on a card that says that the group has recovered.
 func (m *move) splitAlerts(finding diagnose.Finding) {
 	state := &m.state
 	takesAll := state.Waking || (state.Lead.isGroup() && !state.Lead.isOtherGroupThan(finding))
@@ -304,7 +311,7 @@ func (m *move) splitAlerts(finding diagnose.Finding) {
 	}
 }
 
-// Common returns the groups of a common outage, and nil where fewer than two have stopped.
+// Common returns the card's groups that have stopped consuming in this occurrence, or nil if there are fewer than two.
 func (s State) Common() []Standing {
 	all := slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return x.Course.Stopped.IsZero() })
 	if len(all) < 2 || !s.Lead.isGroup() {
@@ -313,15 +320,17 @@ func (s State) Common() []Standing {
 	return all
 }
 
-// isCommonOutage reports whether a group's stop is surely part of the card's outage: it shares something with another
-// group there, or too many have stopped for chance.
+// isCommonOutage reports whether a group's stop is surely part of the card's outage. Either the group shares something,
+// such as a topic or a host, with another stopped group, or at least minCrowd groups have stopped, which is too many
+// for chance.
 func (s *State) isCommonOutage(x Standing) bool {
 	all := s.Common()
 	return len(all) >= minCrowd || (len(all) > 0 && s.isTiedTo(x))
 }
 
-// isOtherTrouble reports whether a leading finding is not for this card, which has a group or no cause yet. A group has
-// one card until it recovers. After that, the card takes only the keys that it had.
+// isOtherTrouble reports whether a leading finding belongs on another card than this one, which is about a group or has
+// no cause yet. Until a group recovers, all of its trouble stays on its one card. After the recovery, the card takes
+// only the kinds of trouble that it had before.
 func (s *State) isOtherTrouble(finding diagnose.Finding) bool {
 	switch {
 	case s.Lead.isOtherGroupThan(finding):
@@ -335,17 +344,18 @@ func (s *State) isOtherTrouble(finding diagnose.Finding) bool {
 	return s.hasRecovered() && finding.Class.Decides() && !s.holds(finding) && !s.awaitsConfirmation()
 }
 
-// isNews reports whether a finding that isn't the card's deserves a message of its own: it is trouble
-// that the incident doesn't know, or answers an alert that has just fired.
-func (s *State) isNews(diagnosis diagnose.Diagnosis, standing Standing) bool {
+// deservesOwnCard reports whether a leading finding that isn't about this card's trouble should get a card of its own.
+// It should if it is trouble that the incident doesn't know yet, or explains an alert that has just fired.
+func (s *State) deservesOwnCard(diagnosis diagnose.Diagnosis, standing Standing) bool {
 	finding := diagnosis.Primary()
 	known := s.LeadStanding()
 	areAlertsLate := (s.Waking || isRestart(finding)) && s.isEcho(finding, s.LastLook)
 
 	switch {
 	case isOfGroup(finding) && finding.Subject != s.Lead.String():
-		// A process that is gone sends no requests, so its loss can't be what an alert on errors has counted. Assess
-		// ignores such a loss in a Streams application, so the group is assessed as if it were one.
+		// The alert has counted failed requests, and a process that is gone sends none, so such a loss can't be the
+		// reason for the alert. Assess ignores that kind of loss in a Kafka Streams application, so the group is
+		// assessed as if it were one.
 		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
 		known = Standing{Evicted: moment.Later(s.Gone, s.Since)}
 	case !s.Lead.isGroup():

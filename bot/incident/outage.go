@@ -16,14 +16,15 @@ import (
 // reconnectWithin is how long groups may take to read again after an outage of brokers.
 const reconnectWithin = 3 * time.Minute
 
-// FindOutage returns when an outage of brokers that has a thread in an incident's channel was last measured
-// to be Act now. That thread may be the incident's own, for the groups that have joined it.
+// FindOutage returns when an outage of brokers was last measured to be Act now, on any card in the incident's cluster
+// and Slack channel. The incident's own card counts if it is about brokers, for the sake of the groups that have joined
+// it.
 func (b *Index) FindOutage(of State) (last time.Time) {
 	s := b.findLastOutage(of)
 	return s.LeadStanding().Course.OutageAt
 }
 
-// FindOutageStart returns when that outage began, zero if nothing dates it.
+// FindOutageStart returns when the outage of brokers that [Index.FindOutage] finds began, or zero if that is unknown.
 func (b *Index) FindOutageStart(of State) time.Time {
 	s := b.findLastOutage(of)
 	return s.findOutageStart()
@@ -48,8 +49,8 @@ func (b *Index) findLastOutage(of State) (last State) {
 	return last
 }
 
-// findOutageStart returns when the brokers left, in the card's first outage of this occurrence. Its alerts come minutes
-// later.
+// findOutageStart returns when the brokers went offline, in the card's first outage of this occurrence. The alerts
+// can't date the outage, because they come minutes later.
 func (s *State) findOutageStart() time.Time {
 	for _, v := range s.History {
 		if !v.At.Before(s.Since) && !v.Left.IsZero() {
@@ -76,8 +77,9 @@ func (s *State) seesOnlyRestart() bool {
 
 func (s *State) isBrokerOutage() bool { return s.cause().Class.Is(diagnose.CutsOffClients) }
 
-// followsOutage reports whether an outage of brokers accounts for a group's trouble. Either the group's diagnosis says
-// so, or the brokers are back, and the group had stopped or lost members meanwhile for no cause of its own.
+// followsOutage reports whether an outage of brokers accounts for a group's trouble. Either the group's diagnosis
+// blames the brokers. Or the brokers are back, and the group stopped or lost members during their outage without a
+// cause of its own.
 func (m *move) followsOutage(standing Standing) bool {
 	if !standing.Subject.isGroup() {
 		return false
@@ -96,8 +98,8 @@ func (m *move) followsOutage(standing Standing) bool {
 	return isRecent || standing.State == diagnose.Well
 }
 
-// beganDuringOutage reports whether a group's trouble began during the brokers' outage, and not while they are known to
-// have served it.
+// beganDuringOutage reports whether a group's trouble began during the brokers' outage. It is false if the remaining
+// brokers are known to have served the group at that time.
 func (m *move) beganDuringOutage(standing Standing) bool {
 	began := moment.Later(standing.Evicted, standing.Sign.Since)
 
@@ -111,23 +113,26 @@ func (m *move) beganDuringOutage(standing Standing) bool {
 	return began.Before(m.outageAt.Add(togetherWithin))
 }
 
-// beganApartFrom reports whether the brokers served a group all through an outage, and its trouble came minutes later.
-// The outage may have hit what the group writes to, but that would show at once.
+// beganApartFrom reports whether a group's trouble is independent of an outage of brokers: the group was served all
+// through the outage, and its trouble came minutes after the outage began. The outage might have hit a topic that the
+// group writes to, but the group would then have stalled at once.
 func (s Standing) beganApartFrom(outage time.Time) bool {
 	served := s.Traits.ServedSince
 	if served.IsZero() {
 		return false
 	}
 
-	// After a gap in the watch, it is enough that the group was seen to read for a while before it stalled.
+	// The watcher may have missed the start of the outage. It is then enough that it saw the group read for a while
+	// before the group stalled.
 	hasReadOn := s.Sign.Kind == diagnose.SignStalled && s.Sign.Since.Sub(served) > togetherWithin
 	wasSpared := served.Before(outage) || hasReadOn
 
 	return wasSpared && cmp.Or(s.Sign.Since, s.Evicted).Sub(outage) > reconnectWithin
 }
 
-// beganBefore reports whether a group's trouble is older than an outage. A stall is dated by the last commit, which
-// precedes any outage by up to half of the group's stall timeout.
+// beganBefore reports whether a group's trouble is older than an outage of brokers. A stall is dated by the group's
+// last commit, which always comes a little before the outage that stops the group. So the commit must be older than the
+// outage by more than half of the group's stall timeout.
 func (s Standing) beganBefore(outage time.Time) bool {
 	if (s.Sign.Kind == diagnose.SignUnread && !s.Evicted.IsZero()) || s.Sign.Since.IsZero() {
 		return s.Evicted.Before(outage)
@@ -136,8 +141,9 @@ func (s Standing) beganBefore(outage time.Time) bool {
 	return s.Sign.Since.Add(stallTimeout / 2).Before(outage)
 }
 
-// adoptLoss makes a loss during an outage of brokers the card's own trouble, if the card has no other and wasn't merged
-// into the brokers' card. The card shows that loss, and only measured trouble keeps its cause through a remedy.
+// adoptLoss handles a group that lost a member during an outage of brokers, is well again, and still has a card of its
+// own with no other trouble. The loss then counts as the card's own trouble rather than the brokers'. Otherwise a later
+// restart would replace the loss on the card, because only a card with measured trouble keeps its cause.
 func (m *move) adoptLoss(standing Standing) Standing {
 	isPastLoss := standing.ByBroker && standing.State == diagnose.Well
 	if !isPastLoss || m.state.Ailed() {
@@ -152,9 +158,11 @@ func (m *move) adoptLoss(standing Standing) Standing {
 	return standing
 }
 
-// leaveCardToBrokers moves the leading group to a card of its own, and reports whether it did. That happens if its card
-// has become that of a broker's outage, and its trouble turns out to be no consequence of that. Keys can't do
-// this: a card sorts findings by them only once no group leads it.
+// leaveCardToBrokers moves the leading group to a new card, and reports whether it did.
+//
+// A group's card may have come to show an outage of brokers, and to hold the brokers' alerts. If the group then turns
+// out to have a cause of its own, the group leaves, and this card stays about the brokers. placeStrays can't do this,
+// because it runs only on cards that no group leads.
 func (m *move) leaveCardToBrokers(diagnosis diagnose.Diagnosis, standing Standing) bool {
 	state := &m.state
 	group := state.Lead

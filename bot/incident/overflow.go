@@ -59,7 +59,7 @@ func (e MentionCarried) apply(m *move) {
 	m.state.Known = Known{At: e.At, Occurrence: m.state.Occurrence, Outages: []string{e.Subject.String()}}
 }
 
-// dropGathered removes the alerts and measurements of the subjects that fit.
+// dropGathered removes the alerts and standings of the subjects that pass the test fits.
 func (m *move) dropGathered(fits func(cluster string, sub Subject) bool) {
 	state := &m.state
 	state.Alerts = slices.DeleteFunc(state.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })

@@ -6,10 +6,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// The rules rank the findings. A card only chooses which of them are its own, so that it leads as a command does.
+// The rules rank the findings of a diagnosis. A card keeps that order, and only chooses which findings are its own. So
+// the card has the same headline as the command line would give for that trouble.
 
-// leadWithOwn returns a diagnosis that the first of the card's own troubles leads. Only an outage goes before it, be
-// that of clients or of one broker.
+// leadWithOwn returns the diagnosis with one of the card's own findings, whose indexes are in own, moved to the front.
+// It takes the first that is Act now, or else the first outage of brokers, or else the first trouble, or else the first
+// of all.
 func leadWithOwn(diagnosis diagnose.Diagnosis, own []int) diagnose.Diagnosis {
 	isUrgent := func(f diagnose.Finding) bool { return isTrouble(f) && urgencyOf(f) == diagnose.ActNow }
 	isOffline := func(f diagnose.Finding) bool {
@@ -26,7 +28,8 @@ func leadWithOwn(diagnosis diagnose.Diagnosis, own []int) diagnose.Diagnosis {
 	return diagnosis
 }
 
-// raiseToWorst gives a standing the urgency of the worst of the card's own troubles, whichever of them leads.
+// raiseToWorst raises an unwell standing's urgency to that of the card's most urgent finding, even if a milder finding
+// leads. own has the indexes of the card's findings.
 func (s Standing) raiseToWorst(diagnosis diagnose.Diagnosis, own []int) Standing {
 	for _, i := range own {
 		finding := diagnosis.Findings[i]
@@ -47,7 +50,8 @@ func listIndexes(findings []diagnose.Finding, fits func(diagnose.Finding) bool) 
 	return indexes
 }
 
-// withLead is withFirst for a finding that the card is to show, whichever alert fires.
+// withLead returns the diagnosis with finding i moved to the front, as the finding that the card is to show. A finding
+// that was moved is no longer marked Unrelated, whether or not it explains the firing alert.
 func withLead(diagnosis diagnose.Diagnosis, i int) diagnose.Diagnosis {
 	if i > 0 {
 		diagnosis = withFirst(diagnosis, i)

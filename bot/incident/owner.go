@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Owner is where an alert's team or route leads. Team is empty where no team owns it.
+// Owner is the Slack channel and the team that an alert is routed to. Team is empty if no team owns the alert's
+// subject.
 type Owner struct {
 	Channel string `json:"channel"`
 	Team    string `json:"team,omitempty"`
@@ -15,7 +16,7 @@ type Owner struct {
 // Owner returns where the alert is routed.
 func (a Alert) Owner() Owner { return Owner{a.Channel, a.Team} }
 
-// Owner returns whose incident it is.
+// Owner returns the Slack channel and the team that the incident belongs to, which are those of its first alert.
 func (s State) Owner() Owner { return s.firstAlert().Owner() }
 
 // RoutedTo returns the alert with another owner. A watcher's alert gets a new fingerprint, as that names its channel.
@@ -37,7 +38,8 @@ func (a Alert) RoutedTo(cluster string, o Owner) Alert {
 // [State.Alerts].
 type Reassigned struct{ Owners []Owner }
 
-// apply hands the incident over. If only some groups of a shared card have a new owner, those get a card of their own.
+// apply hands the incident over to its new owner after a change of the configuration. If only some groups of a shared
+// card have a new owner, those groups get a card of their own.
 func (e Reassigned) apply(m *move) {
 	state := &m.state
 	previous := state.Owner()
@@ -79,7 +81,9 @@ func (e Reassigned) apply(m *move) {
 	}
 }
 
-// chooseHome returns the card's owner from now on. That doesn't change while one of its main subjects stays.
+// chooseHome returns who owns the card under the new routing. The present owner keeps the card if the leading group, or
+// another unrecovered group or topic that the card is about, is still routed to them. Otherwise the card follows the
+// leading group, or its first alert.
 func (e Reassigned) chooseHome(state *State) Owner {
 	if state.Gathers() {
 		return Owner{Channel: state.Subjects[0].Name}
@@ -133,13 +137,14 @@ func (m *move) handOverSubjects(leaving []Subject) {
 	m.checkNow = !state.isOver() // the card may show the diagnosis of a subject that has left
 }
 
-// OthersTold lists the other channels that were told that the incident holds up their groups, and not yet that it is
-// over.
+// OthersTold lists the other Slack channels that were told that this incident holds up their groups. They have yet to
+// be told that it is over.
 type OthersTold struct{ Channels []string }
 
 func (e OthersTold) apply(m *move) { m.state.ToldChannels = e.Channels }
 
-// ClusterRemoved says that the configuration no longer has a cluster, so that nothing can measure its trouble's end.
+// ClusterRemoved says that a cluster was removed from the configuration. Its incidents are closed, because no check
+// could ever measure their recovery.
 type ClusterRemoved struct{ Cluster string }
 
 func (e ClusterRemoved) apply(m *move) {

@@ -7,17 +7,20 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Trouble may last for days, so checks and edits slow down while nothing changes. A change shows as soon as ever.
+// Trouble may last for days, so checks and edits become rarer while nothing changes. A real change still shows on the
+// card without delay.
 
 const (
-	// Figures on a card are renewed within these bounds. Those of a flap are much like the last one's.
+	// A card is edited for new figures alone, such as the lag, at intervals between soonestFigures and latestFigures. A
+	// flapping card waits for at least soonestFlapFigures, because each flap has much the same figures.
 	soonestFigures, latestFigures = time.Minute, 30 * time.Minute
 	soonestFlapFigures            = 5 * time.Minute
 	// longestRest is the most time between two checks of trouble that the watcher sees unchanged.
 	longestRest = 15 * time.Minute
 )
 
-// findSlack returns a tenth of the time for which only figures have changed on the card.
+// findSlack returns how long an edit or a check may be put off: a tenth of the time since the card's words last
+// changed. After an hour without a change, that is six minutes.
 func (s *State) findSlack(now time.Time) time.Duration {
 	return now.Sub(moment.Later(s.Reworded, s.Since)) / 10
 }
@@ -29,7 +32,7 @@ func (s *State) areFiguresDue(now time.Time) bool {
 	switch {
 	case s.Edited.IsZero(): // somebody has asked
 		return true
-	case s.IsBetweenFlaps(): // the card has none
+	case s.IsBetweenFlaps(): // between flaps the card shows no figures
 		return false
 	case s.Flapping:
 		wait = max(wait, soonestFlapFigures)
@@ -38,8 +41,8 @@ func (s *State) areFiguresDue(now time.Time) bool {
 	return now.Sub(s.Edited) >= wait
 }
 
-// SamplesUnchanged is [TimerDue] for a check, where the watcher's samples of the leading group have shown the same
-// State since the last one.
+// SamplesUnchanged takes the place of [TimerDue] when a check is due, and the watcher's samples have shown the leading
+// group in the same State ever since the last check. The incident may then put the check off.
 type SamplesUnchanged struct {
 	Seq   int64
 	State diagnose.HealthState
@@ -59,14 +62,14 @@ func (e SamplesUnchanged) apply(m *move) {
 	state.PutOff = m.now
 }
 
-// mayPutOffCheck reports whether a check could only find again what the last one did, as long as the samples are the
-// same: that the card's one group is well between two flaps, or stands still.
+// mayPutOffCheck reports whether a check that is due may be left out, given that the watcher has seen no change. That
+// is so for a card of one group which is healthy between two flaps, or still stopped, if the last check isn't too old.
 func (s *State) mayPutOffCheck(now time.Time) bool {
 	lead := s.LeadStanding()
 	rested := now.Sub(s.LastLook)
 
 	isAboutOneGroup := s.IsAiling() && s.Lead.isGroup() && len(s.Standings) == 1 && isOfGroup(s.cause())
-	if !isAboutOneGroup || s.awaitsCheck(now) {
+	if !isAboutOneGroup || s.needsNextCheck(now) {
 		return false
 	}
 
@@ -78,8 +81,9 @@ func (s *State) mayPutOffCheck(now time.Time) bool {
 	return standsStill && rested < min(s.findSlack(now), longestRest)
 }
 
-// awaitsCheck reports whether more than the group's health depends on the next check.
-func (s *State) awaitsCheck(now time.Time) bool {
+// needsNextCheck reports whether the next check has more to do than measuring health, and so can't be put off. It may
+// have to retry a failed check, confirm a new cause, judge a step or a fix, or decide on a mention or a page.
+func (s *State) needsNextCheck(now time.Time) bool {
 	isDue := func(at time.Time) bool { return at.After(s.LastLook) && !at.After(now) }
 
 	isWanted := s.Again || s.Trouble != "" || s.Rival != (Cause{})

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Paging says which incidents become alerts in Alertmanager.
+// Paging says for which incidents the bot pages people, by posting alerts of its own to Alertmanager.
 type Paging int
 
 // The choices.
@@ -21,7 +21,7 @@ const (
 	PageAll
 )
 
-// PageSeverity is a page's label severity.
+// PageSeverity is the value of a page's label "severity".
 type PageSeverity string
 
 // The severities: of a red card, and of other trouble.
@@ -37,7 +37,8 @@ type PageLabels struct {
 	Subject  Subject      `json:"subject"`
 	Team     string       `json:"team,omitempty"`
 	Severity PageSeverity `json:"severity"`
-	// Escalation sets the page apart from those before a silence: see [State.Escalation].
+	// Escalation makes Alertmanager treat the page as new, although an earlier page had the same other labels: see
+	// [State.Escalation].
 	Escalation int `json:"escalation,omitempty"`
 }
 
@@ -46,18 +47,20 @@ type Page struct {
 	PageLabels
 	Began time.Time `json:"began"`
 	Ended time.Time `json:"ended,omitzero"`
-	// SilencedUntil is the end of the last silence that is known to have covered it in Alertmanager.
+	// SilencedUntil is the end of the last silence that is known to have covered the page in Alertmanager.
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 }
 
-// PageLife is how long Alertmanager keeps a page that isn't posted again. An end is repeated for as long.
+// PageLife is how long Alertmanager keeps a page firing if the bot doesn't post it again. The bot also keeps posting a
+// page's end for this long.
 const PageLife = 15 * time.Minute
 
-// SilencedEndLife bounds how long a page's end waits for a silence to be over. No silence of the bot's is longer.
+// SilencedEndLife is the longest that the bot keeps posting a page's end while it waits for a silence to be over. The
+// bot's own silences are never longer.
 const SilencedEndLife = 48 * time.Hour
 
-// IsDue reports whether Alertmanager still has to be told of the page, or of its end. Alertmanager drops a silenced end,
-// so that is repeated beyond the silence.
+// IsDue reports whether the bot still has to post the page, or its end, to Alertmanager. Alertmanager doesn't pass an
+// end on to the pager during a silence, so the end is posted until PageLife after the silence.
 func (p Page) IsDue(now time.Time) bool {
 	if p.Ended.IsZero() {
 		return true
@@ -85,15 +88,15 @@ func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
 	return Page{}, false
 }
 
-// IsHeldBack reports whether an outage reaches no pager. A hold that began after its page leaves that alone, unless it
-// is a silence.
+// IsHeldBack reports whether an outage reaches no pager. A hold that began after the outage's page doesn't stop that
+// page, and so doesn't count. A silence always counts.
 func (s State) IsHeldBack(outage Outage) bool {
 	_, isPaged := s.FindCriticalPage(outage)
 	return outage.Hold.Reason == HoldSilenced || (outage.Hold.Reason != "" && !isPaged)
 }
 
-// followPages begins and ends pages, one for each subject. A warning goes on beside the critical page that follows it:
-// its end would read as a recovery.
+// followPages begins a page for each subject in trouble, and ends the pages of subjects that have recovered. When a
+// warning becomes critical, the warning keeps firing beside the new page, because its end would read as a recovery.
 func (m *move) followPages() {
 	state := &m.state
 	troubled := state.listAiling()
@@ -118,7 +121,8 @@ func (m *move) followPages() {
 	}
 }
 
-// endPage ends a page. The bot's own silence counts even if no [PageSilenced] has confirmed it yet.
+// endPage ends a page. If the bot has posted a silence for the card, the page counts as silenced even if no
+// [PageSilenced] has confirmed that yet.
 func (m *move) endPage(page *Page) {
 	page.Ended = m.now
 
@@ -127,7 +131,8 @@ func (m *move) endPage(page *Page) {
 	}
 }
 
-// endsAllPages reports whether the whole card has no more reason to page.
+// endsAllPages reports whether the whole card has no more reason to page: paging is off, the trouble is over or can't
+// be confirmed, somebody has closed the card, or planned work covers it.
 func (m *move) endsAllPages() bool {
 	state := &m.state
 
@@ -137,8 +142,9 @@ func (m *move) endsAllPages() bool {
 	return m.policy.Paging == PageNone || hasEnded || isMuted
 }
 
-// endsPage reports whether a page's subject has recovered, has left the card, or is planned. No other hold ends a page:
-// the pager would say that the outage is over.
+// endsPage reports whether a page is to end, because its subject has recovered, has left the card, or is covered by
+// planned work. A silence or an inhibition doesn't end a page, because the pager would then say that the outage is
+// over.
 func (m *move) endsPage(page Page, troubled []ailing) bool {
 	state := &m.state
 	if m.endsAllPages() {
@@ -165,8 +171,8 @@ func (m *move) endsPage(page Page, troubled []ailing) bool {
 	return false // the brokers recover together
 }
 
-// qualifyCluster returns a cluster's name as the card's alerts and standings have it. Only those of a gathering card
-// name their cluster.
+// qualifyCluster returns the value that the field Cluster has in the card's alerts and standings. That is the cluster's
+// name on a card that lists alerts of several clusters, and "" on any other card.
 func (s *State) qualifyCluster(cluster string) string {
 	if s.Gathers() {
 		return cluster
@@ -174,7 +180,8 @@ func (s *State) qualifyCluster(cluster string) string {
 	return ""
 }
 
-// chooseSeverity says whether a subject's trouble is posted, and how. What may be a job is only a warning.
+// chooseSeverity says whether a subject's trouble gets a page, and with which severity. Act now is critical, and other
+// trouble is a warning. An empty group that may be a job between two runs is only a warning.
 func (m *move) chooseSeverity(troubled ailing) (_ PageSeverity, pages bool) {
 	switch hold := m.findHold(troubled); {
 	case hold.Reason == HoldMayBeJob:
@@ -219,7 +226,8 @@ func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
 }
 
-// standsFor reports whether a page is that of a subject. If the cause no longer names one broker, any broker's page is.
+// standsFor reports whether a page is the one for a subject in trouble. If the card's cause no longer names a single
+// broker, the page of any broker counts, so that the same outage doesn't page twice.
 func (s *State) standsFor(page Page, troubled ailing) bool {
 	if troubled.is(s.qualifyCluster(page.Cluster), page.Subject) {
 		return true
@@ -262,8 +270,9 @@ func (e PagesCarried) apply(m *move) { m.state.Pages = slices.Concat(m.state.Pag
 // OwnSeries begins the names of the bot's metrics.
 const OwnSeries = "kafka_oncall_"
 
-// leavesPagingToTheBot reports whether the bot has raised an alert, by itself or through a rule on its metrics, or
-// whether it is a shipped warning, which pages nobody.
+// leavesPagingToTheBot reports whether an alert is no reason for the bot to hold back its own page. That is so for an
+// alert that the bot has raised, for one from a rule on the bot's metrics, and for a warning from the rules that ship
+// with the bot, which pages nobody.
 func (a Alert) leavesPagingToTheBot() bool {
 	readsBotsMetrics := a.ReadsBot || strings.Contains(a.Expression, OwnSeries)
 	isRaisedByBot := a.Watcher || a.Local || readsBotsMetrics
@@ -272,5 +281,6 @@ func (a Alert) leavesPagingToTheBot() bool {
 	return isRaisedByBot || isShippedWarning
 }
 
-// isMereWarning reports whether an alert has a severity below the worst. One without any may well have paged.
+// isMereWarning reports whether an alert's severity is below critical, so that it has probably paged nobody. An alert
+// without a severity may well have paged, and doesn't count.
 func (a Alert) isMereWarning() bool { return a.Severity != "" && a.Rank() < WorstRank }

@@ -10,7 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
-// Planned work mutes the subjects that it covers, for as long as it lasts. A card is planned if all of its trouble is.
+// People can announce planned work, such as a broker's upgrade. Until it ends, the subjects that it covers cause no
+// mention and no page. The whole card counts as planned if plans cover all of its trouble.
 
 // Replanned holds the current plans of the incident's cluster, and those that have just ended.
 type Replanned struct {
@@ -30,7 +31,8 @@ func (e Replanned) apply(m *move) {
 // isPlanRunning reports whether a plan has yet to end.
 func (m *move) isPlanRunning(plan ledger.Plan) bool { return plan.Until.After(m.now) }
 
-// followPlan notes which plan covers the card. Trouble that a plan no longer covers counts as new again.
+// followPlan updates [State.Plan], the planned work that covers the card. When the plan ends or no longer covers the
+// trouble, the trouble counts as new, and people are mentioned for it.
 func (m *move) followPlan() {
 	state := &m.state
 	previous := state.Plan
@@ -50,7 +52,8 @@ func (m *move) followPlan() {
 		}
 
 	case previous == nil:
-		// The trouble may have begun under a plan, with an alert that came only after the plan's end.
+		// The trouble may have begun during planned work, and its alert may have come only after the plan's end. The
+		// trouble has then outlasted that plan.
 		isFirstVerdict := m.checked && (state.FirstAt.Equal(m.now) || state.Since.Equal(m.now))
 		if isFirstVerdict {
 			began, _ := state.Span()
@@ -80,8 +83,9 @@ func (m *move) followPlan() {
 	m.forgetPlannedSubjects()
 }
 
-// forgetPlannedSubjects keeps planned outages out of [Known]. Each then gets a mention at the end of its plan, although
-// its card has mentioned people for another outage.
+// forgetPlannedSubjects handles a card on which plans cover only some outages. A mention for the other outages marks
+// all of them as known. This takes the planned ones out of [Known] again, so that each gets a mention if it outlasts
+// its plan.
 func (m *move) forgetPlannedSubjects() {
 	if m.state.Plan != nil || len(m.state.Plans) == 0 {
 		return
@@ -102,7 +106,8 @@ func (m *move) findPlanOf(troubled ailing) (longest *ledger.Plan) {
 		return state.Plan
 	}
 
-	// The standing of a topic or a connector may be that of others too.
+	// All topics and connectors of a card share one standing, whose cause may be another of them. So the plan has to
+	// name this very subject.
 	sharesStanding := troubled.subject.Kind == SubjectTopic || troubled.subject.Kind == SubjectConnector
 
 	for _, plan := range state.Plans {
@@ -132,8 +137,9 @@ func (s *State) isUnwell() bool {
 	return !s.hasRecovered() && slices.ContainsFunc(s.listAiled(), isUnwell)
 }
 
-// findPlan looks for plans that together cover all of the card's outages, or all of its other trouble if it has no
-// outage. It returns the first of them to end, and nil if anything isn't covered.
+// findPlan looks for plans that together cover all of the card's outages, or all of its lesser trouble if it has no
+// outage. Only plans that pass the test counts are used. It returns the plan that ends first, and nil if any trouble
+// isn't covered.
 func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	if len(s.Plans) == 0 || s.awaitsVerdict() {
 		return nil
@@ -166,7 +172,8 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	return first
 }
 
-// mayBeCoveredBy reports whether a plan is for a subject's cluster, and allows for trouble as bad as the subject's.
+// mayBeCoveredBy reports whether a plan is for a subject's cluster, and allows for trouble this bad. Offline
+// partitions, rejected writes and lost data are covered only by a plan that says so.
 func (s *State) mayBeCoveredBy(p ledger.Plan, x Standing) bool {
 	isItsCluster := x.Cluster == "" || x.Cluster == p.Cluster
 	return isItsCluster && (p.CoversLoss || !s.showsLoss(x))
@@ -202,8 +209,8 @@ func (s *State) isCoveredBy(plan ledger.Plan, standing Standing) bool {
 	return plan.CoversBrokers(standing.Traits.Offline...)
 }
 
-// namesTopicOrConnector reports whether a plan names a topic or a connector. As with teams, a connector goes by the
-// group that it would have as a sink.
+// namesTopicOrConnector reports whether a plan names a topic or a connector. A connector "orders" is looked up as the
+// group "connect-orders", which it would have as a sink. Teams own connectors in the same way.
 func namesTopicOrConnector(plan ledger.Plan, subject Subject) bool {
 	if subject.Kind == SubjectConnector {
 		return plan.CoversGroup("connect-" + subject.Name)

@@ -10,9 +10,9 @@ type Policy struct {
 	Every time.Duration   `yaml:"every"`
 	// MinGap is the least time between two checks that no person asked for.
 	MinGap time.Duration `yaml:"min_gap"`
-	// Confirm is how long after the end a provisional verdict is followed up: a
-	// restart burst is confirmed by two silent periods of 120 s and a scrape,
-	// at most 15 min after the start.
+	// Confirm is how long after an incident's end the checks go on, to confirm a provisional verdict. A restart burst,
+	// for example, is confirmed only after two periods of 120 s without errors and a scrape, at most 15 min after the
+	// broker's start.
 	Confirm time.Duration `yaml:"confirm"`
 	// Reopen is how long a resolved incident may come back in its thread.
 	Reopen time.Duration `yaml:"reopen"`
@@ -22,8 +22,8 @@ type Policy struct {
 	// Ask is how often the sender is asked whether it mutes an alert. With 0, it is asked only when News is overdue.
 	// The caller sets it.
 	Ask time.Duration `yaml:"-"`
-	// Join is how long after its start, or its last verdict, an incident takes
-	// in alerts that it explains.
+	// Join is how long after its start, or its last verdict, an incident takes in alerts on other subjects that its
+	// cause explains.
 	Join time.Duration `yaml:"join"`
 	// Call says that people are mentioned for what can't wait. CallAgain is how often that is repeated until somebody
 	// acknowledges it, 0 for never. The caller sets both.
@@ -50,7 +50,7 @@ func DefaultPolicy() Policy {
 	}
 }
 
-// nextLook is the schedule's next moment after now.
+// nextLook returns the time of the next scheduled check, for an occurrence that began at since.
 func (p Policy) nextLook(since, now time.Time) time.Time {
 	for _, d := range p.Looks {
 		if at := since.Add(d); at.Sub(now) >= p.MinGap {

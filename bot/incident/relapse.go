@@ -9,11 +9,12 @@ import (
 
 // What a check or an alert does to a card that has ended. Only the same trouble of the same subject reopens it.
 
-// alertLingers is how long an alert may fire on after its cause has gone: rules look back some
-// minutes, and Alertmanager tells an end with its next group interval.
+// alertLingers is how long an alert may keep firing after its cause has gone. Alert rules look back some minutes, and
+// Alertmanager reports an end only at its next group_interval.
 const alertLingers = 15 * time.Minute
 
-// judgeAfterEnd tells a relapse from an alert that is late, or that has another cause.
+// judgeAfterEnd applies a check to a card whose trouble was over. If the trouble is back, the card reopens. An alert
+// that is merely slow to resolve changes nothing, and an alert with another cause moves to a new card.
 func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	cause := state.cause()
@@ -28,7 +29,8 @@ func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	isAlertUnanswered := state.hasUndiagnosedAlert() && !state.isEcho(finding, m.now)
 	alertOutlivesCause := !state.hasOnlyOwnAlerts() && !state.Flapping && m.now.Sub(state.Gone) >= alertLingers
 
-	// A relapse would end the command. Once that is taken back, an alert wakes the card.
+	// Somebody has told the bot to ignore the subject, and a relapse would drop that dismissal. So a check alone
+	// doesn't reopen the card. Once the dismissal is taken back, a new alert does.
 	isIgnored := state.Dismissal != nil && state.Dismissal.Reason == AsIgnored && m.now.Before(state.Dismissal.Until)
 	staysClosed := isIgnored && state.isOver()
 	mayRelapse := wasWoken || (state.Ailed() && !staysClosed)
@@ -66,13 +68,14 @@ func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	}
 }
 
-// showRelapse begins a new occurrence with a diagnosis, and replies unless that is harmless or the card was flapping.
+// showRelapse begins a new occurrence, and puts the diagnosis on the card. It replies that the trouble is back, unless
+// the finding is harmless or the card was flapping.
 func (m *move) showRelapse(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	wasFlapping := state.Flapping
 
 	named := diagnosis
-	if standing.Remedy && !standing.HasStopped() { // the last remedy is no cause of new lag
+	if standing.Remedy && !standing.HasStopped() { // the restart that fixed the group is no cause
 		named = *state.Diagnosis
 	}
 
@@ -94,7 +97,8 @@ func (m *move) showRelapse(diagnosis diagnose.Diagnosis, standing Standing) {
 	}
 }
 
-// isEcho reports whether the alerts that have woken the card only report what it has told already.
+// isEcho reports whether the alerts that fire after the card's end are only late reports of what the card has already
+// shown. An example is a lag alert that fires a few minutes after the group has recovered.
 func (s *State) isEcho(finding diagnose.Finding, now time.Time) bool {
 	cause := s.cause()
 	isNewKey := (namesTrouble(finding) && !s.holds(finding)) || s.isOfUnknownGroup(finding)
@@ -111,10 +115,12 @@ func (s *State) isEcho(finding diagnose.Finding, now time.Time) bool {
 	return hasJustRecovered && !isNewKey && !s.hasFiring(needsOwnAnswer)
 }
 
-// NeedsDiagnosisOf reports whether an alert that [Index.Place] gives to this incident should be diagnosed first, in a
-// new one that has this as its [State.Suspected]. The ended card then stays as it is unless its own trouble is back.
+// NeedsDiagnosisOf reports whether an alert that [Index.Place] gives to this ended incident should first be diagnosed
+// in a new incident, which has this one as its [State.Suspected]. The ended card then stays untouched unless its own
+// trouble is back.
 //
-// A card that somebody has closed or silenced checks for itself, as does one of several groups, topics or connectors.
+// It is false for a card that somebody has closed or silenced, and for a card of several groups, topics or connectors.
+// Such a card takes the alert and runs the check itself.
 func (s State) NeedsDiagnosisOf(alert Alert) bool {
 	isOfBrokers := func(sub Subject) bool { return sub.Wide() && sub.Kind != SubjectConnector }
 	isShared := len(slices.DeleteFunc(slices.Clone(s.Subjects), isOfBrokers)) > 1
@@ -123,12 +129,13 @@ func (s State) NeedsDiagnosisOf(alert Alert) bool {
 	return s.isWokenBy(alert) && s.Diagnosis != nil && !isShared && !isMuted
 }
 
-// takesBack reports whether the first verdict of an incident that suspects this one makes its alerts this one's: it has
-// found the same key, or nothing new.
+// takesBack reports whether this ended incident takes over the alerts of other, which was opened to find out whether
+// this one's trouble is back. It does if other's first verdict has found the same trouble, or nothing new.
 func (s State) takesBack(other State) bool {
 	finding := other.cause()
 
-	// An alert that has ended meanwhile would wake nothing, and its trouble would be lost.
+	// If other's alerts have resolved meanwhile, they would start no check on this ended incident, and the trouble that
+	// other has found would be lost.
 	wouldBeChecked := !s.isOver() || other.hasFiring(s.isWokenBy)
 	if other.Diagnosis == nil || !wouldBeChecked || !other.canMoveTo(s) {
 		return false
@@ -144,8 +151,8 @@ func (s State) takesBack(other State) bool {
 	return s.coversRestart(finding, other.LastLook)
 }
 
-// staysAsItEnded reports whether the card needs no edit, because all that has happened since its end is that an alert
-// came late, or for another card.
+// staysAsItEnded reports whether an ended card needs no edit, because all that has happened since its end is an alert
+// that came late, or that turned out to belong on another card.
 func (m *move) staysAsItEnded() bool {
 	state := &m.state
 	isUntouched := !state.Woken.IsZero() && !state.Edited.After(state.Woken) && !state.Edited.IsZero()

@@ -13,12 +13,13 @@ func (a Alert) SharesChannel(o Alert) bool {
 	return a.Channel == "" || o.Channel == "" || a.Owner() == o.Owner()
 }
 
-// Resembles reports whether one diagnosis answers two alerts on one subject.
+// Resembles reports whether two alerts have the same name or measure the same thing, so that on one subject a single
+// diagnosis explains both.
 func (a Alert) Resembles(o Alert) bool {
 	return a.Name == o.Name || (a.Measure != "" && a.Measure == o.Measure)
 }
 
-// firstAlert returns the alert that chose the channel, or the zero Alert.
+// firstAlert returns the alert that opened the incident and so chose its Slack channel, or the zero Alert.
 func (s *State) firstAlert() Alert {
 	if len(s.Alerts) == 0 {
 		return Alert{}
@@ -28,13 +29,14 @@ func (s *State) firstAlert() Alert {
 
 func (s *State) sharesChannel(a Alert) bool { return s.firstAlert().SharesChannel(a) }
 
-// isWithinReach reports whether the incident is of an alert's cluster and channel. Nothing joins across either.
+// isWithinReach reports whether the incident is in the given cluster, and has the alert's Slack channel and team.
+// Alerts and incidents are never merged across clusters, channels or teams.
 func (s *State) isWithinReach(cluster string, a Alert) bool {
 	return s.Cluster == cluster && s.sharesChannel(a)
 }
 
-// answersAlert reports whether the incident's card answers another alert on its subject. An alert
-// that it doesn't answer is diagnosed apart, and merged if the cause is the same.
+// answersAlert reports whether the card's diagnosis also accounts for a further alert on the card's subject. If it
+// doesn't, the alert is diagnosed in a new incident, which is merged into this one if the cause is the same.
 func (s State) answersAlert(alert Alert) bool {
 	hasSimilar := slices.ContainsFunc(s.Alerts, func(known Alert) bool {
 		return alert.Resembles(known) && (known.Occurrence == s.Occurrence || s.isOver())
@@ -43,7 +45,8 @@ func (s State) answersAlert(alert Alert) bool {
 		return true
 	}
 
-	// A group is diagnosed as a whole, its brokers' caches aside, so only a green card may have missed the point.
+	// A group's diagnosis looks at everything about the group, except its brokers' fetch session caches. So it covers
+	// any other alert on the group, unless it has found nothing wrong.
 	isOnWholeGroup := alert.Subject.isGroup() && !alert.ErrorName.IsAboutFetchSessions()
 	isUnspecific := alert.Measure == "" && !s.Lead.isGroup()
 	isCoveredByCheck := isOnWholeGroup || isUnspecific
@@ -56,8 +59,8 @@ func (s State) answersAlert(alert Alert) bool {
 	return canExplain(cause, alert) || (isCoveredByCheck && cause.Urgency != diagnose.NothingToDo)
 }
 
-// canExplain reports whether a finding's class can move what an alert measures. A critical
-// alert is called harmless only by a diagnosis of its own.
+// canExplain reports whether a finding's class can change what an alert measures, and so be why it fires. A harmless
+// finding never explains a critical alert: only a diagnosis made for that alert may call it harmless.
 func canExplain(finding diagnose.Finding, alert Alert) bool {
 	if dismissesCritical(finding, alert) {
 		return false
@@ -72,8 +75,9 @@ func dismissesCritical(f diagnose.Finding, a Alert) bool {
 	return f.Urgency == diagnose.NothingToDo && a.Rank() == WorstRank
 }
 
-// SharesCause reports whether two open incidents of one channel were diagnosed with the same cause or open question on
-// the same subject, or with a full cache on any brokers. A cause that is over takes in none that goes on.
+// SharesCause reports whether two open incidents of one Slack channel have the same diagnosis, and so should be one.
+// They do if they have the same cause, or the same unexplained symptom, on the same subject. Full fetch session caches
+// count as one cause even on different brokers. An incident whose cause is over takes in none whose trouble goes on.
 func (s State) SharesCause(o State) bool {
 	own := s.cause()
 	other := o.cause()
@@ -95,8 +99,9 @@ func (s State) SharesCause(o State) bool {
 	return isSame || areBoth(own.Class, other.Class, diagnose.FullCache)
 }
 
-// isSameOpenQuestion reports whether an undecided finding and another leave the same symptom of one subject unexplained.
-// A symptom is known by its sign, or else by the causes that may be behind it. A check that saw too little has none.
+// isSameOpenQuestion reports whether two undecided findings leave the same symptom of one subject unexplained. The
+// symptoms are compared by the fact "sign", or else by whether they have a possible cause in common. A finding that is
+// undecided for lack of evidence matches no other.
 func isSameOpenQuestion(own, other diagnose.Finding) bool {
 	isAlike := own.Class == other.Class && own.Subject == other.Subject && own.Urgency == other.Urgency
 	if !isAlike || sawTooLittle(own) || sawTooLittle(other) {
@@ -117,7 +122,8 @@ func sawTooLittle(finding diagnose.Finding) bool {
 	return blind.Text == "yes"
 }
 
-// holdsTroubleOf reports whether two cards are about brokers, and this one is open for the other's trouble.
+// holdsTroubleOf reports whether both cards are about brokers, and the other card's cause is a trouble that this open
+// card already follows, or one that has come out of this card's rolling restart.
 func (s State) holdsTroubleOf(other State) bool {
 	finding := other.cause()
 	if !s.hasClusterCause() || s.hasRecovered() || !other.hasClusterCause() || !isOfBrokersOrCluster(finding) {
@@ -135,8 +141,8 @@ func (s State) beganWith(o State) bool {
 	return s.IsAiling() && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())
 }
 
-// takesRestart reports whether the other incident is a broker's restart that continues this one's rolling restart, or
-// may carry out its fix.
+// takesRestart reports whether the other incident is a broker's restart that belongs on this card: it continues this
+// card's rolling restart, or may be rolling out the fix for this card's full cache.
 func (s State) takesRestart(other State) bool {
 	isLongOver := s.hasRecovered() && other.Opened.Sub(moment.Later(s.Ended, s.Gone)) > recentRestart
 	if !isRestart(other.cause()) || isLongOver {
@@ -154,8 +160,8 @@ func (a Alert) countsAtCoordinator() bool {
 
 func (s State) canMerge(o State) bool { return !s.isOver() && o.canMoveTo(s) }
 
-// canMoveTo reports whether this incident may be merged into another of its cluster and channel: only during its
-// first occurrence, and before somebody has taken it on or closed it.
+// canMoveTo reports whether this incident may be merged into another of its cluster and Slack channel. That is allowed
+// only during its first occurrence, and before anybody has acknowledged or closed its card.
 func (s State) canMoveTo(into State) bool {
 	if s.ID == into.ID || !into.isWithinReach(s.Cluster, s.firstAlert()) {
 		return false
@@ -167,8 +173,9 @@ func (s State) canMoveTo(into State) bool {
 	return !s.Gathers() && isInFirstOccurrence && isUntouched
 }
 
-// adoptJoined makes joined alerts the incident's own, and asks for their diagnosis, if they still fire after the
-// outage and its own alerts have ended: they have another cause.
+// adoptJoined handles alerts that joined the card because its cause explained them, and that still fire after the
+// card's trouble and its own alerts have ended. They must have another cause, so they become the card's own alerts and
+// get a check.
 func (m *move) adoptJoined() {
 	state := &m.state
 

@@ -8,8 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A broker's restart excuses its absence, its catch-up and its burst of errors, for as long as the rules rate those as
-// harmless. Restarts in a row are one roll, and share a card.
+// When a broker restarts, it is away for a while, its replicas catch up, and clients log a burst of errors. None of
+// that is trouble for as long as the rules rate it as harmless. Restarts of several brokers in a row are one rolling
+// restart (a roll), and share a card.
 
 // isRestart reports whether a finding is only what every restart of a broker brings.
 func isRestart(f diagnose.Finding) bool {
@@ -22,7 +23,7 @@ func (s State) RollingRestart() (back, all int, ok bool) {
 	return len(s.Restarted), s.LeadStanding().Traits.Brokers, s.countRolled() > 1
 }
 
-// countRolled counts the brokers that are back or away, where the card shows a restart.
+// countRolled counts the brokers that have restarted or are offline now. It is 0 unless the card shows a restart.
 func (s *State) countRolled() int {
 	if !isRestart(s.cause()) {
 		return 0
@@ -30,8 +31,8 @@ func (s *State) countRolled() int {
 	return len(s.Restarted) + len(s.LeadStanding().Traits.Offline)
 }
 
-// countRestarts updates the brokers that are back from a restart. They stay listed when their start is no longer
-// recent.
+// countRestarts updates [State.Restarted] after a check. A check reports only recent restarts, so brokers from earlier
+// checks stay listed, unless they are offline again.
 func (m *move) countRestarts(traits Traits) {
 	isOffline := func(id int32) bool { return slices.Contains(traits.Offline, id) }
 
@@ -44,26 +45,27 @@ func (m *move) countRestarts(traits Traits) {
 	m.state.Restarted = restarted
 }
 
-// coversRestart reports whether a finding is a restart that belongs to the card's story: the next of its roll, the fix
-// of its full cache, or the return from its outage.
+// coversRestart reports whether a finding is a broker's restart that this card expects, so that it needs no card of its
+// own: the next broker of a rolling restart, a restart that gives a full cache more slots, or a broker's return from
+// the card's outage.
 func (s *State) coversRestart(finding diagnose.Finding, now time.Time) bool {
 	isLongOver := s.hasRecovered() && now.Sub(cmp.Or(s.Gone, s.Ended)) >= recentRestart
 	if !isRestart(finding) || isLongOver {
 		return false
 	}
 
-	return isOutage(s.cause()) || s.holdsKind(troubleCache)
+	return isBrokerFaultOrRestart(s.cause()) || s.holdsKind(troubleCache)
 }
 
-// isRollBrokenBy reports whether the card shows a restart, and a finding is what a restart excuses only for a while, or
-// not at all: a broker that stays away or keeps restarting, replicas that stay behind, partitions without a leader.
+// isRollBrokenBy reports whether the card shows a restart of brokers, and a finding shows that the restart has gone
+// wrong: a broker stays away or keeps restarting, replicas stay behind, or partitions have no leader.
 func (s *State) isRollBrokenBy(finding diagnose.Finding) bool {
 	isUnderWay := isRestart(s.cause()) && !s.Lead.isGroup() && !s.hasRecovered()
 	return isUnderWay && isTrouble(finding) && kindOf(finding).isPartOfOutage() && !isUnreachable(finding)
 }
 
-// isAmidRestart reports whether the card shows a restart, and a broker is still away or catching up. The card has to
-// see how that ends, whatever its alerts do.
+// isAmidRestart reports whether the card shows a restart, and a broker is still away or catching up. The card then
+// stays open to see whether the broker comes back, even if its alerts resolve.
 func (s *State) isAmidRestart(diagnosis diagnose.Diagnosis) bool {
 	return isRestart(s.cause()) && slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
 		return isRestart(f) && f.Class.Is(diagnose.BrokerAway) && f.Confidence == diagnose.Provisional

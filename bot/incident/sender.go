@@ -12,7 +12,8 @@ import (
 // Muted is an alert that fires, and that its sender sends nothing about.
 type Muted struct {
 	Fingerprint string `json:"fingerprint"`
-	// By and Until are those of the silence; empty where another alert inhibits this one.
+	// By is who made the silence, and Until is its end. Both are empty if the alert is muted in another way, as when
+	// another alert inhibits it.
 	By    string    `json:"by,omitempty"`
 	Until time.Time `json:"until,omitzero"`
 	// Interval names the time interval that mutes the alert's route, if nothing else mutes the alert.
@@ -30,14 +31,15 @@ const (
 	SenderForgot   AtSender = "forgot"
 )
 
-// askAgainAfter is how soon the sender is asked again about an alert that it no longer listed. After its own restart,
-// it lists none for a minute.
+// askAgainAfter is how soon Alertmanager is asked again about an alert that it no longer listed. The alert may still
+// fire: after its own restart, Alertmanager lists no alerts for about a minute.
 const askAgainAfter = 2 * time.Minute
 
-// askWhileHeld is how often the sender is asked about an alert that holds a page back. Its end may never be delivered.
+// askWhileHeld is how often Alertmanager is asked about a user's alert for whose sake the bot holds back its own page.
+// The end of that alert may never be delivered, and the bot would then never page.
 const askWhileHeld = time.Minute
 
-// scheduleSenderCheck sets when the sender is asked.
+// scheduleSenderCheck sets the timer for asking Alertmanager whether the incident's alerts still fire.
 func (m *move) scheduleSenderCheck() {
 	if !m.state.isAlerting() {
 		return
@@ -80,8 +82,9 @@ func (m *move) askSenderIfDue() {
 	}
 }
 
-// askAboutRemainingAlerts asks Alertmanager about the alerts that still fire after a delivery that held only ends. It
-// sends nothing about those that are silenced or inhibited.
+// askAboutRemainingAlerts asks Alertmanager about the alerts that still fire, after a delivery that held only resolved
+// alerts. Alertmanager leaves silenced and inhibited alerts out of a delivery, so the remaining ones may be muted or
+// over.
 func (m *move) askAboutRemainingAlerts(e Delivered) {
 	hasOnlyEnds := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
 	mayAsk := m.policy.Ask > 0 && !m.state.Gathers()
@@ -199,14 +202,14 @@ func (m *move) syncSilence(muted []Muted) {
 		m.state.Silence = &Silence{By: longest.By, Until: longest.Until, Posted: known.Posted, Outgrown: known.Outgrown}
 		m.requestEdit()
 		m.setTimer(TimerSilence, longest.Until)
-	case seemsExpired && known.Posted: // those alerts may have come after it, so a check looks for the silence itself
+	case seemsExpired && known.Posted: // the alerts may be newer than the silence: a check looks it up
 		m.checkWithin(0)
 	case seemsExpired:
 		m.endSilence(LineLoud)
 	}
 }
 
-// apply lets a silence in Alertmanager hold for what only the watcher reports.
+// apply mutes a card that has only the watcher's report, if a silence in Alertmanager matches that report.
 func (e WatcherMuted) apply(m *move) {
 	if i := m.findAlert(e.Fingerprint); i >= 0 && !m.state.isAlerting() {
 		m.state.Alerts[i].AtSender = e.statusOr(SenderTells)

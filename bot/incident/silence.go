@@ -12,11 +12,12 @@ import (
 type Silence struct {
 	By    string    `json:"by"`
 	Until time.Time `json:"until"`
-	// Over says that its time is up, and that Alertmanager is being asked.
+	// Over says that the silence's time is up, and that Alertmanager is being asked whether the alerts still fire.
 	Over bool `json:"over,omitempty"`
-	// Local says that Alertmanager doesn't know it, and so can't end it.
+	// Local says that only the bot keeps the silence, so nothing in Alertmanager can end it.
 	Local bool `json:"local,omitempty"`
-	// Posted says that the bot has made silences for it in Alertmanager. With Local, those are only for its pages.
+	// Posted says that the bot has created matching silences in Alertmanager. If Local is set too, those cover only the
+	// bot's pages.
 	Posted bool `json:"posted,omitempty"`
 	// Outgrown says that the outage has got worse than what was silenced, so the bot is ending its posted silences.
 	Outgrown bool `json:"outgrown,omitempty"`
@@ -82,8 +83,9 @@ func (m *move) beginSilence(silence Silence) {
 	}
 }
 
-// expireOutgrownSilence has the bot's own silences ended once they would keep a worse outage from the pager. It asks
-// again after each check until they are gone. A silence that was made in Alertmanager is left alone.
+// expireOutgrownSilence ends the silences that the bot has created in Alertmanager, once the card has a new or worse
+// outage that they would keep from the pager. The request is repeated after each check until the silences are gone. A
+// silence that somebody made in Alertmanager itself is left alone.
 func (m *move) expireOutgrownSilence() {
 	silence := m.state.silence()
 	if m.policy.Paging == PageNone || !silence.Posted || silence.Over {
@@ -101,8 +103,9 @@ func (m *move) expireOutgrownSilence() {
 	}
 }
 
-// checkAfterSilence handles the end of a silence. If alerts fired, Alertmanager is asked whether they still do.
-func (m *move) checkAfterSilence() {
+// handleSilenceEnd runs when a silence's time is up. If alerts were firing, Alertmanager is first asked whether they
+// still do, because it reports no end during a silence.
+func (m *move) handleSilenceEnd() {
 	switch {
 	case m.state.Silence == nil:
 	case m.state.isAlerting():
@@ -134,7 +137,8 @@ func (e Retired) apply(m *move) {
 	}
 }
 
-// MayRetire reports whether the incident is about one group that nobody reads.
+// MayRetire reports whether the incident is about a single group that has no consumers, so that people may silence it
+// until the group has members again.
 func (s State) MayRetire() bool {
 	return s.IsAiling() && s.Common() == nil && s.LeadStanding().Sign.Kind == diagnose.SignUnread
 }

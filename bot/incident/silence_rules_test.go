@@ -14,7 +14,7 @@ func TestSilenceBeginsAndEnds(t *testing.T) {
 	row("without an alert", begun+"Silence.Local=true", func(c sketch) { c.Alerts = nil })
 	row("over", "", func(c sketch) { c.Phase = Resolved })
 	row("its time is up", "", func(c sketch) { c.now = at(h) })
-	row = sketchActs(t, func(c sketch) { c.Silence, c.Timers.Silence = &Silence{}, 7 }, (*move).checkAfterSilence)
+	row = sketchActs(t, func(c sketch) { c.Silence, c.Timers.Silence = &Silence{}, 7 }, (*move).handleSilenceEnd)
 	row("the sender is asked", "Silence.Over=true ask[a]", func(c sketch) { c.addAlert("b").Watcher = true })
 	row("none", "", func(c sketch) { c.Silence = nil })
 	row("the trouble goes on", "-Silence -Timers.Silence stale say:silence_over +say.Silence", func(c sketch) { c.Alerts = nil })

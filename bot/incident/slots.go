@@ -9,7 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
-// More cache slots take a restart of each broker. The card follows that fix from broker to broker.
+// A full fetch session cache is fixed by raising max.incremental.fetch.session.cache.slots, which takes a restart of
+// each broker. The card follows that fix from broker to broker.
 
 // CacheSlots is the size of one broker's fetch session cache, on a card about full caches.
 type CacheSlots struct {
@@ -19,15 +20,16 @@ type CacheSlots struct {
 	First  int `json:"first"`
 	Now    int `json:"now"`
 	TooFew int `json:"too_few,omitempty"`
-	// Outgrown is the greatest that TooFew has been.
+	// Outgrown is the highest value that TooFew has had. Unlike TooFew, it stays when the cache has room again.
 	Outgrown int `json:"outgrown,omitempty"`
 }
 
 // NeedsMore reports whether the broker's cache is too small at its present size.
 func (c CacheSlots) NeedsMore() bool { return c.TooFew >= c.Now }
 
-// HasFix reports whether the broker got more slots, and they aren't known to be too few. One that never lacked any has
-// the fix only with a size that none of the card's brokers has outgrown.
+// HasFix reports whether the broker's cache has been given more slots, and the new size isn't known to be too small.
+// For a broker whose own cache was never too small, the new size must exceed every size that was too small on the
+// card's other brokers.
 func (c CacheSlots) HasFix(all []CacheSlots) bool {
 	if c.Now <= max(c.First, c.Outgrown) {
 		return false
@@ -37,13 +39,14 @@ func (c CacheSlots) HasFix(all []CacheSlots) bool {
 	return c.Outgrown > 0 || !slices.ContainsFunc(all, hasOutgrownIt)
 }
 
-// awaitsSlots reports whether the card is open for caches that were too small, so that restarts are part of its story.
+// awaitsSlots reports whether the card is open for fetch session caches that were too small. More slots need a restart,
+// so the brokers' restarts then belong on this card.
 func (s *State) awaitsSlots() bool {
 	return s.IsAiling() && slices.ContainsFunc(s.Slots, func(c CacheSlots) bool { return c.Outgrown > 0 })
 }
 
-// followSlots notes each broker's slots, and whether they are enough. That can't be told during a restart, when the
-// other brokers carry the clients of the one that is away.
+// followSlots records the size of each broker's fetch session cache, and whether that size is enough. Sizes aren't
+// judged during a restart, when the other brokers also serve the clients of the broker that is away.
 func (m *move) followSlots(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	if !state.IsAiling() || !state.holdsKind(troubleCache) {
@@ -83,7 +86,7 @@ func (m *move) followSlots(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.requestEditIf(!slices.EqualFunc(before, state.Slots, isAlike))
 }
 
-// noteSlots keeps a broker's present slots, and returns its entry.
+// noteSlots stores the present size of a broker's fetch session cache, and returns the broker's entry in [State.Slots].
 func (s *State) noteSlots(broker Subject, size int) *CacheSlots {
 	i := slices.IndexFunc(s.Slots, func(c CacheSlots) bool { return c.Broker == broker })
 	if i < 0 {

@@ -10,8 +10,9 @@ import (
 
 // Span returns when this occurrence began and ended. to is zero until the incident has ended.
 //
-// Alerts are dated by their sender's clock. The bot hears of both moments later, because rules have a `for` and the
-// sender waits to group alerts. Trouble that was measured has its own beginning and end.
+// The bot hears of an alert's start and end late, because rules have a `for` and the sender waits to group alerts. So
+// Span uses the times in the alerts themselves. If checks have measured the trouble, an earlier measured beginning and
+// the measured recovery count instead.
 func (s State) Span() (from, to time.Time) {
 	from = moment.EarliestKnown(s.Since, s.findOutageStart())
 	_, _, isRolling := s.RollingRestart() // the alerts of its later restarts have joined it
@@ -53,8 +54,8 @@ func (s State) Span() (from, to time.Time) {
 // alertLeadsBy is how much sooner than a check an alert may notice the same trouble.
 const alertLeadsBy = 2 * time.Minute
 
-// findWellBefore returns when the card's only group was last found healthy before its trouble, or zero. An alert that
-// had long been firing by then doesn't date that trouble.
+// findWellBefore returns when a check last found the card's only group healthy before its trouble, or zero. An alert
+// that had been firing long before then was about something else, and doesn't date the trouble.
 func (s *State) findWellBefore() time.Time {
 	lead := s.LeadStanding()
 	showsTrouble := s.Ailed() || (lead.Pending && isOfGroup(s.cause()) && namesCause(s.cause()))
@@ -65,8 +66,8 @@ func (s *State) findWellBefore() time.Time {
 	return lead.Course.WellBefore
 }
 
-// PeakLag is the highest lag that a check of this occurrence found in a group of the card. That includes what the lead
-// had on the card that it was split off.
+// PeakLag returns the highest lag that a check of this occurrence found in any group of the card. If the leading group
+// was moved here from another card, its lag on that card counts too.
 func (s State) PeakLag() int64 {
 	lead := s.LeadStanding()
 	peak := max(lead.Course.PeakLag, s.CarriedBy(lead.Subject).PeakLag)
@@ -76,8 +77,9 @@ func (s State) PeakLag() int64 {
 	return peak
 }
 
-// FindLastRecovery returns when an incident's group last recovered on another card, before this one found trouble.
-// Evidence reaches back further, and would date the new trouble by the old one.
+// FindLastRecovery returns when an incident's group last recovered on another card. It is zero once this incident has
+// measured trouble. A check's evidence reaches back before that recovery, so without this time a diagnosis would date
+// the new trouble by the old one.
 func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	if of.Ailed() || !of.Lead.isGroup() {
 		return last
@@ -99,11 +101,11 @@ func (s State) About(sub Subject) bool { return slices.Contains(s.allSubjects(),
 // Carried is a group's outage as another card saw it, before the group got a card of its own.
 type Carried struct {
 	Subject Subject `json:"subject"`
-	// From is the id of that incident.
+	// From is the id of the incident that the group came from.
 	From    string    `json:"from"`
 	Stopped time.Time `json:"stopped"`
 	PeakLag int64     `json:"peak_lag,omitempty"`
-	// FirstCause is the first cause that it had there, zero if none was known.
+	// FirstCause is the first cause that the group had on the other card. It is zero if none was known.
 	FirstCause Verdict `json:"first_cause,omitzero"`
 }
 
@@ -117,7 +119,8 @@ func (s State) CarriedBy(sub Subject) Carried {
 	return Carried{}
 }
 
-// listCarried returns what the groups that leave the card take along. They may have brought it from yet another card.
+// listCarried returns the history that groups take along when they leave the card: when each stopped, its peak lag and
+// its first cause. That includes what a group had brought here from yet another card.
 func (s *State) listCarried(leaving []Subject) (all []Carried) {
 	for _, subject := range leaving {
 		course := s.standingOf("", subject).Course
@@ -138,8 +141,8 @@ func (s *State) listCarried(leaving []Subject) (all []Carried) {
 	return all
 }
 
-// findFirstCause returns the first cause of a group in this occurrence. Only a group that has led the card has verdicts,
-// so that of another has no headline.
+// findFirstCause returns the first cause that was found for a group in this occurrence. Only a group that has led the
+// card has entries in [State.History]. For any other group, the result has a class but no headline.
 func (s *State) findFirstCause(group Subject) Verdict {
 	for _, entry := range s.History {
 		if entry.Subject == group.String() && entry.Class.Decides() && !entry.At.Before(s.Since) {

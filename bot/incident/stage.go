@@ -63,7 +63,8 @@ func (s *State) isOver() bool { return s.Phase == Resolved || s.Phase == Closed 
 // hasRecovered reports whether the trouble is over, although alerts may still fire.
 func (s *State) hasRecovered() bool { return s.isOver() || !s.Gone.IsZero() }
 
-// recoveredAt is when measured trouble was over. It is zero while that lasts, and where none was measured.
+// recoveredAt returns when checks found the trouble to be over. It is zero while the trouble lasts, and if no check
+// ever measured any.
 func (s *State) recoveredAt() time.Time {
 	if !s.Ailed() {
 		return time.Time{}
@@ -74,7 +75,8 @@ func (s *State) recoveredAt() time.Time {
 // IsAiling reports whether trouble was measured and is not over: the card is not green then.
 func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
 
-// enter sets the phase, and the timer that closes a thread which nothing keeps open.
+// enter sets the phase. For an incident that is resolved or has no news of its alerts, it also sets the timer that
+// closes the thread for good after [Policy.Reopen].
 func (m *move) enter(phase Phase) {
 	m.state.Phase = phase
 	m.state.Timers.Close = 0
@@ -123,7 +125,8 @@ func (m *move) postIfConfirmed() {
 	case m.checked:
 		m.closeIncident()
 
-		// There is no card to edit or to reply to. Only what was split off lives on.
+		// The incident was never posted, so there is no card to edit or to reply to. Only the effects that move alerts
+		// to other incidents remain.
 		m.needsEdit = false
 		m.checked = false
 		m.effects = slices.DeleteFunc(m.effects, func(effect Effect) bool {
@@ -133,10 +136,12 @@ func (m *move) postIfConfirmed() {
 	}
 }
 
-// firstCheckWithin is how long an alert's end waits for the first verdict.
+// firstCheckWithin is how long an incident stays open for its first verdict, if its alerts resolve before that verdict
+// has come.
 const firstCheckWithin = time.Minute
 
-// mayEnd reports whether nothing keeps the incident open: no alert, no trouble, no open question.
+// mayEnd reports whether the incident can be resolved: no alert fires, no measured trouble goes on, and no check is
+// awaited that could still find some.
 func (m *move) mayEnd() bool {
 	state := &m.state
 
@@ -145,7 +150,7 @@ func (m *move) mayEnd() bool {
 		return false
 	case state.hasUnchecked(), state.hasBotAlertOnUnmeasured(), state.isCutOffFromGroup():
 		return false
-	case state.Ailed() && (state.Again || state.Looking): // its health may be a minute old
+	case state.Ailed() && (state.Again || state.Looking): // wait for the check: the last one may be a minute old
 		return false
 	case state.Kind == KindEarlier:
 		return !state.hasFiring(func(Alert) bool { return true })
@@ -163,7 +168,7 @@ func (m *move) resolveIncident() {
 	m.state.Timers.News = 0
 	m.endWatcherAlerts()
 	m.replyOverIfInvolved()
-	m.state.ToldOver = true // an alert that comes late ends it again
+	m.state.ToldOver = true // a late alert must not bring a second reply about the end
 	m.enter(Resolved)
 	m.checkWithin(time.Minute)
 	m.requestEdit()

@@ -12,38 +12,44 @@ import (
 
 // Standing is how one subject is doing by its latest diagnosis.
 type Standing struct {
-	// Cluster is set where the incident gathers alerts of several.
+	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string    `json:"cluster,omitempty"`
 	Subject Subject   `json:"subject"`
 	At      time.Time `json:"at"`
 	// State is Unwell, Well or HealthUnknown, and empty where the diagnosis measures no health.
 	State diagnose.HealthState `json:"state,omitempty"`
-	// Pending says that State is unknown only for now: a later check will tell.
+	// Pending says that State is unknown only for now, and that a later check will tell. A group may have paused too
+	// briefly to count as stalled, for example.
 	Pending bool `json:"pending,omitempty"`
-	// Settled says that the subject is well, and that whoever reported it has confirmed that already.
+	// Settled says that the subject is well, and that whoever reported it has confirmed the recovery already, so that
+	// no second healthy check is needed.
 	Settled bool `json:"settled,omitempty"`
-	// Retired says that the group needs nobody although it doesn't read: it is abandoned, deleted or excused.
+	// Retired says that the group doesn't read, and that nobody has to act on that: it is abandoned, deleted, or a job
+	// between two runs.
 	Retired bool `json:"retired,omitempty"`
-	// Class, Cause, Headline and Urgency are those of the leading finding; Cause is its subject.
+	// Class, Cause, Headline and Urgency come from the diagnosis's leading finding. Cause is that finding's subject,
+	// such as "broker 3" for a group that an offline broker has stopped.
 	Class    diagnose.Class   `json:"class,omitempty"`
 	Cause    string           `json:"cause,omitempty"`
 	Headline string           `json:"headline,omitempty"`
 	Urgency  diagnose.Urgency `json:"urgency,omitempty"`
 	// FromLogs says that the leading finding rests on log text alone, which Headline may quote.
 	FromLogs bool `json:"from_logs,omitempty"`
-	// Sign is the worst sign of its health, apart from lost members: those are in the past.
+	// Sign is the worst present symptom in the subject's health, such as a stall or growing lag. Lost members don't
+	// count here, because a loss is in the past.
 	Sign diagnose.Sign `json:"sign,omitzero"`
-	// Whole says that the sign holds for most of the group's partitions.
+	// Whole says that Sign affects more than half of the group's partitions.
 	Whole bool `json:"whole,omitempty"`
 	// AtRest is how much of the group commits nothing, even if it is too early to call that a stall.
 	AtRest Extent `json:"at_rest,omitempty"`
-	// Onset is when the trouble of its leading finding began, where something dates it.
+	// Onset is when the trouble of the leading finding began. It is zero if the evidence doesn't date that trouble.
 	Onset time.Time `json:"onset,omitzero"`
 	// Evicted is when the group last lost a member that did not close normally.
 	Evicted time.Time `json:"evicted,omitzero"`
-	// Lost is when the member that the leading finding is about left, for whatever reason.
+	// Lost is when the member that the leading finding is about left the group, whether it was evicted or closed
+	// normally.
 	Lost time.Time `json:"lost,omitzero"`
-	// Evictions sums up the group's list of departures.
+	// Evictions is the diagnosis's summary of the members that the group has lost, with their number and their cause.
 	Evictions diagnose.Evictions `json:"evictions,omitzero"`
 	// LostInDeploy is no longer set.
 	//
@@ -51,32 +57,36 @@ type Standing struct {
 	LostInDeploy bool `json:"lost_in_deploy,omitempty"`
 	// BrokersDown says that the diagnosis found an outage of brokers, whether or not that touches the group.
 	BrokersDown bool `json:"brokers_down,omitempty"`
-	// Remedy says that the leading finding follows from a restart that is to fix the trouble. ByBroker says that it
-	// follows from an outage of brokers that has a thread of its own.
+	// Remedy says that the leading finding is only the restart with which somebody tries to fix the group. ByBroker
+	// says that the finding only follows from an outage of brokers that has its own Slack thread.
 	Remedy   bool `json:"remedy,omitempty"`
 	ByBroker bool `json:"by_broker,omitempty"`
-	// Period is the time between two evictions, while the next one is to be expected.
+	// Period is the time between two evictions of a group that loses members again and again. It is 0 unless another
+	// eviction is to be expected.
 	Period time.Duration `json:"period,omitempty"`
-	// Repeats says that the leading finding is a loop of processes that die.
+	// Repeats says that the leading finding is about consumer processes that die again and again.
 	Repeats bool `json:"repeats,omitempty"`
 	// ExceedsRestart is no longer set.
 	//
 	// Deprecated: see Evictions.Restart.
 	ExceedsRestart bool `json:"exceeds_restart,omitempty"`
-	// Backlog says whether a member that exceeded its poll limit had a backlog.
+	// Backlog says whether the member that exceeded max.poll.interval.ms was working through full batches. Small
+	// batches point to a blocked call instead.
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
-	// MembersBeforeHang is the group's former size, while a consumer that was evicted at its poll limit stays away.
+	// MembersBeforeHang is how many members the group had before one was evicted at max.poll.interval.ms. It is 0
+	// unless that consumer is still away.
 	MembersBeforeHang int `json:"members_before_hang,omitempty"`
-	// AwaitsSync says that a consumer was dropped for a missing SyncGroup, and the next one still may be.
+	// AwaitsSync says that the coordinator has dropped a consumer which sent no SyncGroup request, and that it is too
+	// early to tell whether the next consumer will be dropped too.
 	AwaitsSync bool `json:"awaits_sync,omitempty"`
 	// Missing is zero unless the group is short of a consumer that it has lost.
 	Missing Missing `json:"missing,omitzero"`
 	// Rebalances counts the rebalances of a group that keeps having them.
 	Rebalances int `json:"rebalances,omitempty"`
-	// Mended is when the group was last redeployed.
+	// Mended is when the group's consumers were last redeployed, which may have brought a fix.
 	Mended time.Time `json:"mended,omitzero"`
-	// After is a digest of the change that came right before the trouble, 0 without one. Groups that followed a similar
-	// change have the same.
+	// After is a hash of the change, such as a deploy, that came right before the trouble. It is 0 if there was no
+	// change. Two groups with the same hash got into trouble after a similar change.
 	After  uint32 `json:"after,omitempty"`
 	Traits Traits `json:"traits,omitzero"`
 	// Course is the subject's history in this occurrence. The incident keeps it, and [Assess] leaves it zero.
@@ -125,7 +135,8 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 	return standing
 }
 
-// assessGroup fills in a group's standing: its lost members, its signs, and the state that follows from them.
+// assessGroup fills in a group's standing from a diagnosis: the members that the group has lost, its worst symptom, and
+// whether it is well.
 func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	s.State = diagnose.HealthUnknown
 
@@ -168,8 +179,8 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	s.decideGroupState(health, finding)
 }
 
-// decideGroupState sets the state from the group's measured health, and from the leading finding where offsets don't
-// show the harm. The state stays unknown unless a case says otherwise.
+// decideGroupState decides whether a group is well. It goes by the health that the group's offsets show, and by the
+// leading finding for harm that offsets don't show. If neither tells, the state stays unknown.
 func (s *Standing) decideGroupState(health diagnose.Health, finding diagnose.Finding) {
 	isOwnCause := finding.Subject == health.Subject && finding.Class.Decides()
 	isUrgent := isOwnCause && finding.Urgency == diagnose.ActNow
@@ -183,12 +194,12 @@ func (s *Standing) decideGroupState(health diagnose.Health, finding diagnose.Fin
 	case s.Sign.State == diagnose.Unwell, s.isLooping():
 		s.State = diagnose.Unwell
 	case s.Sign.State == diagnose.HealthUnknown && isUrgent && !s.Evicted.IsZero():
-		s.State = diagnose.Unwell // its last consumer was evicted: that is no deploy to wait for
+		s.State = diagnose.Unwell // the last consumer was evicted, so this is no deploy's pause
 	case s.Sign.State == diagnose.HealthUnknown, health.State == diagnose.HealthUnknown:
 		s.Pending = !s.Sign.Due.IsZero()
 	case (isUrgent || hasHiddenHarm) && finding.Class != diagnose.RollingDeploy:
 		s.State = diagnose.Unwell // the card must not be green while its finding isn't
-	case s.Traits.Partial && s.Sign.Kind == "": // a lost member is all that its health can say
+	case s.Traits.Partial && s.Sign.Kind == "": // a symptom may hide in the unreadable partitions
 	default:
 		s.State = diagnose.Well
 		s.Retired = s.Sign.Kind == diagnose.SignAbandoned
@@ -211,9 +222,10 @@ func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits T
 		case traits.Streams && mayBeGone:
 			// Kafka Streams sends no LeaveGroup when it closes, so there a process that is gone is a deploy.
 		case mayBeDeploy && lost.Since.IsZero() && finding.Dropout().Period == 0:
-			// No member fell silent, and the loss doesn't repeat.
+			// The finding may be an ordinary deploy: no member fell silent before it left, and the loss doesn't repeat.
 		case finding.Class == diagnose.ProcessReplaced && diagnosis.HistoryFrom.IsZero() && lost.Since.IsZero():
-			// Without a stall, any deploy whose pods overlap looks like this in samples.
+			// The bot has only sampled the member list, and saw no stall. Any deploy whose old and new pods overlap
+			// looks like that, so this is no eviction.
 		case finding.Family == diagnose.FamilyEvictionTrigger:
 			at = moment.Later(moment.Later(lost.Since, finding.Dropout().At), at)
 		case finding.Class == diagnose.CrashLoop:
@@ -237,10 +249,12 @@ func (s Standing) HasStopped() bool {
 	return s.State == diagnose.Unwell && s.mayHaveStopped()
 }
 
-// IsUnproven reports whether the group's wait is left open, because the watcher hasn't seen it work yet.
+// IsUnproven reports whether the bot can't say if the group's records wait for too long, because the watcher has never
+// seen the group work. It may be a job that runs once a day.
 func (s Standing) IsUnproven() bool { return !s.Sign.UnprovenSince.IsZero() }
 
-// mayHaveStopped is like [Standing.HasStopped], but is also true while it is too early to tell.
+// mayHaveStopped reports whether the group commits nothing or has no consumers. Unlike [Standing.HasStopped], it is
+// true even while the pause is too short to count as trouble.
 func (s Standing) mayHaveStopped() bool {
 	return s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread
 }
@@ -250,12 +264,14 @@ func (s Standing) keepsUp() bool {
 	return !s.Traits.Partial && s.hasNoSign()
 }
 
-// hasNoSign reports whether nothing that was measured speaks of a stop or of lag.
+// hasNoSign reports whether the measurements show no stall, no lag and no overdue record, and no earlier stall still
+// awaits progress.
 func (s Standing) hasNoSign() bool {
 	return s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
 }
 
-// isObscured reports whether missing evidence, or an outage of brokers, hides how the subject is doing and why.
+// isObscured reports whether the subject's health is unknown because evidence is missing or brokers are down, rather
+// than because it is too early to tell.
 func (s Standing) isObscured() bool {
 	lacksEvidence := !s.Pending && !s.Class.Decides()
 	return s.State == diagnose.HealthUnknown && (s.ByBroker || lacksEvidence)
@@ -270,16 +286,18 @@ func (s Standing) IsUnconfirmed() bool {
 	return wasWell && isUndecided && s.hasNoSign()
 }
 
-// lag returns the group's lag, or that of its sign if the offsets weren't read.
+// lag returns the group's lag by its offsets. If the offsets weren't read, it returns the lag that Sign reports.
 func (s Standing) lag() int64 { return max(s.Traits.Lag, s.Sign.Lag()) }
 
 // IsUrgent reports whether somebody has to act now, as far as was last measured.
 func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.State != diagnose.Well }
 
-// sameEviction is how far two dates for one eviction may differ, as the watcher dates it by a sample.
+// sameEviction is how far apart two timestamps may be and still mean the same eviction. The watcher only samples the
+// member list, so its dates are rough.
 const sameEviction = 30 * time.Second
 
-// showsTrouble reports whether it is unwell, or has an eviction of its own that was not known before.
+// showsTrouble reports whether the subject is unwell, or has lost a member since the standing before. A loss that
+// follows from a restart or from an outage of brokers doesn't count.
 func (s Standing) showsTrouble(before Standing) bool {
 	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isConsequence())
 }
@@ -288,20 +306,23 @@ func (s Standing) hasEvictionSince(before Standing) bool {
 	return s.Evicted.After(before.Evicted.Add(sameEviction))
 }
 
-// HasRecovered reports whether the subject was measured healthy twice in a row, here or by whoever reported it.
+// HasRecovered reports whether two checks in a row have found the subject healthy, or whoever reported the subject has
+// confirmed its recovery.
 func (s Standing) HasRecovered() bool { return s.Course.Wells >= 2 || s.Settled }
 
 func (s Standing) hasBeenWellFor(d time.Duration, now time.Time) bool {
 	return s.HasRecovered() && now.Sub(s.Course.WellSince) >= d
 }
 
-// hasLongRecovered reports whether new trouble would be no relapse.
+// hasLongRecovered reports whether the subject has been healthy for so long that new trouble would not count as a quick
+// relapse.
 func (s Standing) hasLongRecovered(now time.Time) bool { return s.hasBeenWellFor(relapseWithin, now) }
 
-// mayBeRecovering reports whether a check soon may confirm that it reads again.
+// mayBeRecovering reports whether a stopped group's committed offsets have moved, so that another check soon may
+// confirm that the group reads again.
 func (s Standing) mayBeRecovering() bool { return s.Course.Halt.Moves > 0 }
 
-// standingOf returns the zero Standing for a subject that was not measured yet.
+// standingOf returns how a subject was doing at its latest check, or the zero Standing if it wasn't measured yet.
 func (s *State) standingOf(cluster string, sub Subject) Standing {
 	if i := s.findStanding(cluster, sub); i >= 0 {
 		return s.Standings[i]
@@ -316,7 +337,8 @@ func (s *State) findStanding(cluster string, sub Subject) int {
 // LeadStanding returns the standing of the subject whose diagnosis the card shows.
 func (s State) LeadStanding() Standing { return s.standingOf("", s.leadSubject()) }
 
-// leadSubject is the leading group. Brokers and topics are diagnosed together, as the cluster.
+// leadSubject returns the group whose diagnosis the card shows. On any other card it returns the cluster, because
+// brokers and topics are diagnosed together and share one standing.
 func (s *State) leadSubject() Subject {
 	if s.Lead.isGroup() {
 		return s.Lead
@@ -338,7 +360,8 @@ func (s State) Ailed() bool {
 	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed })
 }
 
-// findVerdictDue returns when it will be known whether a group has stopped, zero if nothing waits for that.
+// findVerdictDue returns when a group that has paused will have paused long enough to count as stopped, so that a check
+// can be made then. It is zero if the group isn't in such a pause.
 func (s Standing) findVerdictDue() time.Time {
 	if !s.mayHaveStopped() || s.Sign.State != diagnose.HealthUnknown || s.Sign.Due.IsZero() {
 		return time.Time{}

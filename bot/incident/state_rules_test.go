@@ -31,7 +31,7 @@ func TestEventLeavesTheStoredIncidentAlone(t *testing.T) {
 	c.Mention.Reason, c.Silence = MentionRepeat, &Silence{}
 	c.Joined, c.GroupKeys, c.History, c.Done, c.Corrections = []Subject{Broker(1)}, []string{"k"}, []Verdict{{At: start}}, []Done{{By: "ana"}}, []Correction{{By: "ana"}}
 	before, x := mustJSON(t, c.state), c.policy.begin(c.state, start)
-	x.checkAfterSilence()
+	x.handleSilenceEnd()
 	clear(x.state.Subjects)
 	clear(x.state.Joined)
 	clear(x.state.GroupKeys)

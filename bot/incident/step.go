@@ -30,26 +30,28 @@ type move struct {
 	state   State
 	now     time.Time
 	effects []Effect
-	// checked says that the event brought a diagnosis, and shown that the card shows all of that diagnosis.
+	// checked says that the event brought a diagnosis. shown says that the card shows that diagnosis in full, instead
+	// of keeping an earlier cause.
 	checked, shown bool
-	// isNamed says that this diagnosis has become [State.Diagnosis].
+	// isNamed says that the event's diagnosis has become [State.Diagnosis].
 	isNamed bool
-	// outageGrew says that it found a group's outage to be greater than people know.
+	// outageGrew says that the check found more of a group stopped than people know of.
 	outageGrew bool
-	// awaitsCheck says that it doesn't count until the next check agrees.
+	// awaitsCheck says that the card ignores this check's result until the next check agrees.
 	awaitsCheck bool
 	lastCheck   lastCheck
-	// outageAt, outageFrom and elsewhere are those of [Examined].
+	// outageAt, outageFrom and elsewhere are copies of the fields with these names in the [Examined] event.
 	outageAt, outageFrom time.Time
 	elsewhere            Elsewhere
-	// isRoutine says that the event only brings alerts or a check.
+	// isRoutine says that the event only brings alerts or a check's result, and is no action of a person.
 	isRoutine bool
 	// needsEdit says that the card has changed.
 	needsEdit bool
-	// checkNow asks for a check without the usual gap. wantedChecks are the moments at which a later one is wanted.
+	// checkNow asks for a check at once, without waiting for [Policy.MinGap]. wantedChecks are the times at which later
+	// checks are wanted.
 	checkNow     bool
 	wantedChecks []time.Time
-	// personAsks says that somebody waits for that check.
+	// personAsks says that a person has asked for the check, and waits for its result.
 	personAsks bool
 }
 
@@ -82,7 +84,8 @@ func (m *move) finish() (State, []Effect) {
 
 func (m *move) addEffect(e Effect) { m.effects = append(m.effects, e) }
 
-// progressLines are the replies that tell how the trouble goes. A card that somebody closed gets none of them.
+// progressLines are the replies that report how the trouble develops. A card that somebody has closed gets none of
+// them.
 var progressLines = []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired}
 
 // reply adds a reply to the thread. It also edits the card, which shows whatever a reply says.
@@ -113,15 +116,14 @@ func (m *move) takeReplies(lines ...Line) (taken []Say) {
 // requestEdit notes that the words of the card have changed.
 func (m *move) requestEdit() { m.needsEdit = true }
 
-// requestEditIf calls requestEdit if something has changed.
 func (m *move) requestEditIf(changed bool) {
 	if changed {
 		m.requestEdit()
 	}
 }
 
-// refreshCard edits the card: at once if words changed, and now and then for figures alone. The evidence
-// in the thread stays as it is until the conclusion changes.
+// refreshCard asks for the card to be edited in Slack: at once if its words have changed, and only now and then if just
+// figures such as the lag have. The reply with the evidence is edited only when the conclusion changes.
 func (m *move) refreshCard() {
 	state := &m.state
 	if m.needsEdit {
@@ -173,7 +175,7 @@ var onTimer = map[TimerKind]func(*move){
 	TimerLook:    (*move).checkOnSchedule,
 	TimerNews:    (*move).askSenderIfDue,
 	TimerClose:   (*move).closeIncident,
-	TimerSilence: (*move).checkAfterSilence,
+	TimerSilence: (*move).handleSilenceEnd,
 }
 
 func (e TimerDue) apply(m *move) {
@@ -186,7 +188,6 @@ func (e TimerDue) apply(m *move) {
 	onTimer[e.Timer](m)
 }
 
-// checkOnSchedule starts the check whose timer is due.
 func (m *move) checkOnSchedule() {
 	m.state.NextLook = time.Time{}
 	m.checkNow = true

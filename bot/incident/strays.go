@@ -9,29 +9,34 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Each trouble belongs to one open card. This file finds that card for what a check sees beside its own.
+// A check of brokers may come across trouble that isn't its card's, such as a full disk during a rolling restart. Such
+// a trouble is a stray. This file sees to it that each stray ends up on exactly one open card.
 
 // Elsewhere is what a check has to know of its cluster's other cards: see [Index.FindElsewhere].
 type Elsewhere struct {
-	// Keys are the troubles that those cards hold.
+	// Keys are the troubles that the cluster's other open cards are about.
 	Keys []Key
-	// ofOtherOwners are those of them on other owners' cards of brokers, which this card can never join.
+	// ofOtherOwners are the Keys that are on brokers' cards of another team or channel. This card can never be merged
+	// into those cards.
 	ofOtherOwners []Key
-	// HasEarlier says that trouble of brokers is listed as older than the watch. Only the watcher can tell which.
+	// HasEarlier says that a card lists trouble of brokers that was there before the watcher started. That card doesn't
+	// say which trouble, so any finding with the urgency Today may be on it already.
 	HasEarlier bool
 	// OpensThreads says that trouble may get a card without an alert. The caller sets it.
 	OpensThreads bool
-	// BrokersHaveOtherOwner says that this card can't reach the brokers' owner. The caller sets it.
+	// BrokersHaveOtherOwner says that the brokers belong to another team or channel, which won't see this card. The
+	// caller sets it.
 	BrokersHaveOtherOwner bool
 }
 
-// has reports whether a finding's trouble is left to another card.
+// has reports whether a finding's trouble is on another card already, or may be.
 func (e Elsewhere) has(finding diagnose.Finding) bool {
 	mayBeEarlier := e.HasEarlier && finding.Urgency == diagnose.Today
 	return isTrouble(finding) && (mayBeEarlier || hasKey(finding, e.Keys...))
 }
 
-// FindElsewhere returns what the other open cards of an incident's cluster hold, in whichever channel.
+// FindElsewhere returns the troubles that the other open cards of an incident's cluster are about, whichever Slack
+// channel those cards are in.
 func (b *Index) FindElsewhere(of State) (elsewhere Elsewhere) {
 	for _, other := range b.byID {
 		if other.ID == of.ID || other.hasRecovered() {
@@ -63,12 +68,16 @@ func (b *Index) FindElsewhere(of State) (elsewhere Elsewhere) {
 	return elsewhere
 }
 
-// placeStrays finds a card for the troubles among the findings that aren't this card's. A trouble leaves with the
-// alerts that only it explains. Without any, it has to last first. The result lists those that stay here as guests.
+// placeStrays finds a card for each trouble that a check has found and that isn't this card's. own and others are
+// indexes of findings.
+//
+// If firing alerts are explained by such a trouble alone, they move to a new card at once. A trouble without an alert
+// has to last for a while first. A trouble that can get no card of its own stays here as a guest, and the result has
+// the indexes of those findings.
 func (m *move) placeStrays(diagnosis diagnose.Diagnosis, own, others []int) (guests []int) {
 	for _, i := range others {
 		finding := diagnosis.Findings[i]
-		deservesCard := m.state.isToPlace(finding)
+		deservesCard := m.state.mustFindCardFor(finding)
 		leads := i == 0 && isTrouble(finding) && !isOfGroup(finding)
 		if !deservesCard && !leads {
 			continue
@@ -95,9 +104,9 @@ func (m *move) placeStrays(diagnosis diagnose.Diagnosis, own, others []int) (gue
 	return guests
 }
 
-// isToPlace reports whether this card has to see to it that a finding is on some card. Groups, topics and connectors
-// are left to the watcher, and so is all that their cards see of brokers.
-func (s *State) isToPlace(finding diagnose.Finding) bool {
+// mustFindCardFor reports whether this card has to make sure that a finding appears on some card. Only a card about
+// brokers does that, and only for trouble of brokers. The watcher reports all other trouble by itself.
+func (s *State) mustFindCardFor(finding diagnose.Finding) bool {
 	cause := s.cause()
 	if !isOfBrokersOrCluster(finding) || !isOfBrokersOrCluster(cause) || !finding.Class.Decides() {
 		return false
@@ -115,11 +124,13 @@ func isOfBrokersOrCluster(finding diagnose.Finding) bool {
 	return kind == SubjectBroker || kind == SubjectCluster
 }
 
-// The watcher waits as long before it reports trouble of brokers.
+// How long trouble of brokers must last to get a card without an alert. The watcher waits just as long before it
+// reports such trouble.
 const (
-	// strayPatience outlasts what follows any restart.
+	// strayPatience is longer than the brief trouble that follows any restart of a broker.
 	strayPatience = 2 * time.Minute
-	// failoverPatience outlasts the election of new leaders.
+	// failoverPatience is for partitions that are offline or reject writes. It is longer than electing new leaders
+	// takes.
 	failoverPatience = 30 * time.Second
 )
 
@@ -138,7 +149,7 @@ func findPatience(finding diagnose.Finding) time.Duration {
 	return strayPatience
 }
 
-// timeStray notes a trouble that no card holds, and returns how much longer it has to last.
+// timeStray records a trouble that no card is about yet, and returns how much longer it has to last to get a card.
 func (m *move) timeStray(finding diagnose.Finding) time.Duration {
 	since := m.now
 	m.noteTroubles(finding, func(t *Trouble) {
@@ -153,12 +164,14 @@ func (s *State) forgetStray(finding diagnose.Finding) {
 	s.Troubles = slices.DeleteFunc(s.Troubles, func(t Trouble) bool { return t.Stray && hasKey(finding, t.Key) })
 }
 
-// hasStray reports whether a trouble waits for its card, so that the checks have to go on.
+// hasStray reports whether a check has come across a trouble that hasn't lasted long enough to get its own card yet.
+// The checks then have to go on.
 func (s *State) hasStray() bool {
 	return slices.ContainsFunc(s.Troubles, func(t Trouble) bool { return t.Stray })
 }
 
-// selectAlertsOf returns a test for the alerts that a stray finding explains, and the card's own trouble doesn't.
+// selectAlertsOf returns a test for the alerts that should move to the new card of a stray, which is a finding that
+// isn't this card's. Those are the alerts that the stray explains and the card's own trouble doesn't.
 func (s *State) selectAlertsOf(stray diagnose.Finding, diagnosis diagnose.Diagnosis, own []int) func(Alert) bool {
 	trigger, _ := s.findAlertToRead()
 
@@ -173,7 +186,8 @@ func (s *State) selectAlertsOf(stray diagnose.Finding, diagnosis diagnose.Diagno
 		ongoing = append(ongoing, s.cause())
 	}
 
-	// The watcher's report names no measure, and is of this card's trouble unless that is too mild to be reported.
+	// The watcher's report doesn't say what was measured, so any finding could explain it. It stays on this card,
+	// unless the card's trouble is so mild that the watcher can't have meant it.
 	keepsReports := !s.Waking && (s.firstAlert().Watcher || s.cause().Urgency.Exceeds(diagnose.CanWait))
 
 	return func(alert Alert) bool {
@@ -191,7 +205,8 @@ func (s *State) selectAlertsOf(stray diagnose.Finding, diagnosis diagnose.Diagno
 	}
 }
 
-// moveAlertsOf gives the firing alerts that fit to a new incident about a finding, and reports whether there were any.
+// moveAlertsOf moves the firing alerts that pass the test fits to a new incident about a finding, and reports whether
+// there were any.
 func (m *move) moveAlertsOf(finding diagnose.Finding, fits func(Alert) bool) bool {
 	moved := m.takeAlerts(fits)
 	if len(moved) == 0 {
@@ -206,8 +221,9 @@ func (m *move) moveAlertsOf(finding diagnose.Finding, fits func(Alert) bool) boo
 	return true
 }
 
-// mustHost reports whether a trouble can get no card but this one. A card that has ended hosts only an outage, and
-// only if it had no trouble of its own.
+// mustHost reports whether a trouble has to be shown on this card as a guest, because it may not open a thread of its
+// own. A card that has ended takes in only a trouble that is Act now, and only if the card never had measured trouble
+// of its own.
 func (m *move) mustHost(finding diagnose.Finding) bool {
 	state := &m.state
 
@@ -221,14 +237,15 @@ func (m *move) mustHost(finding diagnose.Finding) bool {
 	return !state.isOver() || finding.Urgency == diagnose.ActNow
 }
 
-// mayOpenThread reports whether the watcher would open a thread for a finding.
+// mayOpenThread reports whether a finding may get a thread although no alert fires for it. As for the watcher's
+// reports, that must be switched on, no silence may match, and the finding must be worse than Can wait.
 func (m *move) mayOpenThread(finding diagnose.Finding) bool {
 	isSilenced := m.state.hasFiring(func(a Alert) bool { return a.Watcher && a.AtSender == SenderSilences })
 	return m.elsewhere.OpensThreads && !isSilenced && finding.Urgency.Exceeds(diagnose.CanWait)
 }
 
-// openCardFor asks for a finding's own card. Where that needs an alert, it gets those that have outlasted this card's
-// trouble.
+// openCardFor opens a new card for a finding. If a card may not be opened without an alert, the new card gets the
+// alerts that still fire on this one.
 func (m *move) openCardFor(finding diagnose.Finding) {
 	if m.mayOpenThread(finding) {
 		m.addEffect(TroubleFound{Key: listKeys(finding)[0], Headline: finding.Headline, Urgency: finding.Urgency})
@@ -238,8 +255,9 @@ func (m *move) openCardFor(finding diagnose.Finding) {
 	m.moveAlertsOf(finding, func(Alert) bool { return true })
 }
 
-// dropEndedOutages ends the critical pages of a card that has a guest, once all that was Act now on it is over. The
-// other trouble may keep the card open for days, and a further outage has to notify again.
+// dropEndedOutages ends the critical pages for brokers once everything that was Act now is over, on a card that also
+// hosts other trouble as a guest. That trouble may keep the card open for days, and a further outage in that time has
+// to mention and page people again.
 func (m *move) dropEndedOutages() {
 	state := &m.state
 	held := state.listHeld()
@@ -262,5 +280,6 @@ func (m *move) dropEndedOutages() {
 	state.Known.Outages = slices.DeleteFunc(state.Known.Outages, func(name string) bool { return !isGroup(name) })
 }
 
-// mayGetGuest reports whether a trouble will stay on this card if it lasts, so that the card can't end yet.
+// mayGetGuest reports whether a check has come across a trouble that can't get a thread of its own. If that trouble
+// lasts, this card will have to show it, so the card can't end yet.
 func (m *move) mayGetGuest() bool { return m.state.hasStray() && !m.elsewhere.OpensThreads }

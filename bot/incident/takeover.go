@@ -8,7 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// How one cause takes the card from another, and what the card shows while it keeps its own.
+// When a check finds another cause than the card shows, the card either changes over or keeps its cause. This file has
+// the second check that a change needs, and what the card shows meanwhile.
 
 // Cause is what a finding blames. Causes that differ have different steps.
 type Cause struct {
@@ -33,18 +34,20 @@ func causeOf(finding diagnose.Finding) Cause {
 	return Cause{Class: finding.Class, Subject: finding.Subject, Shift: shift}
 }
 
-// namesCause reports whether a finding names a cause. A deploy is none: a diagnosis leads with it only while it finds
-// no trouble.
+// namesCause reports whether a finding names a cause of trouble. A rolling deploy doesn't count, because a diagnosis
+// leads with a deploy only when it has found nothing wrong.
 func namesCause(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Class != diagnose.RollingDeploy
 }
 
-// includes reports whether other is this cause, or a vaguer form of it.
+// includes reports whether other is the same cause as c, or a vaguer form of it: the same class, without knowing
+// whether writes rose or reads fell. The subjects aren't compared.
 func (c Cause) includes(other Cause) bool {
 	return c.Class == other.Class && (c.Shift == other.Shift || other.Shift == Shift{})
 }
 
-// hasNamed reports whether the card has had a cause in this occurrence. Losses that follow an improvement count as new.
+// hasNamed reports whether the card has already shown this cause in this occurrence, so that its return needs no reply.
+// If the group was healthy in between and has then lost members again, the earlier verdicts don't count.
 func (s *State) hasNamed(cause Cause) bool {
 	lead := s.LeadStanding()
 	isNewLoss := cause.Class.Is(diagnose.TellsLosses) && lead.Evicted.After(lead.Course.Improved)
@@ -67,8 +70,8 @@ type lastCheck struct {
 	rival   Cause
 }
 
-// needsSecondCheck reports whether a finding would replace a group's cause on the word of one check. A new outage can't
-// wait for the second, because its mention must name the right cause.
+// needsSecondCheck reports whether a finding would replace the cause on a group's card, and has to be confirmed by the
+// next check first. A new outage doesn't wait, because its mention must name the right cause.
 func (m *move) needsSecondCheck(finding diagnose.Finding, standing Standing) bool {
 	lead := m.state.Lead
 	cause := m.state.cause()
@@ -81,8 +84,9 @@ func (m *move) needsSecondCheck(finding diagnose.Finding, standing Standing) boo
 	return isRival && !beginsOutage && !isConfirmed
 }
 
-// awaitSecondCheck leaves the card as it is until the next check, which comes soon. If that has yet another cause, the
-// card tells only what is measured.
+// awaitSecondCheck records a new cause as [State.Rival], and leaves the card as it is until the next check, which comes
+// soon. If the previous check had a different rival already, the card keeps its cause but is brought up to date with
+// what was measured.
 func (m *move) awaitSecondCheck(diagnosis diagnose.Diagnosis, standing Standing) {
 	m.state.Rival = causeOf(diagnosis.Primary())
 	if m.lastCheck.rival == (Cause{}) {
@@ -93,7 +97,9 @@ func (m *move) awaitSecondCheck(diagnosis diagnose.Diagnosis, standing Standing)
 	m.keepCause(diagnosis, standing)
 }
 
-// keepCause keeps the card's cause. If the latest diagnosis still finds that cause, it becomes the card's diagnosis.
+// keepCause leaves the cause on the card although the latest diagnosis leads with another finding. If that diagnosis
+// still has the cause among its findings, the card takes the newer figures from there. If the steps for the cause no
+// longer help, the card shows the steps of the latest diagnosis.
 func (m *move) keepCause(diagnosis diagnose.Diagnosis, standing Standing) {
 	cause := m.state.cause()
 	finding := diagnosis.Primary()
@@ -120,7 +126,8 @@ func (m *move) keepCause(diagnosis diagnose.Diagnosis, standing Standing) {
 	m.shown = isFound && isCurrent && !isCauseALoss
 }
 
-// forgetsLoop reports whether a finding tells of a loop's last loss alone, because the others have left its window.
+// forgetsLoop reports whether a finding is about the same last eviction as the card's cause, but counts fewer
+// evictions, because the earlier ones have dropped out of the evidence. The card then keeps the fuller finding.
 func forgetsLoop(cause, finding diagnose.Finding) bool {
 	isSameLoss := finding.Dropout().At.Sub(cause.Dropout().At).Abs() < sameEviction
 	return cause.Class == finding.Class && isSameLoss && countLosses(finding) < countLosses(cause)
@@ -131,8 +138,9 @@ func countLosses(f diagnose.Finding) float64 {
 	return lost.Number
 }
 
-// leadWithCause returns a group's diagnosis led by its finding of the card's cause, and whether it has one. A loss must
-// be the very one that the card shows, because the restart that is to fix it may look like another.
+// leadWithCause looks for the card's cause among the findings of a group's new diagnosis. It returns the diagnosis with
+// that finding moved to the front, and whether it was found. A lost member matches only if it was lost at the same
+// time, because the restart that is to fix the group may look like another loss.
 func leadWithCause(diagnosis diagnose.Diagnosis, cause diagnose.Finding) (diagnose.Diagnosis, bool) {
 	concernsGroup := isOfGroup(cause) || cause.Class.Is(diagnose.CutsOffClients)
 	if !concernsGroup || !cause.Class.Decides() {
@@ -153,7 +161,7 @@ func leadWithCause(diagnosis diagnose.Diagnosis, cause diagnose.Finding) (diagno
 	return withFirst(diagnosis, i), true
 }
 
-// findNamedAt returns since when the card has had its cause.
+// findNamedAt returns when the card began to show the class of its present cause.
 func (s *State) findNamedAt() (at time.Time) {
 	for _, entry := range slices.Backward(s.History) {
 		if entry.Class != s.cause().Class {
@@ -164,7 +172,8 @@ func (s *State) findNamedAt() (at time.Time) {
 	return at
 }
 
-// Conclusion is what the evidence in the thread was posted for.
+// Conclusion is what the reply with the evidence was written for: a cause, whether it was confirmed, and the number of
+// groups.
 type Conclusion struct {
 	Cause
 	IsConfirmed bool `json:"is_confirmed,omitempty"`
@@ -172,9 +181,10 @@ type Conclusion struct {
 	Groups int `json:"groups,omitempty"`
 }
 
-// updateConclusion notes the card's conclusion if it differs from that of the evidence in the thread, and reports
-// whether it did. It makes no difference if another group or the next broker of a roll takes the lead, or if certainty
-// falls as evidence ages out.
+// updateConclusion reports whether the reply with the evidence has to be written anew, and if so stores the new
+// [State.Conclusion]. That is so for another cause, a newly confirmed cause, or another number of groups. It isn't so
+// if another group or the next broker of a rolling restart takes the lead, or if certainty falls because the evidence
+// has aged.
 func (s *State) updateConclusion() bool {
 	if s.Diagnosis == nil {
 		return false

@@ -8,8 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Target returns what the next check diagnoses: the firing alerts' subject, or the whole cluster if there are several
-// brokers. scan asks for the groups that lost members, because no alert names one.
+// Target returns what the next check diagnoses: the subject of the firing alerts, or the whole cluster if they are
+// about several brokers. scan says that the check has to search for the groups that lost members, because the alert is
+// about lost members and names no group.
 func (s State) Target() (t diagnose.Target, scan bool) {
 	t.Cluster = s.Cluster
 	if s.hasFetchErrorsOfSeveralGroups() {
@@ -18,7 +19,8 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 
 	subjects, topics := s.listAlertSubjects()
 
-	// Only a diagnosis of brokers sees their trouble end, or come back.
+	// The card is about trouble of brokers, and only a diagnosis of brokers sees that trouble end or come back. So the
+	// groups on the card must not become the target.
 	if !s.Lead.isGroup() && s.haveBrokersAiled() {
 		subjects = slices.DeleteFunc(slices.Clone(subjects), Subject.isGroup)
 	}
@@ -52,8 +54,9 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 	return t, about.Wide() && s.Kind == KindMembership
 }
 
-// asksCoordinatorAgain reports whether the group has recovered, and only alerts that name no group still fire. By now
-// they may be about another group. A pending fix is confirmed first, unless an alert has just fired.
+// asksCoordinatorAgain reports whether the next check should look at the coordinator instead of the card's group. That
+// is so if the group has recovered and only alerts that name no group still fire, since those may now be about another
+// group. If a fix of the group awaits confirmation, the group is checked first, unless an alert has just fired.
 func (s *State) asksCoordinatorAgain(subjects []Subject) bool {
 	if !s.hasRecovered() || s.hasOnlyOwnAlerts() || slices.ContainsFunc(subjects, Subject.isGroup) {
 		return false
@@ -63,8 +66,9 @@ func (s *State) asksCoordinatorAgain(subjects []Subject) bool {
 
 func (s Subject) isGroup() bool { return s.Kind == SubjectGroup }
 
-// spansBrokers reports whether a restart or a full cache was found on several brokers, or may be. The fix of a cache is
-// rolled out to all of them, and a cache can be too small without any error to alert on.
+// spansBrokers reports whether the card's checks have to look at all brokers, because a restart or a full fetch session
+// cache concerns several of them, or may. More slots are rolled out to all brokers, and a broker's cache can be too
+// small without any error that would fire an alert.
 func (s *State) spansBrokers() bool {
 	isOverflowing := func(t Trouble) bool { return !t.Stray && overflows(t.Class) }
 	if len(s.Slots) > 0 || slices.ContainsFunc(s.Troubles, isOverflowing) {
@@ -101,7 +105,8 @@ func (s *State) listAlertSubjects() (subjects []Subject, topics []string) {
 		return slices.Clip(s.Subjects), nil
 	}
 
-	// A diagnosis may have found which broker an instance is.
+	// An alert may name a broker only by its Prometheus label "instance". If a diagnosis has found that instance's
+	// broker id, the id is used.
 	knowsBroker := len(s.Subjects) <= 2 && s.Diagnosis != nil && s.Diagnosis.Target.Broker != nil
 	for i, subject := range subjects {
 		if knowsBroker && subject.Kind == SubjectInstance {
@@ -112,7 +117,6 @@ func (s *State) listAlertSubjects() (subjects []Subject, topics []string) {
 	return subjects, topics
 }
 
-// appendNew appends what a list doesn't have yet.
 func appendNew[T comparable](list []T, x T) []T {
 	if slices.Contains(list, x) {
 		return list
@@ -128,8 +132,8 @@ func appendName(list []string, name string, room int) []string {
 	return appendNew(list, name)
 }
 
-// findUnresolvedInstance is the instance that the incident is about, "" when it is about
-// something else or the instance is known to be a broker.
+// findUnresolvedInstance returns the Prometheus label "instance" by which the incident's alert names a broker, while
+// that broker's id isn't known yet. Otherwise it returns "".
 func (s *State) findUnresolvedInstance() string {
 	target, _ := s.Target()
 	subjects, _ := s.listAlertSubjects()
@@ -140,8 +144,9 @@ func (s *State) findUnresolvedInstance() string {
 	return ""
 }
 
-// pickTriggerAlert returns the alert that a diagnosis is told about, nil without one. It chooses what is read besides
-// the target. The other alerts get their answers from the same findings: see [State.relateToAllAlerts].
+// pickTriggerAlert returns the one alert that the next diagnosis is told about, or nil. That alert decides which
+// evidence is read besides the target's. The card's other alerts are explained from the same findings: see
+// [State.relateToAllAlerts].
 func (s State) pickTriggerAlert() *diagnose.Trigger {
 	alert, found := s.findAlertToRead()
 	if !found {
@@ -160,8 +165,8 @@ func (s State) pickTriggerAlert() *diagnose.Trigger {
 	}
 }
 
-// findAlertToRead picks the alert whose rule a diagnosis reads. It prefers a firing alert to an ended one, the
-// incident's own to one that joined, and then the most severe.
+// findAlertToRead picks the one alert that a diagnosis is told about. It prefers a firing alert to a resolved one, an
+// alert on the incident's own subject to one that joined, and then the most severe.
 func (s *State) findAlertToRead() (Alert, bool) {
 	subjects, _ := s.listAlertSubjects()
 	target, _ := s.Target()
@@ -207,15 +212,16 @@ func (s *State) isAboutFormerLead(d diagnose.Diagnosis) bool {
 	return s.Diagnosis != nil && areKnownToDiffer(d.Target.Group, s.Lead.Name)
 }
 
-// addBrokerOfInstance keeps the broker id that a diagnosis found for an instance.
+// addBrokerOfInstance adds a broker to the incident's subjects, if the alert named it only by the label "instance" and
+// a diagnosis has now found its id.
 func (m *move) addBrokerOfInstance(id *int32) {
 	if id != nil && len(m.state.Subjects) == 1 && m.state.Subjects[0].Kind == SubjectInstance {
 		m.state.Subjects = append(m.state.Subjects, Broker(*id))
 	}
 }
 
-// adoptGroup makes the group that a verdict found the incident's lead, if the alert is about members or lag and names
-// no group. A card can measure only a group that it is about.
+// adoptGroup makes the group that a diagnosis has found the incident's lead, if the alert is about members or lag and
+// names no group. Later checks measure only the card's own groups, and would otherwise never see this group recover.
 func (m *move) adoptGroup(finding diagnose.Finding) {
 	state := &m.state
 

@@ -15,10 +15,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Traits are what an incident needs of the evidence besides the diagnosis.
+// Traits are the facts that an incident reads directly from a check's evidence, because the diagnosis doesn't carry
+// them.
 type Traits struct {
-	// Topics, Hosts, Clients and Coordinator are what a group may share with others. The
-	// coordinator is empty where the cluster has one broker.
+	// Topics, Hosts, Clients and Coordinator are what the group may have in common with other groups that stop at the
+	// same time. Coordinator is empty if the cluster has only one broker.
 	Topics      []string `json:"topics,omitempty"`
 	Hosts       []string `json:"hosts,omitempty"`
 	Clients     []string `json:"clients,omitempty"`
@@ -28,12 +29,14 @@ type Traits struct {
 	Deleted bool `json:"deleted,omitempty"`
 	// Reader is the kind of software behind the group.
 	Reader diagnose.ReaderKind `json:"reader,omitempty"`
-	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen
-	// silent.
+	// Spare says that a member without partitions has left. Such a member has nothing to commit, so it looks as if it
+	// had fallen silent before it left.
 	Spare bool `json:"spare,omitempty"`
-	// ScaledIn says that the member that went last was the newest, so that no deploy has replaced it.
+	// ScaledIn says that the member that left last was the group's newest. That is a scale-down, since a deploy
+	// replaces old members.
 	ScaledIn bool `json:"scaled_in,omitempty"`
-	// LostAddedMember says that this member had been added to a settled group, which doesn't miss it.
+	// LostAddedMember says that the member that left last had only been added to a group that was complete without it.
+	// The group isn't short of a consumer then.
 	LostAddedMember bool `json:"lost_added_member,omitempty"`
 	// Left are the ids of the members that went last.
 	Left []string `json:"left,omitempty"`
@@ -41,49 +44,50 @@ type Traits struct {
 	//
 	// Deprecated: see [Standing.Evictions].
 	LeaverJoined time.Time `json:"leaver_joined,omitzero"`
-	// Members and Lag are the group's, and Offsets are where it stands in its partitions.
+	// Members is the group's size, Lag its total lag, and Offsets its position in each partition.
 	Members int      `json:"members,omitempty"`
 	Lag     int64    `json:"lag,omitempty"`
 	Offsets []Offset `json:"offsets,omitempty"`
 	// Markers is the part of Lag that may be only transaction markers.
 	Markers int64 `json:"markers,omitempty"`
-	// Joins has the latest join of each of its consumers. An incident doesn't store them.
+	// Joins has the latest join of each of the group's consumers. An incident doesn't store them.
 	Joins []Join `json:"joins,omitempty"`
 	// Resting are the partitions in which the group stands still.
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
-	// Measured says that its members and its lag were read.
+	// Measured says that the check could read the group's members and lag.
 	Measured bool `json:"measured,omitempty"`
-	// Partial says that some of its partitions couldn't be read, as while they have no leader.
+	// Partial says that some of the group's partitions couldn't be read, as while they have no leader.
 	Partial bool `json:"partial,omitempty"`
 	// Overdue says that a record has waited for 5 minutes, and that the group isn't catching up with it.
 	Overdue bool `json:"overdue,omitempty"`
-	// Wait is the age of its oldest unread record, 0 without lag or where that is unknown.
+	// Wait is the age of the group's oldest unread record. It is 0 without lag, or if the age is unknown.
 	Wait time.Duration `json:"wait,omitempty"`
-	// RunEvery is the time between the starts of its last two runs, 0 unless both were seen to start and end.
+	// RunEvery is the time between the starts of the last two runs, for a group that runs as a job. It is 0 unless both
+	// runs were seen to start and end.
 	RunEvery time.Duration `json:"run_every,omitempty"`
-	// Moved is when any of its offsets last moved, zero if that is unknown.
+	// Moved is when any of the group's committed offsets last moved, zero if that is unknown.
 	Moved time.Time `json:"moved,omitzero"`
-	// Excused says that somebody has allowed its pauses.
+	// Excused says that the group may pause, because it has a configured limit for its lag or is known to be a job.
 	Excused bool `json:"excused,omitempty"`
-	// ClosedNormally says that it is empty, and that its last consumer committed until it left. Only earlier releases
-	// have set it.
+	// ClosedNormally says that the group is empty, and that its last consumer committed until it left. Only earlier
+	// releases have set this field.
 	ClosedNormally bool `json:"closed_normally,omitempty"`
-	// ServedSince is since when the watcher has seen the brokers serve the group, failovers aside. It is zero if they
-	// don't.
+	// ServedSince is since when the watcher has seen the brokers serve the group without a break, apart from brief
+	// changes of leader. It is zero if the brokers don't serve the group now.
 	ServedSince time.Time `json:"served_since,omitzero"`
 	// Brokers counts all of the cluster's brokers. Restarted are back from a recent restart, and Offline are away.
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
 	Offline   []int32 `json:"offline,omitempty"`
-	// Returning are brokers whose metrics may not show their start yet. The incident adds those that were offline at
-	// its previous check.
+	// Returning are brokers that have just come back, so that their metrics may not show the restart yet. The incident
+	// adds the brokers that were offline at its previous check.
 	Returning []int32 `json:"returning,omitempty"`
 	// Unmetered are brokers that are up, and whose cache's metrics can't be read.
 	Unmetered []int32 `json:"unmetered,omitempty"`
 	// LastStart is when the most recently restarted broker started.
 	LastStart time.Time `json:"last_start,omitzero"`
-	// Settings are those that playbooks advise to change, where they were read: a broker's own,
-	// and a group's if all its members agree.
+	// Settings are the values of the settings that playbooks advise to change, as far as they could be read. A group's
+	// setting is listed only if all of its members have the same value.
 	Settings []Setting `json:"settings,omitempty"`
 }
 
@@ -94,7 +98,8 @@ type Offset struct {
 	End       int64 `json:"end"`
 }
 
-// sumOffsets adds up the offsets of some partitions under the name of the first, and counts those that were read.
+// sumOffsets adds up the committed offsets and the log ends of the partition first and the partitions in others. The
+// sum carries the name of first. read counts the partitions whose offsets were known.
 func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
 	isWanted := map[diagnose.TopicPartition]bool{first: true}
 	for _, partition := range others {
@@ -118,7 +123,7 @@ func (t Traits) sessionTimeout() time.Duration {
 	return cmp.Or(t.findTimeout(diagnose.SettingSessionTimeout), 45*time.Second)
 }
 
-// findTimeout returns 0 for a setting that wasn't read.
+// findTimeout returns the value of a setting that is given in milliseconds, or 0 if the setting wasn't read.
 func (t Traits) findTimeout(name string) time.Duration {
 	for _, setting := range t.Settings {
 		if setting.Name == name {
@@ -146,7 +151,8 @@ func (t Traits) findSetting(of, name string) string {
 }
 
 const (
-	// maxTraits bounds each list: a common card holds them for hundreds of groups.
+	// maxTraits bounds each list of topics, hosts or client ids, because one card may store them for hundreds of
+	// groups.
 	maxTraits = 8
 	// recentRestart is how long after its start a broker counts towards a rolling restart.
 	recentRestart = 15 * time.Minute
@@ -258,7 +264,8 @@ func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
 	t.Markers = t.Lag - past.CountUnread()
 	t.Joins = listLatestJoins(&group)
 
-	// A snapshot of a rebalance shows no partitions, so only records tell whether a member was spare.
+	// A member list that is sampled during a rebalance shows no partitions for any member. So only the records of
+	// __consumer_offsets tell whether a member really had none.
 	departures := past.Membership.OnlyRecorded().ListDepartures()
 	for _, departure := range slices.Backward(departures) {
 		t.Left = addTrait(t.Left, departure.Member.ID)
@@ -293,7 +300,8 @@ func (t *Traits) readClients(group *diagnose.Group) {
 	for _, member := range history.LastDescribedMembers(group) {
 		t.Streams = t.Streams || strings.Contains(member.ClientID, "-StreamThread-")
 
-		// A sidecar's loopback address and a library's default client id are no common ground.
+		// Unrelated groups can have the same loopback address behind a sidecar, or the same default client id of a
+		// library. Neither shows that two groups belong together.
 		host := diagnose.MemberAddress(member.Host)
 		if !strings.HasPrefix(host, "127.") && host != "::1" {
 			t.Hosts = addTrait(t.Hosts, host)

@@ -7,27 +7,28 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A check of brokers finds all that is wrong there. The card follows each trouble by its key, and holds those that are
-// its own. A group needs no such list: it has one card at a time, and its [Standing] measures all of its trouble.
+// A check of brokers finds everything that is wrong with them, and not all of it belongs on one card. So the card keeps
+// a list of troubles, each with its [Key], and marks which are its own. A group's card needs no such list: a group has
+// one card at a time, and its [Standing] measures all of its trouble.
 
 // Trouble is one thing that checks have found wrong with a broker, a topic, a connector or the cluster.
 type Trouble struct {
 	Key
-	// Class is that of its last finding.
+	// Class is the class of the last finding about the trouble.
 	Class diagnose.Class `json:"class"`
-	// Sight is what checks have said of it since Since.
+	// Sight says whether checks find the trouble present or absent, or can't see it. Since is when that last changed.
 	Sight Sight     `json:"sight"`
 	Since time.Time `json:"since,omitzero"`
-	// Stray says that no card holds it yet.
+	// Stray says that the trouble isn't this card's, and has no card of its own yet.
 	Stray bool `json:"stray,omitempty"`
-	// Guest says that this card holds it only because it could get none of its own.
+	// Guest says that the trouble is on this card only because it could get no card of its own.
 	Guest bool `json:"guest,omitempty"`
-	// Urgent says that it has been Act now.
+	// Urgent says that the trouble was Act now at some check.
 	Urgent bool `json:"urgent,omitempty"`
 }
 
-// listHeld returns the card's own troubles. Those of its cause always count, which is all that an incident of an
-// earlier release has.
+// listHeld returns the troubles that this card is about, without the strays. The troubles of the card's cause are
+// always included, since an incident that an earlier release stored has no list of troubles.
 func (s *State) listHeld() []Trouble {
 	held := slices.DeleteFunc(slices.Clone(s.Troubles), func(t Trouble) bool { return t.Stray })
 	if s.Diagnosis == nil {
@@ -53,8 +54,8 @@ func findTrouble(all []Trouble, key Key) int {
 	return slices.IndexFunc(all, func(t Trouble) bool { return t.Key == key })
 }
 
-// holds reports whether a finding has the key of one of the card's troubles. The groups, topics or connectors of a
-// shared card have the trouble of its cause.
+// holds reports whether a finding is about one of the card's troubles: the same kind of trouble on the same subject. On
+// a card of several groups, topics or connectors, each of them counts as having the trouble of the card's cause.
 func (s *State) holds(finding diagnose.Finding) bool {
 	subject := listSubjects(finding)[0]
 	sharesCard := !isOfBroker(finding) && s.About(subject)
@@ -71,8 +72,9 @@ func (s *State) holdsKind(kind TroubleKind) bool {
 	return slices.ContainsFunc(s.listHeld(), func(t Trouble) bool { return t.Kind == kind })
 }
 
-// sortFindings divides a diagnosis into the card's own findings and the others, by their indexes. A restart that the
-// card expects, and doesn't show, is in neither list. Nor is a bystander.
+// sortFindings divides a diagnosis into the findings that belong on this card and those that need another card, and
+// returns their indexes. Two sorts are in neither list: a broker's restart that the card expects but doesn't show, and
+// a mild finding about another broker's cache (see isBystander).
 func (m *move) sortFindings(diagnosis diagnose.Diagnosis) (own, others []int) {
 	state := &m.state
 	hasBrokerAlert := state.hasFiring(func(a Alert) bool { return a.Kind == KindBroker })
@@ -98,14 +100,15 @@ func (m *move) sortFindings(diagnosis diagnose.Diagnosis) (own, others []int) {
 	return own, others
 }
 
-// isContinuedBy reports whether a finding with a new key is part of the card's story: the next turn of its roll, the
-// same fault on a further subject, or a cause or an effect of a trouble that goes on.
+// isContinuedBy reports whether a trouble that the card didn't have yet belongs on it. That is so for the next broker
+// of a rolling restart, for the same fault on a further subject, and for a cause or an effect of one of the card's
+// troubles that goes on.
 func (s *State) isContinuedBy(finding diagnose.Finding, now time.Time) bool {
 	cause := s.cause()
 	kind := kindOf(finding)
 
 	switch {
-	case isUnreachable(finding): // not seeing is a trouble of its own
+	case isUnreachable(finding): // an unreachable cluster is a trouble of its own
 		return false
 	case isRestart(cause):
 		return s.coversRestart(finding, now) || s.isRollBrokenBy(finding)
@@ -126,8 +129,9 @@ func (s *State) isContinuedBy(finding diagnose.Finding, now time.Time) bool {
 	})
 }
 
-// isCorrectedBy reports whether a diagnosis no longer finds the card's trouble, and leads with another answer to the
-// same question: in place of a provisional verdict, or as harm that it can't explain.
+// isCorrectedBy reports whether a diagnosis corrects the card's verdict, rather than finding a second trouble. It must
+// no longer find the card's trouble. And its leading finding must either replace a verdict that was only provisional,
+// or be harm whose cause it can't name.
 func (s *State) isCorrectedBy(diagnosis diagnose.Diagnosis) bool {
 	cause := s.cause()
 	finding := diagnosis.Primary()
@@ -147,13 +151,15 @@ func (s *State) isCorrectedBy(diagnosis diagnose.Diagnosis) bool {
 	return finding.Subject == cause.Subject || !s.Ailed()
 }
 
-// awaitsConfirmation reports whether the card has ended with its alert, before its provisional verdict was confirmed.
+// awaitsConfirmation reports whether the card ended because its alert resolved, while its verdict was still
+// provisional.
 func (s *State) awaitsConfirmation() bool {
 	return s.isOver() && !s.Ailed() && s.cause().Confidence == diagnose.Provisional
 }
 
-// followTroubles notes what a check says of each trouble, and adds those of the card's own findings. A stray is
-// forgotten once it isn't found.
+// followTroubles updates [State.Troubles] after a check. It adds the troubles of the card's own findings, and notes for
+// each trouble whether the check found it. A trouble that still waits for its own card is dropped as soon as a check
+// doesn't find it.
 func (m *move) followTroubles(diagnosis diagnose.Diagnosis, traits Traits, own []int) {
 	state := &m.state
 
@@ -177,7 +183,8 @@ func (m *move) followTroubles(diagnosis diagnose.Diagnosis, traits Traits, own [
 	state.Troubles = slices.DeleteFunc(state.Troubles, func(t Trouble) bool { return t.Stray && t.Sight != sightPresent })
 }
 
-// noteTroubles lists the troubles of a finding, and calls mark on each.
+// noteTroubles adds a finding's troubles to [State.Troubles] if they are new, updates them from the finding, and calls
+// mark on each.
 func (m *move) noteTroubles(finding diagnose.Finding, mark func(*Trouble)) {
 	state := &m.state
 
@@ -193,8 +200,8 @@ func (m *move) noteTroubles(finding diagnose.Finding, mark func(*Trouble)) {
 	}
 }
 
-// assessTroubles returns the standing of a card of brokers or topics, which is well only if all of its troubles are
-// absent. isOwn says that one of its own findings leads the diagnosis.
+// assessTroubles returns the standing of a card about brokers or topics. The card is well only if the check has seen
+// that all of its troubles are gone. isOwn says that the diagnosis's leading finding is one of the card's own.
 func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOwn bool) Standing {
 	standing := Assess(diagnosis, s.leadSubject(), traits)
 	finding := diagnosis.Primary()
@@ -209,20 +216,21 @@ func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOw
 	case standing.State == "", standing.Retired: // no health was measured, or the subject is gone
 	case isTrouble(finding) && s.hasUnseenWorseThan(finding):
 		standing.State = diagnose.HealthUnknown
-	case isOwn && isTrouble(finding) && kindOf(finding) != troubleCache: // it is present
+	case isOwn && isTrouble(finding) && kindOf(finding) != troubleCache: // the card's own trouble goes on
 	case s.awaitsBrokerOfCache(diagnosis, traits), !isTrouble(finding) && s.isAmidRestart(diagnosis):
 		standing.markPending()
 	case isOwn && standing.State != diagnose.Well: // a cache is full, or a restart is under way
 	case isUnseen:
 		standing.State = diagnose.HealthUnknown
-	case standing.State == diagnose.Unwell: // by another card's trouble
+	case standing.State == diagnose.Unwell: // only because of another card's trouble
 		standing.State = diagnose.Well
 	}
 
 	return standing
 }
 
-// hasUnseenWorseThan reports whether the card's cause is out of sight, and more urgent than another subject's finding.
+// hasUnseenWorseThan reports whether the check couldn't see the card's cause, and that cause is more urgent than a
+// finding about another subject. The milder finding must then not make the card look better.
 func (s *State) hasUnseenWorseThan(finding diagnose.Finding) bool {
 	cause := s.cause()
 	isUnseen := slices.ContainsFunc(s.Troubles, func(t Trouble) bool { return t.Sight == sightUnseen && hasKey(cause, t.Key) })

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// UnmarshalJSON reads an incident of this release or an earlier one.
+// UnmarshalJSON reads an incident that this release or an earlier one has stored.
 func (s *State) UnmarshalJSON(data []byte) error {
 	type stored State
 	err := json.Unmarshal(data, (*stored)(s))
@@ -51,14 +51,15 @@ func (s *State) upgrade() {
 		}
 	}
 
-	// What an acknowledgement was for wasn't stored. Without a mention before it, it may have been for less.
+	// Earlier releases didn't store which trouble an acknowledgement was for. The present trouble counts as known only
+	// after a mention or a silence. An acknowledgement alone may have been for lesser trouble.
 	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
 		s.markTroubleKnown(s.LastLook)
 	}
 }
 
-// recallFlaps derives what the flaps were like for an incident of a release that didn't store that. Its next flap would
-// otherwise count as another outage, and ring again.
+// recallFlaps fills in [State.Flaps] for a flapping incident from a release that didn't store that field. The next flap
+// would otherwise count as a different outage, and page people again.
 func (s *State) recallFlaps() {
 	if !s.Flapping || len(s.Flaps.Causes) > 0 {
 		return
@@ -73,8 +74,9 @@ func (s *State) recallFlaps() {
 	s.Flaps.Longest = flappingEndsAfter / 2 // those releases allowed each flap that long
 }
 
-// findCitedBroker returns a broker's name if a finding cites it. Findings of earlier releases, and of programs written
-// against them, name their coordinator in no other way.
+// findCitedBroker returns a broker's name if a finding cites evidence from that broker, and else "". Findings from
+// earlier releases, and from programs written against them, have no field Coordinator, so only their citations show the
+// group's coordinator.
 func findCitedBroker(finding diagnose.Finding, broker Subject) string {
 	prefix := "brokers[" + broker.Name + "]."
 	for _, citation := range finding.Citations {

@@ -11,7 +11,8 @@ import (
 // An incident never edits a diagnosis. It holds the one that named its cause and the latest one, and keeps its own
 // urgency beside them.
 
-// verdict is a diagnosis with the urgency that the incident gives it. Without one, the diagnosis's own holds.
+// verdict is a diagnosis together with the urgency that the card shows for it. If urgency is empty, the diagnosis's own
+// urgency holds.
 type verdict struct {
 	diagnosis diagnose.Diagnosis
 	urgency   diagnose.Urgency
@@ -23,7 +24,8 @@ func (v verdict) finding() diagnose.Finding {
 	return f
 }
 
-// reviseVerdict makes a new diagnosis the one that names the cause, and replies if its reader has to do something else.
+// reviseVerdict puts a new diagnosis on the card. It also replies in the thread if the cause is new or more urgent,
+// since people then have to do something else.
 func (m *move) reviseVerdict(v verdict) {
 	state := &m.state
 	cause := state.cause()
@@ -34,7 +36,7 @@ func (m *move) reviseVerdict(v verdict) {
 	if cause.Class != finding.Class {
 		state.Was = new(verdictOf(cause, state.LastLook))
 		if cause.Subject != finding.Subject && cause.Class.Decides() && finding.Class.Decides() {
-			state.Was = nil // the new one doesn't replace it
+			state.Was = nil // causes on different subjects don't replace each other
 		}
 	}
 
@@ -45,7 +47,7 @@ func (m *move) reviseVerdict(v verdict) {
 	}
 }
 
-// reviseUrgency changes the urgency of an incident that keeps its cause. Its history gets no entry, as no check has
+// reviseUrgency changes the urgency of a card that keeps its cause. [State.History] gets no entry, because no check has
 // named that cause again.
 func (m *move) reviseUrgency(urgency diagnose.Urgency) {
 	state := &m.state
@@ -77,7 +79,7 @@ func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnos
 	case isSameClass && state.LeadStanding().isLooping() && !state.Called.IsZero(): // the loop has had its mention
 	case isMoreUrgent(cause, finding) && !state.Flapping:
 		m.reply(Say{Line: LineWorse, Was: state.Diagnosis, Now: diagnosis, Broadcast: true})
-	case state.Flapping && slices.Contains(state.Flaps.Causes, finding.Class.Timeout()): // each flap goes this way
+	case state.Flapping && slices.Contains(state.Flaps.Causes, finding.Class.Timeout()): // the earlier flaps had this cause too
 	case isRestart(cause) && isRestart(finding): // it is the next broker's turn
 	case isSameCache && finding.Class == diagnose.CacheNearLimit: // the cache refills
 	case cacheslots.AreTooFew(cause) && cacheslots.AreTooFew(finding): // the step is still to add slots
@@ -87,7 +89,8 @@ func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnos
 	}
 }
 
-// nameCause makes a verdict's diagnosis the card's, without an entry in the history.
+// nameCause makes a diagnosis the one that the card shows. Unlike showVerdict, it adds no entry to [State.History] and
+// asks for no edit.
 func (m *move) nameCause(v verdict) {
 	m.state.Diagnosis = &v.diagnosis
 	m.state.Urgency = v.finding().Urgency
@@ -107,8 +110,8 @@ func (m *move) showVerdict(v verdict) {
 	}
 }
 
-// noteLatest keeps a diagnosis that hasn't become the card's. After one that saw nothing, the card keeps its step and
-// its last figures.
+// noteLatest stores a diagnosis that hasn't changed the card's cause as [State.Latest]. A diagnosis that measured
+// nothing isn't stored, so the card keeps its step and its last figures.
 func (m *move) noteLatest(diagnosis diagnose.Diagnosis) {
 	state := &m.state
 
@@ -121,19 +124,21 @@ func (m *move) noteLatest(diagnosis diagnose.Diagnosis) {
 	}
 }
 
-// IsBlind reports whether the last check of open trouble has failed, or has measured nothing.
+// IsBlind reports whether the trouble isn't over, and the last check has failed or has measured nothing.
 func (s State) IsBlind() bool {
 	lead := s.LeadStanding()
 	isUnknown := lead.State == diagnose.HealthUnknown && !lead.Pending
 	hasFigures := lead.Sign.Kind == diagnose.SignBehind || lead.Traits.Measured
 
-	// Kept must be set, because a diagnosis that is shown says by itself what it lacks.
+	// If the card shows the blind diagnosis itself (Kept is false), that diagnosis already says which evidence it
+	// lacks.
 	measuredNothing := isUnknown && !hasFigures && s.Kept
 
 	return s.IsAiling() && (s.Trouble != "" || measuredNothing)
 }
 
-// gist is the part of a finding whose change makes a new verdict.
+// gist is the cause, confidence and urgency of a finding. A diagnosis counts as a new verdict only if its gist differs
+// from the card's.
 type gist struct {
 	Cause
 	confidence diagnose.Confidence
@@ -142,13 +147,13 @@ type gist struct {
 
 func gistOf(f diagnose.Finding) gist { return gist{causeOf(f), f.Confidence, f.Urgency} }
 
-// hasShown reports whether a verdict of this occurrence had a class that fits.
+// hasShown reports whether the card has shown, in this occurrence, a verdict whose class passes the test fits.
 func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
 	return slices.ContainsFunc(s.History, func(v Verdict) bool { return fits(v.Class) && !v.At.Before(s.Since) })
 }
 
-// isMoreUrgent reports whether a finding is more urgent than the previous one. After an unknown urgency only Act now
-// is, and a broker's restart never is.
+// isMoreUrgent reports whether a finding is more urgent than the previous one. If either urgency is unknown, only a
+// rise to Act now counts. The harmless effects of a broker's restart never count.
 func isMoreUrgent(previous, current diagnose.Finding) bool {
 	before := urgencyOf(previous)
 	after := urgencyOf(current)
@@ -160,7 +165,8 @@ func isMoreUrgent(previous, current diagnose.Finding) bool {
 	return areBothKnown || after == diagnose.ActNow
 }
 
-// urgencyOf returns the urgency that a card shows for a finding. One that was stored without any has that of its class.
+// urgencyOf returns the urgency that a card shows for a finding. A finding that was stored without an urgency gets the
+// default of its class.
 func urgencyOf(f diagnose.Finding) diagnose.Urgency {
 	e, _ := diagnose.Lookup(f.Class)
 	return cmp.Or(f.Urgency, e.Urgency, diagnose.UrgencyUnknown)
