@@ -23,7 +23,7 @@ jobs:
   full:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
-    # .ci/full installs Debian's packages as root, and bubblewrap needs namespaces.
+    # .ci/run installs Debian's packages as root, and bubblewrap needs namespaces.
     container:
       image: golang:1.26-bookworm
       options: --init --privileged --shm-size 1g
@@ -35,4 +35,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/full
+      - if: github.event_name == 'pull_request'
+        run: .ci/run
+      # A push to main, or a release's tag.
+      - if: github.event_name != 'pull_request'
+        run: .ci/full

@@ -235,10 +235,11 @@ func RepoPath(fromRoot string) string {
 	return filepath.Join(findRoot(), fromRoot)
 }
 
+// findRoot looks for go.sum, because a test may run inside a testdata folder that has a go.mod of its own.
 var findRoot = sync.OnceValue(func() string {
 	root, err := os.Getwd()
 	for err == nil {
-		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil || root == filepath.Dir(root) {
+		if _, err := os.Stat(filepath.Join(root, "go.sum")); err == nil || root == filepath.Dir(root) {
 			break
 		}
 		root = filepath.Dir(root)
