@@ -39,7 +39,7 @@ const (
 	SignDeleted SignKind = "deleted"
 	// SignExpiring: retention is about to delete unread records.
 	SignExpiring SignKind = "expiring"
-	// SignChurn: members keep joining and leaving within seconds, or the same members keep rebalancing.
+	// SignChurn: members keep coming and going, or the same members keep rebalancing.
 	SignChurn SignKind = "churn"
 	// SignMembersLost: members stopped committing and then dropped out of the group.
 	SignMembersLost SignKind = "members-lost"
@@ -56,6 +56,19 @@ const (
 	// SignBetweenRuns and SignAbandoned are lag that nobody is expected to read now.
 	SignBetweenRuns SignKind = "between-runs"
 	SignAbandoned   SignKind = "abandoned"
+)
+
+// ChurnPattern is what keeps happening to the members of a group that has [SignChurn].
+type ChurnPattern string
+
+// The patterns.
+const (
+	// PatternRestarts: the same hosts keep leaving and coming back, and no timeout explains it.
+	PatternRestarts ChurnPattern = "restarts"
+	// PatternSwings: the group keeps growing on new hosts and shrinking again, and records wait each time.
+	PatternSwings ChurnPattern = "swings"
+	// PatternGrowth: one host keeps adding members.
+	PatternGrowth ChurnPattern = "growth"
 )
 
 // SignNewLevel is a topic's: its writes fell so long ago that they count as its new level.
@@ -124,6 +137,8 @@ type Sign struct {
 	BrokersServed bool `json:"brokers_served,omitempty"`
 	// SameMembers says, of churn, that no member comes or goes.
 	SameMembers bool `json:"same_members,omitempty"`
+	// Pattern says, of churn, what keeps happening to the members. It is empty if they only stay for seconds.
+	Pattern ChurnPattern `json:"pattern,omitempty"`
 	// Partition is the worst of the partitions.
 	Partition TopicPartition `json:"partition,omitzero"`
 	// Records is their lag, or how many records were rewound, skipped or deleted.

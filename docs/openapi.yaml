@@ -283,6 +283,7 @@ components:
                     partial: {type: boolean, description: "With `stalled` and `unread`: another consumer of the group makes progress, or has nothing to read."}
                     brokers_served: {type: boolean, description: "The bot has lately reached no broker, and that doesn't explain this sign: it began earlier, or other groups went on committing."}
                     same_members: {type: boolean, description: "With `churn`: the group keeps rebalancing, and no member comes or goes."}
+                    pattern: {type: string, enum: [restarts, swings, growth], description: "With `churn`: the same hosts keep restarting, the group keeps growing and shrinking, or one host keeps adding members."}
                     partition: {type: object, properties: {topic: {type: string}, partition: {type: integer}}}
                     records: {type: integer, description: "Lag, or records rewound, skipped or deleted."}
                     group_lag: {type: integer, description: "The whole group's lag, where that is more than `records`."}

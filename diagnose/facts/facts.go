@@ -287,6 +287,9 @@ type GroupPast struct {
 	HadTrouble bool
 	// OpenUntil is when it will be known whether a member that has just gone was restarted. It is zero without one.
 	OpenUntil time.Time
+	// Pattern is what keeps happening to its members, and PatternAt when it did. They are zero once that is over.
+	Pattern   diagnose.ChurnPattern
+	PatternAt []time.Time
 }
 
 // LastMember is who went last, when at the latest, and how, in words.

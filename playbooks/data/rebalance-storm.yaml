@@ -19,7 +19,85 @@ runbook:
       them with `cooperative-sticky`.
 conditions:
   can_be_static: not has(library) or library not in ["kafka-go", "kafkajs"]
+  size_changes: changed in ["swings", "growth"]
+  exits_by_itself: changed == "restarts" and probe_failed != "yes"
 steps:
+  - id: find-what-stops-them
+    title: Check the probes of `{client}`{on_host}, and its previous container's log
+    safety: look
+    if: the same hosts keep restarting
+    when: changed == "restarts"
+    text: >-
+      On Kubernetes, `kubectl describe pod` lists failed probes among its events, and `kubectl logs --previous` shows the
+      last lines before the restart.
+    asks:
+      name: probe_failed
+      question: Did a failed probe restart it?
+      yes: a failed probe restarts the consumer
+      no: no probe restarts the consumer
+    verify: &settles {read: The group's membership., shows: No consumer joins or leaves., wait: 10m}
+  - id: relax-the-probe
+    title: Let the liveness probe tolerate a rebalance and a backlog
+    tells: Raise its `failureThreshold`, or have it test only that the process lives.
+    safety: change-client
+    if: a failed probe restarts them
+    when: probe_failed == "yes"
+    text: Each restart rebalances the group, which can fail the next consumer's probe. Note today's values to go back.
+    avoid: &nottimeouts
+      remedy: raise timeouts
+      text: Don't raise timeouts.
+      why: No member timed out.
+      happened: true
+    verify: *settles
+  - id: fix-what-ends-them
+    title: Fix the error in that log, or find who else stops the process
+    tells: A commit that fails in a rebalance must not end it.
+    safety: change-client
+    if: no probe restarts them
+    when: exits_by_itself
+    text: Its restart would begin the next rebalance. Catch that error, and call poll() again.
+    avoid: *nottimeouts
+    verify: *settles
+  - id: find-what-scales-it
+    title: Check the autoscaler of group `{group}`
+    safety: look
+    if: the group keeps growing and shrinking
+    when: changed == "swings"
+    text: >-
+      On Kubernetes, `kubectl describe hpa` lists each change with its reason. A rebalance raises lag, so an autoscaler that
+      goes by lag can keep itself going.
+    verify: *settles
+  - id: steady-the-autoscaler
+    title: Have the autoscaler wait longer before it scales in, or raise its minimum
+    tells: That keeps more consumers running. Note today's values to go back.
+    safety: change-client
+    if: the group keeps growing and shrinking
+    when: changed == "swings"
+    text: >-
+      On Kubernetes, those are `behavior.scaleDown.stabilizationWindowSeconds` and `minReplicas`. Also let a consumer that is
+      stopped close promptly, since nobody reads its partitions until then.
+    verify: *settles
+  - id: find-the-added-consumers
+    title: Find the code{on_host} that keeps creating consumers like `{client}`
+    safety: look
+    if: one host keeps adding members
+    when: changed == "growth"
+    text: Look for a new consumer for each request, viewer or retry. If several pods share that address, check what starts them.
+    general:
+      title: Find the code that keeps creating consumers
+    verify: *settles
+  - id: close-the-old-consumers
+    title: Reuse one consumer, or close each when it is done, and restart the process
+    tells: The restart removes those that it has abandoned.
+    safety: change-client
+    if: one host keeps adding members
+    when: changed == "growth"
+    text: A consumer that nobody polls keeps its partitions, and holds up each rebalance until it is evicted.
+    avoid:
+      remedy: raise timeouts
+      text: Don't raise timeouts.
+      why: Each rebalance would wait longer.
+    verify: *settles
   - id: find-short-lived-members
     title: Find what starts short-lived consumers with `group.id={group}`
     tells: Give health checks their own group; fix a consumer that crashes at startup.
@@ -41,11 +119,7 @@ steps:
     text: >-
       {rebalances} rebalances in {span_seconds}; members that joined meanwhile: {joined_members}. Check the autoscaler or
       rollout behind it; let it move several at once, with a longer pause between two steps.
-    avoid: &nottimeouts
-      remedy: raise timeouts
-      text: Don't raise timeouts.
-      why: No member timed out.
-      happened: true
+    avoid: *nottimeouts
     general:
       text: Let it move several members at once, with a longer pause between two steps.
     verify: &calm
@@ -118,6 +192,7 @@ steps:
     safety: change-client
     if: instances restart often
     when: can_be_static
+    unless: size_changes
     text: A restart within the session timeout then needs no rebalance.
     avoid:
       text: Don't give one id to two processes.

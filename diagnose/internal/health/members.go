@@ -12,11 +12,16 @@ import (
 // churnRebalances is how many rebalances short-lived members must cause in the window.
 const churnRebalances = 8
 
-// findChurn finds rebalances that keep coming, because members join and leave within seconds or a client asks for them.
+// findChurn finds rebalances that keep coming, because members keep coming and going, or a client asks for them.
 func (g *group) findChurn() []diagnose.Sign {
 	sign := diagnose.Sign{Kind: diagnose.SignChurn}
 
-	if departures := g.listShortLivedChurn(); len(departures) > 0 {
+	// A group that is empty just now may have been stopped for good.
+	if past := g.findPast(); past.Pattern != "" && g.Count > 0 {
+		sign.Since = past.PatternAt[0]
+		sign.Count = len(past.PatternAt)
+		sign.Pattern = past.Pattern
+	} else if departures := g.listShortLivedChurn(); len(departures) > 0 {
 		sign.Since = departures[0]
 		sign.Count = len(departures)
 	} else if repetition, repeats := g.Membership.FindRepetition(g.now); repeats {
@@ -51,25 +56,31 @@ func (g *group) listShortLivedChurn() []time.Time {
 
 // findLosses finds members that fell silent and then dropped out.
 func (g *group) findLosses() []diagnose.Sign {
-	for _, past := range g.f.Past {
-		if past.Group == g.ID && past.Silent > 0 {
-			sign := diagnose.Sign{Kind: diagnose.SignMembersLost, Since: past.SilentAt, Count: past.Silent}
-			return []diagnose.Sign{withUrgency(sign, diagnose.Today)}
-		}
+	past := g.findPast()
+	if past.Silent == 0 {
+		return nil
 	}
 
-	return nil
+	sign := diagnose.Sign{Kind: diagnose.SignMembersLost, Since: past.SilentAt, Count: past.Silent}
+
+	return []diagnose.Sign{withUrgency(sign, diagnose.Today)}
+}
+
+// findPast returns what the rules know of the group's lost members. It is zero where they haven't run.
+func (g *group) findPast() facts.GroupPast {
+	i := slices.IndexFunc(g.f.Past, func(past facts.GroupPast) bool { return past.Group == g.ID })
+	if i < 0 {
+		return facts.GroupPast{}
+	}
+
+	return g.f.Past[i]
 }
 
 // findUnsettled finds a group whose members are changing, so that it is too early to call it healthy. A rebalance stops
 // a classic group, but a stall takes minutes to show. After trouble any rebalance counts, since the next eviction of a
 // loop often begins with one.
 func (g *group) findUnsettled() []diagnose.Sign {
-	var past facts.GroupPast
-	if i := slices.IndexFunc(g.f.Past, func(past facts.GroupPast) bool { return past.Group == g.ID }); i >= 0 {
-		past = g.f.Past[i]
-	}
-
+	past := g.findPast()
 	sign := diagnose.Sign{Kind: diagnose.SignUnsettled}
 
 	switch {

@@ -121,19 +121,9 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 			detail += " " + lag
 		}
 
-		if sign.SameMembers {
-			return Words{
-				Headline: who + " keeps rebalancing, although no member joins or leaves",
-				Detail:   detail,
-				Check:    logs + " before each rejoin",
-			}
-		}
+		headline, check := describeChurn(sign, logs)
 
-		return Words{
-			Headline: who + " keeps rebalancing: members join and leave within seconds",
-			Detail:   detail,
-			Check:    "what starts these members: a health check, or a crash",
-		}
+		return Words{Headline: who + headline, Detail: detail, Check: check}
 
 	case diagnose.SignRepeatedStalls:
 		return Words{
@@ -161,6 +151,22 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 
 	default:
 		return describeBrokerSign(who, sign)
+	}
+}
+
+// describeChurn returns the headline of churn after the group's name, and what to check.
+func describeChurn(sign diagnose.Sign, logs string) (headline, check string) {
+	switch {
+	case sign.Pattern == diagnose.PatternRestarts:
+		return " keeps rebalancing: its consumers keep restarting", "their liveness probes, and " + logs + " before each restart"
+	case sign.Pattern == diagnose.PatternSwings:
+		return " keeps rebalancing: it is scaled out and in, again and again", "its autoscaler"
+	case sign.Pattern == diagnose.PatternGrowth:
+		return " keeps rebalancing: one host keeps adding consumers", "whether that process closes its consumers"
+	case sign.SameMembers:
+		return " keeps rebalancing, although no member joins or leaves", logs + " before each rejoin"
+	default:
+		return " keeps rebalancing: members join and leave within seconds", "what starts these members: a health check, or a crash"
 	}
 }
 

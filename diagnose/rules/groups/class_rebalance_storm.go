@@ -17,6 +17,7 @@ func rebalanceStormRule() diagnose.Rule {
 		Conditions: []string{
 			"3 or more rebalances completed in the window: by the group's records (generation, KIP-848 epoch), the watcher's samples of its state, or rebalance-total of its clients",
 			"nobody was evicted and nobody left: every member of the beginning is one at the end; or members keep leaving within 20 s of joining; or the last 6 rebalances changed neither members nor partitions",
+			"or the group is no job, and has a pattern: one host closed and came back 3 times in 10 min, or 4 if the whole group did so each time; or twice in 15 min members from new hosts left again, while others stayed and records waited; or one host added members 3 times in 15 min, and several are idle or a rebalance waited 2 min",
 			"the group was not started in the window, or it rebalances on after its members had come, or they still come one by one; and its coordinator did not start right before",
 		},
 		Corroboration: []string{
@@ -24,16 +25,18 @@ func rebalanceStormRule() diagnose.Rule {
 			"membership before the window is known",
 		},
 		Source:   "Kafka GroupCoordinator: subscription and metadata changes and joins rebalance the whole group; measured: a new topic for a pattern gives one generation more with the same members",
-		Explains: []diagnose.Class{diagnose.LagStableGroup},
+		Explains: []diagnose.Class{diagnose.LagStableGroup, diagnose.SlowBatch},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			protocolSpec(),
 			{Name: "rebalances", Unit: diagnose.UnitCount, Meaning: "rebalances completed in the window"},
 			{Name: "span_seconds", Unit: diagnose.UnitSeconds, Meaning: "the first to the last of them"},
-			{Name: "changed", Unit: diagnose.UnitText, Meaning: "scaling, metadata, assignor or unknown: what changed from one to the next"},
+			{Name: "changed", Unit: diagnose.UnitText, Meaning: "scaling, metadata, assignor, restarts, swings, growth or unknown: what changed from one to the next"},
 			{Name: "what", Unit: diagnose.UnitText, Meaning: "the same in words"},
 			{Name: "joined_members", Unit: diagnose.UnitCount, Meaning: "members that joined in the window"},
 			{Name: "short_lived", Unit: diagnose.UnitCount, Meaning: "how often members left within seconds of joining", Optional: true},
+			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the member that restarts, or of those that pile up", Optional: true},
+			{Name: "host", Unit: diagnose.UnitText, Meaning: "its host", Optional: true},
 			{Name: "members", Unit: diagnose.UnitCount, Meaning: "members now"},
 			{Name: "library", Unit: diagnose.UnitText, Meaning: "the client library of all its members", Optional: true},
 			{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
@@ -48,15 +51,20 @@ func judgeStorms(f *Membership) []diagnose.Outcome {
 	return f.judgeEachGroup((*groupHistory).judgeStorm)
 }
 
-// judgeStorm answers whether the group keeps rebalancing for no reason that another class names: members that
-// come and go within seconds, or rebalances without a loss.
+// judgeStorm answers whether the group keeps rebalancing for no reason that another class names: a pattern, members
+// that come and go within seconds, or rebalances without a loss.
 func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
 	}
 
 	rebalances := s.countRebalances()
-	if churn, churns := s.findSign(diagnose.SignChurn); churns && rebalances.count > 0 {
+	churn, churns := s.findSign(diagnose.SignChurn)
+	if churns && churn.Pattern != "" {
+		return s.buildPatternOutcome(rebalances, churn)
+	}
+
+	if churns && rebalances.count > 0 {
 		if churn.SameMembers {
 			return s.buildRepetitionOutcome(churn)
 		}

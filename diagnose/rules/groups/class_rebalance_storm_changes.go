@@ -15,7 +15,7 @@ import (
 // stormChanges is what changed in at least half of a storm's rebalances. One member that joined once doesn't
 // explain seven later rebalances.
 type stormChanges struct {
-	// kind is scaling, metadata, assignor or unknown, as the fact "changed" has it.
+	// kind is scaling, metadata, assignor, unknown or a pattern, as the fact "changed" has it.
 	kind string
 	// words describe the change for the card.
 	words string

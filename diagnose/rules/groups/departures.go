@@ -273,7 +273,7 @@ func (l *loss) judgeDeparture() diagnose.EarlierLoss {
 	hasKnownCause := stored.Class.Decides() && stored.Class != diagnose.SessionTimeout // that may turn out to be a death
 	isFinal := l.isSettled() && hasKnownCause && stored.Kind != diagnose.DepartureLeft
 
-	if isFinal && !isExcusedLate && !l.isShownCrash() {
+	if isFinal && !isExcusedLate && !l.isInPattern && !l.isShownCrash() {
 		return stored
 	}
 
@@ -309,6 +309,8 @@ func (l *loss) findKind() diagnose.DepartureKind {
 	switch {
 	case l.wasRestarted():
 		return diagnose.DepartureRestarted
+	case l.isInPattern:
+		return diagnose.DepartureLeft
 	case l.isShownCrash(), staysCounted, l.countsAsEviction(), l.isEarlierPollTimeout():
 		return diagnose.DepartureEvicted
 	case (l.closedForRestart || wasExcused) && !l.isAtCrashSite():

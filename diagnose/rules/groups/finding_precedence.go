@@ -14,6 +14,10 @@ func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 		switch rule.Class { //nolint:exhaustive // most causes need no more than Explains
 		case diagnose.CrashLoop:
 			rule.Absorbs = facts.AbsorbOwn
+		case diagnose.RebalanceStorm:
+			rule.Absorbs = func(cause diagnose.Finding, symptom facts.Symptom) bool {
+				return readPattern(cause) != "" && facts.AbsorbOwn(cause, symptom)
+			}
 		case diagnose.CoordinatorTrouble:
 			rule.Absorbs = func(cause diagnose.Finding, symptom facts.Symptom) bool { return cause.Subject == symptom.Under }
 		case diagnose.DuplicateStaticID: // the fenced process dies of it, or looks as if it had

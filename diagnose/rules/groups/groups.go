@@ -99,6 +99,9 @@ func (s *groupHistory) decideAllLosses() {
 
 	s.nameLoopAfterLeadingCause()
 	s.lossCache = lossCache{}
+
+	s.recognisePattern()
+	s.lossCache = lossCache{}
 }
 
 // newHistory works out from records, snapshots and the watcher who left a group and who came back.
@@ -187,6 +190,10 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 		}
 	}
 
+	if s.pattern.goesOn(s.facts.At()) {
+		summary.Pattern, summary.PatternAt = s.pattern.kind, s.pattern.moments
+	}
+
 	hasJustRecovered := s.facts.At().Sub(s.remembered.Recovered) < ledger.Pause
 	summary.HadTrouble = hasJustRecovered || !s.findTroubleStart().IsZero()
 	if len(s.open) > 0 {
@@ -231,7 +238,7 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: crashLoopRule(), Judge: bind(judgeCrashLoops), Signs: slices.Concat(lost, stopped)},
 		{Rule: streamsNotReadyRule(), Judge: bind(judgeStreams), Signs: stopped},
 		{Rule: shareLockShortRule(), Judge: bind(judgeShareLocks), Signs: lagging},
-		{Rule: rebalanceStormRule(), Judge: bind(judgeStorms), Signs: churning},
+		{Rule: rebalanceStormRule(), Judge: bind(judgeStorms), Covers: stormCovers, Signs: churning},
 		{Rule: nearEvictionRule(), Judge: bind(judgeNearEvictions)},
 		{Rule: lagStableGroupRule(), Judge: bind(judgeLagStableGroup), Signs: lagging},
 	}

@@ -110,6 +110,8 @@ type groupHistory struct {
 	cache     groupCache
 	lossCache lossCache
 
+	// pattern is what keeps happening to its members, if anything does.
+	pattern pattern
 	// takenOver are the losses for which wasTakenOver holds.
 	takenOver []*loss
 	// restartedSilently says that its losses are one deploy of software that sends no LeaveGroup.

@@ -53,6 +53,7 @@ type groupCache struct {
 	// These are by listing.
 	members, newcomers lazyMap[int, map[clientKey][]string]
 	sizeBeforeScaleUp  lazyMap[int, int]
+	joinedHosts        lazyMap[int, map[string]bool]
 
 	joinedByRecord lazyMap[int, map[clientKey]bool]
 	waitedAt       lazyMap[time.Time, bool]
@@ -181,10 +182,14 @@ func (s *groupHistory) indexProgress() progressIndex {
 }
 
 // listHeldProgress returns the progress of the member's partitions, as far as the evidence lists them.
-func (l *loss) listHeldProgress() (held []diagnose.PartitionProgress) {
-	for _, partition := range l.member.Partitions {
-		if i, isListed := l.history.indexProgress().byPartition[partition]; isListed {
-			held = append(held, l.history.group.Progress.Partitions[i])
+func (l *loss) listHeldProgress() []diagnose.PartitionProgress {
+	return l.history.listProgressOf(l.member)
+}
+
+func (s *groupHistory) listProgressOf(member diagnose.RecordMember) (held []diagnose.PartitionProgress) {
+	for _, partition := range member.Partitions {
+		if i, isListed := s.indexProgress().byPartition[partition]; isListed {
+			held = append(held, s.group.Progress.Partitions[i])
 		}
 	}
 

@@ -78,6 +78,8 @@ type loss struct {
 	restartBasis diagnose.DepartureBasis
 	// closedForRestart says that its own clues show a deploy amid trouble, so that it needs no such excuse.
 	closedForRestart bool
+	// isInPattern says that the group's pattern stands for the loss, which then counts as a normal close.
+	isInPattern bool
 	// answer is what a person has found in the consumer's log. If a measurement excludes that, answer is empty, and
 	// overruled has the measurement.
 	answer    eviction.LogSign

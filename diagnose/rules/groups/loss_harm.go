@@ -31,7 +31,7 @@ func (l *loss) showsHarmfulEviction() bool {
 		return false
 	}
 
-	return !l.wasRestarted() && !l.history.restartedSilently && !l.didNoHarm() && !l.wasLostInOutage()
+	return !l.wasRestarted() && !l.isInPattern && !l.history.restartedSilently && !l.didNoHarm() && !l.wasLostInOutage()
 }
 
 // outwaitedRebalance reports whether the member held partitions, and was dropped from a rebalance that had stalled its

@@ -12,9 +12,9 @@ import (
 const (
 	// lastCommitSlack allows for the interval after the last commit of a reader.
 	lastCommitSlack = 30 * time.Second
-	// shortLife is how long a member lives at most that came for a probe or to crash.
+	// ShortLife is how long a member lives at most that came for a probe or to crash.
 	// Members that a deploy replaces have lived for longer.
-	shortLife = 20 * time.Second
+	ShortLife = 20 * time.Second
 )
 
 // Members sums up a group's [Membership]: its size, its runs and its owners.
@@ -262,7 +262,7 @@ func (m *Members) noteJoinsAndLeaves(listing Listing, previous, current joinTime
 		}
 
 		m.lastLeft = at
-		if at.Sub(joined) < shortLife {
+		if at.Sub(joined) < ShortLife {
 			lostShortLived = true
 		}
 	}

@@ -48,7 +48,7 @@ var detection = map[diagnose.Class]string{
 	"process-gone":          "A consumer's session ran out, and it didn't return, or came back as a new process. Its pod or its log can confirm that it ended.",
 	"process-replaced":      "A consumer's session ran out, and a new process of the same client took its place.",
 	"quiet":                 "The bot read everything that it needs, watched for long enough, and found no cause and nothing unexplained.",
-	"rebalance-storm":       "The group rebalanced three times or more in the period that the bot checks (10 minutes by default), although nobody was evicted. Members that keep leaving within 20 s of joining count too.",
+	"rebalance-storm":       "The group rebalanced three times or more in the period that the bot checks (10 minutes by default), although nobody was evicted. Members that keep leaving within 20 s of joining count too. So do hosts that keep restarting, an autoscaler whose changes hold up records, and a host that keeps adding members.",
 	"rebalance-timeout":     "The group waited a whole rebalance timeout for a member that kept sending heartbeats but didn't rejoin. The broker's log can prove it.",
 	"records-expiring":      "The partition now begins after the group's committed offset, so unread records are gone. The bot warns earlier if retention will reach them within a day and the group isn't catching up.",
 	"removed-by-admin":      "The broker's log says that an admin removed the member. Without that log, the hints are that several members left at once, or that one carried on as if it hadn't left.",

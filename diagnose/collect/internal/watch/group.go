@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
@@ -149,11 +150,24 @@ func (g *watchedGroup) addSnapshot(snapshot diagnose.GroupSnapshot) []diagnose.L
 		g.wasCut = true
 	}
 
-	if g.keepsRebalancing() {
+	if g.keepsRebalancing() || hasIdleMembers(snapshot) {
 		g.disruptedAt = snapshot.At
 	}
 
 	return losses
+}
+
+// hasIdleMembers reports whether a rebalance has left several members without a partition, as when a process never closes
+// its consumers.
+func hasIdleMembers(snapshot diagnose.GroupSnapshot) bool {
+	idle := 0
+	for _, member := range snapshot.Members {
+		if len(member.Partitions) == 0 {
+			idle++
+		}
+	}
+
+	return groupstate.Of(snapshot) == groupstate.Stable && idle > 1 && idle < len(snapshot.Members)
 }
 
 // keepsRebalancing reports whether the snapshots show rebalances that repeat among the same members.

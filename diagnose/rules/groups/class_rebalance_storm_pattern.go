@@ -1,0 +1,79 @@
+package groups
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+)
+
+// patternWords has, for each pattern, what happened each time, the headline once it is over, and what is behind it.
+var patternWords = map[diagnose.ChurnPattern]struct{ happened, past, reason string }{
+	diagnose.PatternRestarts: {
+		"left and came back",
+		" had consumers that kept restarting",
+		"I see no timeout behind it. A liveness probe may stop them, or they exit on an error.",
+	},
+	diagnose.PatternSwings: {
+		"was added and removed again",
+		" was scaled out and in, again and again",
+		"That is probably an autoscaler. Records wait each time it removes consumers.",
+	},
+	diagnose.PatternGrowth: {
+		"was joined by another from its host",
+		" had a host that kept adding consumers",
+		"That process probably doesn't close its old consumers.",
+	},
+}
+
+// buildPatternOutcome builds the finding about the group's pattern.
+func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign) diagnose.Outcome {
+	found := s.pattern
+	words := patternWords[found.kind]
+	present := s.listings[len(s.listings)-1]
+
+	who := "a consumer on " + hostOf(found.member)
+	if found.kind == diagnose.PatternSwings {
+		who = "a consumer on a new host"
+	}
+
+	seen := who + " " + words.happened + " " + say.Plural(churn.Count, "time", "times") + " since " + say.Clock(churn.Since)
+
+	outcome := s.buildOutcomeOfChanges(rebalances, stormChanges{kind: string(found.kind), words: seen, joined: s.findChanges().joined})
+	outcome.Citations = []diagnose.Citation{facts.Cite(present.Path, seen, present.Reading)}
+	if rebalances.count > 0 { // samples may miss every rebalance, but not the members that it brought
+		outcome.Citations = append(outcome.Citations, rebalances.cite)
+	}
+
+	outcome.Headline = health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At()).Headline
+	outcome.Past = s.title() + words.past
+	outcome.Summary = words.reason
+	outcome.Alternatives, outcome.Blind = nil, nil // neither a deploy nor a coordinator's start repeats like that
+	outcome.Missing = []string{"what starts and stops these consumers"}
+	outcome.Decides = ""
+
+	var values facts.Values
+	values.Text("client", found.member.ClientID)
+	values.Text("host", hostOf(found.member))
+	outcome.Facts = append(outcome.Facts, values...)
+
+	return outcome
+}
+
+// readPattern returns the pattern that a finding about rebalances names, or "".
+func readPattern(finding diagnose.Finding) diagnose.ChurnPattern {
+	changed, _ := finding.Fact("changed")
+	if _, isPattern := patternWords[diagnose.ChurnPattern(changed.Text)]; !isPattern {
+		return ""
+	}
+
+	return diagnose.ChurnPattern(changed.Text)
+}
+
+// stormCovers reports whether rebalances explain another finding. They explain a consumer that seems to hang only if its
+// process abandons consumers.
+func stormCovers(_ *facts.Facts, cause, effect diagnose.Finding) bool {
+	mayExplain := effect.Class != diagnose.SlowBatch || readPattern(cause) == diagnose.PatternGrowth
+
+	return cause.Subject == effect.Subject && mayExplain
+}

@@ -1,0 +1,103 @@
+package rules
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// findPattern returns the pattern that the health of the group in question shows.
+func findPattern(d diagnose.Diagnosis) diagnose.ChurnPattern {
+	for _, health := range d.Health {
+		if churn, found := health.Sign(diagnose.SignChurn); found {
+			return churn.Pattern
+		}
+	}
+
+	return ""
+}
+
+func TestAPatternStandsForItsLosses(t *testing.T) {
+	for name, want := range map[string]diagnose.ChurnPattern{
+		"probe-restarts":      diagnose.PatternRestarts, // a liveness probe restarts three consumers nine times
+		"exits-in-rebalances": diagnose.PatternRestarts, // a commit that falls into a rebalance ends the process
+		"autoscaler":          diagnose.PatternSwings,   // from 2 to 4 pods and back, and each drains for longer than its session
+		"sampled-autoscaler":  diagnose.PatternSwings,   // the like, seen with Describe rights alone
+		"abandoned-consumers": diagnose.PatternGrowth,   // one process makes a consumer for each viewer
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := classifyRecording(t, name, func(*diagnose.Evidence) {})
+			lead := d.Primary()
+
+			if changed, _ := lead.Fact("changed"); lead.Class != diagnose.RebalanceStorm || changed.Text != string(want) {
+				t.Errorf("%s leads: %s", lead.Class, lead.Headline)
+			}
+			if got := findPattern(d); got != want || !lead.Urgency.Exceeds(diagnose.CanWait) {
+				t.Errorf("health shows %q, and the urgency is %s", got, lead.Urgency)
+			}
+			if slices.ContainsFunc(d.Findings[1:], func(f diagnose.Finding) bool { return f.Subject == lead.Subject }) {
+				t.Errorf("the group has further findings: %s", d.Findings[1].Headline)
+			}
+		})
+	}
+}
+
+func TestWhatIsMeantToHappenIsNoPattern(t *testing.T) {
+	pressDoneAtEachRestart := func(e *diagnose.Evidence) {
+		earlier := diagnose.EarlierGroup{ID: e.Target.Group, Began: e.At.Add(-10 * time.Minute)}
+		for _, ago := range []time.Duration{380, 220, 60} {
+			earlier.RestartsDone = append(earlier.RestartsDone, e.At.Add(-ago*time.Second))
+		}
+
+		e.Earlier = &diagnose.Earlier{Began: earlier.Began, Groups: []diagnose.EarlierGroup{earlier}}
+	}
+
+	for name, c := range map[string]struct {
+		recording string
+		change    func(*diagnose.Evidence)
+	}{
+		"a job":                       {"probe-restarts", func(e *diagnose.Evidence) { e.Groups[0].Habit.RunPauseSeconds = 600 }},
+		"restarts that the card knew": {"probe-restarts", pressDoneAtEachRestart},
+		"scaling that held up nothing": {"autoscaler", func(e *diagnose.Evidence) {
+			for i := range e.Groups[0].Progress.Partitions {
+				partition := &e.Groups[0].Progress.Partitions[i]
+				*partition = diagnose.PartitionProgress{TopicPartition: partition.TopicPartition, Owner: partition.Owner}
+			}
+		}},
+	} {
+		if got := findPattern(classifyRecording(t, c.recording, c.change)); got != "" {
+			t.Errorf("%s has the pattern %q", name, got)
+		}
+	}
+}
+
+// The consumers exit in each rebalance, and only samples show it. Two of the 45 had stalled for seconds before they went.
+func TestAFewStallsNameNoTimerForManyExits(t *testing.T) {
+	lead := classifyRecording(t, "exits-describe-only", func(*diagnose.Evidence) {}).Primary()
+
+	if lead.Class != diagnose.Undecided || !lead.Urgency.Exceeds(diagnose.CanWait) {
+		t.Errorf("%s leads, %s: %s", lead.Class, lead.Urgency, lead.Headline)
+	}
+}
+
+// A probe restarts one of three pods every 40 s, which looks like a short session that runs out to a bot with Describe alone.
+func TestAnAnswerTellsSampledRestartsFromEvictions(t *testing.T) {
+	if lead := classifyRecording(t, "sampled-probe-restarts", func(*diagnose.Evidence) {}).Primary(); lead.Class != diagnose.Undecided {
+		t.Errorf("without an answer, %s leads: %s", lead.Class, lead.Headline)
+	}
+
+	answered := classifyRecording(t, "sampled-probe-restarts", func(e *diagnose.Evidence) {
+		group := &e.Earlier.Groups[0]
+		last := group.Losses[len(group.Losses)-1]
+		group.Answers = []diagnose.GivenAnswer{{Step: "ask-about-the-log/restart", Answer: diagnose.Yes, At: e.At, About: last}}
+	})
+
+	if lead := answered.Primary(); lead.Class != diagnose.RebalanceStorm || findPattern(answered) != diagnose.PatternRestarts {
+		t.Errorf("after It restarted, %s leads: %s", lead.Class, lead.Headline)
+	}
+	if evictions := answered.EvictionsOf(answered.Target.Group); evictions.Count > 0 {
+		t.Errorf("%d evictions are still counted", evictions.Count)
+	}
+}
