@@ -46,7 +46,7 @@ func TestAnEvictionKeepsItsStepWhileTheGroupLooksBetter(t *testing.T) {
 		pressOnCard(t, r, "Poll timeout")
 		wantCard(t, r, "Did it hang for good?")
 
-		pressOnCard(t, r, "Yes")
+		pressOnCard(t, r, "A call hung")
 		wantCard(t, r, "give the call that hung a timeout")
 	})
 }

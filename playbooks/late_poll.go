@@ -16,6 +16,7 @@ import (
 // A poll is late because it brought too many records, because a few records took too long, or because a call never
 // ended. Smaller batches cure the first and harm nobody. A longer limit cures the second, but prolongs the third, so
 // it needs a sign that the work ended. A return alone is none, because a liveness probe brings hung consumers back too.
+// Only a person can tell a fourth reason from these: the application has stopped calling poll().
 
 // pollDelay says why a poll was late. Its values are the branches of the poll-interval playbook.
 type pollDelay string
@@ -24,6 +25,7 @@ const (
 	delayTooMuchWork  pollDelay = "too-much-work"
 	delaySlowCall     pollDelay = "slow-call"
 	delayBlockedCall  pollDelay = "blocked-call"
+	delayNotPolling   pollDelay = "not-polling"
 	delayBusyWorker   pollDelay = "busy-worker"
 	delayAnotherCause pollDelay = "another-cause"
 	delayChanged      pollDelay = "changed"
@@ -62,6 +64,10 @@ type latePoll struct {
 	// finished says that the work of the late poll has ended. hung says that a person saw the opposite, or that a
 	// database or service is down.
 	finished, hung bool
+	// stoppedPolling says that a person saw the application neither hang nor work.
+	stoppedPolling bool
+	// mayAllBeWaiting says that the consumers stopped together, and that nobody has seen a call hang.
+	mayAllBeWaiting bool
 	// exited says that the process's log ends with a fatal error. That may be the kill that ended a hang.
 	exited bool
 
@@ -92,6 +98,8 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		profile:         clientlib.Lookup(libraryOf(facts)),
 		exited:          process == "ended",
 		hung:            facts["call_blocked"].Text == "yes" || isDependencyDown,
+		stoppedPolling:  facts.has(notPollingFact),
+		mayAllBeWaiting: facts.has("stopped_together") && facts["call_blocked"].Text != "yes" && facts["never_ends"].Text != "yes",
 		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].Text == "yes",
 		isAway:          facts.has("away_seconds") || facts["came_back"].Text == "no",
 		isSinkTask:      facts.has("connector_task"),
@@ -175,6 +183,8 @@ func (p latePoll) findDelay() pollDelay {
 		return delayOver
 	case p.redeployed && wasBehind && !p.isEmpty:
 		return delayChanged
+	case p.stoppedPolling:
+		return delayNotPolling
 	case p.hung:
 		return delayBlockedCall
 	case p.mayHaveMoreTime() && (p.mayBeOneRecord() || !canShrink):
@@ -226,7 +236,7 @@ func (p latePoll) hangs() bool {
 	if p.isSinkTask { // a task that has failed needs a restart as well
 		return p.isAway && (isBacklogKnown || p.hung)
 	}
-	if !p.isAway || p.cameBack || p.finished || p.exited || p.hasShortLimit() {
+	if !p.isAway || p.cameBack || p.finished || p.exited || p.hasShortLimit() || p.mayAllBeWaiting {
 		return false
 	}
 

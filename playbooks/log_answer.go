@@ -35,7 +35,7 @@ func (sign logSign) toChoice() Choice {
 func LookupChoice(id string) (_ Choice, found bool) { return wording.LookupChoice(id) }
 
 // QuoteAnswer words the answer that is stored under a step's id, to follow the name of who gave it: "said that" and what
-// was found, or for a [Choice] the label that was pressed.
+// was found, or for a [Choice] about the log the label that was pressed.
 func QuoteAnswer(stepID, found string) string { return wording.QuoteAnswer(stepID, found) }
 
 // isOfSession reports whether the sign is one of the reasons for which a session runs out.

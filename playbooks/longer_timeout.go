@@ -61,6 +61,7 @@ func (st step) completeLongerTimeout(facts values) (step, values) {
 		}
 
 		t.addMaxLag()
+		t.putUnderHangCheck()
 
 		return t.step, t.facts
 	}

@@ -145,6 +145,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situation) (values, settledAnswers) {
 	facts := collectFacts(situation, diagnosis)
 	facts.takeLogAnswer(diagnosis, situation)
+	facts.takeHangAnswer(situation.Answers)
 
 	// Typed facts go by people's answers, and may answer further questions themselves.
 	b.addAnswers(facts, b.settleQuestions(facts, situation.Answers))
@@ -179,6 +180,7 @@ func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Dia
 
 	worded.noteOthersInScope(&filled, finding.Scope, stepFacts)
 	noteSpringProperty(&filled, stepFacts)
+	b.addHangChoices(&filled, stepFacts)
 
 	return filled, true
 }

@@ -17,7 +17,7 @@ func listPollFacts() []typedFact {
 		{
 			name: "poll_delay",
 			words: []string{
-				string(delayTooMuchWork), string(delaySlowCall), string(delayBlockedCall),
+				string(delayTooMuchWork), string(delaySlowCall), string(delayBlockedCall), string(delayNotPolling),
 				string(delayBusyWorker), string(delayAnotherCause), string(delayChanged), string(delayOver),
 			},
 			meaning: "why the poll was late, or that the consumers have been changed since",

@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/expr-lang/expr"
@@ -132,7 +133,7 @@ func (b *playbook) settleQuestions(facts values, given map[string]diagnose.Answe
 
 		name := st.def.Asks.Name
 		_, isSettled := settled[name]
-		answer := richtext.FindAnswer(given, st.def.ID, b.listFormerIDs(st.def))
+		answer := cmp.Or(readHangChoice(given, st.def.ID), richtext.FindAnswer(given, st.def.ID, b.listFormerIDs(st.def)))
 		implied := facts.findImpliedAnswer(name)
 
 		switch {

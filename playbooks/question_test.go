@@ -101,6 +101,10 @@ func listBranchings() []branching {
 		{crashing("no"), "find-the-record", "handle-the-record", "fix-the-common-error", afterLastQuestionID},
 
 		{stopped, "check-what-they-call", "fix-the-dependency", "find-the-blocked-call", "find-the-blocked-call"},
+		{
+			evicted(diagnose.PollInterval, confirmed, txt("batches", "full"), txt("stopped_together", "yes")),
+			"check-what-they-share", "fix-the-dependency", "cap-the-batch", "cap-the-batch",
+		},
 		{blocked, "find-the-blocked-call", "limit-the-call", "one-slow-record", "limit-the-call"},
 		{evicted(diagnose.PollInterval, confirmed), "find-the-blocked-call", "limit-the-call", "one-slow-record", "try-smaller-batches"},
 		{evicted(diagnose.PollInterval, confirmed, txt("batches", "full")), "rule-out-a-hang", "limit-the-call", "more-time", "more-time"},
@@ -132,6 +136,11 @@ func listBranchings() []branching {
 			"read-the-heartbeat-interval", "hear-of-it-sooner", restartQuestion, restartQuestion,
 		},
 		{evicted(diagnose.RebalanceTimeout, likely), "dump-its-threads", "shorten-the-batch", "short-callback", "short-callback"},
+
+		{
+			diag(diagnose.RebalanceStorm, likely, "group mail", txt("changed", "restarts")),
+			"find-what-stops-them", "relax-the-probe", "fix-what-ends-them", "fix-what-ends-them",
+		},
 
 		{fromLogAlone(diagnose.CacheThrash), "compare-with-the-slots", "who-needs-sessions", "fix-the-other-cause", "who-needs-sessions"},
 		{crowded(diagnose.CacheThrash, diagnose.Open, 900), "tell-them-apart", "fix-the-other-cause", "raise-slots", "raise-slots"},

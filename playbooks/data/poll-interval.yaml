@@ -24,7 +24,7 @@ runbook:
     The consumer logs `poll timeout has expired` (librdkafka: `MAXPOLL`), and leaves by itself.
   fix: >-
     After a backlog, {poll_timeout_fix}. If a few records take that long, raise `max.poll.interval.ms`. If a call hangs,
-    give it a timeout.
+    give it a timeout. If the application stops calling poll(), pause its partitions and keep polling.
   prevent:
     - >-
       Size batches for a backlog, when every batch is full. A full batch should take at most half of
@@ -52,12 +52,29 @@ verify:
 
 conditions:
   needs_smaller_batches_too: has(records_per_poll) and poll_delay in ["slow-call", "blocked-call"]
-  hang_is_known: unhealthy_dependency == "yes" or never_ends == "yes"
+  # While a service stalls, its callers may hang in a call, or have stopped polling on purpose.
+  hang_is_known: (unhealthy_dependency == "yes" and not has(stopped_together)) or never_ends == "yes"
+  all_stopped_at_once: has(stopped_together) and poll_delay in ["too-much-work", "slow-call", "blocked-call"]
   batch_may_be_large: >-
     not has(batches) and not has(dependency_errors) and
     call_blocked == "unknown" and unhealthy_dependency != "yes" and never_ends != "yes"
   group_stands_still: urgency == "act-now" and batches == "small" and not has(loop_seconds)
   has_spring_listener: framework == "spring" and poll_loop == "own"
+
+steps:
+  - id: check-what-they-share
+    when: all_stopped_at_once
+    unless: has(dependency_errors)
+    if: all consumers stopped together
+    title: &check-the-service Check the database or service that the consumers call
+    text: Consumers that stop together usually wait for the same thing.
+    safety: look
+    asks: &is-it-down
+      name: unhealthy_dependency
+      question: Is it slow or down?
+      yes: the database or service is slow or down
+      no: the database or service is healthy
+    verify: &moves {read: The group's committed offsets., shows: All of them move again., wait: 5m}
 
 decide_by: poll_delay
 branches:
@@ -94,7 +111,9 @@ branches:
         unless: call_blocked == "no"
         if: the evictions go on, and nothing shows that a batch ever ends
         title: Find what `{who}`{on_host} did last, in its log or {stack_dump}
-        text: If the consumer went on later, the work was only slow.
+        text: >-
+          If the consumer went on with its batch later, the work was only slow. If no thread works on its records, it isn't
+          calling poll().
         safety: look
         remedy: dump-threads
         asks:
@@ -162,10 +181,11 @@ branches:
           remedy: restart-group
           text: Don't restart the group yet.
           why: It would block again.
-        verify: &moves {read: The group's committed offsets., shows: All of them move again., wait: 5m}
+        verify: *moves
 
       - id: dump-the-next-owner
         when: has(next_owner)
+        unless: has(stopped_together)
         if: the next owner of its records hangs too
         title: Find what blocks `{next_owner}` on {next_owner_host}, with {stack_dump}
         tells: Call the owner of whatever it waits for.
@@ -213,14 +233,10 @@ branches:
         when: group_stands_still
         unless: has(dependency_errors)
         if: the whole group stands still
-        title: Check the database or service that the consumers call
+        title: *check-the-service
         text: The group had kept up until it stopped. A restart helps only once that call is answered.
         safety: look
-        asks:
-          name: unhealthy_dependency
-          question: Is it slow or down?
-          yes: the database or service is slow or down
-          no: the database or service is healthy
+        asks: *is-it-down
         verify: *moves
 
       - id: fix-the-dependency
@@ -238,7 +254,7 @@ branches:
         title: Find what `{who}`{on_host} did last, in its log or {stack_dump}
         text: >-
           A call hangs if it never ends by itself, as with a lock or a missing timeout. If the consumer went on later, or
-          exited at its next commit, the work was only slow.
+          exited at its next commit, the work was only slow. If no thread works on its records, it isn't calling poll().
         safety: look
         remedy: dump-threads
         asks:
@@ -296,6 +312,22 @@ branches:
         diff: *fewer
         safety: change-client
         remedy: lower max.poll.records
+
+  - id: not-polling
+    if: the application isn't calling poll() (it waits for room in a queue, or has abandoned the consumer)
+    steps:
+      - id: keep-polling
+        title: Pause its partitions and keep polling, or close the consumer if it is abandoned
+        tells: While paused, poll() returns no records, and the consumer stays in its group.
+        text: >-
+          Where the application waits, as for room in a queue, call pause() and go on calling poll() with a timeout above
+          zero. Also pause any partitions that a rebalance adds, and call resume() once there is room. If one thread serves
+          several consumers, it must poll each of them.
+        safety: change-client
+        avoid:
+          remedy: raise max.poll.interval.ms
+          text: Don't raise `max.poll.interval.ms`.
+          why: Its partitions would only be stuck for longer.
 
   - id: it-goes-on
     if: the evictions go on

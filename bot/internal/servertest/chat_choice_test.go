@@ -51,7 +51,7 @@ func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 		d.WantText(d.Card(), "Did it hang for good?", "pressed “Poll timeout”")
 
 		if got := bottest.ButtonsOf(d.Card()); !slices.Contains(got, "Paste log…") || !slices.Contains(got, "Undo answer") {
-			t.Errorf("beside Yes and No, the buttons are %q", got)
+			t.Errorf("beside the answers, the buttons are %q", got)
 		}
 
 		d.Press(bottest.DeskAnna, d.Card(), "Undo answer")

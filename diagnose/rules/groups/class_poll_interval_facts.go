@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
 // batchSpecs are the facts of a cause that evicts for a slow batch.
@@ -24,6 +25,8 @@ func batchSpecs() []diagnose.FactSpec {
 			Meaning: "max.poll.interval.ms of the present members, where that has been raised since the eviction"},
 		diagnose.FactSpec{Name: "worked_before", Unit: diagnose.UnitText, Optional: true,
 			Meaning: "yes where it had committed new records before its late poll"},
+		diagnose.FactSpec{Name: "stopped_together", Unit: diagnose.UnitText, Optional: true,
+			Meaning: "yes where several consumers stopped committing within a minute, and none has committed since"},
 		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
 		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the name of a member that holds its records now, and doesn't commit them either"},
 		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
@@ -70,6 +73,10 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if len(p.losses) > 0 {
 		lossScope(p.losses).addLongestPoll(&values, p.lastLoss())
 		p.lastLoss().addPollTimes(&values)
+
+		if p.losses[0].stoppedWithAllOthers() {
+			values.Text("stopped_together", "yes")
+		}
 	}
 
 	if owner, found := p.findNextOwner(); found && !owner.isNew {
@@ -78,6 +85,51 @@ func (p loop) batchFacts() []diagnose.Fact {
 	}
 
 	return values
+}
+
+// stoppedWithAllOthers reports whether the member and the rest of its group stopped committing within a minute, and haven't
+// gone on. Then they probably wait for the same database or service, whatever backlog one of them had.
+func (l *loss) stoppedWithAllOthers() bool {
+	past := l.history
+
+	// A rebalance may have taken everybody's partitions before the drop.
+	settled := l.lastListing
+	for settled >= 0 && !past.listings[settled].IsSettled() {
+		settled--
+	}
+
+	if settled < 0 {
+		return false
+	}
+
+	var stops []time.Time
+
+	for _, member := range past.listings[settled].Members {
+		var lastCommit time.Time
+		hasLag := false
+
+		for _, partition := range past.listProgressOf(member) {
+			if partition.Still.IsZero() { // it may well be moving
+				return false
+			}
+
+			lastCommit = moment.Later(lastCommit, partition.Still)
+
+			// An offset that was first seen at rest may have stopped long before, unless its first unread record is recent.
+			isDated := !partition.StillLonger || partition.Still.Sub(partition.Oldest) <= time.Minute
+			hasLag = hasLag || (partition.Waiting() > 0 && partition.Committed >= 0 && isDated)
+		}
+
+		if hasLag {
+			stops = append(stops, lastCommit)
+		} else if len(member.Partitions) > 0 {
+			return false
+		}
+	}
+
+	slices.SortFunc(stops, time.Time.Compare)
+
+	return len(stops) > 1 && stops[len(stops)-1].Before(l.droppedAfter) && stops[len(stops)-1].Sub(stops[0]) <= time.Minute
 }
 
 // addLongestPoll adds the longest late poll, by the members' logs and by the metrics of the last one lost.

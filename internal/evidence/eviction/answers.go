@@ -28,6 +28,19 @@ const (
 	StepFormerPollCheck = "rule-out-a-poll-timeout"
 )
 
+// HangSign is what a person has found of a consumer that didn't poll in time. Incidents store it as they do a [LogSign].
+type HangSign string
+
+// The answers to the question about a hang.
+const (
+	SignHung       HangSign = "hung"
+	SignSlow       HangSign = "slow"
+	SignNotPolling HangSign = "not-polling"
+)
+
+// ListHangSteps returns the ids of the steps that ask that question.
+func ListHangSteps() []string { return []string{"find-the-blocked-call", "rule-out-a-hang"} }
+
 // ReadLogSign returns what an answer says of a consumer's log. It is empty for "Can't tell" and for other questions.
 func ReadLogSign(given diagnose.GivenAnswer) LogSign {
 	step, choice, _ := strings.Cut(given.Step, "/")

@@ -60,6 +60,9 @@ func (l clientLog) choose(choices []playbooks.Choice) (_ playbooks.Choice, fits 
 		"SyncGroup rejected": rejectedSyncLine.MatchString(string(l)),
 		"It restarted":       l.answer("restarted") == diagnose.Yes,
 		"Gap in the log":     l.answer("restarted") == diagnose.No,
+
+		"A call hung":           l.answer("call_blocked") == diagnose.Yes,
+		"The work is only slow": l.answer("call_blocked") == diagnose.No,
 	}
 
 	for _, choice := range choices {

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
@@ -16,12 +17,25 @@ var logChoices = map[eviction.LogSign]richtext.Choice{
 	eviction.SignGap:            {Label: "Gap in the log", Found: "the consumer's log has a gap, or just stops"},
 }
 
+// hangChoices has the answers to the question why a consumer didn't poll in time.
+var hangChoices = map[eviction.HangSign]richtext.Choice{
+	eviction.SignHung:       {Label: "A call hung", Found: "a call hung"},
+	eviction.SignSlow:       {Label: "The work is only slow", Found: "the work was only slow"},
+	eviction.SignNotPolling: {Label: "It isn't calling poll()", Found: "the application had stopped calling poll()"},
+}
+
 // LookupChoice returns the choice with an id, whether or not a step offers it now.
 func LookupChoice(id string) (_ richtext.Choice, found bool) {
-	name, isOfLog := strings.CutPrefix(id, eviction.StepLogQuestion+richtext.ChoiceMark)
+	var choice richtext.Choice
 
-	choice, isKnown := logChoices[eviction.LogSign(name)]
-	if !isOfLog || !isKnown {
+	switch stepID, name, _ := strings.Cut(id, richtext.ChoiceMark); {
+	case stepID == eviction.StepLogQuestion:
+		choice, found = logChoices[eviction.LogSign(name)]
+	case slices.Contains(eviction.ListHangSteps(), stepID):
+		choice, found = hangChoices[eviction.HangSign(name)]
+	}
+
+	if !found {
 		return richtext.Choice{}, false
 	}
 
@@ -29,10 +43,10 @@ func LookupChoice(id string) (_ richtext.Choice, found bool) {
 	return choice, true
 }
 
-// QuoteAnswer words an answer to follow the name of who gave it. A choice is quoted by its label alone: somebody who
-// presses Failed requests hasn't said that the consumer went on logging.
+// QuoteAnswer words an answer to follow the name of who gave it. A choice about the log is quoted by its label alone:
+// somebody who presses Failed requests hasn't said that the consumer went on logging.
 func QuoteAnswer(stepID, found string) string {
-	if choice, isChoice := LookupChoice(stepID); isChoice {
+	if choice, isChoice := LookupChoice(stepID); isChoice && strings.HasPrefix(stepID, eviction.StepLogQuestion) {
 		return "pressed “" + choice.Label + "”"
 	}
 

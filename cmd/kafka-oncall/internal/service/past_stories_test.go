@@ -184,7 +184,7 @@ func TestPastAnAnswerCarriesOverToARepeat(t *testing.T) {
 
 	followAsOnCall(t, newJavaGroups(1, slowRecords(0, later)...), func(p *attendant) {
 		p.waitUntil(7 * minute)
-		p.press("No")
+		p.press("The work is only slow")
 		p.waitUntil(12 * minute)
 		p.wantAgreement("🟢", longerLimit, "said that the work was only slow")
 
@@ -200,7 +200,7 @@ func TestPastAnAnswerCarriesOverToARepeat(t *testing.T) {
 func TestPastACarriedAnswerCanBeUndone(t *testing.T) {
 	followAsOnCall(t, newJavaGroups(1, slowRecords(0, 28*minute)...), func(p *attendant) {
 		p.waitUntil(7 * minute)
-		p.press("No")
+		p.press("The work is only slow")
 
 		p.waitUntil(34 * minute)
 		p.readCard().wantNone(askedIfItHung)
@@ -220,7 +220,7 @@ func TestPastAsksAgainBeforeARestartOrForAnotherConsumer(t *testing.T) {
 		answer   string
 		question string
 	}{
-		"the step is a restart":    {slowRecords(0, 28*minute), "Yes", askedIfItHung},
+		"the step is a restart":    {slowRecords(0, 28*minute), "A call hung", askedIfItHung},
 		"another consumer is lost": {[]draw.Event{freeze(0, 4*minute, pause), freeze(1, 32*minute, pause)}, "Gap in the log", "What does the log show?"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,0 +1,78 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestEachAnswerAboutAHangLeadsToItsStep(t *testing.T) {
+	withBacklog := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "full"))
+	keptUp := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "small"))
+
+	for _, c := range []struct {
+		diagnosis    diagnose.Diagnosis
+		choice, want string
+	}{
+		{keptUp, "find-the-blocked-call/hung", "limit-the-call"},
+		{keptUp, "find-the-blocked-call/slow", "one-slow-record"},
+		{keptUp, "find-the-blocked-call/not-polling", "keep-polling"},
+		{withBacklog, "rule-out-a-hang/hung", "limit-the-call"},
+		{withBacklog, "rule-out-a-hang/slow", "more-time"},
+		{withBacklog, "rule-out-a-hang/not-polling", "keep-polling"},
+	} {
+		t.Run(c.choice, func(t *testing.T) {
+			chosen := Situation{Answers: answers{c.choice: diagnose.Yes}}
+			view := defaultSet(t).Fill(View{Diagnosis: &c.diagnosis, Situation: chosen}, []string{"cap-the-batch", c.choice})
+
+			if view.Step.ID != c.want || strings.HasPrefix(view.Step.Title, "If ") {
+				t.Errorf("the next step is %s (%s), want %s without a condition", view.Step.ID, view.Step.Title, c.want)
+			}
+
+			raisesLimit := func(step Step) bool { return strings.Contains(step.View.Command, "max.poll.interval.ms=") }
+			if got, want := slices.ContainsFunc(view.Steps, raisesLimit), strings.HasSuffix(c.choice, "/slow"); got != want {
+				t.Errorf("a longer limit is advised: %t, want %t", got, want)
+			}
+		})
+	}
+}
+
+func TestMoreTimeHasItsConditionUntilSomebodyAnswers(t *testing.T) {
+	steps := defaultSet(t).Steps(evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "full")))
+
+	moreTime := steps[slices.Index(collectIDs(steps), "more-time")]
+	if !strings.HasPrefix(moreTime.Title, "If the work is only slow, ") {
+		t.Errorf("the title is %q", moreTime.Title)
+	}
+}
+
+// Both consumers stopped polling while the service behind them stalled. In the first recording one had a backlog, and the
+// second was made with Describe rights alone.
+func TestConsumersThatStopTogetherAreAskedAboutTheirService(t *testing.T) {
+	for _, name := range []string{"paused-with-backlog", "sampled-stops-polling"} {
+		d := recordedEviction{evidence: recordings + name}.diagnose(t)
+		situation := Situation{Answers: answers{}}
+		var done []string
+
+		for _, press := range []string{"check-what-they-share", "fix-the-dependency", "find-the-blocked-call/not-polling", "keep-polling"} {
+			want, _, _ := strings.Cut(press, "/")
+			if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, done).Step; step.ID != want {
+				t.Fatalf("%s: after %v comes %s, want %s", name, done, step.ID, want)
+			}
+
+			situation.Answers[press] = diagnose.Yes
+			done = append(done, press)
+		}
+	}
+}
+
+// The consumers are back and commit, but nothing dates their last commits.
+func TestUndatedCommitsShowNoCommonStop(t *testing.T) {
+	steps := listStepIDs(t, recordedEviction{evidence: recordings + "catching-up"}.diagnose(t))
+
+	if slices.Contains(steps, "check-what-they-share") {
+		t.Errorf("the steps are %v", steps)
+	}
+}
