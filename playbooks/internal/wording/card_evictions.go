@@ -42,6 +42,9 @@ func countEvictions(view View) string {
 		evictions.Restart.IsCalm = false
 	}
 
+	if eviction.IsLoss(finding) { // "crashes" under a headline about a session timeout would be a second cause
+		evictions.Class = finding.Class
+	}
 	if view.Course.Fix.Confirmed { // the line Now says since when there has been none
 		evictions.Restart = diagnose.GroupRestart{}
 	}

@@ -100,14 +100,20 @@ func describeCause(finding diagnose.Finding) string {
 	return richtext.AsSentence(say.Upper(past))
 }
 
-// describeLookAlike names another cause that leaves the very same traces, while the trouble goes on.
+// describeLookAlike says what a kept cause can't be told from, while the trouble goes on.
 func describeLookAlike(view View, finding diagnose.Finding) string {
 	other, exists := finding.Fact("look_alike")
-	if !exists || view.hasEnded() || view.Course.Well {
+
+	switch {
+	case view.hasEnded() || view.Course.Well:
 		return ""
+	case exists:
+		return say.Upper(other.Text) + " looks the same."
+	case finding.Class == diagnose.SlowBatch:
+		return "That comes from work that is slow or hung."
 	}
 
-	return say.Upper(other.Text) + " looks the same."
+	return ""
 }
 
 // describePast names the cause in a sentence that can stand in any paragraph.

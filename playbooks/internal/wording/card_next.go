@@ -158,7 +158,8 @@ func (v View) mayHaveAppliedStep() bool {
 func describeTurnover(view View, finding diagnose.Finding) Rich {
 	course := view.Course
 	namesFormerConsumer := course.Kept && course.Restarted && len(finding.Scope.Members) > 0
-	if !namesFormerConsumer || view.mayHaveAppliedStep() || course.isCommonOutage() {
+	isForAllConsumers := view.Step.View.Diff != ""
+	if !namesFormerConsumer || isForAllConsumers || view.mayHaveAppliedStep() || course.isCommonOutage() {
 		return nil
 	}
 	if course.Empty {

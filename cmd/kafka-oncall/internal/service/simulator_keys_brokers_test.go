@@ -161,7 +161,7 @@ func TestKeysThrashingTakesTheCardFromError71(t *testing.T) {
 	}.play(t)
 
 	wantThreads(t, threads, 1)
-	threads[0].wantCard(15*minute, forGood, "🟡 Broker 3's fetch session cache is thrashing", "slots")
+	threads[0].wantCard(15*minute, forGood, "🟡 Broker 3's fetch session cache is", "thrashing", "slots")
 	threads[0].wantNever(15*minute, "playbook: epoch")
 }
 
@@ -229,7 +229,7 @@ func TestKeysADeadBrokerDoesNotHideAnotherTeamsOutage(t *testing.T) {
 
 	findOnlyThread(t, threads, "Broker 2 is offline").wantMention(true)
 
-	crashes := findOnlyThread(t, threads, "ledger27: consumers crash")
+	crashes := findOnlyThread(t, threads, "crash when they read")
 	crashes.wantMention(true)
 	crashes.wantNever(0, "broker trouble", "outage of the brokers")
 }

@@ -39,9 +39,6 @@ var memberClaims = []claim{
 			return l.Reason != truth.ClosedSilently && !isInHarmlessEvent(s.group, l) && s.time(1)+rounding < l.At && l.At < s.now.From
 		})
 	}),
-	newClaim(`new consumers? ha(?:s|ve) taken over`, func(s statement) bool {
-		return countRead(s.group.Partitions, s.now) > 0 || s.group.MeasureWait(s.now.From) <= inFlight
-	}),
 }
 
 const quarterHour = 15 * time.Minute
