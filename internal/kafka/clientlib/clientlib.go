@@ -1,5 +1,5 @@
-// Package clientlib is the one table of how Kafka's client libraries behave as members of a group. The rules, the
-// playbooks and the lint command read it.
+// Package clientlib is the one table of Kafka's client libraries: how each behaves as a member of a group, what it calls
+// its settings, and which words in a log show that it wrote a line. The rules, the playbooks and the lint command read it.
 //
 //	profile := clientlib.Lookup(diagnose.LibraryKafkaJS)
 //	if profile.HandlerCanBlockHeartbeats() { … }
@@ -10,6 +10,9 @@
 // A library is recognised in package diagnose, where the evidence is: see [diagnose.ClientIDLibrary],
 // [diagnose.MemberIDLibrary], [diagnose.Software.Library] and [diagnose.LogFinding.Library]. [Recognize] adds the
 // words that only one library writes to a log, and [RecognizeSubscription] the way it encodes its subscription.
+//
+// What concerns a single cause stays with that cause, such as a playbook's variant for kafkajs or the meaning of a log
+// line. docs/maintainers/changing.md lists the places that name a library.
 package clientlib
 
 import (
@@ -134,14 +137,17 @@ type Cooperative struct {
 	Prepare string
 }
 
-// Log is what a library writes when a timer runs out.
+// Log is what a library writes when a timer runs out, and how its lines are recognised.
 type Log struct {
 	PollTimeout    Line
 	SessionTimeout Line
 	// Fenced replaces SessionTimeout in a KIP-848 group, where only the coordinator times the session.
 	Fenced Line
-	// marks matches words that only this library writes.
+
+	// marks matches the names of the library's loggers and the form of its errors, such as "[thrd:" in librdkafka.
 	marks *regexp.Regexp
+	// groupMarks matches sentences about a group that only this library writes.
+	groupMarks *regexp.Regexp
 }
 
 // Line is something to search a log for. The zero Line means that the library writes nothing.
@@ -168,13 +174,37 @@ func Lookup(library diagnose.Library) Profile {
 // Recognize returns the library whose own words a log line has, or "" if the line doesn't tell.
 func Recognize(line string) diagnose.Library {
 	for _, library := range recognitionOrder {
-		if profiles[library].Log.marks.MatchString(line) {
+		log := profiles[library].Log
+		if matches(log.marks, line) || matches(log.groupMarks, line) {
 			return library
 		}
 	}
 
 	return ""
 }
+
+// RecognizeFamily returns the library whose logger or error a log line has, or "" if the line doesn't tell. Both Python
+// libraries count as kafka-python here, because they share their errors and the names of their settings.
+func RecognizeFamily(line string) diagnose.Library {
+	for _, library := range recognitionOrder {
+		if !matches(profiles[library].Log.marks, line) {
+			continue
+		}
+		if library == diagnose.LibraryAiokafka {
+			return diagnose.LibraryKafkaPython
+		}
+
+		return library
+	}
+
+	if pythonErrors.MatchString(line) {
+		return diagnose.LibraryKafkaPython
+	}
+
+	return ""
+}
+
+func matches(marks *regexp.Regexp, line string) bool { return marks != nil && marks.MatchString(line) }
 
 // RecognizeAssignor returns the only library that has an assignor of that name, or "". All others take Java's names.
 func RecognizeAssignor(name string) diagnose.Library {

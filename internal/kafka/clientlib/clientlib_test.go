@@ -83,3 +83,46 @@ func TestRecognize(t *testing.T) {
 		}
 	}
 }
+
+func TestRecognizeFamily(t *testing.T) {
+	lines := map[string]diagnose.Library{
+		"org.apache.kafka.common.errors.TimeoutException: Expiring 3 record(s)": diagnose.LibraryJava,
+		"kafka server: Message was too large":                                   diagnose.LibrarySarama,
+		"kafka.errors.NoBrokersAvailable: NoBrokersAvailable":                   diagnose.LibraryKafkaPython,
+		"aiokafka.errors.KafkaConnectionError: Unable to bootstrap":             diagnose.LibraryKafkaPython,
+		"[Error 10] MessageSizeTooLargeError":                                   diagnose.LibraryKafkaPython,
+		"dial tcp 10.0.0.1:9092: connection refused":                            "",
+	}
+
+	for line, want := range lines {
+		if got := clientlib.RecognizeFamily(line); got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestNameInErrorAdvice(t *testing.T) {
+	cases := []struct {
+		library diagnose.Library
+		setting clientlib.Term
+		want    string
+		isName  bool
+	}{
+		{"", "max.request.size", "max.request.size", true},
+		{diagnose.LibraryJava, "max.request.size", "max.request.size", true},
+		{diagnose.LibraryLibrdkafka, "max.request.size", "message.max.bytes", true},
+		{diagnose.LibraryLibrdkafka, "bootstrap.servers", "bootstrap.servers", true},
+		{diagnose.LibraryKafkaPython, "max.request.size", "max_request_size", true},
+		{diagnose.LibraryAiokafka, "max.request.size", "max_request_size", true},
+		{diagnose.LibraryAiokafka, "delivery.timeout.ms", "delivery timeout", false},
+		{diagnose.LibrarySarama, "request.timeout.ms", "request timeout", false},
+		{diagnose.LibrarySarama, "min.insync.replicas", "min.insync.replicas", true},
+	}
+
+	for _, c := range cases {
+		got, isName := clientlib.Lookup(c.library).Words.NameInErrorAdvice(c.setting)
+		if got != c.want || isName != c.isName {
+			t.Errorf("%q %s: got %q, %t, want %q, %t", c.library, c.setting, got, isName, c.want, c.isName)
+		}
+	}
+}

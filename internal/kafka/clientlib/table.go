@@ -44,6 +44,7 @@ var unknown = Profile{
 		Prepare:  "First adapt the rebalance callbacks: in librdkafka, assign() must become incremental_assign().",
 	},
 	Words: Words{
+		HasJavaSettings:  true,
 		RebalanceTimeout: "max.poll.interval.ms in Java and librdkafka",
 		AutoCommitOff:    "enable.auto.commit=false",
 		StackDump:        "a thread dump",
@@ -79,6 +80,7 @@ var java = Profile{
 		Prepare:  prepareCallbacks,
 	},
 	Words: Words{
+		HasJavaSettings:  true,
 		RebalanceTimeout: string(PollLimit),
 		AutoCommitOff:    "enable.auto.commit=false",
 		StackDump:        "a thread dump",
@@ -123,6 +125,13 @@ var librdkafka = Profile{
 			RevokeCallback:    "the rebalance callback",
 			CooperativeSticky: "cooperative-sticky",
 		},
+		ErrorSettings: map[Term]string{
+			producerBuffer: "queue.buffering.max.messages",
+			maxRequestSize: "message.max.bytes",
+			RequestTimeout: "socket.timeout.ms",
+			trustedCAs:     "ssl.ca.location",
+		},
+		HasJavaSettings:  true,
 		RebalanceTimeout: string(PollLimit),
 		AutoCommitOff:    "enable.auto.commit=false",
 		StackDump:        "a thread dump",
@@ -176,7 +185,7 @@ var franzGo = Profile{
 	Log: Log{
 		SessionTimeout: Line{Words: "heartbeat errored", Needs: "kgo.WithLogger at level info"},
 		Fenced:         Line{Words: "abandoning assignment", Needs: "kgo.WithLogger at level info"},
-		marks:          regexp.MustCompile(`heartbeat errored|beginning heartbeat loop|join and sync loop errored`),
+		groupMarks:     regexp.MustCompile(`heartbeat errored|beginning heartbeat loop|join and sync loop errored`),
 	},
 }
 
@@ -219,7 +228,8 @@ var sarama = Profile{
 	},
 	Log: Log{
 		SessionTimeout: Line{Words: "heartbeat loop stopped", Needs: "sarama.Logger"},
-		marks:          regexp.MustCompile(`(?i:\[sarama\])|kafka server: |kafka: (?:client has|error while)|consumergroup/session/`),
+		marks:          regexp.MustCompile(`(?i:\[sarama\])|kafka server: |kafka: (?:client has|error while)`),
+		groupMarks:     regexp.MustCompile(`consumergroup/session/`),
 	},
 }
 
@@ -253,7 +263,8 @@ var kafkaGo = Profile{
 	},
 	Log: Log{
 		SessionTimeout: Line{Words: "Unknown Member ID", Needs: "ReaderConfig.ErrorLogger"},
-		marks:          regexp.MustCompile(`kafka\.\(\*|\[\d+\](?: [A-Z]\w+){2,}: the |(?:started|stopped) heartbeat for group`),
+		marks:          regexp.MustCompile(`kafka\.\(\*|\[\d+\](?: [A-Z]\w+){2,}: the `),
+		groupMarks:     regexp.MustCompile(`(?:started|stopped) heartbeat for group`),
 	},
 }
 
@@ -292,6 +303,7 @@ var kafkaPython = Profile{
 	},
 	Words: Words{
 		Terms:            pythonTerms(map[Term]string{CooperativeSticky: "CooperativeStickyAssignor (from 3.0 on)"}),
+		ErrorSettings:    pythonErrorSettings,
 		RebalanceTimeout: "max_poll_interval_ms",
 		AutoCommitOff:    "enable_auto_commit=False",
 		StackDump:        "a py-spy dump",
@@ -299,13 +311,17 @@ var kafkaPython = Profile{
 	Log: Log{
 		PollTimeout:    Line{Words: "poll timeout has expired", Otherwise: "in 2.0: poll expired", Needs: pythonLogging, OwnTimer: true},
 		SessionTimeout: Line{Words: "Heartbeat session expired", Needs: pythonLogging, OwnTimer: true},
-		marks:          regexp.MustCompile(kafkaPythonLoggers + `|` + kafkaPythonWords),
+		marks:          regexp.MustCompile(`\bkafka\.(?:errors|conn)\b`),
+		groupMarks:     regexp.MustCompile(kafkaPythonLoggers + `|` + kafkaPythonWords),
 	},
 }
 
-// aiokafka has copied kafka-python's errors, such as "[Error 25] UnknownMemberIdError", and many of its lines. It has none of these.
+// pythonErrors matches the errors that aiokafka has copied from kafka-python, such as "[Error 25] UnknownMemberIdError".
+var pythonErrors = regexp.MustCompile(`\[Error \d+\] \w+Error|KafkaTimeoutError|NoBrokersAvailable`)
+
+// aiokafka has also copied many of kafka-python's lines about a group, but has none of these loggers and words.
 const (
-	kafkaPythonLoggers = `\bkafka\.(?:errors|conn)\b|(?:^|[^\w.])kafka\.coordinator(?:\.(?:base|consumer|heartbeat))?(?:$|[^\w.])`
+	kafkaPythonLoggers = `(?:^|[^\w.])kafka\.coordinator(?:\.(?:base|consumer|heartbeat))?(?:$|[^\w.])`
 	kafkaPythonWords   = `Heartbeat poll expired|poll timeout has expired.*max_poll_interval_ms|Heartbeat session expired, marking|` +
 		`Heartbeat: local member_id|Leaving consumer group|Auto offset commit failed for group|is rebalancing; rejoining|` +
 		`lost membership; forcibly|due to fenced id error|group membership out of date`
@@ -336,6 +352,7 @@ var aiokafka = Profile{
 	Constraints: Constraints{JoinWithinRequestTimeout: true},
 	Words: Words{
 		Terms:            pythonTerms(nil),
+		ErrorSettings:    pythonErrorSettings,
 		RebalanceTimeout: "rebalance_timeout_ms",
 		AutoCommitOff:    "enable_auto_commit=False",
 		StackDump:        "a py-spy dump",
@@ -343,7 +360,8 @@ var aiokafka = Profile{
 	Log: Log{
 		PollTimeout:    Line{Words: "LeaveGroup request succeeded", Needs: "level INFO"},
 		SessionTimeout: Line{Words: "member_id was not recognized"},
-		marks: regexp.MustCompile(`aiokafka\.|Heartbeat session expired - marking|Heartbeat failed: local member_id|` +
+		marks:          regexp.MustCompile(`aiokafka\.`),
+		groupMarks: regexp.MustCompile(`Heartbeat session expired - marking|Heartbeat failed: local member_id|` +
 			`OffsetCommit failed for group \S+ due to group error|Auto offset commit failed: |LeaveGroup request succeeded`),
 	},
 }
@@ -380,6 +398,18 @@ var kafkaJS = Profile{
 		SessionTimeout: Line{Words: "not aware of this member"},
 		marks:          regexp.MustCompile(`KafkaJS\w|"logger":"kafkajs"`),
 	},
+}
+
+// pythonErrorSettings has only the settings that exist in both Python libraries, because an error may come from either.
+var pythonErrorSettings = map[Term]string{
+	offsetReset:        "auto_offset_reset",
+	bootstrapServers:   "bootstrap_servers",
+	maxRequestSize:     "max_request_size",
+	Assignors:          "partition_assignment_strategy",
+	RequestTimeout:     "request_timeout_ms",
+	saslMechanism:      "sasl_mechanism",
+	securityProtocol:   "security_protocol",
+	transactionTimeout: "transaction_timeout_ms",
 }
 
 // pythonTerms returns the names in the Python libraries, which are Java's with underscores, and a library's own.
