@@ -111,7 +111,6 @@ func (s *Server) wire(deps Deps) {
 		Outbox:    s.outbox,
 		Pages:     s.pages,
 		Checks:    s.checks,
-		Episodes:  s.episodes,
 		Overrides: s.overrides,
 		Sampler:   sampler,
 		Real:      deps.Real,

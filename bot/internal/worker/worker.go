@@ -49,7 +49,6 @@ type Deps struct {
 	Outbox    *outbox.Sender
 	Pages     *paging.Service
 	Checks    *check.Scheduler
-	Episodes  *memory.Episodes
 	Overrides *memory.Overrides
 	// Sampler is nil without a watcher.
 	Sampler Sampler

@@ -91,20 +91,6 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	return work
 }
 
-// ListLastMoves returns when each of some partitions last moved before a moment, where its commits show that.
-func (t *Timeline) ListLastMoves(partitions []diagnose.TopicPartition, before time.Time) []time.Time {
-	var moves []time.Time
-	commits := t.Commits()
-
-	for partition := range t.selectPartitions(partitions) {
-		if at, isExact := commits.FindLastProgress(partition.PartitionProgress, before); isExact {
-			moves = append(moves, at)
-		}
-	}
-
-	return moves
-}
-
 // countCommittedWithin is how far the offsets of some partitions moved in a span, at least. It counts from each
 // partition's first commit in the span, since older commits may have been thinned out.
 func (t *Timeline) countCommittedWithin(partitions []diagnose.TopicPartition, span Span) (records int64) {

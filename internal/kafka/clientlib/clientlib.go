@@ -242,9 +242,6 @@ func (p Profile) MaySendPollLimit() bool {
 // HandlerCanBlockHeartbeats reports whether a slow handler alone may let the session expire.
 func (p Profile) HandlerCanBlockHeartbeats() bool { return p.Heartbeats != HeartbeatsOwnThread }
 
-// MayAutoCommitDuringBatch reports whether the library may commit by itself while the application works on a batch.
-func (p Profile) MayAutoCommitDuringBatch() bool { return p.AutoCommit != AutoCommitInPoll }
-
 // Membership is how a member takes part in its group.
 type Membership struct {
 	Static bool // it has a group.instance.id

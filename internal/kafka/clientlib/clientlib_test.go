@@ -34,7 +34,7 @@ func TestAnUnknownLibraryMayDoAnything(t *testing.T) {
 	for _, name := range []diagnose.Library{"", "rust-rdkafka"} {
 		profile := clientlib.Lookup(name)
 
-		allows := profile.MayHavePollTimer() && profile.HandlerCanBlockHeartbeats() && profile.MayAutoCommitDuringBatch()
+		allows := profile.MayHavePollTimer() && profile.HandlerCanBlockHeartbeats()
 		demands := profile.Constraints.SessionWithinPollLimit && profile.Constraints.JoinWithinRequestTimeout
 		if profile.IsKnown() || !allows || !demands {
 			t.Errorf("%q: %+v", name, profile)

@@ -24,8 +24,6 @@ const (
 	// DeploySurge is the share of consumers that a default rolling update runs
 	// twice: the old ones' sessions stay for at least 120 s.
 	DeploySurge = 0.25
-	// SurgeBlueGreen is the same for a deploy that starts everything twice.
-	SurgeBlueGreen = 1.0
 	// SkewSmall and Skew are the room for parts that fill unevenly: measured,
 	// the first refusal comes at 66–80 % of 200 slots and 86–91 % of 1,000.
 	SkewSmall = 1.5

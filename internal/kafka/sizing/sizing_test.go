@@ -13,7 +13,7 @@ func TestSlotsAreMultiplesOfEightAndNeverRefused(t *testing.T) {
 	}{
 		{"default for a small cluster", 40, 2, DeploySurge, 1000},
 		{"the measured case", 1284, 26, DeploySurge, 2072}, // (1605 + 52) × 1.25 = 2071.25
-		{"blue/green doubles the consumers", 1284, 26, SurgeBlueGreen, 3280},
+		{"blue/green doubles the consumers", 1284, 26, 1, 3280},
 		{"a multiple stays", 1280, 0, DeploySurge, 2000},
 		{"nothing", 0, 0, 0, 1000},
 		{"negative counts as nothing", -5, -5, -1, 1000},
