@@ -48,15 +48,22 @@ func limitPausesByWait(partitions []Partition, group *diagnose.Group, now time.T
 	}
 
 	wait, known := measureUsualWait(withComparableLag(group).Lag, usualUntil)
-	commitsWithin := wait + sampleInterval
-	hasLearnedPause := group.Habit.CommitPauseSeconds > 0
+	learned := fromSeconds(group.Habit.CommitPauseSeconds)
+	commitsWithin := max(wait, learned) + sampleInterval
 
-	if !known || hasLearnedPause || commitsWithin >= OutageWait {
+	if (!known && learned == 0) || commitsWithin >= OutageWait {
 		return
 	}
 
 	for i := range partitions {
 		partition := &partitions[i]
+
+		// A learned wait vouches for a pause of its own length. Two minutes of work after each burst don't vouch for
+		// the ten minutes between the bursts.
+		if learned > 0 && partition.Pause <= commitsWithin {
+			continue
+		}
+
 		partition.commitsWithin = commitsWithin
 		partition.Pause = max(min(partition.Pause, commitsWithin), partition.lastBatch)
 	}

@@ -84,6 +84,9 @@ func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) 
 	switch {
 	case waited < allowed:
 		return false
+	case waited < OutageWait && t.lagFalls():
+		// Rates that reach back to before a burst understate the pace, and the next commit may well end the wait.
+		return false
 	case !t.CatchesUp():
 		return true
 	default:

@@ -133,3 +133,21 @@ func TestABlockedPartitionIsAnOutageBesideALongCatchUp(t *testing.T) {
 		}
 	})
 }
+
+// The group needs two minutes for the burst that comes every ten, and the bot learns that wait. A deploy then delays one
+// burst for just over four minutes, and a consumer hangs before the next.
+func TestALearnedWaitAfterBurstsNeitherBringsNorHidesAMention(t *testing.T) {
+	sample.SkipLong(t)
+
+	const outageAt = 87 * minute
+
+	_, messages := simulate(t, draw.New(77103).Keep("pricing06"), byWatcher)
+
+	mentions := listMentions(messages)
+	if len(mentions) == 0 {
+		t.Fatal("on-call wasn't mentioned")
+	}
+	if after := troubleAt + mentions[0] - outageAt; after < 0 || after > timeline.OutageWait+30*time.Second {
+		t.Errorf("on-call was first mentioned %s after the outage began", after)
+	}
+}
