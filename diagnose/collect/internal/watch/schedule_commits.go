@@ -98,7 +98,13 @@ func (l *scheduleLearner) keepUp(sample scheduleSample, moved bool) {
 	tracker := &l.commits
 	interval := sample.at.Sub(l.last.at).Round(10 * time.Second)
 
-	tracker.keptUp += interval
+	// The minutes in which a job starts, works off its backlog and closes would add up to a service's proof.
+	hadReadersThroughout := sample.neverJoins || (l.last.hasMembers && sample.hasMembers)
+	hasCaughtUp := l.last.lag() > 2*(sample.end-l.last.end)
+	if hadReadersThroughout && !hasCaughtUp {
+		tracker.keptUp += interval
+	}
+
 	if !moved {
 		return
 	}

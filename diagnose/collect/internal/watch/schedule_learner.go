@@ -66,9 +66,9 @@ func (l *scheduleLearner) add(sample scheduleSample, interval time.Duration) {
 		l.followRuns(sample)
 	}
 
-	// A job that was found waiting, and has now read everything, shows nothing by keeping up for a moment.
+	// A job that was found waiting or empty, and has now read everything, shows nothing by keeping up for a moment.
 	hasWaitToProve := l.Empty.Longest+l.Night.Longest+l.Uncommitted.Longest > 0
-	if l.commits.keptUp >= provingTime && !hasWaitToProve {
+	if l.commits.keptUp >= provingTime && !hasWaitToProve && !l.mayBeInFirstJobRun(sample) {
 		l.Known = true
 	}
 

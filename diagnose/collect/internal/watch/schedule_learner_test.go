@@ -66,6 +66,8 @@ func TestWhatAWaitTeaches(t *testing.T) {
 		"runs that don't catch up":       {minutes: ".c.....c.....c.....c."},
 		"the last run failed":            {minutes: ".C.....C.....C.....m."},
 		"a job that became a service":    {minutes: ".C...C...C...CCCCCCCCCC."},
+		"a service that was found dead":  {minutes: down(time.Hour) + up(40*time.Minute) + "."},
+		"a job that keeps up for long":   {minutes: strings.Repeat(down(time.Hour)+up(40*time.Minute), 2) + ".", run: 60},
 		"a service's outage":             {minutes: "CCCCC.......C."},
 		"pauses after evictions":         {minutes: "CE.....CE.....CE.....C."},
 		"a job's last run was evicted":   {minutes: "C.....C.....CE."},
@@ -94,6 +96,10 @@ func TestAGroupIsUnprovenUntilItWasSeenToWork(t *testing.T) {
 		"mmmmC":                       {true, true},
 		"....C.":                      {true, true},
 		"CCC":                         {true, false},
+		"mCC.":                        {true, false},
+		"mmCCC":                       {true, false},
+		".CCCCCCCC.":                  {true, false},
+		"." + up(32*time.Minute):      {false, false},
 		"CE":                          {false, true},
 		"..m..":                       {false, true},
 		strings.Repeat("m", 31) + ".": {false, true},
@@ -106,6 +112,15 @@ func TestAGroupIsUnprovenUntilItWasSeenToWork(t *testing.T) {
 		if got.MayBeJob != want.mayBeJob || got.MayCommitRarely != want.mayCommitRarely {
 			t.Errorf("%s: %+v, want %+v", minutes, got, want)
 		}
+	}
+}
+
+func TestAJobsPauseTeachesOnAQuietTopic(t *testing.T) {
+	script := newLearnerScript()
+	script.sample.markers = 1000 // more than ever waits
+
+	if got := script.play("C.....C."); got.RunPauseSeconds != 6*60 {
+		t.Errorf("%+v, want a pause of 6 minutes", got)
 	}
 }
 

@@ -139,6 +139,13 @@ func (l *scheduleLearner) continueRun(sample scheduleSample) {
 	if lasted >= min(2*l.Night.Longest, day) {
 		l.forgetNights()
 	}
+
+	// A job closes once it has caught up. If the group stays, then its only pause was an outage after all, such as that
+	// of a service which was down when the bot started.
+	hasOnlyLongPause := l.Empty.Repeated == 0 && l.Empty.Longest > lasted
+	if hasOnlyLongPause && l.commits.keptUp >= provingStay {
+		l.Empty = ledger.Wait{Outage: l.Empty.Longest, OutageAt: l.RunningSince}
+	}
 }
 
 func (l *scheduleLearner) endRun(sample scheduleSample) {
@@ -163,10 +170,11 @@ func (l *scheduleLearner) continuePause(sample scheduleSample) {
 		l.Committed = sample.committed
 	}
 
+	// On a quiet topic, the lag stays as small as transaction markers may leave it. The log's end still shows each record.
 	if l.last.lag() > 0 {
 		l.runs.waitingSince = cmp.Or(l.runs.waitingSince, l.last.at)
-	} else if sample.lag() > 0 {
-		l.runs.waitingSince = sample.at
+	} else if sample.end > l.last.end {
+		l.runs.waitingSince = cmp.Or(l.runs.waitingSince, sample.at)
 	}
 
 	l.runs.isAfterFirstRun = l.runs.isAfterFirstRun || l.Brief
@@ -301,6 +309,13 @@ func (l *scheduleLearner) isOutOfHours(stop time.Time) bool {
 
 // mayBeJob reports whether nothing has shown yet that the group is meant to run for good.
 func (l *scheduleLearner) mayBeJob() bool { return !l.Known && l.measureRun() < provingStay }
+
+// mayBeInFirstJobRun reports whether a group that was found without members has got its first ones, which haven't stayed
+// for long yet. A group that started as soon as records came has shown that it lets none wait.
+func (l *scheduleLearner) mayBeInFirstJobRun(sample scheduleSample) bool {
+	isFirstRun := l.LastRun == 0 && l.RunningSince.After(l.WatchedSince)
+	return isFirstRun && sample.hasMembers && !l.StartsOnDemand && l.mayBeJob()
+}
 
 func (l *scheduleLearner) isService() bool {
 	return l.measureRun() >= day || l.last.at.Sub(l.ServedUntil) < serviceKept
