@@ -194,15 +194,17 @@ func renderEarlierCard(state incident.State) playbooks.Message {
 		return playbooks.Message{Text: title + ".", Title: boldTitle(title)}
 	}
 
-	summary := "None of this is new, so I open no threads for it. "
+	var summary string
 	var details []playbooks.Detail
 
 	if len(lines) > 0 {
+		summary += "I open no threads for trouble from before my start. "
 		details = append(details, playbooks.Detail{Title: "Worst first", Lines: boundLines(lines)})
 	}
 	if len(unproven) > 0 {
-		summary += "A group that I haven't seen work may be a job or a sink. If it should be reading now, it needs you. "
-		details = append(details, playbooks.Detail{Title: "I haven't seen these groups work", Lines: nameUnproven(unproven)})
+		summary += "A group that I haven't seen work may be a job or a sink, so I wake nobody for its wait yet. " +
+			"If it should be reading now, it needs you. "
+		details = append(details, playbooks.Detail{Title: "I haven't seen these groups work", Lines: listUnproven(unproven)})
 	}
 
 	return playbooks.Message{
@@ -211,6 +213,21 @@ func renderEarlierCard(state incident.State) playbooks.Message {
 		Summary: playbooks.T(summary + "Ask about one with /kafka-diagnose, or set ignore under clusters[].groups."),
 		Details: details,
 	}
+}
+
+// listUnproven gives each group's lag and wait as they were when it was listed, so that the message needs no edit for
+// each check. Too many groups for that are only named.
+func listUnproven(alerts []incident.Alert) (lines []playbooks.Rich) {
+	if len(alerts) > troubleShown {
+		return nameUnproven(alerts)
+	}
+
+	for _, alert := range alerts {
+		text := cmp.Or(alert.First, alert.Subject.String()) + " (" + alert.Cluster + ")"
+		lines = append(lines, playbooks.Parted(text))
+	}
+
+	return lines
 }
 
 // nameUnproven puts several groups on a line, because a cluster may have far more jobs than a card has lines.

@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -56,6 +57,26 @@ func (t Trouble) estimateBeginning() time.Time {
 	return sign.Since
 }
 
+// describeWait is a group's line in the opening list, by which people tell a job between two runs from a dead service.
+func (t Trouble) describeWait() string {
+	sign := t.Sign
+	line := "Group " + playbooks.Clean(t.Subject.Name, card.MaxName) + " had a lag of " + say.Count(sign.Lag()) + " at " + say.Clock(t.At)
+
+	var details []string
+	if sign.Kind == diagnose.SignUnread {
+		details = append(details, "no members")
+	}
+	if !sign.Since.IsZero() {
+		details = append(details, "no progress for at least "+say.Span(t.At.Sub(sign.Since)))
+	}
+
+	if len(details) == 0 {
+		return line
+	}
+
+	return line + ", with " + say.List(details)
+}
+
 // AsAlert turns trouble into an alert of the bot's own, routed to its owner.
 func (t Trouble) AsAlert(cfg routing.Config, cluster string) incident.Alert {
 	alert := incident.Alert{
@@ -72,6 +93,9 @@ func (t Trouble) AsAlert(cfg routing.Config, cluster string) incident.Alert {
 	}
 	if t.Urgency == diagnose.ActNow {
 		alert.Severity = "critical"
+	}
+	if alert.Unproven {
+		alert.Summary = t.describeWait()
 	}
 
 	alert.Labels = map[string]string{"alertname": alert.Name, "cluster": cluster, "severity": alert.Severity}

@@ -120,10 +120,16 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	}
 
 	o := describeUnreadGroup(f, u, how, path, g.Reading)
-	if period := time.Duration(g.Habit.RunPauseSeconds) * time.Second; period > 0 && sign.Kind != "" && !u.Left.IsZero() && f.At().Sub(u.Left) > period {
+
+	// Without the offsets topic, only the group's health dates a stop that is older than the watcher's snapshots.
+	stopped := cmp.Or(u.Left, sign.Since)
+	pause := time.Duration(g.Habit.RunPauseSeconds) * time.Second
+	isOverdue := pause > 0 && !stopped.IsZero() && f.At().Sub(stopped) > pause
+
+	if isOverdue && sign.Kind != "" {
 		o.Headline = "Group " + g.ID + " has missed a run"
 		o.Past = "Group " + g.ID + " missed a run"
-		o.Summary = "It is a job that runs about every " + say.Ago(period) + ", and has no consumers. " + o.Summary
+		o.Summary = "It has no consumers, and I expect pauses of up to " + say.Span(pause) + ". " + o.Summary
 	}
 
 	o.Summary += health.DescribeBriefLife(f, g)
@@ -209,7 +215,7 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		o.Summary = "Its last commit was at " + say.Clock(u.LastCommit) + "."
 		o.Missing = append(o.Missing, "who read it last")
 	default:
-		o.Summary = "I can't see since when."
+		o.Summary = "I can't see when its last consumer left."
 		o.Missing = append(o.Missing, "who read it last, and until when")
 	}
 

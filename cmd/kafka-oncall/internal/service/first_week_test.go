@@ -137,6 +137,7 @@ func TestFirstHoursKeepTheirMentions(t *testing.T) {
 		w.wantMention("closes", 4*hour, 5*minute)
 		w.wantMention("thrice", 190*minute, 5*minute)
 		w.wantMention("misses-a-run", 190*minute, 35*minute)
+		w.wantText(w.card("misses-a-run"), "has missed a run", "I expect pauses of up to 5")
 		w.wantMention("blocked", 90*minute, 7*minute)
 		w.wantMention("on-demand", 2*hour, 5*minute)
 		w.wantMention("crawls", 150*minute, 10*minute)
@@ -194,6 +195,8 @@ func TestHoldingBackIsVisibleAndEnds(t *testing.T) {
 		w.watchUntil(5 * minute)
 		list := w.card("wasn't seen at work yet")
 		w.wantText(list, "sink", "hourly", "hung", "dead", "retired")
+		w.wantText(list, "retired had a lag of 55,920 at 09:03 UTC, with no members and no progress for at least 93 min")
+		w.wantText(list, "hung had a lag of 14,520 at 09:03 UTC, with no progress for at least 3 min")
 
 		for _, group := range []string{"hourly", "hung"} {
 			answer := w.command("group " + group)
