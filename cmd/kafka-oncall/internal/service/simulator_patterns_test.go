@@ -92,7 +92,13 @@ func listWordyScenarios() map[string]draw.Scenario {
 		together.Groups[i].Events = []draw.Event{{Kind: draw.AllDead, Clean: true, At: troubleAt, Lasts: 6 * minute}}
 	}
 
+	idleJob := newPlainGroups(1)
+	idleJob.HidesOffsetsTopic = true
+	idleJob.Groups[0].IsJob = true
+	idleJob.Groups[0].Events = []draw.Event{{Kind: draw.JobRun, At: draw.LeadIn - 20*minute, Lasts: 3 * minute}}
+
 	return map[string]draw.Scenario{
+		"the opening list":                    idleJob,
 		"a whole thread, with its postmortem": drawn(1, "fraud04"),
 		"a second trouble":                    drawn(1, "billing00"),
 		"a release before the trouble":        drawn(1, "pricing22"),

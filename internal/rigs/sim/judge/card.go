@@ -36,6 +36,7 @@ var (
 	isAside          = newPattern(`^(Also|\S* ?Unrelated)\b`)
 	namesOthers      = newPattern(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (in the same minute|had stopped too)`)
 	manyGroups       = newPattern(`\b\d+ (groups|more)\b`)
+	unprovenTitle    = newPattern(`^Has lag, and wasn't seen at work yet`)
 	nameLike         = newPattern(`[a-z]+\d+(\.v\d+)?`)
 )
 
@@ -152,7 +153,13 @@ func readThreads(run truth.Run, transcript []Message) (threads []*thread) {
 			t.mentions = append(t.mentions, m)
 		}
 	}
-	return slices.DeleteFunc(threads, func(t *thread) bool { return len(t.cards) == 0 })
+	return slices.DeleteFunc(threads, func(t *thread) bool { return len(t.cards) == 0 || t.isListOfUnproven() })
+}
+
+// isListOfUnproven reports whether the thread only lists the groups that the bot hasn't seen work yet. That is no alarm
+// about a healthy job, and no card for a fault either.
+func (t *thread) isListOfUnproven() bool {
+	return unprovenTitle.MatchString(t.cards[0].Lines[0]) && len(t.mentions) == 0
 }
 
 // editDelay is how much later than a post the edit that belongs to it may come: Slack limits the two apart.

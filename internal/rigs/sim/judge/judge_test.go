@@ -150,6 +150,7 @@ func TestBars(t *testing.T) {
 
 		"nothing about a well group": {well, nil, nil},
 		"a thread about it":          {well, []Message{post(0, yellow, "hot partition")}, []Bar{FalseThreads}},
+		"the opening list":           {well, []Message{{Thread: "1", IsCard: true, Lines: []string{"Has lag, and wasn't seen at work yet", "orders01"}}}, nil},
 		"a page about it":            {well, alarm(0, "process gone"), []Bar{FalseMentions, FalseThreads, RedWithoutHarm}},
 		"a page while records wait":  {waiting, alarm(2*minute, "stuck partition"), []Bar{FalseMentions, FalseThreads}},
 		"a relapse without a fault":  {slow, []Message{post(5*minute, orange, "slow consumers"), edit(23*minute, green, ""), edit(40*minute, orange, "")}, []Bar{FalseThreads, NeedlessChanges}},
