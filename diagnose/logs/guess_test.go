@@ -77,7 +77,7 @@ func TestSymptomIsNoCause(t *testing.T) {
 		{"a probe of versions", rdkafkaMain + "Protocol parse failure for ApiVersion v3 at 3/6", diagnose.Undecided, "asks again", ""},
 		{"a controller resigns", "WARN [Controller 1] tick: failed with unknown server exception OddException. Renouncing leadership", diagnose.ControllerTrouble, "lost its leadership", "client"},
 		{"after the coordinator moved", stamped(0, loaded) + stamped(30, expired), diagnose.Undecided, "another coordinator", ""},
-		{"long after it moved", stamped(0, loaded) + stamped(300, expired), diagnose.SessionTimeout, "Most likely", "Cause unknown"},
+		{"long after it moved", stamped(0, loaded) + stamped(300, expired), diagnose.SessionTimeout, "probably a session timeout", "another coordinator"},
 	})
 }
 

@@ -132,8 +132,8 @@ func TestBrokersCardNamesTheGroupsThatItHoldsUp(t *testing.T) {
 func TestGroupsThatShareOnlyTheMinuteNameEachOther(t *testing.T) {
 	sample.NeedsAll(t)
 	for words, fault := range map[string]draw.Event{
-		"slowed down in the same minute": {Kind: draw.TooSlow, Work: 400 * time.Millisecond},
-		"stopped in the same minute":     {Kind: draw.AllDead},
+		"slowed down then too": {Kind: draw.TooSlow, Work: 400 * time.Millisecond},
+		"stopped then too":     {Kind: draw.AllDead},
 	} {
 		t.Run(words, func(t *testing.T) {
 			s := newPlainGroups(2)
@@ -190,7 +190,7 @@ func TestCardOfAStallCountsItsRebalances(t *testing.T) {
 		{Kind: draw.PartitionBlocked, At: troubleAt, Lasts: 20 * time.Minute},
 		{Kind: draw.Scaling, At: troubleAt + time.Minute, Lasts: 5 * time.Minute, Count: 2, Pause: 40 * time.Second},
 	}
-	if all := playStories(t, s, byWatcher); len(all) != 1 || !all[0].says("It has rebalanced 4 times since 01:01") {
+	if all := playStories(t, s, byWatcher); len(all) != 1 || !all[0].says("4 rebalances since 01:01") {
 		t.Errorf("want one card that counts them:\n%v", all)
 	}
 }
