@@ -7,57 +7,68 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// lossCause is one way to lose a member, and the class of finding for it. Each has a file of its own.
+// lossCause is one way in which a group loses a member, such as a poll timeout or a crash. It says how such a loss is
+// judged and worded. Each cause is declared in a file class_NAME.go.
 type lossCause struct {
-	// Rule has the class, needs, source and facts. It lists no conditions: those are the clues.
+	// Rule has the cause's class, the evidence that it needs, and the facts that it provides. It lists no conditions,
+	// because the table of clues decides whether the cause applies.
 	diagnose.Rule
-	// timer is the one that runs out for this cause.
+	// timer is the timeout that ends the membership when this cause strikes.
 	timer timer
-	// judge answers about all groups in scope. If it is nil, each group is judged by its own losses.
+	// judge answers for all groups that were asked about whether this cause applies. If it is nil, each group is judged
+	// by its own losses.
 	judge func(f *Membership) []diagnose.Outcome
-	// covers becomes the Covers of its [facts.Rule].
+	// covers reports whether a finding of this cause explains another finding. It becomes the Covers of the
+	// [facts.Rule], and may be nil.
 	covers func(f *facts.Facts, cause, symptom diagnose.Finding) bool
 
-	// neverUsesOldID says that the old member id is never used after this cause. An error counter that wasn't read is
-	// then no missing evidence.
+	// neverUsesOldID says that no request with the old member id follows this cause, as after a normal close. The
+	// finding then doesn't list the count of UNKNOWN_MEMBER_ID errors as missing evidence.
 	neverUsesOldID bool
 	// rare says that the cause is excluded unless a clue points to it.
 	rare bool
-	// usual says that the cause comes first when no clue fits any cause.
+	// usual puts the cause ahead of others that are merely possible, when no clue fits any cause.
 	usual bool
-	// defaultReason says why the cause is possible, or excluded if it is rare, when no clue is about it.
+	// defaultReason is the reason that the finding gives when no clue mentions this cause: why it stays possible or,
+	// for a rare cause, why it is excluded.
 	defaultReason string
 
-	// cause ends the sentence "orders lost a consumer: …"; n is how many were lost alike.
+	// cause words the cause for a headline, as the end of "Group orders lost a consumer: …". n is the number of lost
+	// members, which chooses between singular and plural.
 	cause func(l *loss, n int) clause
-	// describeWait says who had to wait for the member, and for how long. It is nil if this cause makes nobody
+	// describeWait says who had to wait for the lost member, and for how long. It is nil if this cause makes nobody
 	// wait.
 	describeWait func(l *loss) string
-	// describeCheck says where one can read that it was this cause and no other.
+	// describeCheck says where a person can look to confirm this cause, such as a line in the consumer's log.
 	describeCheck func(l *loss) string
 	// ownFacts returns the facts that only this class provides.
 	ownFacts func(l *loss) []diagnose.Fact
-	// cites returns what this class rests on, besides what every loss cites.
+	// cites returns the evidence that is particular to this cause. The finding cites it beside the evidence that every
+	// loss has.
 	cites func(l *loss) []diagnose.Citation
-	// missing returns the evidence that would make this class certain.
+	// missing names the evidence that is still needed to confirm this cause for a loss.
 	missing func(l *loss) []string
-	// lookAlike names another cause that leaves the very same traces of this loss, if there is one.
+	// lookAlike names another cause that would leave the same traces as this loss has, such as "a crash at its first
+	// record". It returns "" if there is none.
 	lookAlike func(l *loss) string
 
-	// rejoinsByItself says that the member usually rejoins by itself, so the finding is provisional while it is gone.
+	// rejoinsByItself says that the member usually rejoins by itself after this cause. The finding is then provisional
+	// until the member is back.
 	rejoinsByItself bool
-	// recurs says that the process survives, so that it can be evicted again (see loop).
+	// recurs says that the process survives this cause, so that it can rejoin and be evicted again (see loop).
 	recurs bool
-	// causedByBatch says that the records cause the eviction, so their next owner is evicted too.
+	// causedByBatch says that a slow batch of records causes the eviction, so the next owner of those records may be
+	// evicted too.
 	causedByBatch bool
-	// endsProcess says that the process ends, so that only its successors can repeat the loss.
+	// endsProcess says that the process dies, so that only a restarted process can repeat the loss.
 	endsProcess bool
 
-	// finish replaces writeCard for a cause whose losses only mean something together.
+	// finish completes the finding in place of writeCard, for a cause whose losses are judged together, such as the
+	// closes of one deploy. It is nil for most causes.
 	finish func(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome
 }
 
-// timer is what ends a membership. Kafka often shows which one ran out, and mostly not why.
+// timer is the timeout that ends a membership. Kafka often shows which timeout ran out, but seldom why.
 type timer int
 
 const (
@@ -65,7 +76,7 @@ const (
 	sessionTimer
 	pollTimer
 	rebalanceTimer
-	joinTimer // the session or the rebalance timeout, between JoinGroup and SyncGroup
+	joinTimer // the wait for a SyncGroup after JoinGroup, which lasts the session or the rebalance timeout
 )
 
 // completeRule returns the class's rule, with the defaults that most causes share.
@@ -91,50 +102,53 @@ func (w *lossCause) completeRule() diagnose.Rule {
 type fit int
 
 const (
-	// excluded: a clue speaks against it, or it is rare and none points to it.
+	// excluded: a clue rules the class out, or the class is rare and no clue points to it.
 	excluded fit = iota
-	// unlikely: a clue speaks against it, but only if the client behaves as most do.
+	// unlikely: a clue rules the class out, but only if the client behaves as most do.
 	unlikely
-	// possible: nothing excludes it, and nothing that counts points to it.
+	// possible: no clue rules the class out, and none clearly supports it.
 	possible
-	// fits: what it leaves behind was seen.
+	// fits: the traces that the class leaves were seen, but other classes may leave them too.
 	fits
 	// proven: something was seen that only this class leaves behind.
 	proven
 )
 
-// assessment is how well one class explains a loss. because is the deciding clue's sentence, with placeholders.
+// assessment is how well one cause explains a loss. because is the sentence of the clue that decided this, with its
+// placeholders not yet filled in.
 type assessment struct {
 	*lossCause
 	fit     fit
 	because string
 }
 
-// contradiction is a log's statement and the measurement that stands against it, as sentences with placeholders.
+// contradiction holds what a log states and the measurement that excludes it, as two sentences with placeholders.
 type contradiction struct{ stated, measured string }
 
 func (c contradiction) isSet() bool { return c.stated != "" }
 
-// decision is the answer for one loss: a class, or the candidates when causes with different timers are left.
+// decision is the result of weighing the clues of one loss. It names one cause, or only lists candidates if those would
+// need different fixes.
 type decision struct {
-	// lossCause is that class, nil when it is undecided.
+	// lossCause is the decided cause. It is nil if the loss is undecided.
 	lossCause *lossCause
-	// alternatives are the other classes that are not excluded, better ones first.
+	// alternatives are the other causes that aren't excluded, the best fit first.
 	alternatives []assessment
-	// isStated says that a log names that class in so many words, and leaves no other.
+	// isStated says that a log line names the decided cause outright, and that no alternative is left.
 	isStated bool
-	// wasConfirmed says that an earlier check has confirmed that class.
+	// wasConfirmed says that an earlier check has confirmed the decided cause.
 	wasConfirmed bool
-	// outvoted is the cause that the loss's own clues show, where it is told under the cause of its loop.
+	// outvoted is set if the loss is reported under the cause of its loop of evictions. It holds the different cause
+	// that the loss's own clues showed.
 	outvoted *lossCause
-	// contested says that the first alternative might win on a counter of the coordinator, which can't be
-	// attributed because other groups raise it too.
+	// contested says that the first alternative would win if a count of LeaveGroup requests or errors could be tied to
+	// this member. It can't be, because other groups raise the coordinator's counters too.
 	contested bool
-	// contradiction is set where a log states a class that a measurement excludes.
+	// contradiction is set if a log line names a cause that a measurement excludes.
 	contradiction contradiction
-	// assessments holds one for each of lossCauses, in that order.
+	// assessments says how well each cause explains the loss, in the order of lossCauses.
 	assessments []assessment
-	// matched are the clues that were seen, as indexes into the table.
+	// matched are the clues that hold for the loss, as indexes into clueTable.
 	matched []int
 }
 
@@ -155,13 +169,13 @@ func (d decision) assessmentOf(c diagnose.Class) assessment {
 	return d.assessments[i]
 }
 
-// family is the family of the class in the catalogue.
+// family returns the family of the cause's class in the catalogue, such as that of the eviction triggers.
 func (w *lossCause) family() diagnose.Family {
 	entry, _ := diagnose.Lookup(w.Class)
 	return entry.Family
 }
 
-// noHeartbeats are the causes for which a session runs out.
+// noHeartbeats are the causes in which heartbeats stop arriving, so that the session runs out.
 var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
 
 // mayBeCausedBy reports whether a class is the decided cause or one of its alternatives.

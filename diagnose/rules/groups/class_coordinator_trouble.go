@@ -82,11 +82,11 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 		if freeze.Answer == diagnose.Yes || (freeze.Answer == diagnose.Unknown && nothingElseShows) {
 			outcome = freeze
 		}
-		if freeze.Answer != diagnose.Yes { // only a freeze that was found is about the broker
+		if freeze.Answer != diagnose.Yes { // the answer is about the broker only if a freeze was found
 			outcome.Subject = facts.OfGroup(group.ID)
 		}
 
-		// A broker gets one answer. The one from the groups that lost members to it comes first.
+		// Each broker gets only one finding. The one about groups that lost members to the broker wins.
 		hasSameSubject := func(other diagnose.Outcome) bool { return other.Subject == outcome.Subject }
 		if !slices.ContainsFunc(otherOutcomes, hasSameSubject) && !slices.ContainsFunc(brokerOutcomes, hasSameSubject) {
 			otherOutcomes = append(otherOutcomes, outcome)
@@ -127,7 +127,7 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 		outcome.Citations = append(outcome.Citations, best.oldIDUse.cite)
 	}
 
-	// What would make the finding certain.
+	// List the evidence that is missing for the finding to be certain.
 	if len(groups) < 2 && !best.wasLostInOutage() {
 		outcome.Missing = append(outcome.Missing, "whether other groups of broker "+fmt.Sprint(broker)+" were hit too")
 	}
@@ -163,7 +163,7 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 	}
 
 	outcome.Summary = summarized.history.describeWhereabouts(lost, "the consumer") + " The fault was the broker's."
-	if lost.countRejoined() == len(lost) { // of other groups only the number is known
+	if lost.countRejoined() == len(lost) { // it isn't known whether the members of other groups are back
 		outcome.Summary = "Recovered: the broker and the consumers are back."
 	}
 
@@ -201,8 +201,8 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	return values
 }
 
-// writeCoordinatorHeadline says what the broker did and whom it evicted. It doesn't count the groups: each check knows
-// only those that it read, so each would give another number.
+// writeCoordinatorHeadline says what the broker did and whom it evicted. It gives no number of groups, because each
+// check knows only the groups that it read, and the number would change from check to check.
 func writeCoordinatorHeadline(l *loss, broker int32, lost lossScope, groups []string) string {
 	whom := lost.formatCount() + " of group " + l.history.group.ID
 	sessions := say.Fitting(len(lost), "its session", "their sessions")

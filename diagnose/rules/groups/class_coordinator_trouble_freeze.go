@@ -47,7 +47,7 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 		case evicted && stoppedCommitting:
 			outcome = s.buildFreezeOutcome(gap, evictions, commitGap)
 		case outcome.Answer == diagnose.Yes:
-			// An earlier gap was a freeze, and a doubtful one doesn't replace it.
+			// An earlier gap in the scrapes was found to be a freeze, and this doubtful gap doesn't change that answer.
 		case evicted && commitsUnknown, stoppedCommitting && evictionsUnknown:
 			outcome = diagnose.Outcome{
 				Answer:  diagnose.Unknown,
@@ -60,8 +60,8 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 	return outcome
 }
 
-// judgeFreezeWithoutMetrics answers Unknown if other groups of the coordinator lost members, as only its metrics
-// could show a freeze; else No.
+// judgeFreezeWithoutMetrics answers whether the coordinator froze, when its metrics weren't read. Only those could show
+// a freeze, so the answer is Unknown if other groups of the coordinator lost members, and otherwise No.
 func (s *groupHistory) judgeFreezeWithoutMetrics() diagnose.Outcome {
 	_, neighbours := s.countCoordinatorLosses(s.facts.From(), s.facts.At())
 	if neighbours == 0 || !s.facts.Evidence.Watcher.Usable() {

@@ -60,7 +60,8 @@ func crashSiteSpecs() []diagnose.FactSpec {
 	}
 }
 
-// judgeCrashLoops leaves out groups whose partitions the collector didn't try to read.
+// judgeCrashLoops answers for each group whether its consumers keep crashing on one partition. It skips groups whose
+// partitions the collector didn't try to read.
 func judgeCrashLoops(f *Membership) []diagnose.Outcome {
 	hasProgress := func(g *diagnose.Group) bool { return g.Progress.Known() != diagnose.StatusSkipped }
 	judge := func(g *diagnose.Group) diagnose.Outcome { return f.History(g).judgeCrashLoop() }
@@ -68,11 +69,11 @@ func judgeCrashLoops(f *Membership) []diagnose.Outcome {
 	return f.judgeGroupsWhere(hasProgress, judge)
 }
 
-// crashSite is a stuck partition with the consumers that were lost on it, oldest first.
+// crashSite is a stuck partition that keeps losing its consumer. lost has those consumers, oldest first.
 type crashSite struct {
 	diagnose.PartitionProgress
 	lost []*loss
-	// began is when it first lost an owner after its last commit.
+	// began is when the partition first lost an owner after its last commit.
 	began time.Time
 }
 
@@ -81,8 +82,9 @@ func (c crashSite) offset() int64 { return max(c.Committed, c.Start) }
 
 func (c crashSite) lastCrash() *loss { return c.lost[len(c.lost)-1] }
 
-// showsCrashes reports whether processes were seen to end there, or a log has their error. Otherwise only their
-// sessions are known to have run out, as they do when a handler blocks. A single restart may be somebody's remedy.
+// showsCrashes reports whether the partition's consumers really crashed: a log or a pod shows a failure, or at least
+// two processes were seen to end. One isn't enough, since somebody may have restarted it as a fix. Without such
+// evidence only expired sessions are known, and a handler that blocks causes those too.
 func (c crashSite) showsCrashes() bool {
 	if failsOnRecord := len(c.listCrashLogFacts(c.lastCrash().history.facts.Evidence)) > 0; failsOnRecord {
 		return true
@@ -121,7 +123,7 @@ func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 	return s.buildCrashLoopOutcome(sites)
 }
 
-// listCrashSites is findCrashSites, cached.
+// listCrashSites returns the stuck partitions that keep losing their consumers. It caches the result of findCrashSites.
 func (s *groupHistory) listCrashSites() []crashSite {
 	if !s.group.Progress.Usable() {
 		return nil
@@ -135,8 +137,9 @@ func (l *loss) isAtCrashSite() bool {
 	return slices.ContainsFunc(l.history.listCrashSites(), func(site crashSite) bool { return slices.Contains(site.lost, l) })
 }
 
-// findCrashSites returns the partitions on which consumers crash: most crashes first, and among equals the one where
-// they began earlier. It leaves out a partition that only stopped later, because its owners inherited a crash site.
+// findCrashSites returns the stuck partitions that keep losing their consumers. The one with most crashes comes first,
+// and among equals the one whose crashes began first. It leaves out a partition that stopped only later, because its
+// owners had also been given the partition with the bad record.
 func (s *groupHistory) findCrashSites() []crashSite {
 	departed := s.listDeparted()
 	if len(departed) < minCrashes {
@@ -155,7 +158,8 @@ func (s *groupHistory) findCrashSites() []crashSite {
 		})
 		began := departed[first].droppedBy
 
-		// A deploy stops each consumer once, whatever it has in hand. So one that joined afterwards must have crashed too.
+		// A deploy stops each consumer once, whatever record it is at. So it takes the loss of a consumer that joined
+		// after the first loss to show a crash loop.
 		joinedAfterwards := func(l *loss) bool { return !l.joined.Before(began) }
 		if slices.ContainsFunc(crashes[1:], joinedAfterwards) {
 			candidates = append(candidates, crashSite{PartitionProgress: partition.PartitionProgress, lost: crashes, began: began})
@@ -205,11 +209,12 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 
 		switch {
 		case l.outlivedRecord(stuckSince, hungAfter):
-			// The record makes its reader hang, so the earlier losses were no crashes. People restart the next ones sooner.
+			// The record makes its consumer hang, so the earlier losses were no crashes either. From now on a shorter
+			// wait counts as a hang, because people restart the next consumers sooner.
 			hungAfter = firstCommitDelay
 			crashes = nil
 		case l.droppedBy.Before(s.facts.From()):
-			// A loss from before the window can only show a hang.
+			// A loss from before the window isn't counted as a crash. It matters only if it shows a hang.
 		case l.logShowsProcessLived():
 			logShowsSurvivor = true
 		case l.rejoinedOnExpiry():
@@ -221,12 +226,13 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 		}
 	}
 
-	// If most processes survived the record, the others probably did too: not every return is seen so clearly.
+	// If more processes clearly survived the record than seem to have crashed, the rest probably survived too.
 	if rejoined > len(crashes) {
 		return nil
 	}
 
-	// A log is pasted for one consumer, and speaks for those that went alike unless they are known to have died.
+	// People paste the log of only one consumer. If that process survived, so did the others, unless they are known to
+	// have died.
 	if logShowsSurvivor && countDeaths(crashes) < minCrashes {
 		return nil
 	}
@@ -246,15 +252,17 @@ func countDeaths(lost []*loss) (deaths int) {
 	return deaths
 }
 
-// hasOutlivedCrashes reports whether the partition's present owner has run for far longer than the restarted ones
-// before it did, and for longer than a dead one stays listed. Commits can't tell: its first may be a minute away.
+// hasOutlivedCrashes reports whether the crash loop is over, because the partition's present owner has lived far longer
+// than the crashed ones did, and longer than a dead member stays listed. Commits can't show this, since a healthy
+// owner's first commit may take a minute.
 func (s *groupHistory) hasOutlivedCrashes(partition timeline.Partition, crashes []*loss) bool {
 	const margin = 3
 
 	joined := s.membership.FindJoin(partition.Owner)
 	last := crashes[len(crashes)-1]
 
-	// An owner that was a member before the last crash inherited the partition, and may have other work first.
+	// An owner that was a member before the last crash has only inherited the partition. It may work on its other
+	// partitions first, so the time counts from that crash.
 	if !joined.After(last.droppedBy) {
 		isBeingRead := partition.Owner != "" && !partition.Queued
 
@@ -303,9 +311,10 @@ func (l *loss) stoppedTogetherWith(other *loss) bool {
 // processSurvived reports whether the member's process outlived the loss: it sent requests afterwards, or the
 // cause is one that kills no process.
 func (l *loss) processSurvived() bool {
-	// A joining member that lasted until a rebalance timeout longer than its session must have sent heartbeats.
+	// A member that never committed, and stayed for a rebalance timeout longer than its session, must have sent
+	// heartbeats.
 	sentHeartbeats := l.decision.is(diagnose.JoinSyncRace) &&
-		l.expiredAtRebalanceTimeout() &&
+		l.expiredAtSyncDeadline() &&
 		l.rebalanceTimeout() > l.sessionTimeout()+l.heartbeatInterval()
 	if sentHeartbeats || l.usedOldID() || l.mayHaveLeftAtPollLimit() {
 		return true
@@ -323,8 +332,8 @@ func (l *loss) processSurvived() bool {
 	return slices.Contains(killNoProcess, l.decision.class())
 }
 
-// sharesCrashesWith reports whether each consumer that was lost here held the other partition too, so
-// that the bad record may be in either.
+// sharesCrashesWith reports whether every consumer that crashed on this partition also crashed on the other one. The
+// bad record may then be in either.
 func (c crashSite) sharesCrashesWith(other crashSite) bool {
 	return !slices.ContainsFunc(c.lost, func(l *loss) bool { return !slices.Contains(other.lost, l) })
 }

@@ -18,7 +18,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	last := worst.lastCrash()
 	lost := s.listCrashedMembers(sites)
 
-	// If nothing was committed since the first crash, the program may fail at its start.
+	// If no partition has moved since the first crash, the program may be failing at its start, and not on a record.
 	othersMoved := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
 		return p.Still.After(worst.began)
 	})
@@ -75,7 +75,6 @@ func (s *groupHistory) listCrashedMembers(sites []crashSite) lossScope {
 	return lost
 }
 
-// listCrashLoopFacts returns the facts that crashLoopRule provides.
 func (s *groupHistory) listCrashLoopFacts(sites []crashSite, lost lossScope, isSkippable bool) []diagnose.Fact {
 	worst := sites[0]
 
@@ -112,8 +111,9 @@ func (c crashSite) listFacts(isSkippable bool) []diagnose.Fact {
 	return slices.Concat(values, c.listCrashLogFacts(last.history.facts.Evidence))
 }
 
-// listSuspectedCrashFacts returns the facts of the partition on which sessions keep running out. With them, a crash
-// loop's steps can follow once somebody has seen the processes restart.
+// listSuspectedCrashFacts returns the facts of a partition whose consumers' sessions keep running out, where no crash
+// has been shown. If somebody then confirms that the processes restart, the playbook needs these facts for the steps of
+// a crash loop.
 func listSuspectedCrashFacts(l *loss) []diagnose.Fact {
 	site, isSuspected := l.findSuspectedCrashSite()
 	if !isSuspected {
@@ -137,7 +137,9 @@ func (l *loss) findSuspectedCrashSite() (_ crashSite, found bool) {
 	return sites[0], true
 }
 
-// isOnlySuspectRecord reports whether nothing but the record at the first site's offset explains its crashes.
+// isOnlySuspectRecord reports whether the record at the worst partition's offset is the only possible reason for the
+// crashes, so that skipping it may be advised. It isn't if an offset is out of range or was rewound, or if the crashed
+// consumers shared another stuck partition.
 func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 	worst := sites[0]
 
@@ -154,8 +156,8 @@ func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 	return !slices.ContainsFunc(sites[1:], worst.sharesCrashesWith)
 }
 
-// writeCrashCard sets a crash loop's headline and summary. They name the partitions only if others moved on; otherwise
-// no record may be to blame.
+// writeCrashCard sets a crash loop's headline and summary. They name the stuck partitions only if other partitions have
+// moved on. Otherwise the consumers may be unable to start at all.
 func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSite, othersMoved bool) {
 	outcome.Inferred = []string{"in a crash loop", "crash"}
 

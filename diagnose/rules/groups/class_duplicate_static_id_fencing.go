@@ -9,22 +9,25 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// fencing is what the coordinator's FENCED_INSTANCE_ID errors say about the takeovers of a group's instance ids.
+// fencing is what the coordinator's FENCED_INSTANCE_ID errors say about this group. A static member gets that error
+// when another process has taken over its instance id.
 type fencing struct {
-	// own counts the errors that began with those takeovers, and foreign those that didn't.
+	// own counts the errors from the time when one of this group's instance ids changed hands. foreign counts the
+	// errors that began at another time, and so are probably another group's.
 	own, foreign float64
-	// signal is the counter that shows the own errors.
+	// signal is the counter in which this group's errors were found.
 	signal diagnose.Signal
-	// known is false while no own error is counted, and one could have gone unseen.
+	// known is false if no error of this group was counted, but one may have been missed because a counter isn't
+	// exported or hasn't been scraped yet.
 	known bool
 }
 
 // fencedSignals count FENCED_INSTANCE_ID.
 var fencedSignals = []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced}
 
-// measureFencing counts the coordinator's FENCED_INSTANCE_ID errors on heartbeats and commits, split by whether
-// they began with this group's takeovers. That nobody was fenced is known only once both were scraped after the
-// old holder's next heartbeat.
+// measureFencing counts the coordinator's FENCED_INSTANCE_ID errors on heartbeats and commits, and tells whether they
+// began when one of this group's instance ids changed hands. A count of zero is trusted only once the coordinator has
+// been scraped after the old process's next heartbeat was due.
 func (s *groupHistory) measureFencing() fencing {
 	coordinator := s.coordinator()
 	if coordinator == nil {
@@ -34,7 +37,7 @@ func (s *groupHistory) measureFencing() fencing {
 	var takeovers []timeline.Span
 	for _, l := range s.replaced {
 		from := l.droppedAfter
-		if l.record >= 0 { // the record is the takeover itself
+		if l.record >= 0 { // the coordinator writes the record at the moment of the takeover
 			from = l.droppedBy
 		}
 

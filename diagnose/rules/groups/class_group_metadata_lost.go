@@ -85,8 +85,9 @@ func (s *groupHistory) findGenerationReset() *stateLoss {
 	return nil
 }
 
-// isGenerationReset tells a reset from two records in the wrong order, as the clocks of two coordinators may
-// differ: a fall by one counts only with rejected requests.
+// isGenerationReset reports whether a fall of the generation means that the group started over. A fall by one may be
+// just two records in the wrong order, since the clocks of two coordinators can differ. So it counts only if requests
+// were rejected too.
 func (s *groupHistory) isGenerationReset(before, now int32) bool {
 	if now >= before || now > firstGenerations {
 		return false
@@ -106,7 +107,6 @@ type lostStateErrors struct {
 	cite diagnose.Citation
 }
 
-// countLostStateErrors counts the coordinator's lostStateErrors since a moment.
 func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
 	broker := s.coordinator()
 	if broker == nil {
@@ -159,8 +159,9 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 	}
 }
 
-// findRecreatedGroup finds a group whose oldest record is of its first generation, although an earlier snapshot
-// shows it Stable with members. Generation 2 also counts, but only with all new members and rejected requests.
+// findRecreatedGroup finds a group that started over: its oldest record in __consumer_offsets is of generation 1,
+// although an earlier snapshot shows the group settled with members. An oldest record of generation 2 counts only if
+// all members are new and requests were rejected.
 func (s *groupHistory) findRecreatedGroup() *stateLoss {
 	first := s.firstRecord()
 	if !s.hasRecords() || first.Generation > firstGenerations || first.Tombstone {
@@ -169,11 +170,11 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 
 	before, found := s.membership.FindSettledSnapshot(first.At().Add(-2 * clockSkew))
 	if !found || before.State == groupstate.Empty {
-		return nil // only an empty group can be deleted
+		return nil // the group may have been deleted on purpose, which Kafka allows only for an empty one
 	}
 
 	if first.From.Before(before.Until) {
-		return nil // a static member has taken over its instance id, in the same generation
+		return nil // a static member restarted in the same generation, which rewrites that generation's record
 	}
 
 	keptMember := slices.ContainsFunc(before.IDs, first.Has)
@@ -274,7 +275,8 @@ func (l *loss) mayBeStateLoss() bool {
 
 	isOtherwiseExplained := l.coordinator.healthy == diagnose.Yes || l.sentLeave()
 
-	// Without records, only the errors or the lack of another explanation speak for a loss of state.
+	// Without __consumer_offsets, a loss of state is suspected if requests were rejected, or if nothing else explains
+	// why all members of a classic group went.
 	if !l.history.hasRecords() {
 		wereRejected := l.history.countLostStateErrors(l.droppedAfter).n > 0
 
@@ -356,7 +358,6 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 // offsets to lose.
 func (s *groupHistory) startedAtZero() bool { return s.commits.BeginAtZero() }
 
-// buildStateLossOutcome builds the finding about a group whose state the coordinator lost.
 func (s *groupHistory) buildStateLossOutcome(reset *stateLoss) diagnose.Outcome {
 	outcome := diagnose.Outcome{
 		Answer:    diagnose.Yes,

@@ -46,7 +46,8 @@ func describeUnfinishedJoin(l *loss, n int) clause {
 	return says("it", "they", "stalled between JoinGroup and SyncGroup")(l, n)
 }
 
-// nameUnfinishedJoinLookAlike names the crash that leaves the same traces, unless a rejected SyncGroup tells them apart.
+// nameUnfinishedJoinLookAlike names a crash at the member's first record, which leaves the same traces as a missing
+// SyncGroup. It returns "" if a rejected SyncGroup was counted, or if no such crash is possible.
 func nameUnfinishedJoinLookAlike(l *loss) string {
 	rejectedSyncs, _ := l.countRejectedSyncs()
 	if rejectedSyncs != 0 || !l.sentNoHeartbeat() {
@@ -89,8 +90,9 @@ func syncDueSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{Name: "sync_due_at", Unit: diagnose.UnitTime, Meaning: "when the next member would be dropped, while one that has joined since is not known to have sent its SyncGroup", Optional: true}
 }
 
-// findNextSyncDeadline returns when the next member would be dropped, if one that has joined since this loss hasn't been
-// seen to send its SyncGroup. The group looks stable until then, and each rebalance starts the timer anew.
+// findNextSyncDeadline looks for a member that has joined since this loss, and isn't known to have sent its SyncGroup.
+// It returns when the coordinator would drop that member. Until then the group looks stable. The timer counts from the
+// last rebalance.
 func (l *loss) findNextSyncDeadline() (due time.Time, isPending bool) {
 	past := l.history
 
@@ -141,15 +143,15 @@ func citeUnfinishedJoin(l *loss) []diagnose.Citation {
 	return cites
 }
 
-// expiredAtRebalanceTimeout reports whether the member never committed, and was evicted one rebalance timeout
+// expiredAtSyncDeadline reports whether the member never committed, and was evicted one rebalance timeout
 // after it joined.
-func (l *loss) expiredAtRebalanceTimeout() bool {
+func (l *loss) expiredAtSyncDeadline() bool {
 	return l.syncDeadline(l.groupRebalanceTimeout()).isDue()
 }
 
-// syncedTooLate reports whether the member's session expired before its SyncGroup, again and again; some clients
-// send no heartbeat until then. A crash at start has the same timing, so a rejected SyncGroup must have been
-// counted. Where none can be, it is enough that other members stay alive.
+// syncedTooLate reports whether the client keeps joining, and its session expires before it sends its SyncGroup. Some
+// clients send no heartbeat until then. A process that crashes at its start has the same timing, so the coordinator
+// must have counted a rejected SyncGroup. If that counter isn't available, it is enough that other members stay alive.
 func (l *loss) syncedTooLate() bool {
 	if l.sentLeave() || !l.sentNoHeartbeat() || !l.keepsRejoining() {
 		return false
@@ -178,8 +180,9 @@ func (l *loss) sentNoHeartbeat() bool {
 	return l.timeAsMember() <= l.sessionTimeout()+slack
 }
 
-// keepsRejoining reports whether the same client joined again. A member without partitions looks like one that a
-// deploy closed, so it must have failed twice in a row.
+// keepsRejoining reports whether the member's client joined again after the drop. For a member without partitions that
+// isn't enough, since a deploy looks the same. Its client must also have expired right after joining in an adjacent
+// loss.
 func (l *loss) keepsRejoining() bool {
 	rejoinedLater := l.rejoin != nil && !l.rejoin.sameRecord
 	if rejoinedLater && len(l.member.Partitions) > 0 {
@@ -193,20 +196,22 @@ func (l *loss) keepsRejoining() bool {
 	})
 }
 
-// syncedAsLeader reports whether the member never committed but led a generation that has a record. The record
-// is written at the leader's SyncGroup, so it did sync.
+// syncedAsLeader reports whether a member that never committed is nevertheless known to have sent its SyncGroup,
+// because it was the group's leader. The coordinator writes a generation's record only when the leader's SyncGroup
+// arrives.
 func (l *loss) syncedAsLeader() bool {
-	return (l.expiredAtRebalanceTimeout() || l.sentNoHeartbeat()) && history.HasLed(l.history.group, l.member.ID)
+	return (l.expiredAtSyncDeadline() || l.sentNoHeartbeat()) && history.HasLed(l.history.group, l.member.ID)
 }
 
-// hungLikeAnother reports whether another member, which is known to have synced, was lost in the same way. That is the
-// previous owner of its records, or the group's leader, as when a deploy makes all members hang.
+// hungLikeAnother reports whether this member, which never committed, was lost in the same way as a member that is
+// known to have sent its SyncGroup. Then it probably hung on its records too. The other member is the previous owner of
+// those records, or the group's leader, as when a bad deploy makes all members hang.
 func (l *loss) hungLikeAnother() bool {
-	if l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.inheritedHang() {
+	if l.expiredAtSyncDeadline() && l.pollLimit() > 0 && l.inheritedHang() {
 		return true
 	}
 
-	if !l.expiredAtRebalanceTimeout() && !l.sentNoHeartbeat() {
+	if !l.expiredAtSyncDeadline() && !l.sentNoHeartbeat() {
 		return false
 	}
 
@@ -219,8 +224,8 @@ func (l *loss) hungLikeAnother() bool {
 	})
 }
 
-// expiredAfterSync reports whether the member sent no heartbeat after a join that it, or a member like it, is known to
-// have finished.
+// expiredAfterSync reports whether the member expired one session after its join although it had sent its SyncGroup.
+// That is known if it was the group's leader, or was lost in the same way as a member that had sent one.
 func (l *loss) expiredAfterSync() bool {
 	if !l.sentNoHeartbeat() || l.sentLeave() {
 		return false
@@ -238,7 +243,7 @@ func (l *loss) mayHaveMissedLastSync() bool {
 		return false
 	}
 
-	// Without its return, a process that was stopped while it waited in JoinGroup is likelier.
+	// If the member didn't come back, it is likelier that its process was stopped while it waited in JoinGroup.
 	if !l.isBackOnItsHost() || l.wasGroupLeader() || l.silence.lastCommit.After(assigned) {
 		return false
 	}
@@ -250,7 +255,7 @@ func (l *loss) mayHaveMissedLastSync() bool {
 
 // mayHaveJustJoined reports whether the member may have been lost while it joined.
 func (l *loss) mayHaveJustJoined() bool {
-	// Records date the join, so the loss must have come one session timeout later.
+	// Group records show when the member joined, so the drop must have come one session timeout after that.
 	hasOnlySnapshots := l.history.isClassic() && !l.history.hasRecords() && !l.isFromLogOnly()
 	if !hasOnlySnapshots {
 		return l.syncDeadline(l.sessionTimeout()).isDue() && l.rejoin == nil && !l.isLongGone()
@@ -261,8 +266,8 @@ func (l *loss) mayHaveJustJoined() bool {
 		return false
 	}
 
-	// By snapshots, it is enough that the loss came within a rebalance timeout of the member's first one, or soon after
-	// another member joined.
+	// Snapshots date a join only roughly. It is enough that the loss came within a rebalance timeout of the member's
+	// first listing, or soon after another member joined.
 	first := l.findFirstListing()
 	if first < 0 {
 		return true
@@ -286,8 +291,9 @@ func (l *loss) wentSoonAfterNewcomer() bool {
 	return false
 }
 
-// commitsVisible reports whether commits of the member would have been seen: others were read for that time, or
-// the log is complete and its partitions have offsets.
+// commitsVisible reports whether the member's commits would have been seen, had it sent any. Either other commits from
+// that time were read, or __consumer_offsets was read without a gap since the member joined and its partitions have
+// committed offsets.
 func (l *loss) commitsVisible() bool {
 	group := l.history.group
 	completeFrom := group.History.CompleteFrom
@@ -307,7 +313,7 @@ func (l *loss) commitsVisible() bool {
 func (l *loss) syncedAfterEviction() bool {
 	rejectedSyncs, _ := l.countRejectedSyncs()
 
-	return l.expiredAtRebalanceTimeout() && rejectedSyncs > 0 && !l.history.noisyErrors
+	return l.expiredAtSyncDeadline() && rejectedSyncs > 0 && !l.history.noisyErrors
 }
 
 // countRejectedSyncs counts UNKNOWN_MEMBER_ID on SyncGroup after the drop; 0 when it

@@ -76,7 +76,8 @@ func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
 // lagTrend is the lag over the window.
 type lagTrend struct {
 	timeline.Trend
-	// total is the lag now as every card gives it, figure the same with its age.
+	// total is the present lag in records, counted as on every card. figure is that lag in words, which may add how old
+	// the records are.
 	total  int64
 	figure string
 }
@@ -162,11 +163,12 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	// The lag grows. The class applies if the members stayed the same meanwhile, and still consume.
 	membership := f.Stability(group)
 	if membership.Changed && f.onlyGainedMembers(group) {
-		// Members that came before the lag was seen to grow do not explain it.
+		// Members that joined before the lag began to grow don't explain the growth.
 		membership = f.checkStabilitySince(group, trend.First.At)
 	}
 
-	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.
+	// Averaged over the window, a group that has stopped looks merely slow. Without the history of its commits, nothing
+	// else would tell the two apart.
 	shareGroupMayHaveStopped := group.Protocol == "share" && (stalled.Kind != "" || !trend.Moves)
 	mayHaveStopped := (group.Progress.Since.IsZero() && mostLagIsStalled) || shareGroupMayHaveStopped
 
@@ -194,7 +196,8 @@ func (f *Membership) isLagHarmless(group *diagnose.Group) bool {
 	groupHealth := f.HealthOf(facts.OfGroup(group.ID))
 	partitions := timeline.Of(f, group).Partitions
 
-	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
+	// A few samples of bursty writes can look like a steady rise. But after a burst, more records wait than the usual
+	// rate would have written since the oldest of them arrived.
 	holdsBurst := func(p timeline.Partition) bool {
 		if p.Oldest.IsZero() || !p.In.Known() {
 			return false
@@ -221,7 +224,7 @@ func (f *Membership) isLagHarmless(group *diagnose.Group) bool {
 		return false
 	}
 
-	// With a partition that has no owner, the total holds the lag of a topic that the group no longer reads.
+	// If a partition has no owner, the total includes the lag of a topic that the group no longer reads.
 	hasNoOwner := func(p diagnose.PartitionProgress) bool { return p.Owner == "" }
 	if slices.ContainsFunc(group.Progress.Partitions, hasNoOwner) {
 		return true
@@ -230,8 +233,8 @@ func (f *Membership) isLagHarmless(group *diagnose.Group) bool {
 	return len(groupHealth.Signs) > 0 || group.MaxLagSeconds > 0 || !timeline.RisesSteadily(group)
 }
 
-// recordsBetweenCommits is how many records come in until the group commits again: sinks commit with
-// each file or checkpoint, and until then their lag only seems to grow.
+// recordsBetweenCommits is how many records are produced between two commits of the group. A sink that commits only
+// with each file or checkpoint builds up that much lag without being behind.
 func (t lagTrend) recordsBetweenCommits(group *diagnose.Group) int64 {
 	pauseSeconds := 0
 	for _, partition := range group.Progress.Partitions {

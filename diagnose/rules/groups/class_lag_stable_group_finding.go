@@ -11,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// buildLagOutcome builds the finding about a stable group that falls behind.
 func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membership stability, shift timeline.Shift) diagnose.Outcome {
 	state, _ := facts.State(group)
 	stateWords := fmt.Sprintf("%s, %s", state.State, say.Plural(len(state.Members), "member", "members"))
@@ -33,7 +32,7 @@ func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membe
 	}
 	trend.describe(&outcome, group.ID)
 
-	// After a change, the mean over the window would mix in the rates from before it.
+	// If the rates have changed, use the present ones. The mean over the window would mix in the earlier rates.
 	rates, hasRates := timeline.Of(f, group).MeasureRates(trend.Trend)
 	if shift.HasChanged() {
 		rates = shift.Now
@@ -84,8 +83,8 @@ func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membe
 	return outcome
 }
 
-// buildFallingBehindOutcome builds the finding about a stable group whose health already says that it falls behind. It
-// takes the urgency and the words for the growth from there.
+// buildFallingBehindOutcome builds the finding about a stable group for which package health already reports growing
+// lag. The urgency comes from that report.
 func buildFallingBehindOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membership stability) diagnose.Outcome {
 	groupHealth := f.HealthOf(facts.OfGroup(group.ID))
 	behind, _ := groupHealth.Sign(diagnose.SignBehind)

@@ -82,7 +82,8 @@ func formatRate(perSecond float64) string {
 	return fmt.Sprintf("%.2g", perSecond)
 }
 
-// formatFold words a rise as " 15-fold". It is empty if the rate hasn't doubled, or rose from next to nothing.
+// formatFold words how much a rate has risen, as in " 15-fold". It is empty if the rate hasn't doubled, or rose from
+// next to nothing.
 func formatFold(now, before float64) string {
 	if now < 2*before || now > 1000*before {
 		return ""

@@ -40,14 +40,16 @@ func nearEvictionRule() diagnose.Rule {
 	}
 }
 
-// The shares of a timeout from which the bot warns.
+// The bot warns when a poll takes more than this share of max.poll.interval.ms, or a GC pause more than this share of
+// the session timeout.
 const (
 	pollWarningShare  = 1.0 / 2
 	pauseWarningShare = 1.0 / 3
 )
 
-// judgeNearEvictions answers for the groups whose consumers export their metrics. Most don't, and their answers aren't
-// in doubt for that.
+// judgeNearEvictions answers whether a consumer came close to a timeout, for each group whose consumers export their
+// metrics. Other groups get no answer at all. Most groups export none, and an Unknown would cast doubt on every check
+// of them.
 func judgeNearEvictions(f *Membership) []diagnose.Outcome {
 	var outcomes []diagnose.Outcome
 	for _, group := range f.GroupsAsked() {
@@ -60,10 +62,11 @@ func judgeNearEvictions(f *Membership) []diagnose.Outcome {
 	return outcomes
 }
 
-// judgeNearEviction names the consumer that came closest to a timeout. It rules that out only by timeouts that it knows.
+// judgeNearEviction names the consumer that came closest to a timeout. It answers No only if all timeouts are known,
+// and not merely assumed to be the defaults. isJudged is false if there is no answer.
 func (s *groupHistory) judgeNearEviction() (_ diagnose.Outcome, isJudged bool) {
 	processes := s.listMemberProcesses()
-	canExclude := len(processes) > 0 && len(s.losses) == 0 // the metrics of those who stayed say nothing of the lost
+	canExclude := len(processes) > 0 && len(s.losses) == 0 // the metrics of the present members say nothing about lost ones
 
 	var misses []nearMiss
 	var longestPoll time.Duration
@@ -73,7 +76,7 @@ func (s *groupHistory) judgeNearEviction() (_ diagnose.Outcome, isJudged bool) {
 		poll := nearMiss{process, process.findLongestPoll(), pollLimit}
 		pause := nearMiss{process, process.findLongestGCPause(session.share(pauseWarningShare)), session}
 
-		// A pause holds up the poll too, and no poll setting cures that.
+		// A GC pause delays the poll too, but no poll setting cures that. So such a poll gets no warning of its own.
 		isPollPaused := 2*pause.stall.took > poll.stall.took
 
 		if pause.exceeds(pauseWarningShare) {
@@ -100,15 +103,15 @@ func (s *groupHistory) judgeNearEviction() (_ diagnose.Outcome, isJudged bool) {
 	}
 }
 
-// memberTimeout is a timeout of a present member. Unless it is known, its length is Java's default.
+// memberTimeout is a timeout of a present member. If isKnown is false, length is Java's default.
 type memberTimeout struct {
 	setting string
 	length  time.Duration
 	isKnown bool
 }
 
-// readTimeouts returns a member's two timeouts. Only Java exports the metrics that they are compared with, and its
-// rebalance timeout is its poll limit.
+// readTimeouts returns a member's max.poll.interval.ms and session timeout. It takes the rebalance timeout for the
+// former. That is right for Java, which is the only client that exports the metrics to compare them with.
 func (s *groupHistory) readTimeouts(memberID string) (pollLimit, session memberTimeout) {
 	member := s.mergeMember(memberID, len(s.listings)-1)
 	pollLimitMS := member.RebalanceTimeoutMS
@@ -124,7 +127,7 @@ func (t memberTimeout) share(share float64) time.Duration {
 	return time.Duration(share * float64(t.length))
 }
 
-// nearMiss is a stall of a process, with the timeout that a longer one would have run into.
+// nearMiss is a stall of a process, and the timeout that would have evicted the process had the stall lasted longer.
 type nearMiss struct {
 	process memberProcess
 	stall   processStall
@@ -180,7 +183,7 @@ func (s *groupHistory) buildWarning(misses []nearMiss) diagnose.Outcome {
 	return outcome
 }
 
-// describeRisk ends the headline.
+// describeRisk returns the end of the headline, such as " came close to a poll timeout: 243 s between two polls".
 func (m nearMiss) describeRisk() string {
 	risk := "a poll timeout"
 	if m.stall.kind == stallGCPause {

@@ -12,7 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// Which scraped processes are a group's present members, and how long each of them has stalled.
+// This file matches the processes that Prometheus scrapes to a group's present members, and measures how long each has
+// stalled.
 
 // goneAfter is how long a process may go unscraped, as in a long pause, and still count as running.
 const goneAfter = 2 * time.Minute
@@ -21,12 +22,14 @@ const goneAfter = 2 * time.Minute
 type memberProcess struct {
 	client *diagnose.Client
 	host   string
-	// member is the process's own, or behind NAT the first with its client id.
+	// member is the group member that the process runs. Behind NAT that can't be told, and it is the first member with
+	// the process's client id.
 	member diagnose.RecordMember
 	// scrapes are the times at which its metrics were read.
 	scrapes []time.Time
 
-	// A stall counts if it ended after windowFrom, and began after joined, which is zero where that isn't known.
+	// A stall counts only if it ended after windowFrom and began after joined. joined is zero if the member's join
+	// wasn't seen.
 	windowFrom, joined time.Time
 }
 
@@ -87,8 +90,9 @@ func normalizeHost(host string) string {
 	return host
 }
 
-// findMemberOf returns the present member behind a number of processes with one key. Other groups may use the same
-// client id, also on the same host, so there must be a member for each of them unless the id names this group.
+// findMemberOf returns the present member that belongs to a scraped client id and host. processes is how many scraped
+// processes have that key. Another group may use the same client id, even on the same host. So this group needs at
+// least that many matching members, unless the client id contains this group's name.
 func (s *groupHistory) findMemberOf(key processKey, processes int) (_ diagnose.RecordMember, found bool) {
 	var sameID, sameHost []diagnose.RecordMember
 	for _, member := range s.listings[len(s.listings)-1].Members {
@@ -122,7 +126,8 @@ func isDefaultClientID(clientID, group string) bool {
 	return hasPrefix && err == nil
 }
 
-// findEarliestJoin returns the last moment at which a present member is known not to have been one, zero without any.
+// findEarliestJoin returns the earliest moment at which a present member can have joined. It is zero if every member
+// list has the member.
 func (s *groupHistory) findEarliestJoin(memberID string) time.Time {
 	for _, listed := range slices.Backward(s.listings) {
 		if !listed.Has(memberID) {
@@ -148,17 +153,17 @@ type processStall struct {
 	took time.Duration
 	// seenAt is the scrape that first showed it.
 	seenAt time.Time
-	// missedScrape says that the whole process stood still then.
+	// missedScrape says that the process answered no scrape during the stall, so the whole process stood still.
 	missedScrape bool
 	cites        []diagnose.Citation
 }
 
-// counts reports whether a stall is one of the present member, in the window. An earlier one may have evicted it.
+// counts reports whether a stall ended in the window, and began after the member joined. An earlier stall may have
+// evicted the process, and was then no near miss.
 func (p memberProcess) counts(seenAt time.Time, took time.Duration) bool {
 	return seenAt.After(p.windowFrom) && !seenAt.Add(-took).Before(p.joined)
 }
 
-// listSamples returns all samples of one of the process's signals.
 func (p memberProcess) listSamples(signal diagnose.Signal) []diagnose.Sample {
 	return clientSamples(p.client, signal, time.Time{}, p.scrapes[len(p.scrapes)-1].Add(sameScrape))
 }
@@ -173,13 +178,13 @@ func (p memberProcess) findLongestPoll() (longest processStall) {
 		}
 	}
 
-	// The gauge repeats a poll for a minute.
+	// time-between-poll-max reports the same long poll for a minute, so only its first sample counts.
 	isRepeated := func(a, b diagnose.Sample) bool { return a.V == b.V }
 	for _, sample := range slices.CompactFunc(p.listSamples(diagnose.SignalPollMax), isRepeated) {
 		consider(stallLongPoll, diagnose.SignalPollMax, sample.T, inUnit(sample.V, time.Millisecond), "longest time between two polls")
 	}
 
-	// Some exporters drop that gauge. The age of the last poll then shows the least that a poll took.
+	// Some exporters drop time-between-poll-max. last-poll-seconds-ago then gives a lower bound for a poll.
 	ages := p.listSamples(diagnose.SignalLastPoll)
 	for i, age := range ages {
 		took := inUnit(age.V, time.Second)
@@ -199,9 +204,9 @@ func inUnit(value float64, unit time.Duration) time.Duration {
 	return time.Duration(max(0, value) * float64(unit))
 }
 
-// findLongestGCPause returns the longest GC pause of more than a given length. The counters show only the sum between
-// two scrapes, which many short collections can make up too. One pause also holds up a poll as long, and either makes
-// the process miss a scrape, or stands out from the time before and after.
+// findLongestGCPause returns the longest single GC pause that took more than over. The GC counters show only the total
+// between two scrapes, which may also be many short collections. It counts as one pause if a poll was delayed as long,
+// and either the process missed a scrape, or it collected far less before and after.
 func (p memberProcess) findLongestGCPause(over time.Duration) (longest processStall) {
 	usualGap := p.findScrapeInterval()
 

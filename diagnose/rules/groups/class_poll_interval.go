@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
-// A client that does not poll in time leaves the group by itself.
+// pollInterval is the cause in which a client doesn't poll within max.poll.interval.ms, and so leaves its group.
 var pollInterval = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.PollInterval,
@@ -31,7 +31,7 @@ var pollInterval = lossCause{
 	describeCheck:   describePollCheck,
 	lookAlike: func(l *loss) string {
 		switch {
-		case l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasPollTimeoutAfterCommit():
+		case l.expiredAtSyncDeadline() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasPollTimeoutAfterCommit():
 			return "a member that never finished joining"
 		case l.outlastedBatchUnderKIP848() && l.rejoin == nil && l.mayBeCausedBy(diagnose.ProcessGone):
 			return "a slow consumer that died"
@@ -82,8 +82,8 @@ func noteRejoinUnknown(l *loss) []string {
 	return []string{"whether it will rejoin"}
 }
 
-// awaitsRejoin reports whether only the member's return can show that its process outlived the loss. A poll timeout
-// in its log shows that too, unless log text is the only evidence.
+// awaitsRejoin reports whether the finding has to wait for the member's return to show that its process survived. A
+// poll timeout in the member's log shows that too, unless a log is the only evidence.
 func (l *loss) awaitsRejoin() bool {
 	return l.rejoin == nil && (l.isFromLogOnly() || !l.logsPollLimit())
 }
@@ -100,9 +100,10 @@ func (l *loss) surelyLeavesAtPollLimit() bool {
 	return l.reactionToPollTimeout() == clientlib.PollTimerLeaves && !l.mayStaySilentAtPollLimit()
 }
 
-// outlastedBatchUnderKIP848 reports whether records waited for a KIP-848 member for a whole max.poll.interval.ms, and
-// it finished no batch. Such a member returns with its old id, like a process that froze, and librdkafka even lets
-// its session run out.
+// outlastedBatchUnderKIP848 reports whether unread records waited for a KIP-848 member for a whole
+// max.poll.interval.ms, in which it finished no batch. This is needed because other signs fail under KIP-848: after a
+// poll timeout the member returns with its old id, just like a process that froze, and librdkafka even lets its session
+// run out.
 func (l *loss) outlastedBatchUnderKIP848() bool {
 	if l.history.isClassic() || l.isStatic() {
 		return false
@@ -134,15 +135,18 @@ func (l *loss) matchesPollLimit() bool {
 		return false
 	}
 
-	// A member that commits seldom may have frozen at any time. But a match to within seconds is no coincidence.
+	// A member that commits seldom may have frozen at any time, so its drop can fall near the poll deadline by chance.
+	// A match to within seconds is no chance.
 	isExact := poll.Length() <= exactWithin && l.droppedBy.Sub(l.droppedAfter) <= exactWithin
 	differsFromSession := l.pollLimit() > cmp.Or(l.sessionTimeout(), defaultSession)+exactWithin
 
 	return l.wentAfterSessionDeadline() || (isExact && differsFromSession && !l.wasSilentForSession())
 }
 
-// leftAtBothDeadlines reports whether the member sent LeaveGroup when its poll limit and its session ran out together.
-// Only the poll timer makes a client do that. One such request may be a neighbour's, but hardly one at each eviction.
+// leftAtBothDeadlines reports whether the member sent LeaveGroup at a moment when both its max.poll.interval.ms and its
+// session timeout ran out. Only a poll timeout makes a client send that request. A single counted request may be
+// another group's, so it must be known to be the member's, or the same must have happened at the client's previous or
+// next loss.
 func (l *loss) leftAtBothDeadlines() bool {
 	if !l.mayHaveLeftAtBothDeadlines() || l.sentNoLeave() || l.wentInDeploy() {
 		return false
@@ -164,8 +168,9 @@ func (l *loss) mayHaveLeftAtBothDeadlines() bool {
 	return mayHaveLeft && areAlike && l.pollDeadline().isDue() && !l.sessionDeadline().isTooEarly()
 }
 
-// mayHavePolledLateWithoutLeaving reports whether a poll timeout is possible although no LeaveGroup was counted. A
-// measured silence outranks that counter, unless a rebalance waited as long.
+// mayHavePolledLateWithoutLeaving reports whether a poll timeout is possible although no LeaveGroup request was
+// counted. That is so if the member's silence matches max.poll.interval.ms, or if its software may send no LeaveGroup.
+// It isn't if a rebalance that waited for the member explains the silence.
 func (l *loss) mayHavePolledLateWithoutLeaving() bool {
 	if !l.leavesAtPollLimit() || l.blockedRebalance() || l.rebalanceDeadline().isDue() {
 		return false
@@ -192,14 +197,15 @@ func (l *loss) mayBeAiokafka() bool {
 	return l.timeWithoutProgress() > l.sessionTimeout() || (!l.isStatic() && l.outlivedSession())
 }
 
-// polledUntilSilent reports whether an aiokafka member still made progress right before its session timeout of
-// silence.
+// polledUntilSilent reports whether an aiokafka member committed new offsets until it fell silent, and was dropped one
+// session timeout later. Its polls were on time then.
 func (l *loss) polledUntilSilent() bool {
 	return l.wasSilentForSession() && l.mayBeAiokafka() && l.timeWithoutProgress() <= l.silence.commitInterval
 }
 
-// stalledEquallyTwice reports whether an aiokafka client made no progress for equally long before two losses in
-// a row, and rejoined quickly in between. That is a timer, not a deploy or a job.
+// stalledEquallyTwice reports whether an aiokafka client made no progress for equally long before two losses in a row,
+// and rejoined quickly in between. That points to its max.poll.interval.ms, which aiokafka doesn't send to Kafka. A
+// deploy or a job wouldn't repeat so exactly.
 func (l *loss) stalledEquallyTwice() bool {
 	if !l.mayBeAiokafka() || l.sentNoLeave() {
 		return false
@@ -221,8 +227,8 @@ func (l *loss) stalledEquallyTwice() bool {
 	})
 }
 
-// pollLimit is its max.poll.interval.ms, 0 when that isn't known. Where no record has it, the default counts if the
-// drop matches that.
+// pollLimit is the member's max.poll.interval.ms, or 0 if that isn't known. aiokafka doesn't send its limit to Kafka,
+// so for that library it is the default if the drop matches the default, and otherwise 0.
 func (l *loss) pollLimit() time.Duration {
 	switch {
 	case l.defaultPollDeadline().isDue():
@@ -233,8 +239,9 @@ func (l *loss) pollLimit() time.Duration {
 	return l.rebalanceTimeout()
 }
 
-// mayHaveLeftAtPollLimit reports whether the member's max.poll.interval.ms had run out, and it may have sent
-// LeaveGroup. Such a client forgets its member id, so it comes back just as a new process does.
+// mayHaveLeftAtPollLimit reports whether the member's max.poll.interval.ms may have run out, and a LeaveGroup request
+// was counted that may be its own. A client that leaves forgets its member id, so its return looks like that of a new
+// process.
 func (l *loss) mayHaveLeftAtPollLimit() bool {
 	mayHaveSentLeave := l.history.isClassic() && l.leave.n > 0 && l.leavesAtPollLimit()
 	if !mayHaveSentLeave || l.rebalanceTimeout() == 0 {
@@ -247,7 +254,7 @@ func (l *loss) mayHaveLeftAtPollLimit() bool {
 }
 
 // mayStillBeInBatch reports whether the member may have gone at its poll limit. It then stays away until its batch
-// ends, however long that takes, so its absence is no sign that it died.
+// ends, however long that takes, so a long absence is no sign that it died.
 func (l *loss) mayStillBeInBatch() bool {
 	if l.matchesPollLimit() {
 		return true
@@ -267,7 +274,8 @@ func (s *groupHistory) hasPollTimeoutAfterCommit() bool {
 	})
 }
 
-// wasListedBy reports whether it was a member at a moment, or as far back as is visible.
+// wasListedBy reports whether the member was in the group at a moment. A member of the oldest listing is taken to have
+// been there all along.
 func (l *loss) wasListedBy(at time.Time) bool {
 	first := l.findFirstListing()
 	return first <= 0 || !l.history.listings[first].From.After(at)

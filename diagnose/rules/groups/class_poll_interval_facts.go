@@ -33,7 +33,8 @@ func batchSpecs() []diagnose.FactSpec {
 	)
 }
 
-// batchFacts are the values that batchSpecs adds.
+// batchFacts returns the values of the facts that batchSpecs declares, such as how long the slowest batch took and how
+// large the backlog was.
 func (p loop) batchFacts() []diagnose.Fact {
 	var values facts.Values
 	backlog := p.findBacklog()
@@ -66,7 +67,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if slowest > 0 {
 		values.Seconds("slowest_batch_seconds", slowest)
 	}
-	if backlog == diagnose.Yes && len(backlogs) > 0 { // the backlog grows with each eviction, and already the least was too much
+	if backlog == diagnose.Yes && len(backlogs) > 0 { // the backlog grows with each eviction, and even the smallest one was too much
 		values.Count("backlog_records", int(slices.Min(backlogs)))
 	}
 
@@ -92,7 +93,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 func (l *loss) stoppedWithAllOthers() bool {
 	past := l.history
 
-	// A rebalance may have taken everybody's partitions before the drop.
+	// The listings just before the drop may show a rebalance, in which nobody has partitions. Go back to a settled one.
 	settled := l.lastListing
 	for settled >= 0 && !past.listings[settled].IsSettled() {
 		settled--
@@ -109,13 +110,14 @@ func (l *loss) stoppedWithAllOthers() bool {
 		hasLag := false
 
 		for _, partition := range past.listProgressOf(member) {
-			if partition.Still.IsZero() { // it may well be moving
+			if partition.Still.IsZero() { // nothing shows that this partition has stopped
 				return false
 			}
 
 			lastCommit = moment.Later(lastCommit, partition.Still)
 
-			// An offset that was first seen at rest may have stopped long before, unless its first unread record is recent.
+			// If the offset was already at rest when it was first seen, it may have stopped long before. Its stop is
+			// dated only if the first unread record is about as old.
 			isDated := !partition.StillLonger || partition.Still.Sub(partition.Oldest) <= time.Minute
 			hasLag = hasLag || (partition.Waiting() > 0 && partition.Committed >= 0 && isDated)
 		}

@@ -2,8 +2,8 @@ package groups
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// A static member that stops polling sends no leave: its heartbeats stop at the poll
-// limit, and the session runs out after that.
+// pollIntervalStatic is a poll timeout of a static member. Such a member sends no LeaveGroup. Its heartbeats stop at
+// max.poll.interval.ms, and its session runs out after that.
 var pollIntervalStatic = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.PollIntervalStatic,

@@ -4,7 +4,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A process that is killed sends nothing; the session timeout only discovers it.
+// processGone is the cause in which the consumer's process dies. It sends nothing more, and the coordinator notices
+// only when the session runs out.
 var processGone = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.ProcessGone,

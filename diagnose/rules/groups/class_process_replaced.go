@@ -10,9 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A successor is started without the old process leaving. A kill after the grace
-// period, a crash loop and a Kafka Streams deploy look the same to every source of
-// Kafka.
+// processReplaced is the cause in which a new process joins while the old one, which ended without a LeaveGroup, is
+// still listed. To Kafka, a kill after the grace period, a crash loop and a Kafka Streams deploy all look like this.
 var processReplaced = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.ProcessReplaced,
@@ -60,7 +59,8 @@ func (l *loss) wasTakenOver() bool {
 		return false
 	}
 
-	// The same process joins under a new id too, after its coordinator froze or as soon as its session expired.
+	// A new member id doesn't always mean a new process. The same process takes one after its coordinator froze, or as
+	// soon as its session has expired.
 	if l.coordinator.kind == coordFrozen || l.rejoinedOnExpiry() {
 		return false
 	}
@@ -74,8 +74,9 @@ func (l *loss) wasTakenOver() bool {
 	return l.wasSwappedInOneRecord() && l.sentNoLeave() && wasSilentLongEnough
 }
 
-// oldIDCountsAsUnused reports whether no request came with the member's id after its drop. The error counters
-// can't show that if they are noisy or weren't read; a successor then stands in for them.
+// oldIDCountsAsUnused reports whether the member's old id can be taken as unused after the drop, which means that its
+// process ended. Normally the coordinator's UNKNOWN_MEMBER_ID counters show that. If they weren't read or other groups
+// raise them, a successor that joined before the drop is taken as the evidence.
 func (l *loss) oldIDCountsAsUnused() bool {
 	if l.oldIDUse.answer != diagnose.Unknown {
 		return !l.usedOldID()
@@ -94,7 +95,8 @@ func (l *loss) wasSwappedInOneRecord() bool {
 	return l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
 }
 
-// wentAtSessionEnd is wasSilentForSession, also for a member that didn't live long enough to show its commit interval.
+// wentAtSessionEnd reports whether the member was dropped one session timeout after its last commit. Unlike
+// wasSilentForSession, it also works for a member that lived too briefly to show its commit interval.
 func (l *loss) wentAtSessionEnd() bool {
 	if l.wasSilentForSession() {
 		return true
@@ -108,9 +110,12 @@ func (l *loss) wentAtSessionEnd() bool {
 	return l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
 }
 
-// findWaitingSuccessor looks for a member of the same client that joined while this one's session was running out.
-// That is another process, since one that froze takes a new id only after its eviction. No record of a classic group
-// lists both, so without snapshots the only sign is a rebalance that was under way before the session ended.
+// findWaitingSuccessor looks for a member of the same client that joined while this member's session was running out,
+// and notes it as the successor. That must be another process, since a process that froze takes a new id only after its
+// eviction.
+//
+// No record of a classic group lists both members. Without snapshots, the only sign is that the other members were
+// already waiting in a rebalance when the session ended.
 func (l *loss) findWaitingSuccessor() {
 	stalledForSession := l.stall.isSampled && !l.wentAmidLeaderStall() && l.likelySessionDeadline().isDue()
 	if l.lastListing < 0 || (!l.wentAtSessionEnd() && !stalledForSession) {
@@ -135,12 +140,13 @@ func (l *loss) findWaitingSuccessor() {
 	}
 }
 
-// othersWaitedForDrop reports whether every member that stayed had missed two commits when this one was dropped. A
-// rebalance that only the drop begins is over sooner. Members with too few commits to tell are left out.
+// othersWaitedForDrop reports whether all other members had missed two commits by the time this member was dropped, so
+// that a rebalance was already under way. A rebalance that begins only with the drop is over sooner. Members with too
+// few commits to tell are ignored.
 func (l *loss) othersWaitedForDrop() bool {
 	stayed := l.history.compareRecords(l.record).stayed
 	if len(stayed) == 0 {
-		return true // without somebody waiting to join, the empty group would have got a record of its own
+		return true // had no new member been waiting, the coordinator would have written a record of the empty group
 	}
 
 	overdue := l.sumUpSurvivors().Overdue
@@ -148,9 +154,9 @@ func (l *loss) othersWaitedForDrop() bool {
 	return !overdue.IsZero() && l.droppedBy.Sub(overdue) > defaultHeartbeat
 }
 
-// dropReturnsOfReplaced forgets the rejoin of members whose successor came before their drop. A later member of that
-// client follows the successor, and is no return of the replaced one.
-func (s *groupHistory) dropReturnsOfReplaced() {
+// forgetReturnsOfReplaced clears the rejoin of each member that a successor had replaced before its drop. A later new
+// member of that client replaces the successor, and isn't this member coming back.
+func (s *groupHistory) forgetReturnsOfReplaced() {
 	for _, l := range s.losses {
 		if l.successorWaited && l.wasReplaced() {
 			l.rejoin = nil
@@ -158,8 +164,9 @@ func (s *groupHistory) dropReturnsOfReplaced() {
 	}
 }
 
-// wasReplacedWhileHung reports whether a member that sent heartbeats without committing went soon after its successor
-// came, and not at its poll limit. Its long silence then shows the hang, and says nothing of how it ended.
+// wasReplacedWhileHung reports whether a member hung, and was then stopped and replaced. It had sent heartbeats without
+// committing, and went soon after a successor joined, at no deadline of its own. Its long silence then shows the hang,
+// but not what ended its membership.
 func (l *loss) wasReplacedWhileHung() bool {
 	hasSuccessor := l.successor != "" || l.wasSwappedInOneRecord()
 
@@ -173,15 +180,17 @@ func (l *loss) wasReplacedWhileHung() bool {
 	return hasSuccessor && hung && !endedByItself
 }
 
-// wasReplacedLikeOthers reports whether a new process returned amid a deploy: the same deploy, with a slower start.
+// wasReplacedLikeOthers reports whether the member came back as a new process within minutes of another member's
+// replacement. It was then part of the same deploy, and its new process only started too slowly to join before the
+// drop.
 func (l *loss) wasReplacedLikeOthers() bool {
 	showsNewProcess := l.oldIDUse.answer == diagnose.No || l.rejoinedFromOtherHost()
 
 	return showsNewProcess && l.returnedAmidDeploy()
 }
 
-// returnedAmidDeploy reports whether its client rejoined soon after the drop, possibly as a new process, and another
-// member was taken over within 5 minutes.
+// returnedAmidDeploy reports whether the member's client came back soon after the drop, possibly as a new process,
+// while another member was replaced by a new process within 5 minutes.
 func (l *loss) returnedAmidDeploy() bool {
 	mayBeNewProcess := l.rejoin != nil && !l.rejoin.sameID && !l.usedOldID()
 	if !mayBeNewProcess || l.rejoin.at.Sub(l.droppedBy) > max(l.sessionTimeout(), time.Minute) {
@@ -196,8 +205,8 @@ func (l *loss) returnedAmidDeploy() bool {
 	})
 }
 
-// sharesClientID says that other members have its client id as well, so that a
-// new one with that id need not be its successor.
+// sharesClientID reports whether other members have the lost member's client id too. A new member with that client id
+// then needn't be its successor.
 func (l *loss) sharesClientID() bool {
 	if l.lastListing < 0 {
 		return false
@@ -209,8 +218,8 @@ func (l *loss) sharesClientID() bool {
 	return slices.ContainsFunc(namesakes, isThirdMember)
 }
 
-// returnedBesideSuccessor reports whether the member's client came back on its host, although a successor from another
-// host had joined. That one was added to the group, and replaced nobody.
+// returnedBesideSuccessor reports whether the member's client came back on its own host, although a supposed successor
+// had joined from another host. That newcomer was then a scale-up, and replaced nobody.
 func (l *loss) returnedBesideSuccessor() bool {
 	if l.successor == "" || !l.isBackOnItsHost() || l.rejoin.id == l.successor {
 		return false

@@ -110,7 +110,7 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	case !started && !followsCoordinatorStart:
 		return s.buildStormOutcome(rebalances)
 
-	// A start explains rebalances only until all members have come.
+	// The start of a group or of its coordinator explains rebalances only until all members have joined.
 	case s.membership.CountRebalancesAfterStart() >= threshold && areRecent:
 		outcome := s.buildStormOutcome(rebalances)
 		outcome.Provisional = true
@@ -124,8 +124,8 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	}
 }
 
-// wasRestartedAmidStorm reports whether the group's card has named its rebalances, and only a restart has stopped members
-// since. That restart doesn't explain the rebalances before it.
+// wasRestartedAmidStorm reports whether an earlier card has reported the group's rebalances, and all members that were
+// lost since were stopped by somebody's restart. Those losses don't explain the rebalances, which began before.
 func (s *groupHistory) wasRestartedAmidStorm() bool {
 	if len(s.losses) == 0 || slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.wasRestarted() }) {
 		return false
@@ -136,9 +136,9 @@ func (s *groupHistory) wasRestartedAmidStorm() bool {
 	return slices.ContainsFunc(s.facts.Evidence.Earlier.Causes, isStorm)
 }
 
-// losesEveryConsumerRepeatedly reports whether the members that last only seconds are the group's own consumers, which
-// keep coming back to their hosts. A health check would join beside members that stay. With a session timeout of 6 s, an
-// evicted consumer lasts no longer than such a check.
+// losesEveryConsumerRepeatedly reports whether most losses are repeated evictions of the whole group, whose consumers
+// keep coming back on their hosts. With a session timeout of 6 s, such a consumer stays as briefly as a health check
+// that joins and leaves. But a health check joins beside members that stay.
 func (s *groupHistory) losesEveryConsumerRepeatedly() bool {
 	evicted := 0
 	for _, l := range s.losses {
@@ -167,8 +167,8 @@ func (s *groupHistory) buildChurnOutcome(rebalances storm, churn diagnose.Sign) 
 	return outcome
 }
 
-// buildRepetitionOutcome builds the finding about rebalances among the same members. What changed before they began,
-// such as a deploy, doesn't explain them.
+// buildRepetitionOutcome builds the finding about a group that keeps rebalancing although its members stay the same. It
+// ignores changes from before those rebalances began, such as a deploy.
 func (s *groupHistory) buildRepetitionOutcome(churn diagnose.Sign) diagnose.Outcome {
 	unchanged := stormChanges{kind: "unknown", words: s.describeNoChange()}
 
@@ -293,8 +293,8 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 	return outcome
 }
 
-// noteStormUnknowns adds what couldn't be seen, and the other classes that this leaves open. The last gap that
-// applies says what would decide.
+// noteStormUnknowns adds to the finding what couldn't be seen, and the other classes that remain possible because of
+// it. If several things are unknown, the last of them sets outcome.Decides.
 func (s *groupHistory) noteStormUnknowns(outcome *diagnose.Outcome, triggerIsUnknown bool) {
 	if triggerIsUnknown {
 		outcome.Missing = append(outcome.Missing,

@@ -34,7 +34,7 @@ func (s *groupHistory) findChanges() stormChanges {
 
 	var changes stormChanges
 
-	// Count the rebalances with each kind of change.
+	// Count in how many rebalances each kind of change happened.
 	joins := 0
 	for step := range timeline.WalkRecords(generations) {
 		if joined := step.CountJoined(); joined > 0 {
@@ -95,8 +95,9 @@ func (s *groupHistory) describeNoChange() string {
 	return "the members, topics and partitions stayed the same, so a client asks for them " + reasons
 }
 
-// inferScalingFromSnapshots stands in for findChanges without records: snapshots only show members that are new.
-// It is scaling if they number at least half of the rebalances.
+// inferScalingFromSnapshots does the work of findChanges for a group whose records weren't read. Snapshots show only
+// new members. The change is "scaling" if there are at least half as many new members as rebalances, and otherwise
+// "unknown".
 func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 	changes := stormChanges{kind: "unknown", words: s.describeNoChange()}
 

@@ -7,7 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// patternWords has, for each pattern, what happened each time, the headline once it is over, and what is behind it.
+// patternWords holds the card's words for each pattern: what happened each time, the headline in the past tense, and
+// the likely reason.
 var patternWords = map[diagnose.ChurnPattern]struct{ happened, past, reason string }{
 	diagnose.PatternRestarts: {
 		"left and came back",
@@ -26,7 +27,6 @@ var patternWords = map[diagnose.ChurnPattern]struct{ happened, past, reason stri
 	},
 }
 
-// buildPatternOutcome builds the finding about the group's pattern.
 func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign) diagnose.Outcome {
 	found := s.pattern
 	words := patternWords[found.kind]
@@ -41,7 +41,7 @@ func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign
 
 	outcome := s.buildOutcomeOfChanges(rebalances, stormChanges{kind: string(found.kind), words: seen, joined: s.findChanges().joined})
 	outcome.Citations = []diagnose.Citation{facts.Cite(present.Path, seen, present.Reading)}
-	if rebalances.count > 0 { // samples may miss every rebalance, but not the members that it brought
+	if rebalances.count > 0 { // snapshots may miss every rebalance, and still show the new members
 		outcome.Citations = append(outcome.Citations, rebalances.cite)
 	}
 
@@ -70,8 +70,8 @@ func readPattern(finding diagnose.Finding) diagnose.ChurnPattern {
 	return diagnose.ChurnPattern(changed.Text)
 }
 
-// stormCovers reports whether rebalances explain another finding. They explain a consumer that seems to hang only if its
-// process abandons consumers.
+// stormCovers reports whether a finding about rebalances explains another finding about the same group. It explains a
+// consumer that seems stuck in a slow batch only if a process keeps adding consumers without closing the old ones.
 func stormCovers(_ *facts.Facts, cause, effect diagnose.Finding) bool {
 	mayExplain := effect.Class != diagnose.SlowBatch || readPattern(cause) == diagnose.PatternGrowth
 

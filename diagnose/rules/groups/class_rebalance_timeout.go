@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A member does not rejoin in time. It stays listed through the rebalance that it holds
-// up; a member whose session ran out does not.
+// rebalanceTimeout is the cause in which a member doesn't rejoin in time during a rebalance. Such a member stays listed
+// all through the rebalance that it holds up, unlike a member whose session runs out.
 var rebalanceTimeout = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.RebalanceTimeout,
@@ -69,7 +69,7 @@ func (l *loss) blockedRebalance() bool {
 		return false
 	}
 
-	if !l.wait.begun { // its start wasn't seen, so nearly all of it must have been
+	if !l.wait.begun { // the rebalance's start wasn't seen, so snapshots must cover nearly the whole timeout
 		return l.wait.least >= timeout*8/10
 	}
 
@@ -110,7 +110,9 @@ func (l *loss) wentWithoutRebalanceWait() bool {
 	return l.history.listings[l.lastListing].IsSettled() && l.droppedBy.Sub(l.droppedAfter) <= exactWithin
 }
 
-// beganItsRebalance reports whether nothing but its own loss shows why the rebalance that dropped a member began.
+// beganItsRebalance reports whether the member's own loss is the only visible reason for the rebalance that dropped it.
+// Nobody else joined or left, and nothing shows the group waiting before. The member then didn't miss a rebalance
+// timeout.
 func (l *loss) beganItsRebalance() bool {
 	if !l.history.isClassic() || l.record < 1 {
 		return false
@@ -124,8 +126,8 @@ func (l *loss) beganItsRebalance() bool {
 	return !wasAwaited && !l.history.compareRecords(l.record).hasNewMember
 }
 
-// wasAwaitedByNewcomers reports whether the record that dropped the member has only new ones. They joined before the
-// drop, and nothing in the records says how long before.
+// wasAwaitedByNewcomers reports whether the group record that dropped the member lists only new members. Those joined
+// before the drop, and the records don't show for how long they had waited.
 func (l *loss) wasAwaitedByNewcomers() bool {
 	if l.record < 1 {
 		return false
@@ -140,9 +142,11 @@ func (l *loss) wasAwaitedByNewcomers() bool {
 // about one rebalance timeout after it began.
 func (l *loss) wentAtRebalanceDeadline() bool { return l.listedRebalanceDeadline().isDue() }
 
-// workedThroughRebalance reports whether the member kept committing while a rebalance timed out without it. That
-// generation has no record, since Sarama's other members give up on JoinGroup after 30 s (Net.ReadTimeout); the
-// next comes a session timeout later. Without survivors to show the wait, the library must be Sarama.
+// workedThroughRebalance recognises how a Sarama group looks when one member misses a rebalance. That member keeps
+// committing until the rebalance times out. The others have given up their JoinGroup after 30 s (Net.ReadTimeout), so
+// that generation gets no record, and the next record comes one session timeout later.
+//
+// If no other member's commits show the wait, the library must be Sarama, or have its rebalance timeout.
 func (l *loss) workedThroughRebalance() bool {
 	if !l.skippedGeneration() || l.sentLeave() {
 		return false
@@ -175,10 +179,12 @@ func (l *loss) blockedOthersRebalance() bool {
 	return l.commitsShowBlockedRebalance() && l.rebalanceBeganBeforeLoss()
 }
 
-// leftAfterRebalanceTimeout reports whether the member's LeaveGroup came only after the group had waited out its
-// rebalance timeout. A Java client whose revoke callback blocks does so: its max.poll.interval.ms starts a
-// heartbeat after the rebalance (measured: it leaves 0.3 to 1.9 s after the drop). Where both timers fit, a long
-// rebalance that another member began decides.
+// leftAfterRebalanceTimeout reports whether the member sent its LeaveGroup only after a rebalance had timed out on it,
+// so that the request is no sign of a poll timeout.
+//
+// A Java client does this if its revoke callback blocks. Its poll timer starts a heartbeat later than the rebalance,
+// and so runs out just after it (measured: 0.3 to 1.9 s after the drop). If both timers fit, the rebalance timeout wins
+// when the rebalance had another cause and was seen to wait for most of that time.
 func (l *loss) leftAfterRebalanceTimeout() bool {
 	if !l.sentLeave() {
 		return false
@@ -216,8 +222,9 @@ func (l *loss) timeSinceRevokeRequest() (elapsed time.Duration, known bool) {
 // missedRevokeDeadline reports whether the member was fenced for not giving up partitions in time.
 func (l *loss) missedRevokeDeadline() bool { return l.revokeDeadline().isDue() }
 
-// hadNothingToRevoke reports whether a KIP-848 member had no partitions to revoke, or only for less than a
-// session timeout. Longer than that, a callback that blocks heartbeats (franz-go) may have cost it its session.
+// hadNothingToRevoke reports whether a KIP-848 member wasn't asked to give up partitions, or was asked less than a
+// session timeout before its drop. After a longer time the revocation may be the cause, since a callback that blocks
+// heartbeats, as in franz-go, lets the session expire.
 func (l *loss) hadNothingToRevoke() bool {
 	elapsed, known := l.timeSinceRevokeRequest()
 	if !known || l.missedRevokeDeadline() {

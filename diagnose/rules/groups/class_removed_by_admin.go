@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// Somebody removes members through the admin API, which sends a LeaveGroup in their
-// name. The members don't know, and go on sending requests with their old id.
+// removedByAdmin is the cause in which somebody removes members through the admin API, which sends a LeaveGroup in
+// their name. The members don't know, and go on sending requests with their old ids.
 var removedByAdmin = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.RemovedByAdmin,
@@ -44,14 +44,15 @@ func describeLeaveReasonCheck(l *loss) string {
 	return l.addBrokersLine(fmt.Sprintf("The log of client %s around %s, for why it left.", l.distinctName(), say.Clock(l.droppedBy)), "LeaveGroup")
 }
 
-// rejoinedAtOnce says that it was back on the same host sooner than most processes
-// start (measured: a removed member is back within a second).
+// rejoinedAtOnce reports whether the member was back on the same host sooner than most processes can start. (Measured:
+// a member that an admin removes is back within a second.)
 func (l *loss) rejoinedAtOnce() bool {
 	return l.rejoin != nil && !l.rejoin.elsewhere && l.rejoin.at.Sub(l.droppedBy) <= 5*time.Second
 }
 
-// wasBackWithAllOthers reports whether one record dropped all members of a classic group at their work, and one of them
-// rejoined at once. That is the trace of a removal where no counter tells. A very quick restart leaves it too.
+// wasBackWithAllOthers reports whether all members of a classic group were dropped together right after a commit, and
+// one of them rejoined at once. Where the error counters don't tell, that points to a removal by an admin. A very quick
+// restart looks the same.
 func (l *loss) wasBackWithAllOthers() bool {
 	allWentTogether := l.history.isClassic() && l.record >= 0 && l.together > 1 && l.survivors == 0
 	if !allWentTogether || !l.leftRightAfterCommit() || l.oldIDUse.answer != diagnose.Unknown {
@@ -67,8 +68,8 @@ func (l *loss) wasBackWithAllOthers() bool {
 	return slices.ContainsFunc(l.history.losses, cameBackAtOnce) && !slices.ContainsFunc(l.history.losses, wentJustBefore)
 }
 
-// leftInOneRequest reports whether fewer LeaveGroup requests came than members were dropped at the same moment. Clients
-// that close send one each.
+// leftInOneRequest reports whether several members were dropped together with fewer LeaveGroup requests than members.
+// An admin's removal sends one request for all of them, while clients that close send one each.
 func (l *loss) leftInOneRequest() bool {
 	hasFewerRequests := l.leave.n > 0 && l.together > 1 && int(l.leave.n) < l.together
 	nobodyElseLeft := l.leave.rivals == l.together

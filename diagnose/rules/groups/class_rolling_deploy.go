@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A closed client commits, leaves, and its successor joins: a deploy, a restart, or a
-// scale-in.
+// rollingDeploy is the cause in which a client is closed normally, as in a deploy, a restart or a scale-in. It commits,
+// and sends a LeaveGroup.
 var rollingDeploy = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.RollingDeploy,
@@ -44,14 +44,15 @@ var rollingDeploy = lossCause{
 	covers:        deployCovers,
 }
 
-// deployCovers reports whether a deploy explains a group's rebalances. A finding about rebalances is provisional if they
-// began before the restart.
+// deployCovers reports whether a deploy explains a finding about the same group's rebalances. It doesn't if that
+// finding is provisional, as it is when the rebalances began before the restart.
 func deployCovers(_ *facts.Facts, deploy, rebalances diagnose.Finding) bool {
 	return deploy.Subject == rebalances.Subject && rebalances.Confidence != diagnose.Provisional
 }
 
-// keepDeployAsAlternative adds a deploy as the last alternative if only a LeaveGroup request would tell it from
-// the decided cause, and other groups' requests hide that one.
+// keepDeployAsAlternative keeps a deploy as the last alternative if the member may have sent a LeaveGroup unseen, and a
+// deploy would then be possible. The request can be hidden because other groups' LeaveGroup requests raise the same
+// counter.
 func (l *loss) keepDeployAsAlternative() {
 	decided := &l.decision
 	i := slices.IndexFunc(decided.assessments, func(a assessment) bool {
@@ -115,14 +116,15 @@ func (s *groupHistory) hasOnlyStaticRestarts() bool {
 	return !s.mayHaveLostMemberBy(last.droppedBy) && len(s.lossesDecidedFor(diagnose.RollingDeploy)) == 0
 }
 
-// finishDeploy writes the card for members that left normally. That is harmless only while the member count is
-// back, or may still come back; after that findMissingMembers reports it.
+// finishDeploy completes the finding about members that closed normally. That is harmless only if the group is back at
+// its former size, or still has time to get there. After that time the answer is Unknown, and findMissingMembers
+// reports the missing members.
 func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	last := decided[len(decided)-1]
 	past := last.history
 
 	missing := max(0, past.countMembersBeforeDeploy()-past.countMembers())
-	if past.hasItsFormerMembers() { // a deploy replaces members; scaling only adds some for a while
+	if past.hasItsFormerMembers() { // the group was only scaled out and back in, so nobody is missing
 		missing = 0
 	}
 
@@ -161,7 +163,7 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	return outcome
 }
 
-// writeDeployCard words a group's clean leaves.
+// writeDeployCard words the card about members that closed normally.
 func (s *groupHistory) writeDeployCard(outcome *diagnose.Outcome, kind deployKind, closed []*loss) {
 	allBack := ""
 	outcome.SoFar = "No member was evicted, and no record is lost."
@@ -243,8 +245,9 @@ func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace tim
 	outcome.Decides = "Whether the member count is back at " + say.Count(before) + " within " + say.Span(grace) + "."
 }
 
-// countMembersBeforeDeploy leaves out the surge of a deploy that starts new members before it closes old ones. Such a
-// deploy ends at a size that the group had before, and with none of the members that it had then.
+// countMembersBeforeDeploy returns the group's size before a deploy, without the extra members that a rollout starts
+// before it closes the old ones. Such a rollout is recognised by its end: the group is back at an earlier size, with
+// none of the members that it had then.
 func (s *groupHistory) countMembersBeforeDeploy() int {
 	withSurge := s.countMembersBefore()
 
@@ -255,7 +258,7 @@ func (s *groupHistory) countMembersBeforeDeploy() int {
 
 	after := s.listings[closed[len(closed)-1].dropListing]
 	size := len(after.IDs)
-	if len(closed) > size { // the group had really grown, and some have no successor
+	if len(closed) > size { // more members closed than are left, so the group has really shrunk
 		return withSurge
 	}
 
@@ -269,7 +272,8 @@ func (s *groupHistory) countMembersBeforeDeploy() int {
 	return withSurge
 }
 
-// keptSizeFrom reports whether the size of a listing lasted for longer than one that a starting group passes through.
+// keptSizeFrom reports whether the group kept the size of a listing for 30 s. A group that is starting up passes
+// through each size more quickly.
 func (s *groupHistory) keptSizeFrom(index int) bool {
 	const betweenStarts = 30 * time.Second
 	first := s.listings[index]
@@ -365,7 +369,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 		outcome.Missing = append(outcome.Missing, "whether the old process was fenced")
 	}
 
-	// Without a record, the member may as well have been evicted and have come back between two snapshots.
+	// Without a group record, the member may also have been evicted and have come back between two snapshots.
 	if l := restarted[0]; l.record < 0 {
 		outcome.Headline = "A consumer of group " + s.group.ID + " left and came back"
 		outcome.Past = outcome.Headline

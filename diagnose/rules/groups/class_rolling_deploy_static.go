@@ -9,14 +9,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 )
 
-// A static member's restart and a duplicate group.instance.id leave the same record. The coordinator's count of
-// FENCED_INSTANCE_ID tells them apart. This file says when the group's own history is enough.
+// A static member's restart and a duplicate group.instance.id leave the same record in __consumer_offsets. Normally the
+// coordinator's count of FENCED_INSTANCE_ID errors tells them apart. This file recognises a plain restart without that
+// counter.
 
 // takeBackWithin is how long a supervisor may take to restart a fenced process, which then takes its id back.
 const takeBackWithin = timeline.MinStallTimeout
 
-// showsPlainRestarts reports whether no second process competes for an instance id: each had ended before its id
-// changed hands, or that happened only once.
+// showsPlainRestarts reports whether the static members were simply restarted, and no second process competes for an
+// instance id. Either the old process had stopped before its id changed hands, or each id changed hands only once and
+// the group has been healthy for minutes since.
 func (s *groupHistory) showsPlainRestarts() bool {
 	mayHaveRival := func(l *loss) bool {
 		isKept := l.timeSinceDrop() >= takeBackWithin && s.isMeasuredWell()
@@ -29,8 +31,8 @@ func (s *groupHistory) showsPlainRestarts() bool {
 	return (allHadEnded || s.wereReplacedOnceEach()) && !slices.ContainsFunc(s.replaced, mayHaveRival)
 }
 
-// hadEndedBeforeTakeover reports whether a static member's process was gone when the next one took its id. A process
-// that is fenced commits until then.
+// hadEndedBeforeTakeover reports whether a static member's process had stopped before the next one took its instance
+// id. The sign is that it had missed commits, since a process that gets fenced commits until that moment.
 func (l *loss) hadEndedBeforeTakeover() bool {
 	if !l.history.isClassic() { // under KIP-848 the coordinator refuses an id that is in use
 		return true

@@ -2,7 +2,8 @@ package groups
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// A process that stands still sends no heartbeats; its session runs out.
+// sessionTimeout is the cause in which a process stands still, as in a long GC pause. It sends no heartbeats, and its
+// session runs out.
 var sessionTimeout = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.SessionTimeout,
@@ -15,7 +16,7 @@ var sessionTimeout = lossCause{
 		Provides: append(lossSpecs(), makeOptional(crashSiteSpecs())...),
 	},
 	timer: sessionTimer,
-	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
+	// A long silence alone doesn't prove a poll timeout, since slow members delay the record of any drop.
 	usual:           true,
 	rejoinsByItself: true,
 	recurs:          true,

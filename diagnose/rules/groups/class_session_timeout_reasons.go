@@ -5,7 +5,8 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 // Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
 // names the timer, and lists the reasons.
 
-// silenceReason is why a member's heartbeats stopped. The playbooks also know "blocked".
+// silenceReason is why a member's heartbeats stopped. The playbooks also have a branch for "blocked", which this
+// package never reports.
 type silenceReason string
 
 const (
@@ -40,8 +41,8 @@ func (l *loss) findSilenceReason() silenceReason {
 	}
 }
 
-// listPauseReasons says why a running process sent no heartbeats: the one reason that evidence shows, or else those
-// that its library allows, the usual one first.
+// listPauseReasons words why a running process sent no heartbeats. If evidence shows the reason, it returns just that
+// one. Otherwise it returns the reasons that are possible with the member's library, the usual one first.
 func listPauseReasons(l *loss, n int) []clause {
 	if shown, found := l.findPauseReason(n); found {
 		return []clause{shown}
@@ -97,7 +98,8 @@ func (w *lossCause) listClauses(l *loss, n int) []clause {
 	return []clause{w.cause(l, n)}
 }
 
-// listOpenCauses words the decided cause and its alternatives. Unlikely ones are left to the thread.
+// listOpenCauses words the decided cause and its alternatives for the card. It leaves out unlikely alternatives, which
+// only the card's thread shows.
 func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clause {
 	causes := l.decision.lossCause.listClauses(l, n)
 
@@ -110,7 +112,8 @@ func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clau
 	return causes
 }
 
-// mayHaveOtherTimer reports whether an alternative with at least that fit has another timer than the decided cause.
+// mayHaveOtherTimer reports whether an alternative names a different timeout than the decided cause does, and fits at
+// least as well as least.
 func (l *loss) mayHaveOtherTimer(least fit) bool {
 	for _, other := range l.decision.alternatives {
 		decided := l.decision.lossCause
@@ -132,8 +135,8 @@ func (l *loss) missedHeartbeats() bool {
 	return best.timer == sessionTimer && !l.mayHaveOtherTimer(best.fit)
 }
 
-// fitsBothTimers reports whether the member is taken for dead, although its silence fits a poll timeout too. That it
-// stays away or is restarted doesn't part the two, as the same goes for a consumer that hangs.
+// fitsBothTimers reports whether the member is taken for dead, although its silence matches a poll timeout too. It is
+// no proof of death that the member stays away or gets restarted, because the same happens to a consumer that hangs.
 func (l *loss) fitsBothTimers() bool {
 	isPollTimeoutOpen := l.declaredPollLimit() > 0 && l.decision.assessmentOf(diagnose.PollInterval).fit >= possible
 	if !l.decision.is(diagnose.ProcessGone) || !isPollTimeoutOpen || !l.hasBusySilence() {

@@ -8,17 +8,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// What shows that a session ran out, and what paused the process.
+// This file has the signs that a member's session ran out.
 
-// stoppingThrottleShare is the share of throttled CPU periods that stops a process for a
-// session timeout by itself.
+// stoppingThrottleShare is the share of throttled CPU periods from which the CPU limit alone explains an expired
+// session.
 const stoppingThrottleShare = 0.9
 
 // rejoinWithin is how soon a running client is back once its late heartbeat is rejected (measured: 0.2 to 0.6 s).
 const rejoinWithin = time.Second
 
-// rejoinedOnExpiry reports whether the member's session ran out, and its client joined again right after that
-// and not before. Only a running client learns of its eviction: a restart falls before it, or at any time.
+// rejoinedOnExpiry reports whether the member's session ran out, and its client joined again within a second after
+// that. This shows that the process was running, and reacted to a rejected heartbeat. A restarted process would join
+// before the expiry, or at some unrelated time.
 func (l *loss) rejoinedOnExpiry() bool {
 	drop, isRecorded := l.history.membership.StepTo(l.record)
 	next, hasNext := l.history.membership.StepTo(l.record + 1)
@@ -54,7 +55,8 @@ func (l *loss) wasFencedAndReturned() bool {
 	return isBack && l.usedOldID() && l.reactionToPollTimeout() != clientlib.PollTimerSilent
 }
 
-// matchesSession says that a steady committer was out one session timeout after its last commit.
+// matchesSession reports whether a member that committed regularly was dropped one session timeout after its last
+// commit.
 func (l *loss) matchesSession() bool { return l.hasReliableSilence() && l.wasSilentForSession() }
 
 // onlySessionFits reports whether the member was dropped as its session expired, and max.poll.interval.ms can't

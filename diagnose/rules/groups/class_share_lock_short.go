@@ -21,8 +21,9 @@ const (
 	defaultShareDeliveries = 5
 	// maxShareLock is the default of group.share.max.record.lock.duration.ms.
 	maxShareLock = 60 * time.Second
-	// minExpiredBatches tells a slow consumer from one that paused once, whose locks all expire within one lock
-	// duration. The broker frees a killed consumer's records as soon as its connection ends (measured on 4.4.0).
+	// minExpiredBatches is in how many batches locks must have expired to show a slow consumer. If a consumer pauses
+	// once, all its locks expire within one lock duration, which counts as one batch. A killed consumer's locks don't
+	// expire, since the broker frees its records when the connection ends (measured on 4.4.0).
 	minExpiredBatches = 3
 )
 
@@ -98,8 +99,8 @@ func judgeShareLock(f *Membership, group *diagnose.Group) diagnose.Outcome {
 
 	var (
 		worst      int            // the index of the partition with the most expired batches
-		batches    []expiredBatch // those of that partition
-		lastExpiry time.Time      // of any partition
+		batches    []expiredBatch // the expired batches of that partition
+		lastExpiry time.Time      // the last expiry on any partition
 	)
 
 	for i, partition := range group.Locks.Partitions {
@@ -163,8 +164,8 @@ func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBa
 		outcome.Missing = []string{"the group's lock duration: I assume Kafka's default"}
 	}
 
-	// The time of a batch shows only for a consumer that has the partition to itself. Without it, the best guess is
-	// the longest lock, and the next best is half of the records.
+	// The time that a batch takes can be measured only if one consumer has the partition to itself. Otherwise the
+	// advice is the longest lock that brokers allow by default, and then a smaller batch.
 	batchTime := lock
 	neededLock := maxShareLock
 	reason := fmt.Sprintf("Its consumers need longer for a batch than the acquisition lock of %s.", say.Span(lock))
@@ -189,7 +190,7 @@ func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBa
 
 	deadLetters, exists := group.Settings["errors.deadletterqueue.topic.name"]
 	if exists && deadLetters.Usable() && deadLetters.Value == "" {
-		outcome.Facts = append(outcome.Facts, diagnose.FactText("dead_letters", "dlq."+group.ID)) // brokers want that prefix
+		outcome.Facts = append(outcome.Facts, diagnose.FactText("dead_letters", "dlq."+group.ID)) // brokers require the prefix "dlq."
 	}
 
 	return outcome

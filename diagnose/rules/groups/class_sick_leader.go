@@ -13,9 +13,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// The group's leader never hands out the assignment; the others look guilty. Kafka
-// reads one request of a connection at a time, so the followers' heartbeats queue
-// behind their SyncGroup, and they give up after their own session timeout.
+// sickLeader is the cause in which the group's leader never sends the assignment. The followers look guilty: Kafka
+// reads one request of a connection at a time, so their heartbeats queue behind their SyncGroup, and they give up after
+// their own session timeout.
 var sickLeader = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.SickLeader,
@@ -105,7 +105,8 @@ func (l *loss) groupWaitedForAssignment() bool {
 	wait := l.findAssignmentWait()
 	waitedLongEnough := wait.at >= 0 && wait.most >= minWait && wait.length >= minWait/2
 
-	// When a deploy takes all members at once, only one of them was the leader.
+	// When a deploy stops all members at once, the group waits for an assignment too. Only the leader can be blamed for
+	// that.
 	allWentTogether := l.together > 1 && l.survivors == 0
 	isFollowerInDeploy := allWentTogether && !l.wasGroupLeader() && l.wentInDeploy()
 
@@ -114,11 +115,12 @@ func (l *loss) groupWaitedForAssignment() bool {
 
 // assignmentWait is a time that the group spent in CompletingRebalance.
 type assignmentWait struct {
-	// length runs from the first snapshot that shows it to the last.
+	// length is the time from the first snapshot that shows this state to the last. The wait took at least that long.
 	length time.Duration
-	// most runs from the snapshot before it to the one after it.
+	// most is the time from the last snapshot before the wait to the first one after it. The wait took at most that
+	// long.
 	most time.Duration
-	// at is the index of its listing, -1 if no wait was seen.
+	// at is the index of the listing that shows the wait, or -1 if none was seen.
 	at int
 }
 
@@ -165,7 +167,7 @@ func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
 	return to.Sub(from)
 }
 
-// earliestWaitStart is how far back the wait for a leader can have begun.
+// earliestWaitStart is the earliest moment at which the group can have begun to wait for this member's assignment.
 func (l *loss) earliestWaitStart() time.Time {
 	if l.rebalanceTimeout() == 0 {
 		return moment.Earlier(l.droppedBy, l.history.facts.From())
@@ -195,7 +197,8 @@ func (l *loss) ledUnfinishedRebalance() bool {
 		return false
 	}
 
-	// A leader that stays away may have died instead, unless the group waited for both of its timeouts.
+	// A leader that hasn't come back may simply have died. It counts only if the group stood still for a rebalance
+	// timeout and a session timeout together, which a dead leader doesn't cause.
 	if l.isLongGone() {
 		waitedForBoth := l.standstill.length >= l.rebalanceTimeout()+l.minSilenceToExpire()
 		return l.standstill.known && !l.history.compareRecords(l.record).hasNewMember && waitedForBoth
@@ -210,8 +213,9 @@ func (l *loss) ledUnfinishedRebalance() bool {
 	return pause >= max(l.minSilenceToExpire(), 3*l.history.usualCommitInterval)
 }
 
-// wasLostInEndlessRebalance reports whether the member was one of several that came and went without an assignment. A
-// member's session doesn't expire while it waits in JoinGroup, so each of them was lost between that and its SyncGroup.
+// wasLostInEndlessRebalance reports whether the member's client joined and was lost more than once without ever getting
+// an assignment. A session doesn't expire while its member waits in JoinGroup, so each of those members was lost
+// between JoinGroup and the end of SyncGroup.
 func (l *loss) wasLostInEndlessRebalance() bool {
 	if !l.wasNeverAssigned() || l.sentLeave() {
 		return false
@@ -222,7 +226,8 @@ func (l *loss) wasLostInEndlessRebalance() bool {
 	})
 }
 
-// wasNeverAssigned reports whether a classic member was seen to join, and only ever in a rebalance.
+// wasNeverAssigned reports whether a classic member was seen to join, and the group never finished a rebalance while
+// that member was in it.
 func (l *loss) wasNeverAssigned() bool {
 	first := l.findFirstListing()
 	sawJoinAndDrop := first > 0 && l.dropListing >= 0
@@ -258,7 +263,8 @@ func (l *loss) sawLeaderStall() bool {
 	return l.groupWaitedForAssignment() || (l.wentInUnfinishedRebalance() && !l.wasRestartedInRebalance())
 }
 
-// wentInUnfinishedRebalance reports whether the member led a rebalance that never ended, or was one of several that it lost.
+// wentInUnfinishedRebalance reports whether the member was lost in a rebalance that never ended. Either it was that
+// rebalance's leader, or its client was lost repeatedly without ever getting an assignment.
 func (l *loss) wentInUnfinishedRebalance() bool {
 	return l.ledUnfinishedRebalance() || l.wasLostInEndlessRebalance()
 }

@@ -42,16 +42,18 @@ func strayCommitsRule() diagnose.Rule {
 // An evicted member's commits are rejected in one burst: it then gives up its id and rejoins at once. Those of a
 // client outside the group go on.
 const (
-	// maxBurstRejections bounds that burst, for each partition. A few commits may be under way when the first is
-	// rejected (measured: up to 3 a partition).
+	// maxBurstRejections is the most rejected commits for each partition that one eviction explains. A few commits may
+	// be under way when the first is rejected (measured: up to 3 for each partition).
 	maxBurstRejections = 5
-	// Rejections in minRejectionScrapes scrapes, over minRejectionSpan, are no burst however few they are.
+	// Rejections that show in at least minRejectionScrapes scrapes, spread over at least minRejectionSpan, are no burst
+	// however few they are.
 	minRejectionScrapes = 3
 	minRejectionSpan    = 2 * time.Minute
 )
 
-// judgeStrayCommits looks for commits from outside a group: first for groups whose reader is locked out, then at
-// each other broker in scope.
+// judgeStrayCommits looks for commits from clients that aren't members of the group. It first reports each group in
+// which a consumer that uses assign() can no longer commit, because other consumers have joined. It then judges the
+// rejected commits at each other broker in scope.
 func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	var outcomes []diagnose.Outcome
 
@@ -75,7 +77,8 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 
 		outcome := f.judgeRejectedCommitsFor(subject, broker)
 
-		// A question that includes no group, such as one about a broker's fetch sessions, needs no empty answer.
+		// A question that concerns no group, such as one about a broker's fetch sessions, gets an answer only if there
+		// is something to report.
 		isEmpty := outcome.Answer == diagnose.No || slices.Contains(outcome.Blind, diagnose.NeedBrokerMetrics)
 		if len(f.GroupsAsked()) == 0 && isEmpty {
 			continue
@@ -106,8 +109,8 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	return []diagnose.Outcome{outcome}
 }
 
-// judgeRejectedCommitsFor is judgeRejectedCommits, but withholds a Yes that may not be about the subject: the counter
-// is the broker's.
+// judgeRejectedCommitsFor is like judgeRejectedCommits, but answers Yes only if the rejections are likely to concern
+// the subject. The broker counts them for all its groups together.
 func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broker) diagnose.Outcome {
 	outcome := f.judgeRejectedCommits(broker)
 	if outcome.Answer != diagnose.Yes {
@@ -142,7 +145,8 @@ func (f *Membership) hasSingleGroup(broker int32) bool {
 	return groups.Stable+groups.Hurt == 1
 }
 
-// describeLockout reports a reader that committed without joining until the group got members.
+// describeLockout builds the finding about a consumer that commits without joining its group, as with assign(). The
+// coordinator has rejected its commits since other consumers joined that group.
 func (f *Membership) describeLockout(group *diagnose.Group, lockout facts.GroupError) diagnose.Outcome {
 	rejected := facts.Total(lockout.Steps)
 	first := lockout.Steps[0].At
@@ -188,8 +192,8 @@ func (f *Membership) describeLockout(group *diagnose.Group, lockout facts.GroupE
 	return outcome
 }
 
-// strayCommitsCover reports whether stray commits explain a finding: only a locked-out reader does, in its own
-// group.
+// strayCommitsCover reports whether a finding about stray commits explains another finding. It does only if it is about
+// a consumer that can no longer commit, and the other finding is about the same group.
 func strayCommitsCover(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 	_, lockedOut := cause.Fact("topic")
 	return lockedOut && cause.Subject == symptom.Subject
@@ -224,8 +228,8 @@ func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome
 
 	lastRejection := lastStepTime(steps)
 
-	// A member that was lost before the group's first record is rejected, and rejoins, within a session of it. Only
-	// later rejections can't be a former member's.
+	// A member that was lost before the group's oldest known record may have caused some rejections. Those end within a
+	// session timeout of that record, so only later ones count.
 	withUnknownPast := f.findGroupWithUnknownPast(broker.ID)
 	if withUnknownPast != nil {
 		steps = counter.Within(moment.Later(f.From(), withUnknownPast.endOfUnseenMembers()), f.At())
@@ -253,8 +257,8 @@ func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome
 	return outcome
 }
 
-// endOfUnseenMembers is when members that left before the first record have stopped sending requests: one
-// session timeout after it. Without records it is now.
+// endOfUnseenMembers returns the time after which no request can come from a member that was lost before the group's
+// oldest known record. That is one session timeout after the record. Without records it returns the present.
 func (s *groupHistory) endOfUnseenMembers() time.Time {
 	if !s.hasRecords() {
 		return s.facts.At()
@@ -280,7 +284,7 @@ func rejectionsPersist(steps []facts.Step, heldPartitions int) bool {
 		return false
 	}
 
-	// One scrape with nearly all of them is a burst too.
+	// If one scrape has nearly all the rejections, they are a burst too.
 	largest := 0.0
 	for _, step := range steps {
 		largest = max(largest, step.N)
@@ -289,8 +293,8 @@ func rejectionsPersist(steps []facts.Step, heldPartitions int) bool {
 	return largest <= 0.8*total
 }
 
-// countHeldPartitions is the number of partitions that members of a coordinator's groups hold, as far
-// as these were looked at: a commit is refused once for each.
+// countHeldPartitions counts the partitions that are assigned in the broker's groups, as far as those groups are in the
+// evidence. The broker counts a rejected commit once for each of its partitions.
 func (f *Membership) countHeldPartitions(broker int32) int {
 	held := 0
 	for _, past := range f.histories {

@@ -39,7 +39,8 @@ func streamsNotReadyRule() diagnose.Rule {
 	}
 }
 
-// judgeStreams only answers for Kafka Streams applications.
+// judgeStreams answers, for each Kafka Streams application, whether a topic keeps it from starting. Other groups get no
+// answer.
 func judgeStreams(f *Membership) []diagnose.Outcome {
 	isStreams := func(g *diagnose.Group) bool { return g.Protocol == "streams" || len(g.Streams) > 0 }
 	return f.judgeGroupsWhere(isStreams, func(g *diagnose.Group) diagnose.Outcome { return judgeNotReady(f, g) })
@@ -52,7 +53,8 @@ func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
 	}
 
-	// An instance that meets such a topic ends itself by default, and leaves the group empty.
+	// By default a Streams instance shuts down if a topic is missing or has the wrong size. So an empty group may have
+	// this trouble too.
 	isEmpty := groupstate.Of(state) == groupstate.Empty
 	mayHaveGivenUp := isEmpty && f.Evidence.Target.Group != ""
 	if groupstate.Of(state) != groupstate.NotReady && !mayHaveGivenUp {
@@ -71,7 +73,7 @@ func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	})
 	uneven := topics.findUnevenSources()
 
-	// If the application ran before, source topics that merely differ say nothing.
+	// If the application has run before, source topics with different partition counts aren't what stops it.
 	ranBefore := group.LagReading.Known() != diagnose.StatusEmpty
 	hasObstacle := len(absent)+len(missized) > 0 || (len(uneven) > 0 && !ranBefore)
 	if isEmpty && !hasObstacle {

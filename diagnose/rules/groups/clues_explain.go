@@ -71,16 +71,17 @@ func (l *loss) explainDecision() Weighed {
 	return weighed
 }
 
-// Weighed is one lost member and the clues that were seen of it, for people.
+// Weighed describes, for people, one lost member and the clues that hold for it.
 type Weighed struct {
 	Group, Member string
 	// MemberID and ClientID are what logs call it.
 	MemberID, ClientID string
 	At                 time.Time
-	// Class is what it was decided for, empty while it is open.
+	// Class is the cause that was decided. It is empty if the loss is undecided.
 	Class diagnose.Class
 	Clues []Spoken
-	// Deadlines are those of the four timers that can evict a member. A log alone shows none.
+	// Deadlines say when each of the four timers that can evict a member was due. There are none if a log is the only
+	// evidence.
 	Deadlines []Deadline
 }
 
@@ -90,7 +91,7 @@ type Deadline struct {
 	Timer string
 	// From and To are the earliest and the latest moment. They are zero if the timer's start or length isn't known.
 	From, To time.Time
-	// Drop says how the drop lies to it: "too early", "due", "outlived" or "unknown".
+	// Drop says when the member was dropped, compared with the deadline: "too early", "due", "outlived" or "unknown".
 	Drop string
 }
 
@@ -100,14 +101,14 @@ func (d deadline) describe(timer string) Deadline {
 	return Deadline{Timer: timer, From: d.From, To: d.To, Drop: words[d.timing]}
 }
 
-// Spoken is a clue that was seen, with its numbers and what it says.
+// Spoken is a clue that holds for a lost member, in words for people, with the member's values filled in.
 type Spoken struct {
 	Says string
-	// Of are the classes that it speaks of, by what it means for them (see [Clue]).
+	// Of lists the classes that the clue is about, grouped by what it means for them (see [Clue]).
 	Of []ClassesOf
 }
 
-// ClassesOf joins the classes that a clue says the same of.
+// ClassesOf lists the classes for which a clue means the same, such as "proof of" or "against".
 type ClassesOf struct {
 	Means   string
 	Classes []diagnose.Class
@@ -134,8 +135,7 @@ func Clues(c diagnose.Class) []Clue {
 type Clue struct {
 	// Says is the observation in words.
 	Says string
-	// Means is what it is for the class: "proof of", "for", "a hint at", "doubt about" or
-	// "against" it.
+	// Means says how the observation bears on the class: "proof of", "for", "a hint at", "doubt about" or "against" it.
 	Means string
 }
 

@@ -171,7 +171,7 @@ var logClues = []clue{
 	},
 	{
 		says: "its commit or join was rejected long after a rebalance had begun ({late}); by default, a rebalance waits at most a minute for this client",
-		seen: (*loss).committedPastRebalance,
+		seen: (*loss).wasRejectedLongAfterRebalance,
 		fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{

@@ -38,9 +38,9 @@ var peopleClues = []clue{
 	},
 }
 
-// findAnsweredTimer returns the class of the timer that a person's answer names for this loss, or "" if it names none. A
-// member that holds up a rebalance leaves gaps, failed requests and restarts in its log too, and a leader that sends no
-// assignment has its SyncGroup rejected.
+// findAnsweredTimer returns the class of the timeout that a person's answer about the log points to, or "". It ignores
+// an answer that the rebalance explains: a member that holds up a rebalance also leaves gaps, failed requests and
+// restarts in its log, and a leader that sends no assignment also has its SyncGroup rejected.
 func (l *loss) findAnsweredTimer() diagnose.Class {
 	timer := l.answer.Trigger()
 
@@ -56,14 +56,15 @@ func (l *loss) findAnsweredTimer() diagnose.Class {
 	}
 }
 
-// yieldsToAnswer reports whether a clue speaks against the timer that a person has named, and rests on an assumption.
+// yieldsToAnswer reports whether the clue makes unlikely the timeout that a person has found in the log. Such a clue
+// rests on an assumption, so the answer wins and the clue is ignored.
 func (c *clue) yieldsToAnswer(timer diagnose.Class) bool {
 	return timer != "" && slices.ContainsFunc(c.unlikely, func(class diagnose.Class) bool { return class.Trigger() == timer })
 }
 
-// dropContradictedAnswer takes an answer back from the loss if a measurement excludes the timer that it names. People read
-// the wrong pod's log at 3 a.m., so the measurement stands, and the card says so.
-func (l *loss) dropContradictedAnswer() {
+// forgetContradictedAnswer discards a person's answer about the log if a measurement excludes the timeout that it
+// points to. People read the wrong pod's log at 3 a.m., so the measurement wins, and the card says so.
+func (l *loss) forgetContradictedAnswer() {
 	answer := l.answer
 	timer := l.findAnsweredTimer()
 	if timer == "" {
@@ -73,7 +74,7 @@ func (l *loss) dropContradictedAnswer() {
 	l.answer = ""
 	measured := weighClues(l.matchClues())
 
-	// A rare cause may be excluded only for want of a clue, and the answer is one.
+	// A rare cause is excluded when no clue points to it. That is no contradiction, since the answer is such a clue.
 	named := measured.assessmentOf(timer)
 	lackedClue := named.rare && named.because == named.defaultReason
 	isLeft := func(a assessment) bool { return a.Class.Trigger() == timer && a.fit != excluded }

@@ -8,13 +8,13 @@ var rebalanceClues = []clue{
 	{
 		says: "it never committed, and went one max.poll.interval.ms ({limit}) after it got its partitions",
 		seen: func(l *loss) bool {
-			return l.leftInFirstBatch() || (l.expiredAtRebalanceTimeout() && l.declaredPollLimit() > 0)
+			return l.leftInFirstBatch() || (l.expiredAtSyncDeadline() && l.declaredPollLimit() > 0)
 		},
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "it never committed, wasn't seen to leave, and was evicted one rebalance timeout after it joined ({joined})",
-		seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && !l.sentLeave() },
+		seen: func(l *loss) bool { return l.expiredAtSyncDeadline() && !l.sentLeave() },
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{

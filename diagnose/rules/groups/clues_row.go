@@ -14,26 +14,28 @@ type clue struct {
 	// seen reports whether the observation holds for a loss.
 	seen func(l *loss) bool
 
-	// assumes is what the clue takes for granted about the client. Such a clue neither excludes nor proves.
+	// assumes is what the clue takes for granted about the client. A clue with an assumption can neither exclude nor
+	// prove a class.
 	assumes assumption
 	// isStatement says that a log names the class in so many words. It outranks every assumption.
 	isStatement bool
-	// voidsRest says that no other clue counts beside this one.
+	// voidsRest says that all other clues are ignored when this one holds.
 	voidsRest bool
 
-	// excludes: these classes never cause this.
+	// excludes: these classes never lead to this observation, so it rules them out.
 	excludes []diagnose.Class
-	// unlikely: these classes don't cause this, if the assumption holds.
+	// unlikely: these classes don't lead to this observation, provided that the clue's assumption holds.
 	unlikely []diagnose.Class
-	// only: no other class causes this, so it proves them.
+	// only: no other class leads to this observation, so it proves these.
 	only []diagnose.Class
-	// fits: these classes cause this, and others may too.
+	// fits: these classes lead to this observation, and others may too.
 	fits []diagnose.Class
-	// doubts: these are no more than possible, whatever else fits them.
+	// doubts: these classes stay merely possible, even if another clue fits them.
 	doubts []diagnose.Class
-	// misses: the drop missed the deadline of these classes, so they are named only if another clue fits them.
+	// misses: the member wasn't dropped at the deadline of these classes, so one of them is decided only if another
+	// clue fits it.
 	misses []diagnose.Class
-	// opens: these rare classes become possible; without such a clue they are excluded.
+	// opens: these rare classes become possible. Without a clue that opens or fits it, a rare class is excluded.
 	opens []diagnose.Class
 }
 
@@ -59,7 +61,7 @@ const (
 	keepsItsAddress           assumption = "a running process keeps its address"
 )
 
-// states reports whether the clue is a log's statement of a class.
+// states reports whether the clue is a log line that names this class outright.
 func (c *clue) states(class diagnose.Class) bool {
 	return c.isStatement && slices.Contains(c.only, class)
 }

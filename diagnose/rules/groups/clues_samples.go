@@ -9,7 +9,7 @@ import (
 // withHeartbeats are the causes for which a timer runs out although the member's process runs and reaches Kafka.
 var withHeartbeats = slices.Concat(pollTimeouts, []diagnose.Class{diagnose.RebalanceTimeout, diagnose.JoinSyncRace})
 
-// sampleClues need neither the group's records nor the member's timeouts.
+// sampleClues are the clues that work without __consumer_offsets, and so without knowing the member's timeouts.
 var sampleClues = []clue{
 	// What the watcher's samples of its offsets say.
 	{
@@ -46,7 +46,7 @@ var sampleClues = []clue{
 	},
 	{
 		says:     "it went twice in a row while it crawled through a backlog, each time within one batch",
-		seen:     func(l *loss) bool { return l.crawledRepeatedly() && l.isLeftToItsStall() && !l.lacksPollLimit() },
+		seen:     func(l *loss) bool { return l.crawledRepeatedly() && l.hasOnlyStallAsEvidence() && !l.lacksPollLimit() },
 		assumes:  survivesItsRecords,
 		fits:     pollTimeouts,
 		unlikely: noHeartbeats,

@@ -117,7 +117,8 @@ var timingClues = []clue{
 			mayHaveStayed := l.leave.answer == diagnose.Unknown && (l.history.noisyLeaves || !poll.isDue())
 			mayBeRebalanceTimeout := mayHaveStayed && l.blockedRebalance()
 
-			// A consumer may poll on until its buffer is full, and so leave a little late. A rebalance timeout would too.
+			// Some consumers keep polling until their buffer is full, and so leave a little after the deadline. That
+			// counts only if no rebalance timeout can explain the later drop.
 			isSlightlyLate := poll.isOutlived() && l.droppedAfter.Sub(poll.To) <= l.likelyPollLimit()/4
 			mayHaveRunOut := !poll.isMissed() || (isSlightlyLate && l.rebalanceDeadline().isTooEarly())
 
@@ -212,7 +213,7 @@ var timingClues = []clue{
 		only: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		// The metrics of a new process would say nothing about the old one's polls.
+		// The member must have kept its id, since a new process's metrics would say nothing about the old one's polls.
 		says: "its own metrics show that the same process polled in time (at most {polls} apart)",
 		seen: func(l *loss) bool {
 			return l.exceededPollLimit() == diagnose.No && l.rejoin.sameID

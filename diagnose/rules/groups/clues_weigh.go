@@ -24,8 +24,9 @@ var lossCauses = [...]lossCause{
 	groupMetadataLost,
 }
 
-// matchClues returns the indexes of the rows of clueTable that hold for this loss. An outage of its coordinator voids
-// what its timing and its successor would say.
+// matchClues returns the indexes of the rows of clueTable that hold for this loss. If the member was lost in an outage
+// of its coordinator, only the row that proves the outage counts, since the member's timing and successor then say
+// nothing about the consumer.
 func (l *loss) matchClues() []int {
 	matched := make([]int, 0, 12)
 	answered := l.findAnsweredTimer()
@@ -47,11 +48,11 @@ func (l *loss) matchClues() []int {
 
 // weighClues decides the cause of one loss from the clues that hold for it.
 //
-// A class that is proven stands alone. Else a class that fits wins over one that is merely possible, and that over an
-// unlikely one. Among equals the commoner class is the primary, and the others are its alternatives.
+// A proven class stands alone. Otherwise a class that fits beats one that is merely possible, and that beats an
+// unlikely one. Among equals the commoner class is decided, and the others are its alternatives.
 //
-// The loss stays undecided if a wrong step would follow from that guess (see rivals), if only unlikely classes are left,
-// or if the best class is merely left over although the drop missed its timer's deadline.
+// The loss stays undecided in three cases: an equally good class needs a different fix (see rivals), only unlikely
+// classes are left, or no clue fits the best class and the drop missed its deadline.
 func weighClues(matched []int) decision {
 	var summaries [len(lossCauses)]clueSummary
 	for _, i := range matched {
@@ -96,8 +97,8 @@ func weighClues(matched []int) decision {
 	decided.alternatives = candidates[1:]
 	decided.isStated = len(candidates) == 1 && slices.ContainsFunc(matched, statesBest)
 
-	// Unlikely classes stay as alternatives because an assumption is not enough to name a timer. A cause without a
-	// timer needs no such caution.
+	// If the decided cause is a timeout, unlikely classes stay as alternatives, because an assumption isn't enough to
+	// be sure which timeout it was. Beside a cause without a timer, such as a deploy, they are removed.
 	if decided.lossCause.timer == noTimer {
 		decided.alternatives = slices.DeleteFunc(decided.alternatives, func(a assessment) bool { return a.fit == unlikely })
 	}
@@ -105,8 +106,8 @@ func weighClues(matched []int) decision {
 	return decided
 }
 
-// rivals reports whether another class fits as well as the best one, but needs so different a step that the best one
-// must not be named.
+// rivals reports whether another class fits as well as the best one, and needs such a different fix that the loss must
+// stay undecided.
 func (best assessment) rivals(other assessment) bool {
 	isUnmeasuredCoordinator := other.Class == diagnose.CoordinatorTrouble && other.fit == possible
 
@@ -114,14 +115,15 @@ func (best assessment) rivals(other assessment) bool {
 	case other.fit != best.fit:
 		return false
 	case best.timer == sessionTimer && isUnmeasuredCoordinator:
-		return false // the session ran out either way, and only the reason is open
+		return false // the session ran out either way, and only the reason for that is open
 	case other.family() != best.family():
 		return true
 	case other.timer == best.timer:
 		return false
 	}
 
-	// They name different timers, and only a clue of its own puts the best one ahead.
+	// The two classes name different timeouts. The best one wins only if a clue fits it that isn't the other's clue
+	// too.
 	hasOwnClue := best.fit >= fits && best.because != other.because
 	return !hasOwnClue
 }
@@ -132,7 +134,6 @@ type clueSummary struct {
 	unlikely                                    *clue
 }
 
-// addClue notes what a clue says of a class.
 func (s *clueSummary) addClue(row *clue, class diagnose.Class) {
 	note := func(first *string, classes []diagnose.Class) {
 		if *first == "" && slices.Contains(classes, class) {
@@ -152,8 +153,8 @@ func (s *clueSummary) addClue(row *clue, class diagnose.Class) {
 	}
 }
 
-// assess turns the clues about this class into its fit. A measurement that excludes it beats proof, and proof beats
-// whatever rests on an assumption.
+// assess decides how well this cause fits, from the clues about it. A measurement that excludes the cause beats proof,
+// and proof beats any clue that rests on an assumption.
 func (w *lossCause) assess(clues clueSummary) assessment {
 	switch {
 	case clues.excludes != "":
@@ -186,8 +187,9 @@ func (d *decision) excludeUnproven() {
 	}
 }
 
-// reopenContradictedStatement handles a log's statement that measurements exclude. One of the two is about another
-// loss, or wrong, so the stated class stays a candidate and the card shows both.
+// reopenContradictedStatement handles a log line that names a cause which the measurements exclude. Either the line or
+// the measurement is wrong or about another loss. So the logged cause becomes a candidate again, and the contradiction
+// is noted for the card.
 func (d *decision) reopenContradictedStatement() {
 	isLeft := func(class diagnose.Class) bool { return d.assessmentOf(class).fit != excluded }
 
@@ -219,8 +221,9 @@ func compareAssessments(a, b assessment) int {
 	}
 }
 
-// promoteHiddenRival handles the coordinator's counters that other groups make unreadable. It weighs the loss with
-// each answer that they could give; a class that would then win becomes the first alternative.
+// promoteHiddenRival handles a loss for which the coordinator's LeaveGroup or error counter can't be used, because
+// other groups raise it too. It weighs the loss again with Yes and with No for that counter. If another class would
+// then win, that class becomes the first alternative, and the decision is marked as contested.
 func (l *loss) promoteHiddenRival() {
 	past := l.history
 	decided := &l.decision
@@ -228,7 +231,7 @@ func (l *loss) promoteHiddenRival() {
 		return
 	}
 	if (l.matchesPollLimit() || l.leftAtBothDeadlines()) && !l.blockedRebalance() {
-		return // its own timer decides
+		return // the drop matches the member's poll limit, which settles it without the counters
 	}
 
 	// Weigh as if the coordinator had no other groups.
@@ -268,8 +271,8 @@ func (d *decision) promoteWinnerOf(trial decision) {
 	d.contested = true
 }
 
-// weighEarlierLosses weighs the losses from before the window by their timing alone: the
-// coordinator's counters are only attributed within it.
+// weighEarlierLosses decides the causes of the losses from before the window. It goes by their timing alone, because
+// the coordinator's counters are matched to losses only within the window.
 func (s *groupHistory) weighEarlierLosses() {
 	// Earlier losses matter only for a loop, which needs a loss in the window that is no deploy.
 	isNoDeploy := func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }
@@ -286,14 +289,14 @@ func (s *groupHistory) weighEarlierLosses() {
 		l.oldIDUse.unreadable = true
 		l.coordinator, _ = l.findCoordinatorOutage()
 
-		l.dropContradictedAnswer()
+		l.forgetContradictedAnswer()
 		l.decision = weighClues(l.matchClues())
 	}
 }
 
-// dropContradictedLogLines takes log lines away from a loss whose measurements contradict them, if another loss with
-// a decided cause has the same lines. Clients share their ids, so one line may match several losses.
-func (s *groupHistory) dropContradictedLogLines() {
+// forgetContradictedLogLines takes log lines away from a loss whose measurements contradict them, if another loss with
+// a decided cause has the same lines. Replicas share their client id, so one line may match several losses.
+func (s *groupHistory) forgetContradictedLogLines() {
 	for _, l := range s.losses {
 		if !l.decision.contradiction.isSet() {
 			continue

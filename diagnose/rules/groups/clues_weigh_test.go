@@ -48,7 +48,7 @@ func TestTwoProofsAreUndecided(t *testing.T) {
 	}
 }
 
-func TestHeldUpNeedsMoreThanASession(t *testing.T) {
+func TestABlockedRebalanceOutlastsTheSession(t *testing.T) {
 	for _, tc := range []struct {
 		session, reb, held float64
 		Lower              bool
@@ -77,7 +77,7 @@ func TestHeldUpNeedsMoreThanASession(t *testing.T) {
 	}
 }
 
-func TestStaticOversleptIsAnInterval(t *testing.T) {
+func TestAStaticPollTimeoutIsJudgedByTheWholeRangeOfTheSilence(t *testing.T) {
 	l := func(lo, hi float64) *loss {
 		lost := historyOf(synthetic.Overslept().Evidence()).losses[0]
 		lost.member.InstanceID = "a"
@@ -103,7 +103,7 @@ func TestStaticOversleptIsAnInterval(t *testing.T) {
 	}
 }
 
-func TestSteadyRefusals(t *testing.T) {
+func TestPersistentRejectionsAreToldFromABurst(t *testing.T) {
 	at := func(secs ...float64) []facts.Step {
 		var out []facts.Step
 		for _, s := range secs {
@@ -151,7 +151,7 @@ func TestStormSources(t *testing.T) {
 }
 
 // Trouble of one coordinator accounts for its own groups in that minute only.
-func TestTroubleCovers(t *testing.T) {
+func TestWhichFindingsCoordinatorTroubleExplains(t *testing.T) {
 	e := synthetic.Frozen().Evidence().Sorted()
 	other := e.Groups[0]
 	other.ID, other.Coordinator = "elsewhere", 3

@@ -10,11 +10,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
-// The evidence of a loss fades: its counters leave the window, and other groups' later losses make them ambiguous. So the
-// server stores a list of each group's departures. A check takes over what is settled there, and adds what it has seen.
+// The evidence of a loss fades: its counters leave the window, and later losses in other groups make them ambiguous. So
+// the bot's server stores a list of each group's departures, with their causes. Each check takes over the settled
+// entries of that list, and adds what it has seen itself.
 
-// settlesAfter is how long checks may revise a departure. By then its coordinator has been scraped, and its successor
-// has joined.
+// settlesAfter is for how long after a departure later checks may still revise its cause. By then the coordinator has
+// been scraped, and any successor has joined.
 const settlesAfter = 2 * time.Minute
 
 // recallEarlier reads what the server remembers of the group, and links each loss to its stored entry.
@@ -34,8 +35,9 @@ func (s *groupHistory) recallEarlier() {
 	}
 }
 
-// findStoredEntry returns the entry that has counted this loss, or the zero entry. An entry without a member id is a sum,
-// or was stored by an earlier release.
+// findStoredEntry returns the entry for this loss in the group's stored list of departures, or the zero entry. An entry
+// without a member id is matched by host and time. Such an entry sums up several losses, or was stored by an earlier
+// release.
 func (l *loss) findStoredEntry() (found diagnose.EarlierLoss) {
 	own := l.toEntry()
 
@@ -56,8 +58,8 @@ func (l *loss) findStoredEntry() (found diagnose.EarlierLoss) {
 	return found
 }
 
-// findAnswerAbout returns what a person has last found in the log of the consumers that a question was about. A log that
-// was read at 13:05 says nothing of a member that went at 13:09.
+// findAnswerAbout returns a person's latest answer about the consumer's log that applies to a departure. The departure
+// must have come before the answer: a log that was read at 13:05 says nothing of a member that went at 13:09.
 func (s *groupHistory) findAnswerAbout(departure diagnose.EarlierLoss) (found diagnose.GivenAnswer) {
 	for _, given := range s.remembered.Answers {
 		isAboutIt := given.About.Times > 0 && ledger.Overlap(given.About, departure) && departure.First.Before(given.At)
@@ -70,11 +72,12 @@ func (s *groupHistory) findAnswerAbout(departure diagnose.EarlierLoss) (found di
 	return found
 }
 
-// isSettled reports whether the stored verdict on the loss stands.
+// isSettled reports whether an earlier check has stored its final verdict on the loss, and nothing new is known about
+// this member.
 func (l *loss) isSettled() bool { return l.stored.Settled && !l.hasNews() }
 
-// hasNews reports whether more is known of this very member than its entry says: a log line, an answer that was given or
-// taken back, or its return.
+// hasNews reports whether there is evidence about this very member that its stored entry may lack: a log line, a
+// person's answer that was given or taken back, or the member's return.
 func (l *loss) hasNews() bool {
 	hasStatement := len(l.logLines) > 0 || l.answer != "" || l.stored.Basis == diagnose.BasisAnswer
 	hasJustReturned := l.isFollowedOnItsHost() && !l.stored.Returned && l.stored.Times == 1
@@ -82,8 +85,9 @@ func (l *loss) hasNews() bool {
 	return hasStatement || hasJustReturned
 }
 
-// recallVerdicts gives each loss of the window the cause that an earlier check has settled or confirmed. Losses from
-// before the window keep the cause that their timing shows, or an eviction each hour would pass for a loop.
+// recallVerdicts gives each loss in the window the cause that an earlier check has settled or confirmed. Losses from
+// before the window keep the cause that their timing shows. With their stored causes, one eviction an hour would look
+// like a loop.
 func (s *groupHistory) recallVerdicts() {
 	for _, l := range s.losses {
 		stored := l.stored
@@ -133,7 +137,7 @@ func (lost lossScope) wereConfirmed() bool {
 	return !slices.ContainsFunc(lost, func(l *loss) bool { return !l.decision.wasConfirmed })
 }
 
-// findRecentEviction returns the first stored eviction of the last hour, and zero without one.
+// findRecentEviction returns the time of the first stored eviction of the last hour, or zero.
 func (s *groupHistory) findRecentEviction() time.Time {
 	for _, entry := range s.remembered.Losses {
 		if entry.IsEviction() && s.facts.At().Sub(entry.Last) < time.Hour {
@@ -144,7 +148,7 @@ func (s *groupHistory) findRecentEviction() time.Time {
 	return time.Time{}
 }
 
-// toEntry returns who went and when.
+// toEntry returns an entry for the list of departures that says who went and when, but not why.
 func (l *loss) toEntry() diagnose.EarlierLoss {
 	return diagnose.EarlierLoss{
 		Times:    1,
@@ -156,7 +160,7 @@ func (l *loss) toEntry() diagnose.EarlierLoss {
 	}
 }
 
-// listDepartures returns the stored list with what this check has seen.
+// listDepartures returns the group's stored list of departures, updated with what this check has seen.
 func (s *groupHistory) listDepartures() eviction.Departures {
 	if len(s.remembered.Losses) == 0 {
 		return s.listRevisedDepartures()
@@ -167,7 +171,7 @@ func (s *groupHistory) listDepartures() eviction.Departures {
 	})
 }
 
-// listRevisedDepartures returns an entry for each departure that is new, or of which this check knows more.
+// listRevisedDepartures returns the entries that this check adds to the stored list of departures, or changes in it.
 func (s *groupHistory) listRevisedDepartures() []diagnose.EarlierLoss {
 	return s.lossCache.revised.get(func() []diagnose.EarlierLoss { return s.addLateNews(s.judgeDepartures()) })
 }
@@ -195,8 +199,8 @@ func (s *groupHistory) judgeDepartures() (revised []diagnose.EarlierLoss) {
 	return revised
 }
 
-// addLateNews adds the evictions that an answer or a restart has reached. Finding a log, or deploying a fix, may take
-// longer than the loss stays in the window.
+// addLateNews adds to the revised entries those stored evictions about which there is news: a person's answer about the
+// log, or a restart. Finding a log or deploying a fix may take so long that the eviction has left the window.
 func (s *groupHistory) addLateNews(revised []diagnose.EarlierLoss) []diagnose.EarlierLoss {
 	if len(s.remembered.Answers) == 0 && s.findTroubleStart().IsZero() {
 		return revised
@@ -219,8 +223,8 @@ func (s *groupHistory) addLateNews(revised []diagnose.EarlierLoss) []diagnose.Ea
 	return ledger.AddLosses(revised, late)
 }
 
-// applyLateAnswer returns an eviction with the cause that somebody has named after it had left the window. Its clues are
-// gone by then, so only a confirmed cause outranks the answer.
+// applyLateAnswer gives a stored eviction the cause that a person has named after the eviction had left the window. The
+// clues can't be weighed again by then, so the answer wins unless the stored cause was confirmed.
 func (s *groupHistory) applyLateAnswer(entry diagnose.EarlierLoss) diagnose.EarlierLoss {
 	given := s.findAnswerAbout(entry)
 	answered := eviction.ReadLogSign(given).Trigger()
@@ -228,7 +232,7 @@ func (s *groupHistory) applyLateAnswer(entry diagnose.EarlierLoss) diagnose.Earl
 	window := s.facts.At().Sub(s.facts.From())
 	isLate := answered != "" && given.At.Sub(entry.Last) > window-time.Minute
 	wasInRebalance := entry.Class == diagnose.RebalanceTimeout || entry.Class == diagnose.SickLeader
-	fitsItsCause := wasInRebalance && answered != diagnose.PollInterval // see findAnsweredTimer
+	fitsItsCause := wasInRebalance && answered != diagnose.PollInterval // such a member logs gaps and rejections too
 
 	if isLate && !entry.Confirmed && !fitsItsCause && answered != entry.Class.Timeout() {
 		entry.Class, entry.Basis = answered, diagnose.BasisAnswer
@@ -237,8 +241,9 @@ func (s *groupHistory) applyLateAnswer(entry diagnose.EarlierLoss) diagnose.Earl
 	return entry
 }
 
-// listEarlierToCount returns the losses from before the window that no check has stored, and that have led up to an
-// eviction within it. Only their timing is known, which doesn't tell a single eviction from a deploy.
+// listEarlierToCount returns the evictions from before the window that no check has stored, and that later evictions in
+// the window repeat. Other earlier losses aren't counted. Only their timing is known, and that doesn't tell a single
+// eviction from a deploy.
 func (s *groupHistory) listEarlierToCount() []*loss {
 	var counted []*loss
 	next := slices.DeleteFunc(slices.Clone(s.losses), func(l *loss) bool { return !l.countsAsEviction() })
@@ -266,11 +271,12 @@ func (l *loss) isEarlierPollTimeout() bool {
 	return l.droppedBy.Before(l.history.facts.From()) && l.decision.is(diagnose.PollInterval) && !l.didNoHarm()
 }
 
-// judgeDeparture returns the loss's entry in the list.
+// judgeDeparture returns the entry that the stored list of departures should have for this loss. A settled entry with a
+// known cause stays as it is, unless the loss has turned out to be a restart, a crash or part of a pattern.
 func (l *loss) judgeDeparture() diagnose.EarlierLoss {
 	stored := l.stored
 	isExcusedLate := l.wasRestarted() && stored.Kind != diagnose.DepartureRestarted
-	hasKnownCause := stored.Class.Decides() && stored.Class != diagnose.SessionTimeout // that may turn out to be a death
+	hasKnownCause := stored.Class.Decides() && stored.Class != diagnose.SessionTimeout // its process may turn out dead
 	isFinal := l.isSettled() && hasKnownCause && stored.Kind != diagnose.DepartureLeft
 
 	if isFinal && !isExcusedLate && !l.isInPattern && !l.isShownCrash() {
@@ -278,7 +284,7 @@ func (l *loss) judgeDeparture() diagnose.EarlierLoss {
 	}
 
 	entry := l.toEntry()
-	if stored.Member != "" { // the ledger finds the entry by its date
+	if stored.Member != "" { // keep the stored times, by which the entry is found again
 		entry.First, entry.Last = stored.First, stored.Last
 	}
 
@@ -345,7 +351,7 @@ func (l *loss) findBasis() diagnose.DepartureBasis {
 	}
 }
 
-// isShownCrash reports whether the member is one of those that make the finding of a crash loop.
+// isShownCrash reports whether the member was lost on a stuck partition, in a group for which a crash loop is reported.
 func (l *loss) isShownCrash() bool {
 	return l.isAtCrashSite() && slices.ContainsFunc(l.history.listCrashSites(), crashSite.showsCrashes)
 }

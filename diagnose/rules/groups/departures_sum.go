@@ -10,7 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// SumUpEvictions returns the evictions of each group in question that has had one, or a restart amid trouble, lately.
+// SumUpEvictions returns a summary for each group that was asked about and has lately had an eviction, or was restarted
+// while it was in trouble.
 func (f *Membership) SumUpEvictions() (sums []diagnose.Evictions) {
 	for _, group := range f.GroupsAsked() {
 		sum := f.History(group).sumUpEvictions()
@@ -81,7 +82,8 @@ func (s *groupHistory) describeRestart(stopped eviction.Departures) diagnose.Gro
 		}
 	}
 
-	// A consumer that crashes may close normally too, but it does so again and again.
+	// A consumer that crashes may close normally too, but it does so again and again. So a host's second close means
+	// that the group isn't calm.
 	closings := map[string]int{}
 
 	for _, entry := range s.listDepartures() {

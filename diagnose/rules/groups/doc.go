@@ -1,10 +1,32 @@
 // Package groups judges consumer groups: who left, and why.
 //
-// Lost members are weighed one by one by the table in clues.go. A row is one observation
-// and what it says of the classes: it excludes some, fits others, or is proof of one.
-// What is proven stands alone; else what fits is the finding, the commoner class first,
-// and the others are its alternatives. A row that assumes a behaviour of the client can
-// only make a class unlikely. A new kind of evidence comes in as a row.
+// Kafka rarely says why a consumer is out of its group. So this package first works out who went and when. It then
+// gathers what each source saw around that moment, and weighs every lost member by the table of clues in clues.go.
+//
+// A row of that table is one observation, such as "it sent no LeaveGroup". A row can exclude some causes, fit others,
+// or prove one. A proven cause stands alone. Otherwise the commonest of the causes that fit becomes the finding, and
+// the others are its alternatives. A row that assumes how the client behaves can make a cause unlikely, but never
+// excludes or proves one. A new kind of evidence comes in as a row.
+//
+// # Terms
+//
+//   - A check is one diagnosis, and its window is the span of time that it judges.
+//   - A class is a kind of finding, such as a poll timeout. A loss is decided for the class that names its cause.
+//   - A loss is one member that went from its group, for whatever reason. Its drop is the moment at which the
+//     coordinator took it out. An eviction is a loss that a timeout or a crash caused.
+//   - A group record is the member list that the coordinator writes to __consumer_offsets. Of Kafka's sources,
+//     only these records have the members' timeouts. "Record" alone means a group record where the subject is
+//     membership, and a message of a topic where the subject is lag or processing.
+//   - A snapshot is an answer of the admin API about a group. The watcher is the part of the bot that keeps taking
+//     snapshots and sampling committed offsets.
+//   - A listing is the member list of one group record or snapshot.
+//   - A member's silence is the time from its last commit to its drop. Where commits can't be read, the stall takes its
+//     place: the time for which the watcher's samples show the member's offsets standing still.
+//   - The poll limit is max.poll.interval.ms.
+//   - A member's client is the consumer behind it, which outlives the member id. A successor is a new member of the
+//     same client that joined before the old member was dropped.
+//   - Neighbours are the other groups of the same coordinator. A broker's counters don't tell its groups apart.
+//   - A step of a counter is its increase between two scrapes.
 //
 // # Files
 //
@@ -20,7 +42,7 @@
 //	class     one class each: what it needs, its own checks, and its words
 //	finding   how weighed losses become a finding: its scope, its facts for the playbooks, and its sentences
 //
-// symptoms.go has what some class has to account for, and deprecated.go the former names.
+// symptoms.go has the observations that are reported even if no class explains them. deprecated.go has former names.
 //
 // # Where a change goes
 //

@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// judgeGroups answers for this cause about every group that was asked about.
+// judgeGroups answers, for every group that was asked about, whether it lost members for this cause.
 func (w *lossCause) judgeGroups(f *Membership) []diagnose.Outcome {
 	if w.judge != nil {
 		return w.judge(f)
@@ -21,9 +21,9 @@ func (w *lossCause) judgeGroups(f *Membership) []diagnose.Outcome {
 	return f.judgeEachGroup(func(s *groupHistory) diagnose.Outcome { return s.judgeCause(w.Class) })
 }
 
-// judgeCause answers for a loss cause: Yes where a loss was decided for it, No where
-// a clue excludes it for every loss, Unknown where it is one of several candidates or
-// where losses are not visible.
+// judgeCause answers whether the group lost members for one cause. The answer is Yes if a loss was decided for that
+// cause, and No if clues exclude it for every loss. It is Unknown if the cause is one of several candidates, or if
+// losses can't be seen.
 func (s *groupHistory) judgeCause(class diagnose.Class) diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "who left the group is not visible", Blind: blind}
@@ -63,7 +63,8 @@ func (s *groupHistory) explainExcludedCause(class diagnose.Class) string {
 	mostSevere, mixed := s.findMostSevereLoss()
 	reason := mostSevere.decision.assessmentOf(class)
 
-	// A static member never leaves at a poll timeout, so only the class for static members says anything about its polls.
+	// A static member never leaves at a poll timeout, so that class is always excluded for it. The reason from the
+	// class for static members tells more.
 	if class == diagnose.PollInterval && mostSevere.isStatic() {
 		if static := mostSevere.decision.assessmentOf(diagnose.PollIntervalStatic); static.fit == excluded {
 			reason = static
@@ -96,7 +97,8 @@ func (s *groupHistory) findMostSevereLoss() (mostSevere *loss, mixed bool) {
 	return mostSevere, mixed
 }
 
-// judgeWithoutLosses excludes a cause only if a loss would have been seen.
+// judgeWithoutLosses answers for a group in which no loss was found. The answer is No only if a loss would have been
+// seen.
 func (s *groupHistory) judgeWithoutLosses() diagnose.Outcome {
 	if len(s.open) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "a member has only just gone, maybe in a restart"}
@@ -137,7 +139,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Decides = "Whether it comes back."
 	}
 
-	// A consumer that was restarted several times is still one consumer to check.
+	// A consumer that was restarted several times had several member ids, and is listed only once.
 	if w.endsProcess {
 		outcome.Scope.Members = lost.keepLatest().toScope().Members
 	}
@@ -147,8 +149,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Facts = append(outcome.Facts, w.ownFacts(l)...)
 	}
 
-	// A consumer that stalls before its SyncGroup logs a poll timeout too, and its successor may stall there as well.
-	if w.causedByBatch && l.answer == eviction.SignPollTimeout && l.expiredAtRebalanceTimeout() {
+	// A consumer that stalls before its SyncGroup also logs a poll timeout. The member that has joined since may be
+	// stalling there too, so the steps are told when it would be dropped.
+	if w.causedByBatch && l.answer == eviction.SignPollTimeout && l.expiredAtSyncDeadline() {
 		if due, isPending := l.findNextSyncDeadline(); isPending {
 			outcome.Facts = append(outcome.Facts, diagnose.FactTime("sync_due_at", due))
 		}
@@ -187,7 +190,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		return outcome
 	}
 
-	// A rare cause that no clue fits is only what is left.
+	// A rare cause without a clue of its own was decided only because all others are excluded, so it isn't confirmed.
 	if w.rare && len(outcome.Alternatives)+len(outcome.Missing) == 0 && l.decision.assessmentOf(w.Class).fit == possible {
 		outcome.Missing = []string{"evidence for this cause: it is only what is left when the others are ruled out"}
 	}
@@ -206,7 +209,8 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	return outcome
 }
 
-// listGroupAlternatives returns what may be true of the whole group, which the clues of one loss don't weigh.
+// listGroupAlternatives returns further causes that concern the whole group, and that the clues of a single loss don't
+// weigh. The only one is a crash loop, for expired sessions on a partition that keeps losing its consumer.
 func (w *lossCause) listGroupAlternatives(l *loss) []diagnose.Alternative {
 	if w.Class == diagnose.SessionTimeout && l.mayBeCausedBy(diagnose.ProcessGone) {
 		if _, isSuspected := l.findSuspectedCrashSite(); isSuspected {
@@ -255,8 +259,9 @@ func (w *lossCause) listRecurrenceFacts(l *loss, evictionLoop loop) []diagnose.F
 	return recurrence
 }
 
-// listAlternatives returns each other cause that is left open for one of the members. A log is given for one consumer,
-// and what it states speaks for those that went alike.
+// listAlternatives returns every other cause that remains possible for any of the members. It returns none if a log
+// states the cause for one of them. People paste only one consumer's log, and it speaks for all that were lost in the
+// same way.
 func (lost lossScope) listAlternatives() []diagnose.Alternative {
 	isStated := func(l *loss) bool { return l.decision.isStated || l.answer == eviction.SignPollTimeout }
 	if slices.ContainsFunc(lost, isStated) {
@@ -282,14 +287,15 @@ func (lost lossScope) preferStated() *loss {
 	return lost[max(0, stated)]
 }
 
-// secondsToNextCheck is the time until the member has been gone for two session timeouts, between 15 s and 2 min.
+// secondsToNextCheck returns when to look again whether the member is back: once it has been gone for two session
+// timeouts, but no sooner than in 15 s and no later than in 2 min.
 func (l *loss) secondsToNextCheck() int {
 	left := 2*cmp.Or(l.sessionTimeout(), defaultSession) - l.timeSinceDrop()
 	return int(min(max(left.Seconds()+1, 15), 120))
 }
 
-// listCitations returns the observations behind a finding, strongest first. cause adds those of its class, and may be
-// nil.
+// listCitations returns the observations behind a finding, strongest first. If cause isn't nil, the observations that
+// are particular to that cause are included.
 func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 	l := lost[0]
 
@@ -320,15 +326,15 @@ func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 	cites = append(cites, l.client.cite, l.coordinator.cite, l.gc.cite)
 	cites = append(cites, l.citeOwnLogLines()...)
 
-	// A source that wasn't read has a citation without a path.
+	// A source that wasn't read gives a citation without a path, which is left out.
 	return slices.DeleteFunc(cites, func(c diagnose.Citation) bool { return c.Path == "" })
 }
 
-// citeRejoin cites the member's return, which must exist.
+// citeRejoin cites the member's return. l.rejoin must not be nil.
 func (l *loss) citeRejoin() diagnose.Citation {
 	words := "it " + l.nameReturn() + " after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
 	if l.isFromClientOnly() {
-		words = "it was back by " + say.Clock(l.rejoin.at) // scrapes date neither moment
+		words = "it was back by " + say.Clock(l.rejoin.at) // scrapes don't show exactly when it went or came back
 	}
 	if l.rejoin.elsewhere {
 		words += ", on another host"
@@ -408,7 +414,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	}
 
 	w.writeCard(&outcome, lost, loop{})
-	if len(outcome.Alternatives) == 0 { // the log says so itself, although a log alone confirms nothing
+	if len(outcome.Alternatives) == 0 { // the log states the cause, so the headline infers nothing
 		outcome.Inferred = nil
 	}
 
@@ -433,8 +439,8 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	return outcome
 }
 
-// describeCheck says where to look to settle an undecided loss: the check of the first candidate from another
-// family than the likeliest one's.
+// describeCheck says where a person can look to settle an undecided loss. It prefers the check for the first candidate
+// that is of another family than the likeliest one, since that check tells the two families apart.
 func (d decision) describeCheck(l *loss) string {
 	if len(d.alternatives) == 0 {
 		return "the log of " + l.name() + " around " + say.Clock(l.droppedBy)

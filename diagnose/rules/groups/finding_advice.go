@@ -32,12 +32,13 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 	return values
 }
 
-// makesPollCheckNeedless reports whether a search for a poll timeout would only mislead. A process that froze past its
-// poll limit may log one when it resumes, and the log of one that moved to another host is gone.
+// makesPollCheckNeedless reports whether the playbook should skip asking people to search the log for a poll timeout.
+// For example, a process that froze past its poll limit may log one when it resumes, which would mislead. And the log
+// of a consumer that moved to another host is gone.
 func (l *loss) makesPollCheckNeedless() bool {
 	wouldHaveLeft := l.reactionToPollTimeout() == clientlib.PollTimerLeaves && l.stayedPastShortPollLimit()
 
-	// More time to rejoin is a longer poll limit too, so the answer wouldn't change the fix.
+	// The fix for a missed rebalance is a longer max.poll.interval.ms too, so the answer wouldn't change it.
 	wasOnlyLate := l.decision.is(diagnose.RebalanceTimeout) && l.rejoin != nil && l.isPollTimeoutUnlikely()
 
 	hadOtherTrouble := l.client.trouble != noTrouble && l.client.trouble != stoppedPolling
@@ -141,7 +142,8 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	return append(values, lost.listLogFacts()...)
 }
 
-// addLatePollFacts adds what a poll timeout's steps need, once somebody has found one in the log.
+// addLatePollFacts adds the facts that the steps for a poll timeout need. They are used once somebody has found a poll
+// timeout in the consumer's log.
 func (l *loss) addLatePollFacts(values *facts.Values) {
 	values.Text("client_id", l.member.ClientID)
 	lossScope{l}.addPollLimit(values)
@@ -155,8 +157,9 @@ func (l *loss) addLatePollFacts(values *facts.Values) {
 	}
 }
 
-// outlastedItsOnlyTimeout reports whether a member came back whose session is also its rebalance timeout, as aiokafka's
-// is by default. Kafka can't show which of the two ran out, but one setting lengthens both.
+// outlastedItsOnlyTimeout reports whether the member timed out and came back, and its session timeout equals its
+// rebalance timeout, as aiokafka's does by default. Kafka can't show which of the two ran out, but raising
+// session.timeout.ms lengthens both.
 func (l *loss) outlastedItsOnlyTimeout() bool {
 	profile := l.profile()
 	mayTieThem := !profile.IsKnown() || profile.RebalanceTimeout == clientlib.RebalanceTimeoutSession

@@ -42,7 +42,7 @@ func TestLongestSession(t *testing.T) {
 }
 
 // The pause that costs a session is the session less one heartbeat interval.
-func TestStoodStillFrom(t *testing.T) {
+func TestSilenceSureToExpire(t *testing.T) {
 	for _, tc := range []struct {
 		protocol, beat string
 		session        time.Duration

@@ -12,15 +12,16 @@ import (
 
 // lossStory is what was decided about losses with one cause, before any of it is worded.
 type lossStory struct {
-	// consumers has each lost consumer once, and times counts their losses.
+	// consumers has the latest loss of each consumer. times is the number of all losses.
 	consumers lossScope
 	times     int
 	loop      loop
 	// causes are the decided cause, and those that fit as well.
 	causes []clause
-	// namesCause says that the headline can name the first of them.
+	// namesCause says that the first of the causes is clear enough for the headline to name it.
 	namesCause bool
-	// repeats says that the group has had several such evictions, and keepsLosing that the next one is to be expected.
+	// repeats says that the group has had several evictions for this cause. keepsLosing says that another is to be
+	// expected.
 	repeats, keepsLosing bool
 }
 
@@ -84,13 +85,14 @@ func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope, evictio
 		return
 	}
 
-	// With a certain cause the next step is a fix, which names no member. So this line does.
+	// If the cause is certain, the card's next step is a fix that names no member. So the line about the member's
+	// whereabouts names it.
 	who := "the consumer"
 	if len(outcome.Alternatives) == 0 && w.describeWait == nil {
 		who = l.name()
 	}
 
-	// In a loop, who is away changes with each check.
+	// In a loop, a different member is away at each check, so the card doesn't say who.
 	if !story.keepsLosing || l.history.wasEmptiedBy(story.consumers) {
 		outcome.Now = l.history.describeWhereabouts(story.consumers, who)
 	}
@@ -121,15 +123,16 @@ func (s lossStory) describeWhoWasLost() string {
 		return title + " lost a consumer repeatedly"
 	case s.repeats:
 		return title + " lost consumers repeatedly"
-	case s.times > 1 && len(lost) == 1 && (l.isFromLogOnly() || lost.areHarmless()): // the list counts only evictions
+	case s.times > 1 && len(lost) == 1 && (l.isFromLogOnly() || lost.areHarmless()): // the stored list lacks these
 		return title + " lost " + lost.formatCount() + " " + say.Times(s.times)
 	}
 
 	return title + " lost " + lost.formatCount()
 }
 
-// describeCause ends a headline: with the cause, or else with the timer that ran out, or else with the admission that
-// both are open. inferred is for [diagnose.Outcome.Inferred].
+// describeCause returns the end of a headline. That is the cause if it is clear, or else the timeout that ran out, or
+// else an admission that neither is known. inferred has the words that are a conclusion, for
+// [diagnose.Outcome.Inferred].
 func (s lossStory) describeCause() (ending string, inferred []string) {
 	l := s.consumers[0]
 	sessionExpired := l.missedHeartbeats() || slices.ContainsFunc(s.loop.losses, (*loss).missedHeartbeats)
@@ -148,7 +151,8 @@ func (s lossStory) describeCause() (ending string, inferred []string) {
 	return "; I can't tell why", nil
 }
 
-// describeWhy says what the headline leaves open: the causes that are left, and what looks the same.
+// describeWhy words what the headline leaves open: the causes that remain possible, and any other cause that leaves the
+// same traces.
 func (w *lossCause) describeWhy(story lossStory, alternatives []diagnose.Alternative) string {
 	lost := story.consumers
 	l := lost[0]
@@ -188,8 +192,8 @@ func (w *lossCause) findLookAlike(l *loss, namesCause bool, alternatives []diagn
 	return w.lookAlike(l)
 }
 
-// describeCost says who had to wait for the lost members, or which records may be processed twice. A loop has its count
-// instead.
+// describeCost says who had to wait for the lost members, or which records may be processed twice. It is empty if the
+// cause is open, and for repeated evictions, whose card shows their count in that place.
 func (w *lossCause) describeCost(story lossStory) string {
 	lost := story.consumers
 
@@ -205,7 +209,8 @@ func (w *lossCause) describeCost(story lossStory) string {
 	return "Uncommitted records may be processed twice."
 }
 
-// hasLostRepeatedly reports whether the group's list has evictions for a cause at several moments of its latest trouble.
+// hasLostRepeatedly reports whether the stored list of departures has evictions for this cause at more than one moment
+// of the group's latest trouble.
 func (s *groupHistory) hasLostRepeatedly(cause *lossCause) bool {
 	return s.listDepartures().ListLatestEvictions().CountTimes(cause.Class) > 1
 }
@@ -215,8 +220,8 @@ func (s *groupHistory) expectsEviction() bool {
 	return s.listDepartures().FindLoopEnd().After(s.facts.At())
 }
 
-// hasClearFavourite reports whether the decided cause fits better than every alternative. A cause
-// of missed heartbeats never does: from the broker these look the same.
+// hasClearFavourite reports whether the decided cause fits better than every alternative. That is never so for a
+// freeze, a network failure or a dead process, because the broker sees only missing heartbeats in all three.
 func (l *loss) hasClearFavourite() bool {
 	decided := l.decision
 	fitsBest := len(decided.alternatives) > 0 && decided.alternatives[0].fit < decided.assessmentOf(decided.class()).fit

@@ -15,7 +15,8 @@ type clause struct{ subject, predicate string }
 
 func (c clause) String() string { return c.subject + " " + c.predicate }
 
-// says returns a function that words a cause. Only the subject depends on whether one or many members were lost.
+// says returns a function for lossCause.cause that words the cause as a subject and a predicate. The subject is one if
+// a single member was lost, and otherwise many.
 func says(one, many, predicate string) func(*loss, int) clause {
 	return func(_ *loss, n int) clause { return clause{say.Fitting(n, one, many), predicate} }
 }
@@ -27,8 +28,9 @@ func nameProcesses(n int) string { return say.Fitting(n, "its process", "their p
 // maxCauses is the most causes that one sentence names.
 const maxCauses = 3
 
-// listEither names the causes that are left, likelier subjects first and each subject once: "Either its network failed,
-// or its process froze or died." Beyond the likeliest three, the thread has them.
+// listEither joins the possible causes into a sentence, such as "Either its network failed, or its process froze or
+// died." Each subject appears once, and likelier subjects come first. At most three causes are named, and the card's
+// thread lists the rest.
 func listEither(causes []clause) string {
 	var subjects, parts []string
 	for _, cause := range sortPredicates(causes[:min(len(causes), maxCauses)]) {
@@ -58,11 +60,12 @@ func listEither(causes []clause) string {
 	return sentence
 }
 
-// died is the predicate that ends a list, as the gravest.
+// died is the gravest predicate, so it comes last in a list such as "froze or died".
 const died = "died"
 
-// sortPredicates gives the causes of each subject a fixed order. They are about equally likely, so their ranks change
-// between two checks, and a card would be edited only to swap them.
+// sortPredicates puts causes with the same subject into a fixed order, such as "froze or died". Such causes are about
+// equally likely, so their ranking changes from check to check. Without a fixed order, the card would be edited only to
+// swap two words.
 func sortPredicates(causes []clause) []clause {
 	rank := func(c clause) int {
 		ofSubject := 2 * slices.IndexFunc(causes, func(other clause) bool { return other.subject == c.subject })
@@ -77,7 +80,8 @@ func sortPredicates(causes []clause) []clause {
 	})
 }
 
-// joinPredicate continues a list of predicates, which has one "or" only.
+// joinPredicate returns a predicate with the separator that appends it to a list. That is " or ", or a comma if the
+// predicate has an "or" of its own.
 func joinPredicate(predicate string) string {
 	if strings.Contains(predicate, " or ") {
 		return ", " + predicate
@@ -97,7 +101,8 @@ func joinFirstNames(names []string) string {
 	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
 }
 
-// describeMissingLog begins an entry of Outcome.Missing about something that the consumer's log would settle.
+// describeMissingLog returns the start of an entry for Outcome.Missing, about something that the consumer's log would
+// settle. It asks for the log, or for a particular line if some log was read.
 func (l *loss) describeMissingLog() string {
 	if log := l.history.facts.Evidence.LogText; len(log.Findings)+len(log.Outline) > 0 {
 		return "a log line that confirms this: "

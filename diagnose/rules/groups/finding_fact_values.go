@@ -50,7 +50,7 @@ func (l *loss) addTimingFacts(values *facts.Values) {
 	if l.silence.known {
 		values.Seconds("delta_seconds", l.silence.longest)
 	}
-	if l.sessionTimeout() > 0 && !l.sessionChanged { // a playbook's steps print it as today's value, and to undo a change
+	if l.sessionTimeout() > 0 && !l.sessionChanged { // the steps show this as today's value, and to undo a change
 		values.Seconds("session_timeout_seconds", l.sessionTimeout())
 	}
 
@@ -63,7 +63,7 @@ func (l *loss) addTimingFacts(values *facts.Values) {
 
 	limit := l.rebalanceTimeout()
 	if cause := l.decision.lossCause; cause != nil && cause.causedByBatch {
-		limit = l.pollLimit() // the playbooks of these causes compute with that
+		limit = l.pollLimit() // the playbooks of poll timeouts need max.poll.interval.ms here
 	}
 
 	if limit > 0 {
@@ -90,8 +90,8 @@ func (l *loss) addTimingFacts(values *facts.Values) {
 	values.Text("per_record_missing", speed.missing)
 }
 
-// longestSession is the longest session timeout that broker and client accept. A classic member has the classic
-// limit in a KIP-848 group too.
+// longestSession is the longest session timeout that both the broker and the client accept. A classic member of a
+// KIP-848 group is bound by the broker's limit for classic groups.
 func (l *loss) longestSession() time.Duration {
 	if l.history.isClassic() || l.protocol() == "classic" {
 		return min(l.history.longestClassicSession(), longestClientSession())
@@ -100,8 +100,8 @@ func (l *loss) longestSession() time.Duration {
 	return l.history.longestSession()
 }
 
-// addPollLimit adds the max.poll.interval.ms that all lost members share. One value for members that differ would
-// lower the limit of some.
+// addPollLimit adds the fact poll_limit_seconds if all lost members have the same max.poll.interval.ms. If they differ,
+// a step that computes a new limit from one value could lower the limit of others.
 func (lost lossScope) addPollLimit(values *facts.Values) {
 	limit := lost[0].pollLimit()
 	differs := func(l *loss) bool { return l.lacksPollLimit() || l.pollLimit() != limit || l.mayHaveOtherPollLimit() }
@@ -111,7 +111,8 @@ func (lost lossScope) addPollLimit(values *facts.Values) {
 	}
 }
 
-// longestSilence is the longest time without heartbeats of those who came back; 0 if none did.
+// longestSilence returns the longest time without heartbeats among the members that came back, which is the session
+// timeout and the time until the return. It is 0 if none came back.
 func longestSilence(losses []*loss) (longest time.Duration) {
 	for _, l := range losses {
 		if l.rejoin != nil && l.sessionTimeout() > 0 {
@@ -126,7 +127,7 @@ func (l *loss) addRejoinFacts(values *facts.Values) {
 	switch {
 	case l.rejoin != nil:
 		values.Seconds("return_seconds", max(0, l.rejoin.at.Sub(l.droppedBy)))
-	case l.wasReplaced(): // its successor was there already, whatever has become of that one
+	case l.wasReplaced(): // its successor had joined before the drop, so the consumer was never away
 		values.Seconds("return_seconds", 0)
 	default:
 		values.Seconds("away_seconds", l.timeSinceDrop())

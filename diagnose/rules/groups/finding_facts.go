@@ -64,12 +64,14 @@ func lossSpecs() []diagnose.FactSpec {
 	return slices.Concat(specs, lossLogSpecs(), lateWorkSpecs())
 }
 
-// protocolSpec is the fact by which steps name the settings that exist there.
+// protocolSpec declares the fact "protocol". The playbooks need it because the classic protocol and KIP-848 have
+// different settings.
 func protocolSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or else consumer (KIP-848) or streams, whose session is a setting of the group and not of its clients", Optional: true}
 }
 
-// pollLimitSpec is the fact that a longer session timeout has to fit.
+// pollLimitSpec declares the fact poll_limit_seconds. A step that raises the session timeout needs it to work out a
+// matching max.poll.interval.ms.
 func pollLimitSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "poll_limit_seconds",

@@ -7,16 +7,16 @@ import (
 
 // These functions tell people which log line to look for, in the words of the member's library or its coordinator.
 
-// logsSessionTimeout reports whether the member's client times its session, and writes "session timed out" as it
+// libraryLogsSessionTimeout reports whether the member's client times its session, and writes "session timed out" as it
 // ends. Under KIP-848 only the coordinator times it: the client hears of it once it is back, whatever kept it away.
-func (l *loss) logsSessionTimeout() bool {
+func (l *loss) libraryLogsSessionTimeout() bool {
 	lib, _ := l.findLibrary()
 	return l.protocol() != "consumer" && (lib == diagnose.LibraryJava || lib == diagnose.LibraryLibrdkafka)
 }
 
 // describeSilenceCheck says how the member's log tells a failed network from a frozen process.
 func describeSilenceCheck(l *loss) string {
-	if l.logsSessionTimeout() {
+	if l.libraryLogsSessionTimeout() {
 		return "“Session timed out” in the log of " + l.name() + ". Written while it was away: the network failed. Just after: the process froze."
 	}
 	return "The log of " + l.name() + " while it was away. Failed requests: the network failed. A gap: the process froze."
@@ -41,7 +41,7 @@ func describePollCheck(l *loss) string {
 // describeEvictionCheck says how the member's log tells an eviction from a restart.
 func describeEvictionCheck(l *loss) string {
 	lines := "lost partitions"
-	if l.logsSessionTimeout() {
+	if l.libraryLogsSessionTimeout() {
 		lines = "“session timed out”"
 	} else if lib, _ := l.findLibrary(); lib == diagnose.LibraryJava {
 		lines = "“to FENCED”"
@@ -77,7 +77,8 @@ func (l *loss) addBrokersLine(check, words string) string {
 	return check + " Or search the broker's for “" + words + "”."
 }
 
-// hiddenBrokersSpec is the fact that keeps a playbook from sending people to a broker that they can't look at.
+// hiddenBrokersSpec declares the fact brokers_hidden. It keeps a playbook from sending people to a broker's log on a
+// managed service, where they can't read it.
 func hiddenBrokersSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "brokers_hidden",

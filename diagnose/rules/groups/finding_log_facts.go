@@ -11,10 +11,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
-// These facts tell a playbook which lines a log has shown, so that no step asks to search for them.
+// These facts tell a playbook what the consumers' logs have already shown, so that no step asks people to search for
+// those lines.
 
-// listLogFacts returns the values of [lossLogSpecs]. A log speaks for all that were lost alike, or else each further
-// eviction would ask for it again.
+// listLogFacts returns the values of [lossLogSpecs]. One member's log counts for all members that were lost in the same
+// way. Otherwise the playbook would ask for a log again after each eviction.
 func (lost lossScope) listLogFacts() []diagnose.Fact {
 	var values facts.Values
 
@@ -36,7 +37,8 @@ func (lost lossScope) listLogFacts() []diagnose.Fact {
 	return slices.Concat(values, newestFirst.listProcessFacts(), newestFirst.listLoggedSettings(), newestFirst.listLateWorkFacts())
 }
 
-// listProcessFacts returns what became of the process of the first member whose log shows that.
+// listProcessFacts returns the facts that say whether the process ended, restarted or lived on. They come from the
+// first member whose log shows that.
 func (lost lossScope) listProcessFacts() facts.Values {
 	var values facts.Values
 
@@ -59,8 +61,8 @@ func (lost lossScope) listProcessFacts() facts.Values {
 	return values
 }
 
-// listLoggedSettings returns the settings of the first member that has logged any. They are outdated if a member with
-// other timeouts was lost after that log was given.
+// listLoggedSettings returns facts for the settings in the first member's log that has any. It returns none if a more
+// recently lost member had other timeouts, since the logged settings are then outdated.
 func (lost lossScope) listLoggedSettings() facts.Values {
 	i := slices.IndexFunc(lost, func(l *loss) bool { return l.findLoggedSettings() != diagnose.LogSettings{} })
 	if i < 0 {
@@ -176,14 +178,14 @@ func (c crashSite) findLoggedOffset(lines []diagnose.LogFinding) (offset int64, 
 	return slices.Min(offsets), true
 }
 
-// namedRecord is a record that a log line names. Its partition reads orders-3.
+// namedRecord is a record that a log line names by partition and offset. The partition is written like "orders-3".
 type namedRecord struct {
 	partition string
 	offset    int64
 }
 
-// recordName matches Java's "orders-3 at offset 17" and Spring's "orders-3@17". An offset before an ellipsis may have
-// been cut.
+// recordName matches Java's "orders-3 at offset 17" and Spring's "orders-3@17". It doesn't match an offset that "…"
+// follows, since the line may have been cut in the middle of the number.
 var recordName = regexp.MustCompile(`([\w.-]+-\d+)(?: at offset |@)(\d+)(?:[^\d…]|$)`)
 
 func listNamedRecords(line diagnose.LogFinding) []namedRecord {

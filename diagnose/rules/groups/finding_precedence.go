@@ -6,7 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// declarePrecedence says how these causes stand to the other findings of a diagnosis.
+// declarePrecedence sets how some rules rank against the other findings of a diagnosis. For example, a crash loop
+// absorbs its group's symptoms, and a duplicate instance id comes before the evictions that it causes.
 func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 	for i := range rules {
 		rule := &rules[i]
@@ -20,7 +21,7 @@ func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 			}
 		case diagnose.CoordinatorTrouble:
 			rule.Absorbs = func(cause diagnose.Finding, symptom facts.Symptom) bool { return cause.Subject == symptom.Under }
-		case diagnose.DuplicateStaticID: // the fenced process dies of it, or looks as if it had
+		case diagnose.DuplicateStaticID: // the fenced process exits, and so looks like one that was evicted
 			rule.Precedes = diagnose.FamilyEvictionTrigger
 		case diagnose.GroupMetadataLost:
 			rule.Caveat = m.warnOfUnseenCreation
@@ -30,7 +31,8 @@ func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 	return rules
 }
 
-// warnOfUnseenCreation returns the caveat for a group that looks new: one that lost its state looks the same.
+// warnOfUnseenCreation returns a caveat for a group whose first record lies in the window, with nobody watching before.
+// The group is either new, or its coordinator has lost its state and offsets. The two look the same.
 func (f *Membership) warnOfUnseenCreation(subject string) (diagnose.Outcome, bool) {
 	group := f.SubjectGroup(subject)
 	if group == nil {

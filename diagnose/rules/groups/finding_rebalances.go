@@ -34,7 +34,7 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	c.Facts = append(c.Facts, diagnose.FactCount("rebalances", float64(rebalances.count)))
 }
 
-// isAboutProgress reports whether a class tells of a group's offsets rather than its members.
+// isAboutProgress reports whether a class is about a group's offsets and lag, and not about its members.
 func isAboutProgress(c diagnose.Class) bool {
 	entry, _ := diagnose.Lookup(c)
 	return entry.Family == diagnose.FamilyStandstill || c.Is(diagnose.Hangs|diagnose.Lags)

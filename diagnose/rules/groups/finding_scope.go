@@ -10,13 +10,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// lossScope is the lost members that one finding is about, worst first. Its counts, names,
-// citations and facts all come from here; those about a single member are about the first.
+// lossScope is the lost members that one finding is about, worst first. The finding's counts, names, citations and
+// facts all come from this list. A fact about a single member, such as its host, is about the first one.
 type lossScope []*loss
 
-// newLossScope takes losses in the order of time. Members that are still gone come before those
-// that rejoined, and among each the newest first. Those whose own clues show another cause come last, so that no sentence
-// about the finding's cause describes them.
+// newLossScope orders losses, given oldest first, for a finding. Members that are still gone come before those that are
+// back, and within each part the newest comes first. Members whose own clues show a different cause come last, so that
+// the finding's sentences never describe one of them.
 func newLossScope(losses []*loss) lossScope {
 	var gone, rejoined, outvoted lossScope
 	for _, l := range slices.Backward(losses) {
@@ -61,7 +61,7 @@ func (lost lossScope) listPartitions() []diagnose.TopicPartition {
 	return partitions
 }
 
-// maxNamedPartitions is how many a sentence names; more are counted.
+// maxNamedPartitions is how many partitions a sentence names. If there are more, it gives their number.
 const maxNamedPartitions = 2
 
 // namePartitions is "orders-0 and orders-3", or "5 partitions"; empty if the members held none.
@@ -106,7 +106,7 @@ func (lost lossScope) nameMembers() []string {
 	return names
 }
 
-// citeMembers cites the loss of the first member, and names all.
+// citeMembers cites the drop of the first member, and adds the names of the others.
 func (lost lossScope) citeMembers() diagnose.Citation {
 	citation := lost[0].citeDrop()
 	names := lost.nameMembers()
@@ -167,7 +167,8 @@ func (lost lossScope) wentLast() bool {
 	return slices.ContainsFunc(lost, func(l *loss) bool { return lastDrop.Sub(l.droppedBy) <= exactWithin })
 }
 
-// hasSurvivors reports whether one of the present members was there with the lost one, or may have been.
+// hasSurvivors reports whether any present member was in the group together with the lost one. It also holds if that
+// isn't known.
 func (l *loss) hasSurvivors() bool {
 	if l.lastListing < 0 {
 		return true
@@ -209,7 +210,8 @@ func (lost lossScope) keepLatest() lossScope {
 	isFollowed := map[*loss]bool{}
 	followsAnother := map[*loss]bool{}
 
-	// Hosts come first, since ids may skip a loss: a crashed member's successor joins before that member is dropped.
+	// Losses are linked by host first, because links by member id can skip one: a crashed member's successor joins
+	// before that member is dropped, and so doesn't count as its return.
 	for host, onHost := range groupByHost(lost) {
 		slices.SortStableFunc(onHost, compareLossesByDroppedBy)
 
@@ -304,7 +306,8 @@ func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Cita
 	return []diagnose.Citation{facts.Cite(path, of.Name()+": "+words, progress.Reading)}
 }
 
-// findLaterAbsence returns the loss by which this member, once back, is gone again, for whatever cause but a deploy.
+// findLaterAbsence returns the later loss of a consumer that came back and is gone again, or nil. A normal close
+// doesn't count.
 func (l *loss) findLaterAbsence() *loss {
 	if l.rejoin == nil {
 		return nil

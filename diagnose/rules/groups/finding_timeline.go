@@ -33,7 +33,7 @@ func (l *loss) buildTimeline(cause *lossCause, outcome diagnose.Outcome) []diagn
 	switch {
 	case len(outcome.Members) > 1: // the card's table names the members
 		drop.Value = "one of them dropped out at " + say.Clock(l.droppedBy)
-	case len(outcome.Scope.Members) > 1: // the citation is about all, but the timeline follows one member
+	case len(outcome.Scope.Members) > 1: // the citation names all lost members, but the timeline follows only one
 		drop.Value = l.citeDrop().Value
 	}
 

@@ -8,8 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
-// How urgent a finding about lost members is. No function that words a card sets an urgency, so rewording a sentence
-// can't change who is woken. An empty urgency leaves that of the finding's class.
+// This file decides how urgent a finding about lost members is. That is kept apart from the functions that word its
+// card, so that rewording a sentence can't change who is woken. An empty urgency means the default of the finding's
+// class.
 
 // judgeUrgency returns the urgency of losses with one cause.
 func (lost lossScope) judgeUrgency(evictionLoop loop) diagnose.Urgency {
@@ -25,7 +26,8 @@ func (lost lossScope) judgeUrgency(evictionLoop loop) diagnose.Urgency {
 	return consumers[0].history.judgeEmptiedGroup(consumers)
 }
 
-// judgeEmptiedGroup returns the urgency of a group that these losses have left without members.
+// judgeEmptiedGroup returns the urgency of a group that these losses have left without members. It returns "" if they
+// haven't.
 func (s *groupHistory) judgeEmptiedGroup(lost lossScope) diagnose.Urgency {
 	switch {
 	case !s.wasEmptiedBy(lost):
@@ -37,7 +39,7 @@ func (s *groupHistory) judgeEmptiedGroup(lost lossScope) diagnose.Urgency {
 	return diagnose.ActNow
 }
 
-// wasEmptiedBy reports whether the group has no members now, and these were the last to go.
+// wasEmptiedBy reports whether the group has no members now, and these lost members were the last to go.
 func (s *groupHistory) wasEmptiedBy(lost lossScope) bool {
 	cameBackFirst := lost.countRejoined() == len(lost) || (len(lost) == 1 && lost[0].findLaterAbsence() != nil)
 
@@ -58,7 +60,7 @@ func (s *groupHistory) isHarmlessSilentRestart() bool {
 	return s.restartedSilently && s.facts.HealthOf(facts.OfGroup(s.group.ID)).State != diagnose.Unwell
 }
 
-// deployKind is what a group's clean leaves amount to.
+// deployKind is what explains the normal closes of a group's members, such as a deploy or the end of a job's run.
 type deployKind int
 
 const (
@@ -69,14 +71,15 @@ const (
 	runsOfJob
 	// scaledAndBack are members that were added for a while.
 	scaledAndBack
-	// deployOrRemoval can't be told from an admin who removed the members. In a likelyRemoval, a clue points to that.
+	// deployOrRemoval is a deploy that can't be told from an admin's removal of the members. likelyRemoval is the same,
+	// but a clue points to the removal.
 	deployOrRemoval
 	likelyRemoval
-	// workerRestart is in a group of Connect's workers, which commit nothing.
+	// workerRestart is a restart of Connect workers, which commit nothing in their own group.
 	workerRestart
 )
 
-// classifyDeploy says what the clean leaves of a group amount to.
+// classifyDeploy says what explains the normal closes of a group's members.
 func (s *groupHistory) classifyDeploy(closed []*loss) deployKind {
 	last := closed[len(closed)-1]
 	isJob := s.findRole().IsJob()
@@ -100,12 +103,12 @@ func (s *groupHistory) classifyDeploy(closed []*loss) deployKind {
 	return plainDeploy
 }
 
-// judgeDeployUrgency returns the urgency of a group's clean leaves.
+// judgeDeployUrgency returns the urgency of a finding about members that closed normally, or "" for the default.
 func (s *groupHistory) judgeDeployUrgency(kind deployKind, closed []*loss) diagnose.Urgency {
 	switch {
 	case kind == stallThenLeave:
 		return cmp.Or(s.judgeEmptiedGroup(closed), diagnose.Today)
-	case kind == likelyRemoval && s.noisyErrors: // other groups' errors raise no alarm about this one
+	case kind == likelyRemoval && s.noisyErrors: // the errors that point to a removal may be another group's
 		return diagnose.UrgencyUnknown
 	case kind == likelyRemoval: // removed members commit no more, and somebody should know who removed them
 		return diagnose.CanWait

@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// describeWhereabouts says whether the lost members are back, and who reads their partitions. who is what to call a
-// single member.
+// describeWhereabouts says whether the lost members are back, and who reads their partitions now. If only one member
+// was lost, the sentence calls it who.
 func (s *groupHistory) describeWhereabouts(lost lossScope, who string) string {
 	opening := say.Upper(lost.describeReturn(who))
 	areAllBack := lost.countRejoined() == len(lost)
@@ -35,7 +35,8 @@ func (s *groupHistory) describeWhereabouts(lost lossScope, who string) string {
 	}
 }
 
-// describeEmptyGroup is describeWhereabouts for a group without members. opening says since when the lost ones are gone.
+// describeEmptyGroup says that the group has no members now, or what became of its other members. opening is the start
+// of a sentence that says since when the lost members are gone.
 func (s *groupHistory) describeEmptyGroup(lost lossScope, opening string) string {
 	switch {
 	case lost[0].endedInDeploy():
@@ -49,8 +50,8 @@ func (s *groupHistory) describeEmptyGroup(lost lossScope, opening string) string
 	return "The group has no members now." + health.DescribeBriefLife(s.facts.Facts, s.group)
 }
 
-// describeRemainingMembers is describeWhereabouts for a group that has members, while some of the lost ones aren't back.
-// opening says which.
+// describeRemainingMembers says who reads the lost members' partitions, in a group that still has members. opening is
+// the start of a sentence that says which lost members aren't back.
 func (s *groupHistory) describeRemainingMembers(lost lossScope, opening string) string {
 	members := s.countMembers()
 	leftGap := func(l *loss) bool { return l.rejoin == nil && !l.wasReplaced() }
@@ -94,8 +95,8 @@ func (lost lossScope) describeReturn(who string) string {
 	return say.Count(away) + " of the " + say.Count(total) + " consumers" + say.Fitting(away, " isn't", " aren't") + " back"
 }
 
-// nameReturn is the verb for the member's return, which must exist. A restarted process has the same client id
-// and host, so "rejoined" needs a sign that the old one ran on.
+// nameReturn returns "rejoined" if the same process is known to have come back, and otherwise "returned". A restarted
+// process has the same client id and host, so those don't show which it was. l.rejoin must not be nil.
 func (l *loss) nameReturn() string {
 	if l.rejoin.sameID {
 		return "rejoined"
@@ -131,8 +132,8 @@ func (s *groupHistory) hasOnlyLostMembers() bool {
 	return isLagKnown && !slices.ContainsFunc(groupHealth.Signs, showsOtherTrouble)
 }
 
-// hasOldRecords reports whether a record has waited for longer than a commit takes. Health calls that falling
-// behind only minutes later.
+// hasOldRecords reports whether an unread record has waited for longer than a commit takes. Package health reports such
+// a group as behind only minutes later.
 func (s *groupHistory) hasOldRecords() bool {
 	return slices.ContainsFunc(timeline.Of(s.facts, s.group).Partitions, func(p timeline.Partition) bool {
 		return p.Lag > 0 && !p.Arrived.IsZero() && s.facts.At().Sub(p.Arrived) > firstCommitDelay

@@ -11,15 +11,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// NewMembership works out the membership facts of all groups in the evidence;
-// the rules look at those in scope. It also completes f with the past, the groups' errors and all health, the brokers' included.
+// NewMembership works out who came and went in each group of the evidence, and why. It does so for all groups, although
+// the rules judge only those that were asked about. It also fills in the fields Past, LosingOwners, Health and
+// GroupErrors of f. Health covers the brokers too.
 func NewMembership(f *facts.Facts) *Membership {
 	m := &Membership{Facts: f}
 	for i := range f.Evidence.Groups {
 		m.histories = append(m.histories, newHistory(m, &f.Evidence.Groups[i]))
 	}
 
-	// A broker's counters are shared by its groups. So the losses of all groups are dated before any is given its share.
+	// A broker counts LeaveGroup requests and errors for all its groups together. To tell whose they are, the time of
+	// every loss in every group must be known first.
 	for _, past := range m.histories {
 		past.dateAllLosses()
 	}
@@ -60,10 +62,11 @@ func (s *groupHistory) dateAllLosses() {
 		l.findWaitingSuccessor()
 	}
 
-	s.dropReconnections()
+	s.forgetReconnections()
 }
 
-// decideAllLosses weighs the clues of each loss, and then corrects the decisions by what the losses show together.
+// decideAllLosses decides the cause of each loss from its own clues. It then corrects those decisions by what the
+// losses show together, such as a restart or a loop of evictions.
 func (s *groupHistory) decideAllLosses() {
 	s.lossCache = lossCache{}
 	s.recallEarlier()
@@ -75,15 +78,15 @@ func (s *groupHistory) decideAllLosses() {
 	}
 
 	for _, l := range s.losses {
-		l.dropContradictedAnswer()
+		l.forgetContradictedAnswer()
 		l.decision = weighClues(l.matchClues())
 		l.promoteHiddenRival()
 		l.keepDeployAsAlternative()
 	}
 
-	s.dropContradictedLogLines()
-	s.dropTransientMembers()
-	s.dropAbandonedJoins()
+	s.forgetContradictedLogLines()
+	s.forgetTransientMembers()
+	s.forgetAbandonedJoins()
 	s.lossCache = lossCache{}
 
 	s.weighEarlierLosses()
@@ -94,7 +97,7 @@ func (s *groupHistory) decideAllLosses() {
 	s.alignRepeatedLosses()
 	s.adoptCommonestCauses()
 	s.decideSilentRestart()
-	s.dropReturnsOfReplaced()
+	s.forgetReturnsOfReplaced()
 	s.lossCache = lossCache{}
 
 	s.nameLoopAfterLeadingCause()
@@ -137,8 +140,8 @@ func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 	return s
 }
 
-// summarizePasts gives health and the other families what they need of each group's losses, in the order of the
-// evidence.
+// summarizePasts returns a summary of each group's losses, in the order of the evidence. Package health and the rules
+// outside this package read these summaries.
 func (f *Membership) summarizePasts() []facts.GroupPast {
 	var summaries []facts.GroupPast
 	for _, past := range f.histories {
@@ -159,8 +162,8 @@ func (f *Membership) listLosingOwners() map[string][]diagnose.TopicPartition {
 	return byGroup
 }
 
-// toGroupPast sums up whether the group got through its coordinator's start, which member it lost last, and how many
-// evictions did harm.
+// toGroupPast sums up the group's losses for other packages: whether the group kept its members when its coordinator
+// started, which member it lost last, and how many evictions did harm.
 func (s *groupHistory) toGroupPast() facts.GroupPast {
 	summary := facts.GroupPast{Group: s.group.ID, Coordinator: s.group.Coordinator}
 
@@ -243,7 +246,7 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: lagStableGroupRule(), Judge: bind(judgeLagStableGroup), Signs: lagging},
 	}
 
-	// Each way to lose a member is a rule too.
+	// Each cause of a lost member, such as a session timeout, becomes a rule too.
 	rules = slices.Grow(rules, len(lossCauses))
 	for i := range lossCauses {
 		cause := &lossCauses[i]
@@ -271,7 +274,7 @@ func (l *loss) readSources() {
 
 	l.pod = newPodView(l)
 	l.client = newClientView(l)
-	l.library = nil // find it again: the client's metrics or its pod's log may show it
+	l.library = nil // forget the cached library, since the client's metrics or its pod's log may now show it
 
 	l.coordinator = newCoordinatorView(l)
 	l.gc = newGCView(l)

@@ -11,12 +11,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Membership is what follows from records, snapshots and the watcher's losses:
-// who was dropped from which group, when, and what the sources saw around it.
+// Membership is the history of every group's members: who was dropped and when, and what each source saw around that
+// moment. It is worked out from __consumer_offsets, the admin API and the watcher.
 type Membership struct {
 	*facts.Facts
 	histories []*groupHistory
-	// losses are those of all groups, by coordinator.
+	// losses holds the lost members of all groups, by the broker id of their coordinator.
 	losses map[int32][]diagnose.Loss
 	// lossMoments are the times at which groups lost members, by group.
 	lossMoments map[string][]time.Time
@@ -31,8 +31,8 @@ func (f *Membership) History(g *diagnose.Group) *groupHistory {
 	return f.histories[i]
 }
 
-// judgeEachGroup runs a judge on every group that was asked about. Share groups are excluded: their other
-// members get a lost one's records.
+// judgeEachGroup runs a judge on every group that was asked about. A share group is answered with No, because its other
+// members simply get the records of a lost one.
 func (f *Membership) judgeEachGroup(judge func(s *groupHistory) diagnose.Outcome) []diagnose.Outcome {
 	always := func(*diagnose.Group) bool { return true }
 
@@ -61,48 +61,52 @@ func (f *Membership) judgeGroupsWhere(
 	return outcomes
 }
 
-// groupHistory is one group's membership over time.
+// groupHistory is what is known of one group's members over time: who was listed when, who was lost, and who committed.
 type groupHistory struct {
 	facts *Membership
 	group *diagnose.Group
 
-	// noisyLeaves and noisyErrors say that other groups of the coordinator can account for its LeaveGroup requests
-	// and its UNKNOWN_MEMBER_ID errors, so that these prove nothing about this group.
+	// noisyLeaves says that the coordinator keeps counting LeaveGroup requests which this group's losses don't explain.
+	// noisyErrors says that its UNKNOWN_MEMBER_ID errors may be those of other groups. A rise in a noisy counter proves
+	// nothing about this group.
 	noisyLeaves, noisyErrors bool
-	// hasUnknownSenders says that the coordinator keeps counting requests that no known loss accounts for.
+	// hasUnknownSenders says that the coordinator keeps counting UNKNOWN_MEMBER_ID errors or LeaveGroup requests that
+	// no known loss accounts for.
 	hasUnknownSenders bool
 
-	// membership is the timeline's history of the group, and listings are its member lists.
+	// membership is the group's history as package timeline has read it. listings are its member lists, oldest first:
+	// one for each record in __consumer_offsets and each snapshot from the admin API.
 	membership timeline.Membership
 	listings   []listing
-	// losses are the members dropped in the window, oldest first.
+	// losses are the members that were dropped in the window that this check judges, oldest first.
 	losses []*loss
-	// earlier are the members dropped before the window, as far as the records reach.
+	// earlier are the last members that were dropped before the window. They show whether evictions repeat.
 	earlier []*loss
-	// open are the members that have only just gone, and may turn out to have been restarted. They are no losses yet.
+	// open are the members that have only just gone while the group was in trouble. A new pod may yet show that
+	// somebody restarted them, so they aren't among the losses.
 	open []*loss
-	// remembered is what the server knows of the group from earlier checks.
+	// remembered is what the bot's server has stored about the group from earlier checks.
 	remembered diagnose.EarlierGroup
-	// replaced are static members whose member id changed under the same
-	// instance id: a restart within the session, or two processes with one id.
+	// replaced are static members whose group.instance.id passed to a new member id without a rebalance. Either the
+	// process restarted within its session timeout, or two processes share that instance id.
 	replaced []*loss
-	// newMembers holds, for each listing, the member ids that no earlier one has.
+	// newMembers holds, for each of the listings, the ids of the members that appear there for the first time.
 	newMembers [][]string
 
 	// commits are the group's commits, with the members that made them.
 	commits timeline.Commits
-	// relisted are the members of a classic group that were listed again after they
-	// had been dropped, by id, with the moment: the coordinator read its group from
-	// the log again, whose last record still has them.
+	// relisted holds the classic members that were dropped and then listed again, by member id, with the time of that
+	// listing. This happens when a coordinator reloads the group from __consumer_offsets, whose last record still has
+	// them.
 	relisted map[string]time.Time
-	// commitTimes are the moments at which the group committed, usualCommit the usual time
-	// between two of them.
+	// commitTimes are the moments at which any member committed. usualCommitInterval is the median time between two
+	// recent commits of the group.
 	commitTimes         []time.Time
 	usualCommitInterval time.Duration
 
-	// changes caches compareRecords, by record.
+	// changes caches the results of compareRecords, by the index of the group record.
 	changes map[int]memberChange
-	// survivorCommits caches sumUpSurvivors, by record.
+	// survivorCommits caches the results of sumUpSurvivors, by the index of the group record.
 	survivorCommits map[int]diagnose.SurvivorCommits
 	// survivorCounts caches, for a pair of listings, how many members both have.
 	survivorCounts map[[2]int]int
@@ -110,20 +114,23 @@ type groupHistory struct {
 	cache     groupCache
 	lossCache lossCache
 
-	// pattern is what keeps happening to its members, if anything does.
+	// pattern is what keeps happening to the members of the whole group, such as restarts on one host. It is zero if
+	// nothing does.
 	pattern pattern
-	// takenOver are the losses for which wasTakenOver holds.
+	// takenOver are the lost members that a new process of the same client clearly replaced before their sessions ran
+	// out.
 	takenOver []*loss
-	// restartedSilently says that its losses are one deploy of software that sends no LeaveGroup.
+	// restartedSilently says that all the group's losses are one deploy of software that closes without a LeaveGroup
+	// request, such as Kafka Streams.
 	restartedSilently bool
-	// Rebirth is set if the coordinator lost the group's state in the window.
+	// Rebirth says when the coordinator lost the group's state. It is nil unless that happened in the window.
 	Rebirth *stateLoss
 }
 
-// coordinator returns the facts of the group's coordinator, nil if unknown.
 func (s *groupHistory) coordinator() *facts.Broker { return s.facts.Broker(s.group.Coordinator) }
 
-// title is how a headline begins. A log may not name the group.
+// title returns the start of a headline, such as "Group orders". It is "A group" if the only evidence is a log that
+// doesn't name the group.
 func (s *groupHistory) title() string {
 	if s.group.ID == "" {
 		return "A group"
@@ -141,10 +148,10 @@ func (s *groupHistory) hasRecords() bool {
 	return s.group.History.Usable() && found
 }
 
-// watchedWholeWindow says that the watcher has seen the whole window.
+// watchedWholeWindow reports whether the watcher has been running for the whole window.
 func (s *groupHistory) watchedWholeWindow() bool { return s.facts.watchedSince(s.facts.From()) }
 
-// hasSeenMembers says that the member list was seen at all.
+// hasSeenMembers reports whether any source has shown a member list or a lost member of the group.
 func (s *groupHistory) hasSeenMembers() bool { return len(s.listings) > 0 || len(s.losses) > 0 }
 
 // Invisible returns the sources that are needed if nothing is known of the group's members, else nil.
@@ -161,13 +168,13 @@ func (s *groupHistory) Invisible() []diagnose.Need {
 	return []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedOffsets, diagnose.NeedWatcher}
 }
 
-// mayHaveLostMemberBy reports whether one of the losses can lie before a moment.
+// mayHaveLostMemberBy reports whether one of the window's lost members may have been dropped before t.
 func (s *groupHistory) mayHaveLostMemberBy(t time.Time) bool {
 	return slices.ContainsFunc(s.losses, func(l *loss) bool { return l.droppedAfter.Before(t) })
 }
 
-// countMembers is the number of members now, -1 when it is not known: those of the last
-// listing without those that the watcher saw go since.
+// countMembers returns how many members the group has now, or -1 if that isn't known. It takes the last member list,
+// and subtracts the members that the watcher has seen go since.
 func (s *groupHistory) countMembers() int {
 	if len(s.listings) == 0 {
 		return -1
@@ -196,7 +203,8 @@ func (s *groupHistory) stillHasAll(ids []string) bool {
 	return true
 }
 
-// countMembersBefore is the number of members before the first loss, -1 when unknown.
+// countMembersBefore is the number of members that the group had before its first loss in the window, or -1 if that
+// isn't known.
 func (s *groupHistory) countMembersBefore() int {
 	if len(s.losses) == 0 {
 		return s.countMembers()
@@ -234,32 +242,32 @@ type listing = timeline.Listing
 // commits) may be apart before their order means something.
 const clockSkew = time.Second
 
-// stateLoss is the moment at which a group with members began again at its first generation.
+// stateLoss describes when the coordinator forgot a group that had members, so that the group's generation starts over.
 type stateLoss struct {
-	// after and by bound the moment.
+	// The state was lost between after and by.
 	after, by time.Time
-	// members is how many the group had.
+	// members is how many members the group had before.
 	members int
-	// unlisted says that the group has not begun again yet: its coordinator does not
-	// hold it.
+	// unlisted says that no broker lists the group now, because no member has joined it again.
 	unlisted bool
-	// byErrorsOnly says that its members' rejected requests are the only evidence.
+	// byErrorsOnly says that the only evidence is a rise in GROUP_ID_NOT_FOUND errors.
 	byErrorsOnly bool
 	cite         diagnose.Citation
 	// hadEpoch says that it was a KIP-848 group.
 	hadEpoch bool
 }
 
-// memberChange compares a record's member list with that of the record before.
+// memberChange is the difference between the member list of a group record and that of the record before.
 type memberChange struct {
 	// stayed are the members of the record before that this one still lists.
 	stayed []diagnose.RecordMember
-	// joined are those that the record before did not list, and hasNewMember says that there are any.
+	// joined are the members that the record before didn't list. hasNewMember says that there is at least one.
 	joined       []diagnose.RecordMember
 	hasNewMember bool
 }
 
-// findSign returns a sign of the group's health, and whether it shows the group to be unwell.
+// findSign returns one sign of the group's health, such as a stall, and whether that sign is present and makes the
+// group unwell.
 func (s *groupHistory) findSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	sign, found := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(kind)
 	return sign, found && sign.State == diagnose.Unwell
@@ -276,21 +284,24 @@ func (s *groupHistory) isRebalancing() bool {
 	return timeline.Of(s.facts, s.group).Rebalancing
 }
 
-// isBetweenRuns reports whether the group is empty and health expects that, as of a job between its runs.
+// isBetweenRuns reports whether the group has no members and is healthy all the same, like a batch job between two
+// runs.
 func (s *groupHistory) isBetweenRuns() bool {
 	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))
 
 	return s.countMembers() == 0 && groupHealth.State == diagnose.Well && len(groupHealth.Signs) > 0
 }
 
-// watchedSince reports whether the watcher has run since a moment, and so knows the other groups' losses.
+// watchedSince reports whether the watcher has been running since a moment, so that all groups' losses since then are
+// known.
 func (f *Membership) watchedSince(from time.Time) bool {
 	watcher := f.Evidence.Watcher
 
 	return watcher.Usable() && !watcher.Since.IsZero() && !watcher.Since.After(from)
 }
 
-// HistoryFrom is the moment from which no record of the groups in question is missing.
+// HistoryFrom returns the moment from which __consumer_offsets was read without a gap for all groups that were asked
+// about.
 func (f *Membership) HistoryFrom() (from time.Time) {
 	for _, group := range f.GroupsAsked() {
 		if group.History.Usable() && !group.History.CompleteFrom.IsZero() {

@@ -52,7 +52,7 @@ type groupCache struct {
 
 	answerTimes lazy[[]time.Time]
 
-	// These are by listing.
+	// These four maps are keyed by the index of a listing.
 	members, newcomers lazyMap[int, map[clientKey][]string]
 	sizeBeforeScaleUp  lazyMap[int, int]
 	joinedHosts        lazyMap[int, map[string]bool]
@@ -62,7 +62,8 @@ type groupCache struct {
 	logOrigins     lazyMap[string, logOrigin]
 }
 
-// clientKey is what stays when a member gets a new id: its instance id or, without one, its client id.
+// clientKey identifies a consumer across its member ids: by its group.instance.id, or by its client id if it has none.
+// Only keyOfClientOnHost sets host.
 type clientKey struct{ instance, clientID, host string }
 
 func keyOfClient(member diagnose.RecordMember) clientKey {
@@ -90,15 +91,16 @@ func groupByClient(listed listing, ids []string) map[clientKey][]string {
 	return byClient
 }
 
-// listMembersOf returns the ids that a client has in listing i.
+// listMembersOf returns the member ids that a client has in the member list with index i.
 func (s *groupHistory) listMembersOf(client clientKey, i int) []string {
 	index := func() map[clientKey][]string { return groupByClient(s.listings[i], s.listings[i].IDs) }
 
 	return s.cache.members.get(i, index)[client]
 }
 
-// findNewcomerLike returns another id of the lost member's client that is new in listing i, "" without one. Pods may
-// share a client id, so a newcomer on another of the group's hosts is that pod's return.
+// findNewcomerLike returns the id of a member that is new in listing i and belongs to the lost member's client, or "".
+// Pods may share a client id. So a newcomer on another host that the group already had doesn't count: that host's own
+// consumer has come back.
 func (s *groupHistory) findNewcomerLike(l *loss, i int) string {
 	index := func() map[clientKey][]string { return groupByClient(s.listings[i], s.newMembers[i]) }
 
@@ -114,7 +116,8 @@ func (s *groupHistory) findNewcomerLike(l *loss, i int) string {
 	return ""
 }
 
-// hasJoinedIn reports whether a member's client joined from the same host in a record.
+// hasJoinedIn reports whether the group record with that index has a new member with the given member's client and
+// host.
 func (s *groupHistory) hasJoinedIn(record int, member diagnose.RecordMember) bool {
 	joined := s.cache.joinedByRecord.get(record, func() map[clientKey]bool {
 		clients := map[clientKey]bool{}
@@ -128,11 +131,13 @@ func (s *groupHistory) hasJoinedIn(record int, member diagnose.RecordMember) boo
 	return joined[keyOfClientOnHost(member)]
 }
 
-// hostIndex says in which listing each host first appears, and the reverse.
+// hostIndex says when each host appears in the group's member lists. firstListing has the index of a host's first list,
+// and newIn has the hosts that are new in each list.
 type hostIndex struct {
 	firstListing map[string]int
 	newIn        map[int][]string
-	// lastListing is the last listing that has the host, and lastJoin the last in which a member joined from it.
+	// lastListing has the index of the last list with a member on the host. lastJoin has that of the last list in which
+	// a member from the host is new.
 	lastListing, lastJoin map[string]int
 }
 
@@ -166,7 +171,8 @@ func (s *groupHistory) indexHosts() hostIndex {
 	})
 }
 
-// progressIndex holds indexes into Progress.Partitions.
+// progressIndex finds the group's partitions by name or by their owner's member id. Its values are indexes into
+// Progress.Partitions.
 type progressIndex struct {
 	byPartition map[diagnose.TopicPartition]int
 	byOwner     map[string][]int
@@ -204,7 +210,8 @@ func (s *groupHistory) readerKind() readers.Kind {
 	return s.cache.kind.get(func() readers.Kind { return readers.KindOf(s.group) })
 }
 
-// lossCache holds what follows from a group's losses. It is emptied after each stage that changes them.
+// lossCache holds values that are worked out from a group's losses. It is emptied after each stage that changes the
+// losses or their causes.
 type lossCache struct {
 	window, earlier lazy[lossIndex]
 	atCoordinator   lazy[coordinatorLosses]
@@ -218,10 +225,12 @@ type lossCache struct {
 	revised         lazy[[]diagnose.EarlierLoss]
 }
 
-// lossIndex holds ascending indexes into a list of losses. Those that only a log shows have no ids to go by.
+// lossIndex finds the losses of a list by member id. Its maps hold ascending indexes into losses. It is of no use for
+// losses that only a log shows, since those may lack ids.
 type lossIndex struct {
 	losses []*loss
-	// byNextID goes by the ids of a member's return and of its successor.
+	// byID is keyed by the lost member's id. byNextID is keyed by the ids under which its client came back or was
+	// succeeded.
 	byID, byNextID map[string][]int
 }
 
@@ -238,7 +247,8 @@ func newLossIndex(losses []*loss) lossIndex {
 	return index
 }
 
-// listNextIDs returns the ids under which the member's client may have gone on.
+// listNextIDs returns the member ids under which the lost member's consumer may have continued: those of its rejoin and
+// of its successor.
 func (l *loss) listNextIDs() (ids []string) {
 	if l.rejoin != nil {
 		ids = append(ids, l.rejoin.id)
@@ -250,7 +260,8 @@ func (l *loss) listNextIDs() (ids []string) {
 	return slices.Compact(ids)
 }
 
-// listAdjacent returns, oldest first, the losses that may be the one before or after l of the same client.
+// listAdjacent returns the losses that may directly precede or follow l for the same consumer, oldest first. A consumer
+// that is evicted as member A and rejoins as B makes the losses of A and B adjacent.
 func (x lossIndex) listAdjacent(l *loss) (adjacent []*loss) {
 	found := slices.Clone(x.byNextID[l.member.ID])
 	for _, id := range l.listNextIDs() {
@@ -265,14 +276,15 @@ func (x lossIndex) listAdjacent(l *loss) (adjacent []*loss) {
 	return adjacent
 }
 
-// listAdjacentLosses returns the candidates for [loss.rejoinedAs] in the window, in either direction.
+// listAdjacentLosses returns the losses in the window that may be the same consumer's previous or next loss.
+// [loss.rejoinedAs] tells whether they are.
 func (l *loss) listAdjacentLosses() []*loss {
 	past := l.history
 
 	return past.lossCache.window.get(func() lossIndex { return newLossIndex(past.losses) }).listAdjacent(l)
 }
 
-// listAdjacentEarlier is [loss.listAdjacentLosses] for the time before the window.
+// listAdjacentEarlier is like [loss.listAdjacentLosses], but searches the losses from before the window.
 func (l *loss) listAdjacentEarlier() []*loss {
 	past := l.history
 

@@ -14,17 +14,16 @@ import (
 
 // storm is a run of rebalances as one source shows it.
 type storm struct {
-	// count is the number of rebalances.
 	count int
 	// from and to are the times of the first and the last.
 	from, to time.Time
 	cite     diagnose.Citation
 }
 
-// countRebalances returns the window's rebalances.
 func (s *groupHistory) countRebalances() storm { return s.countRebalancesSince(s.facts.From()) }
 
-// countRebalancesSince returns the rebalances as the source with most of them shows them. Records win a tie.
+// countRebalancesSince counts the rebalances in the group's records, in the snapshots and in the clients' metrics, and
+// returns the highest count. Each source may miss some. The records win a tie.
 func (s *groupHistory) countRebalancesSince(from time.Time) storm {
 	most := s.countRebalancesInRecords(from)
 
@@ -38,7 +37,7 @@ func (s *groupHistory) countRebalancesSince(from time.Time) storm {
 	return most
 }
 
-// countRebalancesInRecords counts the records of a higher generation or epoch.
+// countRebalancesInRecords counts the records in __consumer_offsets that raise the group's generation or epoch.
 func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 	rebalances := s.keepStepsSince(from, s.membership.ListRecordedRebalances())
 	if len(rebalances) == 0 {
@@ -56,7 +55,7 @@ func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 	return found
 }
 
-// keepStepsSince keeps the steps that ended between a moment and now.
+// keepStepsSince keeps the changes between two member lists that were complete between from and now.
 func (s *groupHistory) keepStepsSince(from time.Time, steps []timeline.Step) []timeline.Step {
 	return slices.DeleteFunc(steps, func(step timeline.Step) bool {
 		return step.After.At().Before(from) || step.After.At().After(s.facts.At())
@@ -144,7 +143,8 @@ func countClientRebalances(client diagnose.Client, from, to time.Time) storm {
 	return found
 }
 
-// rebalancesVisible reports whether the records or the watcher cover the whole window, so that no rebalance is missed.
+// rebalancesVisible reports whether __consumer_offsets or the watcher covers the whole window, so that a low count of
+// rebalances can be trusted.
 func (s *groupHistory) rebalancesVisible() bool {
 	records := s.group.History
 	if (records.Usable() && records.Baseline) || s.hasFirstRecord() {

@@ -8,8 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
-// markRecoveredGroups takes the losses that a recovery has followed out of their groups' health. A firing alert is
-// still answered with them.
+// markRecoveredGroups measures health again without the evictions of groups whose incident has since ended in a
+// recovery. It does nothing if the check answers a firing alert or is about the past, because those evictions may then
+// be the answer.
 func (f *Membership) markRecoveredGroups() {
 	evidence := f.Evidence
 	if evidence.Trigger.Fires() || evidence.Basics.Past {

@@ -11,12 +11,13 @@ import (
 
 // stability says whether the members of a group came or went in the window.
 type stability struct {
-	// Changed is true when somebody came or went; How says what was seen.
+	// Changed is true if a member came or went. How says in words what was seen.
 	Changed bool
 	How     string
-	// Known is true when a change was seen, or the whole window was watched. Without it, somebody may have left unseen.
+	// Known is true if a change was seen, or if a source covers the whole window. Otherwise somebody may have left
+	// unseen.
 	Known bool
-	// By cites the source that knows.
+	// By cites the source that shows the answer.
 	By diagnose.Citation
 }
 
@@ -46,7 +47,7 @@ func (f *Membership) checkStabilitySince(group *diagnose.Group, from time.Time) 
 
 	for i, listed := range past.listings {
 		joined := len(past.newMembers[i])
-		isFirstSnapshot := i == 0 && listed.Record < 0 // its members may have been there for long
+		isFirstSnapshot := i == 0 && listed.Record < 0 // the first snapshot's members may have joined long before
 		if listed.From.After(from) && joined > 0 && !isFirstSnapshot {
 			words := say.Plural(joined, "member", "members") + " more at " + say.Clock(listed.From)
 			return changed(facts.Cite(listed.Path, words, listed.Reading))

@@ -17,7 +17,8 @@ import (
 // those are its phases, and get no findings of their own.
 
 const (
-	// maxEarlier bounds the losses from before the window that are weighed, unless the group has more members.
+	// maxEarlier is how many losses from before the window are kept. A group with more members than this keeps one for
+	// each member.
 	maxEarlier = 50
 	// minDeaths is how many processes must die in a row to make a loop. A deploy and its rollback may kill two.
 	minDeaths = 3
@@ -25,24 +26,27 @@ const (
 	firstCommitDelay = 30 * time.Second
 )
 
-// loop is a group's evictions for one cause.
+// loop is a group's evictions for one cause, with what shows whether they repeat and will go on.
 type loop struct {
 	cause *lossCause
-	// losses begin before the window where the records reach that far; oldest first.
+	// losses are the evictions, oldest first. They include those from before the window that later ones repeat.
 	losses []*loss
-	// period is the longest time from an eviction to the next that repeats it, 0 if none does.
+	// period is the longest time between an eviction and the next one that repeats it. It is 0 if no eviction was
+	// repeated.
 	period time.Duration
 	// stuck are the evicted members' partitions that have lag and haven't moved since.
 	stuck []diagnose.PartitionProgress
-	// ongoing says that the next eviction is to be expected.
+	// ongoing says that another eviction is to be expected.
 	ongoing bool
 }
 
-// dropTransientMembers forgets members that came and went within the rebalance which lost another: a
-// JoinGroup that its client gave up on, or a newcomer that was stopped with the rest. If that rebalance timed out, the id
-// of such a JoinGroup is still assigned partitions, and expires a session later.
-func (s *groupHistory) dropTransientMembers() {
-	dropsOwner := map[int]bool{} // by record: it drops a member that held partitions
+// forgetTransientMembers removes the losses of member ids that came and went within a rebalance that lost another
+// member. Such an id belongs to a JoinGroup that its client gave up, or to a newcomer that was stopped with the rest.
+//
+// If that rebalance timed out, the coordinator still assigns partitions to the abandoned id, which expires one session
+// later. That loss is removed too.
+func (s *groupHistory) forgetTransientMembers() {
+	dropsOwner := map[int]bool{} // by group record: whether it drops a member that held partitions
 	var timedOut []time.Time     // the ends of the rebalances that waited for a member in vain
 
 	for _, l := range s.losses {
@@ -63,8 +67,8 @@ func (s *groupHistory) dropTransientMembers() {
 	})
 }
 
-// hasActiveTwin reports whether the member never committed, while its client had a second id on the same host, which
-// stayed.
+// hasActiveTwin reports whether the member never committed, while a second member id of the same client and host was
+// listed beside it and stayed. The lost id is then probably that of an abandoned JoinGroup.
 func (l *loss) hasActiveTwin() bool {
 	if l.silence.known || l.dropListing < 0 || l.joined.IsZero() {
 		return false
@@ -104,7 +108,8 @@ func (s *groupHistory) findLoop(cause *lossCause) loop {
 	return found
 }
 
-// isStuck reports whether an evicted member held the partition, which hasn't moved since before that eviction.
+// isStuck reports whether the partition's committed offset hasn't moved since before the eviction of one of its owners.
+// holders are the indexes in p.losses of the evicted members that held the partition.
 func (p loop) isStuck(partition timeline.Partition, holders []int) bool {
 	if partition.RestingSince.IsZero() || p.isQueued(partition) {
 		return false
@@ -113,11 +118,12 @@ func (p loop) isStuck(partition timeline.Partition, holders []int) bool {
 	return slices.ContainsFunc(holders, func(i int) bool { return partition.RestingSince.Before(p.losses[i].droppedBy) })
 }
 
-// findRestartLoop returns the deaths of processes that followed each other. The loop is empty unless a chain of
-// minDeaths of them reaches into the window.
+// findRestartLoop returns the loop of a process that keeps dying and being restarted. The loop is empty unless one
+// consumer died at least minDeaths times in a row, the last time in the window.
 //
-// A restart delay that backs off changes how the deaths look, so both causes that end a process count. A process
-// that hung first may have been killed for that: it doesn't count, but the chain goes on through it.
+// Kubernetes waits longer before each restart. The early deaths then look like a replaced process and the later ones
+// like a process that is gone, so both causes count. A process that hung first may have been killed for hanging. Its
+// death isn't counted, but doesn't break the chain either.
 func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 	deaths := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		return l.decision.lossCause == nil || !l.decision.lossCause.endsProcess || l.didNoHarm()
@@ -144,7 +150,7 @@ func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 
 		oldestSudden := slices.Min(sudden)
 		for i := 1; i < len(chain) && chain[i] >= oldestSudden; i++ {
-			if i < minDeaths { // an older pause says nothing of the next death
+			if i < minDeaths { // only the latest pauses predict the next death, since back-offs grow
 				pause := deaths[chain[i-1]].droppedBy.Sub(deaths[chain[i]].droppedBy)
 				found.period = max(found.period, pause)
 			}
@@ -177,13 +183,15 @@ func traceRestartChain(deaths lossIndex, last int) []int {
 	return []int{last}
 }
 
-// isWithinPeriod reports whether the next eviction isn't overdue.
+// isWithinPeriod reports whether the loop's next eviction may still come: at most one and a half periods, and the time
+// for a first commit, have passed since the last one.
 func (p loop) isWithinPeriod() bool {
 	return p.period > 0 && p.lastLoss().timeSinceDrop() <= p.period*3/2+firstCommitDelay
 }
 
-// isQueued reports whether the partition only waits because its owner has been working off another backlog
-// since the last eviction: a larger one, in batches that finish, or so that the group's lag falls.
+// isQueued reports whether the partition stands still only because its owner is busy with another partition. That is so
+// if the group is catching up. It is also so if the owner has committed elsewhere since the last eviction, either on a
+// larger backlog or in slow batches that do finish.
 func (p loop) isQueued(partition timeline.Partition) bool {
 	if partition.Owner == "" {
 		return false
@@ -218,7 +226,7 @@ func (p loop) hasRecovered() bool {
 		return true
 	}
 
-	batchWasInherited := p.cause.causedByBatch && p.period > 0 && last.expiredAtRebalanceTimeout()
+	batchWasInherited := p.cause.causedByBatch && p.period > 0 && last.expiredAtSyncDeadline()
 
 	return batchWasInherited && last.history.countCommitsSince(last.droppedBy.Add(firstCommitDelay)) >= 2
 }
@@ -229,8 +237,9 @@ func (s *groupHistory) countCommitsSince(t time.Time) int {
 	return len(s.commitTimes) - i
 }
 
-// expectsNextEviction reports whether a partition is stuck again, and not yet for longer than the last eviction
-// took. After that time it is stuck for another reason.
+// expectsNextEviction reports whether a partition is stuck again, so that its owner will probably be evicted next. Once
+// the partition has been stuck for longer than an eviction takes, it must be stuck for another reason, and the answer
+// is false.
 func (p loop) expectsNextEviction() bool {
 	last := p.lastLoss()
 	past := last.history
@@ -265,8 +274,8 @@ func (p loop) explainsClass(class diagnose.Class) bool {
 	return p.ongoing
 }
 
-// rewoundAtReturn reports whether offsets went back just when an evicted member rejoined, because it committed
-// what it had fetched before.
+// rewoundAtReturn reports whether committed offsets went back just when an evicted member rejoined. That happens when
+// the member commits the offsets of its old batch, which the next owner had already passed.
 func (p loop) rewoundAtReturn() bool {
 	return slices.ContainsFunc(p.losses, func(l *loss) bool {
 		rewind, rewound := l.history.findSign(diagnose.SignRewound)
@@ -278,14 +287,15 @@ func (p loop) rewoundAtReturn() bool {
 	})
 }
 
-// rewoundPastLoss says that a later commit lies below the offset at which the member was lost, as after a reset.
+// rewoundPastLoss reports whether a later commit lies below the offset at which the member was lost. A stale commit
+// doesn't go back that far, but an offset reset does.
 func (l *loss) rewoundPastLoss() bool {
 	return timeline.Of(l.history.facts, l.history.group).WasRewoundPast(l.droppedAfter)
 }
 
-// isHandingOver reports whether the stuck partitions may only await their next owners' first commit: the group reads
-// on, and each of them got past the earlier evictions. The more members a group loses at once, the more likely a check
-// is to find such a partition.
+// isHandingOver reports whether the stuck partitions may only be waiting for their new owners' first commit. That is so
+// if the last eviction was seconds ago, other partitions are moving, and the stuck ones have moved since all earlier
+// evictions. A large group that loses many members at once nearly always has such a partition.
 func (p loop) isHandingOver() bool {
 	last := p.lastLoss()
 	stall, _ := last.history.findSign(diagnose.SignStalled)
@@ -300,8 +310,8 @@ func (p loop) isHandingOver() bool {
 	})
 }
 
-// restartsBatch reports whether the same slow batch stops its next owner too: that one was evicted as well, or
-// has had it for a while without a commit.
+// restartsBatch reports whether the slow batch of an evicted member also stops the member that inherited it. Either
+// that member was evicted too, or it has had the batch for a while without a commit.
 func (p loop) restartsBatch() bool {
 	if !p.ongoing || len(p.stuck) == 0 || !p.cause.causedByBatch {
 		return false
@@ -319,9 +329,9 @@ func (p loop) restartsBatch() bool {
 // nextOwner is the member that holds an evicted one's stuck records now.
 type nextOwner struct {
 	diagnose.RecordMember
-	// joined is when it was first listed.
+	// joined is when the member first appeared in a member list.
 	joined time.Time
-	// isNew says that it has had no time for a commit, so it isn't known to be stuck.
+	// isNew says that the member joined too recently to have committed, so it isn't known to be stuck.
 	isNew bool
 }
 
@@ -395,7 +405,7 @@ func (p loop) batchesFinish() bool {
 func (f *Membership) declareLoopEffects(rule *facts.Rule, recurring *lossCause) {
 	phases := []diagnose.Class{diagnose.SlowBatch, diagnose.StuckPartition, diagnose.HotPartition, diagnose.OffsetRewound}
 
-	// Loops are cached by subject, since ranking asks again for every sign and every other finding.
+	// The loops are cached by group, because ranking the findings asks for them many times.
 	loops := map[string]loop{}
 	loopOf := func(finding diagnose.Finding) loop {
 		if _, known := loops[finding.Subject]; !known {
@@ -429,8 +439,8 @@ func (f *Membership) declareLoopEffects(rule *facts.Rule, recurring *lossCause) 
 	}
 }
 
-// listRepetitionFacts returns the fact loop_seconds while evictions keep coming, whatever their causes, and the next
-// one isn't overdue.
+// listRepetitionFacts returns the fact loop_seconds, which is the longest time between two evictions. It returns
+// nothing unless evictions keep coming, whatever their causes, and the next one isn't overdue.
 func (lost lossScope) listRepetitionFacts() []diagnose.Fact {
 	if !slices.ContainsFunc(lost, (*loss).isRepeatedEviction) {
 		return nil

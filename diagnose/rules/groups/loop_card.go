@@ -11,7 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// tellPhase words the phases of a loop that say more than its evictions do.
+// tellPhase rewords the card if the loop's present phase says more than a count of evictions: a batch never finishes,
+// the next rebalance is waiting, the group is catching up, or the next owner is stuck too.
 func (p loop) tellPhase(outcome *diagnose.Outcome, l *loss) {
 	switch {
 	case p.neverFinishesBatch():
@@ -25,8 +26,9 @@ func (p loop) tellPhase(outcome *diagnose.Outcome, l *loss) {
 	}
 }
 
-// neverFinishesBatch reports whether a backlog has stood still since before the loop's first eviction, and no restart has
-// followed the last one. One commit ends that for good, so the headline doesn't return with each further eviction.
+// neverFinishesBatch reports whether a partition with a backlog hasn't moved since before the loop's first eviction,
+// and no restart has helped since the last one. A single commit makes this false for the rest of the loop, so the
+// headline doesn't change back and forth with each eviction.
 func (p loop) neverFinishesBatch() bool {
 	if !p.restartsBatch() || p.findBacklog() != diagnose.Yes {
 		return false
@@ -43,7 +45,7 @@ func (p loop) neverFinishesBatch() bool {
 	return !evictions.Restart.IsCalm && slices.ContainsFunc(p.stuck, stoodThroughout)
 }
 
-// writeEndlessBatchCard is for a batch that no consumer finishes before it is evicted.
+// writeEndlessBatchCard words the card of a group in which every consumer is evicted before it finishes the same batch.
 func (p loop) writeEndlessBatchCard(outcome *diagnose.Outcome, l *loss) {
 	outcome.Headline = l.history.title() + l.fillPlaceholders(" can't finish a batch within max.poll.interval.ms ({poll})")
 	outcome.Inferred = append(outcome.Inferred, "can't finish")
@@ -60,12 +62,12 @@ func (p loop) writeEndlessBatchCard(outcome *diagnose.Outcome, l *loss) {
 		outcome.Summary = ""
 	}
 
-	if evictions := l.history.sumUpEvictions(); evictions.Count <= 1 && evictions.Restart.At.IsZero() { // no count follows
+	if evictions := l.history.sumUpEvictions(); evictions.Count <= 1 && evictions.Restart.At.IsZero() { // the card shows no count
 		outcome.SoFar = "A consumer was evicted at " + say.Clock(p.lastLoss().droppedBy) + "."
 	}
 }
 
-// writeCatchingUpCard is for a loop that has ended, and has left a backlog.
+// writeCatchingUpCard words the card of a group whose evictions have ended, and which is working off its backlog.
 func (p loop) writeCatchingUpCard(outcome *diagnose.Outcome, l *loss) {
 	past := l.history
 	behind, _ := past.facts.HealthOf(facts.OfGroup(past.group.ID)).Sign(diagnose.SignBehind)
@@ -78,8 +80,8 @@ func (p loop) writeCatchingUpCard(outcome *diagnose.Outcome, l *loss) {
 	outcome.Summary = ""
 }
 
-// describeNextOwner says how the next owner of an evicted member's records fares. While those are stuck, the usual "is
-// back" would read as a recovery. It is empty if no record is stuck.
+// describeNextOwner says how the member fares that has inherited an evicted member's records. While those records are
+// stuck, the usual "the consumer is back" would read like a recovery. The result is empty if nothing is stuck.
 func (p loop) describeNextOwner() string {
 	owner, found := p.findNextOwner()
 
@@ -93,8 +95,8 @@ func (p loop) describeNextOwner() string {
 	return "The consumer that took over hasn't committed either."
 }
 
-// citeStuckPartition cites the partition that has stood still for longest in a loop, and puts it first in the scope, where
-// the steps take their partition from.
+// citeStuckPartition cites the partition that has stood still for longest in a loop. It also puts that partition first
+// in the finding's scope, because the playbook's steps are about the first one.
 func (p loop) citeStuckPartition(outcome *diagnose.Outcome) {
 	if !p.ongoing || len(p.stuck) == 0 {
 		return

@@ -6,9 +6,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// nameLoopAfterLeadingCause makes one finding of a loop whose evictions show different causes. For example, a consumer
-// that keeps missing the rebalance timeout is the group's leader every other time, and then looks like a leader that sent
-// no assignment. The list of departures names the cause, so that the headline stays when the window moves on.
+// nameLoopAfterLeadingCause gives all evictions of a loop one cause, so that they make one finding. For example, a
+// consumer that keeps missing the rebalance timeout is the group's leader every other time, and then looks like a
+// leader that sent no assignment. The cause comes from the stored list of departures, so the headline doesn't change as
+// old evictions leave the window.
 func (s *groupHistory) nameLoopAfterLeadingCause() {
 	if len(s.remembered.Losses) == 0 || len(s.losses) == 0 {
 		return
@@ -38,8 +39,8 @@ func (s *groupHistory) nameLoopAfterLeadingCause() {
 	}
 }
 
-// listLossesOfLoop returns the window's evictions that repeat another or are repeated, and that may take their loop's
-// cause. A process that died has a finding of its own, and so has a cause that a log or a person states.
+// listLossesOfLoop returns the window's evictions that belong to a loop, and so may take the loop's cause. It leaves
+// out a process that died, and a loss whose cause a log or a person has stated. Those keep their own findings.
 func (s *groupHistory) listLossesOfLoop() (looping []*loss) {
 	all := slices.Concat(s.earlier, s.losses)
 
@@ -60,8 +61,8 @@ func (s *groupHistory) listLossesOfLoop() (looping []*loss) {
 	return looping
 }
 
-// favourCause decides the loss for a cause that is stated of another eviction in its loop. The other candidates stay, but
-// none fits as well.
+// favourCause decides the loss for the cause that a log or a person has stated for another eviction of the same loop.
+// The other candidates remain, but only as possible.
 func (l *loss) favourCause(class diagnose.Class) {
 	l.recallCause(class)
 

@@ -12,10 +12,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A loop gets the same answer whichever of its phases a check falls into.
+// A loop of evictions has phases: the group waits, evicts a member, works briefly, and waits again. These functions
+// make a check give the same answer in whichever phase it runs.
 
-// findNextWait returns since when another rebalance has kept records waiting, after one that timed out. Once it has
-// outlasted the rebalance timeout, it waits for another reason.
+// findNextWait reports whether, after a rebalance timed out, the next rebalance is keeping records waiting too, and
+// since when. A wait that has outlasted the rebalance timeout doesn't count, since it must have another reason.
 func (p loop) findNextWait() (since time.Time, waits bool) {
 	if len(p.losses) == 0 || p.cause.timer != rebalanceTimer {
 		return since, false
@@ -28,7 +29,7 @@ func (p loop) findNextWait() (since time.Time, waits bool) {
 	}
 
 	lastRecord, _ := history.LastRecord(past.group)
-	since = moment.Later(past.findStandstill(), moment.Later(last.droppedBy, lastRecord.At))
+	since = moment.Later(past.findStallStart(), moment.Later(last.droppedBy, lastRecord.At))
 
 	waited := past.facts.At().Sub(since)
 	timeout := cmp.Or(last.rebalanceTimeout(), defaultPollLimit)
@@ -41,8 +42,9 @@ func (p loop) waitsAgain() bool {
 	return waits
 }
 
-// findStandstill returns when the group's stall began. Until health calls it one, that is its last commit.
-func (s *groupHistory) findStandstill() (since time.Time) {
+// findStallStart returns when the group stopped committing: the start of its stall, or its last commit if health
+// doesn't report a stall yet.
+func (s *groupHistory) findStallStart() (since time.Time) {
 	if stall, stalled := s.findSign(diagnose.SignStalled); stalled {
 		return stall.Since
 	}
@@ -54,7 +56,7 @@ func (s *groupHistory) findStandstill() (since time.Time) {
 	return since
 }
 
-// describeNextWait says that the trouble has begun again, and with which member if that is known.
+// describeNextWait says since when the next rebalance has been waiting, and for which consumer if that is known.
 func (p loop) describeNextWait() string {
 	since, _ := p.findNextWait()
 
@@ -66,8 +68,9 @@ func (p loop) describeNextWait() string {
 	return "The next rebalance has been waiting since " + say.Clock(since) + awaited + "."
 }
 
-// findAwaitedMember returns the only member that is left from before the present rebalance. The newcomers have joined
-// already.
+// findAwaitedMember returns the member that the present rebalance must be waiting for. A new member has sent its
+// JoinGroup already, so this is the one member that is left from before the rebalance. found is false if several are
+// left.
 func (s *groupHistory) findAwaitedMember() (_ diagnose.RecordMember, found bool) {
 	for _, listed := range slices.Backward(s.listings) {
 		if !listed.IsSettled() {
@@ -85,8 +88,8 @@ func (s *groupHistory) findAwaitedMember() (_ diagnose.RecordMember, found bool)
 	return diagnose.RecordMember{}, false
 }
 
-// hasConfirmedEviction reports whether an eviction that has been repeated lacks no evidence. The latest one often does,
-// until its member is back and the coordinator has been scraped.
+// hasConfirmedEviction reports whether the loop goes on, and one of its evictions has all the evidence for its cause.
+// The latest eviction often lacks some, until its member is back and the coordinator has been scraped.
 func (p loop) hasConfirmedEviction(inWindow lossScope) bool {
 	lacksNothing := func(l *loss) bool { return len(l.listMissingEvidence(p.cause)) == 0 }
 	return p.ongoing && p.period > 0 && slices.ContainsFunc(inWindow, lacksNothing)

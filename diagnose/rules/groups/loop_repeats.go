@@ -7,15 +7,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// alignRepeatedLosses gives repeated evictions one cause, unless their own clues differ. A member that inherits
-// a slow batch never commits and leaves few clues, so causes are passed on forwards in time, then backwards.
+// alignRepeatedLosses gives evictions that repeat each other the same cause, unless their own clues differ. A member
+// that inherits a slow batch never commits, and so leaves few clues of its own. Causes are passed from earlier
+// evictions to later ones first, and then the other way.
 func (s *groupHistory) alignRepeatedLosses() {
 	all := slices.Concat(s.earlier, s.losses)
 
 	for range 2 {
 		for i, l := range all {
 			for _, other := range slices.Backward(all[max(0, i-maxEarlier):i]) {
-				if !l.canShareCauseOf(other) { // the cheap test first
+				if !l.canShareCauseOf(other) { // checked first because it is cheaper
 					continue
 				}
 
@@ -30,8 +31,9 @@ func (s *groupHistory) alignRepeatedLosses() {
 	}
 }
 
-// adoptCommonestCauses gives the losses of each loop the cause that most of them have. In a long loop, some loss always
-// falls where another cause fits it too. One that excludes the common cause, or proves its own, stays as it is.
+// adoptCommonestCauses gives the losses of each loop the cause that most of them have. In a long loop, the timing of
+// some loss fits another cause by chance. A loss keeps its own cause if its clues exclude the common one, or clearly
+// show another, such as a deploy.
 func (s *groupHistory) adoptCommonestCauses() {
 	for _, chain := range s.listRepetitionChains() {
 		model := findCommonestLoss(chain)
@@ -51,7 +53,8 @@ func (s *groupHistory) adoptCommonestCauses() {
 	}
 }
 
-// listRepetitionChains parts the window's losses into runs, in which each repeats an earlier one.
+// listRepetitionChains splits the window's losses into chains. Each loss of a chain, except the first, repeats an
+// earlier loss of that chain.
 func (s *groupHistory) listRepetitionChains() [][]*loss {
 	var chains [][]*loss
 	chainOf := make([]int, len(s.losses))
@@ -76,7 +79,8 @@ func (s *groupHistory) listRepetitionChains() [][]*loss {
 	return chains
 }
 
-// findCommonestLoss returns the last loss of the recurring cause that fits more than half of a chain, nil without one.
+// findCommonestLoss looks for a recurring cause that fits more than half of a chain's losses. It returns the last loss
+// with that cause, or nil.
 func findCommonestLoss(chain []*loss) *loss {
 	votes := map[diagnose.Class]int{}
 	var model *loss
@@ -130,7 +134,7 @@ func (l *loss) canShareCauseOf(other *loss) bool {
 		return true
 	}
 
-	// Without a clue for that cause, both members must have been silent for about as long.
+	// No clue of this loss points to that cause. It is shared only if both members were silent for about equally long.
 	if l.assignedAt().IsZero() && !l.stall.isEviction() {
 		return false
 	}
@@ -141,13 +145,15 @@ func (l *loss) canShareCauseOf(other *loss) bool {
 	return (ownSilence - otherSilence).Abs() <= otherSilence/5
 }
 
-// repeatsLoss reports whether the cause of an earlier loss can have passed on to this one.
+// repeatsLoss reports whether this loss can be a repetition of an earlier one: it hit the same consumer, or a member
+// that had inherited the earlier one's partitions.
 func (l *loss) repeatsLoss(before *loss) bool {
 	if l.droppedBy.Sub(before.droppedBy) <= exactWithin {
 		return false
 	}
 
-	// Members whose sessions expire at the same moment have a common cause, which one that went alone didn't have.
+	// Several sessions that expire at the same moment have a shared cause, such as a network failure. That doesn't
+	// repeat the loss of a single member.
 	if l.together > 1 && before.together == 1 && l.wasSilentForSession() {
 		return false
 	}
@@ -159,7 +165,8 @@ func (l *loss) repeatsLoss(before *loss) bool {
 	return !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
 }
 
-// traceRepetitions returns the loop of the window's evictions, with the earlier ones that led to them, and its period.
+// traceRepetitions builds the loop from the window's evictions, adds the evictions from before the window that they
+// repeat, and measures the loop's period.
 func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loop {
 	all := slices.Concat(s.earlier, evictions)
 	byID := newLossIndex(all).byID
@@ -174,7 +181,7 @@ func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loo
 			continue
 		}
 
-		// Only its own return, or a later owner of its partitions, can repeat it.
+		// A loss can be repeated only by the same consumer after its return, or by a later owner of its partitions.
 		var heirs []int
 		for _, partition := range l.member.Partitions {
 			heirs = append(heirs, holders[partition]...)
@@ -205,8 +212,9 @@ func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loo
 	return found
 }
 
-// followsRollbackSince reports whether the whole group has had a longer timeout since an earlier loss, and then lost it
-// again. That fix ended the earlier trouble, so this is another.
+// followsRollbackSince reports whether, between an earlier loss and this one, all members ran with a longer timeout
+// than this member had. Then somebody fixed the earlier trouble and the fix was rolled back, so this loss starts a new
+// loop.
 func (l *loss) followsRollbackSince(before *loss) bool {
 	if before.dropListing < 0 || l.lastListing <= before.dropListing {
 		return false
@@ -221,9 +229,10 @@ func (l *loss) followsRollbackSince(before *loss) bool {
 	})
 }
 
-// passesOnTo reports whether the cause of this loss can be what stopped the member next: next is the same client,
-// or holds one of the same partitions. If the lost member wasn't back before the moment by, its records must have
-// stopped their next owner at once.
+// passesOnTo reports whether the cause of this loss can also have stopped the member next, which last made progress at
+// stopped. That is so if next is the same consumer after its return, or holds one of the lost member's partitions. If
+// the lost member wasn't back before by, only its records can have carried the cause. Then next must have stopped as
+// soon as it got them.
 func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) bool {
 	if l.rejoin != nil && l.rejoin.id == next.ID {
 		return true
@@ -241,7 +250,8 @@ func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) boo
 	return sharesPartition && (isBack || stoppedAtOnce)
 }
 
-// passesOnToStall is passesOnTo for whoever owns a stalled partition now.
+// passesOnToStall reports whether the cause of this loss can also be what stalls a partition now. It applies passesOnTo
+// to the partition's present owner, and holds if that owner is unknown.
 func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 	if stall.Partition.Topic == "" {
 		return true
@@ -274,7 +284,8 @@ func (l *loss) mayBeSpareInDeploy() bool {
 		return false
 	}
 
-	// l.member keeps the partitions that it had earlier.
+	// l.member has the last partitions that the member ever held. The last group record shows whether it still held
+	// any.
 	if last, found := l.history.membership.FindLastRecorded(l.member.ID); found {
 		return len(last.Partitions) == 0
 	}

@@ -12,80 +12,96 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
-// loss is one member that was dropped from its group.
+// loss is one member that went from its group, whether it closed, crashed or was evicted. It holds when that happened,
+// what each source saw of it, and the cause that was decided.
+//
+// Several fields are indexes into the group's listings, which are its member lists from __consumer_offsets and from the
+// admin API, oldest first.
 type loss struct {
 	history *groupHistory
-	// member is what is known of the member, from records where there are any.
+	// member has the member's ids, host, partitions and timeouts, merged from all listings.
 	member diagnose.RecordMember
-	// sessionChanged says that its KIP-848 group has another session timeout by now, or may have.
+	// sessionChanged says that the member's KIP-848 group has, or may have, another session timeout today than at the
+	// time of the loss.
 	sessionChanged bool
 
-	// droppedAfter and droppedBy are the earliest and the latest moment at which it can have been dropped.
+	// The coordinator dropped the member between droppedAfter and droppedBy. No source shows the exact moment for a
+	// classic group.
 	droppedAfter, droppedBy time.Time
-	// lastListing is the last listing that has the member, dropListing the first without it; -1 without listings.
+	// lastListing is the index of the last member list that has the member, and dropListing that of the first without
+	// it. Both are -1 if only the watcher, a log or the client's metrics show the loss.
 	lastListing, dropListing int
-	// record is the record that no longer lists it, -1 when there is none yet.
+	// record is the index of the first group record in __consumer_offsets that no longer lists the member, or -1 if
+	// there is none yet.
 	record int
-	// watcherLoss is the index into Watcher.Losses, -1 when the watcher has none.
+	// watcherLoss is the index of this loss in the evidence's Watcher.Losses, or -1 if the watcher didn't see it.
 	watcherLoss int
-	// lapse cites the client's metrics, where only they show the loss.
+	// lapse cites the client's metric that shows its heartbeats stopping. It is set only if nothing else shows the
+	// loss.
 	lapse diagnose.Citation
-	// joined is the end of the join phase that made it a member; zero when it
-	// was a member as far back as is visible.
+	// joined is when the rebalance that added the member ended its join phase. It is zero if the evidence doesn't reach
+	// back that far.
 	joined time.Time
-	// together is the number of members dropped at the same moment, itself
-	// included; survivors is the number of members that stayed.
+	// together is the number of members that were dropped at the same moment, including this one. survivors is the
+	// number of members that stayed, or -1 if that isn't known.
 	together, survivors int
 
-	// rejoin is its return to the group, nil while it is gone.
+	// rejoin is the consumer's return to the group. It is nil while the consumer is gone.
 	rejoin *rejoin
-	// successor is the id of a new member of the same client that joined before this one was dropped.
+	// successor is the id of a new member of the same client that joined before this member was dropped, as when a
+	// killed pod restarts within the session timeout. It is empty without one.
 	successor string
-	// successorWaited says that the successor came after this one fell silent, and waited for its session to run out.
+	// successorWaited says that the successor joined after this member had fallen silent, and so had to wait for this
+	// member's session to run out.
 	successorWaited bool
 
-	// wait is what was seen of the rebalance that ended without it.
+	// wait is what snapshots show of the rebalance during which the member was dropped.
 	wait rebalanceWait
-	// standstill is what the records say of the time in which nobody of the group
-	// committed before it was dropped.
+	// standstill is the time before the drop in which the other members committed nothing either, as when a rebalance
+	// waits for this member.
 	standstill standstill
 
-	// silence comes from its commits. Where those can't be read, stall comes from samples of its offsets.
+	// silence is the time from the member's last commit to its drop, by __consumer_offsets. Where that topic can't be
+	// read, stall has what the watcher's samples of the member's offsets show.
 	silence silence
 	stall   stall
-	// leave is what the coordinator's LeaveGroup requests say: whether it left by itself.
+	// leave says whether the member sent a LeaveGroup request, by the coordinator's count of those requests.
 	leave signalView
-	// oldIDUse is what the coordinator's UNKNOWN_MEMBER_ID errors say: whether its member id was used after the
-	// drop.
+	// oldIDUse says whether a request came with the member's id after the drop, by the coordinator's count of
+	// UNKNOWN_MEMBER_ID errors. Such a request shows that the process was still alive.
 	oldIDUse    signalView
 	client      clientView
 	peers       peers
 	coordinator coordinatorView
 	pod         podView
 	gc          gcView
-	// library caches findLibrary, which most clues ask.
+	// library caches the result of findLibrary, which most clues call.
 	library *diagnose.Witness
-	// logLines are the log lines about it, as indexes into LogText.Findings.
+	// logLines are the log lines about this loss, as indexes into the evidence's LogText.Findings.
 	logLines []int
-	// text holds the log lines of its group. It is set only if a log is the only evidence.
+	// text holds all log lines of the member's group. It is set only if a log is the only evidence.
 	text text.Scope
-	// loggedNext is the same consumer's next loss in such a log, or nil.
+	// loggedNext is the same consumer's next loss, or nil. It is set only if a log is the only evidence.
 	loggedNext *loss
 
-	// stored is its entry in the group's list of departures. It is zero if no check has stored the loss.
+	// stored is the entry that an earlier check has stored for this loss in the group's list of departures. It is zero
+	// if there is none.
 	stored diagnose.EarlierLoss
-	// restartBasis is what shows that a restart stopped the member, empty if nothing does.
+	// restartBasis is the evidence that somebody restarted the member in answer to the group's trouble, such as a
+	// pressed Done button or a new host. It is empty without such evidence.
 	restartBasis diagnose.DepartureBasis
-	// closedForRestart says that its own clues show a deploy amid trouble, so that it needs no such excuse.
+	// closedForRestart says that the member closed normally and came back while the group was in trouble. Its own clues
+	// show that restart, so it has no restartBasis.
 	closedForRestart bool
-	// isInPattern says that the group's pattern stands for the loss, which then counts as a normal close.
+	// isInPattern says that the loss is part of a pattern of the whole group, such as repeated restarts. The pattern
+	// gets the finding, and the loss counts as a normal close.
 	isInPattern bool
-	// answer is what a person has found in the consumer's log. If a measurement excludes that, answer is empty, and
-	// overruled has the measurement.
+	// answer is what a person says they found in the consumer's log, such as a poll timeout. If a measurement excludes
+	// that cause, answer is empty and overruled holds the reason.
 	answer    eviction.LogSign
 	overruled assessment
 
-	// decision is which cause it was, as far as that can be told.
+	// decision is the cause of the loss, or the candidates if the clues don't settle it.
 	decision decision
 }
 
@@ -96,29 +112,29 @@ type rejoin struct {
 	path    string
 	reading diagnose.Reading
 	sameID  bool
-	// elsewhere says that it returned with the same client id on another host.
+	// elsewhere says that the consumer came back on another host.
 	elsewhere bool
-	// sameRecord says that it was back in the record that dropped it.
+	// sameRecord says that one group record both drops the old member and adds the new one.
 	sameRecord bool
 }
 
-// compareLossesByDroppedBy orders losses oldest first.
 func compareLossesByDroppedBy(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) }
 
-// isStatic says that the member has a group.instance.id.
+// isStatic reports whether the member has a group.instance.id.
 func (l *loss) isStatic() bool { return l.member.InstanceID != "" }
 
-// sentLeave reports whether the member is known to have left by itself.
+// sentLeave reports whether the member is known to have left by itself, as with a LeaveGroup request.
 func (l *loss) sentLeave() bool { return l.leave.answer == diagnose.Yes }
 
-// sentNoLeave reports whether the member is known not to have left by itself. With sentLeave false too, it is
-// unknown.
+// sentNoLeave reports whether the member is known not to have left by itself. If both this and sentLeave are false, it
+// isn't known how the member went.
 func (l *loss) sentNoLeave() bool { return l.leave.answer == diagnose.No }
 
-// usedOldID reports whether its member id was used after the drop, so that its process lived.
+// usedOldID reports whether the coordinator rejected a request with the member's id after the drop, which shows that
+// the process was still alive.
 func (l *loss) usedOldID() bool { return l.oldIDUse.answer == diagnose.Yes }
 
-// mayHaveUsedOldID reports whether errors were counted that can be the member's own, even if they can be another's too.
+// mayHaveUsedOldID is like usedOldID, but also holds if the counted UNKNOWN_MEMBER_ID errors may be another member's.
 func (l *loss) mayHaveUsedOldID() bool {
 	return l.usedOldID() || (l.oldIDUse.answer == diagnose.Unknown && l.oldIDUse.n > 0)
 }
@@ -128,10 +144,8 @@ func (l *loss) isFromLogOnly() bool {
 	return l.dropListing < 0 && l.watcherLoss < 0 && !l.isFromClientOnly()
 }
 
-// timeSinceDrop is the time from the drop to now.
 func (l *loss) timeSinceDrop() time.Duration { return max(0, l.history.facts.At().Sub(l.droppedBy)) }
 
-// heldPartition reports whether the partition was assigned to the member.
 func (l *loss) heldPartition(p diagnose.TopicPartition) bool {
 	return slices.Contains(l.member.Partitions, p)
 }
@@ -142,7 +156,7 @@ func (l *loss) rejoinedFromSameHost() bool { return l.rejoin != nil && !l.rejoin
 // rejoinedFromOtherHost reports whether the member's client id is back on another host.
 func (l *loss) rejoinedFromOtherHost() bool { return l.rejoin != nil && l.rejoin.elsewhere }
 
-// rejoinedAs reports whether the member's client came back as the member of another loss.
+// rejoinedAs reports whether this member's consumer came back as the member that was then lost in next.
 func (l *loss) rejoinedAs(next *loss) bool {
 	if l.loggedNext != nil {
 		return l.loggedNext == next
@@ -152,7 +166,7 @@ func (l *loss) rejoinedAs(next *loss) bool {
 	return isBack && id == next.member.ID
 }
 
-// findNextID returns the id under which the member's client went on.
+// findNextID returns the member id under which the consumer came back or was replaced.
 func (l *loss) findNextID() (id string, found bool) {
 	switch {
 	case l.wasReplaced():
@@ -164,7 +178,7 @@ func (l *loss) findNextID() (id string, found bool) {
 	}
 }
 
-// findPreviousLoss is the loss after which this member joined as the same client, nil without one.
+// findPreviousLoss returns the same consumer's previous loss in the window, or nil.
 func (l *loss) findPreviousLoss() *loss {
 	for _, previous := range l.listAdjacentLosses() {
 		if previous != l && previous.rejoinedAs(l) {
@@ -190,8 +204,9 @@ func (l *loss) findLaterDeploy() *loss {
 	return last
 }
 
-// findLaterRestart returns when the group was restarted after its last eviction, and zero if it wasn't. Only the list
-// of departures knows of a restart that found the evicted consumers out of their group.
+// findLaterRestart returns when the group was restarted after its last eviction, or zero if it wasn't. A consumer that
+// hangs is already out of its group when somebody restarts it, so Kafka shows no loss then. Only the stored list of
+// departures knows of such a restart.
 func (l *loss) findLaterRestart() time.Time {
 	if l.endedInDeploy() {
 		return l.findLaterDeploy().droppedBy
@@ -212,7 +227,7 @@ func (l *loss) endedInDeploy() bool {
 	return deploy != nil && deploy == l.history.losses[len(l.history.losses)-1]
 }
 
-// name is how people find the member: by its name and its host.
+// name returns words by which people can find the member, such as "member orders-1 on 10.0.0.7".
 func (l *loss) name() string {
 	who := l.distinctName()
 	if who == "" {
@@ -238,7 +253,8 @@ func (l *loss) distinctName() string {
 	return nameMember(l.member, l.history.listings[l.lastListing])
 }
 
-// nameNextOwner returns a name that tells a present member from the others, and from this lost one.
+// nameNextOwner returns a name for the present owner of the lost member's partitions. The name tells that owner from
+// the lost member and from all others, even if they share a client id.
 func (l *loss) nameNextOwner(owner diagnose.RecordMember) string {
 	listings := l.history.listings
 	present := listings[len(listings)-1]
@@ -250,8 +266,8 @@ func (l *loss) nameNextOwner(owner diagnose.RecordMember) string {
 	return nameMember(owner, present)
 }
 
-// nameMember is [members.Name] among the members of some listings: the client id, or a short member id if another member
-// has the same client id and host.
+// nameMember returns the member's client id. If another member in the given lists has the same client id and host, it
+// returns a shortened member id instead, as [members.Name] does.
 func nameMember(member diagnose.RecordMember, among ...listing) string {
 	for _, listed := range among {
 		for _, other := range listed.Members {

@@ -11,9 +11,10 @@ import (
 // A rebalance may wait for longer than a client's request timeout. The client then gives up its JoinGroup, and sends
 // another under a new member id. The coordinator keeps the first id until the rebalance ends, or for one more session.
 
-// dropAbandonedJoins forgets such ids, since no consumer was lost with them. It does so only beside an eviction that earlier
-// checks have stored, as they may otherwise be all that shows of a rebalance which waits.
-func (s *groupHistory) dropAbandonedJoins() {
+// forgetAbandonedJoins removes the losses of member ids whose JoinGroup was given up, since no consumer was lost with
+// them. It does so only if earlier checks have stored a recent eviction. Otherwise these ids may be the only sign of a
+// rebalance that is stuck.
+func (s *groupHistory) forgetAbandonedJoins() {
 	if s.findRecentEviction().IsZero() {
 		return
 	}
@@ -49,7 +50,8 @@ func (l *loss) isAbandonedJoin() bool {
 	return false
 }
 
-// findRebalanceEnd returns when the join phase ended that listing i shows, or the present if it goes on.
+// findRebalanceEnd returns when the group left the PreparingRebalance state that listing i shows. It returns the
+// present if the group hasn't.
 func (s *groupHistory) findRebalanceEnd(i int) time.Time {
 	for _, listed := range s.listings[i:] {
 		if listed.State != groupstate.PreparingRebalance {

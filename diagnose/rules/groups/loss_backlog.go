@@ -10,15 +10,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// A consumer exceeds max.poll.interval.ms because its batch was too large, or because a call blocked. The backlog tells
-// which, but only the backlog from before the partition stopped: a stopped partition builds up its own, and its next
-// owner inherits that.
+// A consumer exceeds max.poll.interval.ms because its batch was too large, or because a call blocked. A backlog points
+// to a large batch. But only the backlog from before the partition stopped counts, since any stopped partition builds
+// up lag, and its next owner inherits that.
 
 // smallBatch is a number of records so small that a lower max.poll.records wouldn't help.
 const smallBatch = 20
 
-// findBacklog says whether the evicted members were behind when they stopped. Each eviction leaves a backlog for the
-// next member, so the answer is No if just one of them had kept up.
+// findBacklog says whether the evicted members already had a backlog when they stopped. Each eviction leaves a backlog
+// for the next member, so the answer is No if even one of them had kept up.
 func (p loop) findBacklog() diagnose.Answer {
 	answer := diagnose.Unknown
 	for _, l := range p.losses {
@@ -41,13 +41,13 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 		return 0, diagnose.Unknown
 	}
 
-	// The member's longest pause between commits may be a slow batch already, so the median caps it.
+	// The member's longest pause between commits may already be a slow batch, so the usual pause is at most the median.
 	medianPause := facts.MedianGap(l.listCommitTimes())
 	usualPause := min(l.silence.commitInterval, medianPause)
 	if usualPause == 0 {
 		usualPause = l.history.readerKind().CommitInterval
 	}
-	if !l.history.hasRecords() { // the watcher dates the stop, at its first look after the last commit
+	if !l.history.hasRecords() { // the watcher sees a commit only at its next sample
 		usualPause = max(usualPause, autoCommitInterval) + watcherInterval
 	}
 
@@ -92,9 +92,9 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 // partitionStop is when and how a partition came to stand still, as far as its owners and offsets show.
 type partitionStop struct {
 	at time.Time
-	// midway says that an earlier owner than the lost member hung there, in the middle of its work.
+	// midway says that the partition stopped under an earlier owner, which had been committing on it and then hung.
 	midway bool
-	// unseen says that no record of the group shows the time of the stop, so it may have had no owner then.
+	// unseen says that no group record covers the time of the stop, so the partition may have had no owner then.
 	unseen bool
 }
 
@@ -103,7 +103,8 @@ type partitionStop struct {
 func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) partitionStop {
 	lastMove, isExact := l.history.commits.FindLastProgress(partition, l.droppedBy)
 
-	// Records have waited since the last progress, unless the oldest unread one or the end offsets tell better.
+	// Records have waited since the last commit of a new offset. If the partition was empty then, the oldest unread
+	// record or the samples of the end offset give a later time.
 	waitingSince := lastMove
 	oldestIsUsable := !partition.Oldest.IsZero() && partition.Oldest.Before(l.droppedBy) && !partition.Misdated
 	oldestTellsBetter := !isExact || partition.Oldest.Sub(lastMove) > firstCommitDelay
@@ -117,7 +118,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 		}
 	}
 
-	// Without records the poll limit is unknown, and so are the earlier owners.
+	// Without __consumer_offsets, neither max.poll.interval.ms nor the partition's earlier owners are known.
 	if !l.history.hasRecords() {
 		return partitionStop{at: waitingSince, unseen: true}
 	}
@@ -133,7 +134,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 	}
 
 	tenures := timeline.Of(l.history.facts, l.history.group).ListTenures(partition.TopicPartition, l.droppedBy)
-	if lastMove.After(completeFrom) { // whoever committed before the first record stayed until then
+	if lastMove.After(completeFrom) { // whoever committed before the oldest group record owned the partition until that record
 		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: completeFrom, Until: firstRecordAt})
 	}
 
@@ -155,7 +156,8 @@ func listEndOffsetsUpToNow(partition diagnose.PartitionProgress, now time.Time) 
 	return append(slices.Clone(partition.Ends), diagnose.Sample{T: now, V: float64(partition.End)})
 }
 
-// inheritedHang reports whether the member got records on which an earlier owner had hung in the middle of its work.
+// inheritedHang reports whether the member inherited records on which an earlier owner had hung, after that owner had
+// been committing normally.
 func (l *loss) inheritedHang() bool {
 	for _, partition := range l.listHeldProgress() {
 		committed, known := l.history.findOffsetAt(partition, l.droppedBy)
@@ -170,8 +172,9 @@ func (l *loss) inheritedHang() bool {
 // estimatedEnd is a partition's end offset at some moment, give or take a margin, and how fast it usually grows.
 type estimatedEnd struct{ offset, margin, perSecond float64 }
 
-// estimateEnd works out a partition's end offset at a moment from later samples. A burst between that moment and the
-// next sample counts as written already.
+// estimateEnd works out a partition's end offset at a past moment. It takes the first sample after that moment, and
+// subtracts what is usually written in between. So a burst in between counts as if it had been written before the
+// moment.
 func estimateEnd(partition diagnose.PartitionProgress, at, now time.Time) (estimatedEnd, bool) {
 	ends := listEndOffsetsUpToNow(partition, now)
 	ends = slices.DeleteFunc(ends, func(end diagnose.Sample) bool { return !end.T.After(at) })
@@ -187,7 +190,7 @@ func estimateEnd(partition diagnose.PartitionProgress, at, now time.Time) (estim
 		return estimatedEnd{}, false
 	}
 
-	// The median leaves out both a later burst and a slow minute.
+	// The median rate ignores both a later burst and a slow minute.
 	slices.Sort(rates)
 	perSecond := rates[(len(rates)-1)/2]
 	writtenSince := perSecond * ends[0].T.Sub(at).Seconds()

@@ -12,10 +12,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Kafka evicts a member when one of four timers runs out. This file works out when each was due, and compares the drop
-// with that. Clues, advice and sentences read the answer. A library changes only a timer's start or its length.
+// Kafka evicts a member when one of four timers runs out: the session timeout, max.poll.interval.ms, the rebalance
+// timeout, or the wait for a SyncGroup. This file works out when each timer was due, and compares the member's drop
+// with that deadline. Client libraries differ only in when a timer starts and how long it runs.
 
-// timing is how a drop lies to a timer's deadline.
+// timing says whether a member was dropped before, at or after a timer's deadline.
 type timing int
 
 const (
@@ -25,7 +26,8 @@ const (
 	tooEarly
 	// due: the member went just when the timer ran out. Several timers can be due at once.
 	due
-	// outlived: the member stayed past the deadline, so something renewed the timer unseen.
+	// outlived: the member stayed past the deadline, so something unseen must have renewed the timer, such as a
+	// heartbeat.
 	outlived
 )
 
@@ -43,7 +45,8 @@ func (d deadline) isOutlived() bool { return d.timing == outlived }
 // isMissed reports whether the drop lies clearly before or after the deadline.
 func (d deadline) isMissed() bool { return d.isTooEarly() || d.isOutlived() }
 
-// newDeadline returns the deadline of a timer that started within a span, and ran for between least and most.
+// newDeadline returns the deadline of a timer that started at some time in start, and runs for between least and most.
+// The deadline is due if the member was dropped within it. Otherwise its timing is left unknown.
 func (l *loss) newDeadline(start timeline.Span, least, most time.Duration) deadline {
 	end := deadline{Span: timeline.Span{From: start.From.Add(least), To: start.To.Add(most)}}
 	if end.Holds(l.droppedBy) {
@@ -81,8 +84,8 @@ func (l *loss) dateLastSignOfLife() timeline.Span {
 	return timeline.Span{From: moment.Later(worked.From, renewed), To: moment.Later(worked.To, renewed)}
 }
 
-// dateFirstUnreadRecord returns since when records had waited for the member. It is zero if that isn't known, or if
-// the member's commits don't depend on records.
+// dateFirstUnreadRecord returns since when unread records had waited for the member. It is zero if that isn't known, or
+// if the member commits even without new records, as Java's auto-commit does.
 func (l *loss) dateFirstUnreadRecord() time.Time {
 	if l.silence.waited != diagnose.Yes || l.commitsRegardless() {
 		return time.Time{}
@@ -91,12 +94,14 @@ func (l *loss) dateFirstUnreadRecord() time.Time {
 	return l.silence.waitedSince
 }
 
-// hadNothingToReadAt reports whether the member's first unread record is known to have come after a moment.
+// hadNothingToReadAt reports whether the member is known to have been idle at a moment, because its first unread record
+// arrived only later.
 func (l *loss) hadNothingToReadAt(at time.Time) bool {
 	return l.dateFirstUnreadRecord().After(at.Add(exactWithin))
 }
 
-// noticeDelay is how long after a timer has run out the drop is usually recorded: at the survivors' next heartbeat.
+// noticeDelay is how long it usually takes from a timeout until the group record shows the drop. The other members
+// learn of the rebalance only at their next heartbeat.
 func (l *loss) noticeDelay() time.Duration {
 	return min(l.heartbeatInterval(), defaultHeartbeat) + clockSkew
 }
@@ -131,7 +136,8 @@ func (l *loss) sessionDeadline() deadline {
 	return end
 }
 
-// sampledSessionDeadline is the deadline of a session that lasts so long, by the samples of the member's offsets.
+// sampledSessionDeadline returns when a session of the given length would have run out. It dates the member's stop by
+// the watcher's samples of its offsets.
 func (l *loss) sampledSessionDeadline(session time.Duration) deadline {
 	if session == 0 {
 		return deadline{}
@@ -140,13 +146,15 @@ func (l *loss) sampledSessionDeadline(session time.Duration) deadline {
 	return l.newSampledDeadline(l.stall.start, session-l.defaultHeartbeatInterval(), session)
 }
 
-// sampledPollDeadline is the deadline of such a max.poll.interval.ms, by the samples of the member's offsets.
+// sampledPollDeadline returns when a max.poll.interval.ms of the given length would have put the member out of its
+// group. It dates the last poll by the watcher's samples of the member's offsets.
 func (l *loss) sampledPollDeadline(limit time.Duration) deadline {
-	if limit == 0 || l.crawled() { // commits from within a batch date no poll
+	if limit == 0 || l.crawled() { // a commit from within a batch doesn't show when the member polled
 		return deadline{}
 	}
 
-	// A timer commits a record that is still being processed, so there no lag shows when the batch began.
+	// The batch can't have begun before the last sample without lag. That doesn't hold for librdkafka, whose timer
+	// commits records that are still being processed. Its last commit may even follow the poll by a whole interval.
 	start := l.stall.start
 	if !l.mayCommitByTimer() {
 		start.From = moment.Later(start.From, l.stall.Drained)
@@ -165,8 +173,8 @@ func (l *loss) sampledPollDeadline(limit time.Duration) deadline {
 	return l.newSampledDeadline(start, least, most)
 }
 
-// newSampledDeadline is [loss.newDeadline] for a drop that is dated to an interval. Only a stall shows that the timer
-// ran at all.
+// newSampledDeadline is like [loss.newDeadline], for a drop that is known only to lie between two samples. The deadline
+// can be due or outlived only if the member stalled, since nothing else shows that a timer was running.
 func (l *loss) newSampledDeadline(start timeline.Span, least, most time.Duration) deadline {
 	var end deadline
 	if !start.From.IsZero() && !start.To.IsZero() {
@@ -197,8 +205,9 @@ func (l *loss) stayedSilentPast(session time.Duration) bool {
 	return l.hasBusySilence() && l.silence.shortest > cmp.Or(interval, session)+session+l.heartbeatInterval()
 }
 
-// pollDeadline is when the member's max.poll.interval.ms put it out of the group. Where no record has that limit, the
-// drop is compared with the default, which it can only match.
+// pollDeadline returns when max.poll.interval.ms would have put the member out of its group, and how the drop compares.
+// aiokafka doesn't send that limit to Kafka, so the default is assumed for it. A drop can match an assumed limit, but
+// is never too early or too late for it.
 func (l *loss) pollDeadline() deadline {
 	if l.lacksPollLimit() {
 		return deadline{}
@@ -220,7 +229,8 @@ func (l *loss) pollDeadline() deadline {
 		return end
 	}
 
-	// Only a commit between two polls shows when the timer can have started.
+	// The drop can be called too early or too late only if the last commit dates the last poll. A commit from within a
+	// batch doesn't.
 	if limit == 0 || end.isDue() || !l.silence.known || l.mayHaveCommittedInBatch() {
 		return end
 	}
@@ -238,8 +248,9 @@ func (l *loss) pollDeadline() deadline {
 	return end
 }
 
-// wasStaticDropTooSoon reports whether a static member's last commit is too recent for its limit and its session
-// together. However seldom it commits, a timer's commit follows the last poll within a heartbeat interval.
+// wasStaticDropTooSoon reports whether a static member was dropped too soon after its last commit for a poll timeout.
+// At its poll limit such a member only stops its heartbeats, so its session has to run out on top. A client that
+// commits by timer may do so after its last poll, for which at most one heartbeat interval is allowed.
 func (l *loss) wasStaticDropTooSoon(limit time.Duration) bool {
 	timeoutsKnown := limit > 0 && l.sessionTimeout() > 0
 	if !l.isStatic() || !l.silence.known || !timeoutsKnown || l.mayHaveCommittedInBatch() {
@@ -249,8 +260,8 @@ func (l *loss) wasStaticDropTooSoon(limit time.Duration) bool {
 	return l.silence.longest < limit+l.minSilenceToExpire()-min(l.silence.commitInterval, l.heartbeatInterval())
 }
 
-// defaultPollDeadline is the deadline of the default max.poll.interval.ms, for aiokafka. That library keeps its limit
-// to itself, and leaves when it runs out.
+// defaultPollDeadline returns the deadline of the default max.poll.interval.ms for a member that may use aiokafka. That
+// library doesn't send its limit to Kafka, and leaves the group when the limit runs out.
 func (l *loss) defaultPollDeadline() deadline {
 	if !l.mayBeAiokafka() || l.sentNoLeave() {
 		return deadline{}
@@ -259,7 +270,8 @@ func (l *loss) defaultPollDeadline() deadline {
 	return l.matchBatchStart(defaultPollLimit)
 }
 
-// matchBatchStart returns the poll deadline of the batch for which the drop was due, or else that of the last batch.
+// matchBatchStart tries each moment at which the member's last batch may have begun. It returns the poll deadline that
+// matches the drop, or the latest deadline if none does.
 func (l *loss) matchBatchStart(limit time.Duration) deadline {
 	if limit == 0 {
 		return deadline{}
@@ -282,14 +294,14 @@ func (l *loss) matchBatchStart(limit time.Duration) deadline {
 	return last
 }
 
-// listBatchStarts returns when the member can have got its last batch: after its last work, when it got its
-// partitions, or when records came.
+// listBatchStarts returns the times at which the member may have polled its last batch: around its last commit, when it
+// got its partitions, or when new records arrived.
 func (l *loss) listBatchStarts() []timeline.Span {
 	var starts []timeline.Span
 	var lastPoll time.Time
 
 	switch {
-	case l.silence.known && l.mayBeAiokafka(): // it repeats unchanged offsets until it leaves
+	case l.silence.known && l.mayBeAiokafka(): // aiokafka keeps committing unchanged offsets until it leaves
 		lastPoll = l.silence.lastCommit.Add(-l.timeWithoutProgress())
 		leeway := l.silence.commitInterval + autoCommitInterval
 		starts = append(starts, spanAround(lastPoll, leeway, leeway))
@@ -297,7 +309,7 @@ func (l *loss) listBatchStarts() []timeline.Span {
 	case l.mayHaveCommittedInBatch():
 		starts = l.listStartsBySlowCommits()
 
-	case l.silence.known: // with its last commit, or as much later as its next one can have been
+	case l.silence.known: // it polled at its last commit, or up to one commit interval later
 		lastPoll = l.silence.lastCommit
 		interval := cmp.Or(l.silence.commitInterval, l.history.readerKind().CommitInterval)
 		starts = append(starts,
@@ -305,11 +317,12 @@ func (l *loss) listBatchStarts() []timeline.Span {
 			spanAround(lastPoll, l.commitAfterPoll(), max(interval, l.defaultHeartbeatInterval())))
 		starts = append(starts, l.listStartsBeforeLateCommit()...)
 
-	case l.silence.commit >= 0: // it may have committed since the records were read
+	case l.silence.commit >= 0: // it may have committed since __consumer_offsets was read
 		return nil
 	}
 
-	// Each change of a KIP-848 group has a record, so a later one needn't have changed this member's partitions.
+	// A classic member gets a new batch after each rebalance. A KIP-848 group writes a record for any change, which
+	// needn't touch this member's partitions. So there the record counts only if the member never committed.
 	assigned := l.assignedAt()
 	if assigned.After(lastPoll) && (l.history.isClassic() || lastPoll.IsZero()) && !l.hadNothingToReadAt(assigned) {
 		starts = append(starts, spanAround(assigned, pollSlack, autoCommitInterval))
@@ -322,8 +335,9 @@ func (l *loss) listBatchStarts() []timeline.Span {
 	return starts
 }
 
-// listStartsBySlowCommits returns when a member that commits within its batch can have got that batch: with a commit
-// that a slow record followed, or one such record earlier if it had been idle.
+// listStartsBySlowCommits returns when the last batch may have begun, for a member that commits after each record of a
+// batch. Any commit that a long pause follows may have come with the poll. If the member had been idle, the poll came
+// one such pause before that commit.
 func (l *loss) listStartsBySlowCommits() []timeline.Span {
 	commits := l.listCommitTimes()
 	afterPoll := min(l.commitAfterPoll(), autoCommitInterval+pollSlack)
@@ -339,8 +353,9 @@ func (l *loss) listStartsBySlowCommits() []timeline.Span {
 	return starts
 }
 
-// listStartsBeforeLateCommit returns when a member that hung can have got its batch, if its last commit came late. The
-// slow work had begun by then, when that commit was due. An error handler commits so, before it backs off.
+// listStartsBeforeLateCommit returns an earlier start of the last batch for a member that hung, if its last commit came
+// unusually late. The batch then began at the commit before. For example, an error handler commits the finished
+// records, and then backs off without polling.
 func (l *loss) listStartsBeforeLateCommit() []timeline.Span {
 	commits := l.listCommitTimes()
 	if len(commits) < rhythm.MinRequests || !l.outlivedSession() {
@@ -358,8 +373,8 @@ func (l *loss) listStartsBeforeLateCommit() []timeline.Span {
 	return []timeline.Span{spanAround(lastInTime, pollSlack, usual)}
 }
 
-// commitAfterPoll is how long after its last poll a member may still have committed. Java commits inside poll; a timer
-// commits once more, up to an interval later.
+// commitAfterPoll is how long after its last poll a member may still have committed. Java commits inside poll.
+// librdkafka commits by timer, and so once more up to an interval later.
 func (l *loss) commitAfterPoll() time.Duration {
 	if l.mayCommitByTimer() {
 		return pollSlack + cmp.Or(l.silence.commitInterval, autoCommitInterval)
@@ -368,8 +383,9 @@ func (l *loss) commitAfterPoll() time.Duration {
 	return pollSlack
 }
 
-// measureTimeToPollEviction returns how long after its last poll a member is out of the group. One that doesn't leave
-// at its limit only stops its heartbeats, and its session runs out on top.
+// measureTimeToPollEviction returns the least and the most time from a member's last poll to its drop for a poll
+// timeout. A static member, for example, doesn't leave at its limit. It only stops its heartbeats, so its session
+// timeout comes on top.
 func (l *loss) measureTimeToPollEviction(limit time.Duration) (least, most time.Duration) {
 	least = limit
 	most = limit + l.noticeDelay()
@@ -394,7 +410,9 @@ func (l *loss) mayStaySilentAtPollLimit() bool {
 	return l.reactionToPollTimeout() == clientlib.PollTimerSilent || mayBeLibrdkafka848 || l.history.readerKind().LeavesSilently
 }
 
-// rebalanceDeadline is when a rebalance stopped waiting for the member. Three sources can date its start.
+// rebalanceDeadline returns when a rebalance would have stopped waiting for the member. The start of the rebalance can
+// be dated by a KIP-848 request to revoke partitions, by snapshots, or by the other members' last commit. A deadline
+// that matches the drop is preferred.
 func (l *loss) rebalanceDeadline() deadline {
 	var end deadline
 	for _, dated := range [...]deadline{l.revokeDeadline(), l.listedRebalanceDeadline(), l.standstillDeadline()} {
@@ -423,6 +441,7 @@ func (l *loss) revokeDeadline() deadline {
 }
 
 // listedRebalanceDeadline is one rebalance timeout after the start of a rebalance in which snapshots list the member.
+// It is zero unless snapshots cover at least half of that time.
 func (l *loss) listedRebalanceDeadline() deadline {
 	wait := l.wait
 	timeout := l.groupRebalanceTimeout()
@@ -477,7 +496,8 @@ func (l *loss) syncDeadline(timeout time.Duration) deadline {
 		return deadline{}
 	}
 
-	// The coordinator's timer is exact, so it is enough that the drop can have come then.
+	// The coordinator's timer is exact, but the drop is dated only to a span. So the deadline is due if the two
+	// overlap.
 	end := l.newDeadline(spanAround(l.joined, 0, 0), timeout-pollSlack, timeout+syncSlack)
 	if !l.droppedAfter.After(end.To) && !l.droppedBy.Before(end.From) {
 		end.timing = due

@@ -9,8 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// didNoHarm reports whether the loss is harmless: no record waited for the member, it was retired, or its job's run had
-// ended. A loss is never harmless if something shows that a running process was evicted.
+// didNoHarm reports whether the loss is harmless: no records waited for the member, or it went in a deploy or a
+// scale-down, or its job's run had ended. A loss is never harmless if something shows that a running process was
+// evicted or failed.
 func (l *loss) didNoHarm() bool {
 	if l.showsEviction() {
 		return false
@@ -24,7 +25,8 @@ func (l *loss) didNoHarm() bool {
 	return l.endedWithJobRun() || l.wasStoppedWithoutLeave()
 }
 
-// showsHarmfulEviction reports whether the member stopped working before it went, and nothing excuses that.
+// showsHarmfulEviction reports whether the member looks evicted, and that counts against the group's health. It doesn't
+// count if it did no harm, or if a restart, a pattern or the coordinator's outage explains it.
 func (l *loss) showsHarmfulEviction() bool {
 	looksEvicted := l.fellSilent() || l.letRecordsWait() || l.exceededTimeoutWithRecords() || l.isRepeatedEviction()
 	if !looksEvicted && !l.isSampledEviction() && !l.outwaitedRebalance() {
@@ -35,8 +37,8 @@ func (l *loss) showsHarmfulEviction() bool {
 }
 
 // outwaitedRebalance reports whether the member held partitions, and was dropped from a rebalance that had stalled its
-// group for minutes. Members that wait for another one and are then restarted go like that too, so this counts only amid
-// known trouble, in which restarts are recognised.
+// group for minutes. A healthy member that waits in such a rebalance and is then restarted looks the same. So this
+// counts only while the group is in known trouble, because only then are restarts recognised.
 func (l *loss) outwaitedRebalance() bool {
 	if l.lastListing < 0 || len(l.member.Partitions) == 0 || l.decision.is(diagnose.RollingDeploy) {
 		return false
@@ -45,8 +47,8 @@ func (l *loss) outwaitedRebalance() bool {
 	return l.wentAmidTrouble() && l.measureTimeInRebalance() >= timeline.MinStallTimeout
 }
 
-// resumedAfterExpiry reports whether the member's session ran out, and it was back on its host soon after, as a
-// process is after a pause. A deploy starts the successor within the session, or on another host.
+// resumedAfterExpiry reports whether the member's session ran out, and it was back on the same host soon after, as a
+// process is after a pause. In a deploy, the new process joins before the session ends, or from another host.
 func (l *loss) resumedAfterExpiry() bool {
 	if !l.decision.is(diagnose.SessionTimeout) || !l.matchesSession() {
 		return false
@@ -58,7 +60,8 @@ func (l *loss) resumedAfterExpiry() bool {
 	return l.rejoin.at.Sub(l.droppedBy) <= 2*l.sessionTimeout()
 }
 
-// showsEviction reports whether anything suggests that the member's process didn't just finish.
+// showsEviction reports whether anything shows that the member was evicted or failed, and didn't simply finish its
+// work.
 func (l *loss) showsEviction() bool {
 	switch {
 	case l.usedOldID(), len(l.logLines) > 0, l.returnedUnderItsID(), l.rejoinedOnExpiry(): // its process lived on
@@ -74,7 +77,8 @@ func (l *loss) showsEviction() bool {
 	}
 }
 
-// returnedUnderItsID reports whether the very process came back. A static member's successor has its id too.
+// returnedUnderItsID reports whether the member came back with its old member id, and so is the same process. That
+// doesn't hold for a static member, whose restarted process gets the same id.
 func (l *loss) returnedUnderItsID() bool { return l.rejoin != nil && l.rejoin.sameID && !l.isStatic() }
 
 // deployStartUp is how long before or after a member's end its successor may start.
@@ -83,7 +87,7 @@ const deployStartUp = time.Minute
 // wasStoppedWithoutLeave reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes
 // or freezes comes back on the same host instead.
 func (l *loss) wasStoppedWithoutLeave() bool {
-	// A group leader that is stopped assigns nothing either, and so looks like a sick one.
+	// A group leader that is stopped during a rebalance sends no assignment, and so looks like a leader that hangs.
 	mayBeStoppedLeader := l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != ""
 	isUndecided := l.decision.lossCause == nil
 	mayHaveStopped := isUndecided || l.decision.class().Is(diagnose.FollowsRestart) || mayBeStoppedLeader
@@ -108,8 +112,9 @@ func (l *loss) hungBeforeItWent() bool {
 	return hungByCommits || hungBySamples
 }
 
-// wasReplacedElsewhere reports whether a member that had run for a while was soon followed from a host that is new to the
-// group. One that keeps crashing on new hosts doesn't run for long.
+// wasReplacedElsewhere reports whether the member had run for some minutes, and a host that is new to the group joined
+// around its drop, as in a rollout. The minimum lifetime leaves out a pod that keeps crashing and gets a new address
+// each time.
 func (l *loss) wasReplacedElsewhere() bool {
 	const minLifetime = 3 * time.Minute
 
@@ -158,8 +163,9 @@ func (l *loss) undidScaleUp() bool {
 	return sizeBefore > 0 && len(past.listings[l.dropListing].IDs) >= sizeBefore
 }
 
-// findSizeBeforeScaleUp goes back from a member's first listing for as long as members only joined. It returns 0 if
-// one went just before.
+// findSizeBeforeScaleUp returns how many members the group had before the scale-up that added a member in listing
+// first. It goes back through the listings for as long as members only joined. It returns 0 if a member went just
+// before that join, which is then a replacement.
 func findSizeBeforeScaleUp(listings []listing, first int) int {
 	wasGoneAtJoin := func(id string) bool { return !listings[first].Has(id) }
 	sizeBefore := 0
@@ -175,15 +181,15 @@ func findSizeBeforeScaleUp(listings []listing, first int) int {
 	return sizeBefore
 }
 
-// keepsFailing reports whether the member's process goes and comes back by a timer, or again and again while others stay.
-// A deploy does neither.
+// keepsFailing reports whether the member's consumer keeps dropping out and coming back. Either it repeatedly fails to
+// finish joining, or it was lost twice on one host while other members stayed. A deploy does neither.
 func (l *loss) keepsFailing() bool {
 	if l.decision.is(diagnose.JoinSyncRace) {
 		if l.keepsRejoining() && len(l.member.Partitions) == 0 {
 			return true
 		}
 
-		if l.rejoinedFromSameHost() && l.expiredAtRebalanceTimeout() {
+		if l.rejoinedFromSameHost() && l.expiredAtSyncDeadline() {
 			return true
 		}
 	}
@@ -193,8 +199,8 @@ func (l *loss) keepsFailing() bool {
 	})
 }
 
-// failedAgainAs reports whether the member came back on its host and was lost again as later, while another member
-// stayed through both losses.
+// failedAgainAs reports whether this member's consumer came back on its host and was lost again in later, while another
+// member stayed through both losses.
 func (l *loss) failedAgainAs(later *loss) bool {
 	switch {
 	case !l.rejoinedAs(later), l.member.Host != later.member.Host:
@@ -241,7 +247,7 @@ func (s *groupHistory) findRole() timeline.Role {
 func (l *loss) endedWithJobRun() bool {
 	past := l.history
 
-	// A short pause between runs may be a consumer that keeps failing.
+	// A group that is empty only briefly, and on no schedule, may be a consumer that keeps failing, and no job.
 	role := past.findRole()
 	if !role.IsScheduled && role.Pause < timeline.MinStallTimeout {
 		return false
@@ -256,13 +262,12 @@ func (l *loss) endedWithJobRun() bool {
 	return slices.ContainsFunc(runs, func(run timeline.Run) bool { return run.To.Sub(l.droppedBy).Abs() <= session })
 }
 
-// areHarmless reports whether none of the losses did harm.
 func (lost lossScope) areHarmless() bool {
 	return !slices.ContainsFunc(lost, func(l *loss) bool { return !l.didNoHarm() })
 }
 
-// listEvictions returns the losses that were decided for a class. If some did harm, it leaves out the harmless ones,
-// except in a deploy.
+// listEvictions returns the losses that were decided for a class. If some of them did harm, it leaves out the harmless
+// ones. For the class of a deploy it returns all.
 func (s *groupHistory) listEvictions(class diagnose.Class) []*loss {
 	decided := s.lossesDecidedFor(class)
 	if class == diagnose.RollingDeploy || lossScope(decided).areHarmless() {
@@ -272,8 +277,8 @@ func (s *groupHistory) listEvictions(class diagnose.Class) []*loss {
 	return slices.DeleteFunc(decided, (*loss).didNoHarm)
 }
 
-// letRecordsWait reports whether the member was evicted while records waited for it, and not just between two commits.
-// That shows harm where it commits too rarely to be seen falling silent.
+// letRecordsWait reports whether the member may have been evicted while unread records waited for it, for longer than
+// its usual time between commits. That shows harm even if the member commits too rarely for fellSilent to hold.
 func (l *loss) letRecordsWait() bool {
 	var mayBeEviction bool
 	if l.decision.lossCause == nil {
@@ -295,8 +300,9 @@ func (l *loss) letRecordsWait() bool {
 	return l.keptRecordsWaiting() == diagnose.Yes
 }
 
-// isSampledEviction reports whether a member whose commits can't be read was evicted, whatever the trigger: it had
-// stalled, it came back under its id, or its own metrics show why.
+// isSampledEviction reports whether a member was evicted in a group whose commits can't be read, whatever the cause.
+// The signs are that its sampled offsets stalled, that it came back under its old id, or that its own metrics show
+// trouble.
 func (l *loss) isSampledEviction() bool {
 	if l.history.hasRecords() || l.decision.is(diagnose.RollingDeploy) {
 		return false
@@ -321,25 +327,28 @@ func (l *loss) keptRecordsWaiting() diagnose.Answer {
 	return diagnose.Yes
 }
 
-// shortestTimeToEviction is the session timeout, or the timeout of the decided trigger if that is shorter.
+// shortestTimeToEviction is the member's session timeout. If the loss was decided for another timer and the rebalance
+// timeout is shorter, it is the rebalance timeout.
 func (l *loss) shortestTimeToEviction() time.Duration {
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
-	if l.hasOwnTimeout() && l.rebalanceTimeout() > 0 {
+	if l.timedOutDespiteHeartbeats() && l.rebalanceTimeout() > 0 {
 		return min(session, l.rebalanceTimeout())
 	}
 
 	return session
 }
 
-// exceededTimeoutWithRecords reports whether the loss was decided for another timer than the session's, and records
-// waited. Such a member may leave by itself, and sooner than a session ends.
+// exceededTimeoutWithRecords reports whether the member exceeded its poll limit or a rebalance's timeout while records
+// waited. Such a member may leave by itself, and sooner than a session would end, so the tests for a long silence miss
+// it.
 func (l *loss) exceededTimeoutWithRecords() bool {
-	// Without a committed offset no lag shows the records of a first batch.
-	return l.hasOwnTimeout() && (l.keptRecordsWaiting() == diagnose.Yes || l.leftInFirstBatch())
+	// A partition without a committed offset has no lag, so the records of a first batch can't be seen waiting.
+	return l.timedOutDespiteHeartbeats() && (l.keptRecordsWaiting() == diagnose.Yes || l.leftInFirstBatch())
 }
 
-// hasOwnTimeout reports whether the loss was decided for a timer that runs while the member sends heartbeats.
-func (l *loss) hasOwnTimeout() bool {
+// timedOutDespiteHeartbeats reports whether the loss was decided for a timer that can run out although heartbeats
+// arrive: the poll limit, the rebalance timeout, or the wait for a SyncGroup.
+func (l *loss) timedOutDespiteHeartbeats() bool {
 	cause := l.decision.lossCause
 
 	return cause != nil && cause.timer != noTimer && cause.timer != sessionTimer
@@ -375,16 +384,16 @@ func (l *loss) wasSilentBeforeLeaving() bool {
 	}
 }
 
-// isRestartedWorker reports whether a Connect worker came back with a new id, in a group that lost no more members
-// than it had. A worker has no last commit, which tells a consumer's close from its eviction.
+// isRestartedWorker reports whether a Connect worker came back with a new id, in a group that lost no more members than
+// it had. That is taken for a restart. Workers commit nothing, so no last commit can tell their close from an eviction.
 func (l *loss) isRestartedWorker() bool {
 	isBackWithNewID := l.rejoin != nil && !l.rejoin.sameID
 
 	return l.isWorker() && isBackWithNewID && len(l.history.losses) <= l.history.countMembersBefore()
 }
 
-// mayHaveBeenClosed reports whether the member outlived its session timeout, and other groups' requests hide
-// whether it sent LeaveGroup.
+// mayHaveBeenClosed reports whether the member kept up its heartbeats through a long silence, and may then have been
+// closed. Other groups send so many LeaveGroup requests that this member's can't be seen.
 func (l *loss) mayHaveBeenClosed() bool {
 	return l.history.noisyLeaves && l.leave.answer == diagnose.Unknown && l.outlivedSession()
 }

@@ -48,8 +48,9 @@ func (lost lossScope) listLateWorkFacts() facts.Values {
 	return values
 }
 
-// logsEndOfLateWork reports whether the thread that polls wrote a line after the consumer's last poll timeout, or after
-// its eviction if the log has no such timeout. That holds even if the process has restarted since.
+// logsEndOfLateWork reports whether the log shows that the consumer's slow work came to an end. The sign is a line from
+// the polling thread after the last poll timeout, or after the eviction if no timeout is logged. A later restart of the
+// process doesn't change that.
 func (l *loss) logsEndOfLateWork() bool {
 	if timeout, isLogged := l.findLastPollTimeout(); isLogged {
 		_, hasEnded := l.findLineAfter(timeout, l.listLinesOfItsClient(isFromPollingThread))
@@ -57,7 +58,8 @@ func (l *loss) logsEndOfLateWork() bool {
 		return hasEnded
 	}
 
-	// A member that only stops its heartbeats is evicted a session after its poll timeout.
+	// A member that only stops its heartbeats at its poll timeout is evicted one session later, so lines from that
+	// session count too.
 	since := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession) - exactWithin)
 
 	return l.anyLogLine(func(line diagnose.LogFinding) bool {
@@ -94,7 +96,8 @@ func isFromPollingThread(line diagnose.LogFinding) bool {
 	}
 }
 
-// findLastPollTimeout returns the last line that the consumer wrote as its limit ran out, at this loss or a later one.
+// findLastPollTimeout returns the last line that the consumer wrote at the moment when max.poll.interval.ms ran out.
+// The line may belong to this loss or to a later one.
 func (l *loss) findLastPollTimeout() (_ diagnose.LogFinding, found bool) {
 	if !l.hasPollTimeoutLine() {
 		return diagnose.LogFinding{}, false
@@ -133,8 +136,8 @@ func (l *loss) listLinesOfItsClient(matches func(diagnose.LogFinding) bool) []di
 	return lines
 }
 
-// findLineAfter returns the first of some lines that the process wrote after a poll timeout. What a new process writes
-// says nothing about the old one's work.
+// findLineAfter returns the first of the candidate lines that the same process wrote after a poll timeout. It finds
+// none if the consumer was started anew in between, since a new process's lines say nothing about the old one's work.
 func (l *loss) findLineAfter(timeout diagnose.LogFinding, candidates []diagnose.LogFinding) (_ logMoment, found bool) {
 	timedOut := lastMomentOf(timeout)
 
@@ -153,7 +156,7 @@ func (l *loss) findLineAfter(timeout diagnose.LogFinding, candidates []diagnose.
 
 	isBetween := func(start diagnose.LogFinding) bool {
 		started := firstMomentOf(start)
-		started.hasZone = next.hasZone // the outline keeps no text to tell that by
+		started.hasZone = next.hasZone // a start line keeps no text that would show whether its stamp has a zone
 
 		return started.isAfter(timedOut) && next.isAfter(started)
 	}
@@ -173,7 +176,7 @@ func (lost lossScope) measureLoggedPoll() (longest time.Duration) {
 // measureLoggedPoll returns how long the consumer's last late poll took by its log, or 0.
 func (l *loss) measureLoggedPoll() time.Duration {
 	overrun := l.measureLoggedOverrun()
-	if overrun < time.Second { // an exception has no stamp of its own, and gets that of the line above
+	if overrun < time.Second { // a logged exception has no timestamp of its own, and gets that of the line above
 		return 0
 	}
 
@@ -182,7 +185,7 @@ func (l *loss) measureLoggedPoll() time.Duration {
 	switch {
 	case limit > 0:
 		return limit + overrun
-	case overrun >= defaultPollLimit: // the unknown limit is the smaller part
+	case overrun >= defaultPollLimit: // the limit isn't known, but beside so long an overrun the default is close enough
 		return defaultPollLimit + overrun
 	default:
 		return 0
@@ -201,7 +204,7 @@ func (l *loss) measureLoggedOverrun() time.Duration {
 		return 0
 	}
 
-	// A commit after a rejoin is about later work.
+	// If the consumer rejoined first, the line is about a later batch.
 	if rejoined, hasRejoined := l.findLineAfter(timeout, l.listOwnJoins()); hasRejoined && ended.isAfter(rejoined) {
 		return 0
 	}

@@ -9,9 +9,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
-// One log may have two clocks: librdkafka stamps its lines with Unix time, and the application its own with local time.
+// One log may use two clocks: librdkafka stamps its lines with Unix time, while the application's own lines have local
+// time.
 
-// logMoment is when a single line was written, by its stamp and by its place.
+// logMoment is when a single log line was written: by its timestamp, and by its position in the logs that were given.
 type logMoment struct {
 	at      time.Time
 	hasZone bool
@@ -35,7 +36,8 @@ func (m logMoment) sharesClockWith(other logMoment) bool {
 	return !m.at.IsZero() && !other.at.IsZero() && m.hasZone == other.hasZone
 }
 
-// compare orders two lines by their stamps where those are of one clock, and else as they were given.
+// compare orders two lines by their timestamps if both come from the same clock. Otherwise it orders them by their
+// position in the logs.
 func (m logMoment) compare(other logMoment) int {
 	byPlace := cmp.Or(m.givenAt.Compare(other.givenAt), cmp.Compare(m.line, other.line))
 	if !m.sharesClockWith(other) {
@@ -47,8 +49,8 @@ func (m logMoment) compare(other logMoment) int {
 
 func (m logMoment) isAfter(other logMoment) bool { return m.compare(other) > 0 }
 
-// measureSince returns the time since an earlier line, or 0 if either has no stamp. Where the stamps may be in
-// different zones, it is the shortest time that fits them.
+// measureSince returns the time since an earlier line, or 0 if either has no timestamp. If the stamps may be in
+// different time zones, it returns the shortest time that fits: stamps that are 2 h 5 min apart give 5 min.
 func (m logMoment) measureSince(earlier logMoment) time.Duration {
 	const zoneStep = 30 * time.Minute
 
@@ -57,7 +59,7 @@ func (m logMoment) measureSince(earlier logMoment) time.Duration {
 	}
 
 	elapsed := m.at.Sub(earlier.at)
-	isInOneZone := elapsed >= 0 && elapsed < time.Hour // no zone is closer to UTC than that
+	isInOneZone := elapsed >= 0 && elapsed < time.Hour // no other zone is less than an hour from UTC
 	if m.sharesClockWith(earlier) || isInOneZone {
 		return elapsed
 	}
@@ -65,8 +67,8 @@ func (m logMoment) measureSince(earlier logMoment) time.Duration {
 	return (elapsed%zoneStep + zoneStep) % zoneStep
 }
 
-// findMomentAfter returns the first of a finding's lines after a moment. Where the finding doesn't tell which that was,
-// the result has the place of its last line, and no time.
+// findMomentAfter returns the first line after a moment, among the repeated lines that one log finding sums up. If the
+// finding doesn't keep that line's time, the result has no time, and the position of the finding's last line.
 func findMomentAfter(lines diagnose.LogFinding, since logMoment) (_ logMoment, found bool) {
 	first := firstMomentOf(lines)
 	last := lastMomentOf(lines)

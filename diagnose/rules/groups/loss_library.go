@@ -28,7 +28,7 @@ func (l *loss) listAllLibraryWitnesses() []diagnose.Witness {
 	return append(l.listLibraryWitnesses(), shown...)
 }
 
-// profile is how the lost member's library behaves. That of an unknown library assumes nothing.
+// profile describes how the lost member's client library behaves. The profile of an unknown library assumes nothing.
 func (l *loss) profile() clientlib.Profile {
 	library, _ := l.findLibrary()
 
@@ -53,8 +53,8 @@ var springMarks = regexp.MustCompile(`\d --- \[|ntainer#\d+-\d+-C-\d|org\.spring
 // workerMarks are what Kafka Connect writes about a worker's own membership, and not about its tasks' consumers.
 var workerMarks = regexp.MustCompile(`\[Worker clientId=|worker poll timeout has expired`)
 
-// findFramework is "spring" or "connect-worker" where the lost member's own log shows that. A broker can't tell Spring
-// from Java's client.
+// findFramework returns "spring" or "connect-worker" if the lost member's own log shows that framework, and otherwise
+// "". A broker can't tell Spring from a plain Java client.
 func (l *loss) findFramework() string {
 	evidence := l.history.facts.Evidence
 	if !evidence.Logs.Usable() {
@@ -81,8 +81,8 @@ func (l *loss) logsAsWorker() bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool { return workerMarks.MatchString(line.Sample) })
 }
 
-// namePollSetting puts a Connect worker's setting into a sentence about a poll timeout: a worker's poll timer is its
-// rebalance timeout.
+// namePollSetting replaces max.poll.interval.ms in a sentence with rebalance.timeout.ms if the member is a Connect
+// worker. That is the setting which limits a worker's polls.
 func (l *loss) namePollSetting(sentence string) string {
 	if !l.logsAsWorker() {
 		return sentence
@@ -91,7 +91,7 @@ func (l *loss) namePollSetting(sentence string) string {
 	return strings.ReplaceAll(sentence, string(clientlib.PollLimit), "rebalance.timeout.ms")
 }
 
-// describeLibrary names the library and what shows it: franz-go, by its client id.
+// describeLibrary names the library and the evidence for it, as in "franz-go, by its client id".
 func (l *loss) describeLibrary() string {
 	lib, by := l.findLibrary()
 	return string(lib) + ", by " + by
@@ -105,7 +105,7 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 		witnesses = append(witnesses, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
 	}
 
-	// Java puts a static member's instance id where the others have a number.
+	// Java's default client id ends in a number, but for a static member it ends in the instance id.
 	if l.member.InstanceID != "" && l.member.ClientID == "consumer-"+l.history.group.ID+"-"+l.member.InstanceID {
 		witnesses = append(witnesses, diagnose.Witness{Library: diagnose.LibraryJava, By: "its client id"})
 	}
@@ -153,7 +153,8 @@ func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 	return l.findWriterByPattern(line)
 }
 
-// findWriterByPattern returns the library among whose patterns a line was found. The Python libraries share theirs.
+// findWriterByPattern returns the library whose log pattern matched a line. It returns "" for kafka-python's patterns,
+// because aiokafka writes the same lines.
 func (l *loss) findWriterByPattern(line diagnose.LogFinding) diagnose.Library {
 	library := line.Library(l.member.ClientID)
 	if library == diagnose.LibraryKafkaPython {
@@ -173,15 +174,15 @@ func (l *loss) hasPythonLine() bool {
 // pythonError matches a broker's error as both Python libraries print it.
 var pythonError = regexp.MustCompile(`\[Error \d+\] \w+Error`)
 
-// listLoggedLibraries returns the libraries whose own wording appears in the loss's log lines, or in its group's lines
-// about heartbeats.
+// listLoggedLibraries returns the libraries whose distinctive wording appears in the log lines about this loss, or in
+// the group's lines about heartbeats.
 func (l *loss) listLoggedLibraries() []diagnose.Witness {
 	var witnesses []diagnose.Witness
 	for _, i := range slices.Concat(l.logLines, l.text.Only(diagnose.LogHeartbeatRebal)) {
 		line := l.history.facts.Evidence.LogText.Findings[i]
 
 		library := cmp.Or(l.findWriter(line), l.findWriterByPattern(line))
-		if library != "" && library != diagnose.LibraryJava { // others copy Java's words
+		if library != "" && library != diagnose.LibraryJava { // other libraries copy Java's wording
 			witnesses = append(witnesses, diagnose.Witness{Library: library, By: "its log"})
 		}
 	}
@@ -221,8 +222,9 @@ func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 	return common, shownBy
 }
 
-// mayCommitByTimer reports whether the client may be librdkafka, which commits in the background. If its library
-// is unknown, the coordinator's connections decide.
+// mayCommitByTimer reports whether the client may be librdkafka, which commits in the background even while the
+// application hangs. If the member's library is unknown, it may be librdkafka unless the coordinator's metrics show no
+// such client connected.
 func (l *loss) mayCommitByTimer() bool {
 	if library, _ := l.findLibrary(); library != "" {
 		return library == diagnose.LibraryLibrdkafka
@@ -241,8 +243,8 @@ func (l *loss) mayCommitByTimer() bool {
 // longestClientSession is the longest session timeout that every library accepts.
 func longestClientSession() time.Duration { return clientlib.Lookup("").Constraints.MaxSession }
 
-// protocol is the member's group protocol. A group that is being converted to KIP-848 still has classic members,
-// known by their own session timeout.
+// protocol returns "classic" or "consumer" for this member. A group that is being converted to KIP-848 still has
+// classic members, which are recognised by having a session timeout of their own.
 func (l *loss) protocol() string {
 	if l.isFromLogOnly() {
 		return l.findLoggedProtocol()

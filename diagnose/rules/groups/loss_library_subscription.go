@@ -9,9 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
-// findLibraryForSteps returns the library in whose words the steps are written, and what shows it. Where no other
-// source names one, the format of the member's subscription may. A library that we don't know could have the same
-// format, so no diagnosis rests on it.
+// findLibraryForSteps returns the client library for which the playbook's steps are worded, and the evidence for it. If
+// no other source names a library, the format of the member's subscription may. An unknown library could use the same
+// format, so that guess only chooses the wording and never decides a cause.
 func (l *loss) findLibraryForSteps() (diagnose.Library, string) {
 	if len(l.listAllLibraryWitnesses()) > 0 {
 		return l.findLibrary()
@@ -25,7 +25,8 @@ func (l *loss) findLibraryForSteps() (diagnose.Library, string) {
 	return possible[0], "the format of its subscription"
 }
 
-// describePossibleLibraries returns the value of the fact possible_libraries, which is empty unless a few are left.
+// describePossibleLibraries returns the libraries that the member may use, separated by spaces, for the fact
+// possible_libraries. It is empty if the library is known, or could be any.
 func (l *loss) describePossibleLibraries() string {
 	if library, _ := l.findLibraryForSteps(); library != "" {
 		return ""
@@ -34,7 +35,8 @@ func (l *loss) describePossibleLibraries() string {
 	return joinLibraries(l.listPossibleLibraries())
 }
 
-// describePossibleLibraries returns that fact for a group, if the subscriptions of all present members leave the same.
+// describePossibleLibraries returns the libraries that the group's present members may use, separated by spaces. It is
+// empty unless the formats of all their subscriptions point to the same libraries.
 func (s *groupHistory) describePossibleLibraries() string {
 	record, _ := history.LastRecord(s.group)
 
@@ -69,8 +71,8 @@ func joinLibraries(libraries []diagnose.Library) string {
 	return strings.Join(names, " ")
 }
 
-// listPossibleLibraries returns those that fit the member's subscription, or else its log, and the cause of its loss.
-// It is empty if any may.
+// listPossibleLibraries returns the libraries that fit the format of the member's subscription, or else its log. After
+// a poll timeout it leaves out those without max.poll.interval.ms. The result is empty if any library is possible.
 func (l *loss) listPossibleLibraries() []diagnose.Library {
 	possible := l.recognizeSubscription()
 	if len(possible) == 0 && l.hasPythonLine() {

@@ -8,8 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A classic member's session timeout stands in its record. That of a KIP-848 member is a setting,
-// which is read now, and which the playbook tells people to raise after an eviction.
+// A classic member's session timeout is stored in the group's record. A KIP-848 member's is a setting of the group or
+// the broker, of which only today's value can be read. That may not be the value at the time of the loss, since the
+// playbook tells people to raise it after an eviction.
 
 // backdateSession gives a lost KIP-848 member the session timeout that it had then, or none where that can't be known.
 func (l *loss) backdateSession() {
@@ -23,12 +24,14 @@ func (l *loss) backdateSession() {
 	change, found := past.findSessionChange(l.droppedBy)
 
 	switch {
-	// A change is dated only to a span. If the drop lies in it, a silence that doesn't match today's value decides.
+	// The setting has changed, at a time that is known only roughly. If the drop may have come before or after the
+	// change, the old value is taken unless the member's silence matches today's.
 	case found && (change.From.After(l.droppedBy) || !l.matchesSession()):
 		setting.Value = change.Before
 		l.member.SessionTimeoutMS = cmp.Or(timeoutSetting(setting), past.coordinatorSetting(groupSessionKey))
 
-	// The group's own value may have been set unseen since. The coordinator's counts if the silence matches it.
+	// The member went too early for today's value, and somebody may have set that value unseen. The broker's default is
+	// taken if the silence matches it. Otherwise the timeout is unknown.
 	case setting.Origin == "GROUP_CONFIG" && !past.wereSettingsWatched(l.droppedBy) && l.droppedBeforeAnyTimeout():
 		l.member.SessionTimeoutMS = past.coordinatorSetting(groupSessionKey)
 		if !l.matchesSession() {
@@ -66,7 +69,7 @@ func (s *groupHistory) findSessionChange(after time.Time) (diagnose.Change, bool
 func (s *groupHistory) wereSettingsWatched(since time.Time) bool {
 	evidence := s.facts.Evidence
 
-	// A diagnosis compares the settings of its target only.
+	// A check looks for changed settings only in the group that it was asked about.
 	if evidence.Changes == nil || evidence.Target.Group != s.group.ID {
 		return false
 	}

@@ -24,13 +24,14 @@ const (
 	joinDuration = 5 * time.Second
 	// autoCommitInterval is the default of auto.commit.interval.ms.
 	autoCommitInterval = 5 * time.Second
-	// rareCommits is how far apart commits must lie for one at a certain moment to mean something. Among frequent
-	// commits, one falls on any moment.
+	// rareCommits is the least time between two commits at which a commit can date a poll. If commits are more
+	// frequent, one of them is close to any moment by chance.
 	rareCommits = 25 * time.Second
 )
 
-// declaredPollLimit is the member's max.poll.interval.ms as its record gives it, or 0. aiokafka sends its session
-// timeout instead, so two equal timeouts of an unknown library tell nothing.
+// declaredPollLimit returns the member's max.poll.interval.ms, which most clients send to Kafka as their rebalance
+// timeout, or 0 if it isn't known. aiokafka sends its session timeout there instead. So for an unknown library the
+// result is 0 if the two timeouts are equal.
 func (l *loss) declaredPollLimit() time.Duration {
 	profile := l.profile()
 	mayBeSession := !profile.IsKnown() && l.rebalanceTimeout() == l.sessionTimeout()
@@ -41,7 +42,8 @@ func (l *loss) declaredPollLimit() time.Duration {
 	return l.rebalanceTimeout()
 }
 
-// mayHaveOtherPollLimit reports whether the member's rebalance timeout is known, and may not be its poll limit.
+// mayHaveOtherPollLimit reports whether the member's rebalance timeout may differ from its max.poll.interval.ms. That
+// is so for an unknown library whose rebalance timeout is no longer than its session timeout, as aiokafka's is.
 func (l *loss) mayHaveOtherPollLimit() bool {
 	return !l.profile().IsKnown() && l.rebalanceTimeout() > 0 && l.rebalanceTimeout() <= l.sessionTimeout()
 }
@@ -54,7 +56,7 @@ func (l *loss) wasYoungerThanPollLimit() bool {
 	return limit > 0 && !joined.IsZero() && l.droppedBy.Sub(joined) < limit-joinDuration
 }
 
-// returnedWithoutPollTimeout reports whether the same process came back, and measurements exclude that it polled late.
+// returnedWithoutPollTimeout reports whether the same process came back, and measurements exclude a poll timeout.
 func (l *loss) returnedWithoutPollTimeout() bool {
 	if !l.returnedUnderItsID() {
 		return false
@@ -84,8 +86,9 @@ func (l *loss) findLastJoin() time.Time {
 	return joined
 }
 
-// findLastAbsence returns when the group was last seen before the member came, zero if it never was. Snapshots still
-// show that once the records from before its join have left the window.
+// findLastAbsence returns the last moment at which the group was seen without the member, before the member joined. It
+// is zero if the first member list already has the member. Snapshots still show this when the group records from before
+// the join are too old to be read.
 func (l *loss) findLastAbsence() time.Time {
 	first := l.findFirstListing()
 	if first <= 0 {
@@ -95,8 +98,8 @@ func (l *loss) findLastAbsence() time.Time {
 	return l.history.listings[first-1].Until
 }
 
-// fetchedWithinPollLimit reports whether the member committed records that were written less than
-// max.poll.interval.ms before it went. Only a poll hands out records, whatever the library.
+// fetchedWithinPollLimit reports whether the member committed records that were produced less than max.poll.interval.ms
+// before its drop. It can have got them only from a poll, so it did poll in time, whatever its library.
 func (l *loss) fetchedWithinPollLimit() bool {
 	limit := l.declaredPollLimit()
 	if limit == 0 || !l.silence.known {
@@ -116,8 +119,9 @@ func (l *loss) tooSoonAfterCommitForPollLimit() bool {
 	return l.silence.known && hasLimit && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
 }
 
-// outlastedShortPollLimit reports whether the member left before its session could end, but only after a
-// max.poll.interval.ms without a commit. With so short a limit, a poll timeout comes as soon as a close would.
+// outlastedShortPollLimit reports whether a member whose max.poll.interval.ms is shorter than its session went just
+// when that limit ran out. Such a member leaves so soon after its last commit that it would otherwise pass for a normal
+// close.
 func (l *loss) outlastedShortPollLimit() bool {
 	limit := l.declaredPollLimit()
 	if limit == 0 || !l.leftRightAfterCommit() {
@@ -127,7 +131,8 @@ func (l *loss) outlastedShortPollLimit() bool {
 		return false
 	}
 
-	// Other libraries' rebalance timeouts can be as short.
+	// An unknown library's short rebalance timeout may be no poll limit at all. It counts as one only if no rebalance
+	// was waiting for the member.
 	if !l.profile().IsKnown() && !l.beganItsRebalance() {
 		return false
 	}
@@ -150,7 +155,8 @@ func (l *loss) leftInFirstBatch() bool {
 		return false
 	}
 
-	// A tool that commits nothing may well be run for just the default limit. It sets no short one, and doesn't return.
+	// A tool that commits nothing may happen to run for exactly the default of 5 minutes. But such a tool sets no limit
+	// shorter than its session, and doesn't come back.
 	cameBack := l.isBackOnItsHost() && l.profile().IsKnown() && !l.history.readerKind().ByHand
 	if !l.wentWithinSession() && !cameBack {
 		return false
@@ -159,7 +165,8 @@ func (l *loss) leftInFirstBatch() bool {
 	return l.pollDeadline().isDue()
 }
 
-// neverCommitted reports whether the log is complete since the member joined, and has no commit of it.
+// neverCommitted reports whether __consumer_offsets was read without a gap since the member joined, and has no commit
+// of the member.
 func (l *loss) neverCommitted() bool {
 	joined := l.joined
 	if joined.IsZero() && l.history.hasFirstRecord() { // it founded the group
@@ -172,8 +179,9 @@ func (l *loss) neverCommitted() bool {
 	return isCompleteSinceJoin && l.history.hasRecords() && l.silence.commit < 0
 }
 
-// mayHaveCommittedInBatch reports whether the member's last commits can have come from within one long batch. Through
-// its last max.poll.interval.ms it worked on records that were there before, and finished fewer than a batch has.
+// mayHaveCommittedInBatch reports whether the member may have been inside one long batch although it kept committing.
+// During its last max.poll.interval.ms it must have worked only on records that were there before, and finished fewer
+// than one batch holds.
 func (l *loss) mayHaveCommittedInBatch() bool {
 	limit := l.declaredPollLimit()
 	if limit == 0 || !l.tooSoonAfterCommitForPollLimit() {
@@ -189,7 +197,8 @@ func (l *loss) mayHaveCommittedInBatch() bool {
 		return false
 	}
 
-	// A consumer that held up a rebalance repeats its old offsets as it closes. That is no work.
+	// A consumer that held up a rebalance commits its old offsets again as it closes. Such a commit shows no progress
+	// in a batch.
 	if l.blockedRebalance() && l.timeWithoutProgress() >= limit-exactWithin {
 		return false
 	}
@@ -200,8 +209,9 @@ func (l *loss) mayHaveCommittedInBatch() bool {
 	return work.HadBacklog && work.Records < largestBatch
 }
 
-// exceededPollLimitWhileCommitting reports whether the member may have committed from within a batch, and went at its
-// poll deadline. Frequent commits don't date a poll, so with those it is enough that its session can't have run out.
+// exceededPollLimitWhileCommitting reports whether a member that committed from within a long batch was dropped for its
+// poll limit. The drop must match the poll deadline. If the member commits too often for a commit to date its poll, it
+// is enough that its session can't have run out.
 func (l *loss) exceededPollLimitWhileCommitting() bool {
 	if !l.mayHaveCommittedInBatch() {
 		return false
@@ -214,7 +224,7 @@ func (l *loss) exceededPollLimitWhileCommitting() bool {
 	commitsSince := slices.DeleteFunc(slices.Clone(l.listCommitTimes()), lastPoll.After)
 	commitsOften := len(commitsSince) > 1 && facts.MedianGap(commitsSince) < rareCommits
 
-	// A classic member takes part in a rebalance by polling.
+	// A classic member must poll to take part in a rebalance, so a later rebalance shows a later poll.
 	polledSince := l.history.isClassic() && l.assignedAt().After(lastPoll)
 
 	return commitsOften && !polledSince && l.sessionDeadline().isTooEarly()

@@ -9,7 +9,8 @@ import (
 // A longer timeout helps a process that lives through its silence, and prolongs the outage of one that crashes. Both
 // come back under a new member id, so a return alone doesn't tell them apart.
 
-// describeSameProcess returns the value of [sameProcessSpec]. One process that ended outweighs those that lived.
+// describeSameProcess returns "yes" if the lost members' processes survived, "no" if at least one of them ended, and ""
+// if neither is known. It is the value of [sameProcessSpec].
 func (lost lossScope) describeSameProcess() string {
 	switch {
 	case slices.ContainsFunc(lost, (*loss).processEnded):
@@ -51,8 +52,9 @@ func (l *loss) isRecordedAsFailed() bool {
 	return podFailed || l.logsCrash()
 }
 
-// neverWokeUp reports whether the old member id is known to have stayed unused, although a living process would have
-// used it by now. A handler that blocks the heartbeats may still be at work for as long as its client isn't back.
+// neverWokeUp reports whether the coordinator is known to have got no request with the old member id, so that the
+// process probably died. With a library whose handler can block heartbeats, a living process may still be busy. There
+// the answer is true only once the client is back.
 func (l *loss) neverWokeUp() bool {
 	isBack := l.rejoin != nil || l.successor != ""
 

@@ -18,8 +18,8 @@ func (l *loss) findRaisedSession() time.Duration {
 	return l.findRaisedTimeout(func(member diagnose.RecordMember) int32 { return member.SessionTimeoutMS })
 }
 
-// findRaisedTimeout returns the shortest timeout of the present members, if the lost member had a shorter one.
-// Otherwise it returns 0.
+// findRaisedTimeout returns the shortest timeout among the present members if it is longer than the lost member's was,
+// which means that somebody has raised it. Otherwise it returns 0. readMS chooses the timeout.
 func (l *loss) findRaisedTimeout(readMS func(diagnose.RecordMember) int32) time.Duration {
 	if readMS(l.member) <= 0 {
 		return 0
@@ -35,7 +35,7 @@ func (l *loss) findRaisedTimeout(readMS func(diagnose.RecordMember) int32) time.
 		shortest = min(shortest, readMS(member))
 	}
 
-	// Members that were there with it may always have had a longer one.
+	// If no member is new, nothing was raised: the remaining members may always have had a longer timeout.
 	isNew := func(member diagnose.RecordMember) bool {
 		return l.lastListing >= 0 && !slices.Contains(l.history.listings[l.lastListing].IDs, member.ID)
 	}

@@ -31,14 +31,15 @@ func (l *loss) measureStandstill() standstill {
 	return still
 }
 
-// lastCommitDelay is how long after a rebalance began its members may commit: up to the
-// next heartbeat, which tells them, and the poll and commit after it.
+// lastCommitDelay is how long after a rebalance began its members may still commit. They learn of the rebalance at
+// their next heartbeat, and may then poll and commit once more.
 func (l *loss) lastCommitDelay() time.Duration {
 	return l.heartbeatInterval() + max(l.standstill.commitInterval, l.silence.commitInterval) + pollSlack
 }
 
-// commitsShowBlockedRebalance reports whether the member committed until the others stopped, and they then
-// committed nothing for its rebalance timeout, which is longer than its session timeout.
+// commitsShowBlockedRebalance reports whether the commits show a rebalance that waited for this member. The member
+// stopped committing at about the same time as the others, and nobody committed for one rebalance timeout. That must be
+// longer than a session timeout, since a rebalance waits that long for a dead member too.
 func (l *loss) commitsShowBlockedRebalance() bool {
 	if !l.standstillDeadline().isDue() || !l.silence.known || l.sessionTimeout() == 0 {
 		return false
@@ -50,9 +51,9 @@ func (l *loss) commitsShowBlockedRebalance() bool {
 	return stoppedWithOthers && l.standstill.length > l.sessionTimeout()+delay
 }
 
-// rebalanceBeganBeforeLoss says that the rebalance began before the member's session can
-// have run out: somebody else joined with it, or heartbeats were answered with
-// REBALANCE_IN_PROGRESS by then. A rebalance that its own loss began is later.
+// rebalanceBeganBeforeLoss reports whether the rebalance that dropped the member had another cause than the member's
+// own expiry. Either another client joined in it, or the coordinator answered heartbeats with REBALANCE_IN_PROGRESS
+// before the member's session can have run out.
 func (l *loss) rebalanceBeganBeforeLoss() bool {
 	if l.record < 1 {
 		return false
@@ -76,8 +77,8 @@ func (l *loss) rebalanceBeganBeforeLoss() bool {
 	})
 }
 
-// measureRebalanceWait measures the rebalance before the drop. A member that is only slow to rejoin stays listed
-// all through it; one whose session expires doesn't.
+// measureRebalanceWait sets l.wait from the snapshots of the rebalance before the drop. A member that is only slow to
+// rejoin stays listed all through that rebalance. A member whose session expires doesn't.
 func (l *loss) measureRebalanceWait() {
 	wait := rebalanceWait{at: -1, most: -1}
 	var lastListed time.Time

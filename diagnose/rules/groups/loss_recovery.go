@@ -7,7 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// remedySpan is for how long after a member's return the brief loss of another may be a restart against its eviction.
+// remedySpan is for how long after an evicted member's return the brief loss of another member may be part of the fix,
+// such as a restart of all consumers.
 const remedySpan = 2 * time.Minute
 
 // isMissing reports whether the member was evicted, is neither back nor replaced, and the group is smaller since.
@@ -35,8 +36,8 @@ func (s *groupHistory) countMissing() int {
 	return min(missing, max(0, membersBefore-s.countMembers()))
 }
 
-// followRecovery reports whether undecided losses are a new trouble: they hit another consumer after those with a named
-// cause had come back.
+// followRecovery reports whether these undecided losses are a new trouble. That is so if they hit a different consumer,
+// after the members that were evicted for a known cause had come back.
 func (lost lossScope) followRecovery() bool {
 	var recovered time.Time
 	for _, l := range lost[0].history.losses {

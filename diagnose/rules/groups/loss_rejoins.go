@@ -28,8 +28,9 @@ func (s *groupHistory) findRejoins() {
 		}
 	}
 
-	// A member that has a successor takes no newcomer from the others. Otherwise each crash of a loop would take the return
-	// of the next one, and the last would seem to stay away.
+	// Members without a successor are matched to newcomers first. In a crash loop, each crashed member already has its
+	// successor. If it also took the next newcomer as its return, none would be left for the last crash, and that
+	// consumer would seem to be still gone.
 	s.matchRejoins(alone)
 	s.matchRejoins(succeeded)
 }
@@ -63,7 +64,7 @@ func (l *loss) wasSucceededOnItsHost() bool {
 // id, each new one counts once.
 func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 	first := l.dropListing
-	if first < 0 { // only the watcher saw the loss, so its time gives the listing
+	if first < 0 { // only the watcher saw the loss, so start at the first listing after it
 		first = slices.IndexFunc(s.listings, func(listed listing) bool { return !listed.From.Before(l.droppedAfter) })
 	}
 	if first < 0 {
@@ -91,10 +92,11 @@ func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 	return nil
 }
 
-// newcomerQueues holds the new members' ids in order, by whose return each can be.
+// newcomerQueues holds the ids of the new members in each listing, in order, keyed by the client whose return each may
+// be.
 type newcomerQueues struct {
 	ids map[newcomerKey][]string
-	// taken are those that are somebody's return already.
+	// taken has the ids that are already matched to a lost member.
 	taken map[string]bool
 }
 
@@ -124,7 +126,8 @@ func (s *groupHistory) queueNewcomers() newcomerQueues {
 	return queues
 }
 
-// findFirst returns the lowest id in listing i that can still be a lost member's return.
+// findFirst returns the lowest member id that is new in listing i, belongs to the lost member's client, and isn't yet
+// matched to another loss.
 func (q newcomerQueues) findFirst(lost diagnose.RecordMember, i int) (first string, found bool) {
 	isFree := func(id string) bool { return !q.taken[id] && id != lost.ID }
 	keys := []newcomerKey{
@@ -182,8 +185,8 @@ func (s *groupHistory) findSuccessor(l *loss) string {
 	return ""
 }
 
-// successorSpan is how long before the drop a successor can have come: the session
-// timeout that had to run out, and the others' rejoin.
+// successorSpan is how long before the member's drop its successor can have joined. It allows one session timeout for
+// the old session to run out, and another for the rebalance.
 func successorSpan(l *loss) time.Duration {
 	if l.sessionTimeout() == 0 {
 		return time.Minute

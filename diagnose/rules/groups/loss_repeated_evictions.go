@@ -7,13 +7,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Each eviction can repeat records. So evictions that keep coming are trouble, even if no record waits.
+// After each eviction, uncommitted records may be processed again. So minRepeatedEvictions evictions within
+// repeatedWithin are trouble even if the group has no lag.
 const (
 	minRepeatedEvictions = 3
 	repeatedWithin       = 15 * time.Minute
 )
 
-// stoppedTogether is how far apart the sessions of clients expire that were stopped at once.
+// stoppedTogether is how far apart the sessions of clients may expire although the clients were stopped at the same
+// moment.
 const stoppedTogether = 15 * time.Second
 
 // isRepeatedEviction reports whether the loss is one of several recent evictions of clients that come back. The
@@ -29,13 +31,15 @@ func (l *loss) isRepeatedEviction() bool {
 		return true
 	}
 
-	// A deploy also stops the client that kept being evicted, along with those that never were.
+	// A deploy also stops the client that kept being evicted. If other clients went at the same time, this loss is that
+	// deploy and no eviction.
 	wentWithIt := func(dropped time.Time) bool { return dropped.Sub(l.droppedBy).Abs() <= stoppedTogether }
 
 	return repeated.nextIDs[l.member.ID] && !slices.ContainsFunc(repeated.otherDrops, wentWithIt)
 }
 
-// repeatedEvictions are a group's recent evictions of clients that came back. It is zero unless they are trouble.
+// repeatedEvictions holds a group's recent evictions of clients that came back on their hosts. It is zero if they are
+// too few to be trouble, or if a job's runs or a deploy explain them.
 type repeatedEvictions struct {
 	returned map[*loss]bool
 	// nextIDs are the ids under which they came back.
@@ -85,8 +89,8 @@ func (l *loss) looksEvicted() bool {
 	return l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
 }
 
-// mayBeRestartsOnPurpose reports whether a deploy and its rollback explain the losses. Without a LeaveGroup those
-// look like expired sessions, but they end no client more than twice.
+// mayBeRestartsOnPurpose reports whether a deploy and its rollback can explain the losses. Clients that stop without a
+// LeaveGroup look like expired sessions. But a deploy and a rollback stop no client more than twice.
 func mayBeRestartsOnPurpose(losses []*loss) bool {
 	timesLost := map[string]int{}
 	withOtherCause := 0

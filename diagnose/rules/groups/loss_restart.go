@@ -9,29 +9,32 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// People answer trouble with a restart. The consumers that they stop have usually stalled, so the clues of each departure
-// fit the fault, and the fix would seem to have failed. This file tells a restart by what happens around the departure.
-// It needs to know that trouble was open, so it does nothing in a diagnosis without a past.
+// People answer trouble by restarting the consumers. Those have usually stalled by then, so each stopped consumer looks
+// like one more eviction, and the fix would seem to have failed. This file recognises a restart by what happens around
+// the departure, such as a new host or a pressed Done button. It applies only while the group is in known trouble, so
+// it does nothing if no earlier check is stored.
 
 const (
-	// responseTime is the least time from the start of trouble to a restart that answers it.
+	// responseTime is the least time that a person needs, from the start of trouble, to restart the consumers.
 	responseTime = 2 * time.Minute
 	// successorLead is how long before a drop its successor may join. Kafka drops a killed process one session timeout
 	// after its last heartbeat, and a rollout may start the new pod a minute before it stops the old one.
 	successorLead = defaultSession + deployStartUp
-	// openFor is how long a departure waits for a successor from a new host, which a sample has to show too.
+	// openFor is how long the verdict on a departure waits for a successor from a new host. It covers the successor's
+	// start, and the watcher's next snapshot.
 	openFor = deployStartUp + 15*time.Second
 
-	// doneAfter and doneBefore are how long after or before a restart somebody may press Done.
+	// A person may press the Done button of a restart step up to doneAfter after the restart, or up to doneBefore
+	// before it.
 	doneAfter  = 5 * time.Minute
 	doneBefore = 10 * time.Minute
 )
 
-// wasRestarted reports whether a restart stopped the member.
+// wasRestarted reports whether somebody is known to have restarted the member in answer to the group's trouble.
 func (l *loss) wasRestarted() bool { return l.restartBasis != "" }
 
-// findTroubleStart returns when the group's open trouble began. People also restart consumers after a card has ended, so
-// an eviction of the last hour counts as well. It is zero if no trouble is known.
+// findTroubleStart returns when the group's present trouble began, or zero if none is known. People also restart
+// consumers after an incident has ended, so an eviction of the last hour counts as trouble too.
 func (s *groupHistory) findTroubleStart() time.Time {
 	evidence := s.facts.Evidence
 	began := s.remembered.Began
@@ -50,8 +53,8 @@ func (l *loss) wentAmidTrouble() bool {
 	return !began.IsZero() && l.droppedBy.Sub(began) >= responseTime
 }
 
-// recogniseRestarts decides the losses that a restart explains as a deploy. It sets aside those for which it is too
-// early to tell.
+// recogniseRestarts finds the losses that somebody's restart explains, and decides them as a deploy. A loss for which
+// it is too early to tell is moved from s.losses to s.open.
 func (s *groupHistory) recogniseRestarts() {
 	if s.findTroubleStart().IsZero() {
 		return
@@ -68,19 +71,21 @@ func (s *groupHistory) recogniseRestarts() {
 	s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return slices.Contains(s.open, l) })
 }
 
-// restartWalk goes through a group's departures, oldest first.
+// restartWalk goes through a group's departures, oldest first, and decides which of them were restarts.
 //
-// A crash loop on a platform that gives each process a new address looks like one restart after another. So new hosts
-// excuse one restart. The next needs a pressed Done, a changed timeout, or an evicted consumer that came back on its own
-// host, which shows that the fault itself brings no new hosts.
+// A consumer that is replaced from a new host was usually restarted. But on a platform that gives each process a new
+// address, a crash loop looks like one restart after another. So new hosts prove only the first restart. A further one
+// needs a pressed Done button, a changed timeout, or an evicted consumer that came back on its own host in between.
+// That return shows that the fault itself brings no new hosts.
 type restartWalk struct {
 	past *groupHistory
-	// takenHosts has, for each new host, the host whose place it took.
+	// takenHosts maps each new host to the old host that it replaced.
 	takenHosts map[string]string
 	// restarted are the members that restarts have stopped so far.
 	restarted []*loss
-	// lastRestart is when the restart began whose new hosts are still unproven. faultMovesHosts says that a new host has
-	// followed an eviction.
+	// lastRestart is when the latest restart began. faultMovesHosts says that a new host has followed an eviction that
+	// was no restart. Both keep new hosts from proving a further restart, and both are reset when a lost consumer comes
+	// back on its own host.
 	lastRestart     time.Time
 	faultMovesHosts bool
 }
@@ -100,8 +105,8 @@ func (w *restartWalk) judge(l *loss) {
 		w.past.open = append(w.past.open, l)
 	case l.decision.is(diagnose.RollingDeploy) && !isStoredEviction:
 		isBack := l.rejoin != nil || l.successor != ""
-		ranBriefly := l.droppedBy.Sub(l.joined) < responseTime // as in a crash loop whose consumers close on the error
-		l.closedForRestart = isBack && !ranBriefly && l.wentAmidTrouble() && w.mayBeUnannounced(l)
+		ranBriefly := l.droppedBy.Sub(l.joined) < responseTime // a short life suggests a crash loop whose consumers close on the error
+		l.closedForRestart = isBack && !ranBriefly && l.wentAmidTrouble() && w.mayBeRestartWithoutDone(l)
 
 		if l.closedForRestart {
 			w.noteRestart(l)
@@ -114,7 +119,8 @@ func (w *restartWalk) judge(l *loss) {
 	}
 }
 
-// noteRestart begins a new restart with the loss, unless the loss is part of the last one.
+// noteRestart notes the loss as the start of a new restart, unless it came so soon after the last restart as to be part
+// of it.
 func (w *restartWalk) noteRestart(l *loss) {
 	if w.lastRestart.IsZero() || l.droppedBy.Sub(w.lastRestart) > doneBefore {
 		w.lastRestart = l.droppedBy
@@ -134,7 +140,7 @@ func (w *restartWalk) findBasis(l *loss, hasNewHost bool) diagnose.DepartureBasi
 		return ""
 	case l.isBackWithOtherTimeout():
 		return diagnose.BasisNewTimeout
-	case !w.mayBeUnannounced(l):
+	case !w.mayBeRestartWithoutDone(l):
 		return ""
 	case hasNewHost:
 		return diagnose.BasisNewHost
@@ -145,8 +151,9 @@ func (w *restartWalk) findBasis(l *loss, hasNewHost bool) diagnose.DepartureBasi
 	}
 }
 
-// staysExcused reports whether an earlier check has put the loss down to a restart, and nothing about this very member
-// speaks against that. The next pod of a rollout, for example, makes it unclear which new host took whose place.
+// staysExcused reports whether an earlier check has stored this loss as a restart, and nothing about this member
+// contradicts that. The evidence may have faded since. For example, the next pod of a rollout makes it unclear which
+// new host replaced which old one.
 func (l *loss) staysExcused() bool {
 	if l.stored.Kind != diagnose.DepartureRestarted {
 		return false
@@ -155,16 +162,17 @@ func (l *loss) staysExcused() bool {
 	switch l.stored.Basis {
 	case diagnose.BasisStepDone:
 		return true
-	case diagnose.BasisMeasured: // a consumer that crashes may close too, which only its next crashes show
+	case diagnose.BasisMeasured: // it closed normally, but so may a consumer that crashes, which only its next crashes show
 		return false
 	default:
 		return l.isSettled() || !l.hasNews()
 	}
 }
 
-// mayBeUnannounced reports whether the member's process is one that somebody may restart without pressing Done. One that
-// hung for minutes always is, since a crash loop's processes don't.
-func (w *restartWalk) mayBeUnannounced(l *loss) bool {
+// mayBeRestartWithoutDone reports whether the loss may count as a restart although nobody pressed the Done button. It
+// may not if it looks like part of a crash loop: the process came with the last restart, or evictions in this group
+// bring new hosts. A member that hung for minutes may always count, since the processes of a crash loop don't hang.
+func (w *restartWalk) mayBeRestartWithoutDone(l *loss) bool {
 	cameWithLastRestart := !w.lastRestart.IsZero() && l.joinedWithRestartAt(w.lastRestart)
 
 	return l.hungBeforeItWent() || (!w.faultMovesHosts && !cameWithLastRestart)
@@ -197,11 +205,11 @@ func (w *restartWalk) awaitsSuccessor(l *loss) bool {
 		return false
 	}
 
-	return l.wentWithClosedMember() || (!l.ranOutItsTimer(false) && w.mayBeUnannounced(l))
+	return l.wentWithClosedMember() || (!l.ranOutItsTimer(false) && w.mayBeRestartWithoutDone(l))
 }
 
-// openUntil returns until when the departure waits for a successor. A member whose session ran out had stopped one
-// session timeout before its drop, so its successor has had that long already.
+// openUntil returns until when the bot waits for a new host that would show the departure to be a restart. A member
+// whose session ran out had stopped one session timeout before its drop, so the wait is shorter by that much.
 func (l *loss) openUntil() time.Time {
 	if l.sessionTimeout() > 0 && l.decision.class().Trigger() == diagnose.SessionTimeout {
 		return l.droppedBy.Add(deployStartUp - l.sessionTimeout())
@@ -217,9 +225,9 @@ func (l *loss) wentWithClosedMember() bool {
 	})
 }
 
-// ranOutItsTimer reports whether the member was evicted, whatever followed: a log or a person says so, or it went just
-// when its poll limit or its rebalance timeout ran out. A limit that is only assumed yields to a successor that came
-// first.
+// ranOutItsTimer reports whether the member was really evicted, even if a restart followed. A log or a person must name
+// a poll timeout, or the member must have gone just when its poll limit or rebalance timeout ran out. That timing alone
+// doesn't count if a new host had joined before the drop, since a rollout may then have stopped the member.
 func (l *loss) ranOutItsTimer(hasNewHost bool) bool {
 	isStated := l.logsPollLimit() || l.answer.Trigger() == diagnose.PollInterval
 	wasDue := l.pollDeadline().isDue() || (l.rebalanceDeadline().isDue() && !l.sessionDeadline().isDue())
@@ -228,8 +236,8 @@ func (l *loss) ranOutItsTimer(hasNewHost bool) bool {
 	return isStated || ((wasDue || l.stalledForPollLimit()) && !mayHaveBeenStopped)
 }
 
-// takeNewHost reports whether the member's host has left the group, and a new host has come in its place. While other old
-// hosts remain, each new host stands for one old host only.
+// takeNewHost reports whether the member's host has left the group and a new host has replaced it, and notes that pair
+// in takenHosts. While some of the old hosts remain, each new host can replace only one old host.
 func (w *restartWalk) takeNewHost(l *loss) bool {
 	past := w.past
 	if l.dropListing < 0 || l.member.Host == "" || l.isFollowedOnItsHost() || l.hostOutlivedIt() {
@@ -255,7 +263,8 @@ func (w *restartWalk) takeNewHost(l *loss) bool {
 	return false
 }
 
-// hostOutlivedIt reports whether another member stayed on the member's host for longer than a killed process stays listed.
+// hostOutlivedIt reports whether the member's host stayed in the group after the drop, for longer than a killed process
+// stays listed. Then the host wasn't replaced.
 func (l *loss) hostOutlivedIt() bool {
 	past := l.history
 	lastListed := past.listings[past.indexHosts().lastListing[l.member.Host]]
@@ -291,8 +300,8 @@ func (s *groupHistory) hasHostFromBefore(i int) bool {
 	return slices.ContainsFunc(present, func(member diagnose.RecordMember) bool { return s.hadHostBy(member.Host, i) })
 }
 
-// isBackWithOtherTimeout reports whether the member's client was back at once with another timeout, which takes a new
-// process. Only records show timeouts.
+// isBackWithOtherTimeout reports whether the member's client came back at once with a different session or rebalance
+// timeout. Only a restart with new settings does that. The timeouts are known only from __consumer_offsets.
 func (l *loss) isBackWithOtherTimeout() bool {
 	nextID := l.successor
 	if l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) <= deployStartUp {
@@ -314,8 +323,9 @@ func (l *loss) endedWhileHung() bool {
 	return l.hungBeforeItWent() && l.decision.class().Is(diagnose.ProcessDied) && l.isFollowedOnItsHost()
 }
 
-// isAnnouncedByDone reports whether the departure is the one restart of its process that a pressed Done stands for: the
-// departure nearest to that press.
+// isAnnouncedByDone reports whether this departure is the restart that somebody confirmed by pressing the Done button.
+// One press stands for one restart of each process, so only the process's departure that is nearest to the press
+// counts.
 func (w *restartWalk) isAnnouncedByDone(l *loss) bool {
 	processLived := l.returnedUnderItsID() || (l.isFollowedOnItsHost() && (l.usedOldID() || l.rejoinedOnExpiry()))
 	if processLived {
@@ -332,7 +342,8 @@ func (w *restartWalk) isAnnouncedByDone(l *loss) bool {
 	})
 }
 
-// hasRestartedFor reports whether the member's process was started by the restart that a pressed Done stands for.
+// hasRestartedFor reports whether the member's process was itself started by the restart for which Done was pressed at
+// that time. The same press can't explain its departure too.
 func (w *restartWalk) hasRestartedFor(l *loss, done time.Time) bool {
 	i := slices.IndexFunc(w.restarted, func(other *loss) bool { return isNearDone(other.droppedBy, done) })
 
@@ -343,9 +354,9 @@ func isNearDone(at, done time.Time) bool {
 	return !at.Before(done.Add(-doneAfter)) && !at.After(done.Add(doneBefore))
 }
 
-// findRestartWhileAway returns when a restart replaced an evicted consumer that had stayed out of its group, as one does
-// that hangs. A new host has come in its place, or its host has come back about when somebody pressed Done. It is zero
-// without such a restart.
+// findRestartWhileAway returns when somebody restarted an evicted consumer that was still out of its group, or zero. A
+// consumer that hangs is no member any more, so its restart shows no departure. The signs are a new host that takes its
+// place, or its own host coming back at about the time when somebody pressed Done.
 func (s *groupHistory) findRestartWhileAway(evicted diagnose.EarlierLoss) time.Time {
 	if !evicted.RestartedAt.IsZero() || s.facts.At().Sub(evicted.Last) > time.Hour || s.findTroubleStart().IsZero() {
 		return evicted.RestartedAt
@@ -413,8 +424,8 @@ func groupByHost(losses []*loss) map[string][]*loss {
 	return byHost
 }
 
-// isFollowedBy reports whether a later loss of the same host is of a member that joined in this one's place. Two threads
-// of one process are members side by side instead.
+// isFollowedBy reports whether the member of a later loss on the same host had joined in this member's place. Two
+// threads of one process are members at the same time, so neither follows the other.
 func (l *loss) isFollowedBy(later *loss) bool {
 	if l.lastListing < 0 || later.lastListing < 0 || !later.droppedBy.After(l.droppedBy) {
 		return false

@@ -7,9 +7,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// A member that a record ends at once looks like one that never sent its SyncGroup: it gets its partitions, commits
-// nothing, and expires one session later. But a late SyncGroup stays with its client, and the next owner reads on. A
-// record stops whoever gets it.
+// A record that crashes or freezes its consumer at once looks like a missing SyncGroup: the member gets its partitions,
+// commits nothing, and expires one session later. The difference is who suffers next. A late SyncGroup is a fault of
+// one client, and the partition's next owner reads on. A bad record stops every owner.
 
 // unreadRecord is the first record of a partition that the group hasn't committed.
 type unreadRecord struct {
@@ -17,8 +17,9 @@ type unreadRecord struct {
 	offset int64
 }
 
-// expiredAtSameRecord reports whether the member fell silent as soon as it had its partitions, and a record that waited
-// there has cost another owner its session too: one that had finished joining, or ran on another host.
+// expiredAtSameRecord reports whether the member fell silent as soon as it got its partitions, and another owner's
+// session ran out at the same unread record. That other owner must have finished joining, or have run on another host.
+// Otherwise one client's late SyncGroup could explain both losses.
 func (l *loss) expiredAtSameRecord() bool {
 	fellSilentAtOnce := l.sentNoHeartbeat() || l.mayHaveMissedLastSync()
 	if !fellSilentAtOnce || l.sentLeave() {
@@ -42,7 +43,8 @@ func (l *loss) expiredAtSameRecord() bool {
 	})
 }
 
-// indexExpiriesByRecord returns the members whose session can have run out, by the records that waited for them.
+// indexExpiriesByRecord maps each first unread record to the members that held its partition when their session may
+// have run out.
 func (s *groupHistory) indexExpiriesByRecord() map[unreadRecord][]*loss {
 	lostAt := map[unreadRecord][]*loss{}
 
@@ -59,7 +61,8 @@ func (s *groupHistory) indexExpiriesByRecord() map[unreadRecord][]*loss {
 	return lostAt
 }
 
-// listUnreadRecords returns the first record of each partition that is known to have waited as the member was dropped.
+// listUnreadRecords returns the first uncommitted record of each of the member's partitions that is known to have had
+// lag at the drop.
 func (l *loss) listUnreadRecords() (records []unreadRecord) {
 	past := l.history
 

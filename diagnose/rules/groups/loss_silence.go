@@ -13,8 +13,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// lateCommitSpan is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for
-// any partition, and kafka-go sends the last ones of an assignment in the next generation.
+// lateCommitSpan is for how long after a rebalance a commit may still come from the partition's former owner. Kafka
+// accepts a member's commit for any partition, and kafka-go sends the last commits of an old assignment in the next
+// generation.
 const lateCommitSpan = 2 * time.Second
 
 // measureSilence measures the member's silence and narrows the moment of its drop.
@@ -64,8 +65,8 @@ func (l *loss) noteLastCommit() {
 	l.silence.commitInterval = rhythm.FindLongestInterval(requests)
 }
 
-// discountIdleTime shortens the certain part of the silence by the time in which the member had nothing to commit.
-// That doesn't apply to a member that commits regardless.
+// discountIdleTime shortens silence.shortest by the time in which the member had no records to commit, and marks the
+// silence as idle if that was most of it. It leaves alone a member that commits even without new records.
 func (l *loss) discountIdleTime() {
 	groupTimeline := timeline.Of(l.history.facts, l.history.group)
 	silent := &l.silence
@@ -101,9 +102,9 @@ func (l *loss) commitsRegardless() bool {
 	return l.silence.commitInterval > 0 && l.timeWithoutProgress() > l.silence.commitInterval
 }
 
-// droppedAfterLogWasRead reports whether the member may have committed between the read of __consumer_offsets
-// and its drop, so that its silence is unknown. That is unlikely if it had long been silent and the drop came
-// within a second.
+// droppedAfterLogWasRead reports whether the member was dropped after the bot had read __consumer_offsets. The member
+// may have committed in between, so its silence is unknown. The exception is a member that had long been silent, and
+// was dropped within a second of the read.
 func (l *loss) droppedAfterLogWasRead() bool {
 	readAt := l.history.group.History.AsOf
 	if l.record >= 0 || readAt.IsZero() || !readAt.Before(l.droppedBy) {
@@ -123,8 +124,9 @@ func (l *loss) listCommitTimes() []time.Time {
 	return l.history.commits.ListRequestTimes(l.member.ID, l.droppedBy)
 }
 
-// usualCommitInterval is the member's usual time between two requests. The group's shrinks with its size, so it stands
-// in only where the member's own requests are too few, or may have been thinned out unnoticed.
+// usualCommitInterval is the member's median time between two commit requests. The group's interval is shorter the more
+// members it has, so it is used only if the member has too few requests, or if some may have been left out of the
+// evidence unnoticed.
 func (l *loss) usualCommitInterval() time.Duration {
 	requests := l.listCommitTimes()
 	if !l.history.commits.IsSelection() || len(requests) < rhythm.MinRequests {
@@ -134,8 +136,8 @@ func (l *loss) usualCommitInterval() time.Duration {
 	return facts.MedianGap(requests)
 }
 
-// sumUpSurvivors sums up the commits of those that stayed when a classic member was dropped. Every loss of a record
-// asks, so the answer is cached.
+// sumUpSurvivors summarises the commits of the members that stayed when this classic member was dropped. The result is
+// cached, since all members that one group record drops share it.
 func (l *loss) sumUpSurvivors() diagnose.SurvivorCommits {
 	past := l.history
 
@@ -148,8 +150,9 @@ func (l *loss) sumUpSurvivors() diagnose.SurvivorCommits {
 	return sum
 }
 
-// narrowDropTime narrows when the member was dropped. Its record is written once the survivors have rejoined, so
-// the drop lies at most their rejoin time before that.
+// narrowDropTime narrows droppedAfter and droppedBy by the group record that no longer lists the member. The
+// coordinator writes that record once the other members have rejoined, so the drop came at most their rejoin time
+// earlier.
 func (l *loss) narrowDropTime() {
 	if l.record < 0 {
 		return
@@ -170,8 +173,9 @@ func (l *loss) narrowDropTime() {
 	l.droppedAfter = moment.Earlier(l.droppedAfter, l.droppedBy)
 }
 
-// estimateRejoinTime is the longest that the survivors can have taken to rejoin: their commit interval plus a
-// heartbeat, at most the rebalance timeout. It is 0 under KIP-848, and negative if unknown.
+// estimateRejoinTime is the longest that the other members can have taken to rejoin after this member's drop: their
+// commit interval plus a heartbeat interval, and at most the rebalance timeout. It is 0 under KIP-848, and negative if
+// unknown.
 func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 	if l.dropRecord().KIP848 {
 		return 0
@@ -187,7 +191,7 @@ func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 		limit = l.rebalanceTimeout()
 	}
 
-	// The survivors' commits count from a while before the member fell silent.
+	// Only those commits of the other members count that came from about one session before this member fell silent.
 	fellSilent := l.silence.lastCommit
 	if fellSilent.IsZero() {
 		fellSilent = recorded.Add(-2 * max(l.rebalanceTimeout(), l.sessionTimeout()))
@@ -212,8 +216,9 @@ func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 	return estimate
 }
 
-// hadNoRecordsToCommit reports whether the next owners of its partitions first committed the same offsets as the
-// member had. Records that were seen to wait outweigh that: an owner may commit a new partition before it fetches it.
+// hadNoRecordsToCommit reports whether the member was idle, because the next owners of its partitions first committed
+// the very offsets that it had left. That doesn't count if unread records were seen, since a new owner may commit
+// before it has fetched anything.
 func (l *loss) hadNoRecordsToCommit() bool {
 	return l.silence.waited != diagnose.Yes && l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy)
 }
@@ -225,7 +230,7 @@ func (l *loss) silentSince() time.Time {
 	switch {
 	case l.silence.known:
 		return l.silence.lastCommit
-	case l.stall.isUnusual(): // an idle time before the first unread record is no silence
+	case l.stall.isUnusual(): // the time before the first unread record arrived doesn't count, since the member was idle
 		return moment.Later(l.stall.start.From, l.stall.Waiting.From.Add(-coarseInterval))
 	case !l.joined.IsZero():
 		return l.joined
@@ -234,7 +239,8 @@ func (l *loss) silentSince() time.Time {
 	}
 }
 
-// lastActive is silentSince, or the last rebalance that a classic member took part in if that is later.
+// lastActive returns when the member was last known to be at work. That is its last commit or, for a classic member,
+// the end of its last rebalance if that is later. It falls back on silentSince.
 func (l *loss) lastActive() time.Time {
 	if at := l.assignedAt(); l.history.isClassic() && !at.IsZero() {
 		return moment.Later(at, l.silence.lastCommit)
@@ -276,9 +282,9 @@ func (l *loss) leftRightAfterCommit() bool {
 	return l.silence.known && l.sessionTimeout() > 0 && l.silence.longest < l.minSilenceToExpire()
 }
 
-// leftBetweenCommits reports whether the member's next commit wasn't due yet, so that its silence shows nothing. If it
-// commits less often than its session lasts, a close and an eviction then look alike, unless LeaveGroup requests
-// were counted.
+// leftBetweenCommits reports whether the member went before its next commit was due, so that its silence shows nothing.
+// For example, a member that commits once a minute looks the same whether it closed or its session of 45 s expired. The
+// answer is false if the coordinator's counters show an eviction.
 func (l *loss) leftBetweenCommits() bool {
 	noCommitWasDue := l.silence.known && l.silence.longest <= l.silence.commitInterval
 
@@ -293,16 +299,16 @@ func (l *loss) missedCommits() bool {
 	return l.hasBusySilence() && interval > 0 && l.silence.shortest > 3*interval
 }
 
-// hasReliableSilence reports whether the member's silence can be compared with its timeouts: it missed commits,
-// and no slow survivor delayed the record of its drop.
+// hasReliableSilence reports whether the member's silence is measured well enough to compare with its timeouts. The
+// member must have missed commits, and no slow member may have delayed the group record that shows the drop.
 func (l *loss) hasReliableSilence() bool {
 	wasRecordedPromptly := l.silence.rejoinTime == 0 || l.silence.survivorsCommitted
 
 	return l.sessionTimeout() > 0 && l.missedCommits() && wasRecordedPromptly
 }
 
-// detectionDelay is how much longer than the timer a silence usually is: the last commit is up to an
-// interval old, and the survivors learn of the rebalance at their next heartbeat.
+// detectionDelay is by how much a measured silence may exceed the timeout that ended it. The last commit can be one
+// interval older than the member's stop, and the other members learn of the rebalance only at their next heartbeat.
 func (l *loss) detectionDelay() time.Duration {
 	return l.silence.commitInterval + l.noticeDelay()
 }
@@ -311,8 +317,9 @@ func (l *loss) detectionDelay() time.Duration {
 // heartbeats must have gone on.
 func (l *loss) outlivedSession() bool { return l.sessionDeadline().isOutlived() }
 
-// wentAfterSessionDeadline reports whether the member outlived its session, or probably did. A slow survivor delays the
-// record of a drop, but the watcher would have seen that rebalance.
+// wentAfterSessionDeadline reports whether the member stayed in the group past the end of its session, certainly or
+// probably, so that its heartbeats went on. A drop can seem late only because a slow member delayed the rebalance. But
+// the watcher would have seen such a long rebalance.
 func (l *loss) wentAfterSessionDeadline() bool {
 	session := l.sessionDeadline()
 	if session.isOutlived() {
@@ -330,8 +337,8 @@ func (l *loss) wentAfterSessionDeadline() bool {
 	return l.hasReliableSilence() || probablyAfter.After(session.To)
 }
 
-// isLongGone reports whether the member has been gone for longer than a pause explains: two session timeouts, and
-// one and a half times its last absence.
+// isLongGone reports whether the member has been gone for too long to be merely paused. It must be gone for more than
+// two session timeouts, and for more than one and a half times as long as after its previous loss.
 func (l *loss) isLongGone() bool {
 	if l.rejoin != nil || l.isFromLogOnly() {
 		return false
@@ -352,7 +359,7 @@ const watcherInterval = 10 * time.Second
 // for records that are written only after the survivors' rejoin.
 const exactWithin = 12 * time.Second
 
-// format writes the silence as an interval, or as one number where it is one.
+// format writes the silence as a range, such as "40 s to 52 s", or as one number if both ends are close.
 func (x silence) format() string {
 	if x.longest-x.shortest < 1500*time.Millisecond || say.Seconds(x.shortest) == say.Seconds(x.longest) {
 		return say.Seconds(x.longest)
@@ -371,8 +378,8 @@ func (x silence) describeLastCommit() string {
 	return x.format() + " before it dropped out"
 }
 
-// wasSilentForSession reports whether the member went at its session's deadline. Unlike matchesSession it also holds for
-// a session of only two commit intervals.
+// wasSilentForSession reports whether the member was dropped one session timeout after it stopped working. Unlike
+// matchesSession, it doesn't need three missed commits, so it also holds if a session lasts only two commit intervals.
 func (l *loss) wasSilentForSession() bool { return l.sessionDeadline().isDue() }
 
 // timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.

@@ -4,10 +4,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Some software closes without a LeaveGroup, so that each of its deploys ends in session timeouts.
+// Some software, such as Kafka Streams, closes without a LeaveGroup request. Each of its deploys therefore ends in
+// session timeouts.
 
-// decideSilentRestart decides the losses as replaced processes if they look like one deploy of such software: each
-// member has given way to a new process, once at most.
+// decideSilentRestart recognises one deploy of software that sends no LeaveGroup, and decides all its losses as
+// replaced processes. Each lost member must have given way to a new process, and no consumer may have been lost twice.
 func (s *groupHistory) decideSilentRestart() {
 	before := s.countMembersBefore()
 	fitsOneDeploy := len(s.losses) > 0 && len(s.losses) <= before && s.countMembers() >= before
@@ -34,15 +35,17 @@ func (s *groupHistory) decideSilentRestart() {
 	}
 }
 
-// mayHaveBeenRestarted reports whether there is a sign that the process has ended, and none that it failed. A new id is
-// not enough, since a process that froze comes back with one too. A new member that waited for the drop is enough.
+// mayHaveBeenRestarted reports whether something shows that the member's process ended, and nothing shows that it
+// failed. A new member id isn't enough, since a process that froze comes back with one too. A new member that joined
+// before the old one was dropped is enough.
 func (l *loss) mayHaveBeenRestarted() bool {
 	podFailed := l.pod.cause != "" && l.pod.cause != "Completed"
 	if podFailed || l.usedOldID() || l.wasReplacedWhileHung() {
 		return false
 	}
 
-	// A static member is meant to restart within its session. One that came back later has a setting to fix.
+	// A static member should restart within its session timeout. If it came back later, that timeout is too short,
+	// which deserves a finding.
 	if l.isStatic() && l.rejoin != nil && !l.rejoin.sameRecord {
 		return false
 	}

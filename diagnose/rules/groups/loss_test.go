@@ -331,7 +331,7 @@ func TestClientMetricsTellWhoStoodStill(t *testing.T) {
 
 // A process that was scraped all the time and did not poll neither stood still nor
 // died; one whose scrapes have a hole as long as its session may have.
-func TestBusyAlive(t *testing.T) {
+func TestMetricsTellABlockedPollFromAFrozenProcess(t *testing.T) {
 	for _, tc := range []struct {
 		name       string
 		last, next time.Time
@@ -393,7 +393,7 @@ func TestTimePerRecord(t *testing.T) {
 	}
 }
 
-func TestBetterPrefersWhatFitsAndTheCommoner(t *testing.T) {
+func TestCausesAreOrderedByFitAndThenByHowCommon(t *testing.T) {
 	vs := []assessment{
 		{&pollInterval, unlikely, ""}, {&clientUnreachable, possible, ""}, {&sessionTimeout, possible, ""}, {&processGone, fits, ""}, {&coordinatorTrouble, excluded, ""}, {&joinSyncRace, fits, ""},
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 )
 
-// pace is how long a member takes for one record.
+// pace is how long a member takes to process one record.
 type pace struct {
 	// perRecord is the processing time, 0 if it is unknown.
 	perRecord time.Duration
@@ -50,8 +50,9 @@ func (l *loss) measureTimePerRecord() pace {
 	}
 }
 
-// hadBacklogIn reports whether the group was behind in a span: at least two lag samples, each above what it
-// reads in 10 s or in three commit intervals. Later samples don't count, since the stall itself makes lag.
+// hadBacklogIn reports whether the group was behind while the member did this work. That takes at least two lag
+// samples, all above what the group reads in 10 s or in three commit intervals. Later samples don't count, since the
+// stall itself creates lag.
 func (s *groupHistory) hadBacklogIn(work timeline.LastWork) bool {
 	commitInterval := work.Length() / time.Duration(work.Requests-1)
 	perSecond := float64(work.GroupRecords) / work.Length().Seconds()

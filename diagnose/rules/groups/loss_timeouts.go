@@ -23,8 +23,7 @@ const (
 // defaultRebalance is the rebalance timeout of franz-go, Sarama and Connect.
 const defaultRebalance = 60 * time.Second
 
-// syncSlack is how much later than its rebalance timeout a pending member can
-// be dropped: the coordinator's timer (measured 0.02 s).
+// syncSlack is how late the coordinator's timer may drop a member after its rebalance timeout (measured: 0.02 s).
 const syncSlack = time.Second
 
 // pollSlack covers the time between a poll and the commit that it sends.
@@ -73,9 +72,8 @@ func (l *loss) adoptLoggedTimeouts() {
 // shortestSession is the default group.min.session.timeout.ms.
 const shortestSession = 6 * time.Second
 
-// heartbeatInterval is the heartbeat interval that the rules reckon with: what a KIP-848
-// group is set to, else a third of the session timeout, which clients are told not to
-// go above (KIP-62).
+// heartbeatInterval is the heartbeat interval that the rules assume. For a KIP-848 group it is the configured one.
+// Otherwise it is a third of the session timeout, which is the most that KIP-62 recommends.
 func (l *loss) heartbeatInterval() time.Duration {
 	if configured := l.configuredHeartbeat(); configured > 0 {
 		return configured
@@ -83,8 +81,8 @@ func (l *loss) heartbeatInterval() time.Duration {
 	return l.sessionTimeout() / 3
 }
 
-// configuredHeartbeat is the heartbeat interval, 0 if no source shows it. That of a KIP-848 group is a setting; a
-// classic client's is in no record.
+// configuredHeartbeat is the heartbeat interval of a KIP-848 group, which is a setting of the group or its broker. It
+// is 0 if that wasn't read, and for a classic group, whose clients don't tell Kafka their interval.
 func (l *loss) configuredHeartbeat() time.Duration {
 	if l.history.isClassic() {
 		return 0
@@ -98,7 +96,7 @@ func (l *loss) configuredHeartbeat() time.Duration {
 	return interval
 }
 
-// defaultHeartbeatInterval is the default of the group's protocol.
+// defaultHeartbeatInterval is the default heartbeat interval of the group's protocol.
 func (l *loss) defaultHeartbeatInterval() time.Duration {
 	if l.history.isClassic() {
 		return defaultHeartbeat
@@ -106,8 +104,9 @@ func (l *loss) defaultHeartbeatInterval() time.Duration {
 	return defaultKIP848Heartbeat
 }
 
-// longestHeartbeat returns the longest heartbeat interval to reckon with, and where that is from: the setting if
-// one shows it, else a third of the session timeout (KIP-62) but at least the clients' default.
+// longestHeartbeat returns the longest heartbeat interval that the member may have had, and words for where that value
+// is from. It is the configured interval if that is known. Otherwise it is a third of the session timeout (KIP-62), but
+// for a classic client at least the default of 3 s.
 func (l *loss) longestHeartbeat() (interval time.Duration, source string) {
 	configured := l.configuredHeartbeat()
 	third := l.sessionTimeout() / 3
@@ -127,8 +126,8 @@ func (l *loss) longestHeartbeat() (interval time.Duration, source string) {
 // session timeout less one heartbeat interval.
 func (l *loss) minSilenceToExpire() time.Duration { return l.sessionTimeout() - l.heartbeatInterval() }
 
-// silenceSureToExpire is the pause that surely expires the session, with the configured or the default heartbeat
-// interval: 42 s of 45 s.
+// silenceSureToExpire is the length of a pause from which the session is taken to expire. It is the session timeout
+// less the configured or the default heartbeat interval, such as 42 s for a session of 45 s.
 func (l *loss) silenceSureToExpire() time.Duration {
 	if configured := l.configuredHeartbeat(); configured > 0 {
 		return l.sessionTimeout() - configured
@@ -152,7 +151,8 @@ func (s *groupHistory) serverSetting(name string) int32 {
 	return s.coordinatorSetting(name)
 }
 
-// coordinatorSetting is what holds for a KIP-848 group without a setting of its own.
+// coordinatorSetting returns the broker's default for a setting of KIP-848 groups, in milliseconds, or 0 if it wasn't
+// read.
 func (s *groupHistory) coordinatorSetting(name string) int32 {
 	coordinator := s.coordinator()
 	if coordinator == nil {

@@ -9,13 +9,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
-// Only a group's records have its members' timeouts. Without them, a stall is as long as the timer that ran out, but
-// which timer is that long is a guess. So a timer is named only if the stall fits its default, or two signs agree.
+// Only __consumer_offsets has the members' timeouts. Without that topic, the length of a stall shows how long the
+// timeout was, but not which timeout it was. So this file names a timer only if the stall matches that timer's default,
+// or if two other signs agree.
 
 // longestUsualSession is how long a member with default settings can stay listed without a heartbeat.
 const longestUsualSession = defaultSession + defaultKIP848Heartbeat
 
-// knowsBothTimers reports whether nothing about the member's session timeout and poll limit is left to guess.
+// knowsBothTimers reports whether the member's session timeout is known, and its max.poll.interval.ms is known too or
+// doesn't exist.
 func (l *loss) knowsBothTimers() bool {
 	return l.sessionTimeout() > 0 && (l.rebalanceTimeout() > 0 || l.lacksPollLimit())
 }
@@ -42,9 +44,10 @@ func (l *loss) likelyPollDeadline() deadline {
 	return l.sampledPollDeadline(l.likelyPollLimit())
 }
 
-// isLeftToItsStall reports whether only the member's stall can tell which timer ran out. A wait for the group's leader,
-// the client's own metrics and a rejected SyncGroup go first.
-func (l *loss) isLeftToItsStall() bool {
+// hasOnlyStallAsEvidence reports whether the length of the member's stall is the only evidence of which timer ran out.
+// It isn't if the group waited for its leader, if the client's metrics show what went wrong, or if a SyncGroup was
+// rejected.
+func (l *loss) hasOnlyStallAsEvidence() bool {
 	if !l.stall.isEviction() || l.wentAmidLeaderStall() || l.client.trouble != noTrouble {
 		return false
 	}
@@ -52,10 +55,11 @@ func (l *loss) isLeftToItsStall() bool {
 	return !l.logsLateSync() && !l.returnedWithRejectedSync()
 }
 
-// stalledForSession reports whether the stall fits the session timeout, and nothing blames the records. A poll limit
-// can be just as short.
+// stalledForSession reports whether the member's stall lasted as long as its session timeout, and nothing points to a
+// slow batch. A max.poll.interval.ms can be just as short. So where that is possible, the member must have had no
+// backlog, and its records must not stop their next owner.
 func (l *loss) stalledForSession() bool {
-	if !l.isLeftToItsStall() || l.stall.isCoarse || !l.likelySessionDeadline().isDue() {
+	if !l.hasOnlyStallAsEvidence() || l.stall.isCoarse || !l.likelySessionDeadline().isDue() {
 		return false
 	}
 	if l.likelyPollDeadline().isDue() || l.heldUpRebalanceForLong() || l.mayHaveMissedFirstSync() {
@@ -72,20 +76,21 @@ func (l *loss) stalledForSession() bool {
 	return wasBehind != diagnose.Yes && (nextOwnerStalls == diagnose.No || hadNoNextOwner)
 }
 
-// stalledForPollLimit reports whether the stall fits max.poll.interval.ms and not the session. One that began with a
-// rebalance fits the rebalance timeout as well.
+// stalledForPollLimit reports whether the member's stall lasted as long as max.poll.interval.ms, and doesn't match the
+// session timeout. A stall that began with a rebalance doesn't count, since it matches the rebalance timeout too.
 func (l *loss) stalledForPollLimit() bool {
-	if !l.isLeftToItsStall() || l.stalledWithRebalance() {
+	if !l.hasOnlyStallAsEvidence() || l.stalledWithRebalance() {
 		return false
 	}
 
 	return l.likelyPollDeadline().isDue() && !l.likelySessionDeadline().isDue()
 }
 
-// stalledOnItsRecords reports whether two of three signs blame the member's records: they were a backlog, they stop
-// their next owner too, and the stall outlasted the session. A process that crashes on them has a successor sooner.
+// stalledOnItsRecords reports whether at least two of three signs point to a slow batch: the member had a backlog, the
+// same records stop their next owner too, and the stall outlasted the session timeout. It is false if a new process
+// came before the drop, as it does when a record crashes the consumer.
 func (l *loss) stalledOnItsRecords() bool {
-	if !l.isLeftToItsStall() || l.lacksPollLimit() || l.pollDeadline().isMissed() {
+	if !l.hasOnlyStallAsEvidence() || l.lacksPollLimit() || l.pollDeadline().isMissed() {
 		return false
 	}
 	if l.successorWaited || l.showsRestartsOnHost() || l.stalledWithRebalance() || l.mayHaveMissedFirstSync() {
@@ -108,12 +113,12 @@ func (l *loss) stalledOnItsRecords() bool {
 	return signs >= 2
 }
 
-// mayHaveMissedFirstSync reports whether a classic member was seen to join, never committed, and went when its session
-// usually runs out. A member that sends no SyncGroup looks just like one that freezes on its first records. After a
-// poll timeout in the same loop, a first batch that is as slow is likelier than either.
+// mayHaveMissedFirstSync reports whether a classic member joined, never committed, and went after a usual session
+// timeout. It may have sent no SyncGroup, or have frozen on its first records, which looks the same. The answer is
+// false if this consumer or these records had a poll timeout before, because another slow batch is then likelier.
 func (l *loss) mayHaveMissedFirstSync() bool {
 	neverCommitted := !l.findLastAbsence().IsZero() && l.stall.Commit.To.IsZero()
-	if !l.history.isClassic() || !neverCommitted || !l.isLeftToItsStall() || !l.likelySessionDeadline().isDue() {
+	if !l.history.isClassic() || !neverCommitted || !l.hasOnlyStallAsEvidence() || !l.likelySessionDeadline().isDue() {
 		return false
 	}
 
@@ -137,15 +142,17 @@ func (l *loss) returnedWithRejectedSync() bool {
 	return slices.ContainsFunc(rejections, l.returnedWith) && l.wasLastSeenJoining()
 }
 
-// wasLastSeenJoining reports whether snapshots show the member join a rebalance that ended, and nothing of it since.
+// wasLastSeenJoining reports whether snapshots are the only evidence, and show the member taking part in a finished
+// rebalance with no commit or LeaveGroup since.
 func (l *loss) wasLastSeenJoining() bool {
 	hasOnlySnapshots := !l.history.hasRecords() && l.lastListing >= 0
 
 	return hasOnlySnapshots && l.mayHaveJustJoined() && !l.sawLeaderStall() && !l.sentLeave()
 }
 
-// showsRestartsOnHost reports whether a second process of the client has run on the member's host, beside it or beside
-// the one that was lost there before. A KIP-848 client keeps its member id for life, so a new id is a new process.
+// showsRestartsOnHost reports whether a KIP-848 consumer's process was restarted on its host, at this loss or at its
+// previous one. The sign is a new member id from that host while the old one was still listed. A KIP-848 client keeps
+// its member id for life, so a new id is a new process.
 func (l *loss) showsRestartsOnHost() bool {
 	wasReplacedOnHost := func(lost *loss) bool {
 		return lost != nil && lost.successor != "" && lost.findSuccessorsHost() == l.member.Host
@@ -164,8 +171,9 @@ func noteTimersUnknown(l *loss, cause *lossCause) []string {
 	return []string{"its timeouts: give me its log, or state them under groups in my configuration"}
 }
 
-// heldUpRebalanceForLong reports whether snapshots list a member, whose timeouts are unknown, in one rebalance for
-// longer than a usual session, and that rebalance ended with its eviction.
+// heldUpRebalanceForLong reports whether snapshots list the member in one rebalance for longer than a usual session
+// timeout, right up to its eviction. Its heartbeats must then have gone on. This applies only if the member's rebalance
+// timeout is unknown.
 func (l *loss) heldUpRebalanceForLong() bool {
 	if l.rebalanceTimeout() > 0 || l.lastListing < 0 {
 		return false

@@ -16,15 +16,19 @@ import (
 // like a dead process. This file finds such a pattern, which then stands for the single losses.
 
 const (
-	// minRestarts within restartsWithin are more than a deploy and its rollback.
+	// A host that restarts minRestarts times within restartsWithin has restarted more often than a deploy and its
+	// rollback explain.
 	minRestarts    = 3
 	restartsWithin = 10 * time.Minute
-	// longestRestart allows for Kubernetes' first back-offs, of up to 80 s.
+	// longestRestart is how long a restarted consumer may take to come back. It allows for Kubernetes' first back-offs,
+	// of up to 80 s.
 	longestRestart = 90 * time.Second
 
-	// minSwings scale-ins fit into repeatedWithin even if an autoscaler waits 5 minutes before each, as Kubernetes' does.
+	// minSwings is how many scale-ins make a pattern. Two fit into repeatedWithin even if the autoscaler waits 5
+	// minutes before each, as that of Kubernetes does.
 	minSwings = 2
-	// harmfulWait is many times what a prompt close and a healthy rebalance take.
+	// harmfulWait is how long records must wait at a scale-in for that to count as harm. It is many times what a prompt
+	// close and a healthy rebalance take.
 	harmfulWait = 20 * time.Second
 
 	// minAdditions is how often a host must have added members, each time at least betweenAdditions after the last. The
@@ -33,18 +37,20 @@ const (
 	betweenAdditions = 20 * time.Second
 )
 
-// pattern is what keeps happening to a group's members. The zero value is none.
+// pattern is what keeps happening to a group's members: one host restarts, the group is scaled out and in, or one host
+// adds members. The zero value is no pattern.
 type pattern struct {
 	kind diagnose.ChurnPattern
 	// moments are when it happened, oldest first: each restart of one host, each scale-in, or each addition.
 	moments []time.Time
-	// member is the last one to which it happened.
+	// member is the member that was last restarted or removed, or one on the host that adds members.
 	member diagnose.RecordMember
 }
 
 func (p pattern) last() time.Time { return p.moments[len(p.moments)-1] }
 
-// goesOn reports whether the next time isn't overdue yet.
+// goesOn reports whether the pattern is still active, because its next restart or scale-in isn't overdue. A pattern of
+// growth is always active.
 func (p pattern) goesOn(now time.Time) bool {
 	if p.kind == "" {
 		return false
@@ -58,14 +64,16 @@ func (p pattern) goesOn(now time.Time) bool {
 	return p.kind == diagnose.PatternGrowth || now.Sub(p.last()) <= wait // abandoned members stay until their process ends
 }
 
-// recognisePattern finds the group's pattern, and takes back the causes that were guessed for its single losses.
+// recognisePattern looks for a pattern in the group as a whole. If it finds one, the pattern gets the finding, and the
+// causes that were only guessed for single losses are withdrawn.
 func (s *groupHistory) recognisePattern() {
 	if s.findRole().IsJob() || slices.ContainsFunc(s.listCrashSites(), crashSite.showsCrashes) {
 		return
 	}
 
 	if s.pattern = s.findGrowth(); s.pattern.kind != "" {
-		// Abandoned consumers do exceed their timeouts, but no longer timeout or smaller batch helps them.
+		// The host's process keeps creating consumers without closing the old ones. Those do exceed their timeouts, but
+		// neither a longer timeout nor a smaller batch would help, so their losses get no finding.
 		s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return l.member.Host == s.pattern.member.Host })
 		return
 	}
@@ -95,8 +103,10 @@ func (l *loss) joinPattern() {
 	l.decision.outvoted = nil
 }
 
-// reopenGuessedCauses is for hosts whose members keep going without a stall. Samples don't tell whether those restart or
-// outlast a short session, and the few among them that happened to stall first name no timer for the rest.
+// reopenGuessedCauses makes losses undecided again in a group where a host keeps losing members that hadn't stalled.
+// Samples of offsets don't show whether such members restart, or outlast a short session timeout. A few of them stall
+// first by chance, and get a cause from that. If those are at most a quarter of the losses, their cause is withdrawn,
+// so that it doesn't speak for the rest.
 func (s *groupHistory) reopenGuessedCauses() {
 	guessed := slices.DeleteFunc(slices.Clone(s.losses), (*loss).wentWithoutStall)
 	if 4*len(guessed) > len(s.losses) {
@@ -111,7 +121,8 @@ func (s *groupHistory) reopenGuessedCauses() {
 	}
 }
 
-// showsTimer reports whether more than a guess says that a timeout ended the membership.
+// showsTimer reports whether there is real evidence that a timeout ended the membership: a normal close is excluded, a
+// log or a person names the cause, or the member hung for minutes.
 func (l *loss) showsTimer() bool {
 	if l.decision.is(diagnose.RollingDeploy) || l.decision.is(diagnose.RemovedByAdmin) || l.isSaidToRestart() {
 		return false
@@ -129,8 +140,8 @@ func (l *loss) seemsClosed() bool {
 	return (hasClosed || l.isSaidToRestart()) && !l.wasRestarted() && !l.wasLostInOutage()
 }
 
-// isSaidToRestart reports whether the member went without a stall, and somebody has found a restart in a consumer's log.
-// Samples alone don't tell that from a short session that runs out.
+// isSaidToRestart reports whether the member went without a stall, and a person has answered that a consumer's log
+// shows a restart. Samples of offsets alone don't tell a restart from a short session that runs out.
 func (l *loss) isSaidToRestart() bool {
 	remembered := l.history.remembered
 	showsRestart := func(given diagnose.GivenAnswer) bool {
@@ -146,7 +157,8 @@ func (l *loss) wentWithoutStall() bool {
 	return l.decision.lossCause == nil && l.stall.keptRecordsWaiting == diagnose.No
 }
 
-// findRestarts returns the host that has last restarted too often, by the losses that count.
+// findRestarts looks for a host whose consumer keeps going and coming back. It considers only the losses for which
+// counts returns true. Of several such hosts it returns the one that restarted last.
 func (s *groupHistory) findRestarts(counts func(*loss) bool) (found pattern) {
 	byHost := groupByHost(slices.Concat(s.earlier, s.losses))
 
@@ -166,8 +178,8 @@ func (s *groupHistory) findRestarts(counts func(*loss) bool) (found pattern) {
 	return found
 }
 
-// isBackSoonOnItsHost reports whether a new member took its place within the time of a restart. A KIP-848 member that keeps
-// its id hasn't restarted.
+// isBackSoonOnItsHost reports whether a new member joined from the lost member's host within longestRestart. A KIP-848
+// member that comes back under its old id isn't new, and hasn't restarted.
 func (l *loss) isBackSoonOnItsHost() bool {
 	if l.dropListing < 0 || l.member.Host == "" {
 		return false
@@ -196,7 +208,8 @@ func (s *groupHistory) hasJoinFrom(host string, listing int) bool {
 	return hosts[host]
 }
 
-// mayBeDeploys reports whether a deploy, its rollback and a second try explain the restarts: each took the whole group.
+// mayBeDeploys reports whether a deploy, its rollback and a second try can explain the restarts: there were at most
+// three, and each replaced the whole group.
 func mayBeDeploys(rounds []*loss) bool {
 	return len(rounds) <= minRestarts && !slices.ContainsFunc(rounds, (*loss).leftOthersRunning)
 }
@@ -214,8 +227,9 @@ func (l *loss) leftOthersRunning() bool {
 	return l.timeSinceDrop() >= deployStartUp && past.countSurvivorsBetween(before, after) > 0
 }
 
-// areShortVisits reports whether the members may be a health check's: most came only for seconds, and beside others that
-// stayed, or from the only host that the group has.
+// areShortVisits reports whether the lost members may be those of a health check that joins the group briefly. Most of
+// them must have stayed only for seconds. Also, other members must have stayed throughout, or the group must have only
+// one host.
 func (s *groupHistory) areShortVisits(rounds []*loss) bool {
 	visits := 0
 	for _, l := range rounds {
@@ -227,8 +241,8 @@ func (s *groupHistory) areShortVisits(rounds []*loss) bool {
 	return 2*visits > len(rounds) && (s.keptMemberThrough(rounds) || len(s.indexHosts().firstListing) == 1)
 }
 
-// findSwings finds a group that keeps growing on new hosts and shrinking again, if that holds up its records. A deploy's
-// surge looks alike, but leaves no member in place.
+// findSwings finds a group that is repeatedly scaled out to new hosts and back in, if records wait at each scale-in.
+// Some member must have stayed throughout. A rollout also adds members and then removes some, but replaces all of them.
 func (s *groupHistory) findSwings() pattern {
 	scaledIn := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		wasScaledIn := l.dropListing >= 0 && !l.isFollowedOnItsHost() && !l.showsTimer() && l.undidScaleUp()
@@ -244,8 +258,9 @@ func (s *groupHistory) findSwings() pattern {
 	return newPattern(diagnose.PatternSwings, rounds)
 }
 
-// heldUpRecords reports whether records waited for the member before it left, or for the rebalance after that. One session
-// timeout is no harm: every scale-in takes that long where the software sends no LeaveGroup, as Kafka Streams doesn't.
+// heldUpRecords reports whether the member's departure in a scale-in kept records waiting, either before it left or in
+// the rebalance afterwards. A wait of one session timeout doesn't count. Every scale-in takes that long if the software
+// sends no LeaveGroup, like Kafka Streams.
 func (l *loss) heldUpRecords() bool {
 	wait := l.wait.listedFor + l.history.findRebalanceEnd(l.dropListing).Sub(l.droppedBy)
 	if l.missedCommits() && l.silence.waited == diagnose.Yes {
@@ -262,8 +277,9 @@ func (l *loss) heldUpRecords() bool {
 	return wait >= harmfulWait && !mayHaveExpired
 }
 
-// listRounds keeps one loss for each time that it happened: the next is of a member that joined only afterwards. So the
-// threads of a process count once, and so do pods behind one address. The rounds end in the window, and span at most span.
+// listRounds reduces the losses to one for each restart or scale-in. A loss starts a new round only if its member
+// joined after the previous round. So the threads of one process count once, and so do pods behind one address. The
+// result is empty unless the last round lies in the window, and it reaches back at most span.
 func (s *groupHistory) listRounds(losses []*loss, span time.Duration) (rounds []*loss) {
 	for _, l := range losses {
 		if len(rounds) == 0 || !s.listings[rounds[len(rounds)-1].lastListing].Has(l.member.ID) {
@@ -296,7 +312,8 @@ func newPattern(kind diagnose.ChurnPattern, rounds []*loss) pattern {
 // findGrowth finds a host that keeps adding members, although they get no partition or hold up rebalances. Pods behind
 // one address that are scaled out do neither.
 func (s *groupHistory) findGrowth() pattern {
-	// A killed process, and a JoinGroup that its client gave up, stay listed for a session. Only later listings count.
+	// A killed process, and a JoinGroup that its client gave up, stay listed for a session timeout. So only members
+	// count that were listed longer ago than that, and still are.
 	settled := -1
 	for i, listed := range s.listings {
 		if listed.IsSettled() && s.facts.At().Sub(listed.From) > defaultSession+exactWithin {
@@ -337,13 +354,13 @@ func (s *groupHistory) suffersFromMembers(settled listing) bool {
 	}
 
 	wasWaitedFor := func(l *loss) bool { return l.wait.listedFor >= timeline.MinStallTimeout }
-	hasIdleMembers := idle > 1 && idle < len(settled.Members) // without any assignment, the protocol may just hide it
+	hasIdleMembers := idle > 1 && idle < len(settled.Members) // without any partitions, the assignment may be hidden
 
 	return hasIdleMembers || slices.ContainsFunc(s.losses, wasWaitedFor)
 }
 
-// listAdditions returns when a host has lately got more members. before is the most that it had kept for minutes until then,
-// and 0 if it was only starting.
+// listAdditions returns the recent moments at which a host's number of members rose. before is the highest number that
+// the host had kept for minutes until then. It is 0 if the host was only starting up.
 func (s *groupHistory) listAdditions(host string) (growth pattern, before int) {
 	growth.kind = diagnose.PatternGrowth
 	size := 0

@@ -34,7 +34,7 @@ func newClientView(l *loss) clientView {
 		scrapedWhileSilent: l.wasScrapedWhileSilent(client),
 	}
 
-	// Two gauges show a stall. The one with the longer stall is cited.
+	// Both time-between-poll-max and last-poll-seconds-ago show a stall. The one with the longer stall is cited.
 	var lastPollCite diagnose.Citation
 	view.longestPoll, view.cite = findPeak(client, diagnose.SignalPollMax, from, to, time.Millisecond, "longest time between two polls %s")
 	view.sinceLastPoll, lastPollCite = findPeak(client, diagnose.SignalLastPoll, from, to, time.Second, "last poll %s ago")
@@ -52,7 +52,7 @@ func newClientView(l *loss) clientView {
 		view.cite = troubleCite
 	}
 
-	if view.trouble == wasRestarted { // the later scrapes are another process's
+	if view.trouble == wasRestarted { // the later scrapes are of the new process, and say nothing about the loss
 		view = clientView{known: true, trouble: wasRestarted, cite: view.cite}
 	}
 
@@ -135,8 +135,8 @@ func longestScrapeGap(client *diagnose.Client, from, to time.Time) time.Duration
 	return longest
 }
 
-// wasScrapedWhileSilent reports whether the client's scrapes leave no room for a freeze that would end its
-// session.
+// wasScrapedWhileSilent reports whether the client answered scrapes all through the member's silence, with no gap long
+// enough for a freeze that ends a session.
 func (l *loss) wasScrapedWhileSilent(client *diagnose.Client) bool {
 	minFreeze := l.minSilenceToExpire()
 	if minFreeze <= 0 {
@@ -170,14 +170,13 @@ func anyMetricChanged(client *diagnose.Client, from, to time.Time) bool {
 	return false
 }
 
-// longestStall is the longest stall that the client's metrics show.
 func (v clientView) longestStall() time.Duration {
 	return max(v.longestPoll, v.sinceLastPoll, v.scrapeGap)
 }
 
-// processFroze tells from the client's metrics whether its process froze for a session timeout: its polls or its
-// scrapes then have a gap that long. A gap that is only long enough with an unusual heartbeat interval leaves it
-// unknown.
+// processFroze tells from the client's metrics whether its process froze for long enough to lose its session. The
+// answer is Yes if its polls or its scrapes have such a gap. It is Unknown if the gap would end the session only with
+// an unusually long heartbeat interval.
 func (l *loss) processFroze() diagnose.Answer {
 	minFreeze := l.minSilenceToExpire()
 

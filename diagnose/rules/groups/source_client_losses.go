@@ -15,7 +15,8 @@ import (
 // A single diagnosis without __consumer_offsets sees only who is a member now. A consumer's own metrics may still show
 // that it dropped out: its heartbeats stopped.
 
-// addClientLosses adds the last loss of each of the group's processes, where nothing else could have shown it.
+// addClientLosses adds the losses that the consumers' own metrics show, at most one for each process. It does so only
+// if neither __consumer_offsets nor the watcher is available.
 func (s *groupHistory) addClientLosses() {
 	evidence := s.facts.Evidence
 	if s.group.History.Usable() || evidence.Watcher.Usable() || !evidence.ClientsReading.Usable() || len(s.listings) == 0 {
@@ -34,7 +35,8 @@ func (s *groupHistory) addClientLosses() {
 	}
 }
 
-// ownsClient reports whether a process is a present member, or has the client id that Java makes of the group's name.
+// ownsClient reports whether a scraped process belongs to this group. Either it matches a present member, or it has
+// Java's default client id for the group, such as consumer-orders-1.
 func (s *groupHistory) ownsClient(client *diagnose.Client) bool {
 	isIt := func(member diagnose.RecordMember) bool {
 		return member.ClientID == client.ClientID && hostOf(member) == findAddress(client)
@@ -46,13 +48,15 @@ func (s *groupHistory) ownsClient(client *diagnose.Client) bool {
 	return hasDefaultID || slices.ContainsFunc(s.listings[len(s.listings)-1].Members, isIt)
 }
 
-// findLapse returns when a client was dropped for its last lapse of heartbeats.
+// findLapse finds the last time at which a client's heartbeats stopped for long enough to end its membership. It
+// returns the span in which the client was dropped.
 func (s *groupHistory) findLapse(client *diagnose.Client) (dropped timeline.Span, found bool) {
 	session := cmp.Or(millis(s.group.SessionTimeoutMS), defaultSession)
 	ages := listClientAges(client)
 
 	for i, age := range slices.Backward(ages) {
-		// A member that waits in a rebalance sends no heartbeats either, and a closed consumer doesn't poll.
+		// Old heartbeats alone prove nothing, since a member that waits in a rebalance sends none, and neither does a
+		// closed consumer. The client must have stopped polling first, or be polling now outside a rebalance.
 		stoppedPollingFirst := age.poll-age.heartbeat >= clearDelay
 		isCutOffNow := i == len(ages)-1 && age.poll < clearDelay && !s.isRebalancing()
 
@@ -71,8 +75,9 @@ func (s *groupHistory) findLapse(client *diagnose.Client) (dropped timeline.Span
 	return timeline.Span{}, false
 }
 
-// rejoinedAfterPollTimeout reports whether a client whose heartbeats had stopped amid a poll then had a rebalance. At
-// its poll limit a client leaves at once, and doesn't wait for its session to run out.
+// rejoinedAfterPollTimeout reports whether a client's heartbeats stopped while it wasn't polling, and it took part in a
+// rebalance within the next minute. That shows a poll timeout even if the heartbeats were missing for less than a
+// session, since a client leaves at once at its poll limit.
 func rejoinedAfterPollTimeout(client *diagnose.Client, age clientAges) bool {
 	hadStopped := age.heartbeat >= 2*clearDelay && !age.followsGap
 

@@ -9,14 +9,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// maxReplicas bounds the processes with one client id whose metrics are searched for a lost member.
+// maxReplicas is the most processes with one client id among which a lost member's process is searched.
 const maxReplicas = 100
 
-// anonymousClientID is what Java's client calls itself without a group in the name, in any application.
+// anonymousClientID matches a default Java client id without the group's name, such as consumer-1. Any application may
+// have that id.
 var anonymousClientID = regexp.MustCompile(`^consumer-\d+$`)
 
-// pickClient finds the process behind the member, or says why it finds none. Replicas share their client id, so the
-// address decides. Behind NAT it can't, and then the process is the one that had trouble at that time.
+// pickClient finds the scraped process of the lost member, or says why there is none. Replicas share their client id,
+// so the host's address decides. Behind NAT the addresses differ, and the process is then the only one whose metrics
+// show trouble at that time.
 func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 	clients := l.history.facts.Evidence.Clients
 	clientID := l.member.ClientID
@@ -29,7 +31,7 @@ func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 		case client.ClientID != clientID:
 		case address != "" && address == hostOf(l.member):
 			sameHost = append(sameHost, client)
-		case !l.history.hasHadHost(address): // otherwise it is another member's
+		case !l.history.hasHadHost(address): // a process on another member's host is that member's
 			elsewhere = append(elsewhere, client)
 		}
 	}
@@ -49,8 +51,8 @@ func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 	}
 }
 
-// pickTroubledClient returns the only one of several processes that had trouble. Another application may use the same
-// client id, unless that names the group.
+// pickTroubledClient returns the one candidate whose metrics show trouble at the time of the loss, if there is exactly
+// one. It needs a client id that contains the group's name, since another application may use any other id.
 func (l *loss) pickTroubledClient(candidates []*diagnose.Client) (_ *diagnose.Client, why string) {
 	why = fmt.Sprintf("%d clients share the id %s", len(candidates), l.member.ClientID)
 	if len(candidates) > maxReplicas || !strings.Contains(l.member.ClientID, l.history.group.ID) {

@@ -9,8 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A client's metrics show what its process did around a loss, whatever its timeouts are. Each trouble has a pattern of
-// its own, and must reach over the moment of the drop.
+// A client's metrics show what its process did around a loss, even if its timeouts are unknown. A restart, a GC pause,
+// a freeze, a late poll and a network failure each leave their own pattern. A pattern counts only if it covers the
+// moment of the drop.
 
 // clientTrouble is what went wrong in a process.
 type clientTrouble int
@@ -34,7 +35,8 @@ func (t clientTrouble) showsLife() bool { return t != noTrouble && t != wasResta
 // session that a library has by default.
 const clearDelay = 10 * time.Second
 
-// findClientTrouble returns the first trouble that fits. It cites those that the longest poll doesn't show.
+// findClientTrouble returns what the client's metrics show to have gone wrong at the drop. It returns a citation only
+// for a restart or a lost network. The other troubles show in the longest poll, which the caller cites.
 func (l *loss) findClientTrouble(client *diagnose.Client) (clientTrouble, diagnose.Citation) {
 	from, to := l.clientMetricsSpan()
 	longestPoll, _ := findPeak(client, diagnose.SignalPollMax, from, to, time.Millisecond, "%s")
@@ -53,7 +55,8 @@ func (l *loss) findClientTrouble(client *diagnose.Client) (clientTrouble, diagno
 		return wasFrozen, diagnose.Citation{}
 	}
 
-	// After a late poll, the polls are fresh again before the heartbeats are.
+	// Old heartbeats beside fresh polls point to the network, but only if no poll was late. After a late poll, polling
+	// resumes before the heartbeats do.
 	if age, found := l.findStaleHeartbeat(ages); found && longestPoll < clearDelay {
 		words := "last heartbeat " + say.Seconds(age) + " ago, while it went on polling"
 
@@ -63,8 +66,9 @@ func (l *loss) findClientTrouble(client *diagnose.Client) (clientTrouble, diagno
 	return noTrouble, diagnose.Citation{}
 }
 
-// findRestart returns when a new process began behind the same scrape target, if the old one was last scraped before
-// the member stalled. Without a stall, that is a plain restart.
+// findRestart returns when a new process started at the same scrape target, if the member's stall was the death of the
+// old process. The old process must not have been scraped after the member stopped working. If the member didn't stall
+// at all, it was restarted normally and found is false.
 func (l *loss) findRestart(client *diagnose.Client) (started time.Time, found bool) {
 	hasStalled := l.stall.isEviction() || (l.missedCommits() && !l.leftRightAfterCommit())
 	if !hasStalled || l.sentLeave() {
@@ -114,12 +118,13 @@ func missesScrape(gap, interval time.Duration) bool { return interval > 0 && 2*g
 type clientAges struct {
 	at              time.Time
 	poll, heartbeat time.Duration
-	// followsGap says that the scrape before was missed. A JVM that has just woken may have sent a heartbeat, and not
-	// polled yet.
+	// followsGap says that the previous scrape was missed. A JVM that has just woken may have sent a heartbeat and not
+	// yet polled, which would look like a late poll.
 	followsGap bool
 }
 
-// listClientAges returns the scrapes that have both ages. A client that has sent no heartbeat yet reports -1.
+// listClientAges returns, for each scrape of a client, how long ago it last polled and last sent a heartbeat. It skips
+// scrapes that lack either value, such as those of a client that reports -1 before its first heartbeat.
 func listClientAges(client *diagnose.Client) (ages []clientAges) {
 	polls := slices.Concat(facts.Chains(client.Signals[diagnose.SignalLastPoll])...)
 	heartbeats := slices.Concat(facts.Chains(client.Signals[diagnose.SignalLastHeartbeat])...)
@@ -142,7 +147,8 @@ func listClientAges(client *diagnose.Client) (ages []clientAges) {
 	return ages
 }
 
-// sentHeartbeatsWithoutPolling reports whether heartbeats went on during a poll that lasted until the drop.
+// sentHeartbeatsWithoutPolling reports whether the client kept sending heartbeats while it didn't poll, and that pause
+// in its polls lasted until the drop.
 func (l *loss) sentHeartbeatsWithoutPolling(ages []clientAges, longestPoll time.Duration) bool {
 	return slices.ContainsFunc(ages, func(age clientAges) bool {
 		polled := age.at.Add(-age.poll)
@@ -154,8 +160,9 @@ func (l *loss) sentHeartbeatsWithoutPolling(ages []clientAges, longestPoll time.
 	})
 }
 
-// findStaleHeartbeat returns how old the last heartbeat was at a scrape near the drop, if the client still polled then.
-// A member that waits in a rebalance sends none either.
+// findStaleHeartbeat returns the age of an overdue heartbeat at a scrape near the drop, if the client was still polling
+// then. That points to the network. It finds none for a member that was in a rebalance, since such a member sends no
+// heartbeats either.
 func (l *loss) findStaleHeartbeat(ages []clientAges) (age time.Duration, found bool) {
 	if len(ages) == 0 || l.wait.at >= 0 || l.sentLeave() {
 		return 0, false
@@ -179,8 +186,9 @@ func (l *loss) findStaleHeartbeat(ages []clientAges) (age time.Duration, found b
 	return age, age > 0
 }
 
-// pollOutlastedDrop reports whether the client's metrics show a poll timeout, although its limit is unknown. A blocked
-// callback in a rebalance looks the same.
+// pollOutlastedDrop reports whether the client's metrics show a poll timeout although its max.poll.interval.ms is
+// unknown: it had stopped polling, and kept sending heartbeats. A callback that blocks a rebalance looks the same, so
+// the answer is false if that may have happened.
 func (l *loss) pollOutlastedDrop() bool {
 	if l.client.trouble != stoppedPolling || l.rebalanceTimeout() > 0 {
 		return false

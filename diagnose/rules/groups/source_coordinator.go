@@ -55,7 +55,8 @@ func newCoordinatorView(l *loss) coordinatorView {
 		return view
 	}
 
-	// A frozen coordinator may have evicted just this member as it resumed (measured: 1 of 8 members).
+	// If nobody committed, the coordinator may have frozen. As it resumes it may evict just one member (measured: 1 of
+	// 8).
 	if commitGap, wasSilent := l.wholeGroupWasSilent(); wasSilent {
 		why := fmt.Sprintf("nobody of the group committed for %s around the eviction, "+
 			"and whether broker %d, the coordinator, froze is not visible without its metrics",
@@ -75,8 +76,9 @@ func newCoordinatorView(l *loss) coordinatorView {
 	return coordinatorView{why: "no other group or member shows whether the coordinator was well"}
 }
 
-// wholeGroupWasSilent returns for how long nobody committed before the loss, and whether that can expire a
-// session. It is false if the coordinator has scrapes, which tell more, or if the member was alone.
+// wholeGroupWasSilent returns for how long nobody in the group committed before the loss, and whether that is long
+// enough to expire a session. If so, the coordinator may have frozen. The answer is false if the coordinator's metrics
+// were read, since those tell more, and if the member was alone.
 func (l *loss) wholeGroupWasSilent() (time.Duration, bool) {
 	broker := l.history.coordinator()
 	hasScrapes := broker != nil && len(broker.Scrapes.Times) > 0
@@ -91,8 +93,8 @@ func (l *loss) wholeGroupWasSilent() (time.Duration, bool) {
 	return commitGap, commitGap > 0 && commitGap >= l.minSilenceToExpire()
 }
 
-// findCoordinatorTrouble looks for a restart, a freeze or overload in the coordinator's metrics. Where those
-// can't exclude a freeze, most of its groups losing members at once counts too.
+// findCoordinatorTrouble looks for a restart, a freeze or overload in the coordinator's metrics. If nothing rules out a
+// freeze, it also counts as trouble when most of the coordinator's groups lost members at once.
 func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 	if broker := l.history.coordinator(); broker != nil {
 		if view, found := l.findCoordinatorRestart(broker); found {
@@ -107,13 +109,15 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 			return view, true
 		}
 
-		// An exporter in a process of its own answers while the broker is frozen, but without request metrics.
+		// Regular scrapes rule out a freeze only if they have request metrics. An exporter in a process of its own
+		// still answers while the broker is frozen, but without those.
 		if broker.Counter(diagnose.SignalHeartbeat25).Known && l.rulesOutFreeze(broker.Scrapes.Times) {
 			return coordinatorView{}, false
 		}
 	}
 
-	// Consumers that hang on a shared dependency also time out together, or are restarted together.
+	// Losses in many groups needn't be the coordinator's fault. Consumers that hang on a shared database also time out
+	// together, or are restarted together.
 	if l.hungWhileCoordinatorAnswered() || l.rulesOutFreeze(l.history.listAnswerTimes()) {
 		return coordinatorView{}, false
 	}
@@ -148,7 +152,8 @@ func (l *loss) wentWithMostOfCoordinatorsGroups() bool {
 	return nearlyAllHit && l.survivors == 0 && isDatedToMinute
 }
 
-// rulesOutFreeze reports whether the coordinator's answers leave no room for a freeze that would end the member's session.
+// rulesOutFreeze reports whether the coordinator answered so regularly before the drop that it can't have frozen for
+// long enough to end the member's session. answeredAt has the times of its answers.
 func (l *loss) rulesOutFreeze(answeredAt []time.Time) bool {
 	freeze := cmp.Or(l.silenceSureToExpire(), defaultSession-defaultHeartbeat)
 
@@ -187,8 +192,9 @@ func (l *loss) expiredOneSessionAfterLoad(started time.Time) bool {
 	return l.sessionTimeout() > 0 && elapsed >= l.minSilenceToExpire() && elapsed <= l.sessionTimeout()+groupLoadTime
 }
 
-// keptSessionAfter reports whether a member without commits stayed for so long after its coordinator was back that its
-// heartbeats must have arrived. Its silence reaches back to its join, and would take in any restart since.
+// keptSessionAfter reports whether the member stayed in the group for so long after its coordinator came back that its
+// heartbeats must have arrived. It applies only to a member without useful commits. Such a member's silence counts from
+// its join, and would otherwise blame any restart of the broker since then.
 func (l *loss) keptSessionAfter(back time.Time) bool {
 	return !l.hasBusySilence() && l.sessionTimeout() > 0 && l.droppedAfter.Sub(back) > l.sessionTimeout()+groupLoadTime
 }
@@ -238,9 +244,8 @@ func (l *loss) expiredAfterReload(resumed time.Time) bool {
 	return wasRelisted && l.expiredOneSessionAfterLoad(resumed)
 }
 
-// slowHeartbeatMS is the 99th percentile of a heartbeat's time at the broker
-// from which it counts as overloaded. A healthy one takes a few milliseconds; no
-// run has measured the limit itself.
+// slowHeartbeatMS is the 99th percentile of the time for a heartbeat, in milliseconds, above which a broker counts as
+// overloaded. A healthy broker takes a few milliseconds. The limit itself is an estimate, and wasn't measured.
 const slowHeartbeatMS = 1000
 
 // findCoordinatorOverload finds heartbeats that took over a second at the broker. That only counts if other

@@ -13,9 +13,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// A member can neither heartbeat nor commit while its coordinator is away. It may give up and join under a new id, and
-// its old one then expires a session timeout after the coordinator has loaded the group. Neither its silence nor its
-// successor says anything about the consumer.
+// A member can neither send heartbeats nor commit while its coordinator is away. It may give up and join under a new
+// id. Its old id then expires one session timeout after a coordinator has loaded the group. That looks like a replaced
+// process, but says nothing about the consumer.
 
 // findCoordinatorOutage finds an outage that cut the member off for long enough to end its session.
 func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
@@ -33,7 +33,7 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: outage}, true
 	}
 
-	// A restart that the broker's metrics show says more than an election does.
+	// If the broker's metrics show its restart, that is better evidence than a leader election.
 	if broker := l.history.coordinator(); broker != nil {
 		if restart, _ := l.findCoordinatorRestart(broker); restart.sure {
 			return coordinatorView{}, false
@@ -72,7 +72,8 @@ func (l *loss) findCoordinatorElection() (coordinatorView, bool) {
 	return coordinatorView{}, false
 }
 
-// reconnectedAfter reports whether the member's client took a new id after a moment, as one does that lost its coordinator.
+// reconnectedAfter reports whether the member's client joined under a new id from the same host after a moment, as a
+// client does that has lost its coordinator.
 func (l *loss) reconnectedAfter(at time.Time) bool {
 	if l.dropListing < 0 {
 		return false
@@ -100,10 +101,11 @@ func (s *groupHistory) listedBy(id string, at time.Time) bool {
 	return slices.ContainsFunc(s.listings, func(l listing) bool { return !l.From.After(at) && l.Has(id) })
 }
 
-// dropReconnections forgets the static members that only took a new id because their coordinator was away.
-func (s *groupHistory) dropReconnections() {
+// forgetReconnections removes from s.replaced the static members that took a new member id only because their
+// coordinator was away.
+func (s *groupHistory) forgetReconnections() {
 	s.replaced = slices.DeleteFunc(s.replaced, func(replaced *loss) bool {
-		// Measure a copy: no other rule expects a replaced member to have a silence.
+		// Measure a copy, because the other rules expect a replaced member's silence to be unset.
 		l := *replaced
 		l.measureSilence()
 
@@ -144,7 +146,7 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 	commits := l.listCommitTimes()
 	began := timeline.Span{From: outage.From.Add(-l.usualCommitInterval()), To: outage.To}
 
-	// Only a pause that ended counts. A member that sent nothing more may as well have been stopped then.
+	// Only a pause that ended with another commit counts. A member that never committed again may have been stopped.
 	for i := 1; i < len(commits); i++ {
 		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.usualCommitInterval()
 		if isUnusual && began.Holds(commits[i-1]) {
@@ -161,8 +163,8 @@ func (l *loss) hadHungBy(at time.Time) bool {
 	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
 }
 
-// hungWhileCoordinatorAnswered reports whether the member had hung before any freeze that could have gone unnoticed.
-// It is only asked where no outage was seen that the member fell silent with.
+// hungWhileCoordinatorAnswered reports whether the member had already been hanging one session before its drop, so that
+// an unnoticed freeze of the coordinator can't be the cause. The caller must have ruled out the outages that were seen.
 func (l *loss) hungWhileCoordinatorAnswered() bool {
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
 	return l.history.seesNeighbours() && l.hadHungBy(l.droppedAfter.Add(-session))
@@ -189,8 +191,9 @@ func nameOutageSubject(outage diagnose.GroupOutage) string {
 	return fmt.Sprintf("broker %d, the coordinator,", outage.Broker)
 }
 
-// countMissingSinceOutage returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
-// be counted instead: a consumer is back under its new id before its old one expires, so none follows the loss.
+// countMissingSinceOutage returns how many members the groups of these losses lack, compared with before the outage.
+// Counting rejoins wouldn't work: after an outage a consumer is back under a new id before its old id expires, so no
+// rejoin follows the loss.
 func countMissingSinceOutage(lost []*loss) (missing int) {
 	counted := map[*groupHistory]bool{}
 	for _, l := range lost {

@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// exportedFacts is what follows from a Kafka exporter's series about one group.
+// exportedFacts is what a Kafka exporter, such as a lag exporter, has reported to Prometheus about one group.
 type exportedFacts struct {
 	facts *Membership
 	group *diagnose.ExportedGroup
@@ -40,7 +40,6 @@ func (x *exportedFacts) cite(field, value string) diagnose.Citation {
 	return facts.Cite(x.path+"."+field, value, x.facts.Evidence.Exported.Reading)
 }
 
-// samplesInWindow keeps the samples that lie in the diagnosis's window.
 func (x *exportedFacts) samplesInWindow(samples []diagnose.Sample) []diagnose.Sample {
 	var kept []diagnose.Sample
 	for _, sample := range samples {
@@ -51,7 +50,6 @@ func (x *exportedFacts) samplesInWindow(samples []diagnose.Sample) []diagnose.Sa
 	return kept
 }
 
-// measureLagTrend is the trend of the exporter's lag series.
 func (x *exportedFacts) measureLagTrend() (lagTrend, bool) {
 	trend, isRecent := timeline.MeasureSeriesTrend(x.group.Lag, x.facts.From(), x.facts.At())
 	return newLagTrend(trend), isRecent
@@ -69,7 +67,6 @@ type memberCount struct {
 	coversWindow bool
 }
 
-// countMembers sums up the exporter's member count over the window.
 func (x *exportedFacts) countMembers() memberCount {
 	samples := x.samplesInWindow(x.group.Members)
 	if len(samples) < 2 {
@@ -248,7 +245,7 @@ func (f *Membership) membershipKnown(id string) bool {
 		return false
 	case len(past.losses) > 0, past.hasSeenMembers() && past.baselineKnown():
 		return true
-	case past.isBetweenRuns(): // the member that an exporter saw go was a job's last run
+	case past.isBetweenRuns(): // a member that an exporter saw go was just the end of a job's run
 		return true
 	default:
 		return group.Usable() && f.Stability(group).Changed

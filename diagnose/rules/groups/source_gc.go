@@ -28,8 +28,9 @@ func newGCView(l *loss) gcView {
 	return gcView{known: true, spent: spent, cite: citeClient(client, diagnose.SignalGC, words)}
 }
 
-// findEarlierGCView returns the collection that evicted the same client before, if it hasn't been scraped since this
-// loss. A JVM answers no scrape while it collects.
+// findEarlierGCView returns the GC pause of the same client's previous eviction, if that was caused by garbage
+// collection and the client is gone again. A JVM answers no scrape while it collects, so the present pause can't be
+// measured yet.
 func (l *loss) findEarlierGCView() gcView {
 	previous := l.findPreviousLoss()
 	if previous == nil || previous.client.trouble != collectedGarbage || l.rejoin != nil {
@@ -42,7 +43,6 @@ func (l *loss) findEarlierGCView() gcView {
 	return view
 }
 
-// citeClient returns a citation of one of a client's signals.
 func citeClient(client *diagnose.Client, signal diagnose.Signal, words string) diagnose.Citation {
 	return facts.Cite("clients["+client.ClientID+"]."+string(signal), words, client.Signals[signal].Reading)
 }
@@ -51,7 +51,8 @@ func citeClient(client *diagnose.Client, signal diagnose.Signal, words string) d
 // action or cause, and the JMX exporter doesn't.
 type gcKind struct{ collector, action, cause string }
 
-// gcSplit tells the exporters of one JVM apart by the labels that they split its time by.
+// gcSplit says by which labels an exporter splits a JVM's GC time. Two exporters of the same JVM are told apart by
+// this, so that their times aren't added up.
 type gcSplit struct{ byAction, byCause bool }
 
 // measureGC returns how long a client's JVM stood still for garbage collection: from its last scrape at or before
@@ -63,7 +64,8 @@ func measureGC(client *diagnose.Client, from, to time.Time) (spent time.Duration
 	return sumCollections(byKind), len(byKind) > 0
 }
 
-// measureCollections is [measureGC] for each kind of collection. It is empty where that is unknown.
+// measureCollections returns the time that each kind of garbage collection took, over the same span as [measureGC]. It
+// is empty if that is unknown.
 func measureCollections(client *diagnose.Client, from, to time.Time) map[gcKind]time.Duration {
 	metric := client.Signals[diagnose.SignalGC]
 	if !metric.Usable() {
@@ -85,7 +87,8 @@ func measureCollections(client *diagnose.Client, from, to time.Time) map[gcKind]
 			continue
 		}
 
-		// The target was scraped without this series, so no such collection had run yet.
+		// Some exporters create a series only at the first collection of its kind. If an earlier scrape lacks it, its
+		// value then was 0.
 		if kind.isCreatedAtFirstUse() && samples[0].T.After(before.Add(sameScrape)) {
 			samples = startAtZero(samples, before, after)
 		}
@@ -114,8 +117,8 @@ func (k gcKind) isConcurrent() bool {
 // collection of its kind.
 func (k gcKind) isCreatedAtFirstUse() bool { return k.action != "" }
 
-// startAtZero gives a counter that appeared after the scrape before the value 0 there, and at the scrape after if it
-// appeared later still.
+// startAtZero adds zero samples to a counter that didn't exist yet at the scrape at time before. It adds one at before,
+// and another at after if the counter first appeared later than that.
 func startAtZero(samples facts.Chain, before, after time.Time) facts.Chain {
 	zeros := facts.Chain{{T: before}}
 	if samples[0].T.After(after.Add(sameScrape)) {
@@ -125,7 +128,8 @@ func startAtZero(samples facts.Chain, before, after time.Time) facts.Chain {
 	return append(zeros, samples...)
 }
 
-// sumCollections adds up the kinds of collection. Where two exporters serve one JVM, each has all of its time.
+// sumCollections adds up the time of all kinds of garbage collection. If two exporters serve the same JVM, each reports
+// the whole time, so the larger total is taken.
 func sumCollections(byKind map[gcKind]time.Duration) time.Duration {
 	bySplit := map[gcSplit]time.Duration{}
 	for kind, spent := range byKind {

@@ -73,8 +73,8 @@ func (l *loss) expiredAfterStaticLeave() bool {
 	return l.sessionTimeout() > 0 && l.droppedBy.Sub(member.StateAt) >= l.sessionTimeout()
 }
 
-// findStaticLeave reads from a KIP-848 group's records that a static member left (member epoch -2) and didn't
-// return within its session timeout.
+// findStaticLeave reports whether a KIP-848 group's records show that this static member left temporarily (member epoch
+// -2) before its drop. Such a member has left by itself.
 func (l *loss) findStaticLeave() (signalView, bool) {
 	member, record := l.findLastKIP848State()
 	if record < 0 || member.Epoch != diagnose.EpochLeftForNow {

@@ -60,12 +60,13 @@ var commonNames = []string{
 	"consumer", "group", "kafka", "client", "service", "worker", "rdkafka", "sarama", "app", "pod", "prod",
 }
 
-// logsSilence reports whether the loss is known only from a log, which says that the member's session expired.
+// logsSilence reports whether a log is the only evidence of the loss, and says that the member's session expired.
 func (l *loss) logsSilence() bool {
 	return l.isFromLogOnly() && l.hasLogLine(diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 }
 
-// hasClientLog reports whether the loss is known only from a log, and the client wrote a line of it.
+// hasClientLog reports whether a log is the only evidence of the loss, and at least one of its lines about the loss is
+// from the client and not from a broker.
 func (l *loss) hasClientLog() bool {
 	return l.isFromLogOnly() && l.anyLogLine(func(f diagnose.LogFinding) bool { return f.By != "broker" })
 }
@@ -80,8 +81,8 @@ func (l *loss) onlyAutoCommitFailed() bool {
 	return !l.text.Has(diagnose.LogCommitFailed, diagnose.LogMemberUnknown, diagnose.LogHeartbeatUnknown)
 }
 
-// downstreamWasFailing reports whether the log shows errors of a downstream system from 5 minutes, the default
-// max.poll.interval.ms, before a rejected commit.
+// downstreamWasFailing reports whether the log shows errors of a database or service that began at least 5 minutes
+// before a rejected commit. That is the default max.poll.interval.ms, so those errors may have made a poll late.
 func (l *loss) downstreamWasFailing() bool {
 	failingFor := l.text.After(diagnose.LogDownstreamTrouble,
 		diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown)
@@ -95,12 +96,14 @@ func (l *loss) rejectedWithoutPollLimit() bool {
 	return !lib.HasPollLimit() && l.hasLogLine(diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 }
 
-// committedPastRebalance reports whether a commit or join was rejected a minute or more after a rebalance began, with
-// no join in between. That is past the default rebalance timeout of every client without a poll limit.
-func (l *loss) committedPastRebalance() bool { return len(l.findMissedRebalance()) > 0 }
+// wasRejectedLongAfterRebalance reports whether a commit or join was rejected a minute or more after a rebalance began,
+// with no join in between. It applies to clients without max.poll.interval.ms, whose default rebalance timeout is at
+// most a minute.
+func (l *loss) wasRejectedLongAfterRebalance() bool { return len(l.findMissedRebalance()) > 0 }
 
-// findMissedRebalance returns the indexes of the lines that show the rebalance of committedPastRebalance, the latest
-// first. A rejected heartbeat doesn't count: after so long without one, the session may have expired just as well.
+// findMissedRebalance looks for a rebalance that began a minute or more before the member's commit or join was
+// rejected, with no join in between. It returns the indexes of the log lines that show that rebalance, the latest
+// first. A rejected heartbeat doesn't count as the rejection, since the session may simply have expired.
 func (l *loss) findMissedRebalance() []int {
 	if !l.isFromLogOnly() || !l.rejectedWithoutPollLimit() {
 		return nil
@@ -131,8 +134,9 @@ func (l *loss) logsJoinSince(from time.Time) bool {
 	return between.Has(diagnose.LogJoined, diagnose.LogSynced, diagnose.LogStabilized)
 }
 
-// formatTimeSinceRebalance words the time from the missed rebalance to the rejection. Where several lines show either,
-// it is a lower bound: the earlier ones may be about another rebalance.
+// formatTimeSinceRebalance words the time from the start of the missed rebalance to the member's rejection. If several
+// lines show either event, it says "at least", because it counts from the latest rebalance, which may not be the missed
+// one.
 func (l *loss) formatTimeSinceRebalance() string {
 	lines := l.findMissedRebalance()
 	if len(lines) == 0 {
@@ -149,8 +153,8 @@ func (l *loss) formatTimeSinceRebalance() string {
 	return elapsed
 }
 
-// logsOnlySessionTimeout reports whether, beside live evidence, the member has logged that no heartbeat got an answer,
-// and no line names another reason for its loss.
+// logsOnlySessionTimeout reports whether the member has logged that its session timed out, and no line names another
+// reason for its loss. It applies only if Kafka shows the loss too.
 func (l *loss) logsOnlySessionTimeout() bool {
 	if l.isFromLogOnly() || !l.hasLogLine(diagnose.LogSessionTimedOut) {
 		return false
@@ -166,11 +170,12 @@ func (l *loss) logsOnlySessionTimeout() bool {
 	)
 }
 
-// logsClose says that a log names a close as the reason of a leave. A KIP-848 leave
-// gives none.
+// logsClose reports whether a log says that the member left because it was closed. A KIP-848 member's leave gives no
+// reason.
 func (l *loss) logsClose() bool { return l.hasLogLine(diagnose.LogMemberClosed) }
 
-// logShowsProcessRan tells a network failure (Yes) from a frozen process (No) by the client's log.
+// logShowsProcessRan tells from the client's log whether its process kept running while its session expired. Yes points
+// to a network failure, and No to a frozen process.
 func (l *loss) logShowsProcessRan() diagnose.Answer {
 	for _, i := range l.logLines {
 		line := l.history.facts.Evidence.LogText.Findings[i]
@@ -192,9 +197,10 @@ func (l *loss) logShowsProcessRan() diagnose.Answer {
 	return diagnose.Unknown
 }
 
-// librdkafkaTimeoutShowsProcessRan is logShowsProcessRan for librdkafka's lines about a session timeout. They give the
-// time since the last answer, from line.Low to line.High ms. That is the session timeout if the process ran, and more if
-// it froze (measured: 6.0 s and 11.0 s for 6 s; librdkafka checks every second).
+// librdkafkaTimeoutShowsProcessRan tells from librdkafka's lines about a session timeout whether the process was
+// running (Yes) or frozen (No). Those lines give the time since the coordinator's last answer, which ranges from
+// line.Low to line.High ms. librdkafka checks every second, so a running process reports about its session timeout, and
+// a frozen one more. (Measured with a timeout of 6 s: 6.0 s and 11.0 s.)
 func (l *loss) librdkafkaTimeoutShowsProcessRan(line diagnose.LogFinding) diagnose.Answer {
 	sessionMS := l.sessionTimeout().Milliseconds()
 
@@ -202,7 +208,7 @@ func (l *loss) librdkafkaTimeoutShowsProcessRan(line diagnose.LogFinding) diagno
 	if sessionMS == 0 {
 		switch {
 		case line.High >= line.Low*13/10 && line.Low > 0:
-			return diagnose.No // the session timeout is at most the lowest time, and one is far longer
+			return diagnose.No // the lowest time is at least the session timeout, and another is far longer
 		case line.Count >= 2 && line.High <= line.Low*103/100:
 			return diagnose.Yes // the time is always the same, so it is the session timeout
 		default:

@@ -9,14 +9,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// These functions decide which log lines are about a loss. A given line is one that somebody handed to the bot.
+// These functions decide which log lines are about a loss. A "given" line is one that a person pasted or uploaded. A
+// "fetched" line is one that the bot read from a log store itself.
 
-// matchesGivenLine reports whether a given line is about this loss. It trusts whoever gave the line that it is about this
-// group's trouble, unless the line itself says otherwise. A line with a time is about its client's nearest loss, and
-// one without about its last.
+// matchesGivenLine reports whether a line that a person pasted is about this loss. The person is trusted to have pasted
+// this group's log, unless the line names another group. A line with a timestamp belongs to its client's nearest loss,
+// and a line without one to the latest.
 func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 	switch {
-	case line.Kind == diagnose.LogMemberClosed: // it would make the answer calmer, which only a measurement may do
+	case line.Kind == diagnose.LogMemberClosed: // a close would lower the urgency, which pasted text must not do
 		return false
 	case l.history.isLineOfOtherGroup(line):
 		return false
@@ -42,7 +43,7 @@ func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 			return false
 		}
 
-		// Of two consumers, the log is that of the one whose member id it has.
+		// If the pasted log has the member id of only one of two consumers, it is that consumer's log.
 		isOtherNamed := slices.Contains(ownIDs, other.member.ID)
 		if isNamed != isOtherNamed && !l.rejoinedAs(other) && !other.rejoinedAs(l) {
 			return isOtherNamed && line.MayBeWithin(other.spanOfItsLogLines())
@@ -58,8 +59,9 @@ func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 	return !slices.ContainsFunc(l.history.losses, fitsBetter) && !slices.ContainsFunc(l.history.earlier, fitsBetter)
 }
 
-// hasLossBeforePaste reports whether a member that can have written a given line had gone by the time that the line was
-// given. People paste the log of an eviction and then restart the consumers, and the log says nothing of that restart.
+// hasLossBeforePaste reports whether a member that can have written a pasted line had already been lost when the line
+// was pasted. The line then belongs to that loss and not to a later one. People often paste the log of an eviction, and
+// then restart the consumers.
 func (s *groupHistory) hasLossBeforePaste(line diagnose.LogFinding) bool {
 	fitsLine := func(l *loss) bool {
 		return l.droppedBy.Before(line.GivenAt) && l.mayHaveWritten(line) && line.MayBeWithin(l.spanOfItsLogLines())
@@ -68,7 +70,8 @@ func (s *groupHistory) hasLossBeforePaste(line diagnose.LogFinding) bool {
 	return slices.ContainsFunc(s.losses, fitsLine) || slices.ContainsFunc(s.earlier, fitsLine)
 }
 
-// listMemberIDsGivenWith returns the member ids that the client which wrote a given line has logged as its own.
+// listMemberIDsGivenWith returns the member ids that appear in the same pasted log as the line, written by the same
+// process.
 func (s *groupHistory) listMemberIDsGivenWith(line diagnose.LogFinding) []string {
 	if line.By == "broker" {
 		return nil
@@ -89,7 +92,8 @@ func (s *groupHistory) listMemberIDsGivenWith(line diagnose.LogFinding) []string
 	return ids
 }
 
-// rejoinedUpon reports whether a line tells of an eviction while the member was out, and the member was back right after.
+// rejoinedUpon reports whether a line tells of an eviction, was written while the member was out of its group, and was
+// followed by the member's return within seconds.
 func (l *loss) rejoinedUpon(line diagnose.LogFinding) bool {
 	if l.rejoin == nil || !slices.Contains(evictionLines, line.Kind) {
 		return false
@@ -123,8 +127,9 @@ func clientIDOfLine(line diagnose.LogFinding) string {
 	return clientID
 }
 
-// mayHaveWritten reports whether a given line can be this member's. It may have been given before the loss: a client may
-// log its trouble one session timeout before it is evicted.
+// mayHaveWritten reports whether the member can have written a pasted line, by client id, pod and time. The line may
+// have been pasted shortly before the drop, since a client can log its trouble one session timeout before it is
+// evicted.
 func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 	if clientID := clientIDOfLine(line); clientID != "" && clientID != l.member.ClientID {
 		return false
@@ -138,16 +143,17 @@ func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 	return !l.droppedAfter.After(latestDrop)
 }
 
-// distanceFromLastSession returns how long before or after the member's last session a line was written; 0 within it.
+// distanceFromLastSession returns how far a line's time lies outside the last session timeout before the member's drop.
+// It is 0 for a line from within that time.
 func (l *loss) distanceFromLastSession(line diagnose.LogFinding) time.Duration {
 	sessionBegan := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession))
 
 	return max(0, sessionBegan.Sub(line.Last), line.First.Sub(l.droppedBy))
 }
 
-// fitsTimeBetter reports whether a line's time fits this loss better than another. Only the time can tell, as Java's
-// consumers all have the same client id. Clocks may differ by a minute, but a line from within one member's last session
-// shows that they don't.
+// fitsTimeBetter reports whether a line's time fits this loss better than the other loss. Often only the time can tell,
+// since the replicas of a Java application share their client id. The log's clock may be a minute off, so this loss
+// must be nearer by more than a minute. For a line from within this member's last session, a few seconds are enough.
 func (l *loss) fitsTimeBetter(other *loss, line diagnose.LogFinding) bool {
 	// A client that learns of its eviction rejoins. An id that never came back may be that of an abandoned JoinGroup.
 	switch {
@@ -223,7 +229,6 @@ func (l *loss) findLogLines() []int {
 	return indexes
 }
 
-// anyLogLine reports whether one of the log lines about this loss matches.
 func (l *loss) anyLogLine(matches func(line diagnose.LogFinding) bool) bool {
 	for _, i := range l.logLines {
 		if matches(l.history.facts.Evidence.LogText.Findings[i]) {
@@ -239,7 +244,8 @@ func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool { return slices.Contains(kinds, line.Kind) })
 }
 
-// isOfSameClient reports whether a given line is from the member's application, whenever it was written.
+// isOfSameClient reports whether a pasted line is from the member's application, whenever it was written. That is so
+// unless the line names another group or client id.
 func (l *loss) isOfSameClient(line diagnose.LogFinding) bool {
 	if line.GivenAt.IsZero() || l.history.isLineOfOtherGroup(line) {
 		return false

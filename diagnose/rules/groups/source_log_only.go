@@ -24,7 +24,8 @@ func Losses(s *text.Log, id string) []*loss {
 		group: &diagnose.Group{ID: id, Coordinator: -1},
 	}
 
-	// A line belongs to the first loss that isn't over, and has no line about another member.
+	// Each line is added to the first loss that isn't over and has no line about a different member. Without such a
+	// loss, the line starts a new one.
 	var losses, ongoing []*loss
 	for _, line := range groupLines.Only(text.LossKinds...) {
 		namesOtherMember := func(other int) bool { return areAboutDifferentMembers(s.All[line], s.All[other]) }
@@ -46,7 +47,7 @@ func Losses(s *text.Log, id string) []*loss {
 	for _, l := range losses {
 		l.readMemberAndTime()
 		l.addRepeatedClientLines()
-		l.readSignals()
+		l.inferViewsFromLog()
 		l.decision = weighClues(l.matchClues())
 	}
 
@@ -55,8 +56,9 @@ func Losses(s *text.Log, id string) []*loss {
 	return losses
 }
 
-// areSeparateEvictions reports whether a line names a timer, and a later one is about another loss. That is so if the
-// client has rejoined in between, or if the later one names another timer long after.
+// areSeparateEvictions reports whether two log lines are about two different losses. The earlier line must name a
+// timeout or a rejected SyncGroup. Then the later line is about another loss if the client rejoined in between, or if
+// it names a different timeout long afterwards.
 func areSeparateEvictions(group text.Scope, earlier, later diagnose.LogFinding) bool {
 	timers := []diagnose.LogKind{diagnose.LogPollTimeout, diagnose.LogSessionTimedOut, diagnose.LogSyncUnknown}
 	if earlier.Last.IsZero() || earlier.Kind == later.Kind || !slices.Contains(timers, earlier.Kind) {
@@ -75,8 +77,9 @@ func areSeparateEvictions(group text.Scope, earlier, later diagnose.LogFinding) 
 	return own.JoinedBetween(earlier.Last, later.First) || (slices.Contains(timers, later.Kind) && distance > logcause.Pause)
 }
 
-// linkLossesOfOneConsumer notes under which id each lost member came back, since each eviction gives a consumer a new one.
-// Replicas share a client id too, but their member ids overlap in time.
+// linkLossesOfOneConsumer sets loggedNext, which links each loss in a log to the same consumer's next loss. A consumer
+// gets a new member id after each eviction, so the link goes by client id. Replicas share a client id too, but their
+// member ids are in use at the same time.
 func linkLossesOfOneConsumer(losses []*loss) {
 	for i, next := range losses {
 		nextLine := next.text.S.All[next.logLines[0]]
@@ -100,7 +103,8 @@ func linkLossesOfOneConsumer(losses []*loss) {
 	}
 }
 
-// newLogOnlyLoss returns a loss in which all that records, snapshots and the watcher would tell is marked as unknown.
+// newLogOnlyLoss returns a loss that only a log shows. All fields that would come from Kafka or the watcher are marked
+// as unknown.
 func newLogOnlyLoss(past *groupHistory, groupLines text.Scope) *loss {
 	return &loss{
 		history:     past,
@@ -152,8 +156,9 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, outcome, nil)}
 }
 
-// listLoggedCandidates returns the causes that an undecided loss's lines leave, the likeliest first. Among those that
-// no line speaks for or against, the timers lead. The join's comes last of them, since its client mostly logs that.
+// listLoggedCandidates returns the possible causes of an undecided loss that only a log shows, the likeliest first.
+// Among causes that fit equally well, the timeouts come first. A missing SyncGroup is the last of those, because a
+// client usually logs that in so many words.
 func (l *loss) listLoggedCandidates() []diagnose.Alternative {
 	usualOrder := []diagnose.Class{diagnose.SessionTimeout, diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.JoinSyncRace}
 	place := func(class diagnose.Class) int {
@@ -174,7 +179,8 @@ func (l *loss) listLoggedCandidates() []diagnose.Alternative {
 		return candidates
 	}
 
-	// A commit from outside the group is likelier than a missing SyncGroup, whose member has nothing to commit yet.
+	// The client may be committing without having joined. That is likelier than a missing SyncGroup, since a member
+	// without an assignment has nothing to commit.
 	outsider := diagnose.Alternative{Class: diagnose.StrayCommits, Because: "no line shows that it was ever a member"}
 	afterTimers := slices.IndexFunc(candidates, func(c diagnose.Alternative) bool { return place(c.Class) >= place(diagnose.JoinSyncRace) })
 	if afterTimers < 0 {
@@ -211,8 +217,9 @@ func areAboutDifferentMembers(a, b diagnose.LogFinding) bool {
 	return client != "" && len(member) > kip848IDLength && !strings.HasPrefix(member, client)
 }
 
-// addRepeatedClientLines adds to a loss the lines that its client wrote around that time. Most of a client's lines name
-// no member, so one log finding holds them for all of that client's losses.
+// addRepeatedClientLines adds to the loss those repeated lines that its client wrote at about that time. Most of a
+// client's lines name no member id, so a single log finding sums them up for all of that client's losses, and has to be
+// shared among them.
 func (l *loss) addRepeatedClientLines() {
 	ownLine := l.text.S.All[l.logLines[0]]
 	loggedAt := ownLine.First
@@ -252,19 +259,22 @@ func (l *loss) readMemberAndTime() {
 		l.member.ClientID = cmp.Or(l.member.ClientID, idPrefix)
 	}
 
-	// The member that gave up on the group's leader is healthy. The lost one is the leader, which the line doesn't name.
+	// The line is from a healthy member that gave up waiting for the group's leader. The lost member is the leader,
+	// which the line doesn't name.
 	if l.hasLogLine(diagnose.LogLeaderDisconnect) {
 		l.member = diagnose.RecordMember{}
 	}
 }
 
-// readSignals fills in what metrics and records would tell of a loss that only a log shows.
-func (l *loss) readSignals() {
+// inferViewsFromLog sets from log lines what the broker's counters and the group's records would otherwise show:
+// whether the member left by itself, whether its process lived, its successor, and the coordinator's health.
+func (l *loss) inferViewsFromLog() {
 	if l.hasLogLine(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
 		l.leave.answer = diagnose.Yes
 	}
 
-	// A rejected heartbeat shows that the process lived, unless it was being stopped: it sends requests until it is gone.
+	// A rejected heartbeat shows that the process survived. That doesn't hold for a process that was being stopped,
+	// which sends requests until it is gone.
 	if l.hasLogLine(diagnose.LogHeartbeatUnknown) && !l.text.Stopped(text.LossKinds...) {
 		l.oldIDUse.answer = diagnose.Yes
 	}
@@ -323,8 +333,8 @@ func (l *loss) followedCoordinatorMove() bool {
 	return l.text.Where(l.wasLoggedInLastSession).Has(diagnose.LogGroupLoaded)
 }
 
-// minGroupsHitTogether is the number of groups that lose members at the same time for which no
-// single client or host is to blame.
+// minGroupsHitTogether is how many groups must lose members in the same second for the coordinator to be blamed, and
+// not a client or its host.
 const minGroupsHitTogether = 3
 
 // countGroupsHitAt is how many groups lost members within a second of a moment.
@@ -363,10 +373,11 @@ func (l *loss) describeLoggedLoss() string {
 	return who + " is out of its group by a LeaveGroup request, and these lines don't say why." + l.explainRejection()
 }
 
-// vagueLeave matches the details of a leave that are no reason.
+// vagueLeave matches the logged reasons for a LeaveGroup that explain nothing, such as "not provided".
 var vagueLeave = regexp.MustCompile(`^(?:not provided.*|leave|.*left the consumer group|)$`)
 
-// explainRejection returns sentences on a rejection whose own words would mislead. It is empty for any other.
+// explainRejection returns sentences that explain a rejected request whose log line would mislead. For example, a
+// rejected commit mentions max.poll.interval.ms whatever the cause. It is empty for other lines.
 func (l *loss) explainRejection() string {
 	if l.hasLogLine(diagnose.LogHeartbeatOld) {
 		return " Its heartbeat was rejected because a rebalance had gone on without it."

@@ -9,10 +9,10 @@ import (
 // A client id doesn't show who wrote a line: replicas share theirs, and every librdkafka client is "rdkafka" by default.
 // These functions go by the line's origin, which is its pod or host.
 
-// logOrigin is what the fetched lines of one origin say about who runs there.
+// logOrigin is what the fetched log lines of one pod or host show about the consumers that run there.
 type logOrigin struct {
 	namesGroup, namesOtherGroup bool
-	// hosts are those of the group's members whose ids it has logged.
+	// hosts are the hosts of those members of the group whose ids appear in these lines.
 	hosts []string
 }
 
@@ -29,8 +29,8 @@ func (l *loss) isFromOtherPod(line diagnose.LogFinding) bool {
 	return slices.ContainsFunc(l.history.facts.Evidence.PodList, func(pod diagnose.Pod) bool { return pod.Name == line.Origin })
 }
 
-// mayBeFromItsOrigin reports whether a line may be from the member's pod or host. A fetched line that names no group
-// must be from the member's pod, or from an origin that names this group alone.
+// mayBeFromItsOrigin reports whether a line may come from the lost member's pod or host. A line that the bot fetched,
+// and that names no group, must be from the member's pod, or from a pod or host whose other lines name only this group.
 func (l *loss) mayBeFromItsOrigin(line diagnose.LogFinding) bool {
 	isFromItsPod := l.pod.pod != nil && line.Origin == l.pod.pod.Name
 
@@ -65,7 +65,8 @@ func (s *groupHistory) describeLogOrigin(name string) (origin logOrigin) {
 	return origin
 }
 
-// namesOtherPollLimit reports whether a fetched poll timeout names another limit than the member's record has.
+// namesOtherPollLimit reports whether a fetched line about a poll timeout names a different max.poll.interval.ms than
+// Kafka has recorded for the member. The line is then another consumer's.
 func (l *loss) namesOtherPollLimit(line diagnose.LogFinding) bool {
 	if line.Kind != diagnose.LogPollTimeout || line.High == 0 || !l.history.isFetched(line) || !l.history.hasRecords() {
 		return false

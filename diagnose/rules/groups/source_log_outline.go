@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 )
 
-// These functions read a consumer's log as a whole. Its stamps often name no zone, so they go by the order of its own
-// lines wherever they can.
+// These functions read a consumer's log as a whole, to learn whether its process ended or restarted. A log's timestamps
+// often have no time zone, so lines are compared with each other, and not with Kafka's clock, wherever possible.
 
 // processFate is what became of a lost member's process.
 type processFate string
@@ -22,7 +22,8 @@ const (
 	fateLived     processFate = "lived"
 )
 
-// compareLastLines orders findings by their last line: by time where both have one, else as they were given.
+// compareLastLines orders log findings by their last line. It goes by time if both have a timestamp, and otherwise by
+// their position in the logs.
 func compareLastLines(a, b diagnose.LogFinding) int {
 	byPlace := cmp.Or(a.GivenAt.Compare(b.GivenAt), cmp.Compare(a.Line, b.Line))
 	if a.Last.IsZero() || b.Last.IsZero() {
@@ -58,8 +59,8 @@ func (l *loss) findOwnLossLine() (_ diagnose.LogFinding, found bool) {
 	return findLastLine(lines)
 }
 
-// listOwnLines returns the findings, or the outline's entries, of some kinds that the member's client may have written
-// at any time.
+// listOwnLines returns the log lines of the given kinds that the member's client may have written, at any time. The
+// kinds must all be findings, or all be entries of the log's outline, such as starts and exits.
 func (l *loss) listOwnLines(kinds ...diagnose.LogKind) []diagnose.LogFinding {
 	evidence := l.history.facts.Evidence
 	if !evidence.Logs.Usable() {
@@ -98,7 +99,8 @@ func (l *loss) mayBeOwnLine(line diagnose.LogFinding, hasLossLine bool) bool {
 		return true
 	}
 
-	// The line names nobody. It counts if its log came with a question about this group.
+	// The line names no group. It counts only if its log came with a question about this group, or names only this
+	// group elsewhere.
 	evidence := l.history.facts.Evidence
 	isAskedAbout := evidence.Target.Group == l.history.group.ID && evidence.LogText.Groups == 0
 
@@ -135,7 +137,8 @@ func (l *loss) readProcessLog() processFate {
 		return fateUnknown
 	}
 
-	// A start after the process had rejoined is another event, such as a deploy.
+	// If the process rejoined before any new start, it survived the loss. A later start is another event, such as a
+	// deploy.
 	rejoinedByItself := slices.ContainsFunc(joins, func(join diagnose.LogFinding) bool {
 		return compareLastLines(join, lossLine) > 0 && !hasLineBetween(starts, lossLine, join)
 	})
@@ -174,7 +177,8 @@ func (l *loss) findLoggedEnd() (_ diagnose.LogFinding, found bool) {
 		return end, !isLongBefore && !wasStartedAgain
 	}
 
-	// A dying process writes no stamp, so its end has that of the line before, which may be much older.
+	// A dying process's last lines have no timestamp. They get that of the line before, which may be much older than
+	// the death.
 	joins := l.listOwnJoins()
 	if !hasLineAfter(joins, end) {
 		from, _ := l.spanOfItsLogLines()
@@ -204,7 +208,7 @@ func (l *loss) isStartAfterLoss(start diagnose.LogFinding) bool {
 	return start.First.After(fellSilent) && start.First.After(l.joined) && !l.isLogAheadOfClock()
 }
 
-// isLogAheadOfClock reports whether the log has lines from the future, so that its stamps aren't in UTC.
+// isLogAheadOfClock reports whether the log has lines from the future, which means that its timestamps aren't in UTC.
 func (l *loss) isLogAheadOfClock() bool {
 	log := l.history.facts.Evidence.LogText
 	isFromFuture := func(line diagnose.LogFinding) bool {
@@ -214,8 +218,9 @@ func (l *loss) isLogAheadOfClock() bool {
 	return slices.ContainsFunc(log.Findings, isFromFuture) || slices.ContainsFunc(log.Outline, isFromFuture)
 }
 
-// logsCrash reports whether, beside live evidence, the member's log shows that its process died without a word about
-// an eviction. A crash is about its client's last loss, and about earlier ones that were as silent.
+// logsCrash reports whether the member's log shows that its process died, and has no line about an eviction. It applies
+// only if Kafka shows the loss too. A logged crash explains the client's last loss, and also earlier ones in which it
+// sent no LeaveGroup or was silent for a session.
 func (l *loss) logsCrash() bool {
 	if l.isFromLogOnly() {
 		return false
@@ -231,8 +236,9 @@ func (l *loss) logsCrash() bool {
 	return l.sentNoLeave() || l.wasSilentForSession() || !slices.ContainsFunc(l.history.losses, isLaterLoss)
 }
 
-// logLacksPollTimeout reports whether the member's log would have a poll timeout's line, and has none. The log must tell
-// of the loss: that of a healthy replica has the same client id, and covers the same time.
+// logLacksPollTimeout reports whether the member's log rules out a poll timeout: its library would have logged one, the
+// log covers that time, and the line isn't there. The log must also tell of this loss. Otherwise it may be the log of a
+// healthy replica, which has the same client id.
 func (l *loss) logLacksPollTimeout() bool {
 	lossLine, hasLossLine := l.findOwnLossLine()
 	if !hasLossLine || lossLine.First.IsZero() || l.history.facts.Evidence.LogText.Dropped > 0 {
@@ -252,10 +258,11 @@ func (l *loss) logLacksPollTimeout() bool {
 		!slices.ContainsFunc(l.listOwnLines(diagnose.LogPollTimeout, diagnose.LogPollOvershoot), mayBeSince)
 }
 
-// findTimeBeforePollTimeout returns a moment on the log's clock at which a poll timeout behind this loss was still to
-// come. It is zero if none is known.
+// findTimeBeforePollTimeout returns how far back the log must reach to rule out a poll timeout for this loss. That is
+// the client's last join or start before the loss, on the log's clock. It is zero if no such moment is known.
 func (l *loss) findTimeBeforePollTimeout(lossLine diagnose.LogFinding) (since time.Time) {
-	// An evicted client also tries to rejoin, in the same moment in which it learns of its eviction.
+	// An evicted client logs an attempt to rejoin in the same moment in which it learns of its eviction. Such a line
+	// doesn't count.
 	for _, line := range slices.Concat(l.listOwnJoins(), l.listOwnLines(diagnose.LogRejoin), l.listOwnLines(diagnose.LogConsumerStarted)) {
 		isAttempt := line.Kind == diagnose.LogRejoin
 		if isAttempt && !l.logsLateSync() && lossLine.Request != diagnose.LogRequestJoinGroup {
@@ -275,7 +282,8 @@ func (l *loss) findTimeBeforePollTimeout(lossLine diagnose.LogFinding) (since ti
 	return since
 }
 
-// measureLogSilence returns the longest silence of the member's log that ended as it learnt of its loss, or 0.
+// measureLogSilence returns the longest gap in the member's log that ended just as the client learnt of its eviction,
+// or 0. Such a gap points to a frozen process.
 func (l *loss) measureLogSilence() (longest time.Duration) {
 	for _, silence := range l.listOwnLines(diagnose.LogSilence) {
 		endsIt := func(line diagnose.LogFinding) bool {
@@ -298,7 +306,7 @@ func (l *loss) findLoggedSettings() diagnose.LogSettings {
 		settings = *listing.Settings
 	}
 
-	// librdkafka lists nothing by default, but names its limit when that runs out.
+	// By default librdkafka doesn't log its settings, but its line about a poll timeout has max.poll.interval.ms.
 	if timeout, found := findLastLine(l.listOwnLines(diagnose.LogPollTimeout)); found && timeout.Low == timeout.High {
 		settings.MaxPollIntervalMS = cmp.Or(settings.MaxPollIntervalMS, timeout.High)
 	}
@@ -306,7 +314,8 @@ func (l *loss) findLoggedSettings() diagnose.LogSettings {
 	return settings
 }
 
-// contradictsSettings reports whether Kafka knows the member by other timeouts.
+// contradictsSettings reports whether Kafka shows a different max.poll.interval.ms or session timeout for the member
+// than the log does.
 func (l *loss) contradictsSettings(logged diagnose.LogSettings) bool {
 	differs := func(known time.Duration, loggedMS int64) bool {
 		return known > 0 && loggedMS > 0 && known.Milliseconds() != loggedMS

@@ -13,7 +13,7 @@ var classicLines = []diagnose.LogKind{
 	diagnose.LogPendingSync, diagnose.LogPendingMember, diagnose.LogNotJoined,
 }
 
-// kip848MemberID matches 16 bytes in base64.
+// kip848MemberID matches the member id of a KIP-848 member, which is 16 bytes in base64.
 var kip848MemberID = regexp.MustCompile(`^[\w+/-]{21}[AQgw](?:==)?$`)
 
 // findLoggedProtocol returns the protocol of a member that only a log shows, or "". What is known of the member

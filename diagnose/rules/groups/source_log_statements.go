@@ -8,9 +8,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
-// A log line that names a timer outranks what the rules infer. This file takes each line for just what it proves.
+// A log line that names a timeout outranks what the rules infer from timing. So the functions here take care to read no
+// more into a line than it proves.
 
-// wakeUpSpan is how close together a client writes the lines about all that it missed while it was frozen.
+// wakeUpSpan is the time within which a client that wakes from a freeze logs everything that it has missed.
 const wakeUpSpan = 10 * time.Second
 
 // logsPollLimit reports whether a log says that the member's max.poll.interval.ms ran out. That doesn't count if
@@ -27,8 +28,9 @@ func (l *loss) logsPollLimit() bool {
 	})
 }
 
-// missedRebalanceFirst reports whether a rebalance had waited its whole timeout for the member, which polled until
-// then. Its poll timer began a moment later, as it does in a callback that blocks.
+// missedRebalanceFirst reports whether a rebalance timed out on the member before its poll timer ran out. That happens
+// when a rebalance callback blocks: the poll timer starts a moment after the rebalance, and the client logs a poll
+// timeout that isn't the cause.
 func (l *loss) missedRebalanceFirst() bool {
 	if l.missedRevokeDeadline() {
 		return true
@@ -44,7 +46,8 @@ func (l *loss) sessionExpiredBefore(pollTimeout diagnose.LogFinding) bool {
 	}
 
 	isLoggedWithIt := func(line diagnose.LogFinding) bool {
-		// Without Kafka to say which loss is meant, the latest one counts too.
+		// If a log is the only evidence, the lines may repeat for several losses. Their last occurrences are then
+		// compared too.
 		endsWithIt := l.isFromLogOnly() && line.Last.Sub(pollTimeout.Last).Abs() <= wakeUpSpan
 		beginsWithIt := line.First.Sub(pollTimeout.First).Abs() <= wakeUpSpan
 
@@ -55,14 +58,15 @@ func (l *loss) sessionExpiredBefore(pollTimeout diagnose.LogFinding) bool {
 		return true
 	}
 
-	// Clocks may differ, so the order of the line and the drop counts only where the drop fits the session.
+	// The log's clock may be off. So a poll timeout that is logged after the drop is dismissed only if the drop also
+	// matches the session timeout.
 	wasDroppedBefore := pollTimeout.First.Sub(l.droppedBy) > wakeUpSpan
 
 	return wasDroppedBefore && l.wasSilentForSession() && l.tooSoonAfterCommitForPollLimit()
 }
 
 // logsExpiry reports whether the coordinator's log says that the member's session ran out. That proves only that its
-// heartbeats stopped, which some clients' do at a poll timeout.
+// heartbeats stopped. Some clients also stop them at a poll timeout.
 func (l *loss) logsExpiry() bool {
 	return l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 }
@@ -70,8 +74,9 @@ func (l *loss) logsExpiry() bool {
 // logsLateSync reports whether the member's SyncGroup was rejected, so that it was dropped after its JoinGroup.
 func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown) }
 
-// logsExpiredNewID reports whether the coordinator rejected a JoinGroup with an id that it had only just handed out.
-// Java's line says so. With any client a second rejection shows it, if no join succeeded in between.
+// logsExpiredNewID reports whether the coordinator rejected a JoinGroup because the member id that it had just handed
+// out had already expired. Java's log line says so. For other clients it shows as a second rejected JoinGroup with no
+// successful join in between.
 func (l *loss) logsExpiredNewID() bool {
 	if !l.isFromLogOnly() || l.hasLogLine(diagnose.LogSessionTimedOut) {
 		return false
@@ -128,8 +133,9 @@ func (l *loss) logShowsProcessLived() bool {
 	})
 }
 
-// usedIDThatLeavingForgets reports whether a classic member used its old id after the drop. Some clients still send a
-// commit after they have left, so a rejected one says nothing where the poll timer fits.
+// usedIDThatLeavingForgets reports whether a classic member used its old id after the drop, which speaks against a poll
+// timeout: a client that leaves the group forgets its id. Some clients still send one commit after leaving. So a
+// rejected commit alone doesn't count if the timing fits a poll timeout.
 func (l *loss) usedIDThatLeavingForgets() bool {
 	if !l.usedOldID() || !l.history.isClassic() {
 		return false
@@ -138,8 +144,9 @@ func (l *loss) usedIDThatLeavingForgets() bool {
 	return l.oldIDUse.byHeartbeat || (!l.pollDeadline().isDue() && !l.exceededPollLimitWhileCommitting())
 }
 
-// logsFormerCoordinator reports whether librdkafka says that its session timed out at a broker which no longer
-// coordinates the group. That says nothing of the broker if the process had frozen, or others got answers meanwhile.
+// logsFormerCoordinator reports whether librdkafka logged a session timeout at a broker that no longer coordinates the
+// group, so that this broker may have been the trouble. The answer is false if the consumer's process had frozen, or if
+// other members' commits were accepted meanwhile.
 func (l *loss) logsFormerCoordinator() bool {
 	present := l.history.group.Coordinator
 	hasMoved := present >= 0 && l.findSilentBroker() != present
@@ -167,7 +174,8 @@ const (
 	stateReconciling memberState = "RECONCILING"
 )
 
-// isFencingLine reports whether Java's KIP-848 client says in which state it was fenced. That is the line's detail.
+// isFencingLine reports whether a line is the one in which Java's KIP-848 client says that it was fenced. The line's
+// Detail is the member's state at that time, such as STABLE.
 func isFencingLine(line diagnose.LogFinding) bool {
 	return line.Kind == diagnose.LogHeartbeatUnknown && line.By == "java" && line.Detail != ""
 }

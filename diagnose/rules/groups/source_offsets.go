@@ -13,33 +13,41 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// Without __consumer_offsets, the watcher's samples of a member's offsets stand in for its commits. They show when it
-// stopped, which the deadlines read, and whether records waited, which tells an eviction from a clean exit.
+// If __consumer_offsets can't be read, the watcher's samples of a member's committed offsets take the place of its
+// commits. They show when the member stopped, from which its deadlines are computed. They also show whether unread
+// records waited, which tells an eviction from a normal close.
 
 const (
-	// shortestStall is a wait that a clean shutdown rarely causes. It takes three samples without a commit.
+	// shortestStall is the shortest wait of unread records that counts as a stall. A normal close rarely takes that
+	// long. It is three samples without a commit.
 	shortestStall = 15 * time.Second
 	// coarseInterval is how far apart samples may be before a whole session can hide between two of them.
 	coarseInterval = 25 * time.Second
 )
 
-// stall is what the samples show of the time before a member's drop.
+// stall is what the watcher's samples of a member's committed offsets show of the time before its drop.
 type stall struct {
 	timeline.SampledPause
-	// isSampled says that there are samples, and field is where the group's evidence has them.
+	// isSampled says that the watcher has samples of the member's offsets. field names the part of the group's evidence
+	// that holds them, for citations.
 	isSampled bool
 	field     string
-	// isCoarse says that they lie too far apart around the last commit or the drop.
+	// isCoarse says that the samples around the last commit or the drop lie so far apart that a whole session could
+	// hide between two.
 	isCoarse bool
-	// restingSince is as in [diagnose.MemberOffsets].
+	// restingSince is since when the member's committed offsets hadn't moved. It is copied from
+	// [diagnose.MemberOffsets].
 	restingSince time.Time
 
-	// start is when the member stopped. Its From is zero if that may have been before the first sample.
+	// start is the span in which the member stopped working. Its From is zero if the member may have stopped before the
+	// first sample.
 	start timeline.Span
-	// keptRecordsWaiting is Yes after a stall that makes the departure an eviction, and No without any.
+	// keptRecordsWaiting is Yes if unread records waited for so long that the member must have been evicted. It is No
+	// if they waited no longer than usual.
 	keptRecordsWaiting diagnose.Answer
 
-	// inheritedFrom is the member that had stalled on the same records before, and wasPassedOn says that a later one did.
+	// inheritedFrom is an earlier lost member that had stalled on the same records, or nil. wasPassedOn says that a
+	// later member stalled on them too.
 	inheritedFrom *loss
 	wasPassedOn   bool
 }
@@ -47,10 +55,13 @@ type stall struct {
 // isEviction reports whether the member went after a stall.
 func (s *stall) isEviction() bool { return s.keptRecordsWaiting == diagnose.Yes }
 
-// isUnusual reports whether records waited for longer than they had before, however briefly.
+// isUnusual reports whether unread records waited for the member for longer than they usually did, even if only
+// slightly.
 func (s *stall) isUnusual() bool { return s.Waiting.Length() > s.Usual }
 
-// measureStalls reads the samples of the lost members. Whether a short stall counts depends on the other losses.
+// measureStalls sets the stall of each lost member from the watcher's samples, if __consumer_offsets can't be read. It
+// handles all losses together, because a short stall counts only if the group's usual pace is known, or if another
+// member stalled on the same records.
 func (s *groupHistory) measureStalls() {
 	if s.group.History.Usable() || !s.facts.Evidence.Watcher.Usable() {
 		return
@@ -87,7 +98,8 @@ func (s *groupHistory) measureStalls() {
 
 // commitPace is how long records usually wait for a commit in a group.
 type commitPace struct {
-	// expected follows from its software and its learned schedule, and seen from the samples of its lost members.
+	// expected comes from the group's software and the commit schedule that the bot has learned. seen comes from the
+	// samples of the group's lost members.
 	expected, seen time.Duration
 	isSeen         bool
 }
@@ -103,7 +115,8 @@ func (s *groupHistory) findKnownCommitPause() commitPace {
 	return commitPace{expected: max(learned, s.readerKind().CommitInterval)}
 }
 
-// measureStall reads the member's samples, given the indexes of those with its id.
+// measureStall sets l.stall from the samples of the member's offsets. withItsID are the indexes of the entries in the
+// group's LostMembers that have this member's id.
 func (l *loss) measureStall(withItsID []int) {
 	if l.lastListing < 0 {
 		return
@@ -124,8 +137,9 @@ func (l *loss) measureStall(withItsID []int) {
 	}
 }
 
-// findOffsets returns the samples of the member's last stay; a KIP-848 member has several under one id. Where the
-// watcher kept none and all members went together, the sums of the group stand for them.
+// findOffsets returns the samples of the member's offsets from its last time in the group. A KIP-848 member keeps its
+// id, and so may have several sets. If the watcher kept no samples by member, and all members went together, the
+// group's summed offsets are used.
 func (l *loss) findOffsets(withItsID []int) (offsets diagnose.MemberOffsets, field string) {
 	group := l.history.group
 	joined := l.findLastJoin().Add(-clockSkew)
@@ -153,7 +167,8 @@ func (s *groupHistory) rebalancedDuring(span timeline.Span) bool {
 	})
 }
 
-// applyPace dates the member's stop. One that has hardly committed is taken to have the pace of the others.
+// applyPace sets how long records usually waited for the member's commits, and from that the span in which the member
+// stopped. A member with too few commits of its own gets the pace of its group.
 func (l *loss) applyPace(group commitPace) {
 	stalled := &l.stall
 	if !stalled.ShowsPace {
@@ -164,7 +179,7 @@ func (l *loss) applyPace(group commitPace) {
 	stalled.Usual = max(stalled.Usual, group.expected)
 	stalled.start.From = moment.Later(stalled.Commit.From, l.findLastAbsence())
 
-	// A classic member takes part in a rebalance by polling, so it was at work then.
+	// A classic member must poll to take part in a rebalance, so it can't have stopped before its last one.
 	if rebalance, found := l.findLastSampledRebalance(); found {
 		stalled.start.From = moment.Later(stalled.start.From, rebalance.From)
 
@@ -178,7 +193,8 @@ func (l *loss) applyPace(group commitPace) {
 	}
 }
 
-// findLastSampledRebalance returns between which snapshots the last rebalance ended that a classic member took part in.
+// findLastSampledRebalance finds the last rebalance that a classic member took part in. It returns the span between the
+// two snapshots in which that rebalance ended.
 func (l *loss) findLastSampledRebalance() (_ timeline.Span, found bool) {
 	if !l.history.isClassic() {
 		return timeline.Span{}, false
@@ -197,7 +213,8 @@ func (l *loss) findLastSampledRebalance() (_ timeline.Span, found bool) {
 	return timeline.Span{}, false
 }
 
-// inheritStall links the member to the last of some earlier ones that had stalled on the same records.
+// inheritStall links the member to the earlier lost members that had stalled on the same unread records. It marks each
+// of them with wasPassedOn, and sets this member's inheritedFrom to the oldest.
 func (l *loss) inheritStall(earlier []*loss) {
 	restingSince := l.stall.restingSince
 	if !l.stall.isUnusual() || restingSince.IsZero() {
@@ -243,7 +260,9 @@ func (l *loss) wentAmidLeaderStall() bool {
 	return !l.history.listings[l.lastListing].IsSettled() && l.sawLeaderStall()
 }
 
-// mayHaveAwaitedOthers reports whether the member stopped only for a rebalance that needn't have waited for it.
+// mayHaveAwaitedOthers reports whether the member may have stalled only because it was waiting in a rebalance that
+// another member held up. The signs are that the rebalance went on after its drop, or that other members were dropped
+// with it.
 func (l *loss) mayHaveAwaitedOthers() bool {
 	goesOnWithoutIt := l.dropListing >= 0 && l.history.listings[l.dropListing].State == groupstate.PreparingRebalance
 
@@ -291,7 +310,9 @@ func (l *loss) checkNextOwnerStalls() diagnose.Answer {
 	return answer
 }
 
-// measureSampledBacklog is [loss.measureBacklog] by samples. What an inherited stall has piled up is no backlog.
+// measureSampledBacklog does the work of [loss.measureBacklog] from the watcher's samples. For a member that inherited
+// a stall, it returns the backlog of the first member that stalled, since everything after that piled up because of the
+// stall.
 func (l *loss) measureSampledBacklog() (unread float64, behind diagnose.Answer) {
 	first := l
 	for first.stall.inheritedFrom != nil {
@@ -301,7 +322,8 @@ func (l *loss) measureSampledBacklog() (unread float64, behind diagnose.Answer) 
 	return float64(first.stall.Unread), first.stall.WasBehind
 }
 
-// crawled reports whether the member committed until it went, but less than one batch since it had fallen behind.
+// crawled reports whether the member kept committing until it went, but so slowly that it finished less than one batch
+// after it had fallen behind. It may have been committing record by record inside one long batch.
 func (l *loss) crawled() bool {
 	stalled := &l.stall
 	isWithinBatch := stalled.ReadWhileBehind > 0 && stalled.ReadWhileBehind < largestBatch
@@ -309,7 +331,8 @@ func (l *loss) crawled() bool {
 	return !stalled.isUnusual() && stalled.WasBehind == diagnose.Yes && isWithinBatch
 }
 
-// crawledRepeatedly reports whether the member's client was lost twice in a row amid one batch. A deploy ends it once.
+// crawledRepeatedly reports whether the member's client was lost twice in a row, each time while it slowly committed
+// its way through one batch. A deploy would stop it only once.
 func (l *loss) crawledRepeatedly() bool {
 	if !l.crawled() {
 		return false
@@ -340,7 +363,7 @@ func (l *loss) formatStall() string {
 		return ""
 	}
 
-	// Half an interval has passed on average before the first sample, and after the last.
+	// On average, the stall began half a sampling interval before its first sample and ended as long after its last.
 	return "about " + say.Seconds((l.stall.Waiting.Length() + watcherInterval).Round(rounding))
 }
 

@@ -16,8 +16,9 @@ import (
 // Only a lost member's pod shows whether its process ended: neither the brokers nor the client can. The pod never
 // overrules what Kafka saw. If a request came with the old member id, the process lived, whatever its pod did later.
 
-// restartDelay is how long after the drop a restart still has to do with it. Only a restart that was scraped by the
-// drop shows that the process died first: one that hangs is restarted too, by its liveness probe, but later.
+// restartDelay is how long after the drop a pod's restart or deletion is still linked to the loss. Only a restart that
+// is seen by about the time of the drop shows that the process died first. A liveness probe restarts a hanging process
+// too, but later.
 const restartDelay = 2 * time.Minute
 
 // newPodView tells from the member's pod whether its process ended, and how much CPU it was denied.

@@ -13,8 +13,8 @@ import (
 // scrapeGap is a time in which a broker could not be scraped.
 type scrapeGap struct{ from, to time.Time }
 
-// findScrapeGaps returns the gaps in a broker's scrapes that are at least as long as silence. It leaves out those that
-// all brokers share.
+// findScrapeGaps returns the gaps in a broker's scrapes that last at least as long as silence. It leaves out a gap in
+// which no other broker was scraped either, since the monitoring was down then.
 func findScrapeGaps(broker *facts.Broker, silence time.Duration) []scrapeGap {
 	minGap := minScrapeGap(broker, silence)
 	if minGap <= 0 {
@@ -32,8 +32,9 @@ func findScrapeGaps(broker *facts.Broker, silence time.Duration) []scrapeGap {
 	return gaps
 }
 
-// answeredDuring reports whether the group's coordinator answered the watcher while its scrapes failed. After an outage,
-// the answers may be those of a broker that took the group over.
+// answeredDuring reports whether the group's coordinator answered the watcher during a gap in its scrapes, so that it
+// wasn't frozen. Answers don't count if the watcher saw an outage then, since they may be from a broker that took the
+// group over.
 func (s *groupHistory) answeredDuring(gap scrapeGap) bool {
 	overlapsGap := func(outage diagnose.GroupOutage) bool {
 		return outage.From.Before(gap.to) && (outage.To.IsZero() || outage.To.After(gap.from))
@@ -65,8 +66,8 @@ func (s *groupHistory) listAnswerTimes() []time.Time {
 	})
 }
 
-// minScrapeGap is the length from which a gap between scrapes counts: the given silence, and more than one
-// missed scrape.
+// minScrapeGap is the shortest gap between a broker's scrapes that may be a freeze. It is at least silence, and long
+// enough for two missed scrapes.
 func minScrapeGap(broker *facts.Broker, silence time.Duration) time.Duration {
 	return max(silence, 5*broker.Scrapes.Every/2)
 }
@@ -90,13 +91,11 @@ func monitoringWasDown(f *facts.Facts, from, to time.Time, except *facts.Broker)
 	return hasOthers
 }
 
-// describe words the gap for a clue.
 func (g scrapeGap) describe(broker *facts.Broker) string {
 	return fmt.Sprintf("broker %d, the coordinator, could not be scraped for %s from %s",
 		broker.ID, say.Span(g.to.Sub(g.from)), say.Clock(g.from))
 }
 
-// cite returns the citation of the gap.
 func (g scrapeGap) cite(broker *facts.Broker) diagnose.Citation {
 	words := fmt.Sprintf("broker %d sent no metrics from %s to %s", broker.ID, say.Clock(g.from), say.Clock(g.to))
 

@@ -48,7 +48,8 @@ func (l *loss) attributeLeaveRequests(coordinator *facts.Broker, leaves facts.Co
 	from := l.droppedAfter.Add(-clockSkew)
 	to := l.droppedBy.Add(clockSkew)
 
-	// A step holds all requests between two scrapes, so any neighbour that was lost between them may have sent one.
+	// The counter shows only the total between two scrapes. So any member of another group that was lost between those
+	// scrapes may have sent one of the requests.
 	all, neighbours := past.countCoordinatorLosses(from, to)
 	_, neighboursInSteps := past.countCoordinatorLosses(widenToSteps(leaves.Steps, from, to))
 	view := signalView{n: sumOverlappingSteps(leaves.Steps, from, to), rivals: all - neighbours + neighboursInSteps}
@@ -70,7 +71,7 @@ func (l *loss) attributeLeaveRequests(coordinator *facts.Broker, leaves facts.Co
 	case view.n == 0:
 		view.answer = diagnose.No
 		view.cite = cite(fmt.Sprintf("it didn't leave by itself: no LeaveGroup request at broker %d", coordinator.ID))
-		if !l.isStatic() { // a static member sends none at a poll timeout either
+		if !l.isStatic() { // a static member sends no LeaveGroup at a poll timeout either
 			view.cite.Excludes = diagnose.PollInterval
 		}
 	case l.droppedBy.Sub(l.droppedAfter) > leaveWithin:
@@ -92,7 +93,8 @@ func (l *loss) attributeLeaveRequests(coordinator *facts.Broker, leaves facts.Co
 	return view
 }
 
-// restartedBeforeNextScrape reports whether what the broker counted at a moment was lost with its process.
+// restartedBeforeNextScrape reports whether the broker restarted between a moment and its next scrape, so that whatever
+// it had counted at that moment was never scraped.
 func restartedBeforeNextScrape(broker *facts.Broker, at time.Time) bool {
 	next := slices.IndexFunc(broker.Scrapes.Times, at.Before)
 	if next < 0 {
@@ -104,12 +106,11 @@ func restartedBeforeNextScrape(broker *facts.Broker, at time.Time) bool {
 	return restarted
 }
 
-// leaveWithin is how well the moment of the drop must be known to call a
-// LeaveGroup request the member's own: consumers that come and go between two
-// looks of the watcher send them too.
+// leaveWithin is how precisely the drop must be dated for a counted LeaveGroup request to be taken as the member's.
+// Over a longer time, consumers that came and went unseen may have sent it.
 const leaveWithin = time.Minute
 
-// sumOverlappingSteps sums the steps that can lie in (from, to].
+// sumOverlappingSteps adds up a counter's increases between scrapes, for all scrape intervals that overlap (from, to].
 func sumOverlappingSteps(steps []facts.Step, from, to time.Time) float64 {
 	sum := 0.0
 	for _, step := range steps {
@@ -120,7 +121,7 @@ func sumOverlappingSteps(steps []facts.Step, from, to time.Time) float64 {
 	return sum
 }
 
-// widenToSteps extends (from, to] over the steps that can lie in it.
+// widenToSteps extends (from, to] to cover every overlapping scrape interval in which the counter rose.
 func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time) {
 	start = from
 	end = to
@@ -134,8 +135,9 @@ func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time)
 	return start, end
 }
 
-// unknownMemberSignals count UNKNOWN_MEMBER_ID. Whether a heartbeat or a commit gets it first is a race, so only
-// their sum means anything; commits count once a partition.
+// unknownMemberSignals are the counters of UNKNOWN_MEMBER_ID errors on heartbeats and commits. It is a race which of an
+// evicted member's requests is rejected first, so only their sum means anything. A rejected commit counts once for each
+// partition.
 var unknownMemberSignals = [...]diagnose.Signal{
 	diagnose.SignalHeartbeat25,
 	diagnose.SignalOffsetCommit25,
@@ -143,7 +145,8 @@ var unknownMemberSignals = [...]diagnose.Signal{
 	diagnose.SignalStreamsBeat25,
 }
 
-// oldIDSignals add the requests of a member that was dropped during a rebalance, which may never send a heartbeat.
+// oldIDSignals are unknownMemberSignals, and the same errors on JoinGroup and SyncGroup. A member that is dropped
+// during a rebalance may send only those requests.
 var oldIDSignals = append(unknownMemberSignals[:], diagnose.SignalJoinGroup25, diagnose.SignalSyncGroup25)
 
 // checkOldIDUse tells from the coordinator's UNKNOWN_MEMBER_ID errors whether the member id was used after the
@@ -154,7 +157,8 @@ func (l *loss) checkOldIDUse() signalView {
 		return signalView{why: "the coordinator's metrics were not read", unreadable: true}
 	}
 
-	// A KIP-848 member's first request is a ConsumerGroupHeartbeat, so the other counters alone say nothing.
+	// An evicted KIP-848 member is first rejected on a ConsumerGroupHeartbeat. Without that counter, zero errors on
+	// other requests prove nothing.
 	if !l.history.isClassic() && !coordinator.Counter(diagnose.SignalGroupBeat25).Known {
 		return signalView{why: "UNKNOWN_MEMBER_ID errors of ConsumerGroupHeartbeat are not exported", unreadable: true}
 	}
@@ -199,8 +203,8 @@ func (l *loss) checkOldIDUse() signalView {
 	}
 
 	if view.n == 0 {
-		// A member that was silent is rejected only when it wakes up, right before it rejoins. One that was removed is
-		// rejected at its next heartbeat.
+		// A member that was frozen is rejected only when it wakes, right before it rejoins. So zero errors prove
+		// nothing until the coordinator has been scraped after the rejoin.
 		mayBeRejectedAtRejoin := l.rejoin != nil && (l.rejoin.sameID || !l.sentLeave())
 		if mayBeRejectedAtRejoin && lastScrape.Before(l.rejoin.at) {
 			return signalView{why: "the coordinator has not been scraped since its return"}
@@ -222,8 +226,9 @@ func (l *loss) checkOldIDUse() signalView {
 	return view
 }
 
-// describeNoErrors says that a member got no error with a code after a moment, for as long as the counters' samples show
-// that. The errors that they do show are known to be another's.
+// describeNoErrors words that the coordinator counted no error with this code for the member after from, and for how
+// long the counters show that. If the counters did rise, the caller must have found those errors to be another
+// member's, and the words say that none can be tied to this one.
 func describeNoErrors(coordinator *facts.Broker, code string, from time.Time, signals ...diagnose.Signal) string {
 	none := fmt.Sprintf("no %s at broker %d", code, coordinator.ID)
 	var firstKnown, lastScrape time.Time
@@ -260,11 +265,12 @@ func (l *loss) errorsMayBeNeighbours(counted []rejection) bool {
 		return true
 	}
 
-	// A member that leaves at its poll limit forgets its id, so an unwatched group is as likely a source.
+	// A member that leaves at its poll limit forgets its id, and shouldn't be rejected. So the errors may as well be
+	// from a group that nobody watched.
 	return !l.history.knowsNeighboursSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit()
 }
 
-// countOwnErrors sums the steps of listPossiblyOwnErrors.
+// countOwnErrors adds up the increases of a broker-wide error counter that may be this member's errors.
 func (l *loss) countOwnErrors(steps ...facts.Step) (sum float64) {
 	for _, step := range l.listPossiblyOwnErrors(steps...) {
 		sum += step.N
@@ -273,15 +279,17 @@ func (l *loss) countOwnErrors(steps ...facts.Step) (sum float64) {
 	return sum
 }
 
-// listPossiblyOwnErrors returns the steps of a broker-wide error counter that can be this member's. A rejected client
-// rejoins at once, so errors long after its return are another's, and so are old ones while it is still gone.
+// listPossiblyOwnErrors returns the increases of a broker-wide error counter that may be this member's errors. A
+// rejected client rejoins at once. So errors long after the member's return aren't its own. While it is still gone,
+// only errors right after the drop or in the last moments can be.
 func (l *loss) listPossiblyOwnErrors(steps ...facts.Step) []facts.Step {
 	slack := 2*l.history.coordinator().Scrapes.Every + l.heartbeatInterval()
 	if !l.sentLeave() {
 		slack += max(l.sessionTimeout(), defaultSession)
 	}
 
-	// Only a member that had fallen silent can wake up minutes later. One that was removed at work is rejected at once.
+	// Only a member that had fallen silent can wake up and be rejected minutes later. A member that was removed while
+	// it worked is rejected at once.
 	mayBePaused := !l.sentLeave() && !l.leftRightAfterCommit()
 
 	canBeOwn := func(at time.Time) bool {

@@ -14,7 +14,8 @@ import (
 // A coordinator's counters are shared by all its groups, which are each other's neighbours. A counter that stays at
 // zero is evidence about each of them. One that rises is evidence about a group only if no neighbour accounts for it.
 
-// backgroundMoments is the number of separate moments from which a counter's rise counts as background noise.
+// backgroundMoments is how often something must happen in the window to count as background noise: a counter's
+// unexplained rise, or a group's loss of members.
 const backgroundMoments = 3
 
 // listLosses returns the window's losses by coordinator. Those of a group in the evidence come from its history,
@@ -40,7 +41,8 @@ func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	return byCoordinator
 }
 
-// listSeenLosses returns the losses of all groups, each from the source that has counted its coordinator's groups.
+// listSeenLosses returns the losses of all groups in the cluster. For each coordinator they come from
+// __consumer_offsets if that was read for all its groups, and otherwise from the watcher.
 func (f *Membership) listSeenLosses() []diagnose.Loss {
 	var losses []diagnose.Loss
 
@@ -52,7 +54,8 @@ func (f *Membership) listSeenLosses() []diagnose.Loss {
 
 	for _, recorded := range f.Evidence.Departures.Losses {
 		if f.countRecordedGroupsAt(recorded.Coordinator).known {
-			// After allows for a whole rebalance timeout, within which all losses would seem to come together.
+			// A recorded loss may be dated only to within a rebalance timeout, in which all losses would seem
+			// simultaneous. So it is taken to lie within a heartbeat interval before its record.
 			recorded.After = moment.Later(recorded.After, recorded.By.Add(-defaultHeartbeat))
 			losses = append(losses, recorded)
 		}
@@ -86,11 +89,11 @@ func (f *Membership) losesMembersOften(group string) bool {
 // countCoordinatorLosses counts the losses at the group's coordinator that can lie in a span: all, and those of
 // other groups.
 func (s *groupHistory) countCoordinatorLosses(from, to time.Time) (all, neighbours int) {
-	return s.lossCache.atCoordinator.get(s.sortCoordinatorLosses).countWithin(from, to)
+	return s.lossCache.atCoordinator.get(s.splitCoordinatorLosses).countWithin(from, to)
 }
 
 func (losses coordinatorLosses) countWithin(from, to time.Time) (all, neighbours int) {
-	// The offsets topic lists the same members as the watcher, so the two counts aren't added up.
+	// __consumer_offsets and the watcher show the same lost members, so the larger count is taken and not the sum.
 	neighbours = max(losses.neighbours.countWithin(from, to), losses.recorded.countWithin(from, to))
 
 	return losses.own.countWithin(from, to) + neighbours, neighbours
@@ -98,15 +101,17 @@ func (losses coordinatorLosses) countWithin(from, to time.Time) (all, neighbours
 
 // coordinatorLosses are the losses at a group's coordinator.
 type coordinatorLosses struct {
-	// recorded are the neighbours' losses as the offsets topic has them.
+	// own are this group's losses, and neighbours those of the coordinator's other groups. recorded are the other
+	// groups' losses according to __consumer_offsets alone.
 	own, neighbours, recorded lossTimes
-	// withoutLeave are the neighbours' losses that may have been evictions.
+	// withoutLeave are the other groups' losses for which no LeaveGroup request was counted, and which may therefore be
+	// evictions.
 	withoutLeave lossTimes
-	// ofCalmNeighbours leaves out the groups that lose members often.
+	// ofCalmNeighbours are the losses of the other groups, without those groups that lose members all the time.
 	ofCalmNeighbours []diagnose.Loss
 }
 
-func (s *groupHistory) sortCoordinatorLosses() coordinatorLosses {
+func (s *groupHistory) splitCoordinatorLosses() coordinatorLosses {
 	var own, neighbours, recorded []diagnose.Loss
 	for _, lost := range s.facts.losses[s.group.Coordinator] {
 		if lost.Group == s.group.ID {
@@ -131,7 +136,8 @@ func (s *groupHistory) sortCoordinatorLosses() coordinatorLosses {
 	return sorted
 }
 
-// lossTimes are the earliest and the latest moments of some losses, each list in its own order of time.
+// lossTimes holds, for some losses, the earliest and the latest moment at which each can have happened. Each list is
+// sorted by itself, so the same index needn't mean the same loss.
 type lossTimes struct{ after, by []time.Time }
 
 func newLossTimes(losses []diagnose.Loss) (times lossTimes) {
@@ -154,8 +160,8 @@ func (t lossTimes) countWithin(from, to time.Time) int {
 	return max(0, begun-over)
 }
 
-// hasBackground reports whether a counter of the coordinator keeps rising by more than this group's losses
-// explain. explains returns one loss's share of a step.
+// hasBackground reports whether a counter of the coordinator keeps rising by more than this group's losses explain.
+// explains returns how much of one increase a loss accounts for.
 func (s *groupHistory) hasBackground(signal diagnose.Signal, explains func(*loss, facts.Step) float64) bool {
 	coordinator := s.coordinator()
 	if coordinator == nil {
@@ -177,8 +183,8 @@ func (s *groupHistory) hasBackground(signal diagnose.Signal, explains func(*loss
 	return unexplainedSteps >= backgroundMoments
 }
 
-// hasUnexplainedLeaves reports whether the coordinator got LeaveGroup requests that no known loss accounts for, as
-// from members that were gone before their first record or the watcher's next sweep.
+// hasUnexplainedLeaves reports whether the coordinator counted LeaveGroup requests that no known loss accounts for.
+// They may come from members that left again before any group record or snapshot listed them.
 func (s *groupHistory) hasUnexplainedLeaves(leaves facts.Counter) bool {
 	return slices.ContainsFunc(leaves.Within(s.facts.From(), s.facts.At()), func(step facts.Step) bool {
 		known, _ := s.countCoordinatorLosses(step.From.Add(-clockSkew), step.At.Add(clockSkew))
@@ -206,9 +212,10 @@ func (s *groupHistory) measureBackground() {
 	s.hasUnknownSenders = hasForeignErrors || hasUnseenChurn
 }
 
-// mayHaveRejectedNeighbour reports whether a member that another group lost can have got an UNKNOWN_MEMBER_ID. One that
-// was evicted can get any, whenever it wakes. One that a LeaveGroup took out can still commit at the end of its batch,
-// but sends a heartbeat only if it was removed, and then at once.
+// mayHaveRejectedNeighbour reports whether a counted UNKNOWN_MEMBER_ID error may belong to a member that another group
+// of the coordinator lost. An evicted member can get that error on any request, whenever it wakes. A member that left
+// can still get it on a commit at the end of its batch. It gets it on a heartbeat only if an admin removed it, and then
+// at once.
 func (s *groupHistory) mayHaveRejectedNeighbour(rejected rejection) bool {
 	if !s.knowsNeighboursSince(s.facts.From()) { // a group that lost one member may have lost another unseen
 		_, lostAtAll := s.countCoordinatorLosses(s.facts.From(), s.facts.At())
@@ -221,7 +228,7 @@ func (s *groupHistory) mayHaveRejectedNeighbour(rejected rejection) bool {
 	}
 
 	_, lostJustThen := s.countCoordinatorLosses(rejected.From.Add(-exactWithin), rejected.At)
-	evicted := s.lossCache.atCoordinator.get(s.sortCoordinatorLosses).withoutLeave
+	evicted := s.lossCache.atCoordinator.get(s.splitCoordinatorLosses).withoutLeave
 
 	return rejected.ofCommit || lostJustThen > 0 || evicted.countWithin(s.facts.From(), rejected.At) > 0
 }
@@ -253,7 +260,7 @@ func (l *loss) findPeers() peers {
 	var found peers
 	lostAtAnyTime := map[string]bool{}
 
-	for _, other := range past.lossCache.atCoordinator.get(past.sortCoordinatorLosses).ofCalmNeighbours {
+	for _, other := range past.lossCache.atCoordinator.get(past.splitCoordinatorLosses).ofCalmNeighbours {
 		lostAtAnyTime[other.Group] = true
 
 		isLater := other.After.After(l.droppedBy.Add(sameMoment))
@@ -290,7 +297,8 @@ type groupCount struct {
 
 func (c groupCount) cite(words string) diagnose.Citation { return facts.Cite(c.path, words, c.reading) }
 
-// countGroupsAt returns the count that was read with the departures, or else the watcher's.
+// countGroupsAt returns how many of a coordinator's groups kept or lost members. It prefers the count from
+// __consumer_offsets to the watcher's.
 func (f *Membership) countGroupsAt(broker int32) groupCount {
 	if recorded := f.countRecordedGroupsAt(broker); recorded.known {
 		return recorded
@@ -301,7 +309,8 @@ func (f *Membership) countGroupsAt(broker int32) groupCount {
 	return findGroupCount(broker, watcher.StableGroups, "watcher.stable_groups", watcher.Reading)
 }
 
-// countRecordedGroupsAt returns the count that stands in for a watcher's, where none has seen the whole window.
+// countRecordedGroupsAt returns how many of a coordinator's groups kept or lost members, according to
+// __consumer_offsets. That is read only if no watcher has seen the whole window.
 func (f *Membership) countRecordedGroupsAt(broker int32) groupCount {
 	departures := f.Evidence.Departures
 

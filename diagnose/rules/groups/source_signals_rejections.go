@@ -10,22 +10,24 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// A coordinator's count of UNKNOWN_MEMBER_ID names no group, and rises later than the eviction: a frozen client sends
-// nothing until it wakes. It is rejected then, and joins again at once. So its return dates its errors.
+// A coordinator's count of UNKNOWN_MEMBER_ID errors names no group, and rises later than the eviction, because a frozen
+// client sends nothing until it wakes. The client is rejected then, and joins again at once. So errors that are counted
+// just when a member returns are probably that member's.
 
-// rejectionFit says how well a loss explains a rise of that count.
+// rejectionFit says how well a loss explains a rise in the coordinator's count of UNKNOWN_MEMBER_ID errors.
 type rejectionFit int
 
 const (
-	// notRejected: the member was still in the group then, or had long been back, or had left and forgotten its id.
+	// notRejected: the member can't have got the errors. It was still in the group, or had long been back, or had left
+	// and forgotten its id.
 	notRejected rejectionFit = iota
-	// maybeRejected: it was out of the group, and may have sent a request.
+	// maybeRejected: the member was out of the group, and may have sent a request.
 	maybeRejected
-	// rejectedAtReturn: it came back just then.
+	// rejectedAtReturn: the member came back just when the errors were counted.
 	rejectedAtReturn
 )
 
-// fitRejection compares the loss with one step of its coordinator's count.
+// fitRejection says how well this loss explains one increase in the coordinator's count of UNKNOWN_MEMBER_ID errors.
 func (l *loss) fitRejection(step facts.Step) rejectionFit {
 	if !step.At.After(l.droppedAfter) || l.decision.is(diagnose.RollingDeploy) {
 		return notRejected
@@ -46,7 +48,8 @@ func (l *loss) fitRejection(step facts.Step) rejectionFit {
 	}
 }
 
-// returnedWith reports whether the member came back during a step, or a rebalance later.
+// returnedWith reports whether the member came back between the two scrapes that show a counter's increase, or within
+// the time of a rebalance after them.
 func (l *loss) returnedWith(step facts.Step) bool {
 	return l.rejoin != nil && l.rejoin.at.After(step.From.Add(-clockSkew)) && l.rejoin.at.Before(step.At.Add(exactWithin))
 }
@@ -61,7 +64,8 @@ func (s *groupHistory) listRejections() []facts.Step {
 	var steps []facts.Step
 	for _, signal := range oldIDSignals {
 		for _, step := range coordinator.Counter(signal).Steps {
-			// After a restart the series comes back with its first error, and that step reaches back to the start.
+			// After a broker's restart, the series reappears only with its first error, so the increase seems to reach
+			// back to the restart. It really came after the previous scrape.
 			step.From = moment.Later(step.From, coordinator.Scrapes.Before(step.At))
 			steps = append(steps, step)
 		}
@@ -72,8 +76,8 @@ func (s *groupHistory) listRejections() []facts.Step {
 	return steps
 }
 
-// citeSharedRejections cites errors that may also be a neighbour's. They prove nothing, so they are shown only to whoever
-// asks about them.
+// citeSharedRejections cites UNKNOWN_MEMBER_ID errors that may be this member's or another group's. They prove nothing,
+// so they are cited only if the question or the alert is about that error.
 func (l *loss) citeSharedRejections() diagnose.Citation {
 	evidence := l.history.facts.Evidence
 
@@ -92,12 +96,12 @@ func (l *loss) citeSharedRejections() diagnose.Citation {
 	return cite
 }
 
-// unreadRise is how long before an alert a counter is taken to have risen, where it wasn't read.
+// unreadRise is how long before an alert its error counter is assumed to have risen, if the counter wasn't read.
 const unreadRise = 2 * time.Minute
 
-// RateRejections says how well a finding's lost members explain the UNKNOWN_MEMBER_ID errors that had come by a moment.
-// The last rise before it counts most, since that set off an alert, and then any other. The rating is 0 if the members
-// can't have got the errors. isRated is false for a finding without lost members.
+// RateRejections says how well a finding's lost members explain the UNKNOWN_MEMBER_ID errors that were counted by
+// onset, which is when an alert began. The last increase before onset weighs most, since that one set off the alert.
+// The rating is 0 if the members can't have got the errors. isRated is false for a finding without lost members.
 func (f *Membership) RateRejections(finding diagnose.Finding, onset time.Time) (rating int, isRated bool) {
 	group := f.SubjectGroup(finding.Subject)
 	if group == nil {
@@ -108,7 +112,7 @@ func (f *Membership) RateRejections(finding diagnose.Finding, onset time.Time) (
 	losses := past.lossesDecidedFor(finding.Class)
 
 	if len(losses) == 0 {
-		losses = past.losses // the finding is about what followed from them, or leaves their cause open
+		losses = past.losses // the finding is about an effect of the losses, or leaves their cause open
 	}
 	if len(losses) == 0 || finding.Class == diagnose.StrayCommits {
 		return 0, false
@@ -118,7 +122,7 @@ func (f *Membership) RateRejections(finding diagnose.Finding, onset time.Time) (
 	if len(steps) == 0 {
 		assumed := facts.Step{From: onset.Add(-unreadRise), At: onset}
 
-		return 1 + int(findBestFit(losses, assumed)), true // an assumption rules nobody out
+		return 1 + int(findBestFit(losses, assumed)), true // the increase is only assumed, so the rating is never 0
 	}
 
 	rating = int(findBestFit(losses, steps...))

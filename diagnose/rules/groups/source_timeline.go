@@ -21,16 +21,16 @@ func (s *groupHistory) findLosses() {
 	}
 
 	s.mergeSimultaneousLosses()
-	s.partitionLosses()
+	s.splitLossesByKind()
 }
 
-// handleRelisted handles a lost member id that is listed again. A classic member never gets its id back, so the
-// loss was an artefact of two clocks or of a coordinator's reload, and is cancelled. A KIP-848 member keeps its
-// id, and has rejoined.
+// handleRelisted handles a lost member id that appears in a later member list. A classic member never gets its id back,
+// so the loss wasn't real: two clocks disagreed, or the coordinator reloaded the group. That loss is cancelled. A
+// KIP-848 member keeps its id, and has rejoined.
 func (s *groupHistory) handleRelisted(l *loss, again listing) {
 	withinClockSkew := again.From.Sub(l.droppedBy) <= 2*clockSkew
 	dropIsRecord := l.dropRecord().KIP848 && s.listings[l.dropListing].Record == l.record
-	recordsShowBoth := dropIsRecord && again.Record > l.record // then one clock dated the drop and the return
+	recordsShowBoth := dropIsRecord && again.Record > l.record // the broker's clock dated both, so clock skew can't explain them
 
 	switch {
 	case s.isClassic():
@@ -45,7 +45,7 @@ func (s *groupHistory) handleRelisted(l *loss, again listing) {
 	}
 }
 
-// cancelDrop marks a loss that never happened, for partitionLosses to leave out.
+// cancelDrop marks a loss as one that never happened, so that splitLossesByKind leaves it out.
 func (l *loss) cancelDrop() { l.droppedBy = time.Time{} }
 
 // addLoss records that a member is in listing last and not in listing drop.
@@ -82,8 +82,8 @@ func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 	return l
 }
 
-// countSurvivorsBetween counts the members that two listings both have. Every loss between them asks, so the answer
-// is cached.
+// countSurvivorsBetween counts the members that are in both of two listings. The result is cached, since all members
+// that were lost between those listings need it.
 func (s *groupHistory) countSurvivorsBetween(last, drop int) int {
 	pair := [2]int{last, drop}
 	if survivors, known := s.survivorCounts[pair]; known {
@@ -102,8 +102,8 @@ func (s *groupHistory) countSurvivorsBetween(last, drop int) int {
 	return survivors
 }
 
-// mergeMember merges what all listings know of a member: its timeouts are only in records. Its partitions are
-// the last it held up to listing last.
+// mergeMember combines what all listings know of a member, since no single one has everything: only group records have
+// its timeouts. Its partitions are the last that it held up to the listing with index last.
 func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	merged := diagnose.RecordMember{ID: id}
 	for i, listed := range s.listings {
@@ -140,7 +140,8 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	return merged
 }
 
-// assignedAt is the end of the last rebalance that it took part in, zero where no record lists it.
+// assignedAt returns when the last rebalance that the member took part in ended. It is zero if no group record lists
+// the member.
 func (l *loss) assignedAt() time.Time {
 	for _, listed := range slices.Backward(l.history.listings[:l.lastListing+1]) {
 		if listed.Record >= 0 && listed.Has(l.member.ID) {
@@ -150,8 +151,8 @@ func (l *loss) assignedAt() time.Time {
 	return time.Time{}
 }
 
-// compareRecords compares a record with the one before; the first record has none. Every loss of a record asks, so
-// the answer is cached.
+// compareRecords returns who stayed and who joined between a group record and the one before. The result is empty for
+// the first record. It is cached, since all members that one record drops need it.
 func (s *groupHistory) compareRecords(record int) memberChange {
 	if change, known := s.changes[record]; known {
 		return change
@@ -168,12 +169,13 @@ func (s *groupHistory) compareRecords(record int) memberChange {
 	return s.changes[record]
 }
 
-// dropRecord is the listing of the record that no longer has the member, zero when there is none yet.
+// dropRecord returns the member list of the first group record that no longer has the member. It is zero if there is no
+// such record yet.
 func (l *loss) dropRecord() listing { return l.history.membership.ListingOf(l.record) }
 
-// partitionLosses sorts the losses into those of the window, earlier ones and replaced static members, and drops
+// splitLossesByKind sorts the losses into those of the window, earlier ones and replaced static members, and drops
 // cancelled ones.
-func (s *groupHistory) partitionLosses() {
+func (s *groupHistory) splitLossesByKind() {
 	var inWindow []*loss
 	for _, l := range s.losses {
 		switch {
@@ -236,7 +238,7 @@ func (s *groupHistory) addWatcherLosses() {
 		}
 
 		if recordsCoverWindow && seen.After.Before(s.facts.From()) && !s.listedAfter(seen.MemberID, s.facts.From()) {
-			continue // the records show no such loss in the window, so it was just before
+			continue // the group's records show no such loss in the window, so it came just before
 		}
 
 		member := s.mergeMember(seen.MemberID, len(s.listings))
@@ -261,7 +263,8 @@ func (s *groupHistory) addWatcherLosses() {
 	}
 }
 
-// narrowByWatcher narrows the time of the drop to the watcher's loss i, if the two overlap.
+// narrowByWatcher narrows the time of the drop to the span in which the watcher saw the member go, if the two overlap.
+// i is the index of seen in Watcher.Losses.
 func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	after := seen.After.Add(-clockSkew)
 	by := seen.By.Add(clockSkew)
@@ -274,8 +277,9 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	l.droppedBy = moment.Earlier(l.droppedBy, by)
 }
 
-// findLossOf returns the known loss that the watcher saw too, nil without one. A KIP-848 member may be lost twice under
-// one id, so there it is the nearest to the watcher's interval, which is as long as the watcher was cut off.
+// findLossOf returns the already known loss that matches one which the watcher saw, or nil. withItsID are the indexes
+// of the losses with that member id. A KIP-848 member can be lost twice under one id, so the loss nearest to the
+// watcher's time is taken, if it is within a minute.
 func (s *groupHistory) findLossOf(seen diagnose.Loss, withItsID []int) *loss {
 	var nearest *loss
 	shortest := time.Minute
@@ -332,8 +336,8 @@ func (s *groupHistory) hasFirstRecord() bool {
 	return s.hasRecords() && (s.firstRecord().Generation <= 1 || s.watchedBeforeFirstRecord())
 }
 
-// watchedBeforeFirstRecord reports whether the watcher ran before the oldest record and hadn't seen the group,
-// so that this record is its first even at generation 2.
+// watchedBeforeFirstRecord reports whether the watcher was running before the group's oldest record, and hadn't seen
+// the group. That record is then the group's first, even if it is of generation 2.
 func (s *groupHistory) watchedBeforeFirstRecord() bool {
 	first := s.firstRecord()
 	if first.Generation > firstGenerations {
@@ -347,8 +351,8 @@ func (s *groupHistory) watchedBeforeFirstRecord() bool {
 	return ranBefore && couldSeeGroup && !s.listings[0].From.Before(first.From)
 }
 
-// firstGenerations is the highest generation of a group's first record: two
-// members that join at once make it the second (measured).
+// firstGenerations is the highest generation that a new group's first record can have. If two members join at once, the
+// first record is of generation 2 (measured).
 const firstGenerations = 2
 
 // timeAsMember is the longest possible time from the member's join to its drop.
@@ -359,5 +363,4 @@ func (l *loss) findFirstListing() int {
 	return slices.IndexFunc(l.history.listings, func(listed listing) bool { return listed.Has(l.member.ID) })
 }
 
-// lastAssignor is the group's assignor as last seen.
 func (s *groupHistory) lastAssignor() string { return history.LastAssignor(s.group) }

@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// GroupSymptoms are the observations about groups that some class has to
-// account for.
+// GroupSymptoms returns what is wrong with the groups even if no rule names a cause, such as members that were lost for
+// an unknown reason. Each symptom is reported unless a finding explains it.
 func GroupSymptoms(f *Membership) []facts.Symptom {
 	var symptoms []facts.Symptom
 
@@ -35,7 +35,7 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 	return append(symptoms, f.findErrorsWithoutLoss()...)
 }
 
-// findUndecidedLosses returns one symptom for the members whose possible causes are of different families.
+// findUndecidedLosses returns one symptom for all members whose loss has no decided cause.
 func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	var lost lossScope // newest first
 	for _, l := range slices.Backward(s.losses) {
@@ -48,7 +48,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		return nil
 	}
 
-	// The card describes one member. One that may just have been closed would hide the candidates of an evicted one.
+	// The card describes only one of the members. It prefers one that was evicted, because a member that may just have
+	// been closed would hide the possible causes of the eviction.
 	index := slices.IndexFunc(lost, func(l *loss) bool { return !l.mayBeCausedBy(diagnose.RollingDeploy) })
 	if index < 0 {
 		index = slices.IndexFunc(lost, func(l *loss) bool { return l.stall.isEviction() })
@@ -57,7 +58,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		index = max(0, slices.IndexFunc(lost, (*loss).isBackOnItsHost))
 	}
 
-	// So would an idle one that went a moment later, as the group emptied.
+	// If an eviction emptied the group, the card describes the evicted member, and not an idle one that went a moment
+	// later.
 	evicted, wasEvicted := s.findSign(diagnose.SignMembersLost)
 	isEvicted := func(l *loss) bool { return wasEvicted && l.droppedBy.Equal(evicted.Since) }
 
@@ -129,7 +131,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		symptom.Facts = append(symptom.Facts, diagnose.FactYes("after_recovery", true))
 	}
 
-	// That the group is empty now doesn't explain an eviction, so its candidates keep a finding of their own.
+	// A finding that the group is empty would otherwise take this symptom's place. It doesn't explain the eviction, so
+	// the symptom gets a headline of its own.
 	if emptiedByEviction {
 		symptom.Headline = symptom.Odd
 		symptom.Urgency = evicted.Urgency
@@ -138,7 +141,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	return []facts.Symptom{symptom}
 }
 
-// putFirst returns the consumers with this member's own at the front.
+// putFirst returns the consumers with this loss's consumer moved to the front.
 func (l *loss) putFirst(consumers lossScope) lossScope {
 	i := slices.IndexFunc(consumers, func(other *loss) bool { return keyOfClientOnHost(other.member) == keyOfClientOnHost(l.member) })
 	if i < 0 {
@@ -148,23 +151,25 @@ func (l *loss) putFirst(consumers lossScope) lossScope {
 	return slices.Concat(consumers[i:i+1], consumers[:i], consumers[i+1:])
 }
 
-// lookRetired reports whether each member may have closed normally, did no harm, and was replaced from a new host or
-// had only been added.
+// lookRetired reports whether the members seem to have gone in a deploy or a scale-down. Each may have closed normally
+// and did no harm, and each was either replaced from a new host or had come with an earlier scale-up.
 func (lost lossScope) lookRetired() bool {
 	return lost.areHarmless() && !slices.ContainsFunc(lost, func(l *loss) bool {
 		return !l.mayBeCausedBy(diagnose.RollingDeploy) || !l.wasStoppedWithoutLeave()
 	})
 }
 
-// lookRestarted reports whether no member kept records waiting, and one was seen to commit until it left.
+// lookRestarted reports whether the members seem to have been restarted. Each may have closed normally and did no harm,
+// and at least one was seen to commit until it left.
 func (lost lossScope) lookRestarted() bool {
 	isNoDeploy := func(l *loss) bool { return !l.mayBeCausedBy(diagnose.RollingDeploy) }
 
 	return lost.areHarmless() && slices.ContainsFunc(lost, (*loss).committedUntilItLeft) && !slices.ContainsFunc(lost, isNoDeploy)
 }
 
-// listCandidates is listAlternatives for an undecided loss. A card names only the first two, so the rebalance timeout
-// comes second if a rebalance was seen to wait for the member.
+// listCandidates returns the possible causes of an undecided loss, ordered for a card, which names only the first two.
+// A deploy comes first if the member committed until it left. Otherwise the rebalance timeout moves up to second place
+// if a rebalance was seen to wait for the member.
 func (l *loss) listCandidates() []diagnose.Alternative {
 	all := l.listAlternatives()
 
@@ -214,8 +219,8 @@ func (s *groupHistory) findMissingMembers() []facts.Symptom {
 	}}
 }
 
-// findUnexplainedTakeovers returns a symptom if a static member's id changed, unless that is known to have been a
-// restart. A duplicate instance id looks the same otherwise.
+// findUnexplainedTakeovers returns a symptom if a static member's instance id passed to a new member id, and that isn't
+// known to have been a restart. Two processes that share the instance id look the same.
 func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 	if len(s.replaced) == 0 {
 		return nil
@@ -275,7 +280,8 @@ func (f *Membership) findErrorsWithoutLoss() (symptoms []facts.Symptom) {
 	return symptoms
 }
 
-// findErrorsWithoutLossAt is findErrorsWithoutLoss for one broker.
+// findErrorsWithoutLossAt returns a symptom if a broker answers requests with UNKNOWN_MEMBER_ID, although none of its
+// groups was seen to lose a member.
 func (f *Membership) findErrorsWithoutLossAt(broker *facts.Broker) (_ facts.Symptom, found bool) {
 	subject, inScope := f.findErrorSubject(broker)
 	rejected, signal := countUnknownMemberErrors(broker, f)
@@ -288,7 +294,8 @@ func (f *Membership) findErrorsWithoutLossAt(broker *facts.Broker) (_ facts.Symp
 		return facts.Symptom{}, false
 	}
 
-	// If members left there while this group lost nobody, it has neighbours to whom the errors may belong.
+	// If the broker counted LeaveGroup requests while this group lost nobody, it coordinates other groups too, and the
+	// errors may be theirs.
 	group := f.SubjectGroup(subject)
 	hasNeighbours := group != nil && broker.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
 	neverCommitted := group != nil && group.LagReading.Status == diagnose.StatusEmpty
@@ -384,8 +391,8 @@ func (f *Membership) findGroupWithUnknownPast(broker int32) *groupHistory {
 	return nil
 }
 
-// findErrorSubject returns the subject to which a broker's group errors are reported, and whether the question
-// includes that broker.
+// findErrorSubject returns the subject under which a broker's UNKNOWN_MEMBER_ID errors are reported: the group that was
+// asked about, or else the broker. It also reports whether that broker is relevant to the question.
 func (f *Membership) findErrorSubject(broker *facts.Broker) (string, bool) {
 	target := f.Evidence.Target
 	switch {
@@ -432,8 +439,8 @@ func countUnknownMemberErrors(broker *facts.Broker, f *Membership) (float64, dia
 	return sum, mainSignal
 }
 
-// findEpochJump finds a KIP-848 member that left and rejoined between two samples. It keeps
-// its id, and each of the two raises the group epoch.
+// findEpochJump finds a KIP-848 member that left and rejoined between two snapshots. The member keeps its id, so the
+// only trace is that the group epoch has risen by two or more with the same number of members.
 func (s *groupHistory) findEpochJump() []facts.Symptom {
 	if s.hasRecords() || len(s.losses) > 0 || s.isClassic() {
 		return nil
