@@ -30,7 +30,7 @@ store_password_file: ""
 # details, at the bottom). fallback_channel gets the cards that another channel refuses.
 channel: C0123ABCD
 fallback_channel: ""
-# Who owns which groups and topics. The first team that matches gets the incident. See docs/teams.md.
+# Who owns which groups and topics. The first team that matches gets the incident. See docs/paging.md.
 teams:
   - name: shop
     channel: C0123SHOP               # empty = the channel above
@@ -80,7 +80,7 @@ link_hosts: []
 # Pages link to CAUSE.md below it, and links in alerts may lead to its host. See docs/alerts.md.
 runbook_url: ""
 
-# SIGHUP always reloads the configuration. These are two more ways. See docs/teams.md.
+# SIGHUP always reloads the configuration. These are two more ways. See docs/operations.md.
 reload:
   watch: false      # when this file, the teams, a playbook or a token's file has changed
   http: false       # on POST /-/reload, which wants a token of the API if there is one

@@ -269,9 +269,9 @@ func TestOpenQuestionsCanBeJudged(t *testing.T) {
 	}
 }
 
-// The rows of these sets in the accuracy page's table of logs are written from their scores (-update).
-func TestAccuracyPageHasLogScores(t *testing.T) {
-	const page = "../../docs/accuracy.md"
+// The rows of these sets in the testing page's table of logs are written from their scores (-update).
+func TestAccuracyOfLogsIsDocumented(t *testing.T) {
+	const page = "../../docs/maintainers/testing.md"
 	figures := recordedOpen(t)
 	if *update {
 		figures = scoreOpen(t)

@@ -8,7 +8,7 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Limits of one file, as docs/size-limits.md states them. The library has none: it stores
+// Limits of one file, as the specification states them. The library has none: it stores
 // the whole path in every node, copies a map's entries once for each key, and all
 // tokens once for each empty value.
 const (

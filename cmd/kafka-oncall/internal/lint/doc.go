@@ -17,5 +17,5 @@
 // 4.4 and librdkafka 2.16 define (keys.tsv, from their own definitions by
 // gen/gen.sh), and each check is one function in a file named after what it
 // looks at. The arithmetic is that of package sizing, which the playbooks use
-// as well. docs/lint.md lists the checks for people.
+// as well. docs/maintainers/specification.md lists the checks for people.
 package lint

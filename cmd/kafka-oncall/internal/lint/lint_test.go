@@ -270,15 +270,15 @@ func TestCleanFilesStayClean(t *testing.T) {
 	}
 }
 
-// Every check is listed for people, and docs/lint.md has each with its reason.
+// Every check is listed for people, and the specification has each with its reason.
 func TestChecksAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/lint.md")
+	page, err := os.ReadFile("../../../../docs/maintainers/specification.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range Checks() {
 		if row := fmt.Sprintf("| `%s` | %s | %s |\n", c.Name, c.What, c.Why); !strings.Contains(string(page), row) {
-			t.Errorf("docs/lint.md lacks the row %s", row)
+			t.Errorf("docs/maintainers/specification.md lacks the row %s", row)
 		}
 	}
 }
