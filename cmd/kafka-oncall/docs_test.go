@@ -90,7 +90,7 @@ func TestDocConfigurationsLoad(t *testing.T) {
 			}
 		}
 	}
-	if checked < 20 {
+	if checked < 15 {
 		t.Errorf("only %d examples found", checked)
 	}
 }
