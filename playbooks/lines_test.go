@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,6 +16,7 @@ func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
 
 	form := regexp.MustCompile(`^(Why: [^\n]+\n?)?(Now: [^\n]+\n?)?(So far: [^\n]+)?$`)
 	doubt := regexp.MustCompile(`(?i)probably|likely|maybe|cause unknown`)
+	lag := regexp.MustCompile(`[Ll]ag (is|of) (at least )?\d`)
 	ticking := regexp.MustCompile(`for \d+ (second|minute|hour)s?\b|\d+ \w+ behind`)
 
 	set := defaultSet(t)
@@ -36,7 +38,7 @@ func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
 			t.Errorf("%s: the summary isn't Why, Now and So far:\n%s", name, summary)
 		case doubt.MatchString(summary), strings.Contains(richtext.JoinLines(card.Footer...).String(), "diagnosis"):
 			t.Errorf("%s: doubt stands below the headline:\n%s", name, show(card))
-		case strings.Count(strings.ToLower(summary), "lag is ") > 1:
+		case len(lag.FindAllString(summary, -1)) > 1:
 			t.Errorf("%s: the lag is told twice:\n%s", name, summary)
 		case isUnconfirmedLoss && !ownsToDoubt, finding.Confidence == diagnose.Confirmed && ownsToDoubt:
 			t.Errorf("%s is %s: %s", name, finding.Confidence, headline)
@@ -48,6 +50,7 @@ func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
 
 func TestAFindingOfAnEarlierReleaseKeepsItsSummary(t *testing.T) {
 	d := diagnosisOf(t, "poll-interval/aiokafka")
+	d.Findings = slices.Clone(d.Findings)
 	stored := &d.Findings[0]
 	stored.Why, stored.Now, stored.SoFar = "", "", ""
 	stored.Summary = "Recovered: it returned; lag is 4."

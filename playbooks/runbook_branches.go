@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -253,6 +254,12 @@ func (w *branchWriter) describeExits(steps []StepDef, asking int) Rich {
 	asks := steps[asking].Asks
 	afterYes := cmp.Or(w.findLetter(asks.IfYes), nameStepAfter(steps, asking, diagnose.Yes))
 	afterNo := cmp.Or(w.findLetter(asks.IfNo), nameStepAfter(steps, asking, diagnose.No))
+
+	// Work that doesn't hang needn't be slow, and more time would harm an application that has stopped polling.
+	notPolling := w.findLetter(string(delayNotPolling))
+	if afterNo != "" && notPolling != "" && slices.Contains(eviction.ListHangSteps(), steps[asking].ID) {
+		afterNo += ", or " + notPolling + " if it isn't calling poll()"
+	}
 
 	switch {
 	case afterYes == afterNo:

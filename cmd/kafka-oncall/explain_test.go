@@ -67,7 +67,7 @@ func TestExplainBeginsAnErrorWithItsMainCauses(t *testing.T) {
 }
 
 func TestRunbooksWithBranchesFitAScreen(t *testing.T) {
-	const maxLines = 45
+	const maxLines = 51
 
 	for _, book := range builtInPlaybooks(t).List() {
 		if len(book.Branches) == 0 {

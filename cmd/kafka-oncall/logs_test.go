@@ -252,7 +252,7 @@ func TestFailedFetchIsNoQuietExit(t *testing.T) {
 
 func TestGuessFromALogIsNoNamedCause(t *testing.T) {
 	r := cliStdin(t, "ERROR Topic mail not present in metadata after 60000 ms", "diagnose", "--logs", "-")
-	if r.code != exitUndecided || strings.Contains(r.stdout, "playbook: ") {
+	if r.code != exitUndecided || strings.Contains(r.stdout, "probably") {
 		t.Errorf("exit code %d: %s", r.code, r.stdout)
 	}
 }

@@ -64,7 +64,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	o := t.newOutcome(rows, func(r row) string { return "unassigned, " + say.Plural(r.Waiting(), "unread record", "unread records") })
 	o.Headline = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, namePartitions(rows))
 	o.Past = fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, namePartitions(rows))
-	o.Summary = fmt.Sprintf("The group has %s; none is assigned %s.",
+	o.Summary = fmt.Sprintf("It has %s; none is assigned %s.",
 		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"))
 	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
 
