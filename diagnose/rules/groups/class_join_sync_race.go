@@ -244,7 +244,7 @@ func (l *loss) mayHaveMissedLastSync() bool {
 	}
 
 	// If the member didn't come back, it is likelier that its process was stopped while it waited in JoinGroup.
-	if !l.isBackOnItsHost() || l.wasGroupLeader() || l.silence.lastCommit.After(assigned) {
+	if !l.rejoinedFromSameHost() || l.wasGroupLeader() || l.silence.lastCommit.After(assigned) {
 		return false
 	}
 

@@ -221,7 +221,7 @@ func (l *loss) sharesClientID() bool {
 // returnedBesideSuccessor reports whether the member's client came back on its own host, although a supposed successor
 // had joined from another host. That newcomer was then a scale-up, and replaced nobody.
 func (l *loss) returnedBesideSuccessor() bool {
-	if l.successor == "" || !l.isBackOnItsHost() || l.rejoin.id == l.successor {
+	if l.successor == "" || !l.rejoinedFromSameHost() || l.rejoin.id == l.successor {
 		return false
 	}
 

@@ -50,7 +50,7 @@ var sickLeader = lossCause{
 	cites: citeWaitForLeader,
 	lookAlike: func(l *loss) string {
 		heartbeats, _ := l.countRebalanceInProgress()
-		if heartbeats == 0 && !l.isBackOnItsHost() && l.mayBeCausedBy(diagnose.ProcessGone) {
+		if heartbeats == 0 && !l.rejoinedFromSameHost() && l.mayBeCausedBy(diagnose.ProcessGone) {
 			return "a leader that was stopped during the rebalance"
 		}
 		return ""

@@ -169,5 +169,5 @@ func (l *loss) outlastedItsOnlyTimeout() bool {
 	hasOneTimeout := mayTieThem && areEqual
 	ranOut := mayBeEither && !l.hasPollTimeoutLine()
 
-	return hasOneTimeout && ranOut && l.isBackOnItsHost()
+	return hasOneTimeout && ranOut && l.rejoinedFromSameHost()
 }

@@ -53,7 +53,7 @@ func (l *loss) resumedAfterExpiry() bool {
 	if !l.decision.is(diagnose.SessionTimeout) || !l.matchesSession() {
 		return false
 	}
-	if !l.isBackOnItsHost() || l.rejoin.sameRecord {
+	if !l.rejoinedFromSameHost() || l.rejoin.sameRecord {
 		return false
 	}
 

@@ -157,7 +157,7 @@ func (l *loss) leftInFirstBatch() bool {
 
 	// A tool that commits nothing may happen to run for exactly the default of 5 minutes. But such a tool sets no limit
 	// shorter than its session, and doesn't come back.
-	cameBack := l.isBackOnItsHost() && l.profile().IsKnown() && !l.history.readerKind().ByHand
+	cameBack := l.rejoinedFromSameHost() && l.profile().IsKnown() && !l.history.readerKind().ByHand
 	if !l.wentWithinSession() && !cameBack {
 		return false
 	}

@@ -193,5 +193,3 @@ func successorSpan(l *loss) time.Duration {
 	}
 	return 2 * l.sessionTimeout()
 }
-
-func (l *loss) isBackOnItsHost() bool { return l.rejoin != nil && !l.rejoin.elsewhere }

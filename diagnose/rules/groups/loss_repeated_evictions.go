@@ -51,7 +51,7 @@ type repeatedEvictions struct {
 func (s *groupHistory) findRepeatedEvictions() repeatedEvictions {
 	var returned []*loss
 	for _, l := range slices.Concat(s.earlier, s.losses) {
-		if l.timeSinceDrop() <= repeatedWithin && l.isBackOnItsHost() && l.looksEvicted() {
+		if l.timeSinceDrop() <= repeatedWithin && l.rejoinedFromSameHost() && l.looksEvicted() {
 			returned = append(returned, l)
 		}
 	}

@@ -274,7 +274,7 @@ func (l *loss) hostOutlivedIt() bool {
 
 // isFollowedOnItsHost reports whether the member came back, or a new member of its host has joined in its place.
 func (l *loss) isFollowedOnItsHost() bool {
-	if l.isBackOnItsHost() {
+	if l.rejoinedFromSameHost() {
 		return true
 	}
 

@@ -133,7 +133,7 @@ func (l *loss) mayHaveMissedFirstSync() bool {
 // just as it came back. That count names no group, but a client whose SyncGroup is rejected joins again at once.
 func (l *loss) returnedWithRejectedSync() bool {
 	broker := l.history.coordinator()
-	if broker == nil || !l.stall.isEviction() || !l.isBackOnItsHost() {
+	if broker == nil || !l.stall.isEviction() || !l.rejoinedFromSameHost() {
 		return false
 	}
 

@@ -88,7 +88,7 @@ func (l *loss) reconnectedAfter(at time.Time) bool {
 	}
 
 	wasCommitting := l.silence.known && !l.silence.idle
-	if !l.isBackOnItsHost() || !wasCommitting {
+	if !l.rejoinedFromSameHost() || !wasCommitting {
 		return false
 	}
 

@@ -338,7 +338,7 @@ func (l *loss) crawledRepeatedly() bool {
 		return false
 	}
 
-	returnedAs := func(first, next *loss) bool { return first.isBackOnItsHost() && first.rejoinedAs(next) }
+	returnedAs := func(first, next *loss) bool { return first.rejoinedFromSameHost() && first.rejoinedAs(next) }
 
 	return slices.ContainsFunc(slices.Concat(l.listAdjacentEarlier(), l.listAdjacentLosses()), func(other *loss) bool {
 		return other.crawled() && (returnedAs(l, other) || returnedAs(other, l))

@@ -55,7 +55,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		index = slices.IndexFunc(lost, func(l *loss) bool { return l.stall.isEviction() })
 	}
 	if index < 0 {
-		index = max(0, slices.IndexFunc(lost, (*loss).isBackOnItsHost))
+		index = max(0, slices.IndexFunc(lost, (*loss).rejoinedFromSameHost))
 	}
 
 	// If an eviction emptied the group, the card describes the evicted member, and not an idle one that went a moment
