@@ -69,3 +69,21 @@ func TestANotificationHasOnlyTheLineNow(t *testing.T) {
 		t.Errorf("the notification is %q", card.Text)
 	}
 }
+
+func TestAnAnswerAboutTheLogReplacesTheReasonsThatItDecides(t *testing.T) {
+	d := diagnosisOf(t, "process-gone/away")
+	view := defaultSet(t).Fill(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d}, nil)
+
+	if why := richtext.FindLine(Root(view).Summary, richtext.LabelWhy).String(); !strings.HasPrefix(why, "Either ") {
+		t.Fatalf("before the answer: %q", why)
+	}
+
+	choice := eviction.StepLogQuestion + richtext.ChoiceMark + string(eviction.SignGap)
+	view.Situation.Answers = map[string]diagnose.Answer{choice: diagnose.Yes}
+	view.LastAnswer = T("somebody pressed “Gap in the log”")
+
+	const want = "Somebody pressed “Gap in the log”. That points to a freeze or a crash."
+	if why := richtext.FindLine(Root(view).Summary, richtext.LabelWhy).String(); why != want {
+		t.Errorf("after the answer: %q", why)
+	}
+}

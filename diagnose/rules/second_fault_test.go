@@ -12,7 +12,7 @@ func TestAnEarlierLossDoesNotStandForALaterFault(t *testing.T) {
 	for _, tc := range []struct{ name, member, says string }{
 		{"slow-batch/second-hang", "payments-2", "has stopped committing"},
 		{"poll-interval/two-hangs-are-no-loop", "payments-2", "lost a consumer"},
-		{"session-timeout/second-of-two-killed", "billing-2", "lost its last consumer"},
+		{"session-timeout/second-of-two-killed", "billing-2", "lost a consumer"},
 		{"session-timeout/killed-after-a-pause", "rdkafka", "lost 2 consumers"},
 	} {
 		d := Classify(evidencetest.CaseNamed(t, tc.name), diagnose.DefaultLimits())

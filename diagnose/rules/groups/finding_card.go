@@ -35,6 +35,14 @@ func (w *lossCause) decideStory(lost lossScope, alternatives []diagnose.Alternat
 	story.repeats = !l.isFromLogOnly() && l.history.hasLostRepeatedly(w) && (len(consumers) == 1 || isLoop)
 	story.keepsLosing = story.repeats && l.history.expectsEviction() && (w.endsProcess || l.findLaterDeploy() == nil)
 
+	// A freeze shows in the consumer's metrics only once it is over. Until then the reason of its last eviction holds.
+	if explained := lost.findExplainedLike(l); l.hasOpenReason() && explained != nil {
+		story.causes = explained.listOpenCauses(nil, story.countForGrammar())
+		story.namesCause = true
+
+		return story
+	}
+
 	story.causes = l.listOpenCauses(alternatives, story.countForGrammar())
 	standsOut := len(story.causes) == 1 || l.hasClearFavourite() || isLoop || evictionLoop.waitsAgain()
 	story.namesCause = standsOut && !l.hasOpenReason()
@@ -48,6 +56,18 @@ func (w *lossCause) decideStory(lost lossScope, alternatives []diagnose.Alternat
 	}
 
 	return story
+}
+
+// findExplainedLike returns a loss on the same host whose session ran out for a reason that evidence shows, or nil.
+func (lost lossScope) findExplainedLike(l *loss) *loss {
+	for _, other := range lost {
+		isSameHost := hostOf(other.member) != "" && hostOf(other.member) == hostOf(l.member)
+		if isSameHost && other.decision.is(diagnose.SessionTimeout) && !other.hasOpenReason() {
+			return other
+		}
+	}
+
+	return nil
 }
 
 // countForGrammar is 1 where the headline speaks of one consumer, and more where it speaks of several.
@@ -114,11 +134,8 @@ func (s lossStory) describeWhoWasLost() string {
 	lost := s.consumers
 	l := lost[0]
 	title := l.history.title()
-	leftGroupEmpty := !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0
 
 	switch {
-	case s.times == 1 && leftGroupEmpty && lost.wentLast():
-		return title + " lost its last consumer"
 	case s.repeats && s.countForGrammar() == 1:
 		return title + " lost a consumer repeatedly"
 	case s.repeats:

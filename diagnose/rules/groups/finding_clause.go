@@ -51,6 +51,8 @@ func listEither(causes []clause) string {
 		sentence = "Either " + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
 	case len(causes) > 1 && isPronoun:
 		sentence = "Either " + parts[0] + "."
+	case len(causes) == 1: // no evidence shows this cause, or the headline would name it
+		sentence = "The only reason that is left: " + parts[0] + "."
 	}
 
 	if len(causes) > maxCauses {

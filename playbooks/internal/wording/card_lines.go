@@ -74,12 +74,17 @@ func describeWhy(view View, finding diagnose.Finding, top headline) Rich {
 		reason = say.Join(reason, "It was reading in between, so the cause may be another one now.")
 	}
 
-	var answer Rich
-	if isGroupSubject(finding.Subject) && len(view.LastAnswer) > 0 && shownStep(view) != nil {
-		answer = startSentence(view.LastAnswer)
+	if !isGroupSubject(finding.Subject) || len(view.LastAnswer) == 0 || shownStep(view) == nil {
+		return markSentences(reason)
 	}
 
-	return richtext.JoinSentences(markSentences(reason), answer)
+	// An answer about the log takes the place of the reasons that it has decided between.
+	answered := findAnsweredReason(view.Situation)
+	if answered != "" && top.isFindings && finding.Class.Timeout() == diagnose.SessionTimeout {
+		return richtext.JoinSentences(startSentence(view.LastAnswer), T("That points to "+answered+"."))
+	}
+
+	return richtext.JoinSentences(markSentences(reason), startSentence(view.LastAnswer))
 }
 
 // describeCause names the cause in a sentence about the past, for a card whose headline tells the present.

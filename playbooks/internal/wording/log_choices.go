@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
@@ -15,6 +16,24 @@ var logChoices = map[eviction.LogSign]richtext.Choice{
 	eviction.SignRestart:        {Label: "It restarted", Found: "the consumer's log shows an exit or a new start"},
 	eviction.SignFailedRequests: {Label: "Failed requests", Found: "the consumer logged failed requests before its eviction"},
 	eviction.SignGap:            {Label: "Gap in the log", Found: "the consumer's log has a gap, or just stops"},
+}
+
+// reasonsByChoice has what an answer about the log says of why a session ran out.
+var reasonsByChoice = map[eviction.LogSign]string{
+	eviction.SignRestart:        "a crash or a restart",
+	eviction.SignFailedRequests: "the network or the broker",
+	eviction.SignGap:            "a freeze or a crash",
+}
+
+// findAnsweredReason returns that reason for the answer that somebody has given, or "".
+func findAnsweredReason(situation Situation) string {
+	for sign, reason := range reasonsByChoice {
+		if situation.Answers[eviction.StepLogQuestion+richtext.ChoiceMark+string(sign)] == diagnose.Yes {
+			return reason
+		}
+	}
+
+	return ""
 }
 
 // hangChoices has the answers to the question why a consumer didn't poll in time.
@@ -43,10 +62,10 @@ func LookupChoice(id string) (_ richtext.Choice, found bool) {
 	return choice, true
 }
 
-// QuoteAnswer words an answer to follow the name of who gave it. A choice about the log is quoted by its label alone:
-// somebody who presses Failed requests hasn't said that the consumer went on logging.
+// QuoteAnswer words an answer to follow the name of who gave it. A choice is quoted by its label alone: somebody
+// who presses Failed requests hasn't said that the consumer went on logging.
 func QuoteAnswer(stepID, found string) string {
-	if choice, isChoice := LookupChoice(stepID); isChoice && strings.HasPrefix(stepID, eviction.StepLogQuestion) {
+	if choice, isChoice := LookupChoice(stepID); isChoice {
 		return "pressed “" + choice.Label + "”"
 	}
 

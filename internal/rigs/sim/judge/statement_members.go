@@ -16,7 +16,7 @@ var memberClaims = []claim{
 	newClaim(`consumers \(now {N}`, statement.hasMembersNow),
 	newClaim(`All {N} consumers are alive`, func(s statement) bool { return s.hadAtLeast(int(s.number(1)), s.now) }),
 	newClaim(`Its last consumer.* left (?:by itself )?at {T}`, func(s statement) bool { return s.hasMembers(0, s.around(1)) }),
-	newClaim(`lost (?:its last|{N}) consumers?`, func(s statement) bool {
+	newClaim(`lost {N} consumers?`, func(s statement) bool {
 		return s.countDepartures(truth.Span{From: s.trouble.From - quarterHour, To: s.At}) >= max(1, int(s.number(1)))
 	}),
 	newClaim(`^Also: it lost .*at {T}`, func(s statement) bool { return s.countDepartures(s.around(1)) > 0 }),
