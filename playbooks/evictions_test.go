@@ -107,7 +107,7 @@ func TestAnOpenPollTimeoutIsCheckedFirst(t *testing.T) {
 			}
 
 			for _, step := range steps {
-				if advisedSession.MatchString(step.Title) && !strings.HasPrefix(step.Title, "If it wasn't a poll timeout") {
+				if advisedSession.MatchString(step.Title) && !strings.HasPrefix(step.Title, "Unless its log shows a poll timeout") {
 					t.Errorf("%q, %s: a longer session has no condition: %s", library, class, step.Title)
 				}
 			}

@@ -334,9 +334,9 @@ func (t *longerTimeout) putUnderPollCheck() {
 		return
 	}
 
-	const condition = "If it wasn't a poll timeout"
+	const condition = "Unless its log shows a poll timeout"
 	if rest, hasCondition := strings.CutPrefix(title[0].text, "If "); hasCondition {
-		title[0].text = condition + " and " + rest
+		title[0].text = condition + ", and if " + rest
 	} else {
 		title[0].text = condition + ", " + say.Lower(strings.TrimPrefix(title[0].text, "As a stopgap, "))
 	}

@@ -169,3 +169,10 @@ func TestAJobBetweenItsRunsHasLostNoConsumer(t *testing.T) {
 		t.Errorf("it is %s: %s", lead.Urgency, lead.Headline)
 	}
 }
+
+// A consumer of billing keeps crashing, while two other groups of its coordinator have their SyncGroups rejected.
+func TestANeighboursRejectedSyncGroupNamesNoRace(t *testing.T) {
+	if lead := classifyRecording(t, "crash-beside-a-race", asRecorded).Primary(); lead.Class.Trigger() != diagnose.SessionTimeout {
+		t.Errorf("got %s: %s", lead.Class, lead.Headline)
+	}
+}

@@ -245,7 +245,7 @@ func TestNoCardDecidesWhatIsOpen(t *testing.T) {
 				continue
 			}
 			n++
-			open := []string{"Either ", "froze or died", "It restarted, or it was evicted", "It may be ", "may wait for", "slow, hung or retrying", "looks the same", "I can't see whether ", "I can't tell whether "}
+			open := []string{"Either ", "froze or died", "It restarted, or it was evicted", "It may be ", "may be waiting for", "slow, hung or retrying", "looks the same", "could also have been", "I can't see whether ", "I can't tell whether "}
 			if f.Rivals == "" && !strings.Contains(f.Headline, "I can't tell wh") && !slices.ContainsFunc(open, func(s string) bool { return strings.Contains(f.Summary, s) }) {
 				t.Errorf("%s (%s): %s. %s", c.Name, f.Class, f.Headline, f.Summary)
 			}

@@ -36,8 +36,8 @@ branches:
           + max.poll.records={records_per_poll}  # {records_per_poll_caveat}
         avoid:
           remedy: restart-consumer, restart-group
-          text: Don't restart it without that change.
-          why: It polls again.
+          text: Don't restart it just for this.
+          why: It is polling again, so a restart alone would only cost a rebalance.
 
       - id: move-work-off
         uses: poll-interval/move-work-off

@@ -188,7 +188,7 @@ steps:
       wait: 3m
   - id: make-it-visible
     was: [read-what-is-missing]
-    title: Run `kafka-oncall check`, and fix what I couldn't read
+    title: Run `kafka-oncall check` to see which source I can't read, and fix that
     safety: look
     if: the bot read the cluster, and that didn't decide it
     when: more_could_be_read

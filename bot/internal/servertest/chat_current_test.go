@@ -55,13 +55,13 @@ func TestAnAnswerPicksTheBranchAndCanBeTakenBack(t *testing.T) {
 		}
 
 		d.Press(bottest.DeskAnna, d.Card(), "Yes")
-		d.WantText(d.Card(), "🔴", "said that the database or service is slow", "get it fixed", "Don't add consumers")
+		d.WantText(d.Card(), "🔴", "get it fixed", "Don't add consumers", "said that the database or service is slow")
 
 		d.Press(bottest.DeskAnna, d.Card(), "Undo answer")
 		d.WantText(d.Card(), "Is the database or service slow?")
 
 		d.Press(bottest.DeskAnna, d.Card(), "No")
-		d.WantText(d.Card(), "🔴", "said that the database or service isn't slow", "scale group")
+		d.WantText(d.Card(), "🔴", "scale group", "said that the database or service isn't slow")
 
 		draft := string(postmortem.Draft(readRecord(t, d), d.Server.Playbooks(), time.UTC))
 		for _, want := range []string{"| anna | Said that the database or service is slow.", "anna took that back", "Said that the database or service isn't slow."} {

@@ -30,7 +30,7 @@ func wantAnswers(t *testing.T, diagnosis diagnose.Diagnosis, wanted map[string][
 func TestQuestionsOnThrashingGetTheCauseAndTheCalculation(t *testing.T) {
 	const (
 		cause       = "Broker 3's fetch session cache is thrashing."
-		noBurst     = "errors didn't come in the burst after its start"
+		noBurst     = "errors came too long after its start"
 		calculation = "Calculation: room for clients outside groups"
 	)
 

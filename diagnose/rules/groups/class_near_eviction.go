@@ -224,7 +224,7 @@ func (m nearMiss) describe() string {
 		return who + " is still a member."
 	}
 
-	return who + " went on by " + say.Clock(m.stall.seenAt) + "."
+	return who + " was working again by " + say.Clock(m.stall.seenAt) + "."
 }
 
 func (m nearMiss) describeTimeout() string {

@@ -18,12 +18,12 @@ var patternWords = map[diagnose.ChurnPattern]struct{ happened, past, reason stri
 	diagnose.PatternSwings: {
 		"was added and removed again",
 		" was scaled out and in, again and again",
-		"That points to an autoscaler. Records wait each time it removes consumers.",
+		"An autoscaler does that. Records wait each time it removes consumers.",
 	},
 	diagnose.PatternGrowth: {
 		"was joined by another from its host",
 		" had a host that kept adding consumers",
-		"That points to a process that doesn't close its old consumers.",
+		"A process does that when it doesn't close its old consumers.",
 	},
 }
 

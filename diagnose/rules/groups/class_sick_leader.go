@@ -41,7 +41,7 @@ var sickLeader = lossCause{
 
 		return waited
 	},
-	cause: says("it", "they", "sent no assignment as group leader"),
+	cause: says("it", "each", "sent no assignment as group leader"),
 	describeCheck: func(l *loss) string {
 		check := fmt.Sprintf("The consumers' logs around %s, for a leader that held up the others.", say.Clock(l.droppedBy))
 

@@ -95,7 +95,7 @@ func (lost lossScope) describeOverruledAnswer() string {
 
 	switch {
 	case slices.ContainsFunc(lost, isSetAside):
-		return "The answer about its log doesn't change the cause, since a consumer that holds up a rebalance logs the same."
+		return "A consumer that holds up a rebalance logs such lines too, so the answer about its log doesn't change the cause."
 	case i < 0, isFollowed:
 		return ""
 	}

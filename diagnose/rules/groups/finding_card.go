@@ -191,10 +191,10 @@ func (w *lossCause) describeWhy(story lossStory, alternatives []diagnose.Alterna
 	}
 
 	if other := w.findLookAlike(l, story.namesCause, alternatives); other != "" {
-		sentences = append(sentences, say.Upper(other)+" looks the same.")
+		sentences = append(sentences, "It could also have been "+other+".")
 	}
 	if w.causedByBatch && len(alternatives) == 0 && story.loop.findBacklog() == diagnose.No {
-		sentences = append(sentences, "The consumer had no backlog before.")
+		sentences = append(sentences, "There was no backlog, which points to a slow call rather than a big batch.")
 	}
 
 	return say.Join(append(sentences, lost.describeOverruledAnswer())...)

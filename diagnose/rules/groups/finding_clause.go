@@ -42,6 +42,9 @@ func listEither(causes []clause) string {
 		}
 	}
 
+	// Under a headline that begins with the group, "its process" could be the group's.
+	parts[0] = strings.NewReplacer("its process", "the consumer's process", "their processes", "the consumers' processes").Replace(parts[0])
+
 	last := len(parts) - 1
 	isPronoun := subjects[0] == "it" || subjects[0] == "they"
 
@@ -109,5 +112,5 @@ func (l *loss) describeMissingLog() string {
 	if log := l.history.facts.Evidence.LogText; len(log.Findings)+len(log.Outline) > 0 {
 		return "a log line that confirms this: "
 	}
-	return "the consumer's log, which would confirm this: "
+	return "the consumer's log itself, which would confirm this: "
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
@@ -139,7 +140,20 @@ func (l *loss) returnedWithRejectedSync() bool {
 
 	rejections := l.listPossiblyOwnErrors(broker.Counter(diagnose.SignalSyncGroup25).Steps...)
 
-	return slices.ContainsFunc(rejections, l.returnedWith) && l.wasLastSeenJoining()
+	return slices.ContainsFunc(rejections, l.returnedWith) && l.wasLastSeenJoining() && !l.history.hasForeignSyncRejections()
+}
+
+// hasForeignSyncRejections reports whether, since the group's first loss, its coordinator has also rejected a SyncGroup
+// when none of its members came back. Another group has that trouble then, and any rejection may be that group's.
+func (s *groupHistory) hasForeignSyncRejections() bool {
+	lost := slices.Concat(s.earlier, s.losses)
+
+	return slices.ContainsFunc(s.coordinator().Counter(diagnose.SignalSyncGroup25).Steps, func(step facts.Step) bool {
+		isOwn := func(l *loss) bool { return l.returnedWith(step) }
+		followsLoss := func(l *loss) bool { return step.At.After(l.droppedAfter) }
+
+		return slices.ContainsFunc(lost, followsLoss) && !slices.ContainsFunc(lost, isOwn)
+	})
 }
 
 // wasLastSeenJoining reports whether snapshots are the only evidence, and show the member taking part in a finished

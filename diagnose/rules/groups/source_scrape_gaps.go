@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -50,9 +52,7 @@ func (s *groupHistory) answeredDuring(gap scrapeGap) bool {
 // oldest first.
 func (s *groupHistory) listAnswerTimes() []time.Time {
 	return s.cache.answerTimes.get(func() (times []time.Time) {
-		for _, point := range s.group.Lag {
-			times = append(times, point.At)
-		}
+		times = history.ListLagTimes(s.group)
 
 		for _, member := range s.group.LostMembers {
 			for _, sample := range member.Samples {

@@ -89,7 +89,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 			who = "Its"
 		}
 
-		o.Summary = who + " consumers are alive, so they may wait for a database or service."
+		o.Summary = who + " consumers are alive. They may be waiting for a database or service."
 		rival = ""
 	}
 

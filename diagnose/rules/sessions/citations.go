@@ -170,7 +170,7 @@ func describeSlotTakers(broker *facts.Broker) string {
 		return ""
 	}
 
-	return " Most consumers, by client id: " + nameTopClients(takers[:min(len(takers), 2)]) + "."
+	return " Top client ids: " + nameTopClients(takers[:min(len(takers), 2)]) + "."
 }
 
 // nameTopClients writes the first names of a list: notifier-* (40), billing (12).

@@ -133,7 +133,7 @@ func judgeBurst(broker *facts.Broker) diagnose.Outcome {
 	}
 
 	if errors.outsideBurst > (1-burstShare)*errors.total {
-		return diagnose.Excluded("%s of its %s errors didn't come in the burst after its start",
+		return diagnose.Excluded("%s of its %s errors came too long after its start",
 			say.Count(errors.outsideBurst), say.Count(errors.total))
 	}
 

@@ -51,7 +51,7 @@ func StallOf(sign diagnose.Sign) Stall {
 	return Stall{Since: sign.Since}
 }
 
-// String returns up to two sentences: "No commit since 13:02. Lag is 1,082 (10 min behind) and growing."
+// String returns up to two sentences, such as "No commit since 13:02" and "Lag is 1,082 (10 min behind) and growing".
 func (g Group) String() string {
 	var sentences []string
 

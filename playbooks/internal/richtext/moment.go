@@ -27,10 +27,11 @@ func WithTimes(m Message, now time.Time) Message { return FormatTimes(m, now, tr
 
 // FormatTimes makes every time in the message a moment. Those in lists keep their seconds unless listsToMinute is set.
 func FormatTimes(m Message, now time.Time, listsToMinute bool) Message {
-	for _, line := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
+	for _, line := range []*Rich{&m.Title, &m.Subject, &m.Before, &m.Also, &m.Next, &m.Avoid} {
 		*line = markTimes(*line, now, true)
 	}
 
+	m.Summary = JoinLines(markTimesInLines(m.Summary.Lines(), now, true)...)
 	m.Outcomes = markTimesInLines(m.Outcomes, now, true)
 	m.Footer = markTimesInLines(m.Footer, now, true)
 

@@ -233,7 +233,7 @@ func buildFooter(view View, finding diagnose.Finding) []Rich {
 	if view.Phase != PhaseResolved {
 		line.addTime("silenced until ", view.SilencedUntil)
 	}
-	if len(view.LastAnswer) > 0 && shownStep(view) != nil && !isGroupSubject(finding.Subject) { // a group's has it under Why
+	if len(view.LastAnswer) > 0 && shownStep(view) != nil && !view.showsAnswerUnderWhy(finding) {
 		line.addRich(view.LastAnswer)
 	}
 

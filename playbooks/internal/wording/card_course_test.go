@@ -148,9 +148,9 @@ func TestAStallKeepsItsHeadlineThroughACheckThatCannotNameIt(t *testing.T) {
 		stalled, checked time.Duration
 		want             string
 	}{
-		"the same stall":     {-3 * time.Minute, time.Minute, "Group a hangs"},
-		"it has committed":   {time.Second, time.Minute, "has stopped committing"},
-		"minutes later": {-3 * time.Minute, 3 * time.Minute, "Group a hangs"},
+		"the same stall":   {-3 * time.Minute, time.Minute, "Group a hangs"},
+		"it has committed": {time.Second, time.Minute, "has stopped committing"},
+		"minutes later":    {-3 * time.Minute, 3 * time.Minute, "Group a hangs"},
 	} {
 		hang := diag(diagnose.SlowBatch, diagnose.Provisional, "group a")
 		hang.Findings[0].Headline = "Group a hangs"

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -74,7 +75,7 @@ func describeWhy(view View, finding diagnose.Finding, top headline) Rich {
 		reason = say.Join(reason, "It was reading in between, so the cause may be another one now.")
 	}
 
-	if !isGroupSubject(finding.Subject) || len(view.LastAnswer) == 0 || shownStep(view) == nil {
+	if !view.showsAnswerUnderWhy(finding) {
 		return markSentences(reason)
 	}
 
@@ -85,6 +86,18 @@ func describeWhy(view View, finding diagnose.Finding, top headline) Rich {
 	}
 
 	return richtext.JoinSentences(markSentences(reason), startSentence(view.LastAnswer))
+}
+
+// showsAnswerUnderWhy reports whether somebody has picked one of several causes. A Yes or No only rules a step in or out,
+// and stands in the footer.
+func (v View) showsAnswerUnderWhy(finding diagnose.Finding) bool {
+	isChoice := func(id string) bool {
+		_, exists := LookupChoice(id)
+		return exists
+	}
+	hasChoice := slices.ContainsFunc(slices.Collect(maps.Keys(v.Situation.Answers)), isChoice)
+
+	return hasChoice && isGroupSubject(finding.Subject) && len(v.LastAnswer) > 0 && shownStep(v) != nil
 }
 
 // describeCause names the cause in a sentence about the past, for a card whose headline tells the present.
@@ -113,7 +126,7 @@ func describeLookAlike(view View, finding diagnose.Finding) string {
 	case view.hasEnded() || view.Course.Well:
 		return ""
 	case exists:
-		return say.Upper(other.Text) + " looks the same."
+		return "It could also have been " + other.Text + "."
 	case finding.Class == diagnose.SlowBatch:
 		return "That comes from work that is slow or hung."
 	}

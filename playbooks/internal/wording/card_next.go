@@ -163,15 +163,20 @@ func describeTurnover(view View, finding diagnose.Finding) Rich {
 		return nil
 	}
 	if course.Empty {
-		return T("That consumer has left the group since.")
+		return T("The group has no members any more.")
 	}
 
 	for _, line := range view.latest().Partitions {
 		wasTheirs := func(partition diagnose.TopicPartition) bool { return partition.Name() == line.Partition }
-		if line.Consumer != "" && slices.ContainsFunc(finding.Scope.Partitions, wasTheirs) {
-			owner := Clean(line.Consumer+" owns "+line.Partition, richtext.MaxLine)
-			return T("The members have changed since: consumer " + owner + " now.")
+		if line.Consumer == "" || !slices.ContainsFunc(finding.Scope.Partitions, wasTheirs) {
+			continue
 		}
+		if line.Consumer != finding.Scope.Members[0].Name { // under the same name, the step still finds the consumer
+			owner := Clean(line.Consumer+" owns "+line.Partition, richtext.MaxLine)
+			return T("The members have changed since; consumer " + owner + " now.")
+		}
+
+		return nil
 	}
 
 	return T("The members have changed since, so use the consumer that has its partitions now.")

@@ -193,9 +193,9 @@ func describeQueue(behind diagnose.Sign) string {
 	}
 
 	partitions := say.Some([]string{Clean(behind.QueuedPartition.Name(), richtext.MaxName)}, behind.QueuedCount)
-	wait := say.Fitting(behind.QueuedCount, " waits until its consumer has", " wait until their consumers have")
+	wait := say.Fitting(behind.QueuedCount, " isn't read yet, because its consumer is", " aren't read yet, because their consumers are")
 
-	return "The group is catching up: " + partitions + wait + " worked off other partitions."
+	return "The group is catching up: " + partitions + wait + " busy with other partitions."
 }
 
 func describeMayBeJob(course Course) string {

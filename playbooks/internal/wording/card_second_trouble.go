@@ -55,7 +55,7 @@ func describeSecondTrouble(view View, finding diagnose.Finding) Rich {
 		}
 
 		return describeAway(losses.Away)
-	case !losses.Last.IsZero() && !cardTellsLosses:
+	case !losses.Last.IsZero() && !cardTellsLosses && view.findEvictions().Count < 2: // else the line So far counts it
 		return T("Also: a consumer left the group at " + say.Clock(losses.Last) + ".")
 	}
 

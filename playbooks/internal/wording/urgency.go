@@ -211,5 +211,5 @@ func explainDeadline(view View, finding diagnose.Finding) string {
 	if view.Course.Sign.Kind == diagnose.SignExpiring || slices.ContainsFunc(view.latest().Health, isExpiring) {
 		return words + ", before unread records expire"
 	}
-	return words + ", before lag reaches an hour"
+	return words + ", or it will be an hour behind"
 }

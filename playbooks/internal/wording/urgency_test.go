@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheLabelSaysWhenMorningIsTooLate(t *testing.T) {
-	for seconds, want := range map[int]string{0: "Fix in working hours", 2 * 3600: "Act within 2 hours, before lag reaches an hour", 9 * 3600: "Fix in working hours"} {
+	for seconds, want := range map[int]string{0: "Fix in working hours", 2 * 3600: "Act within 2 hours, or it will be an hour behind", 9 * 3600: "Fix in working hours"} {
 		v := sentences(diagnose.LagStableGroup, "group g", "Group g is falling behind", "", StepView{Do: T("Scale it up")})
 		f := &v.Diagnosis.Findings[0]
 		f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: seconds}

@@ -63,3 +63,12 @@ func FindLag(group *diagnose.Group, at time.Time) diagnose.LagPoint {
 
 	return found
 }
+
+// ListLagTimes returns when the group's lag was sampled, oldest first.
+func ListLagTimes(group *diagnose.Group) (times []time.Time) {
+	for _, point := range group.Lag {
+		times = append(times, point.At)
+	}
+
+	return times
+}

@@ -30,7 +30,7 @@ const smallPrint = "· "
 
 var (
 	playbookName = newPattern(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
-	ownsToDoubt  = newPattern(`(?i:can't tell)|slow(?:, hung or retrying| or hung)|so they may wait for`)
+	ownsToDoubt  = newPattern(`(?i:can't tell)|slow(?:, hung or retrying| or hung)|may be waiting for`)
 	// leavesReasonOpen is the headline of a loop whose card only lists the reasons.
 	leavesReasonOpen = newPattern(`keeps losing consumers: (?:probably )?a session timeout`)
 	isAside          = newPattern(`^(Also|\S* ?Unrelated)\b`)
@@ -42,7 +42,7 @@ var (
 
 var mayBeHarmless = map[Pair]*regexp.Regexp{
 	CloseOrCrash: newPattern(`(?i)scale-down|(was|were) restarted`),
-	BatchOrHang:  newPattern(`slow(?:, hung or retrying| or hung)|may wait for a database`),
+	BatchOrHang:  newPattern(`slow(?:, hung or retrying| or hung)|may be waiting for a database`),
 }
 
 // card is one version of a thread's first message.

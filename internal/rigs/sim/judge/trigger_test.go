@@ -75,8 +75,8 @@ func TestWhichCardNamesTheTrigger(t *testing.T) {
 		isNamed, misleads bool
 	}{
 		{truth.PollTimeout, "It exceeded max.poll.interval.ms (5 min).", true, false},
-		{truth.PollTimeout, "Either its process froze, or it exceeded max.poll.interval.ms (5 min).", true, false},
-		{truth.PollTimeout, "Either its process froze or died, or its network failed.", false, true},
+		{truth.PollTimeout, "Either the consumer's process froze, or it exceeded max.poll.interval.ms (5 min).", true, false},
+		{truth.PollTimeout, "Either the consumer's process froze or died, or its network failed.", false, true},
 		{truth.PollTimeout, "Next: If it exceeded max.poll.interval.ms, raise that.", false, false},
 		{truth.BlockedByHandler, "Consumers have crashed 3 times since 01:01 UTC.", false, true},
 		{truth.BlockedByHandler, "Cause unknown: maybe its process died, blocked or froze.", true, false},
