@@ -118,6 +118,7 @@ func TestSimulatorKeepsWhatItTaught(t *testing.T) {
 		"a rare committer returns under its id":       {301, "fraud20", judge.SlowerFaults},
 		"a job's first member holds all at first":     {424, "ledger19", judge.FalseMentions},
 		"a crash loop beside a broker's outage":       {433, "search33", judge.Outages},
+		"a static job is running as the bot starts":   {30214, "ledger11", judge.FalseMentions},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantBarMet(t, draw.New(c.seed), c.group, c.bar)

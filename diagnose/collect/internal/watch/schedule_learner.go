@@ -139,7 +139,7 @@ func (l *scheduleLearner) evidence() diagnose.Schedule {
 
 		StartsOnDemand: l.StartsOnDemand,
 		PlannedPause:   l.Planned,
-		IsNoJob:        l.IsNoJob || l.endedWithEviction() || l.stopsOutOfHours(),
+		IsNoJob:        l.IsNoJob || l.stopsOutOfHours() || (l.endedWithEviction() && !l.sawOnlyEndOfRun()),
 		Replaced:       l.Replaced,
 		Brief:          l.Brief,
 	}

@@ -89,6 +89,19 @@ func TestWhatAWaitTeaches(t *testing.T) {
 	}
 }
 
+func TestALostMemberRulesOutAJobUnlessOnlyTheEndOfItsRunWasSeen(t *testing.T) {
+	for minutes, want := range map[string]bool{
+		"CCE.":                 false,
+		"..CCE.":               true,
+		"CC.....CCE.":          true,
+		up(2*time.Hour) + "E.": true,
+	} {
+		if got := newLearnerScript().play(minutes); got.IsNoJob != want || got.MayBeJob {
+			t.Errorf("%s: %+v, want IsNoJob %t, and no wait held back", minutes, got, want)
+		}
+	}
+}
+
 func TestAGroupIsUnprovenUntilItWasSeenToWork(t *testing.T) {
 	for minutes, want := range map[string]struct{ mayBeJob, mayCommitRarely bool }{
 		"......":                      {true, true},

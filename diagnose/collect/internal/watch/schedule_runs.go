@@ -317,6 +317,12 @@ func (l *scheduleLearner) mayBeInFirstJobRun(sample scheduleSample) bool {
 	return isFirstRun && sample.hasMembers && !l.StartsOnDemand && l.mayBeJob()
 }
 
+// sawOnlyEndOfRun reports whether the last run was under way when the watch began, and ended soon. The samples can't tell
+// such a job that exits without a LeaveGroup from a service that crashes, but __consumer_offsets may show its earlier runs.
+func (l *scheduleLearner) sawOnlyEndOfRun() bool {
+	return l.RunningSince.Equal(l.WatchedSince) && l.measureRun() < longRun
+}
+
 func (l *scheduleLearner) isService() bool {
 	return l.measureRun() >= day || l.last.at.Sub(l.ServedUntil) < serviceKept
 }
