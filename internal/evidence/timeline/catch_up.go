@@ -36,7 +36,27 @@ func (t *Timeline) FallsShort() bool {
 		return true
 	}
 
-	return t.hasHighestLag() || t.MeasureShortfall() > 0
+	return t.hasSlowedDown() || t.hasHighestLag() || t.MeasureShortfall() > 0
+}
+
+// hasSlowedDown reports whether the samples show a group reading under half of its earlier pace. They stand in where no
+// partition has a pace, and the margin allows for where its commits fall between them.
+func (t *Timeline) hasSlowedDown() bool {
+	if !t.group.Progress.Since.IsZero() {
+		return false
+	}
+
+	group := withComparableLag(t.group)
+	last, _ := history.LastLag(group)
+
+	var read float64
+	for _, span := range trendSpans {
+		if earlier := history.FindLag(group, last.At.Add(-span)); areContinuous(earlier, last) {
+			read = max(read, measureRatesBetween(earlier, last).Read*time.Minute.Seconds())
+		}
+	}
+
+	return read > 0 && read < t.measureEarlierPace()/2
 }
 
 // measurePace returns the records a minute that are written to the group's partitions, and read from them.

@@ -14,11 +14,29 @@ import (
 // LongestQueue is how long a partition may wait for its turn under one owner.
 const LongestQueue = 15 * time.Minute
 
+// trendSpans are the times over which samples show what a group does now. The short one shows a fix soon after a restart,
+// and the long one bridges a batch.
+var trendSpans = []time.Duration{time.Minute, 3 * time.Minute}
+
 // WaitsInCatchUp reports whether the partition waits for its turn while the group works its lag off.
 func (p Partition) WaitsInCatchUp() bool { return p.AwaitsTurn() && p.timeline.worksLagOff() }
 
-// LagFalls reports whether the group has less lag than a minute ago, or than three minutes ago. The short span shows a
-// fix soon after a restart, and the long one bridges the rise during a batch.
+// isLeftBehind reports whether the owner of a partition at rest goes on committing its other partitions, and has read
+// them to their ends. No backlog is then ahead of this one, even if the group's lag falls, as it does at each rare commit.
+func (p Partition) isLeftBehind() bool {
+	wasReadToEnd := func(other *Partition) bool {
+		return other.hasDatedLag() && !other.Still.IsZero() && other.Still.Sub(other.Arrived) <= SmoothPause
+	}
+	mayBeAhead := func(other *Partition) bool {
+		return other.TopicPartition != p.TopicPartition && other.Lag > 0 && !wasReadToEnd(other)
+	}
+
+	hasMovedOn := slices.ContainsFunc(p.listOwnersMoves(MinStallTimeout/2), wasReadToEnd)
+
+	return hasMovedOn && !slices.ContainsFunc(p.timeline.index.byOwner[p.Owner], mayBeAhead)
+}
+
+// LagFalls reports whether the group has less lag than a minute ago, or than three minutes ago.
 func (t *Timeline) LagFalls() bool {
 	group := withComparableLag(t.group)
 	last, isSampled := history.LastLag(group)
@@ -31,7 +49,7 @@ func (t *Timeline) LagFalls() bool {
 		return areContinuous(earlier, last) && earlier.Total > last.Total && earlier.CommittedTotal < last.CommittedTotal
 	}
 
-	return hasFallenOver(time.Minute) || hasFallenOver(3*time.Minute)
+	return slices.ContainsFunc(trendSpans, hasFallenOver)
 }
 
 // hasOutwaitedQueue reports whether a partition has rested for LongestQueue since its owner joined.

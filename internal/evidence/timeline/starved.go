@@ -102,7 +102,8 @@ func (t *Timeline) IsOverdue() bool {
 
 // isPartitionOverdue is IsOverdue for one partition.
 func (t *Timeline) isPartitionOverdue(partition Partition) bool {
-	if partition.Lag <= 0 || partition.WaitsInCatchUp() {
+	isLeftBehind := partition.isLeftBehind()
+	if partition.Lag <= 0 || (partition.WaitsInCatchUp() && !isLeftBehind) {
 		return false
 	}
 
@@ -120,7 +121,7 @@ func (t *Timeline) isPartitionOverdue(partition Partition) bool {
 	}
 
 	pace := t.paces()[partition.Owner]
-	return pace.in > pace.out || !t.CatchesUp()
+	return pace.in > pace.out || !t.CatchesUp() || isLeftBehind
 }
 
 // flow is the records a minute that were written and read.

@@ -151,3 +151,18 @@ func TestALearnedWaitAfterBurstsNeitherBringsNorHidesAMention(t *testing.T) {
 		t.Errorf("on-call was first mentioned %s after the outage began", after)
 	}
 }
+
+// The lag of each of these groups falls for a while in its outage.
+func TestAFallingLagAloneCalmsNoCard(t *testing.T) {
+	for name, c := range map[string]pastMiss{
+		"a blocked partition beside rare commits": {30201, "audit07", judge.CalmInOutage},
+		"a trickle is read between two dumps":     {30203, "ledger03", judge.CalmInOutage},
+	} {
+		t.Run(name, func(t *testing.T) {
+			scenario := draw.New(c.seed).WithResponders()
+			scenario.HidesOffsetsTopic = true
+
+			wantBarMet(t, scenario, c.group, c.bar)
+		})
+	}
+}
