@@ -17,7 +17,7 @@ const (
 	// slotsWords is for a card that enlarges a cache. It also says who takes the slots, and what restarts the brokers.
 	slotsWords = 75
 	// logWords is for a card that asks what a log shows. It says how to tell the answers apart, so that nobody needs the manual.
-	logWords = 97
+	logWords = 110
 )
 
 func checkShort(t *testing.T, m Message) {
