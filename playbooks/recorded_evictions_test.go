@@ -70,7 +70,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "slow-assignor",
 		log:      recordings + "slow-assignor.log",
 		class:    diagnose.SickLeader,
-		headline: "they probably sent no assignment",
+		headline: "each probably sent no assignment",
 		first:    "look-at-the-leader",
 	},
 	{
