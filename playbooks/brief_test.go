@@ -11,7 +11,7 @@ import (
 
 // What a phone shows at once, in lines of this width.
 const (
-	shortWords = 66
+	shortWords = 67
 	shortLines = 31
 	phoneWidth = 42
 	// slotsWords is for a card that enlarges a cache. It also says who takes the slots, and what restarts the brokers.

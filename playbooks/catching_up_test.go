@@ -39,7 +39,7 @@ func TestPartitionsThatWaitInACatchUpAreNoOutage(t *testing.T) {
 	}
 
 	for _, message := range []string{card, answer} {
-		if !strings.Contains(message, "The group is catching up: sosogami-0 and 1 more wait") {
+		if !strings.Contains(message, "The group is catching up: sosogami-0 and 1 more aren't read yet") {
 			t.Errorf("the catch-up or its partition is missing:\n%s", message)
 		}
 

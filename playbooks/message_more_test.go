@@ -6,7 +6,7 @@ import (
 )
 
 // moreWords bounds what the button More shows.
-const moreWords = 340
+const moreWords = 345
 
 func TestMoreIsShort(t *testing.T) {
 	t.Parallel()

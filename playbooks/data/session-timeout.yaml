@@ -183,7 +183,7 @@ branches:
         tells: Set it with kafka-configs.sh, because these clients refuse a session timeout of their own.
         text: >-
           Note today's value to go back. The default is 45 s, and `group.consumer.max.session.timeout.ms` allows 60 s by
-          default. In return, failover after a crash takes that long.
+          default. In return, a crash is noticed later.
         safety: change-broker
         remedy: raise session.timeout.ms
       - id: read-the-client-log

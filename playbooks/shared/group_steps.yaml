@@ -16,7 +16,7 @@ steps:
 
   - id: longer-session
     title: As a stopgap, lengthen the session
-    tells: "{session_needed_by} In return, failover after a crash takes that long."
+    tells: "{session_needed_by} In return, a crash is noticed later."
     text: >-
       Set it on every consumer, and leave `heartbeat.interval.ms` as it is. It must stay within the brokers'
       `group.max.session.timeout.ms`. Nothing is read during the silence, so go on looking for its cause.
@@ -25,7 +25,7 @@ steps:
       + session.timeout.ms={session_needed_ms}  # or {session_other_names}
     kip848:
       title: Set `consumer.session.timeout.ms={session_needed_ms}` for the group (now {session_now_ms})
-      tells: In return, failover after a crash takes that long.
+      tells: In return, a crash is noticed later.
       text: KIP-848 clients refuse a session timeout of their own. Nobody has to restart.
       command: >-
         kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}

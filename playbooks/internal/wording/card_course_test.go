@@ -29,7 +29,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
 		"well, with less lag":  {Course{Kept: true, Well: true, Lead: "a", Lag: 30, PeakLag: 900}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
 		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
-		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again — Over", "Why: The group hung.\nNow: Nothing to do now."},
+		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again — Over", "Why: The group hung.\nNow: I don't know what ended it. Nothing to do now."},
 		"still catching up":    {Course{Recovered: over, Backlog: 26000}, "🟢 Group a has recovered — Over", "still catching up on 26,000 records."},
 		"deleted":              {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
 		"one trigger": {

@@ -66,6 +66,7 @@ func describeAftermath(view View, top headline) string {
 
 	add(top.isFindings, "It has recovered.")
 	add(course.Fix.Setting != "", describeChange(course.Fix))
+	add(hasUnexplainedEnd(view), "I don't know what ended it.")
 	add(course.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
 	add(course.Missing > 0,
 		"It has "+Count(course.Missing, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
@@ -75,12 +76,22 @@ func describeAftermath(view View, top headline) string {
 	return say.Join(sentences...)
 }
 
+// hasUnexplainedEnd reports whether a group's trouble ended without a changed setting or a restart for the card to name.
+func hasUnexplainedEnd(view View) bool {
+	wasRestarted := !view.findEvictions().Restart.At.IsZero()
+	isGroupTrouble := view.Course.Ailed && isGroupSubject(primary(view).Subject)
+
+	return isGroupTrouble && !wasRestarted && !view.Course.Fix.wasMade()
+}
+
 // describeKeptPresent tells the present under a cause that an earlier check found.
 func describeKeptPresent(view View, finding diagnose.Finding, top headline) string {
 	course := view.Course
 	state := describeSign(course.Sign)
 	figures := course.measurePresent().String()
 	isFixMade := course.Fix.wasMade() && !course.isStopped()
+	evictions := view.findEvictions()
+	isToldSoFar := evictions.Restart.IsCalm || evictions.Last.After(course.Fix.Mended)
 
 	switch {
 	case top.tellsSign:
@@ -93,7 +104,7 @@ func describeKeptPresent(view View, finding diagnose.Finding, top headline) stri
 	case course.StillHangs:
 		return "The others read on, but the evicted consumer isn't back, so it may still hang. " +
 			"This card stays open until it is back or replaced."
-	case isFixMade && course.Fix.Setting == "" && view.findEvictions().Restart.IsCalm: // the line So far has that restart
+	case isFixMade && course.Fix.Setting == "" && isToldSoFar: // the line So far has the restart, or an eviction after it
 		return say.Join(figures, "I'm checking whether the problem stays away.")
 	case isFixMade:
 		return say.Join(figures, describeChange(course.Fix), "I'm checking whether the problem stays away.")
