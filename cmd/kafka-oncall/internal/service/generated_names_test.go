@@ -104,7 +104,7 @@ func TestAFailedDeployUnderANewGroupIDMentions(t *testing.T) {
 		"versions":                     {[]string{"orders-v1", "orders-v2", "orders-v3"}, failsAfter, 5 * time.Minute},
 		"pods of a service":            {pods, 70 * time.Minute, 5 * time.Minute},
 		"young pods without gaps":      {pods, failsAfter, 20 * time.Second},
-		"the successor of a brief one": {pods[:2], 3 * time.Minute, 20 * time.Second},
+		"the successor of a brief one": {pods[:2], 270 * time.Second, 20 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inCompany(t, withSlack, func(_ *testing.T, c *company) {

@@ -186,14 +186,14 @@ func TestPastAnAnswerCarriesOverToARepeat(t *testing.T) {
 		p.waitUntil(7 * minute)
 		p.press("The work is only slow")
 		p.waitUntil(12 * minute)
-		p.wantAgreement("🟢", longerLimit, "said that the work was only slow")
+		p.wantAgreement("🟢", longerLimit, "pressed “The work is only slow”")
 
 		p.stopBotUntil(later - 15*minute)
 		p.waitUntil(later + 6*minute)
 		p.readCard().want(longerLimit, "Undo answer")
 
 		p.waitUntil(later + 12*minute)
-		p.wantAgreement(longerLimit, "said that the work was only slow (about the loss at 01:05 UTC)")
+		p.wantAgreement(longerLimit, "pressed “The work is only slow” (about the loss at 01:05 UTC)")
 	})
 }
 
@@ -231,7 +231,7 @@ func TestPastAsksAgainBeforeARestartOrForAnotherConsumer(t *testing.T) {
 
 				p.waitUntil(40 * minute)
 				p.wantAgreement(c.question)
-				p.readCard().wantNone("said that")
+				p.readCard().wantNone("said that", "pressed “")
 			})
 		})
 	}
@@ -308,7 +308,7 @@ func TestPastAsksAgainWhenALoopHitsAnotherConsumer(t *testing.T) {
 
 		p.waitUntil(11 * minute)
 		p.wantAgreement(question)
-		p.readCard().wantNone("said that")
+		p.readCard().wantNone("said that", "pressed “")
 		p.press("Failed requests")
 		p.readCard().want("check the network")
 
