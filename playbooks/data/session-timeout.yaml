@@ -171,7 +171,7 @@ branches:
       - id: longer-session
         was: [default-session]
         uses: longer-session
-        title: As a stopgap, lengthen the session, unless you have ended the pauses
+        title: If the pauses go on, lengthen the session as a stopgap
         when: process_lived
         unless: is_running == "no"
         if: always

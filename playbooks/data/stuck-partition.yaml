@@ -74,7 +74,7 @@ steps:
   - id: read-the-log
     was: [read-the-log-there]
     title: Search the log of `{consumer}` for errors from {since} on
-    tells: If you find any, call its owner. Otherwise restart it.
+    tells: If you find any, call its team. Otherwise restart that consumer.
     safety: look
     text: >-
       Start at the consumer's first error{on_host}. Java retries a record that it can't deserialize. With

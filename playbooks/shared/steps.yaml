@@ -19,9 +19,9 @@ log_question:
 
 # What the card says of an answer to that question, if it offers the answer.
 log_hints:
-  poll-timeout: Pick “Poll timeout” if the log has `{poll_timeout_line}`{poll_log_needs}. If the whole log was silent just before, that is a gap instead.
+  poll-timeout: Pick “Poll timeout” if the log has `{poll_timeout_line}`{poll_log_needs}. That line doesn't count if the whole log was silent before it.
   sync-rejected: Pick “SyncGroup rejected” if `SyncGroup failed` says that the coordinator doesn't know the member.
-  failed-requests: Pick “Failed requests” only if they began before the eviction.
+  failed-requests: Pick “Failed requests” only for errors from before the eviction.
 
 # Follows Can't tell to that question, unless the playbook goes on with a check of its own.
 without_log:

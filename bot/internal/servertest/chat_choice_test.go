@@ -36,7 +36,7 @@ func loseConsumer(d *bottest.Desk, alternatives ...diagnose.Alternative) {
 func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
 		loseConsumer(d)
-		d.WantText(d.Card(), "read the log of orders-1", "only if they began before the eviction", "Pick the first answer that fits")
+		d.WantText(d.Card(), "read the log of orders-1", "only for errors from before the eviction", "Pick the first answer that fits")
 
 		want := []string{"Poll timeout", "It restarted", "Failed requests", "Gap in the log", "Can't tell", "Acknowledge", "Paste log…"}
 		if got := bottest.ButtonsOf(d.Card()); len(got) < len(want) || !slices.Equal(got[:len(want)], want) {

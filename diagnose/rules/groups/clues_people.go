@@ -95,7 +95,7 @@ func (lost lossScope) describeOverruledAnswer() string {
 
 	switch {
 	case slices.ContainsFunc(lost, isSetAside):
-		return "A consumer that holds up a rebalance logs such lines too, so the answer about its log doesn't change the cause."
+		return "What the log shows also fits a consumer that holds up a rebalance, so I keep that cause."
 	case i < 0, isFollowed:
 		return ""
 	}

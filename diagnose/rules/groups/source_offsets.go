@@ -385,7 +385,7 @@ func (l *loss) describeStall() string {
 	case l.committedUntilItLeft():
 		return "the consumer committed until it left"
 	default:
-		return "no records waited for the consumer, so its offsets don't show how it stopped"
+		return "the consumer had nothing to read, so its commits don't show how it stopped"
 	}
 }
 
