@@ -53,7 +53,9 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 			message = b.addOffers(message, cmd, offer{Label: "More", Intent: all})
 		}
 
-		b.reply(cmd, message)
+		for _, part := range splitRunbook(message) {
+			b.reply(cmd, part)
+		}
 	case found.Term != "":
 		b.reply(cmd, b.offerPlaybooks(intent.Explain(found.Term, set), cmd, found.Classes))
 	default:
@@ -62,6 +64,38 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 	}
 
 	return "ok"
+}
+
+// runbookRoom is how much text the sections in one message may have. The rest of Slack's limit is for the summary, the
+// footer and the markup.
+const runbookRoom = slack.MaxTotal * 4 / 5
+
+// splitRunbook continues a long runbook in further messages, because Slack would cut its last sections off.
+func splitRunbook(whole playbooks.Message) []playbooks.Message {
+	part := whole
+	part.Details = nil
+
+	var parts []playbooks.Message
+	used := 0
+	for _, section := range whole.Details {
+		size := len(section.Title)
+		for _, line := range section.Lines {
+			size += len(line.String())
+		}
+
+		if used > 0 && used+size > runbookRoom {
+			parts = append(parts, part)
+
+			title := whole.Title.String() + ", continued"
+			part = playbooks.Message{Text: title, Title: boldText(title)}
+			used = 0
+		}
+
+		part.Details = append(part.Details, section)
+		used += size
+	}
+
+	return append(parts, part)
 }
 
 // askWhichPlaybook says how playbooks are found, and offers those of the main causes.

@@ -48,7 +48,7 @@ func TestAChoicePicksTheStepAndCanBeTakenBack(t *testing.T) {
 
 		d.Press(bottest.DeskAnna, d.Card(), "Undo answer")
 		d.Press(bottest.DeskAnna, d.Card(), "Poll timeout")
-		d.WantText(d.Card(), "Did it hang for good?", "pressed “Poll timeout”")
+		d.WantText(d.Card(), "pressed “Poll timeout”", "Did it hang for good?")
 
 		if got := bottest.ButtonsOf(d.Card()); !slices.Contains(got, "Paste log…") || !slices.Contains(got, "Undo answer") {
 			t.Errorf("beside the answers, the buttons are %q", got)

@@ -49,6 +49,11 @@ func TestSlackShowsEveryRunbookWhole(t *testing.T) {
 			}
 
 			blocks := bottest.BlocksText(answer)
+			if strings.Contains(blocks, ", continued") {
+				private := r.Double.PrivateTo(slackdouble.DefaultUser, slackdouble.DefaultChannel)
+				blocks = bottest.BlocksText(private[len(private)-2]) + blocks
+			}
+
 			if found := playbookSyntax.FindString(blocks); found != "" || strings.Contains(blocks, "left out") || strings.Contains(blocks, "…") {
 				t.Errorf("%s has %q, or is cut:\n%s", p.Class, found, blocks)
 			}

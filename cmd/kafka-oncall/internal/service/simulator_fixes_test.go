@@ -71,6 +71,9 @@ func TestARestartOnTheSameHostsIsToldByDone(t *testing.T) {
 			scenario.Groups[0].KeepsHosts = true
 
 			followAsOnCall(t, scenario, func(p *attendant) {
+				p.waitUntil(restartedAt)
+				p.press("No") // both consumers stopped together, but their database is healthy
+
 				p.waitUntil(restartedAt + 10*time.Second)
 				p.readCard().want("max.poll.records=10")
 				p.press("Done → next")
