@@ -67,7 +67,7 @@ func TestOnlyTheBotIsCutOff(t *testing.T) {
 				if after == 0 { // so far, a killed broker looks the same
 					says = "I can't reach broker 2"
 				}
-				right := f.Urgency == diagnose.UrgencyUnknown && strings.HasPrefix(f.Summary, says)
+				right := f.Urgency == diagnose.UrgencyUnknown && strings.Contains(f.Now, says)
 				if cause, ill := causes[a.group]; ill {
 					right = f.Class == cause && f.Urgency == diagnose.ActNow
 				}

@@ -184,7 +184,7 @@ Caused by: java.lang.NullPointerException: price
 org.springframework.kafka.listener.ListenerExecutionFailedException: Listener method 'void com.shop.Listener.on(java.lang.String)' threw exception
 Caused by: java.lang.IllegalStateException: no price
 `, diagnose.ApplicationError, "skips the record"},
-	{"no line says anything", "2031-03-01 10:00:00 INFO all is well\nnothing to see\n", diagnose.Undecided, "none says anything"},
+	{"no line says anything", "2031-03-01 10:00:00 INFO all is well\nnothing to see\n", diagnose.Undecided, "I know no cause in them"},
 }
 
 const one70 = "2031-03-01 10:00:07,001 INFO [Consumer clientId=s-1, groupId=stock] Node 4 was unable to process the fetch request with (sessionId=1, epoch=900): FETCH_SESSION_ID_NOT_FOUND. (org.apache.kafka.clients.FetchSessionHandler)\n"

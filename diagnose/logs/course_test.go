@@ -70,7 +70,7 @@ func TestCourseOfALogDecides(t *testing.T) {
 
 		{"a start", once(joining, 0) + once(joined, 3*second), diagnose.Quiet, diagnose.NothingToDo, "normal start"},
 		{"a start without offsets", once(joining, 0) + once(joined, 3*second) + once(mail+"Found no committed offset for partition out-0", 4*second), diagnose.Quiet, diagnose.CanWait, "no committed offset"},
-		{"start after start", repeated(joined, 0, 3, 2*minute), diagnose.Undecided, diagnose.UrgencyUnknown, "none says anything"},
+		{"start after start", repeated(joined, 0, 3, 2*minute), diagnose.Undecided, diagnose.UrgencyUnknown, "I know no cause in them"},
 		{"a join that takes minutes", once(joining, 0) + once(joined, 5*minute), diagnose.Undecided, diagnose.UrgencyUnknown, "don't say why"},
 		{"a join that doesn't end", once(joined, 0) + once(joining, 3*second), diagnose.Undecided, diagnose.UrgencyUnknown, "don't say why"},
 		{"an error beside a start", once(joining, 0) + once("WARN printer is out of paper", second) + once(joined, 3*second), diagnose.Undecided, diagnose.UrgencyUnknown, "out of paper"},

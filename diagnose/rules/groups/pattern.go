@@ -247,7 +247,10 @@ func (s *groupHistory) findSwings() pattern {
 	scaledIn := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		wasScaledIn := l.dropListing >= 0 && !l.isFollowedOnItsHost() && !l.showsTimer() && l.undidScaleUp()
 
-		return !wasScaledIn || !l.heldUpRecords()
+		// A crashed pod stays listed until its session ends, so its replacement on a new host also enlarges the group.
+		wasReplaced := l.decision.is(diagnose.ProcessReplaced)
+
+		return !wasScaledIn || wasReplaced || !l.heldUpRecords()
 	})
 
 	rounds := s.listRounds(scaledIn, repeatedWithin)
