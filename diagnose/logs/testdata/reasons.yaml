@@ -78,7 +78,7 @@
   log: "mailer: could not renew the certificate"
 - id: settings-are-no-errors
   want: [undecided]
-  says: none says anything
+  says: I know no cause in them
   log: |
     10:00:00 INFO SinkConnectorConfig values:
       errors.log.enable = false
