@@ -90,6 +90,9 @@ var knownToMislead = map[string][]string{
 	"An earlier release stored the loss of the pasted line in a sum, so a person's answer names the loop.": {
 		"race-log-forgotten without the watcher",
 	},
+	"Only the watcher saw the member commit, so more timers fit, and the card warns of a longer session while it asks.": {
+		"crash-beside-a-race without the watcher",
+	},
 	"The watcher hadn't seen the neighbour, whose LeaveGroup request passes for the member's own.": {
 		"join-sync-race/live-4.4.0-stable during a neighbour's deploy",
 	},

@@ -17,7 +17,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		course         Course
 		title, summary string
 	}{
-		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a has no consumers — Act now", "Why: The group hung.\nNow: Lag is 1,200."},
+		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a has no consumers — Act now", "Why: The group hung. That comes from work that is slow or hung.\nNow: Lag is 1,200."},
 		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for 2 partitions — Act now", "Why: The group hung."},
 		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has stopped committing — Act now", "Now: No commit since 02:00 UTC."},
 		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has stopped committing on 2 partitions — Act now", "Now: No commit on 2 partitions since 02:00 UTC."},
