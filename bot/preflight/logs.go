@@ -24,7 +24,7 @@ func (site Site) checkLogs(ctx context.Context) []Result {
 		return f.all
 	}
 
-	if site.TryLogQueries == nil {
+	if site.LogQueries == nil {
 		f.fine("Loki answers; only a diagnosis runs the queries")
 		return f.all
 	}
@@ -32,7 +32,7 @@ func (site Site) checkLogs(ctx context.Context) []Result {
 	ctx, cancel := context.WithTimeout(ctx, logQueryTime)
 	defer cancel()
 
-	for i, reading := range site.TryLogQueries(ctx) {
+	for i, reading := range site.LogQueries.TryQueries(ctx, time.Now()) {
 		if !reading.OK() {
 			fix := cmp.Or(reading.Hint, "add labels to its selector")
 			f.add(Warning, fmt.Sprintf("%s.queries[%d] fails: %s", site.Loki.Key, i, reading.Error), say.Upper(fix)+".")

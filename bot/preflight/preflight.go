@@ -35,10 +35,16 @@ type Site struct {
 	Prometheus API
 	// Loki and Connect have no URL where none is configured.
 	Loki, Connect API
-	// TryLogQueries runs each of Loki's queries once, and returns how that went. It may be nil.
-	TryLogQueries func(ctx context.Context) []diagnose.Reading
+	// LogQueries is nil where Loki's queries aren't to be tried.
+	LogQueries LogQueries
 	// Admin is what kafka-acls.sh needs to reach the cluster.
 	Admin string
+}
+
+// LogQueries are the configured queries for Loki.
+type LogQueries interface {
+	// TryQueries runs each query once, and returns how that went.
+	TryQueries(ctx context.Context, now time.Time) []diagnose.Reading
 }
 
 // Setup is what the configuration says.

@@ -14,7 +14,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -192,7 +191,7 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 	}
 
 	if r.Loki != nil {
-		site.TryLogQueries = func(ctx context.Context) []diagnose.Reading { return r.Loki.TryQueries(ctx, a.now()) }
+		site.LogQueries = r.Loki
 	}
 
 	if c.Kafka.TLS.Enabled || c.Kafka.SASL.Mechanism != "" {

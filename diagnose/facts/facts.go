@@ -287,9 +287,11 @@ type GroupPast struct {
 	HadTrouble bool
 	// OpenUntil is when it will be known whether a member that has just gone was restarted. It is zero without one.
 	OpenUntil time.Time
-	// Pattern is what keeps happening to its members, and PatternAt when it did. They are zero once that is over.
-	Pattern   diagnose.ChurnPattern
-	PatternAt []time.Time
+	// Pattern is what keeps happening to its members. It has happened PatternCount times since PatternSince. All three
+	// are zero once that is over.
+	Pattern      diagnose.ChurnPattern
+	PatternSince time.Time
+	PatternCount int
 }
 
 // LastMember is who went last, when at the latest, and how, in words.

@@ -18,8 +18,8 @@ func (g *group) findChurn() []diagnose.Sign {
 
 	// A group that is empty just now may have been stopped for good.
 	if past := g.findPast(); past.Pattern != "" && g.Count > 0 {
-		sign.Since = past.PatternAt[0]
-		sign.Count = len(past.PatternAt)
+		sign.Since = past.PatternSince
+		sign.Count = past.PatternCount
 		sign.Pattern = past.Pattern
 	} else if departures := g.listShortLivedChurn(); len(departures) > 0 {
 		sign.Since = departures[0]

@@ -194,7 +194,9 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 	}
 
 	if s.pattern.goesOn(s.facts.At()) {
-		summary.Pattern, summary.PatternAt = s.pattern.kind, s.pattern.moments
+		summary.Pattern = s.pattern.kind
+		summary.PatternSince = s.pattern.moments[0]
+		summary.PatternCount = len(s.pattern.moments)
 	}
 
 	hasJustRecovered := s.facts.At().Sub(s.remembered.Recovered) < ledger.Pause
