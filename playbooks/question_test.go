@@ -233,7 +233,7 @@ func TestAnAnswerJustifiesNoSkip(t *testing.T) {
 func TestTheLogDecidesOnALongerSession(t *testing.T) {
 	d := withFacts(withLibrary(livedThroughPause(), diagnose.LibraryJava), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
 
-	for sign, want := range map[logSign]string{signPollTimeout: "", signGap: "As a stopgap", signUnknown: "Unless its log shows a poll timeout"} {
+	for sign, want := range map[logSign]string{signPollTimeout: "", signGap: "If the pauses go on", signUnknown: "Unless its log shows a poll timeout"} {
 		got := ""
 		for _, step := range defaultSet(t).listSteps(d, Situation{Answers: answers{sign.toChoice().ID: diagnose.Yes}}) {
 			if advisedSession.MatchString(step.Title) {
