@@ -300,7 +300,9 @@ func (w *world) verdict(ctx context.Context, s scenario, truth lab.Truth) bool {
 
 // names reports whether a root has the class in its last line.
 func names(root *slackdouble.Message, c diagnose.Class) bool {
-	return strings.Contains(root.Terminal(), say.Cause(c)+" · ")
+	footer := regexp.MustCompile(`(?m)playbook: ` + regexp.QuoteMeta(say.Cause(c)) + `( · |$)`)
+
+	return footer.MatchString(root.Terminal())
 }
 
 // cut kills the bot without warning as soon as the incident has a root, and
