@@ -91,8 +91,6 @@ type standstill struct {
 // clientView is what the lost member's own metrics say.
 type clientView struct {
 	known bool
-	// why says in words why the client's metrics show nothing.
-	why string
 	// longestPoll is the longest time between two polls around the drop, or 0 if none was seen. The client reports that
 	// time only once the next poll begins.
 	longestPoll time.Duration

@@ -19,12 +19,12 @@ const pollMemory = 60 * time.Second
 // newClientView reads the lost member's own poll metrics around its loss.
 func newClientView(l *loss) clientView {
 	if !l.history.facts.Evidence.ClientsReading.Usable() {
-		return clientView{why: "client metrics are not in Prometheus"}
+		return clientView{}
 	}
 
-	client, why := l.pickClient()
+	client := l.pickClient()
 	if client == nil {
-		return clientView{why: why}
+		return clientView{}
 	}
 
 	from, to := l.clientMetricsSpan()
@@ -57,7 +57,7 @@ func newClientView(l *loss) clientView {
 	}
 
 	if view.cite.Path == "" && view.scrapeGap == 0 {
-		return clientView{why: "the client's poll metrics have no samples around the eviction"}
+		return clientView{}
 	}
 
 	return view

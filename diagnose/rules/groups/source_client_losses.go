@@ -39,7 +39,7 @@ func (s *groupHistory) addClientLosses() {
 // Java's default client id for the group, such as consumer-orders-1.
 func (s *groupHistory) ownsClient(client *diagnose.Client) bool {
 	isIt := func(member diagnose.RecordMember) bool {
-		return member.ClientID == client.ClientID && hostOf(member) == findAddress(client)
+		return member.ClientID == client.ClientID && diagnose.MemberAddress(member.Host) == findAddress(client)
 	}
 
 	number, hasDefaultPrefix := strings.CutPrefix(client.ClientID, "consumer-"+s.group.ID+"-")

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,10 +15,10 @@ const maxReplicas = 100
 // have that id.
 var anonymousClientID = regexp.MustCompile(`^consumer-\d+$`)
 
-// pickClient finds the scraped process of the lost member, or says why there is none. Replicas share their client id,
+// pickClient finds the scraped process of the lost member, or returns nil. Replicas share their client id,
 // so the host's address decides. Behind NAT the addresses differ, and the process is then the only one whose metrics
 // show trouble at that time.
-func (l *loss) pickClient() (_ *diagnose.Client, why string) {
+func (l *loss) pickClient() *diagnose.Client {
 	clients := l.history.facts.Evidence.Clients
 	clientID := l.member.ClientID
 
@@ -29,7 +28,7 @@ func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 
 		switch address := findAddress(client); {
 		case client.ClientID != clientID:
-		case address != "" && address == hostOf(l.member):
+		case address != "" && address == diagnose.MemberAddress(l.member.Host):
 			sameHost = append(sameHost, client)
 		case !l.history.hasHadHost(address): // a process on another member's host is that member's
 			elsewhere = append(elsewhere, client)
@@ -43,9 +42,9 @@ func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 
 	switch len(candidates) {
 	case 0:
-		return nil, "no client metrics of " + clientID
+		return nil
 	case 1:
-		return candidates[0], ""
+		return candidates[0]
 	default:
 		return l.pickTroubledClient(candidates)
 	}
@@ -53,10 +52,9 @@ func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 
 // pickTroubledClient returns the one candidate whose metrics show trouble at the time of the loss, if there is exactly
 // one. It needs a client id that contains the group's name, since another application may use any other id.
-func (l *loss) pickTroubledClient(candidates []*diagnose.Client) (_ *diagnose.Client, why string) {
-	why = fmt.Sprintf("%d clients share the id %s", len(candidates), l.member.ClientID)
+func (l *loss) pickTroubledClient(candidates []*diagnose.Client) *diagnose.Client {
 	if len(candidates) > maxReplicas || !strings.Contains(l.member.ClientID, l.history.group.ID) {
-		return nil, why
+		return nil
 	}
 
 	troubled := slices.DeleteFunc(candidates, func(client *diagnose.Client) bool {
@@ -64,23 +62,29 @@ func (l *loss) pickTroubledClient(candidates []*diagnose.Client) (_ *diagnose.Cl
 		return trouble == noTrouble
 	})
 	if len(troubled) != 1 {
-		return nil, why
+		return nil
 	}
 
-	return troubled[0], ""
+	return troubled[0]
 }
 
-// findAddress returns the host of a client's scrape target.
+// findAddress returns the host of a client's scrape target, in the form of [diagnose.MemberAddress].
 func findAddress(client *diagnose.Client) string {
 	address := client.Instance
 	if port := strings.LastIndex(address, ":"); port > strings.LastIndex(address, "]") {
 		address = address[:port]
 	}
 
-	return strings.Trim(address, "[]")
+	return diagnose.MemberAddress(strings.Trim(address, "[]"))
 }
 
 // hasHadHost reports whether any member of the group ran at an address.
 func (s *groupHistory) hasHadHost(address string) bool {
-	return address != "" && (s.hadHostBy("/"+address, len(s.listings)) || s.hadHostBy(address, len(s.listings)))
+	for host := range s.indexHosts().firstListing {
+		if address != "" && diagnose.MemberAddress(host) == address {
+			return true
+		}
+	}
+
+	return false
 }

@@ -36,12 +36,26 @@ func TestOnlyAProcessThatIsTiedToTheMemberIsPicked(t *testing.T) {
 			lost := &loss{history: past, member: diagnose.RecordMember{ClientID: c.clientID, Host: "/10.0.0.2"}}
 
 			picked := ""
-			if client, _ := lost.pickClient(); client != nil {
+			if client := lost.pickClient(); client != nil {
 				picked = client.Instance
 			}
 			if picked != c.want {
 				t.Errorf("picked %q, want %q", picked, c.want)
 			}
 		})
+	}
+}
+
+// Java writes a member's IPv6 address in full, and Prometheus a target's address with "::".
+func TestAProcessIsTiedToItsMemberByAnIPv6Address(t *testing.T) {
+	evidence := &diagnose.Evidence{Clients: []diagnose.Client{
+		{ClientID: "app", Instance: "[fd00::1]:9404"},
+		{ClientID: "app", Instance: "[fd00::2]:9404"},
+	}}
+	past := &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: evidence}}, group: &diagnose.Group{ID: "orders"}}
+	lost := &loss{history: past, member: diagnose.RecordMember{ClientID: "app", Host: "/fd00:0:0:0:0:0:0:2"}}
+
+	if picked := lost.pickClient(); picked != &evidence.Clients[1] {
+		t.Errorf("picked %+v, want the process on fd00::2", picked)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 // newGCView reads how long the lost member's JVM collected garbage while the member was silent.
 func newGCView(l *loss) gcView {
-	client, _ := l.pickClient()
+	client := l.pickClient()
 	if client == nil {
 		return gcView{}
 	}
