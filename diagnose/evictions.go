@@ -51,6 +51,8 @@ type Evictions struct {
 	// support.
 	Class Class          `json:"class,omitempty"`
 	Basis DepartureBasis `json:"basis,omitempty"`
+	// MayBeRestarts says that the members weren't seen to stall before they went, so something may have restarted them.
+	MayBeRestarts bool `json:"may_be_restarts,omitempty"`
 	// Consumer and Host are empty unless every eviction hit the same consumer.
 	Consumer string `json:"consumer,omitempty"`
 	Host     string `json:"host,omitempty"`

@@ -344,6 +344,7 @@ components:
               last: {type: string, format: date-time}
               class: {type: string, description: "The cause of most of them since the last restart, or else before it."}
               basis: {type: string, description: "What that cause rests on: `measured`, `log` or `answer`."}
+              may_be_restarts: {type: boolean, description: "They weren't seen to stall before they went, so something may have restarted them."}
               consumer: {type: string, description: Absent unless all of them hit one consumer.}
               host: {type: string}
               loop_until: {type: string, format: date-time, description: "Until when a further eviction is to be expected. Absent after a single one, and after a restart."}

@@ -84,8 +84,12 @@ func TestAFewStallsNameNoTimerForManyExits(t *testing.T) {
 
 // A probe restarts one of three pods every 40 s, which looks like a short session that runs out to a bot with Describe alone.
 func TestAnAnswerTellsSampledRestartsFromEvictions(t *testing.T) {
-	if lead := classifyRecording(t, "sampled-probe-restarts", func(*diagnose.Evidence) {}).Primary(); lead.Class != diagnose.Undecided {
+	unanswered := classifyRecording(t, "sampled-probe-restarts", func(*diagnose.Evidence) {})
+	if lead := unanswered.Primary(); lead.Class != diagnose.Undecided {
 		t.Errorf("without an answer, %s leads: %s", lead.Class, lead.Headline)
+	}
+	if counted := unanswered.EvictionsOf(unanswered.Target.Group); !counted.MayBeRestarts {
+		t.Errorf("without an answer, all %d count as evictions", counted.Count)
 	}
 
 	answered := classifyRecording(t, "sampled-probe-restarts", func(e *diagnose.Evidence) {
@@ -99,5 +103,14 @@ func TestAnAnswerTellsSampledRestartsFromEvictions(t *testing.T) {
 	}
 	if evictions := answered.EvictionsOf(answered.Target.Group); evictions.Count > 0 {
 		t.Errorf("%d evictions are still counted", evictions.Count)
+	}
+}
+
+// A consumer unsubscribes, joins again, and then sends no SyncGroup. That happened three times, so six members went.
+func TestALeaveBetweenEvictionsIsNotCounted(t *testing.T) {
+	diagnosis := classifyRecording(t, "race-log-forgotten", func(e *diagnose.Evidence) { e.Earlier.Groups[0].Losses = nil })
+
+	if counted := diagnosis.EvictionsOf(diagnosis.Target.Group); counted.Count != 3 || counted.MayBeRestarts {
+		t.Errorf("counted %+v, want 3 evictions", counted)
 	}
 }

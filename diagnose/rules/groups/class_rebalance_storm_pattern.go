@@ -45,6 +45,8 @@ func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign
 		outcome.Citations = append(outcome.Citations, rebalances.cite)
 	}
 
+	outcome.Citations = append(outcome.Citations, found.pod.cites...)
+
 	outcome.Headline = health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At()).Headline
 	outcome.Past = s.title() + words.past
 	outcome.Summary = words.reason

@@ -358,7 +358,7 @@ func (l *loss) isShownCrash() bool {
 
 // countsAsEviction reports whether a timer or a crash ended the membership, and that did harm.
 func (l *loss) countsAsEviction() bool {
-	if l.decision.is(diagnose.RollingDeploy) || l.history.restartedSilently || l.didNoHarm() {
+	if l.decision.is(diagnose.RollingDeploy) || l.history.restartedSilently || l.didNoHarm() || l.leftBetweenEvictions() {
 		return false
 	}
 

@@ -42,6 +42,9 @@ func (s *groupHistory) sumUpEvictions() diagnose.Evictions {
 	sum.Group = s.group.ID
 	sum.AtLeast = sum.Count > 0 && (sum.AtLeast || s.group.History.RecordsCut)
 
+	isCauseStated := sum.Basis == diagnose.BasisLogLine || sum.Basis == diagnose.BasisAnswer
+	sum.MayBeRestarts = sum.Count > 0 && s.mayKeepRestarting && !isCauseStated
+
 	if stopped := departures.FindRestart(); len(stopped) > 0 && s.isOfPresentTrouble(stopped[0]) {
 		sum.Restart = s.describeRestart(stopped)
 	}

@@ -125,7 +125,8 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	if consumers := len(lost.keepLatest()); consumers > 1 {
 		citation.Value += fmt.Sprintf("; %d consumers %s", consumers, total)
 	} else if len(lost) > 1 {
-		citation.Value += fmt.Sprintf("; that client id %s %d times", lost[0].describeExit(), len(lost))
+		first := slices.MinFunc(lost, compareLossesByDroppedBy).droppedBy
+		citation.Value += fmt.Sprintf("; that client id %s %d times since %s", lost[0].describeExit(), len(lost), say.Clock(first))
 	}
 
 	return citation

@@ -117,6 +117,9 @@ type groupHistory struct {
 	// pattern is what keeps happening to the members of the whole group, such as restarts on one host. It is zero if
 	// nothing does.
 	pattern pattern
+	// mayKeepRestarting says that a host keeps losing members that committed until they went. Samples of offsets don't
+	// show whether something restarts them, or a very short timeout runs out.
+	mayKeepRestarting bool
 	// takenOver are the lost members that a new process of the same client clearly replaced before their sessions ran
 	// out.
 	takenOver []*loss

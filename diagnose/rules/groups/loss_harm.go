@@ -33,7 +33,9 @@ func (l *loss) showsHarmfulEviction() bool {
 		return false
 	}
 
-	return !l.wasRestarted() && !l.isInPattern && !l.history.restartedSilently && !l.didNoHarm() && !l.wasLostInOutage()
+	isRestart := l.wasRestarted() || l.isInPattern || l.history.restartedSilently
+
+	return !isRestart && !l.didNoHarm() && !l.wasLostInOutage()
 }
 
 // outwaitedRebalance reports whether the member held partitions, and was dropped from a rebalance that had stalled its

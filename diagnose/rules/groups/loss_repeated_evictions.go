@@ -89,6 +89,21 @@ func (l *loss) looksEvicted() bool {
 	return l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
 }
 
+// leftBetweenEvictions reports whether the member committed until it went, although the same consumer stalled for a
+// whole session before its previous or next eviction. So an eviction of this consumer shows in the samples, and this
+// was none. For example, a consumer unsubscribes, joins again, and only then hangs.
+func (l *loss) leftBetweenEvictions() bool {
+	if !l.committedUntilItLeft() {
+		return false
+	}
+
+	return slices.ContainsFunc(slices.Concat(l.listAdjacentEarlier(), l.listAdjacentLosses()), func(other *loss) bool {
+		isSameConsumer := l.rejoinedAs(other) || other.rejoinedAs(l)
+
+		return isSameConsumer && other.stall.isEviction() && other.likelySessionDeadline().isDue()
+	})
+}
+
 // mayBeRestartsOnPurpose reports whether a deploy and its rollback can explain the losses. Clients that stop without a
 // LeaveGroup look like expired sessions. But a deploy and a rollback stop no client more than twice.
 func mayBeRestartsOnPurpose(losses []*loss) bool {

@@ -45,6 +45,8 @@ type pattern struct {
 	moments []time.Time
 	// member is the member that was last restarted or removed, or one on the host that adds members.
 	member diagnose.RecordMember
+	// pod is what Kubernetes' metrics show of the member that was last restarted or removed.
+	pod podView
 }
 
 func (p pattern) last() time.Time { return p.moments[len(p.moments)-1] }
@@ -112,6 +114,8 @@ func (s *groupHistory) reopenGuessedCauses() {
 	if 4*len(guessed) > len(s.losses) {
 		return
 	}
+
+	s.mayKeepRestarting = true
 
 	for _, l := range guessed {
 		if decided := &l.decision; decided.lossCause != nil && !decided.is(diagnose.RollingDeploy) && !l.showsTimer() {
@@ -304,7 +308,9 @@ func (s *groupHistory) keptMemberThrough(rounds []*loss) bool {
 }
 
 func newPattern(kind diagnose.ChurnPattern, rounds []*loss) pattern {
-	found := pattern{kind: kind, member: rounds[len(rounds)-1].member}
+	last := rounds[len(rounds)-1]
+
+	found := pattern{kind: kind, member: last.member, pod: last.pod}
 	for _, l := range rounds {
 		found.moments = append(found.moments, l.droppedBy)
 	}

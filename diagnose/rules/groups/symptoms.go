@@ -94,6 +94,10 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		clues = slices.Insert(clues, 0, fmt.Sprintf("%s, %s, dropped out at %s.", which, described.name(), say.Clock(described.droppedBy)))
 	}
 
+	if s.mayKeepRestarting {
+		clues = []string{"The same hosts keep leaving without a pause in their commits, as if a probe or an error restarts them."}
+	}
+
 	// A harmless loss may be a scale-down, so the headline gives no count that would include one.
 	whom := consumers.formatCount()
 	if slices.ContainsFunc(lost, (*loss).didNoHarm) {

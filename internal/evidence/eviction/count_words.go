@@ -56,9 +56,13 @@ func DescribeSoFar(evictions diagnose.Evictions) string {
 
 func describeNumber(evictions diagnose.Evictions) string {
 	number := say.Plural(evictions.Count, "eviction", "evictions")
-	if evictions.Class == diagnose.CrashLoop {
+	switch {
+	case evictions.Class == diagnose.CrashLoop:
 		number = say.Plural(evictions.Count, "crash", "crashes")
+	case evictions.MayBeRestarts:
+		number = say.Plural(evictions.Count, "restart or eviction", "restarts or evictions")
 	}
+
 	if evictions.AtLeast {
 		number = "At least " + number
 	}

@@ -37,7 +37,7 @@ func describeLastResort(view View, finding diagnose.Finding) (_ Rich, awaitsChan
 
 	cause := "the cause is unknown"
 	if finding.Class.Decides() {
-		cause = "the diagnosis is " + say.Cause(finding.Class) + " (" + describeConfidence(finding) + ")"
+		cause = "the diagnosis is “" + say.Cause(finding.Class) + "” (" + describeConfidence(finding) + ")"
 	}
 
 	facts := []string{cause}

@@ -50,8 +50,9 @@ func (v View) isCurrent(finding diagnose.Finding) bool {
 	isBetweenFlaps := course.BetweenFlaps && finding.Class != diagnose.Anomaly // an anomaly says when the stalls come
 	isUnseen := course.Blind || course.BehindBrokers
 	hasEnded := course.hasRecovered() || course.Fix.Confirmed || v.seemsOver() || usesPastTense(v, finding)
+	isFromEarlierCheck := course.Kept && !course.BetweenFlaps
 
-	return !hasEnded && !isUnseen && !isBetweenFlaps && (!course.Kept || course.BetweenFlaps)
+	return !hasEnded && !isUnseen && !isBetweenFlaps && !isFromEarlierCheck
 }
 
 // seemsOver reports whether an alert still fires for a problem that the bot no longer sees.
