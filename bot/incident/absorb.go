@@ -7,17 +7,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Absorbs reports whether this incident explains every firing alert of another one.
+// Absorbs reports whether incident o can be merged into this one, because this one's diagnosis explains every alert
+// that fires in o.
 //
-// Symptoms of one cause often arrive within the same second, before there is a verdict that could explain them. As
-// long as nobody has been shown the other incident, it can still become part of this one.
+// The alerts of one fault, such as an offline broker and the lag that it causes, often arrive within the same second.
+// Each then opens an incident, because no diagnosis links them yet. The caller merges those incidents with
+// [Policy.Absorb] while o's card isn't in Slack yet.
 func (s State) Absorbs(o State, p Policy, now time.Time) bool {
 	isUnexplained := func(a Alert) bool { return !s.Explains(a, p, now) }
 	return s.canMerge(o) && !o.hasFiring(isUnexplained)
 }
 
-// Absorb moves the alerts of incident o into s, and closes o. Those alerts were decided on when they arrived, so it
-// returns no second [Decided]. If s is over, it is diagnosed again.
+// Absorb merges incident o into s: it moves o's alerts and pages to s, and closes o. If s had ended, the new alerts
+// start another diagnosis. The effects have no [Decided], because each alert got one when it was delivered to o.
 func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects []Effect) {
 	m := p.begin(s, now)
 	m.isRoutine = true

@@ -8,7 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
-// listAiling returns the subjects of a card that are in trouble, as far as was last measured.
+// listAiling returns the groups, brokers, topics or connectors of the card that checks have found in trouble, and that
+// don't count as recovered yet. Mentions and pages are decided from this list.
 func (s *State) listAiling() []ailing {
 	if s.hasRecovered() || s.Hidden {
 		return nil
@@ -39,8 +40,9 @@ func (s *State) listAiling() []ailing {
 	return all
 }
 
-// listUnmeasuredAiling returns the subjects in trouble on a card where no check has measured bad health. They are the
-// subjects of the card's cause, if that cause needs action now or today.
+// listUnmeasuredAiling returns the subjects in trouble on a card whose diagnosis names a cause, although no check has
+// measured any subject as unwell. The result is what that cause is about, such as "broker 3". It is empty unless the
+// cause's urgency is Act now or Today.
 func (s *State) listUnmeasuredAiling() []ailing {
 	cause := s.cause()
 	if cause.Urgency != diagnose.ActNow && cause.Urgency != diagnose.Today {
@@ -62,7 +64,8 @@ func (s *State) listUnmeasuredAiling() []ailing {
 	return all
 }
 
-// hasRecoveredAlone reports whether a subject has recovered while its card stays open for other subjects.
+// hasRecoveredAlone reports whether the subject of the measurement x has recovered, while its card stays open for other
+// subjects.
 func (s *State) hasRecoveredAlone(x Standing) bool {
 	if !x.HasRecovered() || s.Flapping {
 		return false
@@ -72,9 +75,9 @@ func (s *State) hasRecoveredAlone(x Standing) bool {
 	return s.Gathers() || slices.ContainsFunc(s.Standings, isAnotherUnwell)
 }
 
-// listSubjectsOf returns the subjects that a standing is about. A group has its own standing. Brokers, topics and
-// connectors all share the cluster's, so the affected ones are read from the standing's cause, or else from the firing
-// alerts.
+// listSubjectsOf returns the groups, brokers, topics or connectors that a health measurement (a [Standing]) covers.
+// Each group is measured by itself. Brokers, topics and connectors share one measurement of the whole cluster, so the
+// affected ones are taken from its finding, such as "broker 3", or else from the firing alerts.
 func (s *State) listSubjectsOf(standing Standing) []Subject {
 	if standing.Subject.Kind != SubjectCluster || s.Gathers() {
 		return []Subject{standing.Subject}
@@ -109,8 +112,8 @@ func (s *State) listSubjectsOf(standing Standing) []Subject {
 	return []Subject{cmp.Or(s.findOpener().Subject, s.firstAlert().Subject)}
 }
 
-// findOpener returns the first alert of this occurrence. It is zero if a check found the relapse and no alert has
-// fired.
+// findOpener returns the first alert that has fired in the present spell of trouble. It returns the zero Alert if a
+// check noticed that the trouble was back, and no alert has fired for it.
 func (s *State) findOpener() Alert {
 	for _, alert := range s.Alerts {
 		if alert.Occurrence == s.Occurrence {

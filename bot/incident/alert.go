@@ -32,15 +32,16 @@ const (
 // SubjectKind is the kind of thing an incident is about.
 type SubjectKind string
 
-// The kinds of subjects. A cluster is the subject when labels name nothing
-// smaller; an instance is a broker whose id is not known yet.
+// The kinds of subjects. SubjectCluster is for an alert whose labels name no broker, group or topic. SubjectInstance is
+// for a broker that the alert names only by the Prometheus label "instance", so that its id isn't known yet.
 const (
 	SubjectBroker   SubjectKind = "broker"
 	SubjectInstance SubjectKind = "instance"
 	SubjectGroup    SubjectKind = "group"
 	SubjectTopic    SubjectKind = "topic"
 	SubjectCluster  SubjectKind = "cluster"
-	// SubjectConnector is a connector that has no group. Only the watcher reports those.
+	// SubjectConnector is a Kafka Connect connector that has no consumer group, such as a source connector. Only the
+	// bot's watcher reports such a subject.
 	SubjectConnector SubjectKind = "connector"
 )
 
@@ -85,7 +86,8 @@ type Alert struct {
 	Topic string `json:"topic,omitempty"`
 	// Fall is set where the watcher reports that a topic's writes fell.
 	Fall diagnose.FallenTopic `json:"fall,omitzero"`
-	// Unproven is set on the watcher's report of a group that it has never seen work. Such a group is only listed.
+	// Unproven marks the watcher's report on a group that the bot has never seen consume, and which may be a job that
+	// rarely runs. Such a group is named in a list, and gets no card of its own.
 	Unproven bool `json:"unproven,omitempty"`
 	// Summary is the alert's newest text, and First the text with which it began to fire.
 	Summary    string            `json:"summary,omitempty"`
@@ -102,21 +104,23 @@ type Alert struct {
 	Missed time.Time `json:"missed,omitzero"`
 	// Interval names the time interval, such as a weekend, during which Alertmanager mutes the alert's route.
 	Interval string `json:"interval,omitempty"`
-	// Occurrence is the incident's occurrence in which it last fired.
+	// Occurrence is the value of [State.Occurrence] when the alert last fired. It is 0 once the alert has moved to
+	// another incident.
 	Occurrence int `json:"occurrence,omitempty"`
 	// Joined is true for an alert that is on this card only because the card's cause explains it, such as a group's lag
 	// alert on the card of an offline broker.
 	Joined bool `json:"joined,omitempty"`
-	// Trouble is set if another card's check has already found what the alert is about. The first verdict then shows
-	// that trouble.
+	// Trouble is set if a check for another card has found the fault behind this alert, such as a full disk on broker
+	// 3. The first verdict on the alert's new card then shows that fault, even if the diagnosis ranks another one
+	// higher.
 	Trouble Key `json:"trouble,omitzero"`
 	// Measure is what the alert's rule measures, such as fetch sessions. It is "" if that is unknown.
 	Measure string `json:"measure,omitempty"`
 	// ErrorName is the Kafka error that the alert's annotations name. It is empty if the rule measures a known Kafka
 	// signal.
 	ErrorName diagnose.ErrorName `json:"error_name,omitempty"`
-	// ExplainedAt is when a finding last explained the alert. Unexplained says that the latest check found no reason
-	// for it.
+	// ExplainedAt is when a diagnosis last had a finding that can be why the alert fires. Unexplained says that recent
+	// diagnoses have looked at the alert's subject, and found no such reason.
 	ExplainedAt time.Time `json:"explained_at,omitzero"`
 	Unexplained bool      `json:"unexplained,omitempty"`
 	// Channel is the Slack channel that the alert is routed to. It is empty in incidents that an earlier release
@@ -135,8 +139,8 @@ type Alert struct {
 	// Local says that the bot itself raises and ends the alert, whatever a diagnosis finds. Alertmanager doesn't know
 	// it.
 	Local bool `json:"local,omitempty"`
-	// Watcher says that this is no real alert, but a report of the bot's watcher. It ends when checks measure the
-	// recovery.
+	// Watcher says that the alert didn't come from Alertmanager or Grafana, but from the bot's watcher, which samples
+	// Kafka to find trouble. Nobody resolves such an alert, so it ends when checks measure the recovery.
 	Watcher bool `json:"watcher,omitempty"`
 }
 
@@ -149,8 +153,8 @@ func WatcherFingerprint(cluster, channel string, sub Subject) string {
 // TroubleSeries is the metric by which the bot publishes its own judgement of groups.
 const TroubleSeries = "kafka_oncall_group_trouble"
 
-// IsOwn reports whether the alert only repeats what the bot has judged, so that it is no
-// evidence for a diagnosis.
+// IsOwn reports whether the alert only repeats the bot's own judgement: it comes from the bot's watcher, or from a
+// Prometheus rule on a metric of the bot's such as [TroubleSeries]. Such an alert is no evidence for a diagnosis.
 func (a Alert) IsOwn() bool {
 	isOnGroupTrouble := a.ReadsBot && a.Subject.isGroup() // not every sender tells the expression
 	return a.Watcher || isOnGroupTrouble || strings.Contains(a.Expression, TroubleSeries)
@@ -220,16 +224,18 @@ func (s State) Fires(fingerprint string) bool {
 	return s.hasFiring(func(a Alert) bool { return a.Fingerprint == fingerprint })
 }
 
-// isAlerting reports whether Alertmanager or Grafana says that an alert fires.
+// isAlerting reports whether any real alert fires, such as one from Alertmanager or Grafana. The reports of the bot's
+// own watcher are stored as alerts too, and don't count.
 func (s *State) isAlerting() bool { return s.hasFiring(func(a Alert) bool { return !a.Watcher }) }
 
-// hasOnlyOwnAlerts reports whether every firing alert only repeats the bot's own judgement.
+// hasOnlyOwnAlerts reports whether no alert of the user's fires. Any alert that does fire then comes from the bot's
+// watcher or from the bot's own metrics: see [Alert.IsOwn].
 func (s *State) hasOnlyOwnAlerts() bool {
 	return !s.hasFiring(func(a Alert) bool { return !a.IsOwn() })
 }
 
-// Counts returns how many alerts of the current occurrence fire and how many
-// were resolved.
+// Counts returns how many of the incident's alerts fire, and how many have resolved in the present spell of trouble.
+// The reports of the bot's watcher are counted only on a card that merely lists alerts.
 func (s State) Counts() (firing, resolved int) {
 	for _, alert := range s.Alerts {
 		switch {

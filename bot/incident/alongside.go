@@ -23,15 +23,17 @@ const (
 	maxAlongside = 8
 )
 
-// Beginning is when a group stopped, or slowed down, in a way that something outside it could explain.
+// Beginning records when a consumer group stopped or slowed down for a reason that may lie outside the group, such as a
+// database that is down. Cards whose groups have Beginnings within the same minute name each other.
 type Beginning struct {
 	Group   string    `json:"group"`
 	At      time.Time `json:"at"`
 	Stopped bool      `json:"stopped,omitempty"`
 }
 
-// findBeginning returns when the card's group stopped or slowed down. It returns false if the trouble is over, or has a
-// cause that other groups can't share.
+// findBeginning returns when the card's group stopped or slowed down, for comparing with the groups of other cards. It
+// returns false if the group isn't unwell now, or if its cause can't hit other groups too, as with one stuck partition.
+// It also returns false if an outage of brokers already explains the trouble.
 func (s *State) findBeginning() (Beginning, bool) {
 	if !s.Lead.isGroup() || !s.IsAiling() || s.Hidden {
 		return Beginning{}, false
@@ -110,8 +112,8 @@ func (s Standing) sharesWith(other Standing) bool {
 	return sharesTrait || sharesChange
 }
 
-// isTiedTo reports whether a group has a topic, a host, a client id or a recent change in common with another group
-// that has stopped on this card.
+// isTiedTo reports whether the group of the measurement x has a topic, a host, a client id or a recent change in common
+// with another group that has stopped on this card.
 func (s *State) isTiedTo(x Standing) bool {
 	return slices.ContainsFunc(s.Standings, func(o Standing) bool {
 		return o.Subject != x.Subject && !o.Course.Stopped.IsZero() && o.sharesWith(x)
@@ -142,7 +144,8 @@ func (b *Index) countStoppedAlike(of State) int {
 	return len(alike)
 }
 
-// HasReleased reports whether a group has recovered on a card that stays open for other groups.
+// HasReleased reports whether the group sub has recovered while the card stays open for other groups. The card then no
+// longer counts as that group's present incident.
 func (s State) HasReleased(sub Subject) bool {
 	if !s.IsAiling() || !s.Lead.isGroup() || sub == s.Lead {
 		return false

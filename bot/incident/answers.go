@@ -48,8 +48,8 @@ func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnos
 	return diagnosis
 }
 
-// isAboutSubjectOf reports whether a finding is about an alert's subject. An alert that names no group, topic or broker
-// id matches any finding that isn't about a group.
+// isAboutSubjectOf reports whether a finding and an alert are about the same group, topic or broker. An alert that
+// names no group, topic or broker id matches every finding that isn't about a group.
 func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	namesNothing := a.Subject.Kind == SubjectCluster || a.Subject.Kind == SubjectInstance
 	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
@@ -142,8 +142,9 @@ func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure)
 
 func isOfBroker(f diagnose.Finding) bool { return subjects.Parse(f.Subject).Kind == subjects.Broker }
 
-// findsOnlyTheEnd reports whether a leading finding says that nothing is wrong any more, so that any alert which still
-// fires is merely slow to resolve.
+// findsOnlyTheEnd reports whether the top finding of a diagnosis only says that nothing is wrong any more. An alert may
+// still fire then, because its rule looks back some minutes. The result is false if the diagnosis can't explain such an
+// alert, and no recent trouble explains it either.
 func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
 	if finding.Class == diagnose.UnexplainedAlert {
 		return !s.hasFiring(func(a Alert) bool { return a.Unexplained })
@@ -151,8 +152,8 @@ func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
 	return finding.Class == diagnose.Quiet
 }
 
-// ListUnexplainedAlerts returns the firing alerts that nothing explains, except those that the card's headline is
-// about.
+// ListUnexplainedAlerts returns the firing alerts for which checks have found no reason, so that the card can list
+// them. On a card without a cause, the alert that was diagnosed is left out, because the headline is about it already.
 func (s State) ListUnexplainedAlerts() []Alert {
 	if s.Diagnosis == nil {
 		return nil

@@ -51,9 +51,12 @@ func (m *move) noteBrokerElsewhere() {
 	state.BrokerElsewhere = isElsewhere
 }
 
-// leaveOutOfflineBroker keeps an offline broker from taking the headline of a group's card that it has nothing to do
-// with. The group's own findings lead instead in two cases: the broker's absence stops no client and the group has
-// trouble of its own, or the group is still served and the broker is on its owner's card.
+// leaveOutOfflineBroker reorders a group's diagnosis that ranks an offline broker first, if that broker isn't the
+// group's problem. A finding about the group then becomes the headline.
+//
+// That happens in two cases. In the first, the broker's absence isn't urgent, and the group has trouble of its own. In
+// the second, the other brokers serve all of the group's partitions, and the team that owns the brokers has a card for
+// the outage.
 func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits) diagnose.Diagnosis {
 	state := &m.state
 	broker := diagnosis.Primary()

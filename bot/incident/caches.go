@@ -90,11 +90,12 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	return true
 }
 
-// keepToShownCache keeps the headline on one broker while that broker's fetch session cache is still full. It returns
-// own, the indexes of the card's findings, without the other brokers' caches, unless those are Act now.
+// keepToShownCache stops the card's headline from jumping between brokers whose fetch session caches are all full. own
+// has the indexes of the findings that may become the headline. While the cache in the headline is still full, the
+// other brokers' caches are removed from own, unless they are Act now.
 //
-// After a restart, the shown cache is only "near its limit" until it evicts again. A diagnosis doesn't know that the
-// cache has overflowed before, and would put another broker first.
+// For example, broker 1's cache has overflowed, and is only "near its limit" after a restart. A diagnosis doesn't know
+// of the earlier overflow, and would rank broker 2 first.
 func (s *State) keepToShownCache(diagnosis diagnose.Diagnosis, own []int) []int {
 	cause := s.cause()
 
@@ -113,9 +114,9 @@ func (s *State) keepToShownCache(diagnosis diagnose.Diagnosis, own []int) []int 
 	})
 }
 
-// isBystander reports whether a finding is a mild one about the fetch session cache of a broker that the card isn't
-// about. A card about full caches checks all brokers, and so comes across such findings. If no alert names that broker
-// and it needs no more slots, the finding neither keeps the card open nor gets any of its alerts.
+// isBystander reports whether a finding is about a minor problem with the fetch session cache of a broker that no alert
+// on this card names. For example, the card is about broker 1's full cache, and its check of all brokers finds broker
+// 2's cache nearly full. Such a finding doesn't keep the card open, and no alert moves to a new card for it.
 func (s *State) isBystander(finding diagnose.Finding) bool {
 	isMild := isAboutFetchSessions(finding) && !finding.Urgency.Exceeds(diagnose.CanWait)
 	if !isMild || !s.holdsKind(troubleCache) || cacheslots.AreTooFew(finding) {
@@ -126,9 +127,9 @@ func (s *State) isBystander(finding diagnose.Finding) bool {
 	return !s.About(broker) && !s.About(Subject{Kind: SubjectCluster})
 }
 
-// awaitsBrokerOfCache reports whether a broker's restart hides how the card's full cache is doing. A broker that is
-// offline, or leads no partition yet, has no clients. Its cache then seems fixed, and the other brokers' caches seem
-// fuller than they normally are.
+// awaitsBrokerOfCache reports whether a broker's restart makes it impossible to tell, for now, if the full fetch
+// session cache on this card is fixed. A broker that is offline, or leads no partition yet, has no clients. Its own
+// cache then looks fixed, and the caches of the brokers that serve its clients look fuller than they normally are.
 func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits) bool {
 	cause := s.cause()
 	if !s.hasClusterCause() || !cause.Class.Is(diagnose.FullCache) || !s.IsAiling() {
@@ -189,13 +190,15 @@ func listIdleBrokers(diagnosis diagnose.Diagnosis, t Traits) (idle []string) {
 	return idle
 }
 
-// IsRefillingCache reports whether the card's full cache may only look better because a restart has emptied it.
+// IsRefillingCache reports whether the card's full fetch session cache may look better only because the broker's
+// restart has emptied it. The number of slots wasn't raised, so the cache may well fill up again.
 func (s State) IsRefillingCache() bool {
 	return s.mayBeEmptiedByRestart(s.LeadStanding()) && !s.Fix.ChangesSetting()
 }
 
-// mayBeEmptiedByRestart reports whether a broker has restarted during the card's full cache, and no diagnosis has yet
-// measured that the trouble has ended.
+// mayBeEmptiedByRestart reports whether the card is about a full fetch session cache, and a broker has restarted since
+// the trouble began. A restart empties the cache, and so looks like a fix. The result is false once a diagnosis has
+// found that the cache's trouble is really over.
 func (s *State) mayBeEmptiedByRestart(standing Standing) bool {
 	cause := s.cause()
 	hasEnded := slices.ContainsFunc(s.BrokerFindings, func(f diagnose.Finding) bool {
@@ -204,7 +207,8 @@ func (s *State) mayBeEmptiedByRestart(standing Standing) bool {
 	return cause.Class.Is(diagnose.FullCache) && standing.Traits.LastStart.After(s.Since) && !hasEnded
 }
 
-// noteBrokerFindings keeps one brief finding for each broker that has restarted, or whose cache has or had trouble.
+// noteBrokerFindings fills [State.BrokerFindings], from which the card lists how each broker's fetch session cache is
+// doing. It keeps one shortened finding per broker: the most urgent one about the broker's cache or its restart.
 func (m *move) noteBrokerFindings(diagnosis diagnose.Diagnosis) {
 	var briefs []diagnose.Finding
 	for _, finding := range diagnosis.Findings {
@@ -237,8 +241,9 @@ func (m *move) noteBrokerFindings(diagnosis diagnose.Diagnosis) {
 	m.state.BrokerFindings = briefs
 }
 
-// leaveCachesToTheirCards removes from [State.BrokerFindings] the full fetch session caches that have another card, or
-// get one with this check. Otherwise one cache would colour two cards.
+// leaveCachesToTheirCards keeps one full fetch session cache from showing on two cards. If this card is about other
+// trouble, and the cache has a card of its own or is just getting one, the cache's finding is removed from
+// [State.BrokerFindings].
 func (m *move) leaveCachesToTheirCards() {
 	state := &m.state
 

@@ -8,7 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
-// What a finding is about, and which groups have stopped for one cause.
+// This file has small tests of what a finding is about, and decides whether two consumer groups have stopped for the
+// same reason.
 
 func isGroup(subject string) bool { return subjects.Parse(subject).Kind == subjects.Group }
 
@@ -42,12 +43,15 @@ func isBrokerFaultOrRestart(f diagnose.Finding) bool {
 // areBoth reports whether both classes have the nature n, such as [diagnose.Hangs].
 func areBoth(a, b diagnose.Class, n diagnose.Nature) bool { return a.Is(n) && b.Is(n) }
 
-// togetherWithin is how far apart groups may stop and still have one origin.
+// togetherWithin is the most time between the stops of two consumer groups that may still be put down to one cause.
 const togetherWithin = 90 * time.Second
 
-// stoppedWith reports whether two groups stopped consuming at the same time, in the same way and after the same change,
-// so that one thing may have stopped both. If either group has a cause inside itself, such as one stuck partition, both
-// must have that class on the same topic.
+// stoppedWith reports whether two consumer groups stopped consuming so alike that one thing, such as a database that is
+// down, may have stopped both. They must have stopped within togetherWithin, with the same symptom, and either after a
+// similar change or both after none.
+//
+// If either group has a cause inside itself, such as one stuck partition, the other must have the same cause on the
+// same topic.
 func (s Standing) stoppedWith(other Standing) bool {
 	switch {
 	case s.Course.Stopped.IsZero(), !other.HasStopped():
@@ -66,9 +70,9 @@ func (s Standing) stoppedWith(other Standing) bool {
 	return s.Sign.Kind == other.Sign.Kind && evicted == otherEvicted
 }
 
-// stopContext is what two groups must have in common to count as having stopped in the same way: the change that came
-// before, and the kind of reader. A reader that assigns its own partitions and never joins its group stops differently
-// from a member, and a standby group has no consumer that could have stopped.
+// stopContext holds the circumstances that must be equal for the stops of two groups to have one cause. after is a hash
+// of the change, such as a deploy, that came before the stop. neverJoins marks a reader that assigns its own partitions
+// and never joins its group. standby marks a mirrored group, which nobody is meant to read on this cluster.
 type stopContext struct {
 	after               uint32
 	neverJoins, standby bool
@@ -85,7 +89,8 @@ func (s Standing) lacksOwnCause() bool {
 	return s.Class.Is(diagnose.StopsGroup) || (s.Class == diagnose.StuckPartition && s.Whole)
 }
 
-// hasClusterCause reports whether the card is about brokers or topics, and has found a cause there.
+// hasClusterCause reports whether the card names a cause, and is about brokers, topics or connectors rather than about
+// a consumer group.
 func (s *State) hasClusterCause() bool { return !s.Lead.isGroup() && s.hasCause() }
 
 func groupOf(f diagnose.Finding) Subject {

@@ -9,8 +9,8 @@ import (
 // shortestColour is the least time for which a card keeps a colour, unless the trouble gets worse.
 const shortestColour = 50 * time.Second
 
-// rankColour ranks the colour that a standing gives its card: 0 for a subject that is well, 2 for Act now, and 1 for
-// anything in between.
+// rankColour returns how alarming the card's colour is for a subject's measured health: 0 for a subject that is well
+// (green), 2 for Act now (red), and 1 for anything in between.
 func rankColour(standing Standing) int {
 	switch {
 	case standing.State == diagnose.Well:
@@ -21,8 +21,9 @@ func rankColour(standing Standing) int {
 	return 1
 }
 
-// findColourWait returns how long the card should wait for the next check before it shows a measurement, so that no
-// colour lasts only seconds. The result is zero or less if there is no need to wait.
+// findColourWait keeps a group's card from changing its colour twice within seconds. It returns how long to wait for
+// another check instead of showing the new measurement, or zero or less to show it at once. For example, a card that
+// turned red ten seconds ago doesn't turn green yet. A change to red never waits.
 func (s *State) findColourWait(standing Standing, now time.Time) time.Duration {
 	before := s.LeadStanding()
 	if !before.Course.Ailed || !s.Lead.isGroup() {
@@ -53,7 +54,8 @@ func (s *State) findColourWait(standing Standing, now time.Time) time.Duration {
 	return 0
 }
 
-// awaitNextCheck leaves the card as the previous check left it, and asks for another check.
+// awaitNextCheck holds back this check's result, so that the card in Slack stays as the previous check left it. It asks
+// for another check within the given time.
 func (m *move) awaitNextCheck(within time.Duration) {
 	m.checkWithin(within)
 	m.shown = !m.lastCheck.kept

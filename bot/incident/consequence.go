@@ -12,15 +12,16 @@ import (
 // A card's cause is what explains the beginning of its trouble. This file recognises findings that are only
 // consequences: of that cause, of the restart that is to fix it (the remedy), or of an outage of the brokers.
 
-// isConsequence reports whether the leading finding only follows from a restart that is to fix the group, or from an
-// outage of brokers.
+// isConsequence reports whether the diagnosis's top finding is only a side effect, and no new trouble of the group. For
+// example, members left because somebody restarted the consumers to fix them, or because the brokers were down.
 func (s Standing) isConsequence() bool { return s.Remedy || s.ByBroker }
 
 // restartAfter is the least time that a person or a supervisor is assumed to need to restart a consumer in trouble.
 const restartAfter = time.Minute
 
-// isRemedy reports whether a group's leading finding is a deploy that came after its trouble began, and so is an
-// attempt to fix it. A deploy that stops a group which was reading is a cause instead.
+// isRemedy reports whether the deploy that a diagnosis has found is somebody's attempt to fix the group. That is so if
+// the group was in trouble before, which course tells. A deploy that stops a group which was consuming is a new cause
+// instead.
 func (s Standing) isRemedy(course Course) bool {
 	beginsOutage := s.HasStopped() && !course.Halt.isActive()
 
@@ -35,9 +36,12 @@ func isHang(class diagnose.Class) bool {
 	return class.Is(diagnose.Hangs) || trigger == diagnose.PollInterval || missesRebalance
 }
 
-// markConsequence recognises a leading finding that isn't the group's own trouble. It sets Remedy for a restart that is
-// to fix the group, and ByBroker for the effects of an outage of brokers. Such a finding doesn't make the group unwell:
-// only its measured health can.
+// markConsequence returns a group's new measurement, corrected for side effects that aren't the group's own trouble. It
+// sets Remedy if the diagnosis only found the restart with which somebody tries to fix the group, and ByBroker if it
+// only found the effects of an outage of brokers.
+//
+// A group that an outage holds up then counts as unknown instead of unwell. A restarted group counts as unwell only if
+// its offsets show trouble, or its members keep being evicted.
 func (m *move) markConsequence(standing Standing) Standing {
 	state := &m.state
 	course := state.standingOf(standing.Cluster, standing.Subject).Course
@@ -82,18 +86,18 @@ func (m *move) markConsequence(standing Standing) Standing {
 	return standing
 }
 
-// recallAfterEnd returns a subject's last standing, for comparing with a check after the recovery. Evicted is moved up
-// to a minute before the recovery. So an old loss that a diagnosis only now takes for an eviction doesn't count as a
-// relapse.
+// recallAfterEnd returns the subject's last stored measurement, with which a check after the recovery is compared to
+// detect a relapse. Its field Evicted is set to no earlier than a minute before the recovery. Otherwise a member that
+// left long ago would look like a new eviction, if a diagnosis only now decides that it was evicted.
 func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
 	known := s.standingOf(cluster, sub)
 	known.Evicted = moment.Later(s.recoveredAt().Add(-time.Minute), known.Evicted)
 	return known
 }
 
-// explainsAsConsequence reports whether the new leading finding about an unwell group only follows from the card's
-// cause, so that the card keeps that cause. An example is a group that is empty after its last consumer was evicted.
-// before is the group's standing at the previous check.
+// explainsAsConsequence reports whether the top finding of a new diagnosis is only an effect of the cause that the card
+// already shows, so that the card keeps that cause. An example is a group that is empty after its last consumer was
+// evicted. before and standing are the group's measurements at the previous check and at this one.
 func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing Standing) bool {
 	cause := s.cause()
 	isBehind := standing.Sign.Kind == diagnose.SignBehind
@@ -149,8 +153,8 @@ func correctsGuess(cause, finding diagnose.Finding) bool {
 	return isGuess && finding.Class.Trigger() == diagnose.PollInterval && !mayBe(finding, diagnose.CrashLoop)
 }
 
-// outlivesGuess reports whether the card shows an unconfirmed crash loop, and a new finding names another cause for
-// evictions that have gone on since. The new cause then replaces the guess.
+// outlivesGuess reports whether a new finding should replace the card's unconfirmed guess that the consumers are in a
+// crash loop. It should if it names a cause of repeated evictions, and the last of them came after the guess.
 func (s *State) outlivesGuess(finding diagnose.Finding) bool {
 	cause := s.cause()
 	isGuess := cause.Class == diagnose.CrashLoop && cause.Confidence != diagnose.Confirmed
@@ -159,8 +163,9 @@ func (s *State) outlivesGuess(finding diagnose.Finding) bool {
 	return isGuess && finding.Class.Is(diagnose.Recurs) && repeats && finding.Dropout().At.After(s.Diagnosis.At)
 }
 
-// beganAfterImprovement reports whether a group's present stop or loop of evictions is new trouble: a check found the
-// group healthy after the card's cause was last seen, and the trouble began only after that check.
+// beganAfterImprovement reports whether a group's present stop, or its repeated evictions, are new trouble that the
+// cause on the card doesn't explain. That is so if things happened in this order: the card's cause was last seen, a
+// check found the group healthy, and then the present trouble began.
 func (s *State) beganAfterImprovement(standing Standing) bool {
 	var began time.Time
 	switch {
@@ -179,8 +184,9 @@ func (s *State) beganAfterImprovement(standing Standing) bool {
 	return improved.After(causeLastShowed) && began.After(improved)
 }
 
-// isAboutEarlierLosses reports whether a finding is about evictions that the card has shown before, and that are older
-// than its present cause. Such a finding must not take the headline back.
+// isAboutEarlierLosses reports whether a finding is about old evictions that the card has already shown and moved on
+// from. For example, the card showed an eviction and now shows a stuck partition, while diagnoses still see the
+// eviction in their evidence. Such a finding must not become the headline again.
 func (s *State) isAboutEarlierLosses(finding diagnose.Finding, standing Standing) bool {
 	if !finding.Class.Is(diagnose.TellsLosses) || s.cause().Class.Is(diagnose.TellsLosses) {
 		return false
@@ -220,8 +226,9 @@ func isNextStall(cause, finding diagnose.Finding, standing Standing) bool {
 	return endedStall && finding.Class == diagnose.SlowBatch && !standing.Mended.After(cause.Dropout().At)
 }
 
-// isOwnEviction reports whether a finding about a group that is well again describes the eviction that the group's card
-// is about, so that the finding may update the card.
+// isOwnEviction reports whether a new finding describes the same eviction as the card's cause, for a group that is
+// healthy again. The finding may then replace the card's text, for example to add that the consumer is back. It is
+// false if the member left only because of a restart that was to fix the group, or an outage of brokers.
 func isOwnEviction(cause, finding diagnose.Finding, standing Standing) bool {
 	isStillUnexplained := eviction.IsUnexplained(finding) && cause.Class == diagnose.Undecided && !standing.Evicted.IsZero()
 	isEvictionOfGroup := (finding.Family == diagnose.FamilyEvictionTrigger || isStillUnexplained) && cause.Subject == finding.Subject
@@ -298,23 +305,25 @@ func (s Standing) hasOutlivedDeaths(cause diagnose.Finding) bool {
 	return haveDied && s.Sign.Kind == diagnose.SignStalled && staysAlive
 }
 
-// isOutlastedBy reports whether a finding that began as a consequence of the card's cause is now trouble of its own,
-// and replaces that cause. A restart never replaces the cause, and neither does an outage of brokers.
+// isOutlastedBy reports whether a finding that began as a side effect of the card's cause has lasted so long that it
+// replaces that cause. An example is lag that doesn't go away long after an eviction. A restart that is to fix the
+// group never replaces the cause, and neither does an outage of brokers.
 func (s *State) isOutlastedBy(finding diagnose.Finding, standing Standing) bool {
 	isGroupsOwn := !standing.isConsequence() && isOfGroup(finding) && !finding.Class.Is(diagnose.CutsOffClients)
 	return isGroupsOwn && needsOwnSteps(s.cause(), finding, standing)
 }
 
-// Advised is the diagnosis whose steps the card shows, nil before the first verdict.
+// Advised returns the diagnosis whose playbook steps the card shows, or nil before the first verdict. That is the
+// diagnosis which named the card's cause, unless the steps for that cause no longer help: see [State.Present].
 func (s State) Advised() *diagnose.Diagnosis { return cmp.Or(s.Present, s.Diagnosis) }
 
 func (s *State) advisedClass() diagnose.Class {
 	return cmp.Or(s.Advised(), &diagnose.Diagnosis{}).Primary().Class
 }
 
-// IsCatchingUp reports whether the group reads again after an outage, so that the steps to end the outage are no longer
-// needed. It is false after an eviction, a near eviction or repeated stalls, because the steps for those are meant to
-// prevent the next one.
+// IsCatchingUp reports whether the card's group consumes again after a stop, so that the playbook's steps to end the
+// stop are no longer needed. It is false after an eviction, a near eviction or repeated stalls, because the steps for
+// those are meant to prevent the next one.
 func (s State) IsCatchingUp() bool {
 	course := s.LeadStanding().Course
 	showsEarlierCause := s.Kept && s.Present == nil
@@ -326,8 +335,9 @@ func (s State) IsCatchingUp() bool {
 	return showsEarlierCause && readsAgain && !isAboutEviction && !isAboutNextStall
 }
 
-// Knows reports whether a diagnosis of one of the card's groups has nothing new for the card. That is so if it only
-// finds the restart that is to fix the group, or a member that was lost before the group was well again.
+// Knows reports whether a new diagnosis of a group that was in trouble on this card shows no further trouble. That is
+// so if the group is healthy and has had no new eviction. While the card is open, it is also so if the diagnosis only
+// finds the restart with which somebody tries to fix the group.
 func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	group := Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)
@@ -341,9 +351,9 @@ func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	return known.Course.Ailed && (showsNothingNew || showsRemedy)
 }
 
-// HasEvidenceForChanges reports whether the card may advise steps that change something, such as a setting. For a
-// group, that needs a current diagnosis behind the steps. Steps against an eviction or a near eviction are always
-// allowed, because they rest on an event that has happened.
+// HasEvidenceForChanges reports whether the card may advise playbook steps that change something, such as a setting. It
+// is false on a group's card whose steps are for a cause that the latest diagnosis no longer shows. Steps against an
+// eviction or a near eviction are always allowed, because they rest on an event that has happened.
 func (s State) HasEvidenceForChanges() bool {
 	wasCurrentUntilBlind := s.IsBlind() && s.Latest == nil
 	isCurrent := !s.Kept || s.Present != nil || wasCurrentUntilBlind

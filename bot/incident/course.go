@@ -10,16 +10,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Course is what an incident has seen of a subject over all checks of the current occurrence.
+// Course is the history of one group, or of the cluster, over all checks in the present spell of trouble. A single
+// diagnosis sees only some minutes, so the incident remembers here when the trouble began and how bad it got.
 type Course struct {
 	// Ailed says that the subject was unwell at some check, or had a member evicted. Urgent says that its urgency was
 	// Act now at some check.
 	Ailed  bool `json:"ailed,omitempty"`
 	Urgent bool `json:"urgent,omitempty"`
-	// Eased says that the group's urgency was lowered from Act now, because the group keeps up between its evictions.
-	// That happens only once, or the card would change colour with each eviction.
+	// Eased says that the card of a group with repeated evictions was lowered from Act now, because the group keeps up
+	// with its records between the evictions. That is allowed only once, or the card would change colour with each
+	// eviction.
 	Eased bool `json:"eased,omitempty"`
-	// OutageAt is when a diagnosis last found the subject to be Act now because of an outage of brokers.
+	// OutageAt is when a check last found the subject to be Act now because brokers were offline or couldn't be
+	// reached.
 	OutageAt time.Time `json:"outage_at,omitzero"`
 	// UrgentFor is no longer set.
 	//
@@ -34,36 +37,39 @@ type Course struct {
 	// WellBefore is when a check last found the subject healthy before any trouble. That happens when an alert fires
 	// although nothing is wrong yet.
 	WellBefore time.Time `json:"well_before,omitzero"`
-	// CaughtUp says that the group has worked off the backlog that it still had when its card ended. A later backlog is
-	// no part of this incident.
+	// CaughtUp says that the group has worked off the backlog that it still had when the incident ended. If the group
+	// falls behind again later, the ended card doesn't show that backlog.
 	CaughtUp bool `json:"caught_up,omitempty"`
 	// Halt has the offsets at which the group stopped consuming, and is cleared once the group makes progress. Resumed
 	// is when a check measured that progress.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
-	// Extent is how much of the group stood still in its latest outage. ExtentChanging is when checks began to measure
-	// a different extent, which counts only once it has lasted longer than a restart.
+	// Extent is how much of the group stood still in its latest stop: some partitions, all of them, or no consumer
+	// left. ExtentChanging is when checks began to measure another extent. Extent takes the new value only after
+	// restartWithin, because a restart of the consumers changes it briefly too.
 	Extent         Extent    `json:"extent,omitempty"`
 	ExtentChanging time.Time `json:"extent_changing,omitzero"`
-	// LastExtent is the extent that the latest check measured, whether or not it has become Extent yet. LastExtentSince
-	// is when checks first measured that extent.
+	// LastExtent is how much of the group the latest check found stopped, even if that hasn't lasted long enough to
+	// become Extent. LastExtentSince is when checks first measured that value.
 	LastExtent      Extent    `json:"last_extent,omitempty"`
 	LastExtentSince time.Time `json:"last_extent_since,omitzero"`
 	// BeganWith is the class of the diagnosis that first found the group stopped.
 	BeganWith diagnose.Class `json:"began_with,omitempty"`
-	// HungWith is how many members the group had when it was first seen to hang. The count may include dead members
-	// that weren't evicted yet. It is reset to 0 if the group recovers with at least that many members.
+	// HungWith is how many members the group had when a consumer was first seen to hang, so that the card can say how
+	// many are missing later. The count may include dead members that weren't evicted yet. It is reset to 0 if the
+	// group recovers with at least that many members.
 	HungWith int `json:"hung_with,omitempty"`
-	// MissingAtEnd counts the lost consumers that were still away when the group recovered. It is 0 if HungWith is
-	// still set, which already shows that members are missing.
+	// MissingAtEnd is how many of its lost consumers the group still lacked when it recovered. It stays 0 if the group
+	// recovered with fewer members than HungWith, because the card then counts the missing ones from HungWith.
 	MissingAtEnd int `json:"missing_at_end,omitempty"`
-	// StoppedBy is the class of the diagnosis that last found the group stopped. Rested is when that stop began.
+	// StoppedBy is the cause that the last check of the stopped group found. Rested is when that stop began.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	Rested    time.Time      `json:"rested,omitzero"`
 	// Restarted says that the group's consumers have been restarted since the trouble began.
 	Restarted bool `json:"restarted,omitempty"`
-	// Trigger is the timeout that caused the group's last eviction, and Backlog says whether the evicted member had
-	// full batches. Period is the longest time between two evictions, and 0 unless the evictions repeat.
+	// Trigger is the timeout that caused the group's last eviction. Backlog says whether the evicted consumer's polls
+	// returned full batches, so that records were waiting. Period is the longest time between two evictions, and 0
+	// unless the evictions repeat.
 	Trigger diagnose.Class  `json:"trigger,omitempty"`
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	Period  time.Duration   `json:"period,omitempty"`
@@ -88,7 +94,8 @@ type Course struct {
 	UnwellSince time.Time `json:"unwell_since,omitzero"`
 	// Improved is when a check last found the subject healthy after it had been unwell.
 	Improved time.Time `json:"improved,omitzero"`
-	// WellSince is when the current run of healthy measurements began, and Wells is how many it has.
+	// WellSince is since when every check has found the subject healthy, and Wells counts those checks. Two of them
+	// make a recovery.
 	WellSince time.Time `json:"well_since,omitzero"`
 	Wells     int       `json:"wells,omitempty"`
 }
@@ -100,8 +107,9 @@ type Figures struct {
 	Lag     int64     `json:"lag"`
 }
 
-// recordStanding stores what a check has measured of a subject, and asks for an edit if the card would read
-// differently. It returns the standing with the subject's history in Course.
+// recordStanding stores what a check has measured of a subject's health in [State.Standings], in place of the previous
+// measurement. It asks for an edit if the card would now read differently. The returned value also has the subject's
+// history in its field Course.
 func (m *move) recordStanding(standing Standing) Standing {
 	state := &m.state
 	before := state.standingOf(standing.Cluster, standing.Subject)
@@ -152,8 +160,9 @@ func (m *move) recordStanding(standing Standing) Standing {
 	return standing
 }
 
-// stopsForNewCause reports whether a group that had read again has stopped for another cause. The phases of a loop
-// don't count as other causes.
+// stopsForNewCause reports whether a group that was consuming again has just stopped for another cause than last time,
+// so that people are mentioned again. It is false for a group with repeated evictions, whose stalls and evictions take
+// turns and are all one problem.
 func (s Standing) stopsForNewCause(before Course) bool {
 	if !s.HasStopped() || before.Halt.isActive() {
 		return false
@@ -163,7 +172,8 @@ func (s Standing) stopsForNewCause(before Course) bool {
 	return !formerCause.IsSameCause(s.Class) && s.Course.Period == 0
 }
 
-// continueCourse copies the subject's history from the previous standing, and adds this measurement to it.
+// continueCourse returns a new measurement of a subject with its history (Course) filled in: the history that was
+// stored with the previous measurement, before, plus what this check has seen.
 //
 // The history may in turn correct the measurement. A stalled group that has committed one record looks healthy to a
 // diagnosis, but stays Act now until it makes real progress. So the order of the calls matters.
@@ -215,9 +225,9 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	return s
 }
 
-// followBacklog corrects a group's state by what its backlog does. A group that seems to have recovered counts as
-// unknown while its records are overdue or its backlog grows. A group that was catching up stays well for as long as
-// its backlog shrinks.
+// followBacklog overrules a diagnosis's view of a group's health by how the lag has changed since the previous check. A
+// group that seems to have recovered counts as unknown while its records are overdue or its backlog grows. A group that
+// was catching up stays well for as long as its backlog shrinks.
 func (s *Standing) followBacklog(before Standing) {
 	seemsRecovered := s.Course.Ailed && s.State == diagnose.Well
 	mustRead := !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns
@@ -241,7 +251,8 @@ func (s *Standing) markPending() {
 	s.Pending = true
 }
 
-// noteTrouble records in the course that the subject is in trouble, since when, and how bad it has been.
+// noteTrouble adds this measurement to the subject's history (Course): whether the subject has been in trouble or Act
+// now, since when, and the highest lag and waiting time so far.
 func (s *Standing) noteTrouble(before Standing) {
 	course := &s.Course
 	if !course.Ailed && s.showsTrouble(before) {
@@ -262,8 +273,9 @@ func (s *Standing) noteTrouble(before Standing) {
 	}
 }
 
-// followRestarts carries over from the previous check when the group last lost a member, when it was last redeployed,
-// and which timeout caused the eviction. A changed timeout setting counts as a redeploy.
+// followRestarts carries three facts over from the previous check, because they drop out of a diagnosis's evidence with
+// time: when the group last had an eviction, which timeout caused it, and when the consumers were last redeployed. A
+// changed timeout setting counts as a redeploy, since consumers get one only by a restart.
 func (s *Standing) followRestarts(before Standing) {
 	s.Evicted = moment.Later(before.Evicted, s.Evicted)
 	s.Mended = moment.Later(before.Mended, s.Mended)
@@ -277,10 +289,11 @@ func (s *Standing) followRestarts(before Standing) {
 	s.Course.Restarted = s.Course.Restarted || s.Remedy
 }
 
-// keepEvictions keeps the previous check's summary of evictions if this check has none.
+// keepEvictions keeps the previous check's count and cause of the group's evictions (the field Evictions), if this
+// check reports none.
 //
-// A card that has ended always keeps its summary, because members that leave later may belong to any ordinary deploy.
-// Only a person's answer to the card's question can then still change the cause of the evictions.
+// A card that has ended always keeps the previous values, because members that leave later may belong to any ordinary
+// deploy. Only a person's answer to the card's question can then still change the cause of the evictions.
 func (s *Standing) keepEvictions(before Standing, hasEnded bool) {
 	latest := s.Evictions
 	if before.Evictions.Group == "" && !hasEnded {
@@ -326,8 +339,9 @@ func (s *Standing) findBeginning() time.Time {
 	return s.Evicted.Add(-s.Period - s.Traits.sessionTimeout())
 }
 
-// followHalt notes when a group stops consuming, and when it makes progress again. Until that progress is measured, a
-// diagnosis that finds the group well or merely behind isn't believed, and the group's state is unknown.
+// followHalt records when a group stops consuming, and when its committed offsets show real progress again. In between,
+// a diagnosis may find the group well or merely behind, for example after a single commit. That isn't believed, and the
+// group's health counts as unknown.
 func (s *Standing) followHalt(before Standing) {
 	course := &s.Course
 	previous := before.Course.Halt
@@ -348,8 +362,9 @@ func (s *Standing) followHalt(before Standing) {
 	}
 }
 
-// noteStop records in the course that the group has stopped consuming. previous is the group's [Halt] as of the check
-// before, and is zero if this stop is new.
+// noteStop records in the group's history (Course) that this check has found it stopped: when the stop began, its
+// cause, and how much of the group stands still. previous is the stop that the check before knew of, and is zero if
+// this stop is new.
 func (s *Standing) noteStop(previous Halt) {
 	course := &s.Course
 	if !previous.isActive() { // a new outage
@@ -412,8 +427,9 @@ func (s *Standing) holdUrgency(before Standing) {
 	}
 }
 
-// hasOutlastedOutage reports whether a group has kept up for long enough to be no longer Act now. If its records are
-// still late, the group must have read for as long as its last outage took. Otherwise calmAfterEviction is enough.
+// hasOutlastedOutage reports whether a group has been consuming without trouble for long enough that its card needn't
+// be Act now any more. Normally that takes calmAfterEviction. If the group's records are still late, it must also have
+// consumed for as long as its last stop lasted.
 func (s *Standing) hasOutlastedOutage() bool {
 	if len(s.Traits.Offsets) == 0 || !s.keepsUp() || s.IsUrgent() {
 		return false
@@ -433,8 +449,8 @@ func (s *Standing) hasOutlastedOutage() bool {
 // seconds.
 const shortestRecovery = 55 * time.Second
 
-// calmAfterEviction is how long a group must go without an eviction before a check counts towards its recovery. A new
-// stall takes that long to show.
+// calmAfterEviction is how long after a group's last eviction a healthy check doesn't yet count towards the recovery.
+// If the consumer hangs again, the stall takes that long to show.
 const calmAfterEviction = 2 * time.Minute
 
 // countWells counts the healthy measurements in a row. Two of them are a recovery: see [Standing.HasRecovered].
@@ -463,9 +479,9 @@ func (s *Standing) countWells(before Standing) {
 	}
 }
 
-// isTooLateToRecover reports whether a group is catching up, but its records are still so late that the incident must
-// stay open. A group that had a loop of evictions may recover sooner: as soon as its lag shrinks and none of its
-// partitions may be left unread.
+// isTooLateToRecover reports whether a group is catching up, but its oldest unread record has waited so long that the
+// incident must stay open. A group that had repeated evictions is let off sooner: it is enough that its lag has shrunk
+// since the check before, and that none of its partitions may be stuck.
 func (s Standing) isTooLateToRecover(before Standing) bool {
 	isLate := s.Sign.State == diagnose.Recovering && s.Traits.Wait >= timeline.OutageWait
 	if !isLate {
@@ -476,9 +492,9 @@ func (s Standing) isTooLateToRecover(before Standing) bool {
 	return !hadLoop || s.lag() >= before.lag() || s.mayLeavePartitionUnread()
 }
 
-// findOnsetAfter returns when the subject's present trouble began, given when it last recovered. Lag that the diagnosis
-// doesn't date is taken to be as old as the oldest unread record, but no older than the recovery. The result is zero if
-// nothing dates the trouble.
+// findOnsetAfter returns when the subject's present trouble began, or zero if nothing dates it. recovered is when the
+// subject last recovered from earlier trouble. If the diagnosis gives no date after that, lag is taken to be as old as
+// the oldest unread record, but no older than that recovery.
 func (s Standing) findOnsetAfter(recovered time.Time) time.Time {
 	switch {
 	case s.Onset.After(recovered):
@@ -492,9 +508,9 @@ func (s Standing) findOnsetAfter(recovered time.Time) time.Time {
 	return time.Time{}
 }
 
-// mayLeavePartitionUnread reports whether a fall of the group's lag may hide a stuck partition: one partition commits
-// nothing, and others have lag too, so the fall may be theirs alone. If the resting partition has all of the lag, any
-// fall is its own, and it only rests between long batches.
+// mayLeavePartitionUnread reports whether a fall of the group's total lag may hide a stuck partition. That is so if one
+// partition gets no commits while other partitions have lag too, because the fall may come from those alone. If that
+// one partition has all of the lag, the fall shows that it is being consumed, only in long batches.
 func (s Standing) mayLeavePartitionUnread() bool {
 	if len(s.Traits.Resting) == 0 {
 		return false

@@ -38,6 +38,6 @@ const (
 	WhyClosed        Reason = "closed"
 	// WhyOwnPage: the bot has posted this alert itself.
 	WhyOwnPage Reason = "own_incident"
-	// WhyGroup is never given: that Alertmanager sends two alerts in one group is no reason to put them on one card.
+	// WhyGroup is never used. Two alerts don't share a card just because Alertmanager sends them in one alert group.
 	WhyGroup Reason = "same_group"
 )

@@ -8,12 +8,13 @@ import (
 
 // What alerts do to an incident.
 
-// alertChanges is what a delivery changed.
+// alertChanges sums up what one webhook from Alertmanager or Grafana has changed in an incident's alerts.
 type alertChanges struct {
-	// began says that an alert is new or fires again, ended that one was resolved, and text that a summary changed.
+	// began says that an alert is new or fires again. ended says that an alert has resolved. text says that something
+	// else on the card has changed, such as an alert's summary.
 	began, ended, text bool
-	// alerting says that an alert was firing before the delivery. news says that the sender has confirmed that an alert
-	// still fires. repeat says that the delivery is only a reminder.
+	// alerting says that a real alert was firing already before this webhook. news says that the sender has been heard
+	// from about the alerts. repeat says that the webhook is only the sender's periodic reminder.
 	alerting, news, repeat bool
 	// dropped counts the alerts for which the incident has no room.
 	dropped int
@@ -102,8 +103,9 @@ func (m *move) applyAlert(placed Placed, ifNew Decision, changes *alertChanges) 
 	return ifNew, placed.Why
 }
 
-// trimAt drops an alert's labels, texts and links if its position in the incident is maxShown or more, since a card
-// doesn't show that many. The bot's own alerts keep everything, because they are recognised and routed by it.
+// trimAt returns the alert without its labels, texts and links if place, its index among the incident's alerts, is
+// maxShown or more. A card doesn't show that many alerts, so this keeps the stored incident small. The bot's own alerts
+// stay whole, because the bot needs those fields to recognise and route them.
 func (a Alert) trimAt(place int) Alert {
 	if place >= maxShown && !a.IsOwn() {
 		a.Labels = nil
@@ -206,8 +208,9 @@ func (s State) isWokenBy(alert Alert) bool {
 	return s.isOver() && alert.Firing && !slices.ContainsFunc(s.Alerts, hasEndedSince)
 }
 
-// followAlerts reacts to alerts that have begun, ended or changed. It replies if the severity has risen or the sender
-// is heard from again, and asks for an edit of the card and for a check.
+// followAlerts reacts after alerts of the incident have begun, ended or changed. It replies in the thread if the
+// severity has risen, or if Alertmanager is heard from again after a long time without news. It also asks for an edit
+// of the card, and for a new diagnosis if an alert has begun or the last one has resolved.
 func (m *move) followAlerts(changes alertChanges) {
 	state := &m.state
 

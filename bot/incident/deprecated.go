@@ -10,7 +10,7 @@ type Book = Index
 // Deprecated: use [NewIndex].
 func NewBook(p Policy) *Index { return NewIndex(p) }
 
-// Still reports whether a check after the end has found the cause again.
+// Still reports whether the incident is resolved, but a check since then has found its cause again.
 //
 // Deprecated: an incident stays open while its trouble lasts; see [State.IsAiling].
 func (s State) Still() bool {

@@ -22,14 +22,17 @@ const (
 // DismissalHolds is how long a card that somebody has closed stays quiet although its trouble is still Act now.
 const DismissalHolds = time.Hour
 
-// Dismissal is a command that closes a card, whatever is measured.
+// Dismissal is a person's command to close a card although checks may still find trouble, for example because the group
+// is a nightly job or is to be ignored.
 type Dismissal struct {
 	Reason DismissReason `json:"reason"`
 	By     string        `json:"by"`
 	ByID   string        `json:"by_id,omitempty"`
-	// Group is the group that is declared a job, or is ignored.
+	// Group is the consumer group that the command declares to be a job, or tells the bot to ignore. It is empty if the
+	// command is for the whole card.
 	Group string `json:"group,omitempty"`
-	// Topic is the topic that is ignored. It is set only on a card that is about no other topic.
+	// Topic is the topic that the command tells the bot to ignore. It is set only on a card that is about no other
+	// topic.
 	Topic string `json:"topic,omitempty"`
 	// Retired says that the group is ignored only until it reads again.
 	Retired bool `json:"retired,omitempty"`
@@ -43,11 +46,12 @@ type Dismissal struct {
 	Until time.Time `json:"until"`
 }
 
-// Dismissed says that somebody closed the card. If the command names one of the card's several groups, that group moves
-// to a closed card of its own.
+// Dismissed is the event that somebody has closed the card. If the card has several groups and the command names one,
+// only that group moves to a closed card of its own, and this card stays open.
 type Dismissed struct{ Dismissal }
 
-// Unmuted says that somebody took back the card's dismissal, and any silence that only the bot keeps.
+// Unmuted is the event that somebody has undone the closing of the card. It also ends a silence that exists only in the
+// bot, and not in Alertmanager.
 type Unmuted struct{ By string }
 
 func (e Dismissed) apply(m *move) {
@@ -75,14 +79,16 @@ func (e Dismissed) apply(m *move) {
 	m.reply(Say{Line: LineDismissed, Dismissal: &dismissal})
 }
 
-// hasOthersAiling reports whether any subject but the command's group was unwell in this occurrence.
+// hasOthersAiling reports whether the card has had trouble with anything besides the group that a command to close the
+// card names. Closing the whole card would then hide that other trouble.
 func (s *State) hasOthersAiling(command Dismissal) bool {
 	group := Subject{SubjectGroup, command.Group}
 	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != group })
 }
 
-// exceedsDismissal reports whether a command to close the card names one group, and the card also has trouble that the
-// command doesn't cover: another group's, or an outage of brokers that has no other thread.
+// exceedsDismissal reports whether the card must stay open despite a command such as "ignore orders", which names one
+// group. It must if another group on the card has been in trouble too, or if the card shows an urgent outage of brokers
+// that has no other Slack thread.
 func (s *State) exceedsDismissal(command Dismissal) bool {
 	if command.Group == "" {
 		return false
@@ -94,9 +100,9 @@ func (s *State) exceedsDismissal(command Dismissal) bool {
 	return s.hasOthersAiling(command) || isOnlyThreadOfOutage
 }
 
-// reinstateIfWorse reopens a card that somebody has closed, in three cases: the card has trouble that their command
-// doesn't cover, the trouble has got worse and wasn't declared ignored, or it is still Act now when the command's time
-// is up.
+// reinstateIfWorse reopens a card that somebody has closed by a command. It does so in three cases. The command named
+// one group, and the card has other trouble too. Or the trouble has got worse, and the command wasn't to ignore it. Or
+// the command's time is up, and the trouble is still Act now.
 func (m *move) reinstateIfWorse() {
 	state := &m.state
 	command := state.Dismissal
@@ -116,7 +122,8 @@ func (m *move) reinstateIfWorse() {
 	}
 }
 
-// liftDismissal opens the card and makes a mention due, even if somebody had acknowledged it before it was closed.
+// liftDismissal reopens a card that somebody had closed by a command. It also drops any acknowledgement, so that the
+// people on call are mentioned again if the trouble is urgent.
 func (m *move) liftDismissal() {
 	m.state.Dismissal = nil
 	m.resetMentions()

@@ -30,17 +30,20 @@ type Done struct {
 	Question string          `json:"question,omitempty"`
 	Answer   diagnose.Answer `json:"answer,omitzero"`
 	Found    string          `json:"found,omitempty"`
-	// Loss is the lost consumer that the question was about. It is zero for other trouble.
+	// Loss identifies the lost consumer that the step's question was about, such as what its log says. It is zero if
+	// the card wasn't about a lost consumer.
 	Loss diagnose.EarlierLoss `json:"loss,omitzero"`
 	// WithdrawnBy is who took the answer back, which opens the step again.
 	WithdrawnBy string `json:"withdrawn_by,omitempty"`
-	// Occurrence, Subject and Urgency, together with Class, describe the trouble that the step was for.
+	// Occurrence, Subject and Urgency record what the card was about when the step was done: which spell of trouble
+	// (see [State.Occurrence]), which group, and how urgent it was.
 	Occurrence int              `json:"occurrence,omitempty"`
 	Subject    Subject          `json:"subject,omitzero"`
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Wait is how long the step's effect may take to show. It is 0 for a step that isn't judged.
 	Wait time.Duration `json:"wait,omitempty"`
-	// Restarts says that the step only restarts something. That ends an outage, but doesn't keep a fault away.
+	// Restarts says that the step only restarts something. A restart can end an outage, but doesn't keep the fault from
+	// coming back.
 	Restarts bool `json:"restarts,omitempty"`
 	// StopsConsumers says that the step restarts the group's consumers, as any change to their settings or code does.
 	StopsConsumers bool `json:"stops_consumers,omitempty"`
@@ -53,14 +56,16 @@ type Done struct {
 	Worked bool      `json:"worked,omitempty"`
 	// Uncredited says that the trouble ended after the step, but nothing shows that the step ended it.
 	Uncredited bool `json:"uncredited,omitempty"`
-	// Passed says that the playbook's condition for the step's success is met, although the trouble goes on. Saw is
-	// what the bot observed then, such as "the group has 3 members".
+	// Passed says that the step had the direct effect that the playbook tests for, although the trouble goes on. For
+	// example, the consumers were started but commit nothing. Saw is what the bot observed, such as "the group has 3
+	// members".
 	Passed bool   `json:"passed,omitempty"`
 	Saw    string `json:"saw,omitempty"`
 	// Later is the last change, such as a deploy, that came between the step and its judgement. That change may be what
 	// helped, so the step gets no credit.
 	Later *diagnose.Change `json:"later,omitempty"`
-	// LastStopped is when the group had last been seen stopped, at the time when the step was judged.
+	// LastStopped is the last check, up to the step's judgement, that found the group stopped. If that is long after
+	// the step, the step isn't what got the group going.
 	LastStopped time.Time `json:"last_stopped,omitzero"`
 }
 
@@ -93,9 +98,9 @@ func (s *State) isDoneForCard(step Done) bool {
 	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
 }
 
-// survivesNewClass reports whether a step stays done although checks have since given the same lost consumer another
-// class. What somebody has found in the consumer's log stays true under any class. And all steps for a session timeout
-// stay done when the timeout turns out to be a dead process.
+// survivesNewClass reports whether a playbook step still counts as done after the diagnosis has changed its mind about
+// why a consumer was lost. An answer about what the consumer's log says stays true whatever the cause. And all steps
+// for a session timeout stay done when the timeout turns out to be a dead process.
 func (s *State) survivesNewClass(step Done) bool {
 	isRenamed := step.Class == diagnose.SessionTimeout && s.advisedClass() == diagnose.ProcessGone
 	mayStillHold := isRenamed || step.isChoice()
@@ -110,14 +115,15 @@ func (s *State) survivesNewClass(step Done) bool {
 	return isAboutLoss && step.Subject == s.Lead && step.At.After(lost)
 }
 
-// fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. There
-// are still too few of them, so the step is to be done again.
+// fellShort reports whether somebody has raised the slots of a full fetch session cache for this step, but not by
+// enough: the step was judged to have failed. The card then advises the step again.
 func (s *State) fellShort(d Done) bool {
 	hasFailed := !d.Judged.IsZero() && !d.Worked && !d.Uncredited
 	return hasFailed && d.Class.Is(diagnose.FullCache) && s.Fix.ChangesSetting()
 }
 
-// apply records the step, unless the button was for another verdict or was pressed twice.
+// apply records that somebody did or skipped a playbook step. It ignores a second press of the same Slack button, and a
+// button from a playbook that the card no longer shows, unless that button answers a question which is still open.
 func (e StepDone) apply(m *move) {
 	state := &m.state
 	_, wasAsked := state.FindOpenQuestion(FindAskingStep(e.Step))
@@ -165,9 +171,9 @@ func (e StepDone) apply(m *move) {
 	m.checkNow = m.checkNow || step.isClue()
 }
 
-// describeMeasure returns, in words, the figure that a step should improve. For a group that has stopped or is behind,
-// that is the lag. Otherwise it is the strongest observation for the class, and empty if the diagnosis no longer finds
-// that class.
+// describeMeasure returns, in words, the figure that a playbook step should improve, so that the card can compare
+// before and after. For a group that has stopped or is behind, that is the lag, as in "lag 1,200". Otherwise it is the
+// main piece of evidence in the finding of the given class, or "" if the diagnosis has no such finding.
 func (s Standing) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.Class) string {
 	if !s.Course.Stopped.IsZero() || s.Sign.Kind == diagnose.SignBehind {
 		return "lag " + say.Count(s.lag())
@@ -246,7 +252,8 @@ func (m *move) judgeStepIfDue(step *Done, e Examined) {
 	}
 }
 
-// isBetterSince reports whether the subject is measured to be well, or has read again since a moment.
+// isBetterSince reports whether a subject has improved after a step that was done at the given time. It has if it is
+// healthy now, or if it is a group that has begun to consume again since then and is no longer Act now.
 func (s Standing) isBetterSince(at time.Time) bool {
 	switch {
 	case !s.Course.Ailed: // its health was never measured to be bad, so nothing speaks against it
@@ -262,8 +269,9 @@ func (s Standing) fallsBehind() bool {
 	return s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
 }
 
-// isUnsettledSince reports whether it is too early to say that a step done at the given time has failed: the subject's
-// health can't be measured, or the group is in a loop of evictions and the next one has yet to come.
+// isUnsettledSince reports whether it is too early to say that a step done at the given time has failed. That is so if
+// the subject's health can't be measured. It is also so for a group with repeated evictions that has had none since the
+// step.
 func (s Standing) isUnsettledSince(at time.Time) bool {
 	isUnmeasured := s.Course.Ailed && s.State == diagnose.HealthUnknown
 	awaitsEviction := s.isLooping() && s.Evicted.Before(at)

@@ -36,8 +36,8 @@ func (s State) Answers() map[string]diagnose.Answer {
 	return answers
 }
 
-// describeShownLoss returns the lost consumer, or the row of losses, that the card's steps are for. It is zero if the
-// card is about other trouble.
+// describeShownLoss returns which consumer the group has lost, when and how often, according to the diagnosis whose
+// steps the card shows. People's answers are matched against that. It is zero if the card is about other trouble.
 func (s *State) describeShownLoss() diagnose.EarlierLoss {
 	if s.Advised() == nil {
 		return diagnose.EarlierLoss{}
@@ -49,21 +49,23 @@ func (s *State) isAboutShownLoss(answer Done) bool {
 	return answer.Subject == s.Lead && eviction.IsSameLoss(answer.Loss, s.describeShownLoss())
 }
 
-// IsAboutEarlierLoss reports whether the card's group has lost a consumer again since the loss that an answer was
-// about.
+// IsAboutEarlierLoss reports whether a person's answer to a playbook question was about an earlier eviction, because
+// the card's group has lost a consumer again since.
 func (s State) IsAboutEarlierLoss(answer Done) bool {
 	return answer.Loss.Times > 0 && eviction.EndsLater(s.describeShownLoss(), answer.Loss)
 }
 
-// showsSeparateLoss reports whether the card now shows a loss that began after an answer was given. The next eviction
-// of a loop doesn't count as a separate loss.
+// showsSeparateLoss reports whether the group has lost a consumer in a new, separate event since a person answered the
+// card's question. The answer then says nothing about the loss on the card. If the group's evictions repeat at
+// intervals, they all count as one event.
 func (s *State) showsSeparateLoss(answer Done) bool {
 	isLater := s.describeShownLoss().First.After(answer.At)
 	return isLater && s.LeadStanding().Course.Period == 0
 }
 
-// isCarried reports whether the answer Done[i] is carried over to the loss that the card shows now. That is so if the
-// answer was about an earlier loss of the same kind, and nobody has withdrawn it or answered the question anew.
+// isCarried reports whether the answer Done[i] still applies although the group has lost a consumer again, so that
+// people needn't be asked again. That is so if the new loss is of the same kind as the one that the answer was about,
+// and nobody has withdrawn the answer or answered the question anew.
 func (s *State) isCarried(i int) bool {
 	answer := s.Done[i]
 	isSettled := answer.Answer != diagnose.Unknown && answer.WithdrawnBy == ""
@@ -84,8 +86,8 @@ func (s *State) isSuperseded(i int) bool {
 	})
 }
 
-// CarriedAnswers returns what people have answered about earlier losses of the same kind as the card's, oldest first.
-// The playbooks decide whether those answers spare people the question.
+// CarriedAnswers returns what people have answered, oldest first, when the group lost a consumer earlier in the same
+// way as now. The playbooks decide from those answers whether they need to ask again.
 func (s State) CarriedAnswers() []diagnose.GivenAnswer {
 	var answers []diagnose.GivenAnswer
 	for i, answer := range s.Done {
@@ -96,9 +98,9 @@ func (s State) CarriedAnswers() []diagnose.GivenAnswer {
 	return answers
 }
 
-// listGivenAnswers returns people's answers about the leading group, for a new diagnosis of that group to use. After a
-// recovery, the steps that were done or skipped are listed too, as answers without a result, so that the bot doesn't
-// advise them again.
+// listGivenAnswers returns what people have answered to the playbook's questions about the card's main group, so that
+// the next diagnosis of that group can use the answers as evidence. After a recovery, the steps that people did or
+// skipped are listed too, with an empty answer, so that the bot doesn't advise them again.
 func (s *State) listGivenAnswers() []diagnose.GivenAnswer {
 	shown := s.describeShownLoss()
 
@@ -132,7 +134,8 @@ func (d Done) toGiven(about diagnose.EarlierLoss) diagnose.GivenAnswer {
 	return diagnose.GivenAnswer{Step: d.Step, Answer: d.Answer, Found: d.Found, At: d.At, About: about}
 }
 
-// LastAnswer returns the step with the newest of the [State.Answers] and the [State.CarriedAnswers].
+// LastAnswer returns the newest answer to a playbook question that still applies to the card, be it about the present
+// trouble or about an earlier loss of the same kind.
 func (s State) LastAnswer() (_ Done, found bool) {
 	if i := s.findLastAnswer(); i >= 0 {
 		return s.Done[i], true
@@ -149,7 +152,8 @@ func (s *State) findLastAnswer() int {
 	return -1
 }
 
-// AnswerWithdrawn says that somebody took back the last answer. Step is the one that their button was made for.
+// AnswerWithdrawn is the event that somebody has taken back the last answer to a playbook question. Step is the id of
+// the step that the Slack button was made for. The event is ignored if the last answer is now for another step.
 type AnswerWithdrawn struct{ Step, By string }
 
 func (e AnswerWithdrawn) apply(m *move) {
@@ -176,8 +180,8 @@ type Question struct {
 
 const maxQuestions = 4
 
-// noteQuestion remembers the question that the card has asked, so that a late answer is still accepted. People need
-// minutes to find the answer, and a check may put another step on the card meanwhile.
+// noteQuestion remembers a playbook question that the card has shown, so that a late answer is still accepted. People
+// need minutes to look into a log, for example, and a check may put another step on the card meanwhile.
 func (m *move) noteQuestion(asked Question) {
 	if asked.Step == "" {
 		return
@@ -201,9 +205,9 @@ func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
 	return s.Questions[i], true
 }
 
-// followsAnswer reports whether a finding gives the card's lost consumer another cause only because somebody has
-// answered a question about that loss, or has taken an answer back. before is the group's standing at the previous
-// check.
+// followsAnswer reports whether a new finding changes the cause of the card's eviction only because somebody has
+// answered a playbook question, or has taken an answer back. The change then needs no reply in the thread. before and
+// standing are the group's measurements at the previous check and at this one.
 func followsAnswer(cause, finding diagnose.Finding, before, standing Standing) bool {
 	restsOnAnswer := before.Evictions.Basis == diagnose.BasisAnswer || standing.Evictions.Basis == diagnose.BasisAnswer
 	isSameLoss := cause.Subject == finding.Subject && eviction.IsSameLoss(eviction.Describe(cause), eviction.Describe(finding))

@@ -101,8 +101,9 @@ func (s *State) recallGroup(standing Standing) diagnose.EarlierGroup {
 	return group
 }
 
-// RecallOthers returns, for each unrecovered group on the card besides the one that is diagnosed, when the trouble
-// began and when people reported restarts. With that, the rules can tell a restart from an eviction.
+// RecallOthers returns some history of the card's other groups, besides the one that the next check diagnoses, as far
+// as they are still in trouble. Each entry says when the trouble began, and when people reported that they had
+// restarted consumers. With that, the rules can tell such a restart from an eviction.
 func (s State) RecallOthers() (groups []diagnose.EarlierGroup) {
 	began, _ := s.Span()
 	target, _ := s.Target()

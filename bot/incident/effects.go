@@ -23,7 +23,8 @@ type ShowDetails struct{}
 type Look struct {
 	Seq     int64
 	Request diagnose.Request
-	// First says that the card still waits for a verdict, so this check goes before the others.
+	// First says that people are waiting for the card's first verdict, or for the verdict on an alert that fires again.
+	// Such a check is run before the routine checks of other incidents.
 	First bool
 }
 
@@ -37,24 +38,27 @@ type SetTimer struct {
 // AskSender asks the sender's API whether these alerts still fire.
 type AskSender struct{ Fingerprints []string }
 
-// Split opens another incident for alerts that turned out to have another cause.
+// Split asks the caller to open another incident for some of this one's alerts, which turned out to have another cause.
 type Split struct {
 	Alerts []Alert
 	// Dismissal is set if the new incident's card is to begin closed, because somebody has dismissed one of the several
 	// groups on this card.
 	Dismissal *Dismissal
-	// Carried is the history of the groups that move, for the new incident's [State.Carried].
+	// Carried tells the new incident, for each group that moves there, when the group stopped, its peak lag and its
+	// first cause.
 	Carried []Carried
 	// Pages are the firing pages of the subjects that move: see [PagesCarried].
 	Pages []Page
-	// NeedsThread says that somebody has asked for the subject's own thread, so the limits on threads don't apply.
-	// Mentioned is when people were mentioned for its outage, if they were.
+	// NeedsThread says that somebody has asked for a listed subject to get its own Slack thread, so the limit on the
+	// number of threads doesn't apply. Mentioned is when the people on call were mentioned for that subject, if they
+	// were.
 	NeedsThread bool
 	Mentioned   time.Time
 }
 
-// TroubleFound opens an incident for a trouble that a check has come across, and that has neither a card nor an alert.
-// The new incident begins as if the watcher had reported the trouble, with Key as its alert's [Alert.Trouble].
+// TroubleFound asks the caller to open a new incident for a fault that a check has found by the way, such as a full
+// disk during a rolling restart. No alert fires for that fault, so the caller makes one up as if the watcher had
+// reported it, with Key as the [Alert.Trouble].
 type TroubleFound struct {
 	Key      Key
 	Headline string
@@ -82,8 +86,8 @@ type Say struct {
 	Lasted     time.Duration
 	// Broadcast also shows the reply in the channel, because something got worse.
 	Broadcast bool
-	// Late says that the reply is needed only if the card is in Slack already. A card that still waits to be posted
-	// will say the same.
+	// Late says that the reply is to be dropped if the card hasn't been posted to Slack yet, because the card will then
+	// say the same when it appears.
 	Late bool
 	// Severity is the new severity.
 	Severity string
@@ -94,13 +98,13 @@ type Say struct {
 	// Silence and Correction are set on the replies about a silence and about a corrected verdict.
 	Silence    *Silence
 	Correction *Correction
-	// Reason is why people are mentioned. Outage names the first subject in an outage that they didn't know of, in the
-	// form that [Known] uses.
+	// Reason and Outage are set on a reply that mentions people. Reason is why they are mentioned. Outage names the
+	// first urgent subject that they didn't know of yet, such as "group orders".
 	Reason MentionReason
 	Outage string
-	// Dismissal is the command to close the card, on the replies that say that it was given, no longer holds, or was
-	// taken back. By is who took it back. In a mention, By is who had acknowledged the card before the trouble got
-	// worse.
+	// Dismissal is somebody's command to close the card. It is set on the replies that say that the card was closed or
+	// has opened again. By is the person who acted, for example by undoing that command. On a reply that mentions
+	// people, By is who had acknowledged the card before the trouble got worse.
 	Dismissal *Dismissal
 	By        string
 	// Plan is the planned work that covers the card, or that has ended while the trouble goes on.
@@ -136,7 +140,8 @@ const (
 // Line is the kind of a reply in the thread.
 type Line string
 
-// The lines. [Policy.Step] never gives LineConfirmed, LineGone, LineStill or LineSkipped: they ask nothing of a reader.
+// The kinds of replies. [Policy.Step] never produces LineConfirmed, LineGone, LineStill or LineSkipped, because Slack
+// notifies everybody in a thread of a reply, and those replies would give nobody anything to do.
 const (
 	LineVerdict   Line = "verdict"
 	LineChanged   Line = "changed"
@@ -154,8 +159,8 @@ const (
 	LineSkipped   Line = "skipped"
 	LineCall      Line = "call"
 	LineSilenced  Line = "silenced"
-	// LineLoud: a silence has ended, and the trouble or its alert goes on. LineBlind: a silence has ended, and
-	// Alertmanager couldn't say whether the alert still fires.
+	// LineLoud says that a silence has ended, and the trouble or its alert goes on. LineBlind says that a silence has
+	// ended, and Alertmanager couldn't be asked whether the alert still fires.
 	LineLoud      Line = "silence_over"
 	LineBlind     Line = "silence_over_unknown"
 	LineCorrected Line = "corrected"
@@ -171,7 +176,8 @@ const (
 	LinePlanned    Line = "planned"
 	// LineReassigned: the configuration has given the incident another owner.
 	LineReassigned Line = "reassigned"
-	// LineOutgrown: the bot has ended its silence, as the outage got worse.
+	// LineOutgrown says that the bot has ended the silence that it had made in Alertmanager, because the outage has
+	// become worse than what was silenced.
 	LineOutgrown Line = "silence_outgrown"
 	// LineClusterRemoved: the configuration no longer has the incident's cluster.
 	LineClusterRemoved Line = "cluster_removed"

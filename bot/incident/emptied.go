@@ -5,8 +5,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// An eviction explains an empty group only if it took the last consumer. If that one went later, the group needs its
-// consumers started, and the steps against the eviction don't help.
+// A group may be empty because its last consumer was evicted. But if another consumer went on working after the
+// eviction and left later, the eviction isn't the reason. The card must then advise starting the consumers, and not the
+// steps against the eviction.
 
 // wasEmptiedAfter reports whether a group has no consumers now, and still had one well after the given eviction. That
 // eviction then isn't why the group is empty.

@@ -19,9 +19,9 @@ const (
 	ackHoldsFor = 10 * time.Minute
 )
 
-// hasBotAlertOnUnmeasured reports whether an alert has repeated the bot's own judgement that a group is in trouble, and
-// the bot can't measure that group now. Such an alert also resolves when the bot merely loses sight of the group, so
-// its end must not end the incident.
+// hasBotAlertOnUnmeasured reports whether the incident has an alert that only repeats the bot's own metric on a group,
+// while the bot can't measure that group. Such an alert also resolves when the bot merely loses sight of the group, as
+// when Kafka is unreachable. So its end must not end the incident.
 func (s *State) hasBotAlertOnUnmeasured() bool {
 	isOnUnmeasured := func(alert Alert) bool {
 		if !alert.IsOwn() || alert.Occurrence != s.Occurrence {
@@ -45,8 +45,8 @@ func (s *State) isCutOffFromGroup() bool {
 	return health == "" || health == diagnose.HealthUnknown
 }
 
-// followHealth applies the latest measurements to the incident: it ends flapping, confirms a fix, and ends the
-// trouble once every subject that was unwell has recovered.
+// followHealth runs after each check, and declares the trouble over once every subject that was unwell has recovered.
+// It also decides whether the incident still counts as flapping, and whether a fix has been shown to work.
 func (m *move) followHealth(e Examined) {
 	state := &m.state
 	lead := state.LeadStanding()
@@ -77,7 +77,9 @@ func (m *move) followHealth(e Examined) {
 	}
 }
 
-// isStillUnwell reports whether a subject that was unwell has not yet been well for long enough.
+// isStillUnwell reports whether a subject that was in trouble still keeps the card open. Normally two healthy checks
+// are enough. More time is needed where the trouble is likely to return: on a flapping card, after a second crash, or
+// after a restart has emptied a full fetch session cache. A hung consumer that is still away keeps the card open too.
 func (m *move) isStillUnwell(standing Standing) bool {
 	state := &m.state
 	cause := state.cause().Class
@@ -96,7 +98,8 @@ func (m *move) isStillUnwell(standing Standing) bool {
 	return standing.LacksHungMember() || !standing.hasBeenWellFor(needed, m.now)
 }
 
-// hasEnded reports whether the trouble is over or between two flaps, so that trouble found now would be a relapse.
+// hasEnded reports whether trouble that a check finds now would be a relapse. That is so once the incident's trouble is
+// over, and also while trouble that keeps coming and going (flapping) is away.
 func (s *State) hasEnded() bool { return s.hasRecovered() || s.IsBetweenFlaps() }
 
 func (m *move) endWatcherAlerts() {
@@ -147,7 +150,7 @@ func (m *move) wakeForAlert(alert Alert) {
 }
 
 // hasUndiagnosedAlert reports whether an alert from Alertmanager or Grafana has fired after the incident's end, and no
-// check has looked into it yet.
+// check has yet told whether the trouble is back.
 func (s *State) hasUndiagnosedAlert() bool { return s.Waking && s.isAlerting() }
 
 // reopenUndiagnosed treats an alert after the end as a relapse although there is no diagnosis, and replies that the
@@ -159,9 +162,9 @@ func (m *move) reopenUndiagnosed() {
 
 // reopen opens an incident again after its end.
 //
-// With isRelapse the trouble has come back, and a new occurrence begins. Otherwise the alert had resolved before a
-// check measured the trouble, and the same occurrence goes on. People are mentioned anew, unless a recent
-// acknowledgement, a silence or flapping still holds.
+// With isRelapse, the trouble was gone and has come back, so [State.Occurrence] rises. Without it, the trouble never
+// went away: the alert had merely resolved before a check measured it. The people on call are mentioned anew, unless
+// the card was acknowledged and recovered only minutes ago, is silenced, or is flapping.
 func (m *move) reopen(isRelapse bool) {
 	state := &m.state
 	previous := m.state
@@ -198,8 +201,9 @@ func (m *move) reopen(isRelapse bool) {
 	state.Known.Outages = nil
 }
 
-// beginOccurrence resets the state for a relapse. It carries over the count of quick relapses, by which flapping is
-// recognised, and the time of each group's last eviction.
+// beginOccurrence resets the state when trouble comes back after a recovery. Two things are kept from previous. The
+// count of quick relapses is needed to recognise flapping. The time of each group's last eviction is needed so that an
+// old eviction doesn't count as new.
 func (m *move) beginOccurrence(previous *State, isQuickRelapse bool) {
 	state := &m.state
 	state.forget(oneOccurrence)

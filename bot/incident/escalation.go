@@ -6,8 +6,8 @@ import "time"
 // that has to ring again, as after a silence, gets a higher value in its label "escalation". The route groups by that
 // label, and so takes the page for a new group.
 
-// PageSilenced says until when Alertmanager silences a page, whoever made the silence. Until has passed if the silence
-// was expired.
+// PageSilenced is the event that Alertmanager has a silence for one of the bot's pages, whoever made that silence.
+// Until is the silence's end, and lies in the past if somebody has ended the silence early.
 type PageSilenced struct {
 	Page  PageLabels `json:"page"`
 	Until time.Time  `json:"until"`
@@ -36,9 +36,9 @@ func (s *State) escalatePastSilencedEnds() {
 	}
 }
 
-// escalatePages adds a second page for each silenced outage that has got worse. Alertmanager has notified of the first
-// page before the silence, and wouldn't do so again. The first page keeps firing, because its end would read as a
-// recovery.
+// escalatePages adds a second page for each silenced outage that has got worse, so that the pager rings again.
+// Alertmanager has already sent a notification for the first page, and wouldn't send another. The first page keeps
+// firing, because its end would read as a recovery.
 func (m *move) escalatePages() {
 	state := &m.state
 

@@ -20,7 +20,8 @@ type Delivered struct {
 	Repeat bool
 }
 
-// Placed is an alert with the reason why it belongs here.
+// Placed is an alert together with the reason why it was given to this incident, such as that both are about the same
+// group.
 type Placed struct {
 	Alert
 	Why Reason
@@ -41,7 +42,8 @@ type Examined struct {
 	Diagnosed
 	Traits Traits
 	Others []Standing
-	// OutageAt is when a card about an outage of brokers was last Act now: see [Index.FindOutage].
+	// OutageAt is when a card in the same cluster and Slack channel last showed an urgent outage of brokers. A group's
+	// trouble around that time may be put down to the brokers: see [Index.FindOutage].
 	OutageAt time.Time
 	// OutageFrom is when that outage began, zero if that is unknown: see [Index.FindOutageStart].
 	OutageFrom time.Time
@@ -60,11 +62,12 @@ type Examined struct {
 	Unseen []string
 }
 
-// Retired says that somebody silenced the incident until its group has members again.
+// Retired is the event that somebody has silenced the card of an empty consumer group until that group has members
+// again.
 type Retired struct{ By string }
 
-// WatcherMuted says whether a silence in Alertmanager fits what the watcher reported. Until is
-// zero where none does.
+// WatcherMuted tells the incident whether a silence in Alertmanager matches the labels of the watcher's report. That
+// report never passes through Alertmanager, so the bot applies such a silence itself. Until is zero if none matches.
 type WatcherMuted struct{ Muted }
 
 // LookFailed says that a check gave no diagnosis. Trouble says why, and is safe to show.
@@ -101,7 +104,7 @@ type Silenced struct {
 	Until time.Time
 }
 
-// Corrected says that somebody knows the cause better.
+// Corrected is the event that somebody has told the bot that its verdict was wrong, and what the cause really was.
 type Corrected struct{ Correction }
 
 // LookAsked says that somebody wants a new check.
@@ -124,5 +127,6 @@ type StepDone struct {
 	Skipped bool
 }
 
-// MovedOut says that an alert which this incident only listed has got a thread of its own, and leaves the list.
+// MovedOut removes an alert from a card that only lists alerts, because the alert has now got a Slack thread of its
+// own.
 type MovedOut struct{ Fingerprint string }

@@ -57,16 +57,16 @@ func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 // tell whether that is only a restart.
 func (s Standing) isChangingExtent() bool { return s.HasStopped() && !s.Course.ExtentChanging.IsZero() }
 
-// shownWithin is how long it takes from a check first finding more partitions stopped until the card names them. People
-// who were mentioned or answered later than that have seen them.
+// shownWithin is how long the card may take to show that more of a group's partitions have stopped. People who were
+// mentioned or acknowledged the card later than that are taken to have seen the larger outage.
 const shownWithin = time.Minute
 
-// noteGrowth notices when more of a group has stopped than people know of. Growth that the card already showed when
-// they answered it, or were mentioned, is known to them.
+// noteGrowth notices when more of a group has stopped than people saw on the card when they were mentioned, or
+// acknowledged or closed it.
 //
-// If only some partitions had stopped and now all have, that is a new outage, and people are mentioned again. If a
-// group that consumed nothing becomes empty, that only reopens a closed card: whoever took on such a group expects its
-// consumers to be evicted.
+// If only some partitions had stopped and now all have, people are mentioned again. If a group that consumed nothing
+// now also loses its consumers, a closed card reopens, but an open one gets no new mention: whoever works on such a
+// group expects its consumers to be evicted.
 func (m *move) noteGrowth(before Course, standing Standing) {
 	known := &m.state.Known
 	name := standing.outageName()

@@ -19,8 +19,8 @@ type Fix struct {
 	Setting string `json:"setting,omitempty"`
 	Was     string `json:"was,omitempty"`
 	Now     string `json:"now,omitempty"`
-	// Mended is when a loop of evictions ended with a redeploy. That is
-	// all that Kafka shows of a change to the code, or to a setting such as max.poll.records.
+	// Mended is when a redeploy of the consumers ended their repeated evictions. A fix to their code, or to a setting
+	// such as max.poll.records, is visible to Kafka only as such a redeploy.
 	Mended time.Time `json:"mended,omitzero"`
 	// Before is the strongest observation that showed the trouble. After is the observation that rules the trouble out
 	// since the fix.
@@ -30,7 +30,7 @@ type Fix struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// ChangesSetting reports whether the advised setting has been raised.
+// ChangesSetting reports whether the setting that the playbook advises to raise is now higher than during the trouble.
 func (f Fix) ChangesSetting() bool {
 	was, _ := strconv.Atoi(f.Was)
 	now, _ := strconv.Atoi(f.Now)
@@ -40,12 +40,14 @@ func (f Fix) ChangesSetting() bool {
 // isPending reports whether a change was seen, and isn't confirmed yet to have worked.
 func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
-// redeployShowsWithin is how long the checks go on after a loop of evictions has ended, to see the redeploy that fixed
-// it. Checks that went on for longer could pick up new trouble that has a card of its own.
+// redeployShowsWithin is how long checks go on after a group has recovered from repeated evictions, so that they can
+// still see the redeploy that fixed it. Checks that went on for longer could pick up new trouble that belongs on
+// another card.
 const redeployShowsWithin = 3 * time.Minute
 
-// awaitsFix reports whether checks have to go on for the sake of a fix: a change was seen and isn't confirmed yet, or a
-// loop of evictions has just ended and its redeploy may still show.
+// awaitsFix reports whether checks have to go on after the recovery, to confirm a fix. Either a raised setting or a
+// redeploy was seen and isn't confirmed yet, or a group's repeated evictions have just ended and the next check may
+// still find the redeploy that ended them.
 func (s *State) awaitsFix() bool {
 	looped := slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Period > 0 })
 	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < redeployShowsWithin)
@@ -72,7 +74,8 @@ func (m *move) followFix(e Examined) {
 	}
 }
 
-// isFreeOfTrouble reports whether the subject of the fix has no trouble now, on this card or on another.
+// isFreeOfTrouble reports whether the group or broker that somebody has fixed shows no trouble in this diagnosis. A
+// group must also have no other open card. Only then may the bot say that the fix has worked.
 func (m *move) isFreeOfTrouble(diagnosis diagnose.Diagnosis) bool {
 	state := &m.state
 	lead := state.LeadStanding()
@@ -120,7 +123,8 @@ func (m *move) noteAdvisedChange() {
 	}
 }
 
-// confirmFix records that the change has worked, and replies unless the incident's end has had a reply.
+// confirmFix records that the advised change has worked, and settles the done steps that still await their result. It
+// says so in the thread, unless a reply has already announced the end of the trouble.
 func (m *move) confirmFix(e Examined) {
 	state := &m.state
 
@@ -187,9 +191,9 @@ func (s *State) hasFaultStayedAway(now time.Time) bool {
 	return true
 }
 
-// provesFix reports whether one subject has been well for long enough to confirm a fix. If a redeploy ended a loop of
-// evictions, the time counts from that redeploy. If a setting was raised, it counts from the recovery. One group's
-// setting proves nothing on a card where several groups had stopped.
+// provesFix reports whether one subject has been healthy for so long that the fix must have worked. If a redeploy ended
+// repeated evictions, the time counts from that redeploy. If a setting was raised, the time counts from the recovery. A
+// raised setting proves nothing if several groups on the card had stopped, because only one group has it.
 func (s *State) provesFix(standing Standing, now time.Time) bool {
 	if standing.Retired || standing.Sign.Kind == diagnose.SignBetweenRuns {
 		return false

@@ -30,15 +30,17 @@ type Flaps struct {
 	// Longest is the length of the longest flap. Extent is how much of the group stood still in the worst flap.
 	Longest time.Duration `json:"longest,omitempty"`
 	Extent  Extent        `json:"extent,omitempty"`
-	// Further counts the stops that had no occurrence of their own, because the card hadn't recovered since the stop
-	// before.
+	// Further counts the additional times that the group stopped and resumed before the card counted as recovered.
+	// [State.Occurrence] misses those, so they are added when the card says how often the trouble has come.
 	Further int `json:"further,omitempty"`
-	// Ended is set when an outage was too long or too different to count as a flap. It is when that outage began.
+	// Ended is set when an outage was too long or too different to count as one more flap, so that the flapping ended.
+	// It is the time at which that outage began.
 	Ended time.Time `json:"ended,omitzero"`
 }
 
-// noteFlap adds a spell of trouble that has just ended to [State.Flaps]. course is the subject's history as of the last
-// check before that end.
+// noteFlap records the length, extent and causes of a spell of trouble that has just passed, in [State.Flaps]. If the
+// trouble keeps coming back, a worse outage is recognised by comparing it with those. course is the subject's history
+// up to the last check before the trouble passed.
 func (m *move) noteFlap(course Course) {
 	flaps := &m.state.Flaps
 	flaps.Longest = max(flaps.Longest, m.now.Sub(course.UnwellSince))
@@ -51,10 +53,11 @@ func (m *move) noteFlap(course Course) {
 	}
 }
 
-// takeStallsAsFlaps lets a group that stalls again and again count as well between two stalls.
+// takeStallsAsFlaps returns the measurement of a group that stalls again and again, changed to "well" if the group is
+// consuming at the moment.
 //
-// A diagnosis calls such a group unwell even while it reads, because of its many stalls. Its card would then never
-// recover, so no stall would be a relapse, and the incident would never be recognised as flapping.
+// A diagnosis calls such a group unwell even between stalls, because of their number. The card would then never
+// recover, so the next stall wouldn't count as a relapse, and the incident would never be recognised as flapping.
 func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 	state := &m.state
 	course := state.LeadStanding().Course
@@ -74,8 +77,8 @@ func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 	return standing
 }
 
-// beginLullBetweenStalls marks the incident as flapping when a group that keeps stalling reads again. The card says
-// that the stalls repeat, and the next stall begins a new occurrence.
+// beginLullBetweenStalls handles a group that keeps stalling, at a moment when it consumes again. It marks the incident
+// as flapping, and puts the diagnosis that the stalls repeat on the card. The next stall then counts as a relapse.
 func (m *move) beginLullBetweenStalls(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	state.Flapping = true
@@ -88,9 +91,9 @@ func (m *move) beginLullBetweenStalls(diagnosis diagnose.Diagnosis, standing Sta
 	m.shown = true
 }
 
-// resemble reports whether an outage is just one more flap: it has one of the flaps' causes, stops no more of the
-// group, and hasn't lasted twice as long as the longest flap. As in [move.noteGrowth], an empty group is no worse than
-// one whose members consume nothing.
+// resemble reports whether the present outage is like the earlier short ones (the flaps), so that people needn't be
+// mentioned for it. It must have one of their causes, stop no more of the group, and not have lasted twice as long as
+// the longest of them. An empty group counts as no worse than one whose members consume nothing.
 func (f Flaps) resemble(cause diagnose.Class, extent Extent, lasted time.Duration) bool {
 	hasOtherCause := cause.Decides() && !slices.Contains(f.Causes, cause.Timeout())
 	stopsMore := min(extent, ExtentAll) > f.Extent
@@ -135,8 +138,9 @@ func (m *move) reviewFlapping() {
 	}
 }
 
-// noteLull records in [State.Lull] that a flap is over. The lull lasts until a check finds trouble again, even if
-// checks in between can't tell, so that the next flap counts as a new occurrence.
+// noteLull records in [State.Lull] when all subjects of a flapping card have become healthy again. The value stays
+// until a check finds trouble, even if checks in between can't measure anything, so that the next trouble counts as a
+// relapse.
 func (m *move) noteLull() {
 	state := &m.state
 	if state.Lull.IsZero() && state.IsAiling() && state.IsBetweenFlaps() {
@@ -145,8 +149,8 @@ func (m *move) noteLull() {
 	}
 }
 
-// CountTimes returns how often the incident's trouble has come. If a relapse is an eviction with a cause that the card
-// hasn't named before, the count is 1.
+// CountTimes returns how often the incident's trouble has come, counting the first time and each relapse. It returns 1
+// if the latest relapse is an eviction with another cause than all earlier ones, since that is no repetition.
 func (s State) CountTimes() int {
 	cause := s.cause().Class
 

@@ -21,21 +21,23 @@ const (
 	KindTest Kind = "test"
 )
 
-// SubjectChannel is the subject of a gathering incident: the channel in which it is posted.
+// SubjectChannel is the subject of an incident that only lists alerts. Its name is the Slack channel of that list.
 const SubjectChannel SubjectKind = "channel"
 
-// gatherFor is how long a gathering incident takes new alerts. Slack notifies
-// nobody about edits, so what comes later gets a new message.
+// gatherFor is how long a card that only lists alerts takes in new ones. Slack notifies nobody of an edit, so alerts
+// that come later are listed in a new message.
 const gatherFor = time.Hour
 
-// NewGathering returns a gathering incident that has had no event.
+// NewGathering returns an empty incident whose card will only list alerts of the given kind in a Slack channel, instead
+// of giving each a thread.
 func NewGathering(id, channel string, kind Kind) State {
 	s := New(id, "", kind)
 	s.Subjects = []Subject{{SubjectChannel, channel}}
 	return s
 }
 
-// Gathers reports whether the incident only gathers alerts.
+// Gathers reports whether the incident's card only lists unrelated alerts that get no thread of their own, for example
+// because too many threads are open.
 func (s State) Gathers() bool {
 	return slices.Contains([]Kind{KindUnknownCluster, KindRest, KindEarlier, KindSelf, KindTest}, s.Kind)
 }
@@ -65,7 +67,7 @@ func (b *Index) Threads(after time.Time) (open, young int) {
 	return open, young
 }
 
-// Ended returns the incident that has been over for longest.
+// Ended returns the resolved incident whose end is longest ago, among those that have a Slack thread of their own.
 func (b *Index) Ended() (State, bool) {
 	over := slices.DeleteFunc(b.All(), func(s State) bool { return !s.isOver() || s.Gathers() })
 	if len(over) == 0 {

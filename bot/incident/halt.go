@@ -13,25 +13,25 @@ import (
 // even well.
 type Halt struct {
 	Kind diagnose.SignKind `json:"kind,omitempty"`
-	// At is when the group was last seen stopped. Resting are the partitions that stood still then. Offset is the sum
-	// of the offsets in those partitions and the worst one. A sum is used because a consumer may work on one partition
-	// for a long time before it turns to the next.
+	// At is when the group was last seen stopped, and Resting are the partitions that got no commits then. Offset is
+	// the sum of the offsets in those partitions and in the one that the diagnosis names as the worst. Progress is
+	// measured on a sum, because a consumer may work on one partition for a long time before it turns to the next.
 	At      time.Time                 `json:"at,omitzero"`
 	Offset  Offset                    `json:"offset,omitzero"`
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
 	// Summed counts the partitions in Offset. A later sum of fewer partitions, as while one has no leader, can't be
 	// compared with Offset.
 	Summed int64 `json:"summed,omitempty"`
-	// Moves counts the checks that found the sum of committed offsets moved by more than one record per partition.
-	// Reached is that sum at the last such check.
+	// Moves counts the checks since the stop that found the committed offsets moved, by more than one record per
+	// partition on average. Reached is the sum of the committed offsets at the last such check.
 	Moves   int   `json:"moves,omitempty"`
 	Reached int64 `json:"reached,omitempty"`
 }
 
 func (h Halt) isActive() bool { return h.Kind != "" }
 
-// follow updates the halt with a new measurement of the group. It returns the zero Halt once the group has made
-// progress.
+// follow compares a new measurement of the group with the offsets at which it stopped, and returns the updated record
+// of the stop. It returns the zero Halt once the group has made real progress.
 func (h Halt) follow(standing Standing) Halt {
 	traits := standing.Traits
 
@@ -69,9 +69,9 @@ func (h Halt) follow(standing Standing) Halt {
 	return h
 }
 
-// isEndedByHealth reports whether a stopped group has made progress, for a check whose offsets can't be compared with
-// the halt's. The group must be well, or have been merely behind for catchUpWindow, in which time a stall would have
-// shown again.
+// isEndedByHealth reports whether a group that had stopped consumes again. It is used when the group's offsets can't be
+// compared with those at the stop, as while a partition has no leader. The diagnosis must then find the group well, or
+// merely lagging once catchUpWindow has passed, by when a new stall would have shown.
 func (h Halt) isEndedByHealth(standing Standing) bool {
 	hasNotRun := standing.Sign.Kind == diagnose.SignBetweenRuns && standing.Sign.Since.Before(h.At)
 	isWell := standing.State == diagnose.Well && !hasNotRun
@@ -81,8 +81,8 @@ func (h Halt) isEndedByHealth(standing Standing) bool {
 }
 
 // isEndedByCatchUp reports whether the partitions that seemed stopped are only waiting for their turn, while the
-// consumer works off a long backlog in other partitions. The short backlog after any restart doesn't count, so a
-// restart doesn't end the halt of a partition that is really blocked.
+// consumer works off a long backlog in other partitions. The group then no longer counts as stopped. The short backlog
+// after any restart isn't enough, or a restart would hide a partition that is really blocked.
 func (h Halt) isEndedByCatchUp(standing Standing) bool {
 	return standing.Sign.QueuedCount > 0 && standing.At.Sub(h.At) >= timeline.MinStallTimeout
 }
@@ -97,9 +97,9 @@ func (h Halt) isEndedByOffset(committed int64) bool {
 	return hasReadAll || h.Moves > 1 || (h.Moves == 1 && hasReadHalf)
 }
 
-// isJobsPause reports whether a group that the card has found empty is only a job between two runs. While a user's
-// alert on the job's lag fires, a diagnosis takes that pause for an outage. It is false if a member was evicted, or if
-// the bot itself has reported the group.
+// isJobsPause reports whether the card's empty group is only a batch job between two runs. While a user's alert on the
+// job's lag fires, a diagnosis would take that pause for an outage. The result is false if a member was evicted, or if
+// the bot itself has reported the group as being in trouble.
 func (s *State) isJobsPause(standing Standing, course Course) bool {
 	wasOnlyEmpty := course.BeganWith == diagnose.GroupWithoutMembers && course.Trigger == ""
 	wasReported := slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.IsOwn() && a.Occurrence == s.Occurrence })

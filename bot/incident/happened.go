@@ -75,8 +75,9 @@ type Entry struct {
 // maxListed is how many alerts that began, or ended, at once are listed one by one.
 const maxListed = 10
 
-// Happened returns the timeline's entries for one event. was and now are the incident before and after it. e is nil
-// where one incident absorbed another.
+// Happened returns the entries that one event adds to the incident's timeline. was and now are the incident before and
+// after the event, and effects are what [Policy.Step] returned for it. e is nil if the change came from
+// [Policy.Absorb].
 func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	entries := listChangedAlerts(was, now, at)
 	add := func(entry Entry) {

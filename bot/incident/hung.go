@@ -4,8 +4,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A consumer that is evicted at its poll limit rejoins with its next poll. One that stays away still hangs, and as its
-// process runs, nothing restarts it. That the others keep up doesn't end that trouble.
+// A consumer that is evicted at max.poll.interval.ms rejoins its group with its next poll. If it stays away, it is
+// still hanging, and no supervisor restarts it because its process is alive. So the card stays open for that consumer,
+// even if the other consumers keep up with the records.
 
 // countMembersBeforeHang returns how many members a group had before one was evicted at max.poll.interval.ms. It is 0
 // unless that consumer is still away.

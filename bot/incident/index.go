@@ -107,8 +107,8 @@ func (b *Index) All() []State {
 // Known returns the incident that holds a fingerprint.
 func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFingerprint[fingerprint]) }
 
-// About returns the incident about a subject: an open one, or else the newest. A group that has recovered doesn't count
-// as part of an incident that stays open for other groups.
+// About returns the incident about a group, broker or topic. It prefers an open incident to an ended one, and then the
+// newest. An incident doesn't count if the group has recovered there, and the card stays open only for other groups.
 func (b *Index) About(cluster string, sub Subject) (State, bool) {
 	return b.findAbout(cluster, sub, func(s State) bool { return !s.HasReleased(sub) })
 }
@@ -178,9 +178,9 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	return "", "", false
 }
 
-// keepsAlert reports whether an alert stays with the incident that has had it before. An alert that fires again after
-// it had resolved is placed like a new one in three cases: the incident only listed it, the alert may now be about
-// another group (see isDoneWith), or the card has since moved on to other trouble.
+// keepsAlert reports whether an alert that this incident has had before goes to this incident again. An alert that had
+// resolved and now fires again is placed like a new alert in three cases: this card only lists alerts, the alert may
+// now be about another group (see isDoneWith), or the card's present diagnosis doesn't account for the alert.
 func (s State) keepsAlert(alert Alert) bool {
 	firesAgain := alert.Firing && !s.Fires(alert.Fingerprint)
 	if !firesAgain {
@@ -190,9 +190,12 @@ func (s State) keepsAlert(alert Alert) bool {
 	return !s.Gathers() && !s.isDoneWith(alert) && s.answersAlert(alert)
 }
 
-// isDoneWith reports whether a group's card has recovered, and an alert on a broker began only afterwards. A broker's
-// counters, such as those of lost members, cover all of its groups, so only a diagnosis shows which group the alert is
-// about. If it is this card's group again, [Index.FindHome] brings the alert back.
+// isDoneWith reports whether an alert on a broker is too late to belong on this group's card, because it began after
+// the group had recovered.
+//
+// For example, a coordinator's counter of expired heartbeats covers all groups of that broker, so the new alert may be
+// about another group. It is diagnosed in a new incident, and [Index.FindHome] brings it back if it is this group
+// again.
 func (s State) isDoneWith(alert Alert) bool {
 	if !s.hasRecovered() || !s.Lead.isGroup() || alert.Subject.Kind != SubjectBroker {
 		return false
@@ -217,18 +220,21 @@ func (b *Index) findNewHome(cluster string, alert Alert, now time.Time) (State, 
 	return home, WhySubject, found
 }
 
-// findExplaining finds the open incident whose diagnosis accounts for an alert on another subject.
+// findExplaining finds an open incident whose diagnosis explains an alert on something else, such as the incident of an
+// offline broker for a group's lag alert.
 func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, bool) {
 	return b.findBest(maps.Keys(b.byID), func(s State) bool {
 		return s.isWithinReach(cluster, a) && !s.hasRecovered() && s.Explains(a, b.policy, now)
 	})
 }
 
-// FindHome returns the incident into which a new one should be merged, now that it has its first diagnosis.
+// FindHome returns the existing incident into which the new incident o should be merged, now that o has its first
+// diagnosis. The choices are, in this order:
 //
-// The first choice is the oldest incident that has the same cause, whose groups stopped together with the new one's, or
-// that is the outage of brokers behind it. Next comes the ended incident in [State.Suspected], if its trouble is back.
-// The last choice is an incident about the group that the diagnosis found, or one that expects the broker's restart.
+//  1. The ended incident whose alert fired again ([State.Suspected]), if the trouble of its group is back.
+//  2. The oldest incident with the same cause: the same finding, a shared stop, or the outage of brokers behind it.
+//  3. That ended incident, if other trouble of its own is back, such as a broker's.
+//  4. An incident about the group that o blames, or one that expects the restart of a broker that o has found.
 func (b *Index) FindHome(o State) (home State, found bool) {
 	lead := o.LeadStanding()
 	isCrowd := b.countStoppedAlike(o) >= minCrowd
@@ -295,7 +301,9 @@ func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 	return found
 }
 
-// hasTroubleOf reports whether the incident is, or was, about the trouble of a subject.
+// hasTroubleOf reports whether this incident deals with a subject: an alert on the subject fires here, the card is
+// about it, or a check here has found it unwell. If the subject is the whole cluster, the card's cause must be a fault
+// or a restart of brokers.
 func (s *State) hasTroubleOf(cluster string, subject Subject) bool {
 	if subject.Kind == SubjectCluster {
 		return s.Cluster == cluster && s.Ailed() && isBrokerFaultOrRestart(s.cause())
@@ -344,9 +352,9 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 	return false
 }
 
-// affectsSubject reports whether the finding's cause was seen to affect the alert's subject in a way that fires this
-// kind of alert. That covers alerts on a broker's replicas and leaders, on a group's lost members, and on a group's lag
-// if the finding explains lag.
+// affectsSubject reports whether a finding, such as an offline broker, lists the alert's broker or group among those
+// that it has affected, and the alert began before that effect ended. Only three kinds of alerts qualify: on a broker's
+// replicas and leaders, on a group's lost members, and on a group's lag if the finding can cause lag.
 func affectsSubject(finding diagnose.Finding, alert Alert) bool {
 	isOnBroker := alert.Subject.Kind == SubjectBroker && alert.Kind == KindBroker
 	isOnLag := alert.Subject.Kind == SubjectGroup && alert.Kind == KindLag

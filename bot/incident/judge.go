@@ -8,16 +8,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// What a check does to the card. It answers three questions in turn:
+// This file decides what the result of a check does to the incident's card in Slack. It answers three questions in
+// turn:
 //
-//  1. Which findings are this card's? See troubles.go for brokers, and others.go for groups.
-//  2. Where do the others go? See strays.go.
+//  1. Which of the findings belong on this card? See troubles.go for brokers, and others.go for groups.
+//  2. Which cards get the other findings? See strays.go.
 //  3. What does the card show now? See judgeOpen, or relapse.go once the card has ended.
 
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
-// apply takes in a check's result. It first decides what the card shows, and then goes through the card's other groups,
-// the recovery, and the steps that people have done.
+// apply updates the incident with the result of a check. It first decides which cause the card shows. It then decides
+// whether the card's other groups still belong on it, whether the trouble is over, and whether the playbook steps that
+// people have done have helped.
 func (e Examined) apply(m *move) {
 	state := &m.state
 	diagnosis := e.Diagnosis
@@ -111,8 +113,9 @@ func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	}
 }
 
-// judgeFirst gives the card its first verdict. If the card was opened for a trouble that another card's check came
-// across, the finding about that trouble leads. Otherwise the diagnosis's leading finding does.
+// judgeFirst puts the first diagnosis on the card. The headline is normally the diagnosis's top finding. But if the
+// card was opened for a fault that another card's check had found, such as a full disk, the finding about that fault
+// comes first.
 func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 
@@ -134,8 +137,9 @@ func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true}) // dropped if the card still waits in the outbox
 }
 
-// judgeTroubles applies a check to a card about brokers, topics or connectors. The card shows the first finding that is
-// its own. Any other trouble that the check has found is given to another card.
+// judgeTroubles updates a card about brokers, topics or connectors after a check. Such a check may find several faults
+// at once. The card shows the top finding among those that belong to it, and unrelated faults, such as a full disk
+// during a rolling restart, are given to other cards.
 func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 
@@ -168,8 +172,9 @@ func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.recordOnly(standing)
 }
 
-// judgeLead applies a check to a group's card, or to a card that has no cause yet. If the leading finding is about
-// other trouble than the card's, the alerts that it explains move to a new card.
+// judgeLead updates the card of a consumer group, or a card that has no cause yet, after a check. If the top finding is
+// about different trouble than the card, such as another group's, the alerts that this finding explains move to a new
+// card.
 func (m *move) judgeLead(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	finding := diagnosis.Primary()
@@ -200,16 +205,16 @@ func (m *move) assessLead(diagnosis diagnose.Diagnosis, traits Traits) Standing 
 	return m.markConsequence(Assess(diagnosis, m.state.leadSubject(), traits))
 }
 
-// recordOnly stores the health that a check has measured, but leaves the card's cause alone, because the diagnosis is
-// about other trouble.
+// recordOnly stores the health that a check has measured, without changing the card's headline. It is for a diagnosis
+// whose top finding belongs on another card.
 func (m *move) recordOnly(standing Standing) {
 	m.state.Over = m.state.hasEnded()
 	m.state.Waking = false
 	m.recordStanding(standing)
 }
 
-// judgeOwn applies a diagnosis that is about the card's own trouble. After the card's end, that diagnosis may be a
-// relapse.
+// judgeOwn updates the card with a diagnosis that belongs on it. An open card may change its cause or its urgency. A
+// card that has ended may reopen, if the diagnosis shows that the trouble is back.
 func (m *move) judgeOwn(diagnosis diagnose.Diagnosis, standing Standing) {
 	if m.state.hasEnded() {
 		m.judgeAfterEnd(diagnosis, standing)
@@ -232,7 +237,8 @@ func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing)
 // judgeOpen decides whether an open card shows the latest diagnosis or keeps its cause.
 //
 // The card keeps its cause if the diagnosis only shows what followed: a group that is empty after an eviction, the
-// restart that is to fix it, its recovery, or a gap in the evidence. Either way, the urgency comes from the standing.
+// restart that is to fix it, its recovery, or a gap in the evidence. Either way, the card's urgency follows the health
+// that this check has measured.
 func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	cause := state.cause()

@@ -11,7 +11,8 @@ import (
 
 // Which findings are one trouble. Joining, splitting and reopening cards all go by these keys.
 
-// Key identifies a trouble within its cluster, whichever class a check gives it.
+// Key identifies one fault within a cluster by its subject and its kind, such as broker 3's disk. The key stays the
+// same when checks give the fault related classes, such as under-replicated partitions and then a flapping ISR.
 type Key struct {
 	Subject Subject     `json:"subject"`
 	Kind    TroubleKind `json:"kind"`
@@ -58,8 +59,8 @@ var outageKinds = []TroubleKind{
 
 func (k TroubleKind) isPartOfOutage() bool { return slices.Contains(outageKinds, k) }
 
-// listKeys returns the troubles that a finding stands for: one key for each of its subjects and kinds, and at least
-// one.
+// listKeys returns the faults that a finding is about, as at least one [Key]. For example, a finding that brokers 1 and
+// 2 are down gives one key for the absence of each.
 func listKeys(finding diagnose.Finding) (keys []Key) {
 	for _, subject := range listSubjects(finding) {
 		for _, kind := range listKinds(finding) {
@@ -93,7 +94,8 @@ func listKinds(finding diagnose.Finding) []TroubleKind {
 	return []TroubleKind{TroubleKind(class)}
 }
 
-// isOnlyOfMembers reports whether every candidate of an undecided finding is a way to lose a member without a hang.
+// isOnlyOfMembers reports whether all possible causes that an undecided finding lists are ways to lose a group member
+// without a hang, such as a crash or a session timeout.
 func isOnlyOfMembers(finding diagnose.Finding) bool {
 	for _, candidate := range finding.Alternatives {
 		isLoss := candidate.Class.Is(diagnose.TellsLosses | diagnose.FollowsRestart)
@@ -129,7 +131,7 @@ func listSubjects(finding diagnose.Finding) (all []Subject) {
 	return all
 }
 
-// hasKey reports whether a finding has any of some keys.
+// hasKey reports whether a finding is about any of the faults that the given keys identify.
 func hasKey(finding diagnose.Finding, keys ...Key) bool {
 	return slices.ContainsFunc(listKeys(finding), func(key Key) bool { return slices.Contains(keys, key) })
 }
@@ -149,8 +151,8 @@ const (
 	sightUnseen  Sight = "unseen"
 )
 
-// readSight says whether a check has found a trouble to be present or absent, or couldn't see it. Every finding of the
-// diagnosis counts, not only the leading one or those that explain an alert.
+// readSight says whether a check has found a known fault to be still present or gone, or lacked the evidence to tell.
+// Every finding of the diagnosis counts, not only the top one or those that explain an alert.
 func readSight(trouble Trouble, diagnosis diagnose.Diagnosis, traits Traits) Sight {
 	showsIt := func(f diagnose.Finding) bool { return isTrouble(f) && hasKey(f, trouble.Key) }
 	leavesItOpen := func(spot diagnose.BlindSpot) bool { return slices.Contains(spot.LeavesOpen, trouble.Class) }
@@ -182,9 +184,9 @@ func readSight(trouble Trouble, diagnosis diagnose.Diagnosis, traits Traits) Sig
 	return sightAbsent
 }
 
-// onlyDoubts reports whether a finding is a mild, undecided symptom that still lists a class among its possible causes.
-// Such a check has seen less than the one that named the class, as while a broker restarts, and doesn't show that the
-// trouble is gone.
+// onlyDoubts reports whether a finding names no cause and isn't urgent, but still lists the given class as a possible
+// cause. A check may end like that when it has less evidence than the one that named the class, as while a broker
+// restarts. It then doesn't show that the trouble is gone.
 func onlyDoubts(finding diagnose.Finding, class diagnose.Class) bool {
 	isMild := !urgencyOf(finding).Exceeds(diagnose.CanWait)
 	return finding.Class == diagnose.Undecided && isMild && mayBe(finding, class)

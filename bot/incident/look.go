@@ -16,7 +16,7 @@ func (e LookAsked) apply(m *move) {
 	m.personAsks = e.By != ""
 }
 
-// checkWithin asks for the next check to come no later than this.
+// checkWithin asks for the incident to be diagnosed again after at most the given wait.
 func (m *move) checkWithin(wait time.Duration) {
 	m.wantedChecks = append(m.wantedChecks, m.now.Add(wait))
 }
@@ -25,7 +25,8 @@ func (m *move) checkWithin(wait time.Duration) {
 // list alerts, just KindRest does.
 func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
 
-// awaitsVerdict reports whether the card is to show a diagnosis, and has none yet.
+// awaitsVerdict reports whether the card still waits for its first diagnosis. A card that only lists alerts never gets
+// one, and doesn't wait.
 func (s *State) awaitsVerdict() bool { return s.Diagnosis == nil && !s.Gathers() }
 
 // startCheck asks for a diagnosis if one is due, and none is under way.
@@ -112,9 +113,10 @@ func (m *move) scheduleCheck() {
 	}
 }
 
-// findEarliestWantedCheck returns when the next check is needed. That is the earliest of: judging a done step, a
-// mention that is due, measuring health, deciding whether a paused group has stopped, a wish of the current event,
-// deciding on a page that is held back, and the policy's schedule.
+// findEarliestWantedCheck returns when the incident has to be diagnosed next. That is the earliest of these times: a
+// done step is to be judged, a mention is due, health is to be measured again, a group's pause becomes long enough to
+// be a stall, checkWithin has asked for a check, the bot has to decide whether to page, or the regular schedule has a
+// check.
 func (m *move) findEarliestWantedCheck() time.Time {
 	state := &m.state
 
@@ -155,8 +157,8 @@ func (s *State) healthInterval() time.Duration {
 	return 0
 }
 
-// needsFollowUp reports whether a resolved incident needs another diagnosis: to judge a step, to confirm
-// a fix or a provisional verdict, or to see whether the cause of its alert has gone too.
+// needsFollowUp reports whether a resolved incident needs another diagnosis. It may have to judge a step that somebody
+// did, confirm a fix or a provisional verdict, or see whether the cause has gone along with the alert.
 func (m *move) needsFollowUp() bool {
 	state := &m.state
 

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// isLooping reports whether the group is in a loop of evictions, so that another one is expected.
+// isLooping reports whether the group's consumers are evicted again and again, so that another eviction is expected.
 func (s Standing) isLooping() bool { return s.Period > 0 }
 
 // outlastLoop returns how long a group must go without an eviction to show that a fix has worked: 1.25 times the time
@@ -96,9 +96,9 @@ func (s Standing) isEvictedDespite(step Done) bool {
 	return s.isLooping() && s.Evicted.After(changed.Add(s.Course.evictionGrace()))
 }
 
-// findLastRedeploy returns when the last of the card's groups with a loop of evictions was redeployed. It is zero
-// unless a redeploy has ended the loop of each such group. A redeploy doesn't count if it came when the evictions had
-// already stopped by themselves.
+// findLastRedeploy returns the time of the redeploy that ended the repeated evictions on this card. With several such
+// groups, it is the latest of their redeploys. The result is zero if any group's evictions go on, or had stopped by
+// themselves before its redeploy.
 func (s *State) findLastRedeploy() (last time.Time) {
 	for _, standing := range s.Standings {
 		course := standing.Course

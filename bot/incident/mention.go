@@ -40,7 +40,8 @@ type Mention struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// Call is a mention that was made, with the outages and the leading group that the card had then.
+// Call records a reply that mentioned the people on call. Outages names the subjects that were Act now at that time,
+// and Lead is the group whose diagnosis the card showed.
 type Call struct {
 	At      time.Time `json:"at,omitzero"`
 	Outages []string  `json:"outages,omitempty"`
@@ -49,22 +50,23 @@ type Call struct {
 	IsReminder bool `json:"is_reminder,omitempty"`
 }
 
-// Known is the trouble that people know of, because they were mentioned for it or have answered the card. An
-// acknowledgement, a silence and a dismissal hold only for this trouble. A further outage mentions people again.
+// Known is the trouble that people know of, because they were mentioned for it, or have acknowledged, silenced or
+// closed the card. Those actions hold only for this trouble. If another group stops, for example, people are mentioned
+// again.
 type Known struct {
 	Occurrence int              `json:"occurrence,omitempty"`
 	Class      diagnose.Class   `json:"class,omitempty"`
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Outages are the subjects that were Act now.
 	Outages []string `json:"outages,omitempty"`
-	// Extents says how much of each group has stood still at worst since At. Its keys are names as in Outages. The
-	// values are kept through a relapse.
+	// Extents says, for each name as in Outages, how much of that group has stood still at worst since At. The values
+	// are kept through a relapse, so that only a larger stop counts as news.
 	Extents map[string]Extent `json:"extents,omitempty"`
 	// At is when people last learnt of the trouble.
 	At time.Time `json:"at,omitzero"`
 }
 
-// forget removes a subject from the outages that people know of, so that its next outage mentions them again.
+// forget removes a subject from the outages that people have been told of, so that its next outage mentions them again.
 func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
@@ -73,7 +75,8 @@ func (k *Known) forget(x Standing) {
 // time needs no mention of its own, because they will see it.
 const mentionReadWithin = 8 * time.Second
 
-// maxCalls bounds the mentions of one outage while no alert fires.
+// maxCalls is how often people are mentioned for one outage at most, reminders included, if no alert fires for it and
+// only the bot's checks see it.
 const maxCalls = 3
 
 // decideMention decides whether and when people are mentioned for the card, or why not. Only an outage that no silence,
@@ -118,8 +121,9 @@ func (m *move) decideMention() Mention {
 	return Mention{Reason: MentionRepeat, At: due}
 }
 
-// listMentionable returns the subjects for which people may be mentioned. Those are the subjects that are Act now. If
-// there are none, lesser trouble counts too when it goes on after the end of planned work.
+// listMentionable returns the subjects for which the people on call may be mentioned. Normally those are only the
+// subjects that are Act now. But when announced maintenance has ended and the card still has trouble, less urgent
+// subjects count too.
 func (m *move) listMentionable() []ailing {
 	state := &m.state
 
@@ -153,14 +157,16 @@ func (m *move) findUnmutedNews() string {
 	return ""
 }
 
-// readsBetweenEvictions reports whether nothing on the card does harm at the moment: every subject that is Act now is a
-// group in a loop of evictions, and was keeping up at its last check.
+// readsBetweenEvictions reports whether nothing on the card does harm at the moment, so that a reminder can wait. Every
+// subject that is Act now must be a group whose consumers are evicted again and again, but which was keeping up with
+// its records at the last check.
 func (s *State) readsBetweenEvictions() bool {
 	isHarmedNow := func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) }
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isHarmedNow)
 }
 
-// mentionIfDue decides on the mention and makes it, unless a check is under way that may change the decision.
+// mentionIfDue decides whether the people on call are to be mentioned in the thread, and posts that reply if it is due.
+// The reply waits while a check is running, because the check may find that the trouble is over.
 func (m *move) mentionIfDue() {
 	state := &m.state
 	m.extendLastMention()
@@ -184,11 +190,13 @@ func (m *move) mentionIfDue() {
 	}
 }
 
-// mentionCovers is how long people who were mentioned are on their way to the card.
+// mentionCovers is how long after a mention people are assumed to be still on their way to the card, so that a second
+// mention for the same subjects would tell them nothing.
 const mentionCovers = time.Minute
 
-// extendLastMention avoids a second mention within a minute of one that nobody has answered yet. If the same subjects
-// have only entered a new phase, such as a stalled group that has become empty, the first mention counts for that too.
+// extendLastMention avoids a second mention within a minute of one that nobody has reacted to yet. For example, people
+// were mentioned for a stalled group, and seconds later that group is empty. If no further subject is affected, the new
+// state is marked as covered by the first mention.
 func (m *move) extendLastMention() {
 	state := &m.state
 	last := state.Unanswered
@@ -247,9 +255,10 @@ func (s *State) listOutages() (names []string) {
 	return names
 }
 
-// outageName returns the name under which [Known] lists the subject's outage. A group goes by its own name. All brokers
-// share the cluster's standing, so their outage goes by the subject of its cause, such as "broker 3". If that cause is
-// a group, the name stays "cluster", since only the group's own standing may stand for it.
+// outageName returns the name under which [Known] remembers that people were told of this subject's outage. For a
+// group, that is "group orders". All brokers share one measurement of the cluster, so the name is then taken from its
+// finding, as in "broker 3". If that finding is about a group, the name is "cluster", so that it can't be confused with
+// the group's own outage.
 func (s Standing) outageName() string {
 	if s.Subject.Kind == SubjectCluster && !isGroup(s.Cause) {
 		return s.Cluster + s.Cause
@@ -275,7 +284,8 @@ func (s *State) urgency() diagnose.Urgency {
 	return slices.MinFunc(all, diagnose.ByUrgency)
 }
 
-// markTroubleKnown notes that people know the card as it is now.
+// markTroubleKnown records that people have seen the card's present cause, urgency and outages, because they were
+// mentioned or have reacted to the card. Only further or worse trouble then counts as new.
 func (s *State) markTroubleKnown(now time.Time) {
 	s.Unanswered = Call{}
 	s.Known = Known{
@@ -299,16 +309,18 @@ func (s State) AckedUntil() time.Time {
 	return s.Gone.Add(ackHoldsFor)
 }
 
-// isInvolved reports whether somebody was mentioned for this occurrence, or has answered it.
+// isInvolved reports whether people have had to do with the present trouble: they were mentioned for it, have
+// acknowledged, silenced or closed the card, or have done a playbook step.
 func (s *State) isInvolved() bool {
 	return s.Known.Occurrence == s.Occurrence || slices.ContainsFunc(s.Done, s.isOfOccurrence)
 }
 
-// reviewKnown updates [State.Known], which decides whether people are mentioned again.
+// reviewKnown updates [State.Known], the trouble that people have been told of. Any outage that isn't in there mentions
+// them.
 //
-// After a relapse, people still count as knowing the trouble only if its cause is the same and its urgency no higher.
-// Within an occurrence, a subject that has recovered is dropped, so that its next outage is new. A group that had
-// already stopped when the last mention came is added.
+// After a relapse, people still count as told only if the cause is the same and no more urgent. A subject that has
+// recovered is removed, so that its next outage mentions them again. A group that had already stopped when they were
+// last mentioned is added, so that it gets no mention of its own.
 func (m *move) reviewKnown() {
 	state := &m.state
 	known := &state.Known
@@ -341,9 +353,9 @@ func (m *move) reviewKnown() {
 	}
 }
 
-// renameKnownOutage avoids a second mention for one outage of brokers. People were mentioned for "broker 3", say. Once
-// the card's group is measured to have stopped because of that broker, the outage goes by the group's name, and would
-// look new. So the entry in [State.Known] is renamed.
+// renameKnownOutage avoids a second mention for one outage of brokers. Say that people were mentioned for "broker 3". A
+// later check finds that this broker has stopped the card's group, and the outage is then named "group orders", which
+// would look new. So the entry in [State.Known] gets the new name.
 func (s *State) renameKnownOutage() {
 	lead := s.LeadStanding()
 	isStoppedByBrokers := lead.Course.Ailed && lead.IsUrgent() && lead.Class.Is(diagnose.CutsOffClients)
@@ -353,8 +365,8 @@ func (s *State) renameKnownOutage() {
 	}
 }
 
-// wouldBeNewOutage reports whether a subject has been well for so long that another outage should mention people again.
-// That takes longer if the card is acknowledged, silenced or flapping.
+// wouldBeNewOutage reports whether a subject has been healthy for so long that another outage should mention people
+// again. That takes longer if the card is acknowledged or silenced, or if the trouble keeps coming and going.
 func (m *move) wouldBeNewOutage(standing Standing) bool {
 	state := &m.state
 
@@ -370,8 +382,9 @@ func (m *move) wouldBeNewOutage(standing Standing) bool {
 	return standing.hasBeenWellFor(ackHoldsFor, m.now) && state.Silence == nil
 }
 
-// isCoveredByLastMention reports whether a group had stopped before a recent, unanswered mention, so that it needs no
-// mention of its own.
+// isCoveredByLastMention reports whether a stopped group needs no mention of its own, because the people who were just
+// mentioned will see it on the card. The group must have stopped before that mention, and nobody must have reacted to
+// the mention yet. After the first seconds, the group must also be clearly part of the same outage.
 func (m *move) isCoveredByLastMention(standing Standing) bool {
 	state := &m.state
 	sinceMention := m.now.Sub(state.Called)
@@ -435,14 +448,14 @@ func (Released) apply(m *move) {
 	m.state.AckedID = ""
 }
 
-// hasJustResumed reports whether every urgent subject is a group that commits again, so that the next checks may end
-// its outage.
+// hasJustResumed reports whether all subjects that are still Act now are groups that have begun to commit offsets
+// again. The next checks may then end the outage, so a reminder can wait.
 func (s *State) hasJustResumed() bool {
 	isStillStopped := func(x Standing) bool { return x.IsUrgent() && !x.commitsAgain() }
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isStillStopped)
 }
 
-// commitsAgain reports whether a group that had stopped has just made progress.
+// commitsAgain reports whether a group that was stopped some minutes ago has moved its committed offsets since.
 func (s Standing) commitsAgain() bool {
 	return s.Course.Halt.Moves > 0 && s.At.Sub(s.Course.LastStopped) < catchUpWindow
 }

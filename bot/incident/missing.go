@@ -24,7 +24,8 @@ type Missing struct {
 	MembersBefore int `json:"members_before"`
 }
 
-// findMissing returns a group's lost consumer that is still away by a diagnosis, or the zero Missing.
+// findMissing returns the consumer that the group named subject has lost and that hasn't come back, according to a
+// diagnosis. It returns the zero Missing if there is none, or if the loss may be a deploy or a scale-down.
 func findMissing(d diagnose.Diagnosis, subject string) Missing {
 	for _, finding := range d.Findings {
 		_, isAway := finding.Fact("away_seconds")
@@ -84,8 +85,8 @@ func (m Missing) isEndedBy(join Join) bool {
 	return join.ClientID == m.ClientID && join.Host == m.Host && join.At.After(m.At)
 }
 
-// followMissing carries a lost consumer over from the previous check, until it has rejoined or the group has its former
-// size. The size alone isn't enough: in a loop of evictions, every check may find some other consumer away.
+// followMissing carries a lost consumer over from the previous check, until that consumer has rejoined or the group has
+// its former size. The size alone isn't enough: if evictions repeat, every check may find some other consumer away.
 func (s *Standing) followMissing(before Standing) {
 	if s.Traits.LostAddedMember {
 		s.Missing = Missing{}
@@ -130,8 +131,9 @@ func (s Standing) missesMemberOf(finding diagnose.Finding) bool {
 	return isAboutMissing && isOverdue && s.Traits.Members > 0
 }
 
-// FindFurtherLoss returns when the leading group last lost a consumer, if that was in the last ten minutes and is a
-// further loss: it came after the card named its cause, or is part of a loop. Otherwise the result is zero.
+// FindFurtherLoss returns when the card's main group last had a consumer evicted, if that is news beyond the card's
+// cause: the eviction came after the card named that cause, or is one of a series. The result is zero otherwise, and
+// also if the eviction is more than ten minutes old.
 func (s State) FindFurtherLoss() time.Time {
 	const recent = 10 * time.Minute
 

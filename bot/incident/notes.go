@@ -40,7 +40,7 @@ type GivenLog struct {
 	Decided diagnose.Class `json:"decided,omitempty"`
 }
 
-// LogGiven says that a log joins the evidence.
+// LogGiven is the event that somebody has given the bot a log, such as a consumer's, to use as evidence.
 type LogGiven struct {
 	Log GivenLog
 	// Diagnosis is the diagnosis whose cause the log has decided. It is nil if the log decided none.
@@ -84,7 +84,8 @@ func (s State) ListGivenLines() (lines []diagnose.LogFinding) {
 	return lines
 }
 
-// FindDecidingLog returns the log on which the card's cause rests.
+// FindDecidingLog returns the log that a person has given to the bot and that established the cause now on the card, if
+// there is one.
 func (s State) FindDecidingLog() (GivenLog, bool) {
 	for _, l := range slices.Backward(s.Logs) {
 		if l.Decided != "" && l.Decided == s.cause().Class {

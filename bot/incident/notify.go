@@ -13,18 +13,21 @@ import (
 // all follow from that decision.
 
 // Outage is a group, broker, topic or connector whose urgency is Act now, with the decision whether it notifies people.
+// A group that an outage of brokers holds up is listed as an Outage too.
 type Outage struct {
 	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string  `json:"cluster,omitempty"`
 	Subject Subject `json:"subject"`
-	// Hold is zero if people are both mentioned and paged.
+	// Hold is the reason why the outage doesn't page, or doesn't even mention anybody. It is zero if nothing holds it
+	// back.
 	Hold Hold `json:"hold,omitzero"`
 }
 
 // Hold is why an outage pages nobody.
 type Hold struct {
 	Reason HoldReason `json:"reason,omitempty"`
-	// By is the person or the alert that causes the hold, and Until is when the hold ends, as far as they are known.
+	// By is the person or the alert because of which nobody is paged, such as who made the silence. Until is when that
+	// reason ends. Both are empty if unknown.
 	By    string    `json:"by,omitempty"`
 	Until time.Time `json:"until,omitzero"`
 }
@@ -40,22 +43,24 @@ const (
 	HoldPlanned   HoldReason = "planned"
 	HoldSilenced  HoldReason = "silenced"
 	HoldInhibited HoldReason = "inhibited"
-	// HoldMayBeJob: the group may be a job between two runs, because its consumers had closed normally before the bot's
-	// first start. Only cards that an earlier release opened have this hold.
+	// HoldMayBeJob: the group is empty, but its consumers had closed normally before the bot first ran, so it may be a
+	// job between two runs. Only cards that an earlier release opened have this reason.
 	HoldMayBeJob HoldReason = "may_be_a_job"
 	// HoldBrokers: an outage of brokers explains the group's trouble. People are notified of that outage instead.
 	HoldBrokers HoldReason = "brokers"
 )
 
-// The reasons that only hold the page back.
+// The reasons that stop only the page. People are still mentioned in Slack.
 const (
 	HoldPagingOff HoldReason = "paging_off"
-	// HoldOwnAlert: one of the user's own alerts has already paged for the outage. Once that alert has resolved, the
-	// hold gets an Until. The first check after Until that shows no progress ends the hold, and the bot pages.
+	// HoldOwnAlert: one of the user's own alerts has already paged for the outage, so the bot doesn't page too. When
+	// that alert resolves, [Hold.Until] is set a little later. If a check after that time shows no progress, the bot
+	// pages.
 	HoldOwnAlert HoldReason = "own_alert"
 )
 
-// quietReasons has the holds that keep a card from mentioning people.
+// quietReasons has the reasons for not paging that also keep people from being mentioned in Slack, each with its name
+// as a [MentionReason].
 var quietReasons = map[HoldReason]MentionReason{
 	HoldClosed:    QuietDismissed,
 	HoldPlanned:   QuietPlanned,
@@ -72,7 +77,8 @@ func (h Hold) mutesMentions() bool {
 // ailing is one subject of a card that is in trouble.
 type ailing struct {
 	subject Subject
-	// standing is the measurement that covers the subject. Brokers, topics and connectors share the cluster's standing.
+	// standing is the latest measurement of the subject's health. Brokers, topics and connectors share one measurement
+	// of the whole cluster.
 	standing Standing
 	// name is the name under which [Known] lists the subject's outage.
 	name     string
@@ -83,8 +89,9 @@ func (a ailing) is(cluster string, sub Subject) bool {
 	return a.standing.Cluster == cluster && a.subject == sub
 }
 
-// decideOutages updates [State.Outages]: for each subject that is Act now, whether people are notified or why not. If a
-// user's alert has just begun to hold a page back, Alertmanager is asked whether that alert still fires.
+// decideOutages updates [State.Outages]: for each subject that is Act now, whether people are notified or why not. If
+// the bot has just decided not to page because a user's alert has paged already, it asks Alertmanager whether that
+// alert still fires.
 func (m *move) decideOutages() {
 	var outages []Outage
 	for _, a := range m.state.listAiling() {
@@ -101,9 +108,9 @@ func (m *move) decideOutages() {
 	}
 }
 
-// isUnseenUnderAlert reports whether a group was in trouble, can't be measured any more, and has a firing alert of the
-// user's that pages. The group may have stopped by now, so it is listed as an outage, and isn't put down to the
-// brokers.
+// isUnseenUnderAlert reports whether the bot can no longer measure a group that was in trouble, while a critical alert
+// of the user's fires for that group. The group may have stopped by now. So it is listed in [State.Outages], and its
+// trouble isn't put down to an outage of brokers.
 func (m *move) isUnseenUnderAlert(troubled ailing) bool {
 	standing := troubled.standing
 	isUnseen := standing.State == diagnose.HealthUnknown && !standing.Traits.Measured && !standing.Traits.Partial
@@ -173,9 +180,9 @@ func (a ailing) isNews(known Known) bool {
 	return a.isOutage && !slices.Contains(known.Outages, a.name)
 }
 
-// mayBeJob reports whether a card stays quiet because its empty group may be a job between two runs. Only earlier
-// releases made cards quiet for that reason, and this keeps them so after an upgrade. The group's next run doesn't end
-// the quiet, but one of the user's alerts on the group does.
+// mayBeJob reports whether nobody is to be mentioned for an empty group, because it may be a job between two runs. Only
+// earlier releases muted cards for that reason, and this function keeps those cards muted after an upgrade. They stay
+// muted when the group starts its next run, but not when one of the user's alerts fires for the group.
 func (m *move) mayBeJob(troubled ailing) bool {
 	state := &m.state
 	standing := troubled.standing
@@ -193,8 +200,8 @@ func (m *move) mayBeJob(troubled ailing) bool {
 	return standing.commitsAgain() || ((isStillEmpty || standing.isStartingUp()) && !isAlerted)
 }
 
-// isStartingUp reports whether a group that was empty has consumers again, which have neither failed nor had the time
-// to catch up.
+// isStartingUp reports whether a group that had stopped has running consumers again, which haven't failed, but haven't
+// had the time to catch up either.
 func (s Standing) isStartingUp() bool {
 	isRunning := s.Traits.Members > 0 && !s.HasStopped() && !s.isLooping()
 	isEarly := s.Course.Halt.isActive() || s.At.Sub(s.Course.Resumed) < catchUpWindow
@@ -209,9 +216,9 @@ func (m *move) isInhibited(a ailing) bool {
 	return m.state.Inhibited() && (isFirst || !a.isNews(m.state.Known))
 }
 
-// isSilenced reports whether a silence mutes a subject's outage. A silence that was made for the card holds only for
-// the outages that people knew of then. A silence in Alertmanager that matches the watcher's report always holds,
-// because its matchers fit the report's present severity too.
+// isSilenced reports whether a silence mutes a subject's outage. A silence that was made for the card covers only the
+// outages that the card had then, and not a group that stops later. If only the bot's watcher has reported the subject,
+// a silence in Alertmanager that matches the report's present labels always covers it.
 func (m *move) isSilenced(troubled ailing) bool {
 	state := &m.state
 
@@ -273,7 +280,8 @@ func (m *move) findPagingAlert(troubled ailing) (_ Alert, found bool) {
 	return Alert{}, false
 }
 
-// showsNoProgressAfter reports whether a check since a moment has found a subject's outage no better, or has failed.
+// showsNoProgressAfter reports whether a check at or after the given moment has found that a subject in an outage is
+// neither committing again nor catching up. A check that failed counts as showing no progress.
 func (s *State) showsNoProgressAfter(troubled ailing, moment time.Time) bool {
 	if s.Trouble != "" {
 		return !s.LastLook.Before(moment)
@@ -284,8 +292,8 @@ func (s *State) showsNoProgressAfter(troubled ailing, moment time.Time) bool {
 	return !checked.Before(moment) && !makesProgress
 }
 
-// isAlertOn reports whether an alert is about one of the card's subjects in trouble. An alert that names no group, such
-// as one on a coordinator's counters, counts as being about the leading group that the diagnosis found.
+// isAlertOn reports whether an alert is about the given subject in trouble. An alert that names no group, such as one
+// on a coordinator's counters, counts as being about the group that the card's diagnosis has blamed.
 func (s *State) isAlertOn(alert Alert, troubled ailing) bool {
 	switch {
 	case alert.Cluster != troubled.standing.Cluster:
@@ -303,7 +311,8 @@ func (s *State) isAlertOn(alert Alert, troubled ailing) bool {
 	return !alert.Subject.isGroup() || !alert.Joined
 }
 
-// findOutage returns the last decision on a subject, zero if it was in no outage.
+// findOutage returns a subject's entry in [State.Outages], which says whether people are notified of it. It returns the
+// zero Outage if the subject has no entry.
 func (s *State) findOutage(cluster string, sub Subject) Outage {
 	for _, outage := range s.Outages {
 		if outage.Cluster == cluster && outage.Subject == sub {

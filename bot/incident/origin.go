@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Origin is how the trouble of a card's cause began. Later checks read it, because their evidence no longer reaches
-// back that far.
+// Origin remembers when the card's trouble began, and how fast the group read before that. It is passed to later
+// diagnoses, whose evidence no longer reaches back that far.
 type Origin struct {
 	// Subject is the subject of the card's cause. The origin is dropped when that subject changes.
 	Subject string `json:"subject"`

@@ -8,10 +8,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// An incident may be about several groups. The card shows the diagnosis of one, the lead. Each check measures the
-// others too, and those with a trouble of their own are split off.
+// An incident may be about several consumer groups. The card shows the diagnosis of one of them, which is called the
+// lead. Each check also measures the other groups, and a group whose trouble turns out to be different moves to a new
+// card.
 
-// Other is a subject that a check measures besides the lead.
+// Other is a further group or other subject on the card, whose health a check measures besides diagnosing the main one.
 type Other struct {
 	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string  `json:"cluster,omitempty"`
@@ -51,8 +52,9 @@ func (s State) Others() []Other {
 	return others
 }
 
-// measuresApart reports whether checks measure a subject by itself, and keep a separate [Standing] for it. That is so
-// for the groups of an ordinary card, and for every subject of a KindRest card.
+// measuresApart reports whether each check measures this subject's health separately, instead of as part of the whole
+// cluster. That is so for the consumer groups on an ordinary card, and for every subject on the card that lists the
+// alerts beyond the limit on threads (KindRest).
 func (s *State) measuresApart(sub Subject) bool {
 	return s.Kind == KindRest || (sub.isGroup() && !s.Gathers())
 }
@@ -64,7 +66,8 @@ func (s *State) hasUnchecked() bool {
 	})
 }
 
-// keepOrSplitOthers keeps the subjects that share the lead's trouble, and splits off the rest.
+// keepOrSplitOthers goes through the measurements of the card's other groups after a check. A group that has the same
+// trouble as the card's main group stays, and its measurement is stored. The other groups move to a new incident.
 func (m *move) keepOrSplitOthers(others []Standing) {
 	state := &m.state
 	lead := state.LeadStanding()
@@ -107,8 +110,9 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 	state.Lead = cmp.Or(relapsed, state.Lead)
 }
 
-// belongsOnCard reports whether another subject shares the lead's trouble, and so stays on the card. before is its
-// standing at the previous check.
+// belongsOnCard reports whether a further group has the same trouble as the card's main group, and so stays on the
+// card. lead is the main group's measurement. other is the further group's measurement from this check, and before the
+// one from the previous check.
 func (m *move) belongsOnCard(lead, before, other Standing) bool {
 	state := &m.state
 
@@ -130,8 +134,9 @@ func (m *move) belongsOnCard(lead, before, other Standing) bool {
 	return !lead.Course.Ailed || slices.Contains(state.Joined, other.Subject) || isOnlyBotsCard
 }
 
-// stoppedByChance reports whether a group is newly seen to have stopped at the same time as the lead, but has nothing
-// else in common with the card's groups: no cause, topic, host, client id or recent change.
+// stoppedByChance reports whether a further group has stopped at the same time as the card's main group by mere
+// coincidence: it has no cause, topic, host, client id or recent change in common with the card's groups. lead is the
+// main group's measurement, and before and other are the further group's previous and present ones.
 func (s *State) stoppedByChance(lead, before, other Standing) bool {
 	if !s.Lead.isGroup() || before.Course.Ailed || !lead.stoppedWith(other) {
 		return false
@@ -141,8 +146,9 @@ func (s *State) stoppedByChance(lead, before, other Standing) bool {
 	return !isLinked
 }
 
-// countStoppedWithLead counts the groups that have stopped together: those that the card already has as stopped, or
-// else the lead alone, and those in others that are newly seen to have stopped with the lead.
+// countStoppedWithLead counts the groups that have stopped together, including the card's main group. It adds those
+// that the card already lists as stopped, and those in others that this check finds to have stopped at the same time
+// and in the same way as the main group.
 func (s *State) countStoppedWithLead(others []Standing) int {
 	lead := s.LeadStanding()
 	count := max(1, len(s.Common()))
@@ -157,7 +163,8 @@ func (s *State) countStoppedWithLead(others []Standing) int {
 	return count
 }
 
-// passLead makes a group that is still unwell the lead, once the lead is well or has left the card.
+// passLead chooses another of the card's groups as the one whose diagnosis the card shows ([State.Lead]). It does so
+// when the present one has left the card, or is healthy again while another group is still unwell.
 func (m *move) passLead() {
 	state := &m.state
 	if !state.Lead.isGroup() || state.Diagnosis == nil {
@@ -180,7 +187,8 @@ func (m *move) passLead() {
 	state.Again = true
 }
 
-// splitSubjects moves groups to another incident. With a dismissal, that incident's card is closed.
+// splitSubjects moves groups from this card to a new incident, with their alerts, pages and history. If dismissal is
+// set, somebody has closed the card for those groups only, and the new card begins closed.
 func (m *move) splitSubjects(leaving []Subject, dismissal *Dismissal) {
 	state := &m.state
 
@@ -217,8 +225,8 @@ func (s *State) listAlertsToMove(group Subject) []Alert {
 	return []Alert{s.makeWatcherAlert(model, group)}
 }
 
-// removeSubjects takes groups off the card, with their alerts and standings. If [State.Fix] is about one of these
-// groups and isn't confirmed yet, it is dropped too.
+// removeSubjects takes groups off the card, with their alerts and measurements. If the card was waiting to confirm a
+// fix for one of these groups, it stops waiting.
 func (m *move) removeSubjects(leaving ...Subject) {
 	state := &m.state
 	leaves := func(subject Subject) bool { return slices.Contains(leaving, subject) }
@@ -247,8 +255,9 @@ func (s *State) makeWatcherAlert(alert Alert, group Subject) Alert {
 	return alert
 }
 
-// moveAlerts moves the firing alerts that pass the test fits to a new incident. Each of the given groups that none of
-// those alerts names gets a watcher's alert, so that the new incident is about it too.
+// moveAlerts moves the firing alerts for which fits is true to a new incident. groups are the consumer groups that the
+// new incident must be about. If no moved alert names one of them, an alert on that group is made up, as if the bot's
+// watcher had reported it.
 func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 	moved := m.takeAlerts(fits)
 	if len(moved) == 0 {
@@ -289,9 +298,9 @@ func (m *move) takeAlerts(fits func(Alert) bool) (taken []Alert) {
 	return taken
 }
 
-// splitAlerts handles a finding that is independent of the card's cause: the firing alerts that the finding explains
-// move to a new incident. If the finding is new trouble of the card's own group, all of the group's alerts move, since
-// they must not fire on a card that says that the group has recovered.
+// splitAlerts opens a new incident for a finding that has nothing to do with the card's cause, and moves the firing
+// alerts that the finding explains there. If the finding is new trouble of this card's own group, all of the group's
+// alerts move, because they must not fire on a card that says that the group has recovered.
 func (m *move) splitAlerts(finding diagnose.Finding) {
 	state := &m.state
 	takesAll := state.Waking || (state.Lead.isGroup() && !state.Lead.isOtherGroupThan(finding))
@@ -311,7 +320,8 @@ func (m *move) splitAlerts(finding diagnose.Finding) {
 	}
 }
 
-// Common returns the card's groups that have stopped consuming in this occurrence, or nil if there are fewer than two.
+// Common returns the measurements of the groups in a shared outage: all groups on the card that have stopped consuming
+// in the present spell of trouble. It returns nil if there are fewer than two.
 func (s State) Common() []Standing {
 	all := slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return x.Course.Stopped.IsZero() })
 	if len(all) < 2 || !s.Lead.isGroup() {
@@ -328,9 +338,9 @@ func (s *State) isCommonOutage(x Standing) bool {
 	return len(all) >= minCrowd || (len(all) > 0 && s.isTiedTo(x))
 }
 
-// isOtherTrouble reports whether a leading finding belongs on another card than this one, which is about a group or has
-// no cause yet. Until a group recovers, all of its trouble stays on its one card. After the recovery, the card takes
-// only the kinds of trouble that it had before.
+// isOtherTrouble reports whether a diagnosis's top finding belongs on another card than this one. A finding about
+// another group does. A finding about the card's own group stays here until the group has recovered. After that it
+// stays only if it is the same kind of trouble as before: an eviction's card doesn't reopen for a hot partition.
 func (s *State) isOtherTrouble(finding diagnose.Finding) bool {
 	switch {
 	case s.Lead.isOtherGroupThan(finding):
@@ -344,8 +354,9 @@ func (s *State) isOtherTrouble(finding diagnose.Finding) bool {
 	return s.hasRecovered() && finding.Class.Decides() && !s.holds(finding) && !s.awaitsConfirmation()
 }
 
-// deservesOwnCard reports whether a leading finding that isn't about this card's trouble should get a card of its own.
-// It should if it is trouble that the incident doesn't know yet, or explains an alert that has just fired.
+// deservesOwnCard reports whether a top finding that doesn't belong on this card is worth a new card. It is if it shows
+// trouble that is new, such as a further eviction, or if it explains an alert that has just fired. It isn't if the
+// alerts are only late reports of what this card has shown.
 func (s *State) deservesOwnCard(diagnosis diagnose.Diagnosis, standing Standing) bool {
 	finding := diagnosis.Primary()
 	known := s.LeadStanding()

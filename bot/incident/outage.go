@@ -11,14 +11,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Whether an outage of the brokers accounts for a group's trouble.
+// When brokers go down, consumer groups stall or lose members. This file decides whether a group's trouble is only such
+// an effect, so that people are notified of the brokers and not of each group.
 
 // reconnectWithin is how long groups may take to read again after an outage of brokers.
 const reconnectWithin = 3 * time.Minute
 
-// FindOutage returns when an outage of brokers was last measured to be Act now, on any card in the incident's cluster
-// and Slack channel. The incident's own card counts if it is about brokers, for the sake of the groups that have joined
-// it.
+// FindOutage returns when a check last found an urgent outage of brokers, on any card in the same cluster and Slack
+// channel as the given incident. It is zero if there was none. The incident's own card counts too if it is about
+// brokers, because groups that the outage has stopped may have joined that card.
 func (b *Index) FindOutage(of State) (last time.Time) {
 	s := b.findLastOutage(of)
 	return s.LeadStanding().Course.OutageAt
@@ -68,8 +69,8 @@ func readDeparture(finding diagnose.Finding) time.Time {
 	return changelog.ReadTime(finding, "since")
 }
 
-// seesOnlyRestart reports whether a group's verdict is a broker that may just be restarting. The watcher reports that
-// broker by itself once it has stayed away.
+// seesOnlyRestart reports whether a group's card blames an offline broker that has been away so briefly that it may
+// just be restarting. That is no reason to post the card. If the broker stays away, the watcher reports it separately.
 func (s *State) seesOnlyRestart() bool {
 	f := s.cause()
 	return s.Lead.isGroup() && f.Class == diagnose.BrokerDown && f.Confidence == diagnose.Provisional
@@ -141,9 +142,12 @@ func (s Standing) beganBefore(outage time.Time) bool {
 	return s.Sign.Since.Add(stallTimeout / 2).Before(outage)
 }
 
-// adoptLoss handles a group that lost a member during an outage of brokers, is well again, and still has a card of its
-// own with no other trouble. The loss then counts as the card's own trouble rather than the brokers'. Otherwise a later
-// restart would replace the loss on the card, because only a card with measured trouble keeps its cause.
+// adoptLoss handles a group that lost a member while brokers were down, and is healthy again. If the group has a card
+// that has measured no other trouble, the loss is counted as the group's own trouble after all, and not as an effect of
+// the outage.
+//
+// Only a card with trouble of its own keeps its cause. So without this, the next restart of the consumers would replace
+// the loss in the headline.
 func (m *move) adoptLoss(standing Standing) Standing {
 	isPastLoss := standing.ByBroker && standing.State == diagnose.Well
 	if !isPastLoss || m.state.Ailed() {
@@ -158,11 +162,11 @@ func (m *move) adoptLoss(standing Standing) Standing {
 	return standing
 }
 
-// leaveCardToBrokers moves the leading group to a new card, and reports whether it did.
+// leaveCardToBrokers moves the card's main group to a new card, and reports whether it did.
 //
-// A group's card may have come to show an outage of brokers, and to hold the brokers' alerts. If the group then turns
-// out to have a cause of its own, the group leaves, and this card stays about the brokers. placeStrays can't do this,
-// because it runs only on cards that no group leads.
+// A card that began with a group may have come to show an outage of brokers, and the brokers' alerts may have joined
+// it. If the group then turns out to have a fault of its own, the two need separate cards. The group leaves, and this
+// card stays about the brokers.
 func (m *move) leaveCardToBrokers(diagnosis diagnose.Diagnosis, standing Standing) bool {
 	state := &m.state
 	group := state.Lead

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Nobody can close or mute a gathering card as a whole. A command is for one subject, which leaves the card first.
+// A card that only lists alerts has many unrelated subjects, so nobody can close or mute it as a whole. A command is
+// always for one subject, and the events in this file take that subject off the list first.
 
 // TakenOff takes a subject off a card that gathers alerts, and resolves its page.
 type TakenOff struct {
@@ -47,7 +48,8 @@ func (e GivenThread) apply(m *move) {
 	m.addEffect(split)
 }
 
-// MentionCarried tells the incident that [GivenThread] opened that people were mentioned for its subject already.
+// MentionCarried tells a new incident that people were already mentioned for its subject, while the subject was still
+// on a card that only lists alerts. They aren't mentioned again just because it now has its own thread.
 type MentionCarried struct {
 	Subject Subject
 	At      time.Time
@@ -59,7 +61,8 @@ func (e MentionCarried) apply(m *move) {
 	m.state.Known = Known{At: e.At, Occurrence: m.state.Occurrence, Outages: []string{e.Subject.String()}}
 }
 
-// dropGathered removes the alerts and standings of the subjects that pass the test fits.
+// dropGathered takes the subjects for which fits is true off a card that only lists alerts, with their alerts and
+// measurements.
 func (m *move) dropGathered(fits func(cluster string, sub Subject) bool) {
 	state := &m.state
 	state.Alerts = slices.DeleteFunc(state.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })

@@ -6,8 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// The rules rank the findings of a diagnosis. A card keeps that order, and only chooses which findings are its own. So
-// the card has the same headline as the command line would give for that trouble.
+// A diagnosis ranks its findings, and some of them may belong on other cards. A card leaves those out, and otherwise
+// keeps to the ranking. So it has the same headline as the command line would give for that trouble.
 
 // leadWithOwn returns the diagnosis with one of the card's own findings, whose indexes are in own, moved to the front.
 // It takes the first that is Act now, or else the first outage of brokers, or else the first trouble, or else the first
@@ -28,8 +28,9 @@ func leadWithOwn(diagnosis diagnose.Diagnosis, own []int) diagnose.Diagnosis {
 	return diagnosis
 }
 
-// raiseToWorst raises an unwell standing's urgency to that of the card's most urgent finding, even if a milder finding
-// leads. own has the indexes of the card's findings.
+// raiseToWorst returns the measurement of an unwell subject, with its urgency raised to that of the most urgent finding
+// on the card. So the card's colour shows the worst fault, even if the headline shows a milder one. own has the indexes
+// of the findings that belong on the card.
 func (s Standing) raiseToWorst(diagnosis diagnose.Diagnosis, own []int) Standing {
 	for _, i := range own {
 		finding := diagnosis.Findings[i]
@@ -50,8 +51,8 @@ func listIndexes(findings []diagnose.Finding, fits func(diagnose.Finding) bool) 
 	return indexes
 }
 
-// withLead returns the diagnosis with finding i moved to the front, as the finding that the card is to show. A finding
-// that was moved is no longer marked Unrelated, whether or not it explains the firing alert.
+// withLead returns the diagnosis with finding i moved to the front, so that it becomes the card's headline. The moved
+// finding loses the mark Unrelated, which says that it doesn't explain the alert. With i of 0 or less, nothing changes.
 func withLead(diagnosis diagnose.Diagnosis, i int) diagnose.Diagnosis {
 	if i > 0 {
 		diagnosis = withFirst(diagnosis, i)

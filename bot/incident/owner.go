@@ -19,7 +19,8 @@ func (a Alert) Owner() Owner { return Owner{a.Channel, a.Team} }
 // Owner returns the Slack channel and the team that the incident belongs to, which are those of its first alert.
 func (s State) Owner() Owner { return s.firstAlert().Owner() }
 
-// RoutedTo returns the alert with another owner. A watcher's alert gets a new fingerprint, as that names its channel.
+// RoutedTo returns a copy of the alert that is routed to another Slack channel and team. An alert from the bot's
+// watcher gets a new fingerprint, because its fingerprint contains the channel.
 func (a Alert) RoutedTo(cluster string, o Owner) Alert {
 	a.Channel = o.Channel
 	a.Team = o.Team
@@ -81,9 +82,9 @@ func (e Reassigned) apply(m *move) {
 	}
 }
 
-// chooseHome returns who owns the card under the new routing. The present owner keeps the card if the leading group, or
-// another unrecovered group or topic that the card is about, is still routed to them. Otherwise the card follows the
-// leading group, or its first alert.
+// chooseHome returns the Slack channel and team that own the card after the routing has changed. The present owner
+// keeps the card if its main group, or another of its groups or topics that hasn't recovered, is still routed to that
+// owner. Otherwise the card goes to the new owner of its main group, or else of its first alert.
 func (e Reassigned) chooseHome(state *State) Owner {
 	if state.Gathers() {
 		return Owner{Channel: state.Subjects[0].Name}
@@ -106,7 +107,7 @@ func (e Reassigned) chooseHome(state *State) Owner {
 	return home
 }
 
-// hasAlertOwnedBy reports whether any alert on a subject has this owner.
+// hasAlertOwnedBy reports whether the new routing gives any of the incident's alerts on sub to the owner o.
 func (e Reassigned) hasAlertOwnedBy(s *State, sub Subject, o Owner) bool {
 	for i, a := range s.Alerts {
 		if a.Subject == sub && e.Owners[i] == o {
@@ -137,8 +138,8 @@ func (m *move) handOverSubjects(leaving []Subject) {
 	m.checkNow = !state.isOver() // the card may show the diagnosis of a subject that has left
 }
 
-// OthersTold lists the other Slack channels that were told that this incident holds up their groups. They have yet to
-// be told that it is over.
+// OthersTold is the event that the bot has told other Slack channels that this incident holds up their groups. Channels
+// are those that still have to be told when it is over.
 type OthersTold struct{ Channels []string }
 
 func (e OthersTold) apply(m *move) { m.state.ToldChannels = e.Channels }

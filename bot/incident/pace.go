@@ -15,7 +15,8 @@ const (
 	// flapping card waits for at least soonestFlapFigures, because each flap has much the same figures.
 	soonestFigures, latestFigures = time.Minute, 30 * time.Minute
 	soonestFlapFigures            = 5 * time.Minute
-	// longestRest is the most time between two checks of trouble that the watcher sees unchanged.
+	// longestRest is the longest time for which checks may be skipped while the watcher's samples show no change in the
+	// group.
 	longestRest = 15 * time.Minute
 )
 
@@ -41,8 +42,9 @@ func (s *State) areFiguresDue(now time.Time) bool {
 	return now.Sub(s.Edited) >= wait
 }
 
-// SamplesUnchanged takes the place of [TimerDue] when a check is due, and the watcher's samples have shown the leading
-// group in the same State ever since the last check. The incident may then put the check off.
+// SamplesUnchanged is sent instead of [TimerDue] when a check is due, but the watcher's samples of the card's main
+// group have shown the same health ever since the last check. State is that health. The incident may then skip the
+// check, which saves requests to Kafka.
 type SamplesUnchanged struct {
 	Seq   int64
 	State diagnose.HealthState
@@ -62,8 +64,9 @@ func (e SamplesUnchanged) apply(m *move) {
 	state.PutOff = m.now
 }
 
-// mayPutOffCheck reports whether a check that is due may be left out, given that the watcher has seen no change. That
-// is so for a card of one group which is healthy between two flaps, or still stopped, if the last check isn't too old.
+// mayPutOffCheck reports whether a check that is due may be skipped, given that the watcher's samples show no change.
+// That is allowed only on a card of one group, which is either still stopped or is healthy between two spells of
+// flapping, and only if the last check isn't too old.
 func (s *State) mayPutOffCheck(now time.Time) bool {
 	lead := s.LeadStanding()
 	rested := now.Sub(s.LastLook)

@@ -16,7 +16,7 @@ type Paging int
 // The choices.
 const (
 	PageNone Paging = iota
-	// PageOwn leaves out the subjects for which a user's own alert has paged already.
+	// PageOwn makes the bot page only where no alert of the user's has already paged for the same subject.
 	PageOwn
 	PageAll
 )
@@ -24,7 +24,7 @@ const (
 // PageSeverity is the value of a page's label "severity".
 type PageSeverity string
 
-// The severities: of a red card, and of other trouble.
+// The severities. A page is critical if its subject is Act now, and a warning for less urgent trouble.
 const (
 	PageCritical PageSeverity = "critical"
 	PageWarning  PageSeverity = "warning"
@@ -88,8 +88,9 @@ func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
 	return Page{}, false
 }
 
-// IsHeldBack reports whether an outage reaches no pager. A hold that began after the outage's page doesn't stop that
-// page, and so doesn't count. A silence always counts.
+// IsHeldBack reports whether no page of the bot's reaches the pager for an outage. That is so if the outage is
+// silenced, or if there is a reason not to page ([Outage.Hold]) and no critical page is firing. A reason that came up
+// after the page had begun doesn't count, because the pager has rung already.
 func (s State) IsHeldBack(outage Outage) bool {
 	_, isPaged := s.FindCriticalPage(outage)
 	return outage.Hold.Reason == HoldSilenced || (outage.Hold.Reason != "" && !isPaged)
@@ -171,8 +172,8 @@ func (m *move) endsPage(page Page, troubled []ailing) bool {
 	return false // the brokers recover together
 }
 
-// qualifyCluster returns the value that the field Cluster has in the card's alerts and standings. That is the cluster's
-// name on a card that lists alerts of several clusters, and "" on any other card.
+// qualifyCluster returns the cluster name under which this card stores a subject's alerts and measurements. A card that
+// lists alerts of several clusters stores the real name. Any other card has only one cluster, and stores "".
 func (s *State) qualifyCluster(cluster string) string {
 	if s.Gathers() {
 		return cluster
@@ -226,8 +227,9 @@ func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
 }
 
-// standsFor reports whether a page is the one for a subject in trouble. If the card's cause no longer names a single
-// broker, the page of any broker counts, so that the same outage doesn't page twice.
+// standsFor reports whether an existing page already covers a subject in trouble. Normally both must name the same
+// subject. But if the trouble is now put down to the cluster as a whole, the earlier page for "broker 3" counts too, so
+// that one outage doesn't page twice.
 func (s *State) standsFor(page Page, troubled ailing) bool {
 	if troubled.is(s.qualifyCluster(page.Cluster), page.Subject) {
 		return true
@@ -262,12 +264,13 @@ func (s *State) takePages(moves func(Page) bool) (taken []Page) {
 	return taken
 }
 
-// PagesCarried gives an incident the pages of the subjects that were split off into it. They keep their labels.
+// PagesCarried is the event that hands a new incident the firing pages of the groups that have moved to it from another
+// card. The pages keep their labels, so the pager doesn't ring again.
 type PagesCarried struct{ Pages []Page }
 
 func (e PagesCarried) apply(m *move) { m.state.Pages = slices.Concat(m.state.Pages, e.Pages) }
 
-// OwnSeries begins the names of the bot's metrics.
+// OwnSeries is the prefix of the names of the bot's own metrics.
 const OwnSeries = "kafka_oncall_"
 
 // leavesPagingToTheBot reports whether an alert is no reason for the bot to hold back its own page. That is so for an

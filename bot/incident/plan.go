@@ -83,9 +83,9 @@ func (m *move) followPlan() {
 	m.forgetPlannedSubjects()
 }
 
-// forgetPlannedSubjects handles a card on which plans cover only some outages. A mention for the other outages marks
-// all of them as known. This takes the planned ones out of [Known] again, so that each gets a mention if it outlasts
-// its plan.
+// forgetPlannedSubjects handles a card on which announced maintenance covers only some of the stopped groups. A mention
+// for the other groups marks all outages on the card as known to people. This removes the groups under maintenance from
+// [Known] again, so that each gets a mention if it is still stopped when its maintenance ends.
 func (m *move) forgetPlannedSubjects() {
 	if m.state.Plan != nil || len(m.state.Plans) == 0 {
 		return
@@ -137,9 +137,9 @@ func (s *State) isUnwell() bool {
 	return !s.hasRecovered() && slices.ContainsFunc(s.listAiled(), isUnwell)
 }
 
-// findPlan looks for plans that together cover all of the card's outages, or all of its lesser trouble if it has no
-// outage. Only plans that pass the test counts are used. It returns the plan that ends first, and nil if any trouble
-// isn't covered.
+// findPlan returns the announced maintenance that mutes the whole card, or nil. Every subject that is Act now must be
+// covered by a plan, or every subject in trouble if none is Act now. If that takes several plans, the one that ends
+// first is returned. Plans for which counts is false are left out.
 func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	if len(s.Plans) == 0 || s.awaitsVerdict() {
 		return nil
@@ -172,8 +172,8 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	return first
 }
 
-// mayBeCoveredBy reports whether a plan is for a subject's cluster, and allows for trouble this bad. Offline
-// partitions, rejected writes and lost data are covered only by a plan that says so.
+// mayBeCoveredBy reports whether announced maintenance is for the subject's cluster, and allows for trouble as bad as
+// the subject's. Offline partitions, rejected writes and lost data are allowed only if the plan says so.
 func (s *State) mayBeCoveredBy(p ledger.Plan, x Standing) bool {
 	isItsCluster := x.Cluster == "" || x.Cluster == p.Cluster
 	return isItsCluster && (p.CoversLoss || !s.showsLoss(x))

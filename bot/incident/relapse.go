@@ -129,8 +129,9 @@ func (s State) NeedsDiagnosisOf(alert Alert) bool {
 	return s.isWokenBy(alert) && s.Diagnosis != nil && !isShared && !isMuted
 }
 
-// takesBack reports whether this ended incident takes over the alerts of other, which was opened to find out whether
-// this one's trouble is back. It does if other's first verdict has found the same trouble, or nothing new.
+// takesBack reports whether the new incident other is to be merged into this ended one. When an ended incident's alert
+// fires again, the alert is first diagnosed in such a new incident. It comes back here if that diagnosis has found the
+// old trouble again, or nothing new.
 func (s State) takesBack(other State) bool {
 	finding := other.cause()
 
@@ -151,8 +152,8 @@ func (s State) takesBack(other State) bool {
 	return s.coversRestart(finding, other.LastLook)
 }
 
-// staysAsItEnded reports whether an ended card needs no edit, because all that has happened since its end is an alert
-// that came late, or that turned out to belong on another card.
+// staysAsItEnded reports whether the edit of an ended card in Slack can be skipped. It can if all that has happened
+// since the end is an alert that fired late, or that turned out to belong on another card.
 func (m *move) staysAsItEnded() bool {
 	state := &m.state
 	isUntouched := !state.Woken.IsZero() && !state.Edited.After(state.Woken) && !state.Edited.IsZero()

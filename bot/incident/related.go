@@ -122,8 +122,9 @@ func sawTooLittle(finding diagnose.Finding) bool {
 	return blind.Text == "yes"
 }
 
-// holdsTroubleOf reports whether both cards are about brokers, and the other card's cause is a trouble that this open
-// card already follows, or one that has come out of this card's rolling restart.
+// holdsTroubleOf reports whether the incident other is about a fault of brokers that belongs on this open card about
+// brokers. Either this card has that fault already, or this card shows a rolling restart and the fault is that restart
+// going wrong, as when a broker stays away.
 func (s State) holdsTroubleOf(other State) bool {
 	finding := other.cause()
 	if !s.hasClusterCause() || s.hasRecovered() || !other.hasClusterCause() || !isOfBrokersOrCluster(finding) {
@@ -136,7 +137,8 @@ func (s State) holdsTroubleOf(other State) bool {
 	return s.isRollBrokenBy(finding) || (s.Ailed() && (isHeld || isBurstOfLoop))
 }
 
-// beganWith reports whether the other incident's group stopped together with this one's.
+// beganWith reports whether the group of incident o stopped consuming at the same time and in the same way as the group
+// of this open incident, so that the two may have one cause.
 func (s State) beganWith(o State) bool {
 	return s.IsAiling() && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())
 }
@@ -153,15 +155,17 @@ func (s State) takesRestart(other State) bool {
 	return s.countRolled() > 0 || mayBeItsFix
 }
 
-// countsAtCoordinator reports whether the alert is about lost members, and names only their coordinator.
+// countsAtCoordinator reports whether the alert comes from a broker's counter of lost group members, and so names the
+// coordinator but no group.
 func (a Alert) countsAtCoordinator() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectBroker
 }
 
 func (s State) canMerge(o State) bool { return !s.isOver() && o.canMoveTo(s) }
 
-// canMoveTo reports whether this incident may be merged into another of its cluster and Slack channel. That is allowed
-// only during its first occurrence, and before anybody has acknowledged or closed its card.
+// canMoveTo reports whether this incident may be merged into another. Both must have the same cluster and Slack
+// channel. This incident must be open, must not have had a relapse, and nobody must have acknowledged or closed its
+// card.
 func (s State) canMoveTo(into State) bool {
 	if s.ID == into.ID || !into.isWithinReach(s.Cluster, s.firstAlert()) {
 		return false

@@ -17,8 +17,9 @@ func isRestart(f diagnose.Finding) bool {
 	return f.Class == diagnose.RestartBurst || (f.Class.Is(diagnose.BrokerAway) && f.Urgency == diagnose.CanWait)
 }
 
-// RollingRestart returns how many brokers are back from a restart, and how many the cluster has. ok says that the card
-// shows a restart, and that more than one broker has had one.
+// RollingRestart returns the progress of a rolling restart: back is how many brokers have restarted, and all is how
+// many the cluster has. ok is false unless the card shows a restart, and at least two brokers have restarted or are
+// offline.
 func (s State) RollingRestart() (back, all int, ok bool) {
 	return len(s.Restarted), s.LeadStanding().Traits.Brokers, s.countRolled() > 1
 }

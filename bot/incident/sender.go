@@ -57,7 +57,8 @@ func (m *move) scheduleSenderCheck() {
 	m.setTimer(TimerNews, m.now.Add(wait))
 }
 
-// isRepeatOverdue reports whether Alertmanager should have repeated the alert by now.
+// isRepeatOverdue reports whether Alertmanager should have sent a firing alert again by now, because [Policy.News] has
+// passed since the last news. It is always true if the bot asks Alertmanager only at that point ([Policy.Ask] is 0).
 func (m *move) isRepeatOverdue() bool {
 	return m.policy.Ask == 0 || !m.now.Before(m.state.LastNews.Add(m.policy.News))
 }

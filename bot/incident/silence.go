@@ -19,14 +19,15 @@ type Silence struct {
 	// Posted says that the bot has created matching silences in Alertmanager. If Local is set too, those cover only the
 	// bot's pages.
 	Posted bool `json:"posted,omitempty"`
-	// Outgrown says that the outage has got worse than what was silenced, so the bot is ending its posted silences.
+	// Outgrown says that the card now has a new or worse outage than the one that was silenced, so the bot is ending
+	// the silences that it created in Alertmanager.
 	Outgrown bool `json:"outgrown,omitempty"`
 }
 
 // silence returns the incident's silence, or the zero Silence.
 func (s *State) silence() Silence { return *cmp.Or(s.Silence, &Silence{}) }
 
-// SilencePosted is [Silenced] where the bot has made the silences in Alertmanager.
+// SilencePosted is like [Silenced], but also says that the bot has created matching silences in Alertmanager.
 type SilencePosted Silenced
 
 // SilenceExpired says that the bot's silences in Alertmanager have ended. By is who had the bot end them, and is empty
@@ -117,7 +118,8 @@ func (m *move) handleSilenceEnd() {
 	}
 }
 
-// endSilence ends the silence, with a reply if the trouble or its alerts go on.
+// endSilence removes the incident's silence. If an alert still fires or the trouble goes on, it tells the thread so,
+// with a reply of the given kind.
 func (m *move) endSilence(line Line) {
 	ended := m.state.Silence
 	m.state.Silence = nil

@@ -15,21 +15,22 @@ import (
 // CacheSlots is the size of one broker's fetch session cache, on a card about full caches.
 type CacheSlots struct {
 	Broker Subject `json:"broker"`
-	// First is the size that the card first read, and Now the last. TooFew is the greatest size that is known to be too
-	// small, 0 once the cache is seen to have room.
+	// First is the cache's number of slots when the card first read it, and Now is the latest number. TooFew is the
+	// highest number of slots that is known to be too small. It returns to 0 once the cache is seen to have room.
 	First  int `json:"first"`
 	Now    int `json:"now"`
 	TooFew int `json:"too_few,omitempty"`
-	// Outgrown is the highest value that TooFew has had. Unlike TooFew, it stays when the cache has room again.
+	// Outgrown is the highest number of slots that has ever been too small for this broker. Unlike TooFew, it stays set
+	// when the cache has room again.
 	Outgrown int `json:"outgrown,omitempty"`
 }
 
 // NeedsMore reports whether the broker's cache is too small at its present size.
 func (c CacheSlots) NeedsMore() bool { return c.TooFew >= c.Now }
 
-// HasFix reports whether the broker's cache has been given more slots, and the new size isn't known to be too small.
-// For a broker whose own cache was never too small, the new size must exceed every size that was too small on the
-// card's other brokers.
+// HasFix reports whether this broker's fetch session cache has been given more slots, and the new size isn't known to
+// be too small. all has the caches of all brokers on the card. If this broker's own cache was never too small, its new
+// size must exceed every size that was too small on another broker.
 func (c CacheSlots) HasFix(all []CacheSlots) bool {
 	if c.Now <= max(c.First, c.Outgrown) {
 		return false

@@ -8,11 +8,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Span returns when this occurrence began and ended. to is zero until the incident has ended.
+// Span returns when the present spell of trouble began and ended. to is zero until the incident has ended.
 //
-// The bot hears of an alert's start and end late, because rules have a `for` and the sender waits to group alerts. So
-// Span uses the times in the alerts themselves. If checks have measured the trouble, an earlier measured beginning and
-// the measured recovery count instead.
+// Alerts reach the bot late, because rules have a `for` and Alertmanager waits to group them. So Span uses the start
+// and end times inside the alerts. If checks have measured the trouble, it uses the measured beginning where that is
+// earlier, and the measured recovery.
 func (s State) Span() (from, to time.Time) {
 	from = moment.EarliestKnown(s.Since, s.findOutageStart())
 	_, _, isRolling := s.RollingRestart() // the alerts of its later restarts have joined it
@@ -54,8 +54,9 @@ func (s State) Span() (from, to time.Time) {
 // alertLeadsBy is how much sooner than a check an alert may notice the same trouble.
 const alertLeadsBy = 2 * time.Minute
 
-// findWellBefore returns when a check last found the card's only group healthy before its trouble, or zero. An alert
-// that had been firing long before then was about something else, and doesn't date the trouble.
+// findWellBefore returns when a check last found the card's only group still healthy, before its trouble began, or
+// zero. An alert may have been firing long before then for another reason, and its start then isn't the start of the
+// trouble.
 func (s *State) findWellBefore() time.Time {
 	lead := s.LeadStanding()
 	showsTrouble := s.Ailed() || (lead.Pending && isOfGroup(s.cause()) && namesCause(s.cause()))
@@ -66,8 +67,8 @@ func (s *State) findWellBefore() time.Time {
 	return lead.Course.WellBefore
 }
 
-// PeakLag returns the highest lag that a check of this occurrence found in any group of the card. If the leading group
-// was moved here from another card, its lag on that card counts too.
+// PeakLag returns the highest lag that a check during the present trouble has found in any group of the card. If the
+// card's main group was moved here from another card, its lag on that card counts too.
 func (s State) PeakLag() int64 {
 	lead := s.LeadStanding()
 	peak := max(lead.Course.PeakLag, s.CarriedBy(lead.Subject).PeakLag)
@@ -77,9 +78,9 @@ func (s State) PeakLag() int64 {
 	return peak
 }
 
-// FindLastRecovery returns when an incident's group last recovered on another card. It is zero once this incident has
-// measured trouble. A check's evidence reaches back before that recovery, so without this time a diagnosis would date
-// the new trouble by the old one.
+// FindLastRecovery returns when the incident's group last recovered from earlier trouble on another card. A diagnosis's
+// evidence may still include that earlier trouble, and would date the new trouble by it. The result is zero once this
+// incident has measured trouble itself.
 func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	if of.Ailed() || !of.Lead.isGroup() {
 		return last
@@ -98,7 +99,8 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 // About reports whether the incident is about a subject, or has taken in alerts on it.
 func (s State) About(sub Subject) bool { return slices.Contains(s.allSubjects(), sub) }
 
-// Carried is a group's outage as another card saw it, before the group got a card of its own.
+// Carried is the history that a stopped group takes along when it moves from one card to another: when it stopped, its
+// peak lag and its first cause.
 type Carried struct {
 	Subject Subject `json:"subject"`
 	// From is the id of the incident that the group came from.
@@ -109,7 +111,8 @@ type Carried struct {
 	FirstCause Verdict `json:"first_cause,omitzero"`
 }
 
-// CarriedBy returns what a group brought from another card. It is zero for a group that had not stopped there.
+// CarriedBy returns the history that a group brought along when it moved here from another card. It is zero if the
+// group didn't move here, or hadn't stopped consuming before the move.
 func (s State) CarriedBy(sub Subject) Carried {
 	for _, carried := range s.Carried {
 		if carried.Subject == sub {

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Phase is where an incident stands, as it is stored and counted. The zero value has had no event yet.
+// Phase says whether an incident is firing, partly resolved, resolved, without news of its alerts, or closed for good.
+// It is stored, and metrics count incidents by it. It is empty before the first event.
 type Phase string
 
 // The phases.
@@ -17,7 +18,8 @@ const (
 	Closed   Phase = "closed"
 )
 
-// Stage is one of the states in the diagram in docs/slack.md. It is derived, and never stored.
+// Stage is where an incident is in its life, as people see it in Slack: from not yet posted, through open and over, to
+// closed. It is worked out from [Phase] and other fields of [State], and never stored.
 type Stage string
 
 // The stages.
@@ -39,7 +41,7 @@ const (
 
 var stageOfPhase = map[Phase]Stage{Resolved: StageOver, Unknown: StageNoNews, Closed: StageClosed}
 
-// Stage returns where the incident stands.
+// Stage returns where the incident is in its life, such as not yet posted, open or over.
 func (s State) Stage() Stage {
 	if stage, found := stageOfPhase[s.Phase]; found {
 		return stage
@@ -72,11 +74,12 @@ func (s *State) recoveredAt() time.Time {
 	return s.Gone
 }
 
-// IsAiling reports whether trouble was measured and is not over: the card is not green then.
+// IsAiling reports whether checks have measured trouble that isn't over yet.
 func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
 
-// enter sets the phase. For an incident that is resolved or has no news of its alerts, it also sets the timer that
-// closes the thread for good after [Policy.Reopen].
+// enter sets [State.Phase]. If the incident is now resolved, or nothing is known of its alerts any more, enter also
+// starts a timer. After [Policy.Reopen], that timer closes the incident for good, so that later trouble gets a new
+// thread.
 func (m *move) enter(phase Phase) {
 	m.state.Phase = phase
 	m.state.Timers.Close = 0

@@ -10,7 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// Standing is how one subject is doing by its latest diagnosis.
+// Standing is what one check has measured of the health of one subject: a consumer group, or the cluster for all
+// brokers and topics. An incident keeps the latest one for each of its subjects.
 type Standing struct {
 	// Cluster is set only in an incident that lists alerts of several clusters.
 	Cluster string    `json:"cluster,omitempty"`
@@ -21,11 +22,12 @@ type Standing struct {
 	// Pending says that State is unknown only for now, and that a later check will tell. A group may have paused too
 	// briefly to count as stalled, for example.
 	Pending bool `json:"pending,omitempty"`
-	// Settled says that the subject is well, and that whoever reported it has confirmed the recovery already, so that
-	// no second healthy check is needed.
+	// Settled says that the subject counts as recovered without a second healthy check, because the part of the bot
+	// that reported its trouble has confirmed the recovery already.
 	Settled bool `json:"settled,omitempty"`
-	// Retired says that the group doesn't read, and that nobody has to act on that: it is abandoned, deleted, or a job
-	// between two runs.
+	// Retired says that the group doesn't consume, and that nobody has to act on that: it is abandoned, deleted, or a
+	// job between two runs. It is also set for a topic whose writes have been low for so long that they count as
+	// normal.
 	Retired bool `json:"retired,omitempty"`
 	// Class, Cause, Headline and Urgency come from the diagnosis's leading finding. Cause is that finding's subject,
 	// such as "broker 3" for a group that an offline broker has stopped.
@@ -93,8 +95,9 @@ type Standing struct {
 	Course Course `json:"course,omitzero"`
 }
 
-// Assess reads from a diagnosis how a subject is doing. Any subject but a group stands for
-// whatever the leading finding is about.
+// Assess works out from a diagnosis whether a subject is well, unwell or can't be judged, and collects the facts that
+// later checks compare. A consumer group is judged by its own health. For a broker, a topic or the cluster, the result
+// describes whatever the diagnosis's top finding is about.
 func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 	finding := d.Primary()
 	standing := Standing{
@@ -135,7 +138,7 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 	return standing
 }
 
-// assessGroup fills in a group's standing from a diagnosis: the members that the group has lost, its worst symptom, and
+// assessGroup fills in a group's health from a diagnosis: the members that the group has lost, its worst symptom, and
 // whether it is well.
 func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	s.State = diagnose.HealthUnknown
@@ -264,8 +267,8 @@ func (s Standing) keepsUp() bool {
 	return !s.Traits.Partial && s.hasNoSign()
 }
 
-// hasNoSign reports whether the measurements show no stall, no lag and no overdue record, and no earlier stall still
-// awaits progress.
+// hasNoSign reports whether the group shows no symptom: no stall, no growing lag and no overdue record. If the group
+// had stopped earlier, its offsets must also have shown progress since.
 func (s Standing) hasNoSign() bool {
 	return s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
 }
@@ -296,8 +299,8 @@ func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.Sta
 // member list, so its dates are rough.
 const sameEviction = 30 * time.Second
 
-// showsTrouble reports whether the subject is unwell, or has lost a member since the standing before. A loss that
-// follows from a restart or from an outage of brokers doesn't count.
+// showsTrouble reports whether the subject is unwell, or has had a member evicted since the earlier measurement before.
+// An eviction doesn't count if it only follows from a restart that is to fix the group, or from an outage of brokers.
 func (s Standing) showsTrouble(before Standing) bool {
 	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isConsequence())
 }
@@ -322,7 +325,8 @@ func (s Standing) hasLongRecovered(now time.Time) bool { return s.hasBeenWellFor
 // confirm that the group reads again.
 func (s Standing) mayBeRecovering() bool { return s.Course.Halt.Moves > 0 }
 
-// standingOf returns how a subject was doing at its latest check, or the zero Standing if it wasn't measured yet.
+// standingOf returns the latest measurement of a subject's health, or the zero Standing if there is none yet. cluster
+// is "" except on a card that lists alerts of several clusters.
 func (s *State) standingOf(cluster string, sub Subject) Standing {
 	if i := s.findStanding(cluster, sub); i >= 0 {
 		return s.Standings[i]
@@ -334,11 +338,12 @@ func (s *State) findStanding(cluster string, sub Subject) int {
 	return slices.IndexFunc(s.Standings, func(x Standing) bool { return x.Subject == sub && x.Cluster == cluster })
 }
 
-// LeadStanding returns the standing of the subject whose diagnosis the card shows.
+// LeadStanding returns the latest measurement of the group whose diagnosis the card shows, or of the cluster if the
+// card isn't about a group.
 func (s State) LeadStanding() Standing { return s.standingOf("", s.leadSubject()) }
 
-// leadSubject returns the group whose diagnosis the card shows. On any other card it returns the cluster, because
-// brokers and topics are diagnosed together and share one standing.
+// leadSubject returns the consumer group whose diagnosis the card shows. On a card about brokers or topics it returns
+// the cluster, under which their health is stored as one measurement.
 func (s *State) leadSubject() Subject {
 	if s.Lead.isGroup() {
 		return s.Lead
@@ -350,12 +355,14 @@ func (s *State) haveBrokersAiled() bool {
 	return s.standingOf("", Subject{Kind: SubjectCluster}).Course.Ailed
 }
 
-// listAiled returns the standings of the subjects that were unwell in this occurrence.
+// listAiled returns the latest measurements of the subjects that have been unwell at some time during the present
+// trouble, including those that have recovered since.
 func (s *State) listAiled() []Standing {
 	return slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return !x.Course.Ailed })
 }
 
-// Ailed reports whether anything that the bot measures was wrong in this occurrence.
+// Ailed reports whether any check in the present spell of trouble has found a subject unwell, or a member evicted. It
+// stays true after the recovery. It is false if an alert fired but the checks measured nothing wrong.
 func (s State) Ailed() bool {
 	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed })
 }

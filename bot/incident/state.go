@@ -76,17 +76,19 @@ type State struct {
 	// Timers has the number of the current timer of each kind. A timer that runs out with an older number is ignored.
 	Timers Timers `json:"timers" life:"thread"`
 
-	// Known is the trouble that people know of, because they were mentioned or have answered the card. When other or
-	// worse trouble comes, [move.reviewKnown] clears Known, and with it AckedBy, AckedID, Called and Calls.
+	// Known is the trouble that people know of, because they were mentioned or have reacted to the card. When other or
+	// worse trouble comes, [move.reviewKnown] clears Known and the acknowledgement, so that they are mentioned again.
 	Known   Known  `json:"known,omitzero" life:"thread"`
 	AckedBy string `json:"acked_by,omitempty" life:"thread"`
 	// AckedID is the Slack id of the person who acknowledged the card, whom AckedBy names.
 	AckedID string `json:"acked_id,omitempty" life:"thread"`
 	// Called is when people were last mentioned.
 	Called time.Time `json:"called,omitzero" life:"thread"`
-	// Calls counts the mentions for one outage that were made while no alert fired. Reminders stop at maxCalls.
+	// Calls counts how often people were mentioned for the present outage while no alert fired. Without a firing alert,
+	// the reminders stop at maxCalls.
 	Calls int `json:"calls,omitempty" life:"thread"`
-	// Unanswered is the last mention, until somebody acknowledges, silences or closes the card.
+	// Unanswered is the last mention of the people on call, for as long as nobody has acknowledged, silenced or closed
+	// the card.
 	Unanswered Call `json:"unanswered,omitzero" life:"thread"`
 	// Mention says when and why people are mentioned next, or why they aren't.
 	Mention Mention `json:"mention,omitzero" life:"thread"`
@@ -122,7 +124,8 @@ type State struct {
 	Gone time.Time `json:"gone,omitzero" life:"occurrence"`
 	// Over says that a check after the incident's end has confirmed that the cause is gone.
 	Over bool `json:"over,omitempty" life:"occurrence"`
-	// ToldOver says that the thread needs no further reply about the end of this occurrence.
+	// ToldOver says that no further reply is to announce the end of the present trouble, because one was posted or none
+	// was needed.
 	ToldOver bool `json:"told_over,omitempty" life:"occurrence"`
 	// HasEndReply says that a reply about the end was really posted. If nobody was mentioned or has acted, the end gets
 	// no reply, and only ToldOver is set.
@@ -156,8 +159,8 @@ type State struct {
 	Urgency diagnose.Urgency `json:"urgency,omitempty" life:"occurrence"`
 	// Was is the verdict that the card showed before its present one, if the two have different classes.
 	Was *Verdict `json:"was,omitempty" life:"occurrence"`
-	// Conclusion is the cause for which the reply with the evidence was last written. That reply is edited only when
-	// the conclusion changes.
+	// Conclusion is the cause that the thread's reply with the evidence currently explains. That reply is edited only
+	// when the conclusion changes, and not after every check.
 	Conclusion Conclusion `json:"conclusion,omitzero" life:"occurrence"`
 	// Standings say how each of the incident's subjects was doing at its latest check.
 	Standings []Standing `json:"standings,omitempty" life:"occurrence"`
@@ -194,8 +197,9 @@ type State struct {
 	// ended while the trouble goes on. Overrun is cleared once people have been mentioned for that trouble.
 	Plan    *ledger.Plan `json:"plan,omitempty" life:"occurrence"`
 	Overrun *ledger.Plan `json:"overrun,omitempty" life:"occurrence"`
-	// Planned is the plan under which all of this occurrence's trouble has happened so far. Unlike Plan, it stays set
-	// after the plan's end, unless the trouble goes on.
+	// Planned is the announced maintenance during which all of the present trouble has happened, so that reports can
+	// count the incident as planned. Unlike Plan, it stays set after the maintenance has ended, unless the trouble goes
+	// on.
 	Planned *ledger.Plan `json:"planned,omitempty" life:"occurrence"`
 	// Dismissal is why somebody closed the card.
 	Dismissal *Dismissal `json:"dismissal,omitempty" life:"occurrence"`
@@ -280,7 +284,8 @@ func (s State) clone() State {
 	return s
 }
 
-// Cause is the finding that the card shows, at the incident's urgency. It is zero before the first verdict.
+// Cause returns the finding that the card shows as its headline, with the urgency that the card shows. It is zero
+// before the first verdict.
 func (s State) Cause() diagnose.Finding { return s.cause() }
 
 func (s *State) cause() diagnose.Finding {
@@ -290,13 +295,15 @@ func (s *State) cause() diagnose.Finding {
 	return verdict{*s.Diagnosis, s.Urgency}.finding()
 }
 
-// LatestDiagnosis is the last check that measured something, nil before the first verdict.
+// LatestDiagnosis returns the newest diagnosis that could measure something, even if the card still shows the cause
+// from an older one. It returns nil before the first verdict.
 func (s State) LatestDiagnosis() *diagnose.Diagnosis { return cmp.Or(s.Latest, s.Present, s.Diagnosis) }
 
 // hasCause reports whether the card names a cause.
 func (s *State) hasCause() bool { return s.Diagnosis != nil && s.cause().Class.Decides() }
 
-// Verdict is a diagnosis in one line.
+// Verdict is the short form of a diagnosis that the incident keeps in its history: the top finding's class, subject and
+// headline.
 type Verdict struct {
 	Class      diagnose.Class      `json:"class"`
 	Confidence diagnose.Confidence `json:"confidence"`

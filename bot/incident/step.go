@@ -23,15 +23,16 @@ func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	return m.finish()
 }
 
-// move holds the state and the effects while one event is applied. An event only records what it
-// says; what follows from that is decided once, in finish.
+// move is the working state of one call of [Policy.Step]: a copy of the incident, and the effects collected so far. An
+// event's method apply only records what happened. What follows from that, such as mentions, pages and the card's edit,
+// is decided afterwards in finish.
 type move struct {
 	policy  Policy
 	state   State
 	now     time.Time
 	effects []Effect
-	// checked says that the event brought a diagnosis. shown says that the card shows that diagnosis in full, instead
-	// of keeping an earlier cause.
+	// checked says that the event brought a diagnosis. shown says that the card shows that diagnosis, instead of
+	// keeping the cause that an earlier one named.
 	checked, shown bool
 	// isNamed says that the event's diagnosis has become [State.Diagnosis].
 	isNamed bool
@@ -40,7 +41,8 @@ type move struct {
 	// awaitsCheck says that the card ignores this check's result until the next check agrees.
 	awaitsCheck bool
 	lastCheck   lastCheck
-	// outageAt, outageFrom and elsewhere are copies of the fields with these names in the [Examined] event.
+	// outageAt and outageFrom are when an outage of brokers was last seen and when it began. elsewhere has the faults
+	// that other cards are about. All three are copied from the [Examined] event.
 	outageAt, outageFrom time.Time
 	elsewhere            Elsewhere
 	// isRoutine says that the event only brings alerts or a check's result, and is no action of a person.

@@ -16,16 +16,17 @@ import (
 type Elsewhere struct {
 	// Keys are the troubles that the cluster's other open cards are about.
 	Keys []Key
-	// ofOtherOwners are the Keys that are on brokers' cards of another team or channel. This card can never be merged
-	// into those cards.
+	// ofOtherOwners are those Keys whose cards are about brokers, and belong to another team or Slack channel. This
+	// card can never be merged into those cards.
 	ofOtherOwners []Key
-	// HasEarlier says that a card lists trouble of brokers that was there before the watcher started. That card doesn't
-	// say which trouble, so any finding with the urgency Today may be on it already.
+	// HasEarlier says that the brokers were already in trouble when the bot's watcher started, and are on the card that
+	// lists such subjects. That list doesn't name the fault, so any finding with the urgency Today is assumed to be on
+	// it.
 	HasEarlier bool
 	// OpensThreads says that trouble may get a card without an alert. The caller sets it.
 	OpensThreads bool
-	// BrokersHaveOtherOwner says that the brokers belong to another team or channel, which won't see this card. The
-	// caller sets it.
+	// BrokersHaveOtherOwner says that alerts on the brokers are routed to another team or Slack channel than this card.
+	// The caller sets it.
 	BrokersHaveOtherOwner bool
 }
 
@@ -68,12 +69,12 @@ func (b *Index) FindElsewhere(of State) (elsewhere Elsewhere) {
 	return elsewhere
 }
 
-// placeStrays finds a card for each trouble that a check has found and that isn't this card's. own and others are
-// indexes of findings.
+// placeStrays finds a card for each fault that a check has found and that doesn't belong on this card, such as a full
+// disk during a rolling restart. own has the indexes of this card's findings, and others those of the rest.
 //
-// If firing alerts are explained by such a trouble alone, they move to a new card at once. A trouble without an alert
-// has to last for a while first. A trouble that can get no card of its own stays here as a guest, and the result has
-// the indexes of those findings.
+// If only such a fault explains some firing alerts, they move to a new card at once. A fault without an alert has to
+// last for a while first. If it may not open a card of its own, it is shown on this card after all, and its finding's
+// index is returned in guests.
 func (m *move) placeStrays(diagnosis diagnose.Diagnosis, own, others []int) (guests []int) {
 	for _, i := range others {
 		finding := diagnosis.Findings[i]
@@ -164,14 +165,15 @@ func (s *State) forgetStray(finding diagnose.Finding) {
 	s.Troubles = slices.DeleteFunc(s.Troubles, func(t Trouble) bool { return t.Stray && hasKey(finding, t.Key) })
 }
 
-// hasStray reports whether a check has come across a trouble that hasn't lasted long enough to get its own card yet.
-// The checks then have to go on.
+// hasStray reports whether a check has found an unrelated fault that hasn't lasted long enough yet to get a card of its
+// own. This incident's checks then have to go on, to see whether the fault lasts.
 func (s *State) hasStray() bool {
 	return slices.ContainsFunc(s.Troubles, func(t Trouble) bool { return t.Stray })
 }
 
-// selectAlertsOf returns a test for the alerts that should move to the new card of a stray, which is a finding that
-// isn't this card's. Those are the alerts that the stray explains and the card's own trouble doesn't.
+// selectAlertsOf returns a function that tells which of this card's alerts should move to a new card for stray, a
+// finding that doesn't belong on this one. Those are the alerts that stray explains, and that this card's own findings
+// (at the indexes in own) don't.
 func (s *State) selectAlertsOf(stray diagnose.Finding, diagnosis diagnose.Diagnosis, own []int) func(Alert) bool {
 	trigger, _ := s.findAlertToRead()
 
@@ -221,9 +223,9 @@ func (m *move) moveAlertsOf(finding diagnose.Finding, fits func(Alert) bool) boo
 	return true
 }
 
-// mustHost reports whether a trouble has to be shown on this card as a guest, because it may not open a thread of its
-// own. A card that has ended takes in only a trouble that is Act now, and only if the card never had measured trouble
-// of its own.
+// mustHost reports whether an unrelated fault has to be shown on this card, because the bot may not open a Slack thread
+// for it without an alert. A card that has ended takes such a fault only if the fault is Act now, and the card's own
+// checks never measured trouble.
 func (m *move) mustHost(finding diagnose.Finding) bool {
 	state := &m.state
 
@@ -244,8 +246,8 @@ func (m *move) mayOpenThread(finding diagnose.Finding) bool {
 	return m.elsewhere.OpensThreads && !isSilenced && finding.Urgency.Exceeds(diagnose.CanWait)
 }
 
-// openCardFor opens a new card for a finding. If a card may not be opened without an alert, the new card gets the
-// alerts that still fire on this one.
+// openCardFor opens a new card for a fault that doesn't belong on this one. If the bot may not open a card without an
+// alert, it moves this card's firing alerts to the new card instead.
 func (m *move) openCardFor(finding diagnose.Finding) {
 	if m.mayOpenThread(finding) {
 		m.addEffect(TroubleFound{Key: listKeys(finding)[0], Headline: finding.Headline, Urgency: finding.Urgency})
@@ -255,9 +257,9 @@ func (m *move) openCardFor(finding diagnose.Finding) {
 	m.moveAlertsOf(finding, func(Alert) bool { return true })
 }
 
-// dropEndedOutages ends the critical pages for brokers once everything that was Act now is over, on a card that also
-// hosts other trouble as a guest. That trouble may keep the card open for days, and a further outage in that time has
-// to mention and page people again.
+// dropEndedOutages handles a card about brokers that also shows an unrelated fault, which could get no card of its own.
+// That fault may keep the card open for days. So once everything that was Act now is over, the critical pages for the
+// brokers end and their outage is forgotten. A further outage then mentions and pages people again.
 func (m *move) dropEndedOutages() {
 	state := &m.state
 	held := state.listHeld()
@@ -280,6 +282,6 @@ func (m *move) dropEndedOutages() {
 	state.Known.Outages = slices.DeleteFunc(state.Known.Outages, func(name string) bool { return !isGroup(name) })
 }
 
-// mayGetGuest reports whether a check has come across a trouble that can't get a thread of its own. If that trouble
-// lasts, this card will have to show it, so the card can't end yet.
+// mayGetGuest reports whether a check has just found an unrelated fault, and the bot may not open a thread for it
+// without an alert. If that fault lasts, this card will have to show it, so the card can't end yet.
 func (m *move) mayGetGuest() bool { return m.state.hasStray() && !m.elsewhere.OpensThreads }

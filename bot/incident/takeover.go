@@ -11,14 +11,16 @@ import (
 // When a check finds another cause than the card shows, the card either changes over or keeps its cause. This file has
 // the second check that a change needs, and what the card shows meanwhile.
 
-// Cause is what a finding blames. Causes that differ have different steps.
+// Cause identifies what a finding blames, so that two findings can be compared. A different Cause needs different
+// playbook steps.
 type Cause struct {
 	Class   diagnose.Class `json:"class"`
 	Subject string         `json:"subject,omitempty"`
 	Shift   Shift          `json:"shift,omitzero"`
 }
 
-// Shift says which rates had changed when a lag began to grow. It is zero where that isn't known.
+// Shift says why a group's lag began to grow: producers wrote more, the consumers read less, or both. It is zero if
+// that isn't known.
 type Shift struct {
 	WritesRose bool `json:"writes_rose,omitempty"`
 	ReadsFell  bool `json:"reads_fell,omitempty"`
@@ -40,8 +42,8 @@ func namesCause(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Class != diagnose.RollingDeploy
 }
 
-// includes reports whether other is the same cause as c, or a vaguer form of it: the same class, without knowing
-// whether writes rose or reads fell. The subjects aren't compared.
+// includes reports whether other says nothing new compared with the cause c. It must have the same class, and either
+// agree on whether writes rose or reads fell, or not know that. The subjects aren't compared.
 func (c Cause) includes(other Cause) bool {
 	return c.Class == other.Class && (c.Shift == other.Shift || other.Shift == Shift{})
 }
@@ -63,7 +65,8 @@ func (s *State) hasNamed(cause Cause) bool {
 	})
 }
 
-// lastCheck holds the values that the previous check left in [State.Kept], [State.Present] and [State.Rival].
+// lastCheck saves [State.Kept], [State.Present] and [State.Rival] from the previous check, because each new check
+// clears those fields. The values are needed to confirm a new cause, or to leave the card as it was.
 type lastCheck struct {
 	kept    bool
 	present *diagnose.Diagnosis
@@ -84,9 +87,10 @@ func (m *move) needsSecondCheck(finding diagnose.Finding, standing Standing) boo
 	return isRival && !beginsOutage && !isConfirmed
 }
 
-// awaitSecondCheck records a new cause as [State.Rival], and leaves the card as it is until the next check, which comes
-// soon. If the previous check had a different rival already, the card keeps its cause but is brought up to date with
-// what was measured.
+// awaitSecondCheck handles a diagnosis that names another cause than the card. The new cause is only noted in
+// [State.Rival], and another check is asked for soon to confirm it. The card stays untouched meanwhile. But if the
+// previous check had also named a new cause, the card's urgency and figures are updated, so that it doesn't freeze
+// while the checks disagree.
 func (m *move) awaitSecondCheck(diagnosis diagnose.Diagnosis, standing Standing) {
 	m.state.Rival = causeOf(diagnosis.Primary())
 	if m.lastCheck.rival == (Cause{}) {
@@ -172,8 +176,8 @@ func (s *State) findNamedAt() (at time.Time) {
 	return at
 }
 
-// Conclusion is what the reply with the evidence was written for: a cause, whether it was confirmed, and the number of
-// groups.
+// Conclusion identifies what the thread's reply with the evidence explains: the cause, whether it is confirmed, and how
+// many groups it has stopped. That reply is rewritten when the conclusion changes.
 type Conclusion struct {
 	Cause
 	IsConfirmed bool `json:"is_confirmed,omitempty"`
@@ -181,10 +185,10 @@ type Conclusion struct {
 	Groups int `json:"groups,omitempty"`
 }
 
-// updateConclusion reports whether the reply with the evidence has to be written anew, and if so stores the new
-// [State.Conclusion]. That is so for another cause, a newly confirmed cause, or another number of groups. It isn't so
-// if another group or the next broker of a rolling restart takes the lead, or if certainty falls because the evidence
-// has aged.
+// updateConclusion reports whether the thread's reply with the evidence has to be rewritten, and if so stores the new
+// [State.Conclusion]. That is needed for another cause, a newly confirmed cause, or another number of groups. It isn't
+// needed if the headline merely moves to another of the card's groups or to the next broker of a rolling restart, or if
+// certainty falls because the evidence has aged.
 func (s *State) updateConclusion() bool {
 	if s.Diagnosis == nil {
 		return false

@@ -124,7 +124,8 @@ func appendNew[T comparable](list []T, x T) []T {
 	return append(list, x)
 }
 
-// appendName appends a name that a list doesn't have yet, while it has room.
+// appendName appends name to list, unless the name is empty, is in the list already, or the list has reached the length
+// room.
 func appendName(list []string, name string, room int) []string {
 	if name == "" || len(list) >= room {
 		return list
@@ -144,9 +145,9 @@ func (s *State) findUnresolvedInstance() string {
 	return ""
 }
 
-// pickTriggerAlert returns the one alert that the next diagnosis is told about, or nil. That alert decides which
-// evidence is read besides the target's. The card's other alerts are explained from the same findings: see
-// [State.relateToAllAlerts].
+// pickTriggerAlert returns the alert that is passed to the next diagnosis as its trigger, or nil. A diagnosis takes
+// only one alert, and reads extra evidence for what that alert measures. The card's other alerts are matched with the
+// findings afterwards: see [State.relateToAllAlerts].
 func (s State) pickTriggerAlert() *diagnose.Trigger {
 	alert, found := s.findAlertToRead()
 	if !found {
@@ -207,7 +208,8 @@ func countTrue(b bool) int {
 	return 0
 }
 
-// isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
+// isAboutFormerLead reports whether a diagnosis is outdated, because the card has switched to showing another of its
+// groups while that diagnosis ran.
 func (s *State) isAboutFormerLead(d diagnose.Diagnosis) bool {
 	return s.Diagnosis != nil && areKnownToDiffer(d.Target.Group, s.Lead.Name)
 }
@@ -220,8 +222,9 @@ func (m *move) addBrokerOfInstance(id *int32) {
 	}
 }
 
-// adoptGroup makes the group that a diagnosis has found the incident's lead, if the alert is about members or lag and
-// names no group. Later checks measure only the card's own groups, and would otherwise never see this group recover.
+// adoptGroup makes the group that a diagnosis has blamed the card's main group, if the alert is about members or lag
+// and names no group. Later checks measure only the card's own groups, and would otherwise never see this group
+// recover.
 func (m *move) adoptGroup(finding diagnose.Finding) {
 	state := &m.state
 

@@ -29,8 +29,8 @@ type Traits struct {
 	Deleted bool `json:"deleted,omitempty"`
 	// Reader is the kind of software behind the group.
 	Reader diagnose.ReaderKind `json:"reader,omitempty"`
-	// Spare says that a member without partitions has left. Such a member has nothing to commit, so it looks as if it
-	// had fallen silent before it left.
+	// Spare says that a member which had no partitions has left the group. Such a member never commits, so its lack of
+	// commits before it left is no sign of a hang.
 	Spare bool `json:"spare,omitempty"`
 	// ScaledIn says that the member that left last was the group's newest. That is a scale-down, since a deploy
 	// replaces old members.
@@ -79,8 +79,8 @@ type Traits struct {
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
 	Offline   []int32 `json:"offline,omitempty"`
-	// Returning are brokers that have just come back, so that their metrics may not show the restart yet. The incident
-	// adds the brokers that were offline at its previous check.
+	// Returning are brokers that have just come back, so that their metrics may not show the restart yet. A broker that
+	// was offline at the incident's previous check is counted too.
 	Returning []int32 `json:"returning,omitempty"`
 	// Unmetered are brokers that are up, and whose cache's metrics can't be read.
 	Unmetered []int32 `json:"unmetered,omitempty"`
@@ -98,8 +98,9 @@ type Offset struct {
 	End       int64 `json:"end"`
 }
 
-// sumOffsets adds up the committed offsets and the log ends of the partition first and the partitions in others. The
-// sum carries the name of first. read counts the partitions whose offsets were known.
+// sumOffsets adds up the group's committed offsets, and separately the log end offsets, over the partition first and
+// the partitions in others. The returned sum is labelled with the partition first. read is how many of these partitions
+// had known offsets.
 func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
 	isWanted := map[diagnose.TopicPartition]bool{first: true}
 	for _, partition := range others {
@@ -134,7 +135,8 @@ func (t Traits) findTimeout(name string) time.Duration {
 	return 0
 }
 
-// Setting is a value that was read of a subject, such as "broker 3".
+// Setting is the value of one Kafka setting, such as a session timeout. Of is the broker or group that has it, such as
+// "broker 3".
 type Setting struct {
 	Of    string `json:"of"`
 	Name  string `json:"name"`
@@ -158,7 +160,8 @@ const (
 	recentRestart = 15 * time.Minute
 )
 
-// ReadTraits reads the traits of the evidence's target.
+// ReadTraits extracts from a check's evidence the facts that an incident needs besides the diagnosis. If the check was
+// of a group, those are its members, offsets and timeouts. Otherwise they are the brokers' restarts and cache sizes.
 func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 	var traits Traits
 	if e.Target.Group == "" {

@@ -21,14 +21,16 @@ type Trouble struct {
 	Since time.Time `json:"since,omitzero"`
 	// Stray says that the trouble isn't this card's, and has no card of its own yet.
 	Stray bool `json:"stray,omitempty"`
-	// Guest says that the trouble is on this card only because it could get no card of its own.
+	// Guest says that the fault is unrelated to the card's cause, and is shown here only because the bot may not open a
+	// thread for it without an alert.
 	Guest bool `json:"guest,omitempty"`
 	// Urgent says that the trouble was Act now at some check.
 	Urgent bool `json:"urgent,omitempty"`
 }
 
-// listHeld returns the troubles that this card is about, without the strays. The troubles of the card's cause are
-// always included, since an incident that an earlier release stored has no list of troubles.
+// listHeld returns the faults that this card is about. Unrelated faults that are only waiting for a card of their own
+// are left out. The card's cause is always included, even if [State.Troubles] lacks it, as on a group's card or on one
+// that an earlier release stored.
 func (s *State) listHeld() []Trouble {
 	held := slices.DeleteFunc(slices.Clone(s.Troubles), func(t Trouble) bool { return t.Stray })
 	if s.Diagnosis == nil {
@@ -54,8 +56,8 @@ func findTrouble(all []Trouble, key Key) int {
 	return slices.IndexFunc(all, func(t Trouble) bool { return t.Key == key })
 }
 
-// holds reports whether a finding is about one of the card's troubles: the same kind of trouble on the same subject. On
-// a card of several groups, topics or connectors, each of them counts as having the trouble of the card's cause.
+// holds reports whether a finding is about a fault that this card already has: the same kind of fault on the same
+// subject. If the card is shared by several groups, topics or connectors, the same kind of fault on any of them counts.
 func (s *State) holds(finding diagnose.Finding) bool {
 	subject := listSubjects(finding)[0]
 	sharesCard := !isOfBroker(finding) && s.About(subject)
@@ -72,9 +74,9 @@ func (s *State) holdsKind(kind TroubleKind) bool {
 	return slices.ContainsFunc(s.listHeld(), func(t Trouble) bool { return t.Kind == kind })
 }
 
-// sortFindings divides a diagnosis into the findings that belong on this card and those that need another card, and
-// returns their indexes. Two sorts are in neither list: a broker's restart that the card expects but doesn't show, and
-// a mild finding about another broker's cache (see isBystander).
+// sortFindings returns the indexes of a diagnosis's findings that belong on this card (own), and of those that need
+// another card (others). Two kinds of findings need no card at all, and are in neither list: a broker's restart that
+// this card expects, as after raising a setting, and a minor problem with another broker's cache (see isBystander).
 func (m *move) sortFindings(diagnosis diagnose.Diagnosis) (own, others []int) {
 	state := &m.state
 	hasBrokerAlert := state.hasFiring(func(a Alert) bool { return a.Kind == KindBroker })
@@ -129,9 +131,9 @@ func (s *State) isContinuedBy(finding diagnose.Finding, now time.Time) bool {
 	})
 }
 
-// isCorrectedBy reports whether a diagnosis corrects the card's verdict, rather than finding a second trouble. It must
-// no longer find the card's trouble. And its leading finding must either replace a verdict that was only provisional,
-// or be harm whose cause it can't name.
+// isCorrectedBy reports whether a diagnosis's top finding should replace the card's verdict, instead of counting as a
+// second fault that needs another card. The diagnosis must no longer find the card's fault. Besides, either the card's
+// verdict was only provisional, or the new finding shows harm without naming a cause.
 func (s *State) isCorrectedBy(diagnosis diagnose.Diagnosis) bool {
 	cause := s.cause()
 	finding := diagnosis.Primary()
@@ -157,9 +159,10 @@ func (s *State) awaitsConfirmation() bool {
 	return s.isOver() && !s.Ailed() && s.cause().Confidence == diagnose.Provisional
 }
 
-// followTroubles updates [State.Troubles] after a check. It adds the troubles of the card's own findings, and notes for
-// each trouble whether the check found it. A trouble that still waits for its own card is dropped as soon as a check
-// doesn't find it.
+// followTroubles updates [State.Troubles], the card's list of faults, after a check. It adds the faults from the
+// findings at the indexes in own. It then notes for every listed fault whether the check found it present, found it
+// gone, or couldn't tell. An unrelated fault that waits for a card of its own is dropped as soon as a check doesn't
+// find it.
 func (m *move) followTroubles(diagnosis diagnose.Diagnosis, traits Traits, own []int) {
 	state := &m.state
 
@@ -200,8 +203,9 @@ func (m *move) noteTroubles(finding diagnose.Finding, mark func(*Trouble)) {
 	}
 }
 
-// assessTroubles returns the standing of a card about brokers or topics. The card is well only if the check has seen
-// that all of its troubles are gone. isOwn says that the diagnosis's leading finding is one of the card's own.
+// assessTroubles judges the overall health of a card about brokers or topics after a check. The result is well only if
+// the check has seen that all of the card's faults are gone. Faults that belong on other cards don't count. isOwn says
+// that the diagnosis's top finding belongs on this card.
 func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOwn bool) Standing {
 	standing := Assess(diagnosis, s.leadSubject(), traits)
 	finding := diagnosis.Primary()
@@ -229,8 +233,9 @@ func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOw
 	return standing
 }
 
-// hasUnseenWorseThan reports whether the check couldn't see the card's cause, and that cause is more urgent than a
-// finding about another subject. The milder finding must then not make the card look better.
+// hasUnseenWorseThan reports whether the check lacked the evidence to see the card's cause, and found only something
+// less urgent on another subject. For example, broker 1's metrics are missing, and broker 2 has a minor problem. The
+// card must then not look as if things had improved.
 func (s *State) hasUnseenWorseThan(finding diagnose.Finding) bool {
 	cause := s.cause()
 	isUnseen := slices.ContainsFunc(s.Troubles, func(t Trouble) bool { return t.Sight == sightUnseen && hasKey(cause, t.Key) })
@@ -238,7 +243,8 @@ func (s *State) hasUnseenWorseThan(finding diagnose.Finding) bool {
 	return isUnseen && cause.Subject != finding.Subject && cause.Urgency.Exceeds(finding.Urgency)
 }
 
-// hasTroubleBeyond reports whether the card has a trouble that a diagnosis of one broker wouldn't look for.
+// hasTroubleBeyond reports whether the card has a fault on another broker than the given one, which a diagnosis of only
+// that broker wouldn't look for. The next check must then diagnose all brokers.
 func (s *State) hasTroubleBeyond(broker Subject) bool {
 	return slices.ContainsFunc(s.Troubles, func(t Trouble) bool {
 		isAlwaysRead := familyOf(t.Class) == diagnose.FamilyBasics

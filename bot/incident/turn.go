@@ -2,7 +2,8 @@ package incident
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// appearance is what decides a card's cause and colour.
+// appearance holds the values that decide which cause and which colour the card shows in Slack. It is compared before
+// and after a check, to see whether the check has changed either.
 type appearance struct {
 	cause        Cause
 	urgency      diagnose.Urgency

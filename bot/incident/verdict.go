@@ -8,11 +8,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
 )
 
-// An incident never edits a diagnosis. It holds the one that named its cause and the latest one, and keeps its own
-// urgency beside them.
+// An incident never changes a stored diagnosis. It keeps two: the one that named the cause on the card, and the latest
+// one. The urgency on the card may differ from both, and so is stored separately in [State.Urgency].
 
-// verdict is a diagnosis together with the urgency that the card shows for it. If urgency is empty, the diagnosis's own
-// urgency holds.
+// verdict is a diagnosis that is to go on the card, together with the urgency that the card is to show. That urgency
+// may differ from the diagnosis's, as for a stalled group that hasn't made real progress yet. If it is empty, the
+// diagnosis's urgency is shown.
 type verdict struct {
 	diagnosis diagnose.Diagnosis
 	urgency   diagnose.Urgency
@@ -89,8 +90,8 @@ func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnos
 	}
 }
 
-// nameCause makes a diagnosis the one that the card shows. Unlike showVerdict, it adds no entry to [State.History] and
-// asks for no edit.
+// nameCause stores a diagnosis as the one that the card shows, in [State.Diagnosis]. Unlike showVerdict, it adds no
+// entry to [State.History] and asks for no edit in Slack, so it suits a diagnosis that has only newer figures.
 func (m *move) nameCause(v verdict) {
 	m.state.Diagnosis = &v.diagnosis
 	m.state.Urgency = v.finding().Urgency
