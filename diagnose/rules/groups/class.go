@@ -79,7 +79,8 @@ const (
 	joinTimer // the wait for a SyncGroup after JoinGroup, which lasts the session or the rebalance timeout
 )
 
-// completeRule returns the class's rule, with the defaults that most causes share.
+// completeRule returns the rule for this cause, with defaults for what the cause doesn't declare. By default a rule
+// needs __consumer_offsets, explains the group's rebalances and lag, and provides the usual facts about a lost member.
 func (w *lossCause) completeRule() diagnose.Rule {
 	rule := w.Rule
 
@@ -98,7 +99,7 @@ func (w *lossCause) completeRule() diagnose.Rule {
 	return rule
 }
 
-// fit says how well a class explains one loss.
+// fit says how well a possible cause explains one lost member, from excluded up to proven.
 type fit int
 
 const (
@@ -122,13 +123,15 @@ type assessment struct {
 	because string
 }
 
-// contradiction holds what a log states and the measurement that excludes it, as two sentences with placeholders.
+// contradiction holds a cause that a log line names, and the measurement that rules this cause out. For example, the
+// log reports a poll timeout, but the member hadn't been in the group for that long. Both are sentences whose
+// placeholders aren't filled in yet.
 type contradiction struct{ stated, measured string }
 
 func (c contradiction) isSet() bool { return c.stated != "" }
 
-// decision is the result of weighing the clues of one loss. It names one cause, or only lists candidates if those would
-// need different fixes.
+// decision is the result of weighing the clues of one loss. It names one cause and its alternatives. If equally good
+// causes would need different fixes, it names none, and the loss is undecided.
 type decision struct {
 	// lossCause is the decided cause. It is nil if the loss is undecided.
 	lossCause *lossCause
@@ -152,10 +155,10 @@ type decision struct {
 	matched []int
 }
 
-// is reports whether the loss was decided for that class; the empty class stands for undecided.
+// is reports whether the given class is the decided cause of the loss. is("") reports whether the loss is undecided.
 func (d decision) is(c diagnose.Class) bool { return d.class() == c }
 
-// class is the class that was decided, empty if none was.
+// class returns the decided cause of the loss, or "" if the loss is undecided.
 func (d decision) class() diagnose.Class {
 	if d.lossCause == nil {
 		return ""
@@ -169,7 +172,8 @@ func (d decision) assessmentOf(c diagnose.Class) assessment {
 	return d.assessments[i]
 }
 
-// family returns the family of the cause's class in the catalogue, such as that of the eviction triggers.
+// family returns the family under which the catalogue of classes lists this cause. For example, a poll timeout and a
+// session timeout are both in the family of eviction triggers.
 func (w *lossCause) family() diagnose.Family {
 	entry, _ := diagnose.Lookup(w.Class)
 	return entry.Family
@@ -187,7 +191,8 @@ func (l *loss) mayBeCausedBy(class diagnose.Class) bool {
 	return slices.ContainsFunc(l.decision.alternatives, func(a assessment) bool { return a.Class == class })
 }
 
-// wasReplaced reports whether the loss was decided as a replaced process, and its successor was seen.
+// wasReplaced reports whether the cause of the loss is that a new process replaced the member's process, and the new
+// process was seen to join before the old member was dropped.
 func (l *loss) wasReplaced() bool {
 	return l.successor != "" && l.decision.is(diagnose.ProcessReplaced)
 }

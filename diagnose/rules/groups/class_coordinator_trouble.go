@@ -46,14 +46,15 @@ var coordinatorTrouble = lossCause{
 	},
 }
 
-// describeOtherCoordinator says why a class about Apache Kafka's coordinator doesn't apply to a compatible
-// system.
+// describeOtherCoordinator words the answer "not applicable" for a cluster that only speaks Kafka's protocol, such as
+// Redpanda. What this package knows about coordinators holds only for Apache Kafka.
 func (f *Membership) describeOtherCoordinator() string {
 	return "not applicable: this cluster is " + f.Evidence.Cluster.Flavour + ", whose group coordinator is not Apache Kafka's"
 }
 
-// judgeCoordinators gives one finding for each broker that evicted members, however many groups it hit. A group
-// that lost nobody to its coordinator gets an answer of its own.
+// judgeCoordinators answers whether a coordinator, and not the consumers, is to blame for lost members. A broker that
+// evicted members gets one finding, however many groups it hit. Every other group that was asked about gets an answer
+// too, which is Yes if its coordinator froze although this group kept its members.
 func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	lossesByBroker := map[int32][]*loss{}
 	for _, group := range f.GroupsAsked() {
@@ -96,7 +97,8 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	return append(otherOutcomes, brokerOutcomes...)
 }
 
-// buildCoordinatorOutcome builds the finding about a broker from the losses that were decided for it.
+// buildCoordinatorOutcome builds the finding that blames a coordinator for evictions. decided are the lost members,
+// from any of its groups, whose cause is that broker's trouble.
 func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagnose.Outcome {
 	slices.SortStableFunc(decided, compareLossesByDroppedBy)
 
@@ -174,7 +176,9 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 	return outcome
 }
 
-// listCoordinatorFacts returns the facts that coordinatorTrouble provides; l is the loss with the best evidence.
+// listCoordinatorFacts returns the values that the playbook for coordinator trouble needs, such as the kind of trouble,
+// the affected groups, and how many members are back. l is the loss with the best evidence, and supplies the time and
+// the timeouts.
 func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.Fact {
 	var values facts.Values
 	values.Text("kind", l.coordinator.kind)
@@ -234,8 +238,9 @@ func writeCoordinatorHeadline(l *loss, broker int32, lost lossScope, groups []st
 	return fmt.Sprintf("Broker %d %sevicted %s", broker, trouble, whom)
 }
 
-// coordinatorCovers reports whether the broker's trouble explains a finding about one of its groups: a loss
-// within a minute, or rebalances and lag in a group that it hit.
+// coordinatorCovers reports whether a finding about a coordinator's trouble (cause) explains a finding about one of its
+// groups (symptom). It explains rebalances and lag in a group that the trouble hit, unless the trouble was an outage.
+// It explains any other finding, such as a lost member, if the two are at most a minute apart.
 func coordinatorCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	group := f.SubjectGroup(symptom.Subject)
 	if group == nil {

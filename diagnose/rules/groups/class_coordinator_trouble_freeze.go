@@ -11,12 +11,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// judgeFreezeWithoutLoss looks for a frozen coordinator when this group has no lasting loss. It answers Yes if
-// the broker missed its scrapes for a session timeout, the group committed nothing meanwhile, and members were
-// evicted when it resumed; Unknown if only part of that is visible.
+// judgeFreezeWithoutLoss looks for a freeze of the coordinator that this group came through without losing a member for
+// good.
 //
-// A frozen coordinator evicts members as it resumes. Which ones is a race between its timers and the heartbeats that
-// queued up (measured: 1 to 2 of 8 members of four groups), so a group that lost nobody was in the same trouble.
+// A frozen coordinator evicts members when it resumes. Which members is a race between its timers and the heartbeats
+// that queued up (measured: 1 to 2 of 8 members of four groups). So a group that lost nobody was in the same trouble.
+//
+// The answer is Yes if the broker missed its scrapes for long enough to expire a session, this group committed nothing
+// meanwhile, and the broker evicted members of some group when it resumed. It is Unknown if only part of that is
+// visible.
 func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 	broker := s.coordinator()
 	if s.facts.NotApacheKafka() || len(s.listings) == 0 {
@@ -84,8 +87,9 @@ type freezeEvictions struct {
 	cites    []diagnose.Citation
 }
 
-// findFreezeEvictions collects the evictions at the end of a gap in the coordinator's scrapes: other groups'
-// losses, UNKNOWN_MEMBER_ID errors, and members of this group that were listed again.
+// findFreezeEvictions collects the signs that the coordinator evicted members at the end of a gap in its scrapes. There
+// are three signs: other groups lost members then, the broker counted UNKNOWN_MEMBER_ID errors, or members of this
+// group vanished and reappeared when the coordinator reloaded the group.
 func (s *groupHistory) findFreezeEvictions(gap scrapeGap) freezeEvictions {
 	broker := s.coordinator()
 	watcher := s.facts.Evidence.Watcher
@@ -135,8 +139,9 @@ func (s *groupHistory) findFreezeEvictions(gap scrapeGap) freezeEvictions {
 	return evictions
 }
 
-// shortestSilenceToExpire is the shortest time without heartbeats that can expire a session in this group: two thirds of
-// its shortest session timeout, or of the default.
+// shortestSilenceToExpire is the shortest time without heartbeats that can expire a session in this group. A member's
+// last heartbeat may already be a third of the session timeout old. So the result is two thirds of the present members'
+// shortest session timeout, and at most two thirds of the default.
 func (s *groupHistory) shortestSilenceToExpire() time.Duration {
 	session := defaultSession
 	last := len(s.listings) - 1

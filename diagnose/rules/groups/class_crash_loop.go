@@ -45,7 +45,8 @@ func crashLoopRule() diagnose.Rule {
 	}
 }
 
-// crashSiteSpecs are the facts about the partition that keeps losing its consumer.
+// crashSiteSpecs declares the facts that tell a playbook about a partition whose consumers keep crashing, such as its
+// name and the offset at which it is stuck.
 func crashSiteSpecs() []diagnose.FactSpec {
 	return []diagnose.FactSpec{
 		{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition whose consumers were lost most often, as topic-number"},
@@ -77,7 +78,8 @@ type crashSite struct {
 	began time.Time
 }
 
-// offset returns the offset of the record that each new consumer reads first.
+// offset returns the offset at which the partition is stuck, and which each new consumer therefore reads first. That is
+// the committed offset, or the start of the log if that is higher.
 func (c crashSite) offset() int64 { return max(c.Committed, c.Start) }
 
 func (c crashSite) lastCrash() *loss { return c.lost[len(c.lost)-1] }
@@ -137,9 +139,12 @@ func (l *loss) isAtCrashSite() bool {
 	return slices.ContainsFunc(l.history.listCrashSites(), func(site crashSite) bool { return slices.Contains(site.lost, l) })
 }
 
-// findCrashSites returns the stuck partitions that keep losing their consumers. The one with most crashes comes first,
-// and among equals the one whose crashes began first. It leaves out a partition that stopped only later, because its
-// owners had also been given the partition with the bad record.
+// findCrashSites returns the partitions whose committed offset is stuck and whose consumers keep being lost, as when a
+// bad record crashes each consumer that reads it. The partition with most crashes comes first, and among equals the one
+// whose crashes began first.
+//
+// A healthy partition also stops once it is assigned to the same consumers as the partition with the bad record. So a
+// partition is left out if it shares all its crashes with a worse one whose crashes began earlier.
 func (s *groupHistory) findCrashSites() []crashSite {
 	departed := s.listDeparted()
 	if len(departed) < minCrashes {
@@ -240,8 +245,9 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 	return crashes
 }
 
-// countDeaths counts the members whose processes are known to have ended. Without the coordinator's UNKNOWN_MEMBER_ID
-// counts, an evicted member that rejoins looks like a restarted process.
+// countDeaths counts the lost members whose processes are known to have ended, because the coordinator got no further
+// request with their ids. That takes its count of UNKNOWN_MEMBER_ID errors. Without the count, an evicted member that
+// rejoins looks like a restarted process, and isn't counted.
 func countDeaths(lost []*loss) (deaths int) {
 	for _, l := range lost {
 		if l.neverWokeUp() {
@@ -280,16 +286,18 @@ func (s *groupHistory) hasOutlivedCrashes(partition timeline.Partition, crashes 
 	return true
 }
 
-// outlivedRecord reports whether the member went on sending heartbeats for hungAfter while it had the stuck record. Then
-// it hung, and whatever ended it came later, such as somebody's restart.
+// outlivedRecord reports whether the member hung on the record at which its partition is stuck, rather than crashing on
+// it. A record that crashes a consumer does so at once. So the member counts as hung if it kept sending heartbeats for
+// at least hungAfter once it had both the partition and the record.
 func (l *loss) outlivedRecord(stuckSince time.Time, hungAfter time.Duration) bool {
 	hadRecordSince := moment.Later(stuckSince, l.assignedAt())
 
 	return l.droppedAfter.Sub(hadRecordSince) >= hungAfter+l.minSilenceToExpire()
 }
 
-// heldForPollLimit reports whether the member may have left at max.poll.interval.ms: a LeaveGroup was counted
-// or none can be, and it had held the stuck partition for that long.
+// heldForPollLimit reports whether the member may have left over a poll timeout, and so didn't crash. The member must
+// have held the stuck partition for max.poll.interval.ms without a commit. The coordinator must also have counted a
+// LeaveGroup request then, unless that counter can't be read.
 func (l *loss) heldForPollLimit(partition diagnose.PartitionProgress) bool {
 	mayHaveLeft := l.leave.n > 0 || l.leave.unreadable
 	if !mayHaveLeft || l.pollLimit() == 0 || l.lacksPollLimit() {
@@ -338,8 +346,8 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 	return !slices.ContainsFunc(c.lost, func(l *loss) bool { return !slices.Contains(other.lost, l) })
 }
 
-// listDeparted returns the window's losses, and the static members whose successor came within their session, oldest
-// first.
+// listDeparted returns all members that went in the window, oldest first. Unlike s.losses, it includes static members
+// whose instance id passed to a new process without a rebalance.
 func (s *groupHistory) listDeparted() []*loss {
 	departed := slices.Concat(s.losses, s.replaced)
 	slices.SortStableFunc(departed, compareLossesByDroppedBy)

@@ -12,7 +12,9 @@ import (
 // maxCitedSites bounds the partitions that a crash loop cites.
 const maxCitedSites = 3
 
-// buildCrashLoopOutcome builds the finding. The sites are its scope, worst first; the facts are those of the first.
+// buildCrashLoopOutcome builds the finding about consumers that keep crashing on the same partitions. sites are those
+// partitions, the one with most crashes first. The finding names all of them, but gives the playbook only the first
+// one's name and offset.
 func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome {
 	worst := sites[0]
 	last := worst.lastCrash()
@@ -59,8 +61,8 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	return outcome
 }
 
-// listCrashedMembers returns the members that crashed on any site: the last one of the worst site, and then the others,
-// latest first.
+// listCrashedMembers returns the members that crashed on any of the stuck partitions. The member that crashed last on
+// the worst partition, sites[0], comes first because the finding describes it. The others follow, latest first.
 func (s *groupHistory) listCrashedMembers(sites []crashSite) lossScope {
 	last := sites[0].lastCrash()
 	lost := lossScope{last}
@@ -93,7 +95,9 @@ func (s *groupHistory) listCrashLoopFacts(sites []crashSite, lost lossScope, isS
 	return slices.Concat(values, worst.listFacts(isSkippable))
 }
 
-// listFacts returns the values of [crashSiteSpecs].
+// listFacts returns what the playbook needs to know about a partition whose consumers keep crashing, such as its name
+// and the offset at which it is stuck. isSkippable says that skipping the record at that offset may be advised.
+// [crashSiteSpecs] declares these facts.
 func (c crashSite) listFacts(isSkippable bool) []diagnose.Fact {
 	last := c.lastCrash()
 
@@ -111,9 +115,9 @@ func (c crashSite) listFacts(isSkippable bool) []diagnose.Fact {
 	return slices.Concat(values, c.listCrashLogFacts(last.history.facts.Evidence))
 }
 
-// listSuspectedCrashFacts returns the facts of a partition whose consumers' sessions keep running out, where no crash
-// has been shown. If somebody then confirms that the processes restart, the playbook needs these facts for the steps of
-// a crash loop.
+// listSuspectedCrashFacts returns the name, the offset and other facts of a stuck partition whose consumers keep being
+// evicted, although nothing shows yet that they crash. A person may later confirm that the processes restart. The
+// playbook then goes on with the steps for a crash loop, which need these facts.
 func listSuspectedCrashFacts(l *loss) []diagnose.Fact {
 	site, isSuspected := l.findSuspectedCrashSite()
 	if !isSuspected {
@@ -123,7 +127,8 @@ func listSuspectedCrashFacts(l *loss) []diagnose.Fact {
 	return site.listFacts(false)
 }
 
-// findSuspectedCrashSite returns the partition of the member's group that has lost its consumer most often.
+// findSuspectedCrashSite returns the stuck partition of the member's group that has lost its consumer most often, as
+// one does whose next record crashes each reader. The member needn't have held that partition.
 func (l *loss) findSuspectedCrashSite() (_ crashSite, found bool) {
 	if l.isFromLogOnly() {
 		return crashSite{}, false
@@ -156,8 +161,9 @@ func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 	return !slices.ContainsFunc(sites[1:], worst.sharesCrashesWith)
 }
 
-// writeCrashCard sets a crash loop's headline and summary. They name the stuck partitions only if other partitions have
-// moved on. Otherwise the consumers may be unable to start at all.
+// writeCrashCard sets the headline and summary of a finding about consumers that keep crashing. othersMoved says that
+// some partition has made progress since the first crash. Only then does the card blame a bad record in the stuck
+// partitions (sites). Otherwise the consumers may be unable to start at all.
 func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSite, othersMoved bool) {
 	outcome.Inferred = []string{"in a crash loop", "crash"}
 

@@ -53,8 +53,8 @@ func (s *groupHistory) judgeDuplicateID() diagnose.Outcome {
 	return s.judgeUnreleased()
 }
 
-// judgeFenced judges a classic group: the newcomer takes the id over, and the old holder gets
-// FENCED_INSTANCE_ID.
+// judgeFenced answers whether two processes share a group.instance.id in a classic group. There the second process
+// takes the id over, and the first gets FENCED_INSTANCE_ID. A takeover without that error is only a restart.
 func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	fenced := s.measureFencing()
 	noTakeover := len(s.replaced) == 0
@@ -104,8 +104,9 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	return outcome
 }
 
-// judgeUnreleased judges a KIP-848 group: the newcomer gets UNRELEASED_INSTANCE_ID, and the holder stays. A
-// killed process that restarts gets the same error, but only until its old session expires.
+// judgeUnreleased answers whether two processes share a group.instance.id in a KIP-848 group. There the second process
+// gets UNRELEASED_INSTANCE_ID, and the first keeps the id. A killed process that restarts gets the same error, but only
+// until its old session expires, so the finding is provisional until then.
 func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	if !s.hasStaticMembers() {
 		return diagnose.Excluded("the group has no static member")
@@ -185,7 +186,8 @@ func (s *groupHistory) mayShareCoordinatorCounters(broker int32) bool {
 	return !groups.known || groups.Stable+groups.Hurt > 1
 }
 
-// toInstanceScope is the scope of a finding about the member's group.instance.id.
+// toInstanceScope returns whom a finding about a shared group.instance.id concerns: this member, named by that id, and
+// its partitions.
 func (l *loss) toInstanceScope() diagnose.Scope {
 	return diagnose.Scope{
 		Partitions: l.member.Partitions,
@@ -201,7 +203,8 @@ func (l *loss) citeTakeover() diagnose.Citation {
 	return cite
 }
 
-// writeSharedIDHeadline returns the headline in the present and in the past tense.
+// writeSharedIDHeadline returns the headline which says that two processes share a group.instance.id, in the present
+// and in the past tense. It names the id if holder, the member that has the id, isn't nil.
 func (s *groupHistory) writeSharedIDHeadline(holder *loss) (now, past string) {
 	who := s.title() + ": two processes"
 
@@ -213,7 +216,6 @@ func (s *groupHistory) writeSharedIDHeadline(holder *loss) (now, past string) {
 	return who + " use" + id, who + " used" + id
 }
 
-// hasStaticMembers reports whether the group has, or had, a member with an instance id.
 func (s *groupHistory) hasStaticMembers() bool {
 	for _, listed := range s.listings {
 		for _, member := range listed.Members {
@@ -226,8 +228,9 @@ func (s *groupHistory) hasStaticMembers() bool {
 	return false
 }
 
-// findOnlyStaticMember returns the group's static member, nil unless there is exactly one. The member wasn't lost, so
-// the result has only its history and member set.
+// findOnlyStaticMember returns the group's present static member, or nil unless there is exactly one. The member is
+// wrapped in a loss only so that callers can use that type's methods for naming a member. It wasn't lost, and only the
+// fields history and member are set.
 func (s *groupHistory) findOnlyStaticMember() *loss {
 	last := len(s.listings) - 1
 
@@ -270,7 +273,7 @@ func (s *groupHistory) listDuplicateFacts(oldHolder *loss, rejected float64) []d
 	return values
 }
 
-// findNewHolder is the member that took an instance id over.
+// findNewHolder returns the member that has taken over the group.instance.id of the lost static member l.
 func (s *groupHistory) findNewHolder(l *loss) (diagnose.RecordMember, bool) {
 	if l.droppedBy.IsZero() || l.dropListing < 0 {
 		return diagnose.RecordMember{}, false

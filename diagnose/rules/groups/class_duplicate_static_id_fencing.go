@@ -12,8 +12,8 @@ import (
 // fencing is what the coordinator's FENCED_INSTANCE_ID errors say about this group. A static member gets that error
 // when another process has taken over its instance id.
 type fencing struct {
-	// own counts the errors from the time when one of this group's instance ids changed hands. foreign counts the
-	// errors that began at another time, and so are probably another group's.
+	// own counts the errors that began when one of this group's instance ids passed to a new process. foreign counts
+	// the errors that began at another time, and so are probably another group's.
 	own, foreign float64
 	// signal is the counter in which this group's errors were found.
 	signal diagnose.Signal
@@ -25,9 +25,10 @@ type fencing struct {
 // fencedSignals count FENCED_INSTANCE_ID.
 var fencedSignals = []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced}
 
-// measureFencing counts the coordinator's FENCED_INSTANCE_ID errors on heartbeats and commits, and tells whether they
-// began when one of this group's instance ids changed hands. A count of zero is trusted only once the coordinator has
-// been scraped after the old process's next heartbeat was due.
+// measureFencing counts the coordinator's FENCED_INSTANCE_ID errors on heartbeats and commits. The broker counts them
+// for all its groups together, so errors count as this group's only if they began when one of its instance ids passed
+// to a new process. A count of zero is trusted only if the coordinator was scraped after the old process's next
+// heartbeat was due.
 func (s *groupHistory) measureFencing() fencing {
 	coordinator := s.coordinator()
 	if coordinator == nil {

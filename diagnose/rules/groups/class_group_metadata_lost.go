@@ -65,8 +65,8 @@ func (s *groupHistory) findStateLoss() *stateLoss {
 	return latest
 }
 
-// findGenerationReset finds a record whose generation is lower than that of the record before, which had
-// members.
+// findGenerationReset looks for the moment at which the coordinator lost the group's state, by a record in
+// __consumer_offsets whose generation is lower than that of the record before. The generation otherwise only rises.
 func (s *groupHistory) findGenerationReset() *stateLoss {
 	for _, fall := range slices.Backward(s.membership.ListGenerationFalls()) {
 		before := fall.Before
@@ -85,9 +85,10 @@ func (s *groupHistory) findGenerationReset() *stateLoss {
 	return nil
 }
 
-// isGenerationReset reports whether a fall of the generation means that the group started over. A fall by one may be
-// just two records in the wrong order, since the clocks of two coordinators can differ. So it counts only if requests
-// were rejected too.
+// isGenerationReset reports whether a fall of the group's generation, from before to now, means that the coordinator
+// lost the group and began it anew. The new generation must be at most 2. A fall by only one may just be two records in
+// the wrong order, since the clocks of two coordinators can differ. So such a fall counts only if the coordinator also
+// rejected requests, as with ILLEGAL_GENERATION.
 func (s *groupHistory) isGenerationReset(before, now int32) bool {
 	if now >= before || now > firstGenerations {
 		return false
@@ -159,9 +160,11 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 	}
 }
 
-// findRecreatedGroup finds a group that started over: its oldest record in __consumer_offsets is of generation 1,
-// although an earlier snapshot shows the group settled with members. An oldest record of generation 2 counts only if
-// all members are new and requests were rejected.
+// findRecreatedGroup looks for a group that the coordinator lost and began anew: its oldest record in
+// __consumer_offsets is of generation 1, although an earlier snapshot shows the group running with members.
+//
+// A group whose first two members join at once begins with generation 2. Such a record counts only if none of the
+// earlier members is in it, and the coordinator rejected requests, as with ILLEGAL_GENERATION.
 func (s *groupHistory) findRecreatedGroup() *stateLoss {
 	first := s.firstRecord()
 	if !s.hasRecords() || first.Generation > firstGenerations || first.Tombstone {
@@ -220,8 +223,9 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 	return nil
 }
 
-// findEpochReset finds a KIP-848 group whose epoch fell by half, or fell or vanished while requests were
-// rejected.
+// findEpochReset looks for the moment at which the coordinator lost the state of a KIP-848 group. The group's epoch
+// normally only rises, so a fall to half or less is taken as that moment. A smaller fall, or an empty group that has no
+// epoch any more, counts only if the coordinator also rejected requests, as with GROUP_ID_NOT_FOUND.
 func (s *groupHistory) findEpochReset() *stateLoss {
 	wereRejected := s.countLostStateErrors(s.facts.From()).n > 0
 
@@ -266,8 +270,10 @@ func (l *loss) droppedAtStateLoss() bool {
 	return !l.droppedBy.Before(reset.after.Add(-clockSkew)) && !l.droppedAfter.After(reset.by.Add(clockSkew))
 }
 
-// mayBeStateLoss reports whether all members went at once and a loss of the group's state can't be excluded:
-// there are no records, or they begin at that moment and the error counters weren't read.
+// mayBeStateLoss reports whether all members went at once, and the reason may be that the coordinator forgot the group.
+// That normally shows in __consumer_offsets as a generation that starts over. So it stays possible if that topic wasn't
+// read. It also stays possible if the group's records begin with a first generation at that very moment, and the
+// coordinator's error counters weren't read.
 func (l *loss) mayBeStateLoss() bool {
 	if l.survivors != 0 {
 		return false
@@ -329,8 +335,9 @@ func (s *groupHistory) judgeStateLoss() diagnose.Outcome {
 	return diagnose.Excluded("nothing points to a loss of the group's state")
 }
 
-// UnseenBirth returns the time of the group's first record, and whether that lies in the window with nobody
-// watching before. Such a group is new, or has lost its state.
+// UnseenBirth reports whether the group was created in the window without the bot having watched the cluster before,
+// and when. The bot then can't tell a new group from an old one whose state and offsets the coordinator has lost. A
+// group whose first commits are all offset 0 is taken to be new, and doesn't count.
 func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	if !s.hasRecords() || s.startedAtZero() {
 		return time.Time{}, false
@@ -354,8 +361,8 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	return at, !wasWatchedBefore && !wasListedBefore
 }
 
-// startedAtZero reports whether the first commit of every partition is offset 0, so that the group had no
-// offsets to lose.
+// startedAtZero reports whether the first commit of every partition is offset 0. The group then began at the start of
+// its topics, and is taken to be new rather than to have lost its offsets.
 func (s *groupHistory) startedAtZero() bool { return s.commits.BeginAtZero() }
 
 func (s *groupHistory) buildStateLossOutcome(reset *stateLoss) diagnose.Outcome {
@@ -414,6 +421,7 @@ func (s *groupHistory) listStateLossFacts(reset *stateLoss) []diagnose.Fact {
 	return values
 }
 
-// wasClassic tells the group's protocol before the loss: the coordinator may list a KIP-848 group that it has
-// forgotten as an empty classic one (measured on 4.4.0).
+// wasClassic reports whether the group used the classic protocol before the coordinator lost its state. The present
+// protocol doesn't tell, because the coordinator may list a KIP-848 group that it has forgotten as an empty classic one
+// (measured on 4.4.0).
 func (s *groupHistory) wasClassic(reset *stateLoss) bool { return s.isClassic() && !reset.hadEpoch }

@@ -47,10 +47,11 @@ func lagStableGroupRule() diagnose.Rule {
 	}
 }
 
-// fallingLagShare is the share of the peak under which lag counts as falling.
+// fallingLagShare says when lag counts as falling: once it is below 90% of its peak in the window.
 const fallingLagShare = 0.9
 
-// judgeLagStableGroup judges each group's lag by Kafka, or else by a group exporter.
+// judgeLagStableGroup answers, for each group that was asked about, whether its lag grows although its members stay the
+// same. If Kafka's own offsets can't tell, it goes by a lag exporter's series in Prometheus.
 func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
 	var outcomes []diagnose.Outcome
 	for _, group := range f.GroupsAsked() {
@@ -73,7 +74,7 @@ func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
 	return outcomes
 }
 
-// lagTrend is the lag over the window.
+// lagTrend is how a group's total lag developed over the window that the check judges.
 type lagTrend struct {
 	timeline.Trend
 	// total is the present lag in records, counted as on every card. figure is that lag in words, which may add how old
@@ -91,7 +92,8 @@ func (t lagTrend) isFallingFromPeak() bool {
 	return float64(t.Last.Total) < fallingLagShare*float64(t.Peak)
 }
 
-// measureLagTrend sums up the lag samples of the window, and reports whether the last one is recent.
+// measureLagTrend returns how the group's total lag developed over the window. The second result is false if the last
+// sample of the lag is too old to describe the present.
 func (f *Membership) measureLagTrend(group *diagnose.Group) (lagTrend, bool) {
 	measured, isRecent := timeline.MeasureTrend(group, f.From(), f.At())
 	trend := newLagTrend(measured)
@@ -105,7 +107,9 @@ func (f *Membership) measureLagTrend(group *diagnose.Group) (lagTrend, bool) {
 	return trend, isRecent
 }
 
-// judgeLag answers whether a group with stable membership falls behind. The first case that applies decides.
+// judgeLag answers whether a group falls behind because its consumers are too slow: its lag grows, while its members
+// stay the same and keep consuming. The answer is No if the offsets have stopped altogether or members came and went,
+// since other rules explain that.
 func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	state, isDescribed := facts.State(group)
 	if !group.Usable() || !isDescribed {
@@ -246,7 +250,8 @@ func (t lagTrend) recordsBetweenCommits(group *diagnose.Group) int64 {
 	return int64(writtenPerSecond * float64(pauseSeconds))
 }
 
-// onlyGainedMembers reports whether the group is known to have lost no member in the window.
+// onlyGainedMembers reports whether the group is known to have lost no member in the window, so that any change in its
+// members was a join.
 func (f *Membership) onlyGainedMembers(group *diagnose.Group) bool {
 	past := f.History(group)
 

@@ -112,7 +112,7 @@ func buildFallingBehindOutcome(f *Membership, group *diagnose.Group, trend lagTr
 	return outcome
 }
 
-// factRate is a fact of records a second, rounded to one decimal.
+// factRate returns a rate in records per second as a fact for a playbook, rounded to one decimal.
 func factRate(name string, perSecond float64) diagnose.Fact {
 	return diagnose.Fact{Name: name, Unit: diagnose.UnitCount, Number: float64(int64(perSecond*10+0.5)) / 10}
 }
@@ -132,7 +132,8 @@ func (t lagTrend) describeGrowth() string {
 	return fmt.Sprintf("lag grew by %s in %s, to %s", say.Count(t.Growth), say.Span(t.Span), t.figure)
 }
 
-// describe sets headline and summary for a stable group whose lag grows.
+// describe sets the finding's headline and summary for a group whose members stay the same and whose lag grows. They
+// say either that the consumers are too slow, or that the consumers commit nothing.
 func (t lagTrend) describe(outcome *diagnose.Outcome, groupID string) {
 	title := "Group " + groupID
 
@@ -151,8 +152,8 @@ func (t lagTrend) describe(outcome *diagnose.Outcome, groupID string) {
 	outcome.Now = "Each minute adds " + say.Plural(float64(t.Growth)/t.Span.Minutes(), "record", "records") + " to it."
 }
 
-// LagSymptoms returns a symptom for each group whose lag grows. It is for groups to which lag-stable-group doesn't apply,
-// because members came or went, or nobody is there.
+// LagSymptoms returns a symptom for each group whose lag grows. This reports the lag even where no finding blames slow
+// consumers, such as in a group that is empty or keeps losing members.
 func LagSymptoms(f *Membership) []facts.Symptom {
 	var symptoms []facts.Symptom
 	for _, group := range f.GroupsAsked() {
@@ -172,7 +173,8 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 	return symptoms
 }
 
-// buildGrowingLagSymptom words a group's growing lag, and what may be behind it.
+// buildGrowingLagSymptom builds the symptom for a group whose lag grows without a known cause. It says by how much the
+// lag has grown, and what to find out next.
 func buildGrowingLagSymptom(f *Membership, group *diagnose.Group, trend lagTrend) facts.Symptom {
 	growth := fmt.Sprintf("That is %s more than %s ago.", say.Count(trend.Growth), say.Ago(trend.Span))
 	cite := facts.Cite(diagnose.PathOfGroup(group.ID, "lag"), trend.describeGrowth(), group.LagReading)

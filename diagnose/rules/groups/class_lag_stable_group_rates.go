@@ -65,7 +65,7 @@ func describeShift(shift timeline.Shift, outcome *diagnose.Outcome, group *diagn
 	)
 }
 
-// findOnlyTopic names the topic of a group that reads one.
+// findOnlyTopic returns the name of the group's topic, if the group reads exactly one.
 func findOnlyTopic(g *diagnose.Group) (string, bool) {
 	if len(g.Progress.Topics) != 1 {
 		return "", false

@@ -62,8 +62,9 @@ func judgeNearEvictions(f *Membership) []diagnose.Outcome {
 	return outcomes
 }
 
-// judgeNearEviction names the consumer that came closest to a timeout. It answers No only if all timeouts are known,
-// and not merely assumed to be the defaults. isJudged is false if there is no answer.
+// judgeNearEviction warns if a consumer's own metrics show that a slow poll or a GC pause came close to getting it
+// evicted. The answer is No only if the consumers' timeouts are known, and not merely assumed to be the defaults. If it
+// can say neither Yes nor No, isJudged is false and the group gets no answer.
 func (s *groupHistory) judgeNearEviction() (_ diagnose.Outcome, isJudged bool) {
 	processes := s.listMemberProcesses()
 	canExclude := len(processes) > 0 && len(s.losses) == 0 // the metrics of the present members say nothing about lost ones
@@ -103,15 +104,17 @@ func (s *groupHistory) judgeNearEviction() (_ diagnose.Outcome, isJudged bool) {
 	}
 }
 
-// memberTimeout is a timeout of a present member. If isKnown is false, length is Java's default.
+// memberTimeout is the max.poll.interval.ms or the session timeout of a present member. If isKnown is false, the real
+// value wasn't read, and length is Java's default.
 type memberTimeout struct {
 	setting string
 	length  time.Duration
 	isKnown bool
 }
 
-// readTimeouts returns a member's max.poll.interval.ms and session timeout. It takes the rebalance timeout for the
-// former. That is right for Java, which is the only client that exports the metrics to compare them with.
+// readTimeouts returns a member's max.poll.interval.ms and session timeout. Kafka doesn't record max.poll.interval.ms,
+// so the member's rebalance timeout stands for it. The two are equal in Java, which is the only client whose poll
+// metrics the bot reads.
 func (s *groupHistory) readTimeouts(memberID string) (pollLimit, session memberTimeout) {
 	member := s.mergeMember(memberID, len(s.listings)-1)
 	pollLimitMS := member.RebalanceTimeoutMS
@@ -134,22 +137,24 @@ type nearMiss struct {
 	timeout memberTimeout
 }
 
-// exceeds reports whether the stall took more than a share of the timeout. One that outlasted a known timeout was no
-// near miss.
+// exceeds reports whether the slow poll or GC pause used up more than the given share of its timeout, such as half. It
+// is false if it outlasted a known timeout, since the timeout then ran out and wasn't narrowly missed.
 func (m nearMiss) exceeds(share float64) bool {
 	ranOut := m.timeout.isKnown && m.stall.took >= m.timeout.length
 
 	return m.stall.took > m.timeout.share(share) && !ranOut
 }
 
-// isClearlyWithin reports whether the stall was measured, and took at most a share of a known timeout.
+// isClearlyWithin reports whether the consumer was certainly not close to an eviction: its slow poll or GC pause was
+// measured, its timeout is known, and at most the given share of that timeout was used up.
 func (m nearMiss) isClearlyWithin(share float64) bool {
 	return m.timeout.isKnown && !m.stall.seenAt.IsZero() && m.stall.took <= m.timeout.share(share)
 }
 
 func (m nearMiss) usedShare() float64 { return m.stall.took.Seconds() / m.timeout.length.Seconds() }
 
-// buildWarning builds the finding about the closest of the near misses.
+// buildWarning builds the finding that warns of a coming eviction. Each of the misses is a slow poll or a GC pause of
+// one consumer, and the finding describes the one that used up most of its timeout.
 func (s *groupHistory) buildWarning(misses []nearMiss) diagnose.Outcome {
 	slices.SortStableFunc(misses, func(a, b nearMiss) int { return cmp.Compare(b.usedShare(), a.usedShare()) })
 	closest := misses[0]
@@ -213,7 +218,8 @@ func (m nearMiss) describeStall() string {
 	}
 }
 
-// describe says who stalled, and when.
+// describe returns the card's sentence that names the consumer with the slow poll or GC pause, and says when it was
+// working again, or that it is still a member.
 func (m nearMiss) describe() string {
 	who := "Consumer " + m.process.client.ClientID
 	if m.process.host != "" {

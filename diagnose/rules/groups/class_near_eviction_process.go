@@ -18,7 +18,8 @@ import (
 // goneAfter is how long a process may go unscraped, as in a long pause, and still count as running.
 const goneAfter = 2 * time.Minute
 
-// memberProcess is the scraped process of a present member.
+// memberProcess is a consumer process whose metrics Prometheus scrapes, together with the present group member that it
+// runs.
 type memberProcess struct {
 	client *diagnose.Client
 	host   string
@@ -33,7 +34,8 @@ type memberProcess struct {
 	windowFrom, joined time.Time
 }
 
-// listMemberProcesses returns the running processes that can be tied to the group.
+// listMemberProcesses returns the consumer processes that Prometheus is still scraping, and that can be matched to a
+// present member of this group by client id and host.
 func (s *groupHistory) listMemberProcesses() []memberProcess {
 	evidence := s.facts.Evidence
 	if !evidence.ClientsReading.Usable() || len(s.listings) == 0 || s.group.Protocol == "share" {
@@ -90,9 +92,12 @@ func normalizeHost(host string) string {
 	return host
 }
 
-// findMemberOf returns the present member that belongs to a scraped client id and host. processes is how many scraped
-// processes have that key. Another group may use the same client id, even on the same host. So this group needs at
-// least that many matching members, unless the client id contains this group's name.
+// findMemberOf returns the group's present member that a scraped consumer process runs. key is the process's client id
+// and host, and processes is how many scraped processes have both in common.
+//
+// A consumer of another group may have the same client id, even on the same host. So a match counts only if this group
+// has at least as many members with that key as there are processes. A default Java client id, such as
+// consumer-orders-1, contains the group's name and so matches in any case.
 func (s *groupHistory) findMemberOf(key processKey, processes int) (_ diagnose.RecordMember, found bool) {
 	var sameID, sameHost []diagnose.RecordMember
 	for _, member := range s.listings[len(s.listings)-1].Members {
@@ -126,8 +131,8 @@ func isDefaultClientID(clientID, group string) bool {
 	return hasPrefix && err == nil
 }
 
-// findEarliestJoin returns the earliest moment at which a present member can have joined. It is zero if every member
-// list has the member.
+// findEarliestJoin returns the earliest moment at which a present member can have joined. It is zero if even the
+// group's oldest known member list has the member, so that its join wasn't seen.
 func (s *groupHistory) findEarliestJoin(memberID string) time.Time {
 	for _, listed := range slices.Backward(s.listings) {
 		if !listed.Has(memberID) {
@@ -138,7 +143,8 @@ func (s *groupHistory) findEarliestJoin(memberID string) time.Time {
 	return time.Time{}
 }
 
-// stallKind is what held a process up. The playbook has a branch for each.
+// stallKind is what kept a consumer from polling, such as a slow poll or a GC pause. The playbook has different steps
+// for each kind.
 type stallKind string
 
 const (
@@ -151,15 +157,16 @@ const (
 type processStall struct {
 	kind stallKind
 	took time.Duration
-	// seenAt is the scrape that first showed it.
+	// seenAt is the time of the first scrape that showed the slow poll or the pause.
 	seenAt time.Time
 	// missedScrape says that the process answered no scrape during the stall, so the whole process stood still.
 	missedScrape bool
 	cites        []diagnose.Citation
 }
 
-// counts reports whether a stall ended in the window, and began after the member joined. An earlier stall may have
-// evicted the process, and was then no near miss.
+// counts reports whether a slow poll or a GC pause, which ended at seenAt, is relevant for a warning. It must have
+// ended in the window, and have begun after the process joined the group. A pause from before the join may have got the
+// process evicted, which is then no narrow escape.
 func (p memberProcess) counts(seenAt time.Time, took time.Duration) bool {
 	return seenAt.After(p.windowFrom) && !seenAt.Add(-took).Before(p.joined)
 }
@@ -204,9 +211,11 @@ func inUnit(value float64, unit time.Duration) time.Duration {
 	return time.Duration(max(0, value) * float64(unit))
 }
 
-// findLongestGCPause returns the longest single GC pause that took more than over. The GC counters show only the total
-// between two scrapes, which may also be many short collections. It counts as one pause if a poll was delayed as long,
-// and either the process missed a scrape, or it collected far less before and after.
+// findLongestGCPause returns the process's longest single GC pause that took more than over.
+//
+// The JVM's counters show only the total GC time between two scrapes, which may also be many short collections. So that
+// time counts as one pause only if the consumer didn't poll for as long. Also, the process must have missed a scrape,
+// or have spent far less time on GC in the scrape intervals before and after.
 func (p memberProcess) findLongestGCPause(over time.Duration) (longest processStall) {
 	usualGap := p.findScrapeInterval()
 
@@ -239,7 +248,8 @@ func (p memberProcess) findLongestGCPause(over time.Duration) (longest processSt
 	return longest
 }
 
-// findScrapeInterval returns the shortest time between two scrapes, since pauses may have cost most of the others.
+// findScrapeInterval estimates how often Prometheus scrapes the process. It takes the shortest time between two scrapes
+// and not the median, since a process that often pauses may have missed most of its scrapes.
 func (p memberProcess) findScrapeInterval() (shortest time.Duration) {
 	for i := 1; i < len(p.scrapes); i++ {
 		if gap := p.scrapes[i].Sub(p.scrapes[i-1]); shortest == 0 || gap < shortest {
@@ -250,7 +260,8 @@ func (p memberProcess) findScrapeInterval() (shortest time.Duration) {
 	return shortest
 }
 
-// measurePollAt returns the longest time without a poll that a scrape shows.
+// measurePollAt returns the consumer's longest time without a poll according to one scrape. That is the larger of its
+// gauges time-between-poll-max and last-poll-seconds-ago.
 func (p memberProcess) measurePollAt(scraped time.Time) time.Duration {
 	longestPoll := inUnit(p.readGaugeAt(diagnose.SignalPollMax, scraped), time.Millisecond)
 	sinceLastPoll := inUnit(p.readGaugeAt(diagnose.SignalLastPoll, scraped), time.Second)
@@ -258,7 +269,8 @@ func (p memberProcess) measurePollAt(scraped time.Time) time.Duration {
 	return max(longestPoll, sinceLastPoll)
 }
 
-// readGaugeAt returns a gauge's value in one scrape, 0 without any.
+// readGaugeAt returns the value that one of the process's gauges had in the scrape at the given time. That is the
+// highest value if the gauge has several series, and 0 if it has none.
 func (p memberProcess) readGaugeAt(signal diagnose.Signal, scraped time.Time) (highest float64) {
 	byTime := func(sample diagnose.Sample, t time.Time) int { return sample.T.Compare(t) }
 
@@ -282,8 +294,8 @@ func (p memberProcess) findPollSignal() diagnose.Signal {
 	return diagnose.SignalLastPoll
 }
 
-// measureLongestCollector returns the most time that one kind of collection took between a scrape and the one before
-// it. It is 0 where that isn't known.
+// measureLongestCollector returns the time that the JVM's busiest garbage collector took between the scrape with the
+// given index and the scrape before. It is 0 if that isn't known.
 func (p memberProcess) measureLongestCollector(scrape int) (longest time.Duration) {
 	if scrape < 1 || scrape >= len(p.scrapes) {
 		return 0

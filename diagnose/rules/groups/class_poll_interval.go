@@ -66,7 +66,8 @@ func describeSlowBatch(l *loss, n int) clause {
 	return clause{itOrThey(n), l.fillPlaceholders("exceeded max.poll.interval.ms ({poll})")}
 }
 
-// noteLeaveUnknown returns an entry for Outcome.Missing if it is unknown whether the member sent LeaveGroup.
+// noteLeaveUnknown returns a note for the finding's list of missing evidence, if it is unknown whether the member sent
+// LeaveGroup.
 func noteLeaveUnknown(l *loss) []string {
 	if l.leave.answer != diagnose.Unknown || l.leave.why == "" {
 		return nil
@@ -74,7 +75,8 @@ func noteLeaveUnknown(l *loss) []string {
 	return []string{l.describeMissingLog() + "whether it sent LeaveGroup is open (" + l.leave.why + ")"}
 }
 
-// noteRejoinUnknown returns an entry for Outcome.Missing while the member's return is awaited.
+// noteRejoinUnknown returns a note for the finding's list of missing evidence, if only the member's return could show
+// that its process survived, and it isn't back yet.
 func noteRejoinUnknown(l *loss) []string {
 	if !l.awaitsRejoin() {
 		return nil
@@ -82,17 +84,19 @@ func noteRejoinUnknown(l *loss) []string {
 	return []string{"whether it will rejoin"}
 }
 
-// awaitsRejoin reports whether the finding has to wait for the member's return to show that its process survived. A
-// poll timeout in the member's log shows that too, unless a log is the only evidence.
+// awaitsRejoin reports whether it is still open if the member's process survived, so that the finding should wait for
+// the member to rejoin. A poll timeout in the member's log also shows that the process survived, provided that Kafka
+// shows the loss too.
 func (l *loss) awaitsRejoin() bool {
 	return l.rejoin == nil && (l.isFromLogOnly() || !l.logsPollLimit())
 }
 
-// cantHavePolledLate reports whether the member has no max.poll.interval.ms, or went before that can have run out.
+// cantHavePolledLate reports whether a poll timeout is impossible: the member's library has no max.poll.interval.ms, or
+// the member went before that time can have run out.
 func (l *loss) cantHavePolledLate() bool { return l.lacksPollLimit() || l.pollDeadline().isTooEarly() }
 
-// leavesAtPollLimit reports whether the member may have a max.poll.interval.ms, and would leave when that runs out.
-// A static member only stops its heartbeats.
+// leavesAtPollLimit reports whether the member can be expected to send LeaveGroup when max.poll.interval.ms runs out.
+// It can't if its library has no such setting, or if it is a static member, which only stops its heartbeats.
 func (l *loss) leavesAtPollLimit() bool { return !l.lacksPollLimit() && !l.isStatic() }
 
 // surelyLeavesAtPollLimit reports whether the member's software is known to leave at a poll timeout.
@@ -100,10 +104,10 @@ func (l *loss) surelyLeavesAtPollLimit() bool {
 	return l.reactionToPollTimeout() == clientlib.PollTimerLeaves && !l.mayStaySilentAtPollLimit()
 }
 
-// outlastedBatchUnderKIP848 reports whether unread records waited for a KIP-848 member for a whole
-// max.poll.interval.ms, in which it finished no batch. This is needed because other signs fail under KIP-848: after a
-// poll timeout the member returns with its old id, just like a process that froze, and librdkafka even lets its session
-// run out.
+// outlastedBatchUnderKIP848 reports whether a KIP-848 member had unread records for a whole max.poll.interval.ms before
+// its drop, and finished no batch in that time. That points to a poll timeout. The usual signs of one fail under
+// KIP-848: the member returns with its old id, just like a process that froze, and librdkafka doesn't leave but lets
+// its session run out.
 func (l *loss) outlastedBatchUnderKIP848() bool {
 	if l.history.isClassic() || l.isStatic() {
 		return false
@@ -122,8 +126,9 @@ func (l *loss) outlastedBatchUnderKIP848() bool {
 	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && mayBeSameProcess
 }
 
-// matchesPollLimit reports whether a dynamic member that had committed went at its poll deadline, and not at its
-// session's.
+// matchesPollLimit reports whether the timing points to a poll timeout: the member was dropped one max.poll.interval.ms
+// after its last commit, and its session timeout doesn't explain that moment. It is false for a static member, and for
+// a member without a known commit.
 func (l *loss) matchesPollLimit() bool {
 	poll := l.pollDeadline()
 	if !poll.isDue() || !l.silence.known || l.isStatic() {
@@ -143,10 +148,10 @@ func (l *loss) matchesPollLimit() bool {
 	return l.wentAfterSessionDeadline() || (isExact && differsFromSession && !l.wasSilentForSession())
 }
 
-// leftAtBothDeadlines reports whether the member sent LeaveGroup at a moment when both its max.poll.interval.ms and its
-// session timeout ran out. Only a poll timeout makes a client send that request. A single counted request may be
-// another group's, so it must be known to be the member's, or the same must have happened at the client's previous or
-// next loss.
+// leftAtBothDeadlines reports whether the member left over a poll timeout, although its timing fits its session timeout
+// just as well, as when both are 30 s. Only a poll timeout makes a client send LeaveGroup, so that request decides. The
+// broker counts such requests for all its groups together. So the request must be known to be this member's, or the
+// same must have happened at the client's previous or next loss.
 func (l *loss) leftAtBothDeadlines() bool {
 	if !l.mayHaveLeftAtBothDeadlines() || l.sentNoLeave() || l.wentInDeploy() {
 		return false
@@ -197,15 +202,16 @@ func (l *loss) mayBeAiokafka() bool {
 	return l.timeWithoutProgress() > l.sessionTimeout() || (!l.isStatic() && l.outlivedSession())
 }
 
-// polledUntilSilent reports whether an aiokafka member committed new offsets until it fell silent, and was dropped one
-// session timeout later. Its polls were on time then.
+// polledUntilSilent reports whether an aiokafka member can't have had a poll timeout, although its max.poll.interval.ms
+// is unknown. It committed new offsets right up to its last commit, so it was still polling, and it was dropped one
+// session timeout later.
 func (l *loss) polledUntilSilent() bool {
 	return l.wasSilentForSession() && l.mayBeAiokafka() && l.timeWithoutProgress() <= l.silence.commitInterval
 }
 
-// stalledEquallyTwice reports whether an aiokafka client made no progress for equally long before two losses in a row,
-// and rejoined quickly in between. That points to its max.poll.interval.ms, which aiokafka doesn't send to Kafka. A
-// deploy or a job wouldn't repeat so exactly.
+// stalledEquallyTwice reports whether an aiokafka client was lost twice in a row, each time after equally long without
+// progress, and rejoined quickly in between. aiokafka doesn't send its max.poll.interval.ms to Kafka, so this
+// repetition stands in for a comparison with that limit. A deploy or a batch job wouldn't repeat so exactly.
 func (l *loss) stalledEquallyTwice() bool {
 	if !l.mayBeAiokafka() || l.sentNoLeave() {
 		return false
@@ -227,8 +233,9 @@ func (l *loss) stalledEquallyTwice() bool {
 	})
 }
 
-// pollLimit is the member's max.poll.interval.ms, or 0 if that isn't known. aiokafka doesn't send its limit to Kafka,
-// so for that library it is the default if the drop matches the default, and otherwise 0.
+// pollLimit is the member's max.poll.interval.ms, or 0 if that isn't known. Most clients send it to Kafka as their
+// rebalance timeout, but aiokafka doesn't. For aiokafka the result is the default of 5 minutes if the member was
+// dropped that long after its last poll, and otherwise 0.
 func (l *loss) pollLimit() time.Duration {
 	switch {
 	case l.defaultPollDeadline().isDue():
@@ -239,9 +246,9 @@ func (l *loss) pollLimit() time.Duration {
 	return l.rebalanceTimeout()
 }
 
-// mayHaveLeftAtPollLimit reports whether the member's max.poll.interval.ms may have run out, and a LeaveGroup request
-// was counted that may be its own. A client that leaves forgets its member id, so its return looks like that of a new
-// process.
+// mayHaveLeftAtPollLimit reports whether the member may have left over a poll timeout: the timing allows that, and the
+// coordinator counted a LeaveGroup request that may be the member's. A client that leaves forgets its member id, so its
+// return must then not be mistaken for a new process.
 func (l *loss) mayHaveLeftAtPollLimit() bool {
 	mayHaveSentLeave := l.history.isClassic() && l.leave.n > 0 && l.leavesAtPollLimit()
 	if !mayHaveSentLeave || l.rebalanceTimeout() == 0 {
@@ -253,8 +260,9 @@ func (l *loss) mayHaveLeftAtPollLimit() bool {
 	return poll.isDue() || (l.silence.known && !poll.isTooEarly())
 }
 
-// mayStillBeInBatch reports whether the member may have gone at its poll limit. It then stays away until its batch
-// ends, however long that takes, so a long absence is no sign that it died.
+// mayStillBeInBatch reports whether the member may have left over a poll timeout, and may still be working on its
+// batch. Such a consumer rejoins only when the batch ends, however long that takes. So a long absence is no sign that
+// it died.
 func (l *loss) mayStillBeInBatch() bool {
 	if l.matchesPollLimit() {
 		return true
@@ -266,8 +274,8 @@ func (l *loss) mayStillBeInBatch() bool {
 	return l.hasBusySilence() && isPastSession && mayHaveLeft && !l.pollDeadline().isTooEarly()
 }
 
-// hasPollTimeoutAfterCommit reports whether a member that had committed, and so had finished joining, exceeded its
-// poll limit.
+// hasPollTimeoutAfterCommit reports whether any of the group's members had a poll timeout after it had committed. Such
+// a member had certainly finished joining, so its trouble wasn't a missing SyncGroup.
 func (s *groupHistory) hasPollTimeoutAfterCommit() bool {
 	return slices.ContainsFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		return l.silence.known && l.decision.is(diagnose.PollInterval)

@@ -10,7 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// batchSpecs are the facts of a cause that evicts for a slow batch.
+// batchSpecs declares the facts that a finding gives its playbook if a slow batch got members evicted. They are the
+// facts of every finding about lost members, and further ones such as the slowest batch and the backlog.
 func batchSpecs() []diagnose.FactSpec {
 	return append(lossSpecs(),
 		syncDueSpec(),
@@ -134,7 +135,9 @@ func (l *loss) stoppedWithAllOthers() bool {
 	return len(stops) > 1 && stops[len(stops)-1].Before(l.droppedAfter) && stops[len(stops)-1].Sub(stops[0]) <= time.Minute
 }
 
-// addLongestPoll adds the longest late poll, by the members' logs and by the metrics of the last one lost.
+// addLongestPoll adds the fact longest_poll_seconds, which is the longest time between two polls that exceeded
+// max.poll.interval.ms. The time comes from the members' logs, or from the client metrics of last, the member that was
+// lost last.
 func (lost lossScope) addLongestPoll(values *facts.Values, last *loss) {
 	longest := lost.measureLoggedPoll()
 	if last.client.longestPoll > cmp.Or(last.pollLimit(), defaultPollLimit) {
@@ -146,7 +149,8 @@ func (lost lossScope) addLongestPoll(values *facts.Values, last *loss) {
 	}
 }
 
-// addPollTimes adds what is known of the member's late poll, and of the limit that has applied since.
+// addPollTimes adds facts about a poll timeout: when the member last polled, whether it had committed before that, and
+// the group's new max.poll.interval.ms if somebody has raised it since.
 func (l *loss) addPollTimes(values *facts.Values) {
 	if l.pollLimit() == 0 {
 		return

@@ -25,8 +25,9 @@ var pollIntervalStatic = lossCause{
 	missing:         noteRejoinUnknown,
 }
 
-// staticExceededPollLimit reports whether a static member went at its poll deadline, while its heartbeats or its
-// metrics show that the process ran.
+// staticExceededPollLimit reports whether a static member was evicted for a poll timeout. At max.poll.interval.ms such
+// a member only stops its heartbeats, so it must have been dropped one session timeout after that. Its heartbeats or
+// its metrics must also show that the process was running meanwhile.
 func (l *loss) staticExceededPollLimit() bool {
 	if !l.isStatic() || l.hadNothingToReadAt(l.droppedBy.Add(-l.rebalanceTimeout())) {
 		return false

@@ -25,7 +25,8 @@ var processGone = lossCause{
 	missing:       noteProcessEndUnknown,
 }
 
-// noteProcessEndUnknown returns an entry for Outcome.Missing unless the pod shows how the process ended.
+// noteProcessEndUnknown returns a note for the finding's list of missing evidence, which says that the reason for the
+// process's end is unknown. It returns none if Kubernetes shows how the member's pod ended.
 func noteProcessEndUnknown(l *loss) []string {
 	switch l.pod.ended {
 	case diagnose.Yes:

@@ -34,7 +34,8 @@ var processReplaced = lossCause{
 	},
 }
 
-// citeEarlySuccessor cites the listing which shows that a new consumer came before the member timed out.
+// citeEarlySuccessor returns the evidence that a new process of the same client joined before the lost member's session
+// had run out, such as a member list that has both.
 func citeEarlySuccessor(l *loss) []diagnose.Citation {
 	for _, listed := range l.history.listings {
 		if l.successor != "" && listed.Has(l.member.ID) && listed.Has(l.successor) {
@@ -52,8 +53,9 @@ func citeEarlySuccessor(l *loss) []diagnose.Citation {
 	return nil
 }
 
-// wasTakenOver reports whether a new process of the same client joined before this member was dropped, and the
-// old one neither left nor used its id again.
+// wasTakenOver reports whether the member's process ended without a LeaveGroup, and a new process of the same client
+// joined before the old session ran out. A killed pod that restarts quickly does that. The old member id must not have
+// been used after the drop, since the old process would then still be alive.
 func (l *loss) wasTakenOver() bool {
 	if !l.oldIDCountsAsUnused() || l.sentLeave() || l.staticExceededPollLimit() {
 		return false
@@ -74,9 +76,10 @@ func (l *loss) wasTakenOver() bool {
 	return l.wasSwappedInOneRecord() && l.sentNoLeave() && wasSilentLongEnough
 }
 
-// oldIDCountsAsUnused reports whether the member's old id can be taken as unused after the drop, which means that its
-// process ended. Normally the coordinator's UNKNOWN_MEMBER_ID counters show that. If they weren't read or other groups
-// raise them, a successor that joined before the drop is taken as the evidence.
+// oldIDCountsAsUnused reports whether the member's process can be taken to have sent no request after the drop, which
+// means that it ended. The coordinator would answer such a request with UNKNOWN_MEMBER_ID, so its count of that error
+// normally decides. If the count wasn't read or other groups raise it too, the evidence is that a new member of the
+// same client joined before the drop.
 func (l *loss) oldIDCountsAsUnused() bool {
 	if l.oldIDUse.answer != diagnose.Unknown {
 		return !l.usedOldID()
@@ -90,13 +93,15 @@ func (l *loss) oldIDCountsAsUnused() bool {
 	return l.history.noisyErrors && hasOwnSuccessor
 }
 
-// wasSwappedInOneRecord reports whether the record that dropped the member has a new one of the same client.
+// wasSwappedInOneRecord reports whether one and the same rebalance dropped the member and added a new member id of the
+// same client, so that a single group record shows both.
 func (l *loss) wasSwappedInOneRecord() bool {
 	return l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
 }
 
-// wentAtSessionEnd reports whether the member was dropped one session timeout after its last commit. Unlike
-// wasSilentForSession, it also works for a member that lived too briefly to show its commit interval.
+// wentAtSessionEnd reports whether the member was dropped one session timeout after its last commit. It also holds for
+// a member that was in the group too briefly to show how often it commits, such as a process that crashes soon after
+// its start.
 func (l *loss) wentAtSessionEnd() bool {
 	if l.wasSilentForSession() {
 		return true
@@ -110,12 +115,12 @@ func (l *loss) wentAtSessionEnd() bool {
 	return l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
 }
 
-// findWaitingSuccessor looks for a member of the same client that joined while this member's session was running out,
-// and notes it as the successor. That must be another process, since a process that froze takes a new id only after its
-// eviction.
+// findWaitingSuccessor sets l.successor to a new member of the same client that joined while this member's session was
+// running out. Such a member must be a new process, since a process that froze takes a new id only after its eviction.
 //
-// No record of a classic group lists both members. Without snapshots, the only sign is that the other members were
-// already waiting in a rebalance when the session ended.
+// In a classic group the newcomer's rebalance waits for the old session to end, so no group record lists both members.
+// Only snapshots do. Without snapshots, the sign is that the other members had stopped committing before the drop,
+// because they were already waiting in that rebalance.
 func (l *loss) findWaitingSuccessor() {
 	stalledForSession := l.stall.isSampled && !l.wentAmidLeaderStall() && l.likelySessionDeadline().isDue()
 	if l.lastListing < 0 || (!l.wentAtSessionEnd() && !stalledForSession) {
@@ -154,8 +159,9 @@ func (l *loss) othersWaitedForDrop() bool {
 	return !overdue.IsZero() && l.droppedBy.Sub(overdue) > defaultHeartbeat
 }
 
-// forgetReturnsOfReplaced clears the rejoin of each member that a successor had replaced before its drop. A later new
-// member of that client replaces the successor, and isn't this member coming back.
+// forgetReturnsOfReplaced corrects the losses in which a new process had already replaced the member before its drop.
+// Suppose process B replaces A, and later C replaces B. All three have the same client id, so C's join was taken for
+// A's return. This clears that rejoin of A.
 func (s *groupHistory) forgetReturnsOfReplaced() {
 	for _, l := range s.losses {
 		if l.successorWaited && l.wasReplaced() {
@@ -180,9 +186,9 @@ func (l *loss) wasReplacedWhileHung() bool {
 	return hasSuccessor && hung && !endedByItself
 }
 
-// wasReplacedLikeOthers reports whether the member came back as a new process within minutes of another member's
-// replacement. It was then part of the same deploy, and its new process only started too slowly to join before the
-// drop.
+// wasReplacedLikeOthers reports whether the member's loss was part of a deploy, although its new process joined only
+// after the drop. That is so if the client came back as a new process, within minutes of another member's replacement
+// by a new process. This member's new process then only started more slowly.
 func (l *loss) wasReplacedLikeOthers() bool {
 	showsNewProcess := l.oldIDUse.answer == diagnose.No || l.rejoinedFromOtherHost()
 

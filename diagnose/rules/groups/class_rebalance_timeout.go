@@ -61,8 +61,9 @@ var rebalanceTimeout = lossCause{
 	},
 }
 
-// blockedRebalance reports whether the member kept sending heartbeats but didn't rejoin: snapshots list it in a
-// rebalance for longer than its session timeout, and that rebalance can have lasted its rebalance timeout.
+// blockedRebalance reports whether the member held up a rebalance, by sending heartbeats without rejoining. Snapshots
+// must list it during the rebalance for longer than its session timeout, which proves the heartbeats. And the rebalance
+// must have lasted about as long as the member's rebalance timeout.
 func (l *loss) blockedRebalance() bool {
 	timeout := l.rebalanceTimeout()
 	if timeout <= 0 || l.wait.listedFor <= l.sessionTimeout()+clockSkew {
@@ -76,14 +77,15 @@ func (l *loss) blockedRebalance() bool {
 	return l.wait.most >= timeout-pollSlack
 }
 
-// committedWithinRebalanceTimeout reports whether the member's last commit is too recent for a rebalance to have
-// waited its whole timeout for it.
+// committedWithinRebalanceTimeout reports whether the member committed less than one rebalance timeout before its drop.
+// A member that misses a rebalance has normally been stuck for that whole timeout, so such a commit speaks against that
+// cause.
 func (l *loss) committedWithinRebalanceTimeout() bool {
 	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.lastCommitDelay()
 }
 
-// rebalanceWasShort reports whether snapshots or the survivors' commits show that the rebalance took less than
-// the member's rebalance timeout.
+// rebalanceWasShort reports whether the rebalance that dropped the member took less than its rebalance timeout, by
+// snapshots or by the other members' commits. The member then wasn't dropped for missing that timeout.
 func (l *loss) rebalanceWasShort() bool {
 	if l.wait.begun && l.wait.most < l.rebalanceTimeout()-watcherInterval {
 		return true
@@ -100,8 +102,9 @@ func (l *loss) rebalanceWasShort() bool {
 	return survivorsRejoinedSoon && !snapshotsShowLongWait
 }
 
-// wentWithoutRebalanceWait reports whether a member with an unknown rebalance timeout was in a settled group in one
-// snapshot, and gone in the next.
+// wentWithoutRebalanceWait reports whether no rebalance can have waited long for the member: one snapshot shows it in a
+// group that isn't rebalancing, and it was gone seconds later. It applies only if the member's rebalance timeout is
+// unknown.
 func (l *loss) wentWithoutRebalanceWait() bool {
 	if l.rebalanceTimeout() > 0 || l.lastListing < 0 {
 		return false
@@ -110,9 +113,9 @@ func (l *loss) wentWithoutRebalanceWait() bool {
 	return l.history.listings[l.lastListing].IsSettled() && l.droppedBy.Sub(l.droppedAfter) <= exactWithin
 }
 
-// beganItsRebalance reports whether the member's own loss is the only visible reason for the rebalance that dropped it.
-// Nobody else joined or left, and nothing shows the group waiting before. The member then didn't miss a rebalance
-// timeout.
+// beganItsRebalance reports whether the member's own departure started the rebalance in which it was dropped. Nobody
+// else joined or left, and nothing shows the group waiting before. So there was no earlier rebalance whose timeout the
+// member could have missed.
 func (l *loss) beganItsRebalance() bool {
 	if !l.history.isClassic() || l.record < 1 {
 		return false
@@ -126,8 +129,9 @@ func (l *loss) beganItsRebalance() bool {
 	return !wasAwaited && !l.history.compareRecords(l.record).hasNewMember
 }
 
-// wasAwaitedByNewcomers reports whether the group record that dropped the member lists only new members. Those joined
-// before the drop, and the records don't show for how long they had waited.
+// wasAwaitedByNewcomers reports whether the group record that dropped the member lists only new members. Those
+// newcomers may have been waiting for the member in a long rebalance. That can't be measured, since no record shows
+// when they sent their JoinGroup.
 func (l *loss) wasAwaitedByNewcomers() bool {
 	if l.record < 1 {
 		return false
@@ -142,11 +146,13 @@ func (l *loss) wasAwaitedByNewcomers() bool {
 // about one rebalance timeout after it began.
 func (l *loss) wentAtRebalanceDeadline() bool { return l.listedRebalanceDeadline().isDue() }
 
-// workedThroughRebalance recognises how a Sarama group looks when one member misses a rebalance. That member keeps
-// committing until the rebalance times out. The others have given up their JoinGroup after 30 s (Net.ReadTimeout), so
-// that generation gets no record, and the next record comes one session timeout later.
+// workedThroughRebalance reports whether the member kept committing while a rebalance timed out on it, as happens with
+// Sarama. The other members give up their JoinGroup after 30 s (Net.ReadTimeout), so that generation gets no record in
+// __consumer_offsets. The next record comes one session timeout after the member's last commit, which makes the loss
+// look like an expired session.
 //
-// If no other member's commits show the wait, the library must be Sarama, or have its rebalance timeout.
+// The other members' commits must show that they waited. If there are no such commits, the library must be Sarama, or
+// be unknown and have Sarama's default rebalance timeout of 60 s.
 func (l *loss) workedThroughRebalance() bool {
 	if !l.skippedGeneration() || l.sentLeave() {
 		return false
@@ -173,8 +179,9 @@ func (l *loss) workedThroughRebalance() bool {
 	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && mayBeSarama
 }
 
-// blockedOthersRebalance reports whether the commits show the group waiting for this member, in a rebalance that
-// its loss didn't cause.
+// blockedOthersRebalance reports whether the member held up a rebalance that something else had started, such as
+// another member's join. The sign is that nobody in the group committed for one rebalance timeout before the member's
+// drop.
 func (l *loss) blockedOthersRebalance() bool {
 	return l.commitsShowBlockedRebalance() && l.rebalanceBeganBeforeLoss()
 }
@@ -205,8 +212,9 @@ func (l *loss) leftAfterRebalanceTimeout() bool {
 	return committedWithinTimeout && sawMostOfWait
 }
 
-// timeSinceRevokeRequest is the time from the request that a KIP-848 member give up partitions to its drop. It is 0
-// if there was no such request.
+// timeSinceRevokeRequest returns how long before its drop the coordinator had asked a KIP-848 member to give up
+// partitions. It is 0 if no such request was pending. known is false if the group's records don't show the member's
+// state.
 func (l *loss) timeSinceRevokeRequest() (elapsed time.Duration, known bool) {
 	member, i := l.findLastKIP848State()
 	switch {
@@ -219,12 +227,14 @@ func (l *loss) timeSinceRevokeRequest() (elapsed time.Duration, known bool) {
 	}
 }
 
-// missedRevokeDeadline reports whether the member was fenced for not giving up partitions in time.
+// missedRevokeDeadline reports whether a KIP-848 member was dropped one rebalance timeout after it had been asked to
+// give up partitions, which is when the coordinator fences a member that hasn't done so.
 func (l *loss) missedRevokeDeadline() bool { return l.revokeDeadline().isDue() }
 
-// hadNothingToRevoke reports whether a KIP-848 member wasn't asked to give up partitions, or was asked less than a
-// session timeout before its drop. After a longer time the revocation may be the cause, since a callback that blocks
-// heartbeats, as in franz-go, lets the session expire.
+// hadNothingToRevoke reports whether a KIP-848 member's drop can't be due to a slow revocation of partitions. That is
+// so if the coordinator hadn't asked it to give up any, or had asked less than a session timeout before the drop. An
+// older request may be the cause: in franz-go a revoke callback that blocks also stops the heartbeats, and the session
+// expires.
 func (l *loss) hadNothingToRevoke() bool {
 	elapsed, known := l.timeSinceRevokeRequest()
 	if !known || l.missedRevokeDeadline() {

@@ -34,7 +34,8 @@ var removedByAdmin = lossCause{
 	},
 }
 
-// describeLeaveReasonCheck says where to read why a member left.
+// describeLeaveReasonCheck tells people in which log they can read why the member left. A classic coordinator logs the
+// reason too, but under KIP-848 only the client does.
 func describeLeaveReasonCheck(l *loss) string {
 	if !l.history.isClassic() {
 		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.",
@@ -51,8 +52,9 @@ func (l *loss) rejoinedAtOnce() bool {
 }
 
 // wasBackWithAllOthers reports whether all members of a classic group were dropped together right after a commit, and
-// one of them rejoined at once. Where the error counters don't tell, that points to a removal by an admin. A very quick
-// restart looks the same.
+// at least one rejoined at once. That points to an admin who removed them, although a very quick restart looks the
+// same. It applies only if the coordinator's count of UNKNOWN_MEMBER_ID errors, which is better evidence, gives no
+// answer.
 func (l *loss) wasBackWithAllOthers() bool {
 	allWentTogether := l.history.isClassic() && l.record >= 0 && l.together > 1 && l.survivors == 0
 	if !allWentTogether || !l.leftRightAfterCommit() || l.oldIDUse.answer != diagnose.Unknown {

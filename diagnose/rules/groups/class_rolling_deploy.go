@@ -44,15 +44,16 @@ var rollingDeploy = lossCause{
 	covers:        deployCovers,
 }
 
-// deployCovers reports whether a deploy explains a finding about the same group's rebalances. It doesn't if that
-// finding is provisional, as it is when the rebalances began before the restart.
+// deployCovers reports whether a finding about a deploy explains a finding about frequent rebalances of the same group.
+// It doesn't if the finding about rebalances is provisional. That happens when the rebalances began before the restart,
+// and the bot waits to see whether they go on after it.
 func deployCovers(_ *facts.Facts, deploy, rebalances diagnose.Finding) bool {
 	return deploy.Subject == rebalances.Subject && rebalances.Confidence != diagnose.Provisional
 }
 
-// keepDeployAsAlternative keeps a deploy as the last alternative if the member may have sent a LeaveGroup unseen, and a
-// deploy would then be possible. The request can be hidden because other groups' LeaveGroup requests raise the same
-// counter.
+// keepDeployAsAlternative adds a deploy to the possible causes of the loss, in the last place, if only a missing
+// LeaveGroup speaks against a deploy. On a coordinator whose other groups keep sending LeaveGroup requests, this
+// member's request can't be picked out. So the loss is weighed again as if the member had sent one.
 func (l *loss) keepDeployAsAlternative() {
 	decided := &l.decision
 	i := slices.IndexFunc(decided.assessments, func(a assessment) bool {
@@ -78,16 +79,17 @@ func (l *loss) keepDeployAsAlternative() {
 	}
 }
 
-// stalledBeforeLeaving reports whether the member stopped committing for a session timeout before it left, which
-// no deploy explains.
+// stalledBeforeLeaving reports whether the member had stopped committing for a session timeout before it left. A
+// consumer that a deploy closes commits until the end, so something else was wrong with this one.
 func (l *loss) stalledBeforeLeaving() bool {
 	stalledForSession := l.missedCommits() && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()
 
 	return stalledForSession || l.matchesSession()
 }
 
-// judgeDeploys answers whether members were restarted normally. That includes a static member that took over its
-// own instance id, unless somebody was lost before.
+// judgeDeploys answers, for each group that was asked about, whether members were restarted normally. A static member
+// that restarts within its session gets a new member id without a rebalance. That counts as a normal restart too,
+// unless the group had lost a member before.
 func judgeDeploys(f *Membership) []diagnose.Outcome {
 	return f.judgeEachGroup(func(past *groupHistory) diagnose.Outcome {
 		if _, churns := past.findSign(diagnose.SignChurn); churns {
@@ -104,8 +106,9 @@ func judgeDeploys(f *Membership) []diagnose.Outcome {
 	})
 }
 
-// hasOnlyStaticRestarts reports whether static members were replaced in place, while no member was lost before the
-// last of them and none was closed normally.
+// hasOnlyStaticRestarts reports whether the only departures to judge are static members whose instance id passed to a
+// new member id without a rebalance, as in a quick restart. It is false if the group lost a member before the last of
+// those restarts, or if any member closed normally.
 func (s *groupHistory) hasOnlyStaticRestarts() bool {
 	if len(s.replaced) == 0 {
 		return false
@@ -116,9 +119,9 @@ func (s *groupHistory) hasOnlyStaticRestarts() bool {
 	return !s.mayHaveLostMemberBy(last.droppedBy) && len(s.lossesDecidedFor(diagnose.RollingDeploy)) == 0
 }
 
-// finishDeploy completes the finding about members that closed normally. That is harmless only if the group is back at
-// its former size, or still has time to get there. After that time the answer is Unknown, and findMissingMembers
-// reports the missing members.
+// finishDeploy completes the finding about members that closed normally. Such closes are harmless only if the group is
+// back at its former size, or the grace period for a deploy isn't over yet. If members are still missing after that
+// period, the answer is Unknown, and [groupHistory.findMissingMembers] reports them.
 func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	last := decided[len(decided)-1]
 	past := last.history
@@ -215,7 +218,8 @@ func describePossibleRemoval(kind deployKind) (why, cost string) {
 // usualRestart is for how long a group whose consumers have all closed is taken to be in a deploy.
 const usualRestart = 2 * time.Minute
 
-// markDeployUnfinished rewrites the card of a deploy whose members aren't all back, and still have time.
+// markDeployUnfinished rewrites the card of a deploy while the group is still smaller than before, and makes the
+// finding provisional. grace is how long a deploy may take until its members count as missing.
 func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace time.Duration) {
 	present := s.countMembers()
 	before := s.countMembersBeforeDeploy()
@@ -245,9 +249,9 @@ func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace tim
 	outcome.Decides = "Whether the member count is back at " + say.Count(before) + " within " + say.Span(grace) + "."
 }
 
-// countMembersBeforeDeploy returns the group's size before a deploy, without the extra members that a rollout starts
-// before it closes the old ones. Such a rollout is recognised by its end: the group is back at an earlier size, with
-// none of the members that it had then.
+// countMembersBeforeDeploy returns the group's normal size before a deploy. A rollout may start new pods before it
+// closes the old ones, so that a group of 3 briefly has 4 members. The result is then 3. Such a rollout is recognised
+// by its end: the group is back at an earlier size, with none of the members that it had then.
 func (s *groupHistory) countMembersBeforeDeploy() int {
 	withSurge := s.countMembersBefore()
 
@@ -272,8 +276,8 @@ func (s *groupHistory) countMembersBeforeDeploy() int {
 	return withSurge
 }
 
-// keptSizeFrom reports whether the group kept the size of a listing for 30 s. A group that is starting up passes
-// through each size more quickly.
+// keptSizeFrom reports whether the group kept its number of members for 30 s, from the member list with the given index
+// on. That tells the group's normal size from a size that it only passed through while it started up.
 func (s *groupHistory) keptSizeFrom(index int) bool {
 	const betweenStarts = 30 * time.Second
 	first := s.listings[index]
@@ -315,8 +319,9 @@ func (s *groupHistory) measureLagGrowthSince(since time.Time) int64 {
 	return timeline.Of(s.facts, s.group).MeasureLagGrowthSince(since)
 }
 
-// judgeStaticRestart judges a static member whose member id changed without a rebalance. That is a normal
-// restart, unless the old process still runs and is fenced.
+// judgeStaticRestart answers whether a static member simply restarted, after its instance id passed to a new member id
+// without a rebalance. The answer is No if the coordinator answers the old process with FENCED_INSTANCE_ID, since two
+// processes then share the instance id.
 func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	restarted := newLossScope(s.replaced)
 	fenced := s.measureFencing()

@@ -13,7 +13,8 @@ import (
 // coordinator's count of FENCED_INSTANCE_ID errors tells them apart. This file recognises a plain restart without that
 // counter.
 
-// takeBackWithin is how long a supervisor may take to restart a fenced process, which then takes its id back.
+// takeBackWithin is how long a supervisor, such as Kubernetes, may take to restart a process that got
+// FENCED_INSTANCE_ID. The restarted process then takes its group.instance.id back from the other process.
 const takeBackWithin = timeline.MinStallTimeout
 
 // showsPlainRestarts reports whether the static members were simply restarted, and no second process competes for an

@@ -5,8 +5,8 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 // Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
 // names the timer, and lists the reasons.
 
-// silenceReason is why a member's heartbeats stopped. The playbooks also have a branch for "blocked", which this
-// package never reports.
+// silenceReason is why a member's heartbeats stopped, such as a GC pause or a network failure. The playbooks choose
+// their steps by it. They also have steps for the reason "blocked", which this package never reports.
 type silenceReason string
 
 const (
@@ -19,7 +19,8 @@ const (
 	reasonNetwork   silenceReason = "network"
 )
 
-// findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
+// findSilenceReason returns why the member's heartbeats stopped, such as a crash, a GC pause or CPU throttling, as far
+// as its metrics, its pod or its log show that.
 func (l *loss) findSilenceReason() silenceReason {
 	minSilence := l.minSilenceToExpire()
 
@@ -60,7 +61,8 @@ func listPauseReasons(l *loss, n int) []clause {
 	}
 }
 
-// findPauseReason returns the reason for which there is evidence, if any.
+// findPauseReason returns the card's phrase for why the heartbeats of n lost members stopped, such as "garbage
+// collection took too long". found is false if no evidence shows the reason.
 func (l *loss) findPauseReason(n int) (_ clause, found bool) {
 	reason := l.findSilenceReason()
 
@@ -89,7 +91,8 @@ func (l *loss) hasOpenReason() bool {
 	return l.decision.is(diagnose.SessionTimeout) && !found
 }
 
-// listClauses words a cause for this loss. A session timeout may have several reasons.
+// listClauses returns the phrases in which a card names this cause, such as "its process died", for n lost members.
+// Most causes have one phrase. A session timeout has one for each possible reason why the heartbeats stopped.
 func (w *lossCause) listClauses(l *loss, n int) []clause {
 	if w.Class == diagnose.SessionTimeout {
 		return listPauseReasons(l, n)
@@ -98,8 +101,9 @@ func (w *lossCause) listClauses(l *loss, n int) []clause {
 	return []clause{w.cause(l, n)}
 }
 
-// listOpenCauses words the decided cause and its alternatives for the card. It leaves out unlikely alternatives, which
-// only the card's thread shows.
+// listOpenCauses returns the phrases for all causes that the card names as possible for n lost members: the decided
+// cause first, and then its alternatives. It leaves out unlikely alternatives, which only the card's Slack thread
+// shows.
 func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clause {
 	causes := l.decision.lossCause.listClauses(l, n)
 
@@ -112,8 +116,9 @@ func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clau
 	return causes
 }
 
-// mayHaveOtherTimer reports whether an alternative names a different timeout than the decided cause does, and fits at
-// least as well as least.
+// mayHaveOtherTimer reports whether it is still open which timeout ended the membership. For example, the decided cause
+// is a session timeout, and a poll timeout is among the alternatives. Only alternatives that fit the clues at least as
+// well as the given level count.
 func (l *loss) mayHaveOtherTimer(least fit) bool {
 	for _, other := range l.decision.alternatives {
 		decided := l.decision.lossCause
@@ -128,15 +133,17 @@ func (l *loss) mayHaveOtherTimer(least fit) bool {
 	return false
 }
 
-// missedHeartbeats reports whether a session that ran out explains the loss better than any other timer does.
+// missedHeartbeats reports whether it is safe to say that the member's session expired, even if the reason is open. The
+// decided cause must be one that ends in a session timeout, and no cause with another timeout may fit as well.
 func (l *loss) missedHeartbeats() bool {
 	best := l.decision.assessmentOf(l.decision.class())
 
 	return best.timer == sessionTimer && !l.mayHaveOtherTimer(best.fit)
 }
 
-// fitsBothTimers reports whether the member is taken for dead, although its silence matches a poll timeout too. It is
-// no proof of death that the member stays away or gets restarted, because the same happens to a consumer that hangs.
+// fitsBothTimers reports whether the loss was decided as a dead process, although the time from the member's last
+// commit to its drop fits a poll timeout too. It is no proof of death that the member stays away or gets restarted,
+// because the same happens to a consumer that hangs.
 func (l *loss) fitsBothTimers() bool {
 	isPollTimeoutOpen := l.declaredPollLimit() > 0 && l.decision.assessmentOf(diagnose.PollInterval).fit >= possible
 	if !l.decision.is(diagnose.ProcessGone) || !isPollTimeoutOpen || !l.hasBusySilence() {

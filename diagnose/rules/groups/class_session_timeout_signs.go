@@ -48,7 +48,8 @@ func (l *loss) wentWithinSession() bool {
 	return l.history.isClassic() && l.sessionDeadline().isTooEarly()
 }
 
-// wasFencedAndReturned reports whether a KIP-848 member came back under an id that the coordinator had rejected.
+// wasFencedAndReturned reports whether the coordinator fenced a KIP-848 member, and the same process came back: a
+// request with the member's id was rejected after the drop, and the member then rejoined under that id.
 func (l *loss) wasFencedAndReturned() bool {
 	isBack := l.rejoin != nil && l.rejoin.sameID
 

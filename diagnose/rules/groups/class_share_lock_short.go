@@ -61,8 +61,9 @@ type expiredBatch struct {
 	records float64
 }
 
-// findExpiredBatches returns a partition's batches whose locks expired. Expiries within one lock duration are one
-// batch.
+// findExpiredBatches goes through the samples of a share partition's counter of expired acquisition locks, and groups
+// the expiries since from into batches. The records of a batch are locked together, so expiries within one lock
+// duration count as one batch.
 func findExpiredBatches(samples []diagnose.Sample, from time.Time, lock time.Duration) []expiredBatch {
 	var batches []expiredBatch
 
@@ -131,8 +132,10 @@ func judgeShareLock(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	}
 }
 
-// buildShareLockOutcome builds the finding about the expired batches of the partition with index worst. It works out
-// a lock duration and a batch size that would do.
+// buildShareLockOutcome builds the finding about a share group whose acquisition locks expire before its consumers
+// finish a batch, so that records are delivered again. worst is the index of the most affected partition in
+// group.Locks.Partitions, and batches are its expired batches. The finding proposes a longer lock and a smaller batch
+// that would avoid the expiries.
 func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBatch, lock time.Duration) diagnose.Outcome {
 	partition := group.Locks.Partitions[worst]
 	last := batches[len(batches)-1]
@@ -196,8 +199,8 @@ func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBa
 	return outcome
 }
 
-// medianBatchGap is the median time from one expired batch to the next. That is the time of a batch, since a consumer
-// takes the next when it is done with one.
+// medianBatchGap is the median time between the lock expiries of two consecutive batches. A consumer fetches its next
+// batch when it has finished one, so with a single consumer this is how long a batch takes to process.
 func medianBatchGap(batches []expiredBatch) time.Duration {
 	var gaps []time.Duration
 	for i := 1; i < len(batches); i++ {
@@ -209,7 +212,8 @@ func medianBatchGap(batches []expiredBatch) time.Duration {
 	return gaps[len(gaps)/2]
 }
 
-// shareSetting is a positive setting of the group, or the fallback where it was not read.
+// shareSetting returns a numeric setting of a share group. It returns the fallback if the setting wasn't read, or isn't
+// a positive number.
 func shareSetting(group *diagnose.Group, name string, fallback int) int {
 	setting := group.Settings[name]
 
@@ -221,7 +225,8 @@ func shareSetting(group *diagnose.Group, name string, fallback int) int {
 	return value
 }
 
-// hasSingleConsumer says that one consumer has the partition to itself.
+// hasSingleConsumer reports whether the partition is assigned to exactly one member of a share group, in which several
+// members may read the same partition.
 func hasSingleConsumer(group *diagnose.Group, partition diagnose.TopicPartition) bool {
 	state, _ := facts.State(group)
 	consumers := 0

@@ -113,7 +113,8 @@ func (l *loss) groupWaitedForAssignment() bool {
 	return l.history.isClassic() && waitedLongEnough && !isFollowerInDeploy
 }
 
-// assignmentWait is a time that the group spent in CompletingRebalance.
+// assignmentWait is a time that the group spent in the state CompletingRebalance, waiting for its leader to send the
+// assignment.
 type assignmentWait struct {
 	// length is the time from the first snapshot that shows this state to the last. The wait took at least that long.
 	length time.Duration
@@ -124,8 +125,8 @@ type assignmentWait struct {
 	at int
 }
 
-// findAssignmentWait is the longest time for which the group was seen in
-// CompletingRebalance before the drop while this member was in it.
+// findAssignmentWait returns the longest time for which snapshots show the group in CompletingRebalance, with this
+// member in it, before the member's drop. In that state the group waits for its leader to send the assignment.
 func (l *loss) findAssignmentWait() assignmentWait {
 	longest := assignmentWait{at: -1}
 	since := l.earliestWaitStart()
@@ -146,7 +147,8 @@ func (l *loss) findAssignmentWait() assignmentWait {
 	return longest
 }
 
-// spanAroundSnapshot is the time from the snapshot before listing i to the snapshot after it.
+// spanAroundSnapshot is the longest that the group can have been in the state which member list i shows. That is the
+// time from the last snapshot before that list to the first snapshot after it.
 func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
 	from := s.listings[i].From
 	to := s.listings[i].Until
@@ -167,7 +169,9 @@ func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
 	return to.Sub(from)
 }
 
-// earliestWaitStart is the earliest moment at which the group can have begun to wait for this member's assignment.
+// earliestWaitStart is how far back to look for a wait for the leader's assignment that may explain this loss. That is
+// the member's session timeout, its rebalance timeout and a further minute before the drop. If the rebalance timeout is
+// unknown, it is the start of the window.
 func (l *loss) earliestWaitStart() time.Time {
 	if l.rebalanceTimeout() == 0 {
 		return moment.Earlier(l.droppedBy, l.history.facts.From())
@@ -175,7 +179,9 @@ func (l *loss) earliestWaitStart() time.Time {
 	return l.droppedBy.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 }
 
-// countRebalanceInProgress counts REBALANCE_IN_PROGRESS on heartbeats since the group waited.
+// countRebalanceInProgress counts the heartbeats that the coordinator answered with REBALANCE_IN_PROGRESS around the
+// loss. They show that the followers were alive while they waited for the leader. The count is 0 if the errors may be
+// another group's.
 func (l *loss) countRebalanceInProgress() (float64, diagnose.Citation) {
 	coordinator := l.history.coordinator()
 	if coordinator == nil || l.history.noisyErrors {
@@ -190,8 +196,9 @@ func (l *loss) countRebalanceInProgress() (float64, diagnose.Citation) {
 	return heartbeats, coordinator.Cite(diagnose.SignalHeartbeat27, words)
 }
 
-// ledUnfinishedRebalance reports whether the member led a generation that has no record, so it never sent the
-// assignment, and nobody committed meanwhile.
+// ledUnfinishedRebalance reports whether the member was the group's leader and never sent its assignment. The
+// coordinator writes a generation's record only when the assignment arrives. So the signs are a generation that is
+// missing from __consumer_offsets, and that nobody committed in that time.
 func (l *loss) ledUnfinishedRebalance() bool {
 	if !l.skippedGeneration() || !l.wasGroupLeader() || l.sessionTimeout() == 0 {
 		return false
@@ -238,9 +245,9 @@ func (l *loss) wasNeverAssigned() bool {
 	return !slices.ContainsFunc(l.history.listings[first:l.dropListing+1], listing.IsSettled)
 }
 
-// wasRestartedInRebalance reports whether the member's client joined again and again from its host, in one rebalance
-// that still listed the member. A process that stalls sends no JoinGroup, so those were its successors. A single
-// newcomer may be a scale-up.
+// wasRestartedInRebalance reports whether the member's process was restarted at least twice during one rebalance, while
+// its old id was still listed. The sign is new members with its client id and host. A process that merely stalls sends
+// no JoinGroup, so it can't have added them. A single such newcomer may be a scale-up.
 func (l *loss) wasRestartedInRebalance() bool {
 	const minRestarts = 2
 
@@ -258,7 +265,8 @@ func (l *loss) wasRestartedInRebalance() bool {
 	return restarts >= minRestarts
 }
 
-// sawLeaderStall reports whether the group was seen to wait for an assignment that didn't come.
+// sawLeaderStall reports whether the group was seen to wait for an assignment that its leader didn't send. Either
+// snapshots show it stuck in CompletingRebalance, or the member was lost in a rebalance that never finished.
 func (l *loss) sawLeaderStall() bool {
 	return l.groupWaitedForAssignment() || (l.wentInUnfinishedRebalance() && !l.wasRestartedInRebalance())
 }
@@ -269,8 +277,8 @@ func (l *loss) wentInUnfinishedRebalance() bool {
 	return l.ledUnfinishedRebalance() || l.wasLostInEndlessRebalance()
 }
 
-// skippedGeneration reports whether the record that drops the member skips a generation: a rebalance never
-// ended, or two members joined at once.
+// skippedGeneration reports whether the generation of a classic group rose by more than one in the record that dropped
+// the member. A generation gets no record if its rebalance never finishes, or if two members join at once.
 func (l *loss) skippedGeneration() bool {
 	drop, isRecorded := l.history.membership.StepTo(l.record)
 	return isRecorded && l.history.isClassic() && drop.After.Generation-drop.Before.Generation > 1

@@ -39,8 +39,9 @@ func strayCommitsRule() diagnose.Rule {
 	}
 }
 
-// An evicted member's commits are rejected in one burst: it then gives up its id and rejoins at once. Those of a
-// client outside the group go on.
+// These limits tell an evicted member from a client that commits without being a member. The coordinator rejects the
+// commits of both. But an evicted member's rejections come in one burst, since it then gives up its id and rejoins,
+// while those of an outside client go on.
 const (
 	// maxBurstRejections is the most rejected commits for each partition that one eviction explains. A few commits may
 	// be under way when the first is rejected (measured: up to 3 for each partition).
@@ -109,8 +110,9 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	return []diagnose.Outcome{outcome}
 }
 
-// judgeRejectedCommitsFor is like judgeRejectedCommits, but answers Yes only if the rejections are likely to concern
-// the subject. The broker counts them for all its groups together.
+// judgeRejectedCommitsFor answers whether a broker keeps rejecting commits from a client that is no member, and whether
+// that concerns the subject, which is a group or the broker. The broker counts rejections for all its groups together.
+// So a group isn't blamed if its offsets show nothing wrong and the broker may have other groups.
 func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broker) diagnose.Outcome {
 	outcome := f.judgeRejectedCommits(broker)
 	if outcome.Answer != diagnose.Yes {
@@ -134,12 +136,14 @@ func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broke
 	}
 }
 
-// unknownWithoutLogs is the answer where only a log can tell whose commits were rejected.
+// unknownWithoutLogs returns the answer Unknown, with the note that logs are needed. A broker counts rejected commits
+// for all its groups together, so only a log can tell whose they were.
 func unknownWithoutLogs(because string) diagnose.Outcome {
 	return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: because}
 }
 
-// hasSingleGroup says that a coordinator is known to have a single group.
+// hasSingleGroup reports whether a broker is known to coordinate exactly one group, so that its error counters can only
+// be about that group.
 func (f *Membership) hasSingleGroup(broker int32) bool {
 	groups := f.countGroupsAt(broker)
 	return groups.Stable+groups.Hurt == 1
@@ -192,15 +196,17 @@ func (f *Membership) describeLockout(group *diagnose.Group, lockout facts.GroupE
 	return outcome
 }
 
-// strayCommitsCover reports whether a finding about stray commits explains another finding. It does only if it is about
-// a consumer that can no longer commit, and the other finding is about the same group.
+// strayCommitsCover reports whether a finding about rejected commits (cause) explains another finding (symptom), such
+// as growing lag. It does only if both are about the same group, and the commits are those of a consumer that uses
+// assign() and has been rejected since other consumers joined the group.
 func strayCommitsCover(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 	_, lockedOut := cause.Fact("topic")
 	return lockedOut && cause.Subject == symptom.Subject
 }
 
-// StrayUnseen is the answer where refused commits are not counted. Nothing else
-// shows them: no record, no log line of the broker, and the group stays Stable.
+// StrayUnseen returns the answer Unknown to whether a client commits without being a member, for a broker whose error
+// counters weren't read. Only those counters show rejected commits. They leave no record and no line in the broker's
+// log, and the group stays Stable.
 func StrayUnseen(broker string) diagnose.Outcome {
 	return diagnose.Outcome{
 		Answer:  diagnose.Unknown,
@@ -257,8 +263,9 @@ func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome
 	return outcome
 }
 
-// endOfUnseenMembers returns the time after which no request can come from a member that was lost before the group's
-// oldest known record. That is one session timeout after the record. Without records it returns the present.
+// endOfUnseenMembers returns until when rejected requests may come from members that the bot has never seen, because
+// they were lost before the group's oldest known record. That is one session timeout after that record. Without any
+// record it returns the present.
 func (s *groupHistory) endOfUnseenMembers() time.Time {
 	if !s.hasRecords() {
 		return s.facts.At()
@@ -272,8 +279,9 @@ func (s *groupHistory) endOfUnseenMembers() time.Time {
 	return s.firstRecordAt().Add(cmp.Or(longest, defaultSession))
 }
 
-// rejectionsPersist reports whether there are more rejections than one evicted member causes: many for each held
-// partition, or spread over several scrapes and minutes.
+// rejectionsPersist reports whether a broker has rejected more commits than a single evicted member would cause. steps
+// are the increases of its error counter between scrapes. That is so if there are many rejections for each assigned
+// partition, or if they are spread over several scrapes and minutes.
 func rejectionsPersist(steps []facts.Step, heldPartitions int) bool {
 	total := facts.Total(steps)
 	if heldPartitions > 0 && total > float64(maxBurstRejections*heldPartitions) {
@@ -310,8 +318,8 @@ func (f *Membership) countHeldPartitions(broker int32) int {
 	return held
 }
 
-// buildStrayOutcome builds the finding about commits that a broker keeps rejecting; steps are the rises of its
-// counter.
+// buildStrayOutcome builds the finding about a client that commits for a group without being a member. steps are the
+// increases of the broker's counter of rejected commits between two scrapes.
 func (f *Membership) buildStrayOutcome(broker *facts.Broker, steps []facts.Step) diagnose.Outcome {
 	rejected := facts.Total(steps)
 	first := steps[0].At

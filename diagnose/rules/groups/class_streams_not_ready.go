@@ -110,7 +110,8 @@ func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	return outcome
 }
 
-// describeAbsentSources completes the card for source topics that don't exist.
+// describeAbsentSources writes the headline and summary for a Kafka Streams application that can't start because topics
+// that it reads don't exist.
 func describeAbsentSources(group *diagnose.Group, absent streamsTopics, outcome *diagnose.Outcome) {
 	names := absent.joinNames()
 	problem := say.Fitting(len(absent), "topic "+names+" doesn't exist", "topics "+names+" don't exist")
@@ -122,7 +123,8 @@ func describeAbsentSources(group *diagnose.Group, absent streamsTopics, outcome 
 	outcome.Citations = append(outcome.Citations, absent.cite(group, "doesn't exist"))
 }
 
-// describeMissizedTopics completes the card for internal topics with the wrong number of partitions.
+// describeMissizedTopics writes the headline and summary for a Kafka Streams application that can't start because its
+// internal topics have the wrong number of partitions.
 func describeMissizedTopics(group *diagnose.Group, missized streamsTopics, outcome *diagnose.Outcome) {
 	topic := missized[0]
 	partitions := say.Plural(topic.Partitions, "partition", "partitions")
@@ -145,7 +147,8 @@ func describeMissizedTopics(group *diagnose.Group, missized streamsTopics, outco
 	)
 }
 
-// describeUnevenSources completes the card for source topics that are read together, and differ in partitions.
+// describeUnevenSources writes the headline and summary for a Kafka Streams application that can't start because it
+// joins topics with different numbers of partitions.
 func describeUnevenSources(group *diagnose.Group, uneven streamsTopics, outcome *diagnose.Outcome) {
 	counts := uneven.describePartitionCounts()
 	partitions := say.Plural(uneven[0].Partitions, "partition", "partitions")
@@ -183,7 +186,8 @@ func countSourceRecords(group *diagnose.Group) []diagnose.Fact {
 	return []diagnose.Fact{diagnose.FactCount("to_read", float64(records))}
 }
 
-// describeUncreatedTopics completes the card for internal topics that the brokers should have created.
+// describeUncreatedTopics writes the headline and summary for a Kafka Streams application that can't start because the
+// brokers haven't created its internal topics.
 func describeUncreatedTopics(f *Membership, group *diagnose.Group, uncreated streamsTopics, outcome *diagnose.Outcome) {
 	topic := uncreated[0]
 
@@ -251,7 +255,7 @@ func (ts streamsTopics) describePartitionCounts() string {
 	return strings.Join(counts, ", ")
 }
 
-// cite cites the first of the topics; words say what is wrong with it.
+// cite returns a citation of the first of the topics. words say what is wrong with that topic, such as "doesn't exist".
 func (ts streamsTopics) cite(g *diagnose.Group, words string) diagnose.Citation {
 	i := slices.Index(g.Streams, ts[0])
 	return facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("streams[%d]", i)), ts[0].Topic+": "+words, g.Reading)

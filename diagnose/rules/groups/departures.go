@@ -14,11 +14,13 @@ import (
 // the bot's server stores a list of each group's departures, with their causes. Each check takes over the settled
 // entries of that list, and adds what it has seen itself.
 
-// settlesAfter is for how long after a departure later checks may still revise its cause. By then the coordinator has
-// been scraped, and any successor has joined.
+// settlesAfter is for how long after a member went later checks may still revise the cause. By then the coordinator's
+// counters have been scraped, and a new process that replaces the member has joined.
 const settlesAfter = 2 * time.Minute
 
-// recallEarlier reads what the server remembers of the group, and links each loss to its stored entry.
+// recallEarlier loads what the bot's server has stored about the group from earlier checks. It gives each loss its
+// stored entry, and what a person has answered about the consumer's log. It does nothing if the check is about a time
+// in the past.
 func (s *groupHistory) recallEarlier() {
 	if s.facts.Evidence.Basics.Past {
 		return
@@ -35,9 +37,9 @@ func (s *groupHistory) recallEarlier() {
 	}
 }
 
-// findStoredEntry returns the entry for this loss in the group's stored list of departures, or the zero entry. An entry
-// without a member id is matched by host and time. Such an entry sums up several losses, or was stored by an earlier
-// release.
+// findStoredEntry returns what an earlier check has stored about this loss, or the zero entry. Entries are normally
+// matched by member id. An entry that sums up several losses, or was stored by an earlier release, has no member id and
+// is matched by host and time.
 func (l *loss) findStoredEntry() (found diagnose.EarlierLoss) {
 	own := l.toEntry()
 
@@ -72,8 +74,8 @@ func (s *groupHistory) findAnswerAbout(departure diagnose.EarlierLoss) (found di
 	return found
 }
 
-// isSettled reports whether an earlier check has stored its final verdict on the loss, and nothing new is known about
-// this member.
+// isSettled reports whether an earlier check has stored the cause of this loss as final, and nothing has been learnt
+// about the member since, such as a log line or its return.
 func (l *loss) isSettled() bool { return l.stored.Settled && !l.hasNews() }
 
 // hasNews reports whether there is evidence about this very member that its stored entry may lack: a log line, a
@@ -85,9 +87,13 @@ func (l *loss) hasNews() bool {
 	return hasStatement || hasJustReturned
 }
 
-// recallVerdicts gives each loss in the window the cause that an earlier check has settled or confirmed. Losses from
-// before the window keep the cause that their timing shows. With their stored causes, one eviction an hour would look
-// like a loop.
+// recallVerdicts keeps the cause of a loss from changing between checks as its evidence ages. A loss gets back its
+// stored cause if that cause was final and this check names another timeout. It also does if this check can no longer
+// decide, although the cause was confirmed or the incident is over. A log line or a person's answer outranks the stored
+// cause.
+//
+// Losses from before the window aren't touched. With their stored causes, one eviction an hour would look like
+// evictions that keep repeating.
 func (s *groupHistory) recallVerdicts() {
 	for _, l := range s.losses {
 		stored := l.stored
@@ -114,7 +120,9 @@ func (s *groupHistory) recallVerdicts() {
 	}
 }
 
-// recallCause decides the loss for a class, if that is still among its candidates.
+// recallCause makes the given class, which comes from an earlier check or a related loss, the decided cause of this
+// loss. It does nothing unless the class is one of the loss's alternatives and the loss did harm. The cause that was
+// decided before becomes the first alternative.
 func (l *loss) recallCause(class diagnose.Class) {
 	decided := &l.decision
 
@@ -171,12 +179,15 @@ func (s *groupHistory) listDepartures() eviction.Departures {
 	})
 }
 
-// listRevisedDepartures returns the entries that this check adds to the stored list of departures, or changes in it.
+// listRevisedDepartures returns the entries that this check adds to the group's stored list of who went and why, or
+// changes in that list. The result is cached.
 func (s *groupHistory) listRevisedDepartures() []diagnose.EarlierLoss {
 	return s.lossCache.revised.get(func() []diagnose.EarlierLoss { return s.addLateNews(s.judgeDepartures()) })
 }
 
-// judgeDepartures returns the entries of this check's losses, where they differ from the stored ones.
+// judgeDepartures returns the entries to store for the members that went in this check, oldest first. An entry says who
+// went, when and why. Entries that are already stored as they are aren't returned, and neither are normal closes in a
+// group without trouble.
 func (s *groupHistory) judgeDepartures() (revised []diagnose.EarlierLoss) {
 	isCalm := s.findTroubleStart().IsZero()
 
@@ -199,8 +210,9 @@ func (s *groupHistory) judgeDepartures() (revised []diagnose.EarlierLoss) {
 	return revised
 }
 
-// addLateNews adds to the revised entries those stored evictions about which there is news: a person's answer about the
-// log, or a restart. Finding a log or deploying a fix may take so long that the eviction has left the window.
+// addLateNews updates the stored evictions about which something was learnt afterwards: a person has said what the
+// consumer's log shows, or the consumer was restarted. That can take so long that the eviction is no longer in the
+// window. revised are the entries that this check changes anyway, and the result includes them.
 func (s *groupHistory) addLateNews(revised []diagnose.EarlierLoss) []diagnose.EarlierLoss {
 	if len(s.remembered.Answers) == 0 && s.findTroubleStart().IsZero() {
 		return revised
@@ -241,9 +253,10 @@ func (s *groupHistory) applyLateAnswer(entry diagnose.EarlierLoss) diagnose.Earl
 	return entry
 }
 
-// listEarlierToCount returns the evictions from before the window that no check has stored, and that later evictions in
-// the window repeat. Other earlier losses aren't counted. Only their timing is known, and that doesn't tell a single
-// eviction from a deploy.
+// listEarlierToCount returns the evictions from before the window that should be added to the group's stored count.
+// They are those that no check has stored, and that a later eviction of the same consumer or on the same partitions
+// repeats. A single old loss isn't counted, because only its timing is known, and that doesn't tell an eviction from a
+// deploy.
 func (s *groupHistory) listEarlierToCount() []*loss {
 	var counted []*loss
 	next := slices.DeleteFunc(slices.Clone(s.losses), func(l *loss) bool { return !l.countsAsEviction() })
@@ -265,14 +278,16 @@ func (s *groupHistory) listEarlierToCount() []*loss {
 	return counted
 }
 
-// isEarlierPollTimeout reports whether a loss from before the window has the timing of a poll timeout. The counters that
-// would tell it from a deploy don't reach back that far.
+// isEarlierPollTimeout reports whether a harmful loss from before the window has the timing of a poll timeout. Timing
+// is all there is to go by, because the coordinator's counters, which would tell the loss from a deploy, aren't read
+// that far back.
 func (l *loss) isEarlierPollTimeout() bool {
 	return l.droppedBy.Before(l.history.facts.From()) && l.decision.is(diagnose.PollInterval) && !l.didNoHarm()
 }
 
-// judgeDeparture returns the entry that the stored list of departures should have for this loss. A settled entry with a
-// known cause stays as it is, unless the loss has turned out to be a restart, a crash or part of a pattern.
+// judgeDeparture returns the entry to store for this loss, which says who went, when and why. A few minutes after the
+// drop, a stored entry with a known cause is final. It then changes only if the loss turns out to be a restart by a
+// person, a crash on a bad record, or one of repeated restarts or scale-ins.
 func (l *loss) judgeDeparture() diagnose.EarlierLoss {
 	stored := l.stored
 	isExcusedLate := l.wasRestarted() && stored.Kind != diagnose.DepartureRestarted
@@ -326,7 +341,8 @@ func (l *loss) findKind() diagnose.DepartureKind {
 	}
 }
 
-// findOwnClass returns the cause that the loss's own clues show, even if its finding is named after its loop.
+// findOwnClass returns the cause to store for this loss, which is the one that its own clues show. The card may name
+// another cause, because evictions that repeat are all reported under the cause that most of them have.
 func (l *loss) findOwnClass() diagnose.Class {
 	switch {
 	case l.isShownCrash():
@@ -351,12 +367,15 @@ func (l *loss) findBasis() diagnose.DepartureBasis {
 	}
 }
 
-// isShownCrash reports whether the member was lost on a stuck partition, in a group for which a crash loop is reported.
+// isShownCrash reports whether the member is one of the consumers that a stuck partition keeps losing, and there is
+// evidence that the group's consumers really crash, such as a log or a pod's restart.
 func (l *loss) isShownCrash() bool {
 	return l.isAtCrashSite() && slices.ContainsFunc(l.history.listCrashSites(), crashSite.showsCrashes)
 }
 
-// countsAsEviction reports whether a timer or a crash ended the membership, and that did harm.
+// countsAsEviction reports whether the loss counts as an eviction: a timeout or a crash put the member out of its
+// group. A normal close doesn't count, and neither does a loss that did no harm, such as that of a member for which no
+// records waited.
 func (l *loss) countsAsEviction() bool {
 	if l.decision.is(diagnose.RollingDeploy) || l.history.restartedSilently || l.didNoHarm() {
 		return false

@@ -49,7 +49,8 @@ func (s *groupHistory) sumUpEvictions() diagnose.Evictions {
 	return sum
 }
 
-// findShownCause returns the cause that the group's card has named last, or "" without a card.
+// findShownCause returns the cause that the bot has last named on its Slack card about this group, or "" if there is no
+// such card.
 func (s *groupHistory) findShownCause() diagnose.Class {
 	earlier := s.facts.Evidence.Earlier
 	if earlier == nil || len(earlier.Causes) == 0 || s.facts.Evidence.Target.Group != s.group.ID {
@@ -65,7 +66,8 @@ func (s *groupHistory) isOfPresentTrouble(departure diagnose.EarlierLoss) bool {
 	return !began.IsZero() && departure.Last.After(began)
 }
 
-// describeRestart sums up the members that a restart stopped, and the departures that have followed it.
+// describeRestart sums up a restart that somebody made as a fix, and whether it helped. stopped are the members that
+// the restart stopped. The result says how many those were, and whether consumers have been evicted again since.
 func (s *groupHistory) describeRestart(stopped eviction.Departures) diagnose.GroupRestart {
 	restart := diagnose.GroupRestart{At: stopped[0].First}
 	restart.IsAnnounced = slices.ContainsFunc(s.remembered.RestartsDone, func(done time.Time) bool { return isNearDone(restart.At, done) })
@@ -102,7 +104,9 @@ func (s *groupHistory) describeRestart(stopped eviction.Departures) diagnose.Gro
 	return restart
 }
 
-// awaitsRestart reports whether a host was in the group before a restart, and that restart hasn't reached it.
+// awaitsRestart reports whether a rolling restart, which began at restartedAt, hasn't reached a host yet. The host was
+// in the group before, and none of its consumers was stopped by that restart. An eviction there doesn't show that the
+// restart failed to help.
 func (s *groupHistory) awaitsRestart(address string, restartedAt time.Time) bool {
 	wasRestarted := slices.ContainsFunc(s.listDepartures(), func(entry diagnose.EarlierLoss) bool {
 		return entry.Kind == diagnose.DepartureRestarted && entry.Host == address && isNearDone(entry.Last, restartedAt)

@@ -58,7 +58,8 @@ func (s *groupHistory) judgeCause(class diagnose.Class) diagnose.Outcome {
 	return diagnose.Outcome{Answer: diagnose.No, Because: s.explainExcludedCause(class)}
 }
 
-// explainExcludedCause says why a class is excluded for all losses, by the example of the most severe one.
+// explainExcludedCause returns the sentence that says why none of the group's losses has the given cause. Each loss may
+// have a different reason, so the sentence gives that of the loss with the most severe cause.
 func (s *groupHistory) explainExcludedCause(class diagnose.Class) string {
 	mostSevere, mixed := s.findMostSevereLoss()
 	reason := mostSevere.decision.assessmentOf(class)
@@ -114,7 +115,8 @@ func (s *groupHistory) judgeWithoutLosses() diagnose.Outcome {
 	}
 }
 
-// buildOutcome builds the finding about members that were lost for this cause.
+// buildOutcome builds the whole finding about members that were lost for this cause: its evidence, the other possible
+// causes, the facts for the playbook, the urgency, and the words of the card.
 func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	l := lost[0]
 	outcome := diagnose.Outcome{
@@ -209,8 +211,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	return outcome
 }
 
-// listGroupAlternatives returns further causes that concern the whole group, and that the clues of a single loss don't
-// weigh. The only one is a crash loop, for expired sessions on a partition that keeps losing its consumer.
+// listGroupAlternatives returns a crash loop as a further possible cause of an expired session, if the process may have
+// died and one partition keeps losing its consumer. The clues can't find this cause, because they look at one loss at a
+// time. In all other cases it returns nil.
 func (w *lossCause) listGroupAlternatives(l *loss) []diagnose.Alternative {
 	if w.Class == diagnose.SessionTimeout && l.mayBeCausedBy(diagnose.ProcessGone) {
 		if _, isSuspected := l.findSuspectedCrashSite(); isSuspected {
@@ -221,7 +224,9 @@ func (w *lossCause) listGroupAlternatives(l *loss) []diagnose.Alternative {
 	return nil
 }
 
-// listRecurrenceFacts returns the facts about the batches behind a loss, how often the loss repeats, and since when.
+// listRecurrenceFacts returns the facts which tell the playbook whether evictions repeat, such as the time between two
+// of them and the time of the first. If the cause is a slow batch, it adds the facts about those batches, such as the
+// backlog.
 func (w *lossCause) listRecurrenceFacts(l *loss, evictionLoop loop) []diagnose.Fact {
 	var recurrence []diagnose.Fact
 	if w.causedByBatch {
@@ -281,7 +286,8 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 	return alternatives
 }
 
-// preferStated returns the loss whose cause a log states, or else the first.
+// preferStated returns the first loss whose cause a log line names outright, since that loss has the best evidence.
+// Without such a loss it returns the first of all.
 func (lost lossScope) preferStated() *loss {
 	stated := slices.IndexFunc(lost, func(l *loss) bool { return l.decision.isStated })
 	return lost[max(0, stated)]
@@ -294,8 +300,9 @@ func (l *loss) secondsToNextCheck() int {
 	return int(min(max(left.Seconds()+1, 15), 120))
 }
 
-// listCitations returns the observations behind a finding, strongest first. If cause isn't nil, the observations that
-// are particular to that cause are included.
+// listCitations returns the evidence that a finding about these members cites, strongest first, such as the drop, the
+// last commit and the coordinator's counters. If cause isn't nil, the evidence that is particular to that cause is
+// included.
 func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 	l := lost[0]
 
@@ -439,8 +446,9 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	return outcome
 }
 
-// describeCheck says where a person can look to settle an undecided loss. It prefers the check for the first candidate
-// that is of another family than the likeliest one, since that check tells the two families apart.
+// describeCheck says where a person can look to find the cause of an undecided loss. The candidates may be of different
+// families, such as an eviction and a deploy. It then returns the advice for the first candidate outside the likeliest
+// one's family, because that advice tells the two families apart.
 func (d decision) describeCheck(l *loss) string {
 	if len(d.alternatives) == 0 {
 		return "the log of " + l.name() + " around " + say.Clock(l.droppedBy)

@@ -8,7 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
-// listAdviceFacts returns the facts by which a playbook chooses its branch.
+// listAdviceFacts returns the facts by which a playbook chooses its steps for this loss. Examples are why the
+// heartbeats stopped, whether the session timeout has been raised since, and whether people should check the log for a
+// poll timeout.
 func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.Fact {
 	var values facts.Values
 
@@ -32,9 +34,10 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 	return values
 }
 
-// makesPollCheckNeedless reports whether the playbook should skip asking people to search the log for a poll timeout.
-// For example, a process that froze past its poll limit may log one when it resumes, which would mislead. And the log
-// of a consumer that moved to another host is gone.
+// makesPollCheckNeedless reports whether the playbook should skip the step that asks people to search the consumer's
+// log for a poll timeout, because the answer wouldn't help. For example, a process that froze for longer than
+// max.poll.interval.ms may log a poll timeout when it resumes, which would mislead. And the log of a consumer that was
+// restarted on another host is gone.
 func (l *loss) makesPollCheckNeedless() bool {
 	wouldHaveLeft := l.reactionToPollTimeout() == clientlib.PollTimerLeaves && l.stayedPastShortPollLimit()
 
@@ -55,8 +58,9 @@ func (l *loss) isPollTimeoutUnlikely() bool {
 	return l.decision.assessmentOf(diagnose.PollInterval).fit == unlikely
 }
 
-// keepsGoingAtSessionEnd reports whether this member and another were both evicted one session after their last commit.
-// A dynamic member of a classic group leaves at its poll limit, which would hardly fall on that moment twice.
+// keepsGoingAtSessionEnd reports whether, at two separate times, members of a classic group were evicted one session
+// timeout after their last commit. One such eviction could be a poll timeout that fell on that moment by chance. Two
+// make it safe to blame the session timeout.
 func (l *loss) keepsGoingAtSessionEnd() bool {
 	if !l.history.isClassic() || !l.isPollTimeoutUnlikely() || !l.onlySessionFits() {
 		return false
@@ -73,8 +77,9 @@ func includesPollTimeout(alternatives []diagnose.Alternative) bool {
 	})
 }
 
-// PollCheckSpecs are the facts of an undecided finding about a lost member: who it is, what its log shows, and what
-// the steps need once somebody has read that log.
+// PollCheckSpecs declares the facts that a finding gives its playbook if a member was lost for an unknown cause. The
+// playbook then asks people to search the consumer's log for a poll timeout. The facts say whose log that is, what the
+// bot has already seen in it, and the timeouts that the later steps need.
 func PollCheckSpecs() []diagnose.FactSpec {
 	names := []string{
 		"poll_timeout_open", "poll_timeout_logged", "member", "who", "host", "library",
@@ -101,7 +106,8 @@ func PollCheckSpecs() []diagnose.FactSpec {
 	})
 }
 
-// listPollCheckFacts returns the values of [PollCheckSpecs], which say whose log to search and for which words.
+// listPollCheckFacts returns the facts that a playbook needs to have people search the member's log for a poll timeout.
+// They say whose log to search, and which library wrote it. [PollCheckSpecs] declares them.
 func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	library, _ := l.findLibraryForSteps()
 

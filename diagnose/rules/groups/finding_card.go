@@ -10,13 +10,14 @@ import (
 // The words of a finding about lost members: its headline, the reason, and the cost. finding_whereabouts.go says where
 // the members are now.
 
-// lossStory is what was decided about losses with one cause, before any of it is worded.
+// lossStory holds what a card says about the members that were lost for one cause, before it is put into words: who was
+// lost, which causes are possible, and whether the evictions repeat.
 type lossStory struct {
 	// consumers has the latest loss of each consumer. times is the number of all losses.
 	consumers lossScope
 	times     int
 	loop      loop
-	// causes are the decided cause, and those that fit as well.
+	// causes has the phrases for the decided cause and for its alternatives, such as "its process froze".
 	causes []clause
 	// namesCause says that the first of the causes is clear enough for the headline to name it.
 	namesCause bool
@@ -58,7 +59,9 @@ func (w *lossCause) decideStory(lost lossScope, alternatives []diagnose.Alternat
 	return story
 }
 
-// findExplainedLike returns a loss on the same host whose session ran out for a reason that evidence shows, or nil.
+// findExplainedLike returns a loss on the same host as l whose session expired for a known reason, such as a measured
+// GC pause, or nil. A pause shows in the metrics only once it is over, so until then the card assumes the same reason
+// for l.
 func (lost lossScope) findExplainedLike(l *loss) *loss {
 	for _, other := range lost {
 		isSameHost := hostOf(other.member) != "" && hostOf(other.member) == hostOf(l.member)
@@ -70,7 +73,9 @@ func (lost lossScope) findExplainedLike(l *loss) *loss {
 	return nil
 }
 
-// countForGrammar is 1 where the headline speaks of one consumer, and more where it speaks of several.
+// countForGrammar returns the number that chooses between singular and plural in the headline, as in "its process" and
+// "their processes". That is the number of lost consumers, but at least 2 if the headline speaks of a group that keeps
+// losing consumers.
 func (s lossStory) countForGrammar() int {
 	if s.keepsLosing || (s.repeats && !s.hitOneConsumer()) {
 		return max(2, len(s.consumers))
@@ -83,7 +88,8 @@ func (s lossStory) hitOneConsumer() bool {
 	return len(s.consumers) == 1 && s.consumers[0].history.sumUpEvictions().Consumer != ""
 }
 
-// writeCard words losses with this cause.
+// writeCard writes the headline, the summary and the other texts of the card about members that were lost for this
+// cause.
 func (w *lossCause) writeCard(outcome *diagnose.Outcome, lost lossScope, evictionLoop loop) {
 	story := w.decideStory(lost, outcome.Alternatives, evictionLoop)
 	l := story.consumers[0]
@@ -147,9 +153,9 @@ func (s lossStory) describeWhoWasLost() string {
 	return title + " lost " + lost.formatCount()
 }
 
-// describeCause returns the end of a headline. That is the cause if it is clear, or else the timeout that ran out, or
-// else an admission that neither is known. inferred has the words that are a conclusion, for
-// [diagnose.Outcome.Inferred].
+// describeCause returns the end of a headline about lost members. It names the cause if that is clear, or else the
+// timeout that ran out, or else says "I can't tell why". inferred has those words of the ending that the bot concluded
+// and didn't measure, for [diagnose.Outcome.Inferred].
 func (s lossStory) describeCause() (ending string, inferred []string) {
 	l := s.consumers[0]
 	sessionExpired := l.missedHeartbeats() || slices.ContainsFunc(s.loop.losses, (*loss).missedHeartbeats)
@@ -168,8 +174,8 @@ func (s lossStory) describeCause() (ending string, inferred []string) {
 	return "; I can't tell why", nil
 }
 
-// describeWhy words what the headline leaves open: the causes that remain possible, and any other cause that leaves the
-// same traces.
+// describeWhy returns the summary under a headline about lost members. If the headline names no cause, the summary
+// lists the possible ones. It also names any other cause that leaves the same traces as the one in the headline.
 func (w *lossCause) describeWhy(story lossStory, alternatives []diagnose.Alternative) string {
 	lost := story.consumers
 	l := lost[0]
@@ -200,7 +206,9 @@ func (w *lossCause) describeWhy(story lossStory, alternatives []diagnose.Alterna
 	return say.Join(append(sentences, lost.describeOverruledAnswer())...)
 }
 
-// findLookAlike names another cause that leaves the very same traces as the one in the headline; "" without one.
+// findLookAlike returns words for another cause that leaves the very same traces as the cause in the headline. For
+// example, a crash at the first record looks like a missing SyncGroup. It returns "" if there is no such cause, or the
+// headline names no cause.
 func (w *lossCause) findLookAlike(l *loss, namesCause bool, alternatives []diagnose.Alternative) string {
 	if w.lookAlike == nil || len(alternatives) == 0 || !namesCause || l.isFromLogOnly() {
 		return ""
@@ -209,8 +217,9 @@ func (w *lossCause) findLookAlike(l *loss, namesCause bool, alternatives []diagn
 	return w.lookAlike(l)
 }
 
-// describeCost says who had to wait for the lost members, or which records may be processed twice. It is empty if the
-// cause is open, and for repeated evictions, whose card shows their count in that place.
+// describeCost returns the card's sentence about the damage: who had to wait for the lost members, or which records may
+// be processed twice. It is empty if the cause isn't clear. It is also empty for repeated evictions, whose card shows
+// their count in that place.
 func (w *lossCause) describeCost(story lossStory) string {
 	lost := story.consumers
 
@@ -226,19 +235,22 @@ func (w *lossCause) describeCost(story lossStory) string {
 	return "Uncommitted records may be processed twice."
 }
 
-// hasLostRepeatedly reports whether the stored list of departures has evictions for this cause at more than one moment
-// of the group's latest trouble.
+// hasLostRepeatedly reports whether the group's latest run of evictions, including those that earlier checks have
+// stored, has more than one for this cause. Members that were evicted at the same moment count once.
 func (s *groupHistory) hasLostRepeatedly(cause *lossCause) bool {
 	return s.listDepartures().ListLatestEvictions().CountTimes(cause.Class) > 1
 }
 
-// expectsEviction reports whether the group is in a loop whose next eviction isn't overdue.
+// expectsEviction reports whether the group's evictions keep repeating, so that another is to be expected. It turns
+// false once the group has been restarted, or has gone without an eviction for clearly longer than their usual
+// interval.
 func (s *groupHistory) expectsEviction() bool {
 	return s.listDepartures().FindLoopEnd().After(s.facts.At())
 }
 
-// hasClearFavourite reports whether the decided cause fits better than every alternative. That is never so for a
-// freeze, a network failure or a dead process, because the broker sees only missing heartbeats in all three.
+// hasClearFavourite reports whether the decided cause fits the clues better than each of its alternatives, so that a
+// headline may name it. That is never so for a frozen process, a network failure or a dead process, because the broker
+// sees only missing heartbeats in all three.
 func (l *loss) hasClearFavourite() bool {
 	decided := l.decision
 	fitsBest := len(decided.alternatives) > 0 && decided.alternatives[0].fit < decided.assessmentOf(decided.class()).fit
@@ -251,8 +263,8 @@ func (l *loss) hasClearFavourite() bool {
 	return !mayHaveLived && !slices.Contains(noHeartbeats, decided.class())
 }
 
-// mayBeScaleDown reports whether the members are gone from a group that runs on, and nothing shows why their processes
-// ended.
+// mayBeScaleDown reports whether somebody may simply have scaled the group down. The group still has members, none of
+// the lost ones is back or replaced, their processes may have ended, and no pod shows how.
 func (lost lossScope) mayBeScaleDown() bool {
 	if lost[0].history.countMembers() <= 0 {
 		return false
@@ -268,7 +280,8 @@ func (lost lossScope) mayBeScaleDown() bool {
 	return true
 }
 
-// writeSilentRestartCard words the losses as a restart.
+// writeSilentRestartCard writes the card for a deploy of software that closes without a LeaveGroup request, such as
+// Kafka Streams. Its members look evicted to Kafka, but the card says that the group was restarted.
 func (s *groupHistory) writeSilentRestartCard(outcome *diagnose.Outcome) {
 	outcome.Past = s.title() + " was restarted"
 	outcome.Headline = outcome.Past + "; " + describeAllBack(s.countMembers())

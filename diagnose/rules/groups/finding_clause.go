@@ -15,8 +15,9 @@ type clause struct{ subject, predicate string }
 
 func (c clause) String() string { return c.subject + " " + c.predicate }
 
-// says returns a function for lossCause.cause that words the cause as a subject and a predicate. The subject is one if
-// a single member was lost, and otherwise many.
+// says returns a function that words a cause for n lost members. For example, says("its coordinator", "their
+// coordinator", "was in trouble") gives "its coordinator was in trouble" for one member, and "their coordinator was in
+// trouble" for several.
 func says(one, many, predicate string) func(*loss, int) clause {
 	return func(_ *loss, n int) clause { return clause{say.Fitting(n, one, many), predicate} }
 }
@@ -65,7 +66,8 @@ func listEither(causes []clause) string {
 	return sentence
 }
 
-// died is the gravest predicate, so it comes last in a list such as "froze or died".
+// died is the phrase for a dead process. It is the gravest of the causes, so it comes last when a card lists several,
+// as in "its process froze or died".
 const died = "died"
 
 // sortPredicates puts causes with the same subject into a fixed order, such as "froze or died". Such causes are about
@@ -106,8 +108,8 @@ func joinFirstNames(names []string) string {
 	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
 }
 
-// describeMissingLog returns the start of an entry for Outcome.Missing, about something that the consumer's log would
-// settle. It asks for the log, or for a particular line if some log was read.
+// describeMissingLog returns the first words of a note on evidence that only the consumer's log could give. They ask
+// for that log, or for a particular line if the bot has already read some log.
 func (l *loss) describeMissingLog() string {
 	if log := l.history.facts.Evidence.LogText; len(log.Findings)+len(log.Outline) > 0 {
 		return "a log line that confirms this: "

@@ -9,7 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// listFacts returns the values that lossSpecs declares.
+// listFacts returns the facts that every finding about lost members gives its playbook: the first member's ids, host,
+// library and timeouts, and the numbers of lost and present members. [lossSpecs] declares them.
 func (lost lossScope) listFacts() []diagnose.Fact {
 	l := lost[0]
 	var values facts.Values
@@ -45,7 +46,8 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	return values
 }
 
-// addTimingFacts adds the member's timeouts, its silence and its time per record.
+// addTimingFacts adds facts for the playbook: the member's timeouts, the time from its last commit to its drop, and how
+// long it took to process one record.
 func (l *loss) addTimingFacts(values *facts.Values) {
 	if l.silence.known {
 		values.Seconds("delta_seconds", l.silence.longest)
@@ -111,8 +113,9 @@ func (lost lossScope) addPollLimit(values *facts.Values) {
 	}
 }
 
-// longestSilence returns the longest time without heartbeats among the members that came back, which is the session
-// timeout and the time until the return. It is 0 if none came back.
+// longestSilence estimates the longest pause in the heartbeats of the members that were evicted and came back. A
+// member's pause is its session timeout plus the time from its drop to its return. The result is 0 if no member came
+// back.
 func longestSilence(losses []*loss) (longest time.Duration) {
 	for _, l := range losses {
 		if l.rejoin != nil && l.sessionTimeout() > 0 {
@@ -122,7 +125,8 @@ func longestSilence(losses []*loss) (longest time.Duration) {
 	return longest
 }
 
-// addRejoinFacts adds how long the member was, or has been, gone.
+// addRejoinFacts adds a fact for the playbook: how long the member took to come back, or for how long it has been away
+// if it isn't back.
 func (l *loss) addRejoinFacts(values *facts.Values) {
 	switch {
 	case l.rejoin != nil:
@@ -134,7 +138,8 @@ func (l *loss) addRejoinFacts(values *facts.Values) {
 	}
 }
 
-// findEarliestJoin returns when the member joined, or else when its group began. It is zero if the records show neither.
+// findEarliestJoin returns when the member joined. If its join wasn't seen, it returns when the group was created,
+// since the member can't be older. It is zero if the records show neither.
 func (l *loss) findEarliestJoin() time.Time {
 	past := l.history
 	if l.joined.IsZero() && timeline.Of(past.facts, past.group).FromBirth {

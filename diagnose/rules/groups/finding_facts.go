@@ -6,8 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// lossSpecs are the facts that every rule about lost members provides: first
-// about the member that the finding is about, then about the group.
+// lossSpecs declares the facts that every finding about lost members gives its playbook. Most describe the one member
+// that the finding is mainly about, such as its host and its timeouts. The rest describe the group.
 func lossSpecs() []diagnose.FactSpec {
 	specs := []diagnose.FactSpec{
 		{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},

@@ -7,8 +7,9 @@ import (
 
 // These functions tell people which log line to look for, in the words of the member's library or its coordinator.
 
-// libraryLogsSessionTimeout reports whether the member's client times its session, and writes "session timed out" as it
-// ends. Under KIP-848 only the coordinator times it: the client hears of it once it is back, whatever kept it away.
+// libraryLogsSessionTimeout reports whether the member's log would say "session timed out" if its session had expired.
+// Java and librdkafka log that under the classic protocol, where the client keeps a session timer of its own. Under
+// KIP-848 only the coordinator has such a timer, so the client logs no such line.
 func (l *loss) libraryLogsSessionTimeout() bool {
 	lib, _ := l.findLibrary()
 	return l.protocol() != "consumer" && (lib == diagnose.LibraryJava || lib == diagnose.LibraryLibrdkafka)
@@ -54,7 +55,9 @@ func describeEvictionCheck(l *loss) string {
 	return "the client's log: " + lines + " = it was evicted"
 }
 
-// describeLateJoinCheck also quotes the coordinator, whose words depend on the group's protocol and on the member's.
+// describeLateJoinCheck tells people how to confirm that the member missed a rebalance: its log shows work going on
+// during the rebalance. It also quotes the line to look for in the coordinator's log, which differs between the classic
+// protocol and KIP-848.
 func describeLateJoinCheck(l *loss) string {
 	check := "Whether the log of " + l.name() + " shows work going on through a rebalance."
 
@@ -88,7 +91,7 @@ func hiddenBrokersSpec() diagnose.FactSpec {
 	}
 }
 
-// addHiddenBrokers adds the value of [hiddenBrokersSpec].
+// addHiddenBrokers adds the fact brokers_hidden if the cluster is a managed service whose broker logs users can't read.
 func (s *groupHistory) addHiddenBrokers(values *facts.Values) {
 	if s.facts.Evidence.HidesBrokers() {
 		values.Text("brokers_hidden", "yes")

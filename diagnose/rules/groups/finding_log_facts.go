@@ -14,8 +14,9 @@ import (
 // These facts tell a playbook what the consumers' logs have already shown, so that no step asks people to search for
 // those lines.
 
-// listLogFacts returns the values of [lossLogSpecs]. One member's log counts for all members that were lost in the same
-// way. Otherwise the playbook would ask for a log again after each eviction.
+// listLogFacts returns the facts that say what the lost members' logs show, such as a poll timeout or a restart.
+// [lossLogSpecs] declares them. One member's log counts for all members that were lost in the same way. Otherwise the
+// playbook would ask for a log again after each eviction.
 func (lost lossScope) listLogFacts() []diagnose.Fact {
 	var values facts.Values
 
@@ -37,8 +38,8 @@ func (lost lossScope) listLogFacts() []diagnose.Fact {
 	return slices.Concat(values, newestFirst.listProcessFacts(), newestFirst.listLoggedSettings(), newestFirst.listLateWorkFacts())
 }
 
-// listProcessFacts returns the facts that say whether the process ended, restarted or lived on. They come from the
-// first member whose log shows that.
+// listProcessFacts returns the facts that say whether a lost member's process ended, restarted or lived on. They come
+// from the first of the members whose log shows that.
 func (lost lossScope) listProcessFacts() facts.Values {
 	var values facts.Values
 
@@ -102,8 +103,8 @@ func (lost lossScope) describeProcessInLog() string {
 	return ""
 }
 
-// hasPollTimeoutLine reports whether the member has logged a poll timeout, even if that wasn't why it was lost. aiokafka
-// logs only that it has left.
+// hasPollTimeoutLine reports whether the member has logged a poll timeout, even if that wasn't why it was lost.
+// aiokafka has no such line, so its line about leaving the group counts instead.
 func (l *loss) hasPollTimeoutLine() bool {
 	if l.profile().Library == diagnose.LibraryAiokafka && l.hasLogLine(diagnose.LogLeaveSent) {
 		return true
@@ -112,8 +113,9 @@ func (l *loss) hasPollTimeoutLine() bool {
 	return l.hasLogLine(diagnose.LogPollTimeout, diagnose.LogPollOvershoot)
 }
 
-// hasSessionTimeoutLine reports whether the member has logged its session timeout. A client that doesn't time its
-// session logs the coordinator's answer instead.
+// hasSessionTimeoutLine reports whether the member's log shows that its session expired. Some clients keep no session
+// timer, and so never log a timeout. For those, a line counts in which the coordinator rejects the member's id as
+// unknown.
 func (l *loss) hasSessionTimeoutLine() bool {
 	if l.hasLogLine(diagnose.LogSessionTimedOut) {
 		return true
@@ -127,7 +129,8 @@ func (l *loss) hasSessionTimeoutLine() bool {
 	return !expected.OwnTimer && l.anyLogLine(isRejection)
 }
 
-// listCrashLogFacts returns what a log says of the record at which a partition's consumers crash.
+// listCrashLogFacts returns facts on whether a log shows consumers failing on a record of this stuck partition, and
+// that record's offset if the log names it.
 func (c crashSite) listCrashLogFacts(evidence *diagnose.Evidence) []diagnose.Fact {
 	if !evidence.Logs.Usable() {
 		return nil
@@ -155,7 +158,8 @@ func (c crashSite) listCrashLogFacts(evidence *diagnose.Evidence) []diagnose.Fac
 	return values
 }
 
-// findLoggedOffset returns the partition's first unread offset that an error names.
+// findLoggedOffset looks for errors in the log that name a record of this stuck partition which the group hasn't
+// committed yet. It returns the lowest such offset, which is probably that of the bad record.
 func (c crashSite) findLoggedOffset(lines []diagnose.LogFinding) (offset int64, isNamed bool) {
 	var offsets []int64
 

@@ -14,8 +14,8 @@ var (
 	bracket = regexp.MustCompile(` \([^()]*\{[^()]*\)`)
 )
 
-// fillPlaceholders replaces each {name} in a sentence with this loss's value. It drops the parentheses around a
-// value that is unknown.
+// fillPlaceholders replaces each {name} in a sentence with this loss's value. For example, "a session timeout
+// ({session})" becomes "a session timeout (45 s)", or just "a session timeout" if the value is unknown.
 func (l *loss) fillPlaceholders(sentence string) string {
 	return bracket.ReplaceAllStringFunc(l.namePollSetting(sentence), func(bracketed string) string {
 		allKnown := true
@@ -84,10 +84,12 @@ func (l *loss) formatPlaceholder(name string) string {
 	return ""
 }
 
-// explainAssessment returns the deciding clue's sentence with this loss's numbers.
+// explainAssessment returns the sentence that says why a cause fits this loss or doesn't, with the loss's own times and
+// timeouts filled in.
 func (l *loss) explainAssessment(v assessment) string { return l.fillPlaceholders(v.because) }
 
-// listAlternatives returns the other classes that the clues leave open, each with its reason.
+// listAlternatives returns the causes that remain possible for this loss besides the decided one, each with a sentence
+// that says why.
 func (l *loss) listAlternatives() []diagnose.Alternative {
 	alternatives := []diagnose.Alternative{}
 	for _, other := range l.decision.alternatives {

@@ -55,8 +55,9 @@ func (f *Membership) warnOfUnseenCreation(subject string) (diagnose.Outcome, boo
 	}, unseen
 }
 
-// CausesOfAbsence lists what makes a group vanish. A KIP-848 group whose records were wiped
-// is listed no longer, and its clients stop for good (seen on 4.4.0).
+// CausesOfAbsence returns the possible causes when a group that was asked about doesn't exist. The only one is that
+// Kafka has lost the group's state. A KIP-848 group whose records were wiped is no longer listed, and its clients stop
+// for good (seen on 4.4.0).
 func CausesOfAbsence() []diagnose.Alternative {
 	return []diagnose.Alternative{
 		{Class: diagnose.GroupMetadataLost, Because: "if it was there before, Kafka has lost its state and its offsets"},

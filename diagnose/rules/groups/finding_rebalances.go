@@ -10,8 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// NoteRebalances adds to a finding about a group that has stalled or is behind how often it rebalanced meanwhile.
-// Findings about members are left alone: they have their own counts.
+// NoteRebalances adds a sentence such as "7 rebalances since 13:05" to a finding about a group's stall or lag, if the
+// group rebalanced unusually often in that time. Findings about lost members or rebalances are left alone, since they
+// have their own counts.
 func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	signs := f.HealthOf(c.Subject).Signs
 	i := slices.IndexFunc(signs, func(sign diagnose.Sign) bool {
@@ -40,7 +41,8 @@ func isAboutProgress(c diagnose.Class) bool {
 	return entry.Family == diagnose.FamilyStandstill || c.Is(diagnose.Hangs|diagnose.Lags)
 }
 
-// RebalanceFacts declares what [Membership.NoteRebalances] adds to a finding of a class.
+// RebalanceFacts declares the fact "rebalances", which [Membership.NoteRebalances] may add to findings of the given
+// class. It returns nil for a class that isn't about a group's offsets or lag.
 func RebalanceFacts(c diagnose.Class) []diagnose.FactSpec {
 	if !isAboutProgress(c) {
 		return nil

@@ -14,9 +14,9 @@ import (
 // facts all come from this list. A fact about a single member, such as its host, is about the first one.
 type lossScope []*loss
 
-// newLossScope orders losses, given oldest first, for a finding. Members that are still gone come before those that are
-// back, and within each part the newest comes first. Members whose own clues show a different cause come last, so that
-// the finding's sentences never describe one of them.
+// newLossScope orders losses, given oldest first, for a finding, whose sentences describe the first one. Members that
+// are still gone come before those that are back, and within each part the newest comes first. Last come members whose
+// own clues show another cause, and which were only counted with the rest because their evictions repeat each other.
 func newLossScope(losses []*loss) lossScope {
 	var gone, rejoined, outvoted lossScope
 	for _, l := range slices.Backward(losses) {
@@ -33,7 +33,7 @@ func newLossScope(losses []*loss) lossScope {
 	return slices.Concat(gone, rejoined, outvoted)
 }
 
-// toScope returns the members, and the partitions that they held.
+// toScope returns whom a finding about these losses concerns: the lost members, and the partitions that they held.
 func (lost lossScope) toScope() diagnose.Scope {
 	var scope diagnose.Scope
 	for _, l := range lost {
@@ -81,7 +81,8 @@ func (lost lossScope) namePartitions() string {
 // maxCitedMembers keeps the citation of a large group's losses within a line of the thread.
 const maxCitedMembers = 12
 
-// nameMembers lists each client once, with its host unless all share one.
+// nameMembers returns the lost members' client ids for a sentence, each once. It adds the hosts unless all members ran
+// on the same one. After twelve names it only says how many more there are.
 func (lost lossScope) nameMembers() []string {
 	hostsDiffer := slices.ContainsFunc(lost, func(l *loss) bool { return l.member.Host != lost[0].member.Host })
 	var names []string
@@ -106,7 +107,7 @@ func (lost lossScope) nameMembers() []string {
 	return names
 }
 
-// citeMembers cites the drop of the first member, and adds the names of the others.
+// citeMembers returns the evidence that the first member was dropped, followed by the names of the other lost members.
 func (lost lossScope) citeMembers() diagnose.Citation {
 	citation := lost[0].citeDrop()
 	names := lost.nameMembers()
@@ -131,7 +132,8 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	return citation
 }
 
-// listMemberLines is the thread's list of the members, each with its state.
+// listMemberLines returns the rows of the table of lost members in the card's Slack thread. Each has the consumer, its
+// host, and a state such as "still gone" or "replaced".
 func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	var lines []diagnose.MemberLine
 	for _, l := range lost[:min(len(lost), diagnose.MaxMembers)] {
@@ -155,7 +157,7 @@ func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	return lines
 }
 
-// wentLast reports whether one of these members is among the last that the group lost.
+// wentLast reports whether one of these members is the last that the group lost, or went within seconds of the last.
 func (lost lossScope) wentLast() bool {
 	all := lost[0].history.losses
 	if len(all) == 0 {
@@ -167,8 +169,8 @@ func (lost lossScope) wentLast() bool {
 	return slices.ContainsFunc(lost, func(l *loss) bool { return lastDrop.Sub(l.droppedBy) <= exactWithin })
 }
 
-// hasSurvivors reports whether any present member was in the group together with the lost one. It also holds if that
-// isn't known.
+// hasSurvivors reports whether the group still has a member that it had when this member was lost, so that not all
+// consumers have been replaced. It also holds if that isn't known.
 func (l *loss) hasSurvivors() bool {
 	if l.lastListing < 0 {
 		return true
@@ -190,7 +192,8 @@ func (lost lossScope) countRejoined() int {
 	return n
 }
 
-// formatCount is "a consumer" or "3 consumers", with "at least" where the oldest records were cut.
+// formatCount words the number of lost consumers, such as "a consumer" or "3 consumers". It says "at least 3 consumers"
+// if the group's oldest records were left out of the evidence, since more may have been lost.
 func (lost lossScope) formatCount() string {
 	n := len(lost.keepLatest())
 	if n > 0 && lost[0].history.group.History.RecordsCut {
@@ -204,7 +207,8 @@ func (lost lossScope) formatCount() string {
 	return say.Fitting(n, "a consumer", say.Count(n)+" consumers")
 }
 
-// keepLatest leaves one loss of each consumer. A consumer that rejoins gets a new member id, and may be lost again.
+// keepLatest returns only the latest loss of each consumer. An evicted consumer rejoins under a new member id and may
+// be lost again, so several losses can be the same consumer's.
 func (lost lossScope) keepLatest() lossScope {
 	index := newLossIndex(lost)
 	isFollowed := map[*loss]bool{}
@@ -243,7 +247,8 @@ func (lost lossScope) keepLatest() lossScope {
 	return slices.DeleteFunc(slices.Clone(lost), func(l *loss) bool { return isFollowed[l] })
 }
 
-// listEntries returns who went and when, oldest first.
+// listEntries returns one entry for each lost member, oldest first, that says who went and when. The bot stores such
+// entries between checks.
 func (lost lossScope) listEntries() []diagnose.EarlierLoss {
 	entries := make([]diagnose.EarlierLoss, 0, len(lost))
 	for _, l := range slices.SortedStableFunc(slices.Values(lost), compareLossesByDroppedBy) {
@@ -277,7 +282,8 @@ func (l *loss) citeDrop() diagnose.Citation {
 	return facts.Cite(drop.Path, words, drop.Reading)
 }
 
-// describeExit is the verb for how a member went. A deploy must not read like a failure.
+// describeExit returns "left" for a member that closed normally, and "dropped out" for any other, so that a deploy
+// doesn't read like a failure.
 func (l *loss) describeExit() string {
 	if l.decision.is(diagnose.RollingDeploy) {
 		return "left"
@@ -285,7 +291,8 @@ func (l *loss) describeExit() string {
 	return "dropped out"
 }
 
-// citePartition cites since when a partition's committed offset has stood; nothing if its offsets weren't read.
+// citePartition cites a partition's committed offset, and since when that offset hasn't moved. It returns nil if the
+// partition's offsets weren't read.
 func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Citation {
 	progress := s.group.Progress
 	i := slices.IndexFunc(progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == of })

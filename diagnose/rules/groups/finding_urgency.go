@@ -12,7 +12,9 @@ import (
 // card, so that rewording a sentence can't change who is woken. An empty urgency means the default of the finding's
 // class.
 
-// judgeUrgency returns the urgency of losses with one cause.
+// judgeUrgency returns how urgent the loss of these members is. It is "act now" if a slow batch also stops each
+// consumer that takes it over, and "can wait" if the losses did no harm. Otherwise it is "", for the rule's default,
+// unless the group has no members left.
 func (lost lossScope) judgeUrgency(evictionLoop loop) diagnose.Urgency {
 	consumers := lost.keepLatest()
 
@@ -26,8 +28,8 @@ func (lost lossScope) judgeUrgency(evictionLoop loop) diagnose.Urgency {
 	return consumers[0].history.judgeEmptiedGroup(consumers)
 }
 
-// judgeEmptiedGroup returns the urgency of a group that these losses have left without members. It returns "" if they
-// haven't.
+// judgeEmptiedGroup returns the urgency if these losses have left the group without members, and otherwise "". It is
+// "act now", or "today" if the group has nothing to read or has never committed.
 func (s *groupHistory) judgeEmptiedGroup(lost lossScope) diagnose.Urgency {
 	switch {
 	case !s.wasEmptiedBy(lost):
@@ -54,8 +56,8 @@ func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
 	return hasNoLag && len(lost.listPartitions()) == 0
 }
 
-// isHarmlessSilentRestart reports whether the losses are one deploy of software that sends no LeaveGroup, and the group
-// isn't unwell afterwards.
+// isHarmlessSilentRestart reports whether all the group's losses are one deploy of software that closes without a
+// LeaveGroup request, such as Kafka Streams, and the group shows no trouble afterwards.
 func (s *groupHistory) isHarmlessSilentRestart() bool {
 	return s.restartedSilently && s.facts.HealthOf(facts.OfGroup(s.group.ID)).State != diagnose.Unwell
 }
@@ -67,9 +69,10 @@ const (
 	plainDeploy deployKind = iota
 	// stallThenLeave is a single member that stopped committing, and was closed later.
 	stallThenLeave
-	// runsOfJob are the ends of a job's runs.
+	// runsOfJob says that the group is a batch job, whose members close at the end of each run.
 	runsOfJob
-	// scaledAndBack are members that were added for a while.
+	// scaledAndBack says that the closed members had only been added for a while, and the group has its former members
+	// again.
 	scaledAndBack
 	// deployOrRemoval is a deploy that can't be told from an admin's removal of the members. likelyRemoval is the same,
 	// but a clue points to the removal.
@@ -79,7 +82,8 @@ const (
 	workerRestart
 )
 
-// classifyDeploy says what explains the normal closes of a group's members.
+// classifyDeploy says why members closed normally: a plain deploy, the end of a batch job's run, a scale-out that was
+// undone, a restart of Connect workers, a stop after a stall, or perhaps a removal by an admin.
 func (s *groupHistory) classifyDeploy(closed []*loss) deployKind {
 	last := closed[len(closed)-1]
 	isJob := s.findRole().IsJob()
@@ -103,7 +107,8 @@ func (s *groupHistory) classifyDeploy(closed []*loss) deployKind {
 	return plainDeploy
 }
 
-// judgeDeployUrgency returns the urgency of a finding about members that closed normally, or "" for the default.
+// judgeDeployUrgency returns the urgency of a finding about members that closed normally. It is "", for the rule's
+// default, unless a member had stalled before it left, or an admin may have removed the members.
 func (s *groupHistory) judgeDeployUrgency(kind deployKind, closed []*loss) diagnose.Urgency {
 	switch {
 	case kind == stallThenLeave:

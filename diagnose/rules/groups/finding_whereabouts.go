@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// describeWhereabouts says whether the lost members are back, and who reads their partitions now. If only one member
-// was lost, the sentence calls it who.
+// describeWhereabouts returns the card's sentence on whether the lost members are back, and which consumers read their
+// partitions now. The parameter who is what the sentence calls a single lost member, such as "the consumer".
 func (s *groupHistory) describeWhereabouts(lost lossScope, who string) string {
 	opening := say.Upper(lost.describeReturn(who))
 	areAllBack := lost.countRejoined() == len(lost)
@@ -35,8 +35,9 @@ func (s *groupHistory) describeWhereabouts(lost lossScope, who string) string {
 	}
 }
 
-// describeEmptyGroup says that the group has no members now, or what became of its other members. opening is the start
-// of a sentence that says since when the lost members are gone.
+// describeEmptyGroup returns the card's sentence on the present state of a group without members. If other members went
+// after the lost ones, it says so, and begins with opening, which says since when the lost members are gone. Otherwise
+// it says that the group has no members now.
 func (s *groupHistory) describeEmptyGroup(lost lossScope, opening string) string {
 	switch {
 	case lost[0].endedInDeploy():
@@ -50,8 +51,9 @@ func (s *groupHistory) describeEmptyGroup(lost lossScope, opening string) string
 	return "The group has no members now." + health.DescribeBriefLife(s.facts.Facts, s.group)
 }
 
-// describeRemainingMembers says who reads the lost members' partitions, in a group that still has members. opening is
-// the start of a sentence that says which lost members aren't back.
+// describeRemainingMembers returns the card's sentence on who reads the lost members' partitions, in a group that still
+// has members. opening is its first half, which says that the lost members aren't back. The second half is, for
+// example, "the others keep up".
 func (s *groupHistory) describeRemainingMembers(lost lossScope, opening string) string {
 	members := s.countMembers()
 	leftGap := func(l *loss) bool { return l.rejoin == nil && !l.wasReplaced() }
@@ -117,7 +119,8 @@ func (l *loss) nameReturn() string {
 	}
 }
 
-// hasOnlyLostMembers reports whether the group's progress was measured, and lost members are its only trouble.
+// hasOnlyLostMembers reports whether nothing is wrong with the group apart from its lost members, so that it has
+// neither stalled nor fallen behind. It is false if the group's offsets or lag weren't read.
 func (s *groupHistory) hasOnlyLostMembers() bool {
 	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))
 	if !s.group.Progress.Usable() || groupHealth.State == diagnose.HealthUnknown {
@@ -132,8 +135,8 @@ func (s *groupHistory) hasOnlyLostMembers() bool {
 	return isLagKnown && !slices.ContainsFunc(groupHealth.Signs, showsOtherTrouble)
 }
 
-// hasOldRecords reports whether an unread record has waited for longer than a commit takes. Package health reports such
-// a group as behind only minutes later.
+// hasOldRecords reports whether a record has been waiting unread for longer than a new owner needs for its first
+// commit. This shows a delay minutes before package health would report the group as behind.
 func (s *groupHistory) hasOldRecords() bool {
 	return slices.ContainsFunc(timeline.Of(s.facts, s.group).Partitions, func(p timeline.Partition) bool {
 		return p.Lag > 0 && !p.Arrived.IsZero() && s.facts.At().Sub(p.Arrived) > firstCommitDelay

@@ -11,9 +11,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// NewMembership works out who came and went in each group of the evidence, and why. It does so for all groups, although
-// the rules judge only those that were asked about. It also fills in the fields Past, LosingOwners, Health and
-// GroupErrors of f. Health covers the brokers too.
+// NewMembership works out who came and went in each group of the evidence, and why. It does so even for groups that
+// nobody asked about, because a broker counts requests and errors for all its groups together.
+//
+// It also stores in f what other packages need: a summary of each group's losses (Past), the partitions that keep
+// losing their consumers (LosingOwners), the health of groups and brokers (Health), and the errors of each group
+// (GroupErrors).
 func NewMembership(f *facts.Facts) *Membership {
 	m := &Membership{Facts: f}
 	for i := range f.Evidence.Groups {
@@ -52,7 +55,8 @@ func NewMembership(f *facts.Facts) *Membership {
 	return m
 }
 
-// dateAllLosses works out for each lost member when it fell silent and when it was dropped.
+// dateAllLosses works out, for each member that the group lost in the window, when it stopped committing and when it
+// was dropped.
 func (s *groupHistory) dateAllLosses() {
 	s.measureStalls()
 
@@ -66,7 +70,8 @@ func (s *groupHistory) dateAllLosses() {
 }
 
 // decideAllLosses decides the cause of each loss from its own clues. It then corrects those decisions by what the
-// losses show together, such as a restart or a loop of evictions.
+// losses show together. For example, losses that follow somebody's restart become a deploy, and evictions that repeat
+// each other get the same cause.
 func (s *groupHistory) decideAllLosses() {
 	s.lossCache = lossCache{}
 	s.recallEarlier()
@@ -107,7 +112,8 @@ func (s *groupHistory) decideAllLosses() {
 	s.lossCache = lossCache{}
 }
 
-// newHistory works out from records, snapshots and the watcher who left a group and who came back.
+// newHistory builds a group's history: who left it, and who came back. It reads the group's records in
+// __consumer_offsets, the snapshots from the admin API, and the losses that the watcher saw.
 func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 	s := &groupHistory{
 		facts:           f,
@@ -208,7 +214,8 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 	return summary
 }
 
-// keptMembersSince reports whether the group had members before a moment, and has lost none.
+// keptMembersSince reports whether the group still has all the members that it had before the given moment, and has
+// lost none in the window. It is false if the group was empty then.
 func (s *groupHistory) keptMembersSince(since time.Time) bool {
 	if since.IsZero() || len(s.losses)+len(s.open)+len(s.replaced) > 0 || s.Rebirth != nil {
 		return false
@@ -268,7 +275,8 @@ func Rules(m *Membership) []facts.Rule {
 	return declarePrecedence(m, rules)
 }
 
-// readSources fills in what each source saw around the loss. All losses must have been dated before.
+// readSources fills in what the brokers' counters, the client's metrics, its pod and the logs show around this loss.
+// Those sources are searched by time, so the drop of every lost member of every group must have been dated first.
 func (l *loss) readSources() {
 	l.leave = l.checkLeaveRequests()
 	l.oldIDUse = l.checkOldIDUse()

@@ -22,7 +22,7 @@ type Membership struct {
 	lossMoments map[string][]time.Time
 }
 
-// History returns the membership history of a group in scope.
+// History returns what is known of a group's members over time, or nil if the group isn't in the evidence.
 func (f *Membership) History(g *diagnose.Group) *groupHistory {
 	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.group.ID == g.ID })
 	if i < 0 {
@@ -154,7 +154,8 @@ func (s *groupHistory) watchedWholeWindow() bool { return s.facts.watchedSince(s
 // hasSeenMembers reports whether any source has shown a member list or a lost member of the group.
 func (s *groupHistory) hasSeenMembers() bool { return len(s.listings) > 0 || len(s.losses) > 0 }
 
-// Invisible returns the sources that are needed if nothing is known of the group's members, else nil.
+// Invisible returns nil if the group's members are known, even if there are none. Otherwise it returns the sources that
+// could show them, for a finding to name as missing.
 func (s *groupHistory) Invisible() []diagnose.Need {
 	if s.hasSeenMembers() {
 		return nil
@@ -238,8 +239,8 @@ func (s *groupHistory) lossesDecidedFor(c diagnose.Class) (decided []*loss) {
 // listing is the member list as one record or snapshot shows it.
 type listing = timeline.Listing
 
-// clockSkew is how far the clocks of the bot (snapshots) and of a broker (records,
-// commits) may be apart before their order means something.
+// clockSkew is by how much the bot's clock, which dates snapshots, may differ from a broker's, which dates records and
+// commits. Two events that are closer together than this may have happened in either order.
 const clockSkew = time.Second
 
 // stateLoss describes when the coordinator forgot a group that had members, so that the group's generation starts over.
@@ -266,20 +267,20 @@ type memberChange struct {
 	hasNewMember bool
 }
 
-// findSign returns one sign of the group's health, such as a stall, and whether that sign is present and makes the
-// group unwell.
+// findSign returns what package health has measured for one kind of trouble in this group, such as a stall. The second
+// result is true only if that trouble is present, and bad enough for the group to count as unwell.
 func (s *groupHistory) findSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	sign, found := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(kind)
 	return sign, found && sign.State == diagnose.Unwell
 }
 
-// hasStoppedAsWhole reports whether the group is stalled, and none of its consumers works.
+// hasStoppedAsWhole reports whether the whole group has stopped committing, and not just some of its partitions.
 func (s *groupHistory) hasStoppedAsWhole() bool {
 	sign, stalled := s.findSign(diagnose.SignStalled)
 	return stalled && !sign.Partial
 }
 
-// isRebalancing reports whether partitions that were given up may still lack an owner.
+// isRebalancing reports whether the group is in a rebalance now, so that some partitions may have no owner.
 func (s *groupHistory) isRebalancing() bool {
 	return timeline.Of(s.facts, s.group).Rebalancing
 }

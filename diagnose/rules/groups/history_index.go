@@ -41,7 +41,8 @@ func (m *lazyMap[K, V]) get(key K, compute func() V) V {
 	return value
 }
 
-// groupCache holds what follows from a group's evidence alone.
+// groupCache holds values that are worked out once from a group's evidence. They don't depend on the causes of its
+// losses, so they stay valid for the whole check.
 type groupCache struct {
 	hosts    lazy[hostIndex]
 	progress lazy[progressIndex]
@@ -98,9 +99,9 @@ func (s *groupHistory) listMembersOf(client clientKey, i int) []string {
 	return s.cache.members.get(i, index)[client]
 }
 
-// findNewcomerLike returns the id of a member that is new in listing i and belongs to the lost member's client, or "".
-// Pods may share a client id. So a newcomer on another host that the group already had doesn't count: that host's own
-// consumer has come back.
+// findNewcomerLike returns the id of a member that first appears in member list i and has the lost member's instance id
+// or client id, or "". Several pods may share a client id. So a newcomer doesn't count if it is on another host that
+// the group already had, because it is then that host's own consumer coming back.
 func (s *groupHistory) findNewcomerLike(l *loss, i int) string {
 	index := func() map[clientKey][]string { return groupByClient(s.listings[i], s.newMembers[i]) }
 
@@ -190,7 +191,8 @@ func (s *groupHistory) indexProgress() progressIndex {
 	})
 }
 
-// listHeldProgress returns the progress of the member's partitions, as far as the evidence lists them.
+// listHeldProgress returns the committed offset and the lag of each partition that the member held, as far as the
+// evidence has them.
 func (l *loss) listHeldProgress() []diagnose.PartitionProgress {
 	return l.history.listProgressOf(l.member)
 }
@@ -205,7 +207,7 @@ func (s *groupHistory) listProgressOf(member diagnose.RecordMember) (held []diag
 	return held
 }
 
-// readerKind describes the software behind the group.
+// readerKind tells what kind of software consumes in this group, such as Kafka Streams or Kafka Connect.
 func (s *groupHistory) readerKind() readers.Kind {
 	return s.cache.kind.get(func() readers.Kind { return readers.KindOf(s.group) })
 }
@@ -225,8 +227,9 @@ type lossCache struct {
 	revised         lazy[[]diagnose.EarlierLoss]
 }
 
-// lossIndex finds the losses of a list by member id. Its maps hold ascending indexes into losses. It is of no use for
-// losses that only a log shows, since those may lack ids.
+// lossIndex finds the losses of a list by member id, so that a large group needn't be searched for each loss. Its maps
+// hold ascending indexes into the field losses. It is of no use for losses that only a log shows, since those may lack
+// ids.
 type lossIndex struct {
 	losses []*loss
 	// byID is keyed by the lost member's id. byNextID is keyed by the ids under which its client came back or was
@@ -247,8 +250,8 @@ func newLossIndex(losses []*loss) lossIndex {
 	return index
 }
 
-// listNextIDs returns the member ids under which the lost member's consumer may have continued: those of its rejoin and
-// of its successor.
+// listNextIDs returns the member ids under which the lost member's consumer may have continued. One is the id under
+// which it rejoined after the drop, and the other that of a new process which joined before the drop.
 func (l *loss) listNextIDs() (ids []string) {
 	if l.rejoin != nil {
 		ids = append(ids, l.rejoin.id)
@@ -291,7 +294,7 @@ func (l *loss) listAdjacentEarlier() []*loss {
 	return past.lossCache.earlier.get(func() lossIndex { return newLossIndex(past.earlier) }).listAdjacent(l)
 }
 
-// indexByPartition returns the ascending indexes of the losses whose member held each partition.
+// indexByPartition maps each partition to the lost members that held it, as ascending indexes into losses.
 func indexByPartition(losses []*loss) map[diagnose.TopicPartition][]int {
 	holders := map[diagnose.TopicPartition][]int{}
 	for i, l := range losses {

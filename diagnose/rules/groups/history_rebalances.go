@@ -12,7 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// storm is a run of rebalances as one source shows it.
+// storm is a number of rebalances, as counted from one source such as the group's records, with the times of the first
+// and the last.
 type storm struct {
 	count int
 	// from and to are the times of the first and the last.
@@ -55,14 +56,16 @@ func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 	return found
 }
 
-// keepStepsSince keeps the changes between two member lists that were complete between from and now.
+// keepStepsSince filters the steps from one of the group's member lists to the next. It keeps those whose newer list
+// dates from between from and the time of the check.
 func (s *groupHistory) keepStepsSince(from time.Time, steps []timeline.Step) []timeline.Step {
 	return slices.DeleteFunc(steps, func(step timeline.Step) bool {
 		return step.After.At().Before(from) || step.After.At().After(s.facts.At())
 	})
 }
 
-// generationWord is what the group's protocol calls a generation.
+// generationWord returns Kafka's name for the number that each rebalance raises: "generation" for a classic group, and
+// "epoch" for a KIP-848 group.
 func (s *groupHistory) generationWord() string {
 	if s.isClassic() {
 		return "generation"

@@ -8,9 +8,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
-// markRecoveredGroups measures health again without the evictions of groups whose incident has since ended in a
-// recovery. It does nothing if the check answers a firing alert or is about the past, because those evictions may then
-// be the answer.
+// markRecoveredGroups keeps old evictions from making a group unwell after its incident has ended in a recovery. It
+// takes those evictions out of the group's summary, and measures health again. It does nothing if the check answers a
+// firing alert or is about the past, because the evictions may then be the answer.
 func (f *Membership) markRecoveredGroups() {
 	evidence := f.Evidence
 	if evidence.Trigger.Fires() || evidence.Basics.Past {

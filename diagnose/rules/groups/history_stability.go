@@ -21,7 +21,7 @@ type stability struct {
 	By diagnose.Citation
 }
 
-// Stability looks at who came or went in the window.
+// Stability tells whether any member joined or left the group during the window that the check judges.
 func (f *Membership) Stability(g *diagnose.Group) stability {
 	return f.checkStabilitySince(g, f.From())
 }

@@ -63,7 +63,8 @@ func newClientView(l *loss) clientView {
 	return view
 }
 
-// clientMetricsSpan is the time in which the client's metrics can show why it was lost.
+// clientMetricsSpan is the span in which the client's metrics can show why it was lost. It runs from the member's last
+// sign of life until a minute after its return, or until now if it isn't back.
 func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	from = l.silentSince()
 	if !l.silence.known {
@@ -135,8 +136,8 @@ func longestScrapeGap(client *diagnose.Client, from, to time.Time) time.Duration
 	return longest
 }
 
-// wasScrapedWhileSilent reports whether the client answered scrapes all through the member's silence, with no gap long
-// enough for a freeze that ends a session.
+// wasScrapedWhileSilent reports whether the client's process kept answering scrapes from the member's last commit until
+// its drop. There must be no gap in which it could have frozen for long enough to lose its session.
 func (l *loss) wasScrapedWhileSilent(client *diagnose.Client) bool {
 	minFreeze := l.minSilenceToExpire()
 	if minFreeze <= 0 {
@@ -202,14 +203,15 @@ func (l *loss) processFroze() diagnose.Answer {
 	}
 }
 
-// hasLongestPollAfterRejoin reports whether the longest time between two polls was scraped after the member's return,
-// so that it would show a stall during the member's absence.
+// hasLongestPollAfterRejoin reports whether the client's gauge time-between-poll-max was scraped soon after the
+// member's return. The gauge remembers about a minute, so it then shows whether the process had stopped polling.
 func (l *loss) hasLongestPollAfterRejoin() bool {
 	return l.rejoin != nil && l.client.scrapedAfterRejoin && l.client.longestPoll > 0
 }
 
-// metricsCoverSilence reports whether the client's metrics show what its process did while the member was
-// silent: they were scraped all through, or so soon after its return that they still hold the longest poll.
+// metricsCoverSilence reports whether the client's metrics show what its process did between its last commit and its
+// drop. Either they were scraped during all that time, or so soon after its return that time-between-poll-max still
+// covers it.
 func (l *loss) metricsCoverSilence() bool {
 	if !l.client.known {
 		return false

@@ -48,8 +48,8 @@ func (s *groupHistory) ownsClient(client *diagnose.Client) bool {
 	return hasDefaultID || slices.ContainsFunc(s.listings[len(s.listings)-1].Members, isIt)
 }
 
-// findLapse finds the last time at which a client's heartbeats stopped for long enough to end its membership. It
-// returns the span in which the client was dropped.
+// findLapse looks in a client's own metrics for the last time at which it sent no heartbeats for long enough to lose
+// its membership. It returns the span in which the client must have been dropped.
 func (s *groupHistory) findLapse(client *diagnose.Client) (dropped timeline.Span, found bool) {
 	session := cmp.Or(millis(s.group.SessionTimeoutMS), defaultSession)
 	ages := listClientAges(client)
@@ -84,8 +84,9 @@ func rejoinedAfterPollTimeout(client *diagnose.Client, age clientAges) bool {
 	return hadStopped && countClientRebalances(*client, age.at, age.at.Add(pollMemory)).count > 0
 }
 
-// rejoinedAfterPause reports whether a process that missed scrapes then showed a poll longer than its session, and
-// another rebalance.
+// rejoinedAfterPause reports whether a process froze during a gap in its scrapes, and was evicted for it. Within a
+// minute after the gap, its metrics must show a time between polls that exceeds the session timeout, and a further
+// rebalance.
 func rejoinedAfterPause(client *diagnose.Client, gap timeline.Span, session time.Duration) bool {
 	soonAfter := gap.To.Add(pollMemory)
 	longestPoll, _ := findPeak(client, diagnose.SignalPollMax, gap.To, soonAfter, time.Millisecond, "%s")
@@ -93,7 +94,8 @@ func rejoinedAfterPause(client *diagnose.Client, gap timeline.Span, session time
 	return longestPoll > session && countClientRebalances(*client, gap.From, soonAfter).count > 0
 }
 
-// newClientLoss makes the loss of a process whose member id isn't known.
+// newClientLoss returns a loss that only a client's own metrics show. Those have no member id, so the member is known
+// only by its client id and host. dropped is the span in which it must have been evicted.
 func (s *groupHistory) newClientLoss(client *diagnose.Client, dropped timeline.Span) *loss {
 	l := &loss{
 		history: s,

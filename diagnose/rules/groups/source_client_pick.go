@@ -51,8 +51,9 @@ func (l *loss) pickClient() (_ *diagnose.Client, why string) {
 	}
 }
 
-// pickTroubledClient returns the one candidate whose metrics show trouble at the time of the loss, if there is exactly
-// one. It needs a client id that contains the group's name, since another application may use any other id.
+// pickTroubledClient picks the lost member's process among scraped processes that share its client id. It returns the
+// one whose metrics show trouble at the time of the loss, if there is exactly one, and otherwise says why it can't
+// choose. The client id must contain the group's name, since another application may use any other id.
 func (l *loss) pickTroubledClient(candidates []*diagnose.Client) (_ *diagnose.Client, why string) {
 	why = fmt.Sprintf("%d clients share the id %s", len(candidates), l.member.ClientID)
 	if len(candidates) > maxReplicas || !strings.Contains(l.member.ClientID, l.history.group.ID) {

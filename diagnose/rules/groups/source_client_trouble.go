@@ -13,7 +13,8 @@ import (
 // a freeze, a late poll and a network failure each leave their own pattern. A pattern counts only if it covers the
 // moment of the drop.
 
-// clientTrouble is what went wrong in a process.
+// clientTrouble is what a consumer's own metrics show to have gone wrong in its process, such as a GC pause, a lost
+// network or a restart.
 type clientTrouble int
 
 const (
@@ -28,7 +29,8 @@ const (
 // isPause reports whether the whole process stood still.
 func (t clientTrouble) isPause() bool { return t == collectedGarbage || t == wasFrozen }
 
-// showsLife reports whether the process that had the trouble has outlived it.
+// showsLife reports whether this kind of trouble shows that the process survived the loss. Every kind does, such as a
+// pause or a lost network, except a restart.
 func (t clientTrouble) showsLife() bool { return t != noTrouble && t != wasRestarted }
 
 // clearDelay is longer than a healthy client's time between two polls or heartbeats, and no longer than the shortest
@@ -66,9 +68,10 @@ func (l *loss) findClientTrouble(client *diagnose.Client) (clientTrouble, diagno
 	return noTrouble, diagnose.Citation{}
 }
 
-// findRestart returns when a new process started at the same scrape target, if the member's stall was the death of the
-// old process. The old process must not have been scraped after the member stopped working. If the member didn't stall
-// at all, it was restarted normally and found is false.
+// findRestart looks in the client's metrics for a restart of its process that explains why the member stopped
+// committing, and returns when the new process started. The old process must not have been scraped after the member
+// stopped, since it would then have hung and not died. found is also false if the member committed until it went, which
+// is a normal restart.
 func (l *loss) findRestart(client *diagnose.Client) (started time.Time, found bool) {
 	hasStalled := l.stall.isEviction() || (l.missedCommits() && !l.leftRightAfterCommit())
 	if !hasStalled || l.sentLeave() {
@@ -102,8 +105,8 @@ func (l *loss) pausedForGC(client *diagnose.Client, longestPoll time.Duration) b
 	return known && stoodStill >= clearDelay && spent >= max(clearDelay, stoodStill*2/3)
 }
 
-// missedScrapesAtDrop reports whether the process answered no scrape when the member was dropped, and then showed a
-// poll that was about as long as that gap.
+// missedScrapesAtDrop reports whether the client's process stood still when the member was dropped. The process
+// answered no scrape then, and its longest time between two polls was about as long as that gap in the scrapes.
 func (l *loss) missedScrapesAtDrop(client *diagnose.Client, longestPoll time.Duration) bool {
 	scrapes := listScrapes(client)
 	interval := facts.MedianGap(scrapes)
@@ -114,7 +117,7 @@ func (l *loss) missedScrapesAtDrop(client *diagnose.Client, longestPoll time.Dur
 
 func missesScrape(gap, interval time.Duration) bool { return interval > 0 && 2*gap > 3*interval }
 
-// clientAges are how old a client's last poll and last heartbeat were at one scrape.
+// clientAges says how long ago a client had last polled, and last sent a heartbeat, at the time of one scrape.
 type clientAges struct {
 	at              time.Time
 	poll, heartbeat time.Duration
@@ -187,8 +190,8 @@ func (l *loss) findStaleHeartbeat(ages []clientAges) (age time.Duration, found b
 }
 
 // pollOutlastedDrop reports whether the client's metrics show a poll timeout although its max.poll.interval.ms is
-// unknown: it had stopped polling, and kept sending heartbeats. A callback that blocks a rebalance looks the same, so
-// the answer is false if that may have happened.
+// unknown: the client had stopped polling until its drop, and kept sending heartbeats. A rebalance callback that blocks
+// looks the same, so the answer is false if the member may have been holding up a rebalance.
 func (l *loss) pollOutlastedDrop() bool {
 	if l.client.trouble != stoppedPolling || l.rebalanceTimeout() > 0 {
 		return false

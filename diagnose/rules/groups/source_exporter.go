@@ -99,7 +99,8 @@ func (x *exportedFacts) countMembers() memberCount {
 	return count
 }
 
-// findUnstableState returns a state of the window in which the group didn't consume, empty if there was none.
+// findUnstableState returns a state in which the group doesn't consume, such as Empty, if the exporter reported one
+// during the window. Otherwise it returns "".
 func (x *exportedFacts) findUnstableState() string {
 	for _, span := range x.group.States {
 		isInWindow := !span.Until.Before(x.facts.From()) && !span.From.After(x.facts.At())
@@ -111,9 +112,9 @@ func (x *exportedFacts) findUnstableState() string {
 	return ""
 }
 
-// judgeExportedLag judges lag by an exporter's series where Kafka cannot be asked, and returns the fallback if they
-// don't suffice. It is never certain: an exporter counts members, and one that is replaced between two scrapes does
-// not show.
+// judgeExportedLag answers from a lag exporter's series in Prometheus whether a group with unchanged members falls
+// behind. It is for a group about which Kafka can't be asked, and returns the fallback if the series don't suffice. A
+// Yes is never certain, since an exporter only counts members and misses one that is replaced between two scrapes.
 func judgeExportedLag(f *Membership, id string, fallback diagnose.Outcome) diagnose.Outcome {
 	exported := f.findExported(id)
 	if exported == nil {
@@ -184,8 +185,9 @@ func judgeExportedLag(f *Membership, id string, fallback diagnose.Outcome) diagn
 	return outcome
 }
 
-// ExportedSymptoms returns a symptom for each group whose member count fell by an exporter's series, where Kafka
-// cannot be asked about it. No exporter shows who was lost, or why.
+// ExportedSymptoms returns a symptom for each group that lost members according to a lag exporter's series in
+// Prometheus, if Kafka can't be asked about the group. An exporter only counts members, so the symptom can't say who
+// was lost, or why.
 func ExportedSymptoms(f *Membership) []facts.Symptom {
 	var symptoms []facts.Symptom
 	target := f.Evidence.Target.Group
@@ -231,7 +233,8 @@ func ExportedSymptoms(f *Membership) []facts.Symptom {
 	return symptoms
 }
 
-// membershipKnown says that Kafka or the watcher showed who came and went.
+// membershipKnown reports whether Kafka or the watcher shows who came and went in the group, so that an exporter's
+// count of its members adds nothing.
 func (f *Membership) membershipKnown(id string) bool {
 	group := f.Group(id)
 	if group == nil {
@@ -252,7 +255,8 @@ func (f *Membership) membershipKnown(id string) bool {
 	}
 }
 
-// describeUnreadMembership names the sources of membership, and why they couldn't be read.
+// describeUnreadMembership completes the sentence "why I can't read …" for a group whose members couldn't be read. It
+// names the admin API and __consumer_offsets, and the error that the bot got.
 func (f *Membership) describeUnreadMembership(id string) string {
 	readings := []diagnose.Reading{f.Evidence.Cluster.Reading, f.Evidence.GroupsReading}
 	if group := f.Group(id); group != nil {

@@ -47,8 +47,8 @@ func citeClient(client *diagnose.Client, signal diagnose.Signal, words string) d
 	return facts.Cite("clients["+client.ClientID+"]."+string(signal), words, client.Signals[signal].Reading)
 }
 
-// gcKind is what one series of garbage collection counts. Micrometer and OpenTelemetry split a collector's time by
-// action or cause, and the JMX exporter doesn't.
+// gcKind identifies one time series of a JVM's garbage collection by its labels. Micrometer and OpenTelemetry split a
+// collector's time by action or cause. The JMX exporter doesn't, so those fields are empty for it.
 type gcKind struct{ collector, action, cause string }
 
 // gcSplit says by which labels an exporter splits a JVM's GC time. Two exporters of the same JVM are told apart by
@@ -117,8 +117,9 @@ func (k gcKind) isConcurrent() bool {
 // collection of its kind.
 func (k gcKind) isCreatedAtFirstUse() bool { return k.action != "" }
 
-// startAtZero adds zero samples to a counter that didn't exist yet at the scrape at time before. It adds one at before,
-// and another at after if the counter first appeared later than that.
+// startAtZero puts samples of 0 in front of a GC counter that didn't exist yet at the scrape at the time before. Some
+// exporters create a counter only with its first collection, whose time would otherwise not show as an increase. It
+// adds one sample at before, and another at after if the counter first appeared later than that.
 func startAtZero(samples facts.Chain, before, after time.Time) facts.Chain {
 	zeros := facts.Chain{{T: before}}
 	if samples[0].T.After(after.Add(sameScrape)) {
@@ -145,7 +146,8 @@ func sumCollections(byKind map[gcKind]time.Duration) time.Duration {
 	return longest
 }
 
-// sameScrape is how far apart the samples of one scrape may be. An agent that pushes them dates each by itself.
+// sameScrape is how far apart the timestamps of two samples may be for them to count as one scrape. Prometheus gives
+// all samples of a scrape the same time, but an agent that pushes metrics dates each by itself.
 const sameScrape = time.Second
 
 // findScrapesAround returns a client's last scrape at or before from, and its first at or after to.

@@ -18,8 +18,9 @@ import (
 // one (measured: all of a group within 1–2 ms).
 const simultaneousFenceSpan = 100 * time.Millisecond
 
-// mergeSimultaneousLosses recounts together and survivors for a KIP-848 group, which writes one record for each
-// member that it fences at the same moment.
+// mergeSimultaneousLosses works out how many members of a KIP-848 group were dropped at the same moment, and how many
+// stayed (the fields together and survivors of each loss). The coordinator writes a separate record for each member
+// that it fences, so members that went together would otherwise each seem to have gone alone.
 func (s *groupHistory) mergeSimultaneousLosses() {
 	var counted *loss
 
@@ -53,8 +54,9 @@ func (s *groupHistory) mergeSimultaneousLosses() {
 	}
 }
 
-// findLastKIP848State is the member as the last record before its drop shows it, and that
-// record's index; -1 where the drop is in no record of a KIP-848 group.
+// findLastKIP848State returns the lost member as the last record before its drop shows it, such as with partitions that
+// it still had to give up, and the index of that record. The index is -1 unless a record of a KIP-848 group shows the
+// drop.
 func (l *loss) findLastKIP848State() (diagnose.RecordMember, int) {
 	if !l.dropRecord().KIP848 {
 		return diagnose.RecordMember{}, -1

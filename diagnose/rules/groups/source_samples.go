@@ -15,7 +15,8 @@ func sampleTimes(samples []diagnose.Sample) []time.Time {
 	return times
 }
 
-// longestOverlappingGap is the longest whole gap between two of the sorted times that overlaps a span.
+// longestOverlappingGap returns the longest time between two neighbouring entries of the sorted times, among the gaps
+// that overlap the span from from to to. A gap counts with its whole length, even if it reaches beyond the span.
 func longestOverlappingGap(times []time.Time, from, to time.Time) (longest time.Duration) {
 	for i := 1; i < len(times); i++ {
 		if times[i].After(from) && times[i-1].Before(to) {
@@ -25,7 +26,8 @@ func longestOverlappingGap(times []time.Time, from, to time.Time) (longest time.
 	return longest
 }
 
-// longestPause is the longest part of a span without any of the sorted times.
+// longestPause returns the longest time between from and to in which none of the sorted times lies. For the times of
+// commits, that is the longest time without a commit.
 func longestPause(times []time.Time, from, to time.Time) (longest time.Duration) {
 	previous := from
 	for _, t := range times {
@@ -38,7 +40,8 @@ func longestPause(times []time.Time, from, to time.Time) (longest time.Duration)
 	return max(longest, to.Sub(previous))
 }
 
-// findFirstIncrease returns when a counter first rose in a span; known says that it was sampled there.
+// findFirstIncrease returns the time of the first sample between from and to at which a counter had risen. grew is
+// false if the counter didn't rise, and known is false if it wasn't sampled in that span at all.
 func findFirstIncrease(samples facts.Chain, from, to time.Time) (at time.Time, grew, known bool) {
 	for i := 1; i < len(samples); i++ {
 		if !samples[i].T.After(from) || samples[i].T.After(to) {

@@ -15,8 +15,9 @@ import (
 // scrapeGap is a time in which a broker could not be scraped.
 type scrapeGap struct{ from, to time.Time }
 
-// findScrapeGaps returns the gaps in a broker's scrapes that last at least as long as silence. It leaves out a gap in
-// which no other broker was scraped either, since the monitoring was down then.
+// findScrapeGaps returns the gaps in a broker's scrapes that may be freezes. A gap must last at least as long as
+// silence, which is the time without heartbeats that would expire a session. A gap in which no other broker was scraped
+// either is left out, since the monitoring was down then.
 func findScrapeGaps(broker *facts.Broker, silence time.Duration) []scrapeGap {
 	minGap := minScrapeGap(broker, silence)
 	if minGap <= 0 {
@@ -66,8 +67,9 @@ func (s *groupHistory) listAnswerTimes() []time.Time {
 	})
 }
 
-// minScrapeGap is the shortest gap between a broker's scrapes that may be a freeze. It is at least silence, and long
-// enough for two missed scrapes.
+// minScrapeGap is the shortest gap between a broker's scrapes that may be a harmful freeze. The gap must hold two
+// missed scrapes, and last at least as long as silence, which is the time without heartbeats that would expire a
+// session.
 func minScrapeGap(broker *facts.Broker, silence time.Duration) time.Duration {
 	return max(silence, 5*broker.Scrapes.Every/2)
 }

@@ -41,8 +41,10 @@ func (l *loss) checkLeaveRequests() signalView {
 	}
 }
 
-// attributeLeaveRequests tells whether one of the LeaveGroup requests around the drop was this member's. That is
-// known only if there were none, or enough for every member that was lost at the time.
+// attributeLeaveRequests tells whether one of the LeaveGroup requests that the coordinator counted around the drop was
+// this member's. The counter names neither group nor member. So the answer is No if there was no request. It is Yes
+// only if there was one for every member that the coordinator lost at the time, and no unseen member can have sent
+// them.
 func (l *loss) attributeLeaveRequests(coordinator *facts.Broker, leaves facts.Counter) signalView {
 	past := l.history
 	from := l.droppedAfter.Add(-clockSkew)
@@ -226,9 +228,9 @@ func (l *loss) checkOldIDUse() signalView {
 	return view
 }
 
-// describeNoErrors words that the coordinator counted no error with this code for the member after from, and for how
-// long the counters show that. If the counters did rise, the caller must have found those errors to be another
-// member's, and the words say that none can be tied to this one.
+// describeNoErrors words the evidence that the member got no error with the given code, such as "no UNKNOWN_MEMBER_ID
+// at broker 1 in the 5 min after 13:05". If the coordinator did count such errors after from, the caller must have
+// found them to be another member's. The words then end in "that can be tied to it".
 func describeNoErrors(coordinator *facts.Broker, code string, from time.Time, signals ...diagnose.Signal) string {
 	none := fmt.Sprintf("no %s at broker %d", code, coordinator.ID)
 	var firstKnown, lastScrape time.Time
@@ -258,7 +260,8 @@ type rejection struct {
 	ofCommit bool
 }
 
-// errorsMayBeNeighbours reports whether all of these errors can be another group's.
+// errorsMayBeNeighbours reports whether all of the UNKNOWN_MEMBER_ID errors that the coordinator counted may have gone
+// to members of its other groups. They then don't show that this member's process was alive.
 func (l *loss) errorsMayBeNeighbours(counted []rejection) bool {
 	fitsNoNeighbour := func(rejected rejection) bool { return !l.history.mayHaveRejectedNeighbour(rejected) }
 	if l.history.hasUnknownSenders || !slices.ContainsFunc(counted, fitsNoNeighbour) {
@@ -270,7 +273,6 @@ func (l *loss) errorsMayBeNeighbours(counted []rejection) bool {
 	return !l.history.knowsNeighboursSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit()
 }
 
-// countOwnErrors adds up the increases of a broker-wide error counter that may be this member's errors.
 func (l *loss) countOwnErrors(steps ...facts.Step) (sum float64) {
 	for _, step := range l.listPossiblyOwnErrors(steps...) {
 		sum += step.N
@@ -279,9 +281,10 @@ func (l *loss) countOwnErrors(steps ...facts.Step) (sum float64) {
 	return sum
 }
 
-// listPossiblyOwnErrors returns the increases of a broker-wide error counter that may be this member's errors. A
-// rejected client rejoins at once. So errors long after the member's return aren't its own. While it is still gone,
-// only errors right after the drop or in the last moments can be.
+// listPossiblyOwnErrors filters the increases of a broker's error counter, and keeps those that may be this member's
+// errors. A rejected client rejoins at once, so errors long after the member's return aren't its own. If it hasn't
+// returned, its errors can only be right after the drop, or so recent that a process which has just woken up hasn't
+// rejoined yet.
 func (l *loss) listPossiblyOwnErrors(steps ...facts.Step) []facts.Step {
 	slack := 2*l.history.coordinator().Scrapes.Every + l.heartbeatInterval()
 	if !l.sentLeave() {

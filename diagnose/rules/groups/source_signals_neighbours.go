@@ -18,8 +18,9 @@ import (
 // unexplained rise, or a group's loss of members.
 const backgroundMoments = 3
 
-// listLosses returns the window's losses by coordinator. Those of a group in the evidence come from its history,
-// and the others from listSeenLosses.
+// listLosses returns the members that all groups lost in the window, by the id of their coordinator. It covers the
+// groups that this check has read in full, and also the other groups of the cluster, as far as the watcher or
+// __consumer_offsets shows their losses.
 func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	byCoordinator := map[int32][]diagnose.Loss{}
 
@@ -41,8 +42,9 @@ func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	return byCoordinator
 }
 
-// listSeenLosses returns the losses of all groups in the cluster. For each coordinator they come from
-// __consumer_offsets if that was read for all its groups, and otherwise from the watcher.
+// listSeenLosses returns the members that any group in the cluster lost, including groups that this check hasn't read
+// in full. For each coordinator they come from __consumer_offsets if that was read for all its groups, and otherwise
+// from the watcher.
 func (f *Membership) listSeenLosses() []diagnose.Loss {
 	var losses []diagnose.Loss
 
@@ -64,7 +66,8 @@ func (f *Membership) listSeenLosses() []diagnose.Loss {
 	return losses
 }
 
-// listLossMoments returns, by group, the separate moments at which it lost members.
+// listLossMoments returns the times at which each group lost members, by group id. Losses within seconds of each other
+// count as one time.
 func (f *Membership) listLossMoments() map[string][]time.Time {
 	byGroup := map[string][]time.Time{}
 
@@ -86,8 +89,8 @@ func (f *Membership) losesMembersOften(group string) bool {
 	return len(f.lossMoments[group]) >= backgroundMoments
 }
 
-// countCoordinatorLosses counts the losses at the group's coordinator that can lie in a span: all, and those of
-// other groups.
+// countCoordinatorLosses counts the members that the group's coordinator may have dropped between from and to. all
+// counts those of every group that it coordinates, and neighbours only those of the other groups.
 func (s *groupHistory) countCoordinatorLosses(from, to time.Time) (all, neighbours int) {
 	return s.lossCache.atCoordinator.get(s.splitCoordinatorLosses).countWithin(from, to)
 }
@@ -99,7 +102,8 @@ func (losses coordinatorLosses) countWithin(from, to time.Time) (all, neighbours
 	return losses.own.countWithin(from, to) + neighbours, neighbours
 }
 
-// coordinatorLosses are the losses at a group's coordinator.
+// coordinatorLosses holds when the groups of one coordinator lost members, split into this group's losses and those of
+// the others. It serves to tell whose requests and errors the broker has counted.
 type coordinatorLosses struct {
 	// own are this group's losses, and neighbours those of the coordinator's other groups. recorded are the other
 	// groups' losses according to __consumer_offsets alone.
@@ -160,8 +164,9 @@ func (t lossTimes) countWithin(from, to time.Time) int {
 	return max(0, begun-over)
 }
 
-// hasBackground reports whether a counter of the coordinator keeps rising by more than this group's losses explain.
-// explains returns how much of one increase a loss accounts for.
+// hasBackground reports whether one of the coordinator's counters keeps rising by more than this group's losses
+// explain. Other clients then raise it too, so that a rise proves nothing about this group. explains returns how much
+// of one increase a given loss accounts for.
 func (s *groupHistory) hasBackground(signal diagnose.Signal, explains func(*loss, facts.Step) float64) bool {
 	coordinator := s.coordinator()
 	if coordinator == nil {
@@ -192,7 +197,10 @@ func (s *groupHistory) hasUnexplainedLeaves(leaves facts.Counter) bool {
 	})
 }
 
-// measureBackground sets noisyLeaves and noisyErrors: whether other groups can account for what the coordinator counts.
+// measureBackground works out whether the coordinator's counters can be trusted to be about this group, since a broker
+// counts for all its groups together. It sets noisyLeaves if others keep sending LeaveGroup requests, noisyErrors if
+// UNKNOWN_MEMBER_ID errors may be another group's, and hasUnknownSenders if no known loss of any group accounts for
+// them.
 func (s *groupHistory) measureBackground() {
 	ownLeaves := func(l *loss, step facts.Step) float64 {
 		from := l.droppedAfter.Add(-clockSkew)
@@ -212,10 +220,12 @@ func (s *groupHistory) measureBackground() {
 	s.hasUnknownSenders = hasForeignErrors || hasUnseenChurn
 }
 
-// mayHaveRejectedNeighbour reports whether a counted UNKNOWN_MEMBER_ID error may belong to a member that another group
-// of the coordinator lost. An evicted member can get that error on any request, whenever it wakes. A member that left
-// can still get it on a commit at the end of its batch. It gets it on a heartbeat only if an admin removed it, and then
-// at once.
+// mayHaveRejectedNeighbour reports whether an UNKNOWN_MEMBER_ID error that the coordinator counted may have gone to a
+// member that another of its groups lost.
+//
+// An evicted member can get that error on any request, whenever it wakes up. A member that left by itself can still get
+// it on the commit at the end of its batch. On a heartbeat, a member that went with a LeaveGroup gets it only if an
+// admin removed it, and then at once.
 func (s *groupHistory) mayHaveRejectedNeighbour(rejected rejection) bool {
 	if !s.knowsNeighboursSince(s.facts.From()) { // a group that lost one member may have lost another unseen
 		_, lostAtAll := s.countCoordinatorLosses(s.facts.From(), s.facts.At())
@@ -233,7 +243,8 @@ func (s *groupHistory) mayHaveRejectedNeighbour(rejected rejection) bool {
 	return rejected.ofCommit || lostJustThen > 0 || evicted.countWithin(s.facts.From(), rejected.At) > 0
 }
 
-// listLossesWithoutLeave returns the neighbours' losses that the coordinator's LeaveGroup requests don't account for.
+// listLossesWithoutLeave returns those losses of the coordinator's other groups that may be evictions, because the
+// coordinator counted too few LeaveGroup requests for all the members that went at that time.
 func (s *groupHistory) listLossesWithoutLeave(all coordinatorLosses, ofNeighbours []diagnose.Loss) []diagnose.Loss {
 	coordinator := s.coordinator()
 	if coordinator == nil {
@@ -310,7 +321,8 @@ func (f *Membership) countGroupsAt(broker int32) groupCount {
 }
 
 // countRecordedGroupsAt returns how many of a coordinator's groups kept or lost members, according to
-// __consumer_offsets. That is read only if no watcher has seen the whole window.
+// __consumer_offsets. The bot reads that topic for all groups only if the watcher hasn't been running for the whole
+// window.
 func (f *Membership) countRecordedGroupsAt(broker int32) groupCount {
 	departures := f.Evidence.Departures
 

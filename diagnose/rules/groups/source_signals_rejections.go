@@ -48,13 +48,15 @@ func (l *loss) fitRejection(step facts.Step) rejectionFit {
 	}
 }
 
-// returnedWith reports whether the member came back between the two scrapes that show a counter's increase, or within
-// the time of a rebalance after them.
+// returnedWith reports whether the member came back at the time at which a broker's error counter rose: between the two
+// scrapes that show the increase, or a few seconds later, which allows for the rebalance. A rejected client rejoins at
+// once, so the error is then probably this member's.
 func (l *loss) returnedWith(step facts.Step) bool {
 	return l.rejoin != nil && l.rejoin.at.After(step.From.Add(-clockSkew)) && l.rejoin.at.Before(step.At.Add(exactWithin))
 }
 
-// listRejections returns the steps of the coordinator's UNKNOWN_MEMBER_ID counters, oldest first.
+// listRejections returns each increase, from one scrape to the next, of the coordinator's counters of UNKNOWN_MEMBER_ID
+// errors, oldest first.
 func (s *groupHistory) listRejections() []facts.Step {
 	coordinator := s.coordinator()
 	if coordinator == nil {
@@ -99,9 +101,10 @@ func (l *loss) citeSharedRejections() diagnose.Citation {
 // unreadRise is how long before an alert its error counter is assumed to have risen, if the counter wasn't read.
 const unreadRise = 2 * time.Minute
 
-// RateRejections says how well a finding's lost members explain the UNKNOWN_MEMBER_ID errors that were counted by
-// onset, which is when an alert began. The last increase before onset weighs most, since that one set off the alert.
-// The rating is 0 if the members can't have got the errors. isRated is false for a finding without lost members.
+// RateRejections helps to rank the findings for an alert about UNKNOWN_MEMBER_ID errors. The rating is the higher, the
+// better the finding's lost members explain the errors that the coordinator counted, and 0 if they can't have got them.
+// onset is when the alert began. The last increase of the counter before onset weighs most, since that one set off the
+// alert. isRated is false for a finding without lost members.
 func (f *Membership) RateRejections(finding diagnose.Finding, onset time.Time) (rating int, isRated bool) {
 	group := f.SubjectGroup(finding.Subject)
 	if group == nil {

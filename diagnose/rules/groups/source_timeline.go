@@ -11,7 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// findLosses records a loss for each departure from the group.
+// findLosses compares the group's successive member lists, and adds a loss for each member that is in one list and
+// missing from the next.
 func (s *groupHistory) findLosses() {
 	for _, departure := range s.membership.ListDepartures() {
 		l := s.addLoss(departure.Member.ID, departure.Last, departure.Last+1)
@@ -45,10 +46,12 @@ func (s *groupHistory) handleRelisted(l *loss, again listing) {
 	}
 }
 
-// cancelDrop marks a loss as one that never happened, so that splitLossesByKind leaves it out.
+// cancelDrop marks a loss as one that never happened, by clearing the time of its drop.
+// [groupHistory.splitLossesByKind] then discards it.
 func (l *loss) cancelDrop() { l.droppedBy = time.Time{} }
 
-// addLoss records that a member is in listing last and not in listing drop.
+// addLoss adds a loss for the member with the given id, and returns it. last is the index of the last member list that
+// has the member, and drop is the index of the first list without it.
 func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 	l := &loss{
 		history:      s,
@@ -102,8 +105,9 @@ func (s *groupHistory) countSurvivorsBetween(last, drop int) int {
 	return survivors
 }
 
-// mergeMember combines what all listings know of a member, since no single one has everything: only group records have
-// its timeouts. Its partitions are the last that it held up to the listing with index last.
+// mergeMember combines what all the group's member lists say about one member, since no single list has everything. For
+// example, only the records in __consumer_offsets have its timeouts. The member's partitions are the last ones that it
+// held up to the list with index last.
 func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	merged := diagnose.RecordMember{ID: id}
 	for i, listed := range s.listings {
@@ -140,8 +144,8 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	return merged
 }
 
-// assignedAt returns when the last rebalance that the member took part in ended. It is zero if no group record lists
-// the member.
+// assignedAt returns when the member last got its assignment, which is the time of the last group record that lists it.
+// It is zero if no group record lists the member.
 func (l *loss) assignedAt() time.Time {
 	for _, listed := range slices.Backward(l.history.listings[:l.lastListing+1]) {
 		if listed.Record >= 0 && listed.Has(l.member.ID) {
@@ -173,8 +177,9 @@ func (s *groupHistory) compareRecords(record int) memberChange {
 // such record yet.
 func (l *loss) dropRecord() listing { return l.history.membership.ListingOf(l.record) }
 
-// splitLossesByKind sorts the losses into those of the window, earlier ones and replaced static members, and drops
-// cancelled ones.
+// splitLossesByKind divides the losses that were found. Those in the window stay in s.losses, and older ones go to
+// s.earlier. A static member whose instance id passed to a new member without a rebalance goes to s.replaced. Losses
+// that turned out not to be real are discarded.
 func (s *groupHistory) splitLossesByKind() {
 	var inWindow []*loss
 	for _, l := range s.losses {
@@ -194,8 +199,9 @@ func (s *groupHistory) splitLossesByKind() {
 	s.losses = inWindow
 }
 
-// wasReplacedInPlace says that a new member id took over the instance id in the very
-// listing that dropped the old one, without a rebalance.
+// wasReplacedInPlace reports whether a static member's instance id passed straight to a new member id, without a
+// rebalance. That happens when its process restarts within the session timeout, or a second process uses the same
+// instance id.
 func (s *groupHistory) wasReplacedInPlace(l *loss) bool {
 	if l.member.InstanceID == "" {
 		return false
@@ -210,8 +216,8 @@ func (s *groupHistory) wasReplacedInPlace(l *loss) bool {
 	return timeline.Step{Before: before, After: after}.Replaces(l.member)
 }
 
-// addWatcherLosses merges in the watcher's losses: each narrows the time of a known loss, or is added as a new
-// one.
+// addWatcherLosses adds what the watcher has seen of members going. If the group's member lists show the same loss, the
+// watcher's observation only narrows down its time. Otherwise it becomes a new loss.
 func (s *groupHistory) addWatcherLosses() {
 	watcher := s.facts.Evidence.Watcher
 	if !watcher.Usable() {
@@ -277,9 +283,9 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	l.droppedBy = moment.Earlier(l.droppedBy, by)
 }
 
-// findLossOf returns the already known loss that matches one which the watcher saw, or nil. withItsID are the indexes
-// of the losses with that member id. A KIP-848 member can be lost twice under one id, so the loss nearest to the
-// watcher's time is taken, if it is within a minute.
+// findLossOf returns the loss from the group's member lists that is the same event as a loss which the watcher saw, or
+// nil. withItsID are the indexes in s.losses of the losses with that member id. A KIP-848 member can be lost twice
+// under one id, so the loss nearest to the watcher's time is taken, if it is within a minute.
 func (s *groupHistory) findLossOf(seen diagnose.Loss, withItsID []int) *loss {
 	var nearest *loss
 	shortest := time.Minute
@@ -316,8 +322,8 @@ func (s *groupHistory) firstRecordAt() time.Time {
 // firstRecord is the listing of the oldest record that was read, zero without one.
 func (s *groupHistory) firstRecord() listing { return s.membership.ListingOf(0) }
 
-// baselineKnown says that the membership at the beginning of the window is
-// known, so that whoever left is visible.
+// baselineKnown reports whether it is known who the group's members were at the start of the window. Only then would
+// the bot notice every member that has left since.
 func (s *groupHistory) baselineKnown() bool {
 	records := s.group.History
 
@@ -336,8 +342,9 @@ func (s *groupHistory) hasFirstRecord() bool {
 	return s.hasRecords() && (s.firstRecord().Generation <= 1 || s.watchedBeforeFirstRecord())
 }
 
-// watchedBeforeFirstRecord reports whether the watcher was running before the group's oldest record, and hadn't seen
-// the group. That record is then the group's first, even if it is of generation 2.
+// watchedBeforeFirstRecord reports whether the watcher had been running before the group's oldest known record, and
+// hadn't seen the group. The group was then created with that record, even if the record is of generation 2, as it is
+// when the first two members join at once.
 func (s *groupHistory) watchedBeforeFirstRecord() bool {
 	first := s.firstRecord()
 	if first.Generation > firstGenerations {
