@@ -50,8 +50,9 @@ func (l *loss) pickClient() *diagnose.Client {
 	}
 }
 
-// pickTroubledClient returns the one candidate whose metrics show trouble at the time of the loss, if there is exactly
-// one. It needs a client id that contains the group's name, since another application may use any other id.
+// pickTroubledClient picks the lost member's process among scraped processes that share its client id. It returns the
+// one whose metrics show trouble at the time of the loss, if there is exactly one. The client id must contain the
+// group's name, since another application may use any other id.
 func (l *loss) pickTroubledClient(candidates []*diagnose.Client) *diagnose.Client {
 	if len(candidates) > maxReplicas || !strings.Contains(l.member.ClientID, l.history.group.ID) {
 		return nil
