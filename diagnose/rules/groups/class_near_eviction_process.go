@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,7 +47,7 @@ func (s *groupHistory) listMemberProcesses() []memberProcess {
 	for i := range evidence.Clients {
 		client := &evidence.Clients[i]
 		scrapes := slices.CompactFunc(listScrapes(client), func(a, b time.Time) bool { return a.Sub(b).Abs() < sameScrape })
-		process := memberProcess{client: client, host: scrapedHostOf(client), scrapes: scrapes, windowFrom: s.facts.From()}
+		process := memberProcess{client: client, host: findAddress(client), scrapes: scrapes, windowFrom: s.facts.From()}
 
 		if n := len(scrapes); n > 0 && s.facts.At().Sub(scrapes[n-1]) <= goneAfter {
 			running = append(running, process)
@@ -73,25 +72,6 @@ type processKey struct{ clientID, host string }
 
 func (p memberProcess) key() processKey { return processKey{p.client.ClientID, p.host} }
 
-// scrapedHostOf returns a client's scrape target without its port.
-func scrapedHostOf(client *diagnose.Client) string {
-	host := client.Instance
-	if colon := strings.LastIndexByte(host, ':'); colon >= 0 {
-		host = host[:colon]
-	}
-
-	return normalizeHost(strings.Trim(host, "[]"))
-}
-
-// normalizeHost shortens an IPv6 address, which Java writes in full.
-func normalizeHost(host string) string {
-	if address, err := netip.ParseAddr(host); err == nil {
-		return address.String()
-	}
-
-	return host
-}
-
 // findMemberOf returns the group's present member that a scraped consumer process runs. key is the process's client id
 // and host, and processes is how many scraped processes have both in common.
 //
@@ -106,7 +86,7 @@ func (s *groupHistory) findMemberOf(key processKey, processes int) (_ diagnose.R
 		}
 
 		sameID = append(sameID, member)
-		if key.host != "" && normalizeHost(hostOf(member)) == key.host {
+		if key.host != "" && diagnose.MemberAddress(member.Host) == key.host {
 			sameHost = append(sameHost, member)
 		}
 	}

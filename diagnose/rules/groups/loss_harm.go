@@ -70,7 +70,7 @@ func (l *loss) showsEviction() bool {
 		return true
 	case l.client.trouble.showsLife():
 		return true
-	case l.pod.cause != "" && l.pod.cause != "Completed": // its pod failed
+	case l.pod.hasFailed():
 		return true
 	case l.keepsFailing(), l.isRepeatedEviction(), l.isAtCrashSite():
 		return true

@@ -46,11 +46,7 @@ func (l *loss) showsEnd() bool {
 }
 
 // isRecordedAsFailed reports whether its pod or its log says that the process failed.
-func (l *loss) isRecordedAsFailed() bool {
-	podFailed := l.pod.cause != "" && l.pod.cause != "Completed"
-
-	return podFailed || l.logsCrash()
-}
+func (l *loss) isRecordedAsFailed() bool { return l.pod.hasFailed() || l.logsCrash() }
 
 // neverWokeUp reports whether the coordinator is known to have got no request with the old member id, so that the
 // process probably died. With a library whose handler can block heartbeats, a living process may still be busy. There

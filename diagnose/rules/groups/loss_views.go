@@ -166,6 +166,9 @@ type podView struct {
 	throttled float64
 }
 
+// hasFailed reports whether Kubernetes gives a failure as the reason for the container's end, such as OOMKilled.
+func (v *podView) hasFailed() bool { return v.cause != "" && v.cause != "Completed" }
+
 // gcView is the time that the client's JVM spent in garbage collection while
 // the member was silent.
 type gcView struct {

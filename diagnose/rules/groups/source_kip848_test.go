@@ -251,3 +251,18 @@ func TestALeaveThatTheWatcherSawLateCountsOnce(t *testing.T) {
 		t.Errorf("%d losses, want one normal close", len(losses))
 	}
 }
+
+func TestALossThatOnlyTheWatcherSawIsInNoRebalance(t *testing.T) {
+	e := epochTale{session: "6000"}.evidence()
+
+	group := &e.Groups[0]
+	e.Watcher.Losses = []diagnose.Loss{{
+		Group: group.ID, Coordinator: group.Coordinator, MemberID: "unlisted", After: synthetic.Ago(time.Minute), By: synthetic.Ago(50 * time.Second),
+	}}
+
+	losses := NewMembership(facts.New(&e, diagnose.DefaultLimits())).History(group).losses
+	i := slices.IndexFunc(losses, func(l *loss) bool { return l.member.ID == "unlisted" })
+	if i < 0 || losses[i].wait.at >= 0 {
+		t.Errorf("loss %d of %d: want one that no snapshot shows in a rebalance", i, len(losses))
+	}
+}

@@ -265,6 +265,7 @@ func (s *groupHistory) addWatcherLosses() {
 			watcherLoss:  i,
 			together:     1,
 			survivors:    -1,
+			wait:         rebalanceWait{at: -1, most: -1},
 		})
 	}
 }
