@@ -489,9 +489,10 @@ func (l *scanner) Collect(ch chan<- prometheus.Metric) {
 	for _, t := range r.Troubles {
 		name := strings.ToValidUTF8(t.Subject.Name, "\uFFFD") // a client chooses it
 
-		// A job is overdue only after one and a half periods.
-		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge+l.override(t.Subject.Name).Period*3/2
-		if t.Subject.Kind != incident.SubjectGroup || t.IsUnproven() || retired || l.isGroupPlanned(t) || served[name] || len(served) == maxSeries {
+		isGroupTrouble := t.Subject.Kind == incident.SubjectGroup && !t.IsUnproven()
+		isExcused := l.isRetired(t) || l.isGroupPlanned(t)
+		mayAddSeries := !served[name] && len(served) < maxSeries
+		if !isGroupTrouble || isExcused || !mayAddSeries {
 			continue
 		}
 
@@ -500,4 +501,14 @@ func (l *scanner) Collect(ch chan<- prometheus.Metric) {
 			ch <- prometheus.MustNewConstMetric(l.desc, prometheus.GaugeValue, 1, name, string(sign), string(t.Urgency))
 		}
 	}
+}
+
+// isRetired reports whether a group has had no consumer for so long that its series is no longer served.
+func (l *scanner) isRetired(t bot.Trouble) bool {
+	if t.Sign.Kind != diagnose.SignUnread {
+		return false
+	}
+
+	overdueAfter := l.override(t.Subject.Name).Period * 3 / 2 // a job is overdue only after one and a half periods
+	return l.now().Sub(t.Sign.Since) >= overdueAfter+seriesAge
 }
