@@ -117,7 +117,7 @@ func (c *Cluster) commitGroups(phase int, now time.Time) {
 			g.commit(now)
 		}
 		if g.phase == phase && g.neverJoins && !g.isScripted {
-			g.commitWithoutJoining(now)
+			g.commitUpTo(c.endAt(c.topics[g.topic], now)-g.behind, now)
 		}
 	}
 }
@@ -240,13 +240,17 @@ func (g *Group) CommitByScript() *Group {
 // Commit moves the offsets of some partitions, or else of all, past the records that were written by a moment.
 func (g *Group) Commit(writtenBy time.Time, partitions ...int32) {
 	g.change(func(now time.Time) {
-		next := g.c.endAt(g.c.topics[g.topic], writtenBy)
-		for p := range int32(len(g.committed)) { //nolint:gosec // a few partitions
-			if next > g.committed[p] && (len(partitions) == 0 || slices.Contains(partitions, p)) {
-				g.commitOffset(p, next, now)
-			}
-		}
+		g.commitUpTo(g.c.endAt(g.c.topics[g.topic], writtenBy), now, partitions...)
 	})
+}
+
+// commitUpTo moves the offsets of some partitions, or else of all, forward to next.
+func (g *Group) commitUpTo(next int64, now time.Time, partitions ...int32) {
+	for p := range int32(len(g.committed)) { //nolint:gosec // a few partitions
+		if next > g.committed[p] && (len(partitions) == 0 || slices.Contains(partitions, p)) {
+			g.commitOffset(p, next, now)
+		}
+	}
 }
 
 // Lag returns the number of records that wait in the group's first partition.

@@ -32,15 +32,6 @@ func (c *Cluster) AddGroupWithoutMembers(id, topic string, behind int64) *Group 
 // SetBehind says how far behind a group without members stays from now on.
 func (g *Group) SetBehind(records int64) { g.change(func(time.Time) { g.behind = records }) }
 
-func (g *Group) commitWithoutJoining(now time.Time) {
-	next := g.c.endAt(g.c.topics[g.topic], now) - g.behind
-	for p := range int32(len(g.committed)) { //nolint:gosec // a few partitions
-		if next > g.committed[p] {
-			g.commitOffset(p, next, now)
-		}
-	}
-}
-
 func (g *Group) protocolType() string {
 	if g.neverJoins {
 		return ""
