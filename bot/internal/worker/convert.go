@@ -16,8 +16,8 @@ import (
 
 // convertAlert turns a received alert into what an incident keeps of it.
 func (w *Worker) convertAlert(received alertmanager.Alert, mapped alertmanager.Mapped) incident.Alert {
-	summary := firstAnnotation(received.Annotations, "summary", "message", "description")
-	runbook := firstAnnotation(received.Annotations, "runbook_url", "runbook")
+	summary := alertmanager.First(received.Annotations, []string{"summary", "message", "description"})
+	runbook := alertmanager.First(received.Annotations, []string{"runbook_url", "runbook"})
 
 	return incident.Alert{
 		Fingerprint:   received.Fingerprint,
@@ -77,16 +77,6 @@ func (w *Worker) limitLabels(labels map[string]string) map[string]string {
 	}
 
 	return kept
-}
-
-// firstAnnotation returns the first of the named annotations that isn't blank.
-func firstAnnotation(annotations map[string]string, names ...string) string {
-	for _, name := range names {
-		if value := strings.TrimSpace(annotations[name]); value != "" {
-			return value
-		}
-	}
-	return ""
 }
 
 // maxLinkBytes is the length of the longest link that is kept.
