@@ -99,9 +99,7 @@ const (
 // Defaults are the values in a library's current version. Zero means that it has no such setting, or that it is unknown.
 type Defaults struct {
 	Session   time.Duration
-	Heartbeat time.Duration
 	Rebalance time.Duration
-	PollLimit time.Duration
 	Request   time.Duration
 	// BatchRecords is the most records that one poll returns.
 	BatchRecords int

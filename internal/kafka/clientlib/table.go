@@ -67,9 +67,7 @@ var java = Profile{
 	Rejoin:           RejoinAfterWork,
 	Defaults: Defaults{
 		Session:      45 * time.Second,
-		Heartbeat:    3 * time.Second,
 		Rebalance:    5 * time.Minute,
-		PollLimit:    5 * time.Minute,
 		Request:      30 * time.Second,
 		BatchRecords: 500,
 	},
@@ -105,9 +103,7 @@ var librdkafka = Profile{
 	Rejoin:           RejoinAfterWork,
 	Defaults: Defaults{
 		Session:   45 * time.Second,
-		Heartbeat: 3 * time.Second,
 		Rebalance: 5 * time.Minute,
-		PollLimit: 5 * time.Minute,
 		Request:   time.Minute,
 	},
 	Constraints: Constraints{
@@ -156,7 +152,6 @@ var franzGo = Profile{
 	Rejoin:           RejoinInBackground,
 	Defaults: Defaults{
 		Session:   45 * time.Second,
-		Heartbeat: 3 * time.Second,
 		Rebalance: time.Minute,
 		Request:   10 * time.Second,
 	},
@@ -201,7 +196,6 @@ var sarama = Profile{
 	Rejoin:           RejoinAfterWork,
 	Defaults: Defaults{
 		Session:   10 * time.Second,
-		Heartbeat: 3 * time.Second,
 		Rebalance: time.Minute,
 		Request:   30 * time.Second,
 	},
@@ -245,7 +239,6 @@ var kafkaGo = Profile{
 	Rejoin:           RejoinInBackground,
 	Defaults: Defaults{
 		Session:   30 * time.Second,
-		Heartbeat: 3 * time.Second,
 		Rebalance: 30 * time.Second,
 		Request:   5 * time.Second,
 	},
@@ -284,9 +277,7 @@ var kafkaPython = Profile{
 	Rejoin:           RejoinAfterWork,
 	Defaults: Defaults{
 		Session:      45 * time.Second,
-		Heartbeat:    3 * time.Second,
 		Rebalance:    5 * time.Minute,
-		PollLimit:    5 * time.Minute,
 		Request:      30 * time.Second,
 		BatchRecords: 500,
 	},
@@ -344,9 +335,7 @@ var aiokafka = Profile{
 	Rejoin:           RejoinInBackground,
 	Defaults: Defaults{
 		Session:   10 * time.Second,
-		Heartbeat: 3 * time.Second,
 		Rebalance: 10 * time.Second,
-		PollLimit: 5 * time.Minute,
 		Request:   40 * time.Second,
 	},
 	Constraints: Constraints{JoinWithinRequestTimeout: true},
@@ -377,7 +366,6 @@ var kafkaJS = Profile{
 	Rejoin:           RejoinAfterWork,
 	Defaults: Defaults{
 		Session:   30 * time.Second,
-		Heartbeat: 3 * time.Second,
 		Rebalance: time.Minute,
 		Request:   30 * time.Second,
 	},
