@@ -173,8 +173,7 @@ func (w *wire) classicData() *classicData {
 	n := w.list()
 	for i := 0; i < n && w.err == nil; i++ {
 		v.assignors = append(v.assignors, w.text())
-		size, _ := w.length()
-		w.take(size) // the client's own metadata
+		w.take(w.length()) // the client's own metadata
 		w.tags(nil)
 	}
 

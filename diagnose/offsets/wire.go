@@ -84,25 +84,25 @@ func (w *wire) uvarint() uint64 {
 // string16 is the string of keys, which are never compact.
 func (w *wire) string16() string { return string(w.take(int(w.int16()))) }
 
-// length reads a compact length: 0 is null. What it counts takes at least one
-// byte each, so a length above the rest is false, and nothing is allocated for
-// it.
-func (w *wire) length() (n int, null bool) {
+// length reads a compact length; null reads as 0. What it counts takes at least
+// one byte each, so a length above the rest is false, and nothing is allocated
+// for it.
+func (w *wire) length() int {
 	v := w.uvarint()
 	switch {
 	case w.err != nil, v == 0:
-		return 0, true
+		return 0
 	case v-1 > uint64(len(w.b)):
 		w.err = errShort
-		return 0, true
+		return 0
 	}
 
-	return int(v - 1), false
+	return int(v - 1)
 }
 
 // list is the length of a list of anything but numbers.
 func (w *wire) list() int {
-	n, _ := w.length()
+	n := w.length()
 	if n > maxList {
 		w.err = errLong
 		return 0
@@ -112,8 +112,7 @@ func (w *wire) list() int {
 
 // text is a compact string; null reads as empty.
 func (w *wire) text() string {
-	n, _ := w.length()
-	return string(w.take(n))
+	return string(w.take(w.length()))
 }
 
 func (w *wire) texts() []string {
@@ -126,7 +125,7 @@ func (w *wire) texts() []string {
 }
 
 func (w *wire) ints() []int32 {
-	n, _ := w.length()
+	n := w.length()
 	if 4*n > len(w.b) {
 		w.err = errors.Join(w.err, errShort)
 	}
