@@ -790,8 +790,6 @@ func exported(exporter string, members, lag func(t time.Time) float64) diagnose.
 	return diagnose.ExportedGroups{Reading: Ok("prometheus: kafka_consumergroup_members"), Groups: []diagnose.ExportedGroup{g}}
 }
 
-func constant(v float64) func(time.Time) float64 { return func(time.Time) float64 { return v } }
-
 // rising grows by perSecond from a start.
 func rising(start, perSecond float64) func(time.Time) float64 {
 	return func(t time.Time) float64 { return start + perSecond*t.Sub(Ago(20*time.Minute)).Seconds() }
@@ -825,13 +823,13 @@ func exportedCases() []synthCase {
 	}
 	return []synthCase{
 		{class, "seen-by-exporter", "no broker answers the admin API; kafka_exporter counts 3 members all the time and growing lag", "the consumers are slower than the producers", diagnose.LagStableGroup, diagnose.Likely, nil,
-			with(exported("kafka_exporter", constant(3), rising(4000, 12)), nil)},
+			with(exported("kafka_exporter", Always(3), rising(4000, 12)), nil)},
 		{class, "near-exporter-without-members", "only a lag exporter: lag grows, who is a member is not known", "the consumers are slower than the producers", diagnose.Undecided, diagnose.Open, []diagnose.Class{diagnose.LagStableGroup},
 			with(exported("Amazon MSK", nil, rising(4000, 12)), nil)},
 		{class, "near-exporter-lost-member", "Kafka is unreachable; kafka_exporter counts 3 → 2 → 3 members", "one member was lost and came back", diagnose.Undecided, diagnose.Open, []diagnose.Class{diagnose.LagStableGroup, diagnose.SessionTimeout},
 			with(exported("kafka_exporter", fell, rising(4000, 12)), nil)},
 		{class, "near-exporter-rebalancing", "kminion shows growing lag and a group in PreparingRebalance", "the group rebalances for minutes", diagnose.Undecided, diagnose.Open, []diagnose.Class{diagnose.LagStableGroup},
-			with(exported("kminion", constant(3), rising(4000, 12)), func(e *diagnose.Evidence) {
+			with(exported("kminion", Always(3), rising(4000, 12)), func(e *diagnose.Evidence) {
 				e.Exported.Groups[0].States = []diagnose.StateSpan{{State: "Stable", From: Ago(20 * time.Minute), Until: Ago(8 * time.Minute)}, {State: "PreparingRebalance", From: Ago(Lasting(465)), Until: T0}}
 			})},
 	}

@@ -992,7 +992,7 @@ func podCases() []synthCase {
 		p.until = T0
 		return &p
 	}
-	never := constant(2)
+	never := Always(2)
 	notGone := []diagnose.Class{diagnose.SessionTimeout, diagnose.PollInterval, diagnose.RollingDeploy}
 	return []synthCase{
 		{session, "gc-named", "the JVM collected for 51 s while the member was silent; G1's concurrent collector is not counted", "one full collection of 51 s", diagnose.SessionTimeout, diagnose.Confirmed, []diagnose.Class{diagnose.ProcessGone, diagnose.ClientUnreachable},

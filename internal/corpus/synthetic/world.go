@@ -199,8 +199,8 @@ func (s synth) broker(spec BrokerSpec) diagnose.Broker {
 		}
 		b.Signals[sig] = diagnose.Metric{Reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: T0, Source: "prometheus: " + string(sig)}}
 	}
-	for i, p := range spec.Procs {
-		s.process(&b, spec, i, p)
+	for _, p := range spec.Procs {
+		s.process(&b, spec, p)
 	}
 	for _, sig := range spec.omit {
 		b.Signals[sig] = diagnose.Metric{Reading: diagnose.Reading{Status: diagnose.StatusNotExported, Source: "prometheus: " + string(sig), Hint: "the exporter drops it"}}
@@ -209,7 +209,7 @@ func (s synth) broker(spec BrokerSpec) diagnose.Broker {
 }
 
 // process adds what one run of the process left in Prometheus.
-func (s synth) process(b *diagnose.Broker, spec BrokerSpec, index int, p Proc) {
+func (s synth) process(b *diagnose.Broker, spec BrokerSpec, p Proc) {
 	labels := map[string]string{}
 	if p.instance != "" {
 		labels["instance"] = p.instance
