@@ -93,15 +93,13 @@ func (w *Writer) renderStepReply(state incident.State, reply incident.Say) playb
 	step := reply.Step
 
 	return playbooks.StepReply(w.View(state), playbooks.StepResult{
-		Title:        step.Title,
-		Worked:       step.Worked,
-		Uncredited:   step.Uncredited,
-		Passed:       step.Passed,
-		Saw:          step.Saw,
-		Before:       step.Before,
-		After:        step.After,
-		Later:        step.Later,
-		StillStopped: step.LastStopped.Sub(step.At),
+		Title:      step.Title,
+		Worked:     step.Worked,
+		Uncredited: step.Uncredited,
+		Passed:     step.Passed,
+		Saw:        step.Saw,
+		Before:     step.Before,
+		After:      step.After,
 	})
 }
 
