@@ -189,7 +189,7 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 
 	shift := timeline.Of(f, group).FollowShift(f.Evidence)
 	outcome := buildLagOutcome(f, group, trend, membership, shift)
-	describeShift(shift, &outcome, group, trend)
+	describeShift(shift, &outcome, group)
 
 	return outcome
 }

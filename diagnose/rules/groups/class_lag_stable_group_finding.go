@@ -98,7 +98,7 @@ func buildFallingBehindOutcome(f *Membership, group *diagnose.Group, trend lagTr
 	outcome.Summary = ""
 	outcome.Now = ""
 
-	describeShift(shift, &outcome, group, trend)
+	describeShift(shift, &outcome, group)
 
 	if health.MayLackMembers(f.Facts, group) {
 		outcome.Alternatives = append(outcome.Alternatives, diagnose.Alternative{

@@ -12,9 +12,9 @@ import (
 )
 
 // describeShift rewrites a finding about growing lag to say which rate has changed: writes, reads or both.
-func describeShift(shift timeline.Shift, outcome *diagnose.Outcome, group *diagnose.Group, trend lagTrend) {
-	writtenNow := formatRate(shift.Now.Written)
-	readNow := formatRate(shift.Now.Read)
+func describeShift(shift timeline.Shift, outcome *diagnose.Outcome, group *diagnose.Group) {
+	writtenNow := say.Rate(shift.Now.Written)
+	readNow := say.Rate(shift.Now.Read)
 
 	if shift.Level > 0 {
 		words := fmt.Sprintf("it read too little for all of the %s that I can see: %s records/s are written, and %s read",
@@ -32,8 +32,8 @@ func describeShift(shift timeline.Shift, outcome *diagnose.Outcome, group *diagn
 		outcome.Facts = append(outcome.Facts, diagnose.FactText("topic", topic))
 	}
 
-	writesRose := fmt.Sprintf("writes rose from %s to %s records/s", formatRate(shift.Before.Written), writtenNow)
-	readsFell := fmt.Sprintf("reads fell from %s to %s", formatRate(shift.Before.Read), readNow)
+	writesRose := fmt.Sprintf("writes rose from %s to %s records/s", say.Rate(shift.Before.Written), writtenNow)
+	readsFell := fmt.Sprintf("reads fell from %s to %s", say.Rate(shift.Before.Read), readNow)
 
 	var cause, figures string
 	switch {
@@ -71,15 +71,6 @@ func findOnlyTopic(g *diagnose.Group) (string, bool) {
 		return "", false
 	}
 	return g.Progress.Topics[0].Topic, true
-}
-
-// formatRate writes a rate as a whole number, or with two digits if it is below 10.
-func formatRate(perSecond float64) string {
-	if perSecond >= 9.95 || perSecond == 0 {
-		return say.Count(math.Round(perSecond))
-	}
-
-	return fmt.Sprintf("%.2g", perSecond)
 }
 
 // formatFold words how much a rate has risen, as in " 15-fold". It is empty if the rate hasn't doubled, or rose from
