@@ -40,8 +40,7 @@ func addAnomalies(f *facts.Facts, found []diagnose.Finding, anomalies []anomaly)
 
 // saysNothing reports whether a finding only says that nothing was found, or that too little was read.
 func saysNothing(c diagnose.Finding) bool {
-	blind, _ := c.Fact("blind")
-	return c.Class == diagnose.Quiet || (c.Class == diagnose.Undecided && blind.Text == "yes" && !c.Urgency.Exceeds(diagnose.UrgencyUnknown))
+	return c.Class == diagnose.Quiet || (c.Class == diagnose.Undecided && isBlindAnswer(c) && !c.Urgency.Exceeds(diagnose.UrgencyUnknown))
 }
 
 // outranksAnomaly reports whether a finding is more urgent than an anomaly, may be its cause, or is as much about the question.

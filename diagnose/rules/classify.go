@@ -85,7 +85,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = rankFindings(findings) // so that a sign goes to the first cause that can produce it
 
 	unexplained := keepUnexplained(listSymptoms(f), findings)
-	findings = append(findings, describeUnexplained(f, unexplained, answers)...)
+	findings = append(findings, describeUnexplained(unexplained, answers)...)
 
 	stalls := listRepeatedStalls(f.Facts)
 	falls := listFalls(f.Facts)

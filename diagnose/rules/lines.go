@@ -79,9 +79,7 @@ func completeLines(f *facts.Facts, findings []diagnose.Finding) {
 
 // hasReason reports whether a finding is about trouble. Any other says what was checked, or what couldn't be.
 func hasReason(finding diagnose.Finding) bool {
-	blind, _ := finding.Fact("blind")
-
-	return finding.Class != diagnose.Quiet && blind.Text != "yes"
+	return finding.Class != diagnose.Quiet && !isBlindAnswer(finding)
 }
 
 // describePresent says whether a finding's group commits, how far behind it is, and when its lag will be urgent.

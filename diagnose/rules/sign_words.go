@@ -103,10 +103,8 @@ func citePartition(g *diagnose.Group, index int) diagnose.Citation {
 func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, bool) {
 	state, _ := facts.State(g)
 	for _, m := range state.Members {
-		for _, p := range m.Partitions {
-			if p == tp {
-				return m, true
-			}
+		if slices.Contains(m.Partitions, tp) {
+			return m, true
 		}
 	}
 

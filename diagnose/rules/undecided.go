@@ -41,7 +41,7 @@ func undecidedRule() diagnose.Rule {
 // describeUnexplained makes one undecided finding for each subject with symptoms that no finding explains. If a symptom
 // has a headline, it alone words the finding and the others are only cited. Causes that a rule has excluded are not
 // offered.
-func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []diagnose.Finding {
+func describeUnexplained(odd []facts.Symptom, t tally) []diagnose.Finding {
 	var out []diagnose.Finding
 	slices.SortStableFunc(odd, func(a, b facts.Symptom) int {
 		switch {
