@@ -12,7 +12,7 @@ import (
 // addImpact completes each finding's impact with what was measured of its subject.
 func addImpact(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 	for _, c := range found {
-		c.Impact.UrgentInSeconds = int(health.FindOutlook(f.SubjectGroup(c.Subject), f.HealthOf(c.Subject)).UrgentIn.Seconds())
+		c.Impact.UrgentInSeconds = int(health.FindUrgentIn(f.SubjectGroup(c.Subject), f.HealthOf(c.Subject)).Seconds())
 		for _, s := range f.HealthOf(c.Subject).Signs {
 			switch s.Kind {
 			case diagnose.SignStalled, diagnose.SignUnread, diagnose.SignBehind, diagnose.SignPaused:

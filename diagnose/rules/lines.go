@@ -106,7 +106,7 @@ func describePresent(f *facts.Facts, finding diagnose.Finding) string {
 	words := now.String()
 
 	// A card that is orange has this deadline in its title.
-	urgentIn := health.FindOutlook(group, f.HealthOf(finding.Subject)).UrgentIn
+	urgentIn := health.FindUrgentIn(group, f.HealthOf(finding.Subject))
 	if urgentIn > 0 && finding.Urgency == diagnose.CanWait {
 		return say.Join(words, "In "+say.Ago(urgentIn)+" it will be an hour behind.")
 	}

@@ -302,23 +302,23 @@ func (g *group) newWaitSign(urgency diagnose.Urgency, parts []timeline.Partition
 	return sign
 }
 
-// FindOutlook says when a lag that can wait for now becomes urgent. Nothing is known of any other health.
-func FindOutlook(g *diagnose.Group, health diagnose.Health) timeline.Outlook {
+// FindUrgentIn returns how long a lag that can wait for now takes to become urgent. It is 0 for any other health.
+func FindUrgentIn(g *diagnose.Group, health diagnose.Health) time.Duration {
 	if g == nil || health.Urgency != diagnose.Today || g.MaxLagSeconds > 0 {
-		return timeline.Outlook{}
+		return 0
 	}
 
 	sign, _ := health.Sign(diagnose.SignBehind)
-	outlook := timeline.FindOutlook(sign)
+	urgentIn := timeline.FindUrgentIn(sign)
 
 	// The sign's rates reach back to before a change. Cards print those since, so the deadline follows from them too.
 	shift := timeline.FindShift(g)
-	if outlook.UrgentIn > 0 && shift.HasChanged() {
+	if urgentIn > 0 && shift.HasChanged() {
 		sinceShift := shift.Now.Project(sign.Lag())
-		if sinceShift.UrgentIn != 0 {
-			outlook.UrgentIn = min(outlook.UrgentIn, sinceShift.UrgentIn)
+		if sinceShift != 0 {
+			urgentIn = min(urgentIn, sinceShift)
 		}
 	}
 
-	return outlook
+	return urgentIn
 }

@@ -9,18 +9,11 @@ import (
 // leastGrowth is the records a minute below which a lag counts as level.
 const leastGrowth = 0.5
 
-// Outlook is when a backlog becomes urgent: at a time, never at the present rates, or unknown.
-type Outlook struct {
-	// Known says that both rates were measured.
-	Known bool
-	// UrgentIn is how long it takes until the group is FarBehind, 0 if that time doesn't come.
-	UrgentIn time.Duration
-}
-
-// FindOutlook works out the outlook from the sign of a group that is behind.
-func FindOutlook(sign diagnose.Sign) Outlook {
+// FindUrgentIn returns how long it takes until a group that is behind is FarBehind, by its sign. It is 0 if that time
+// doesn't come, or if the rates weren't measured.
+func FindUrgentIn(sign diagnose.Sign) time.Duration {
 	if sign.Kind != diagnose.SignBehind || sign.State == diagnose.HealthUnknown || sign.BehindSeconds == 0 {
-		return Outlook{}
+		return 0
 	}
 
 	// The sign gives how long its lag takes to read, and by how much it grows a minute.
@@ -30,16 +23,16 @@ func FindOutlook(sign diagnose.Sign) Outlook {
 	return rates.Project(sign.Records)
 }
 
-// Project follows a lag into the future at these rates. It becomes urgent when it is as many records as are written
-// in the time FarBehind.
-func (r Rates) Project(lag int64) Outlook {
+// Project returns how long a lag takes to become urgent at these rates, or 0 if it doesn't grow. It is urgent when it is
+// as many records as are written in the time FarBehind.
+func (r Rates) Project(lag int64) time.Duration {
 	growthPerMinute := (r.Written - r.Read) * 60
 	if growthPerMinute < leastGrowth {
-		return Outlook{Known: true}
+		return 0
 	}
 
 	recordsLeft := FarBehind.Seconds()*r.Written - float64(lag)
 	timeLeft := Minutes(recordsLeft / growthPerMinute)
 
-	return Outlook{Known: true, UrgentIn: max(0, timeLeft.Truncate(10*time.Minute))}
+	return max(0, timeLeft.Truncate(10*time.Minute))
 }
