@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -68,7 +69,7 @@ func (a answerer) answerSuspect() reply {
 	cause := a.describeCause()
 	isSuspected := func(class diagnose.Class) bool { return slices.Contains(a.Classes, class) }
 
-	deployed := a.readTime("deployed_at")
+	deployed := eviction.ReadTime(a.finding, "deployed_at")
 	alternative := slices.IndexFunc(finding.Alternatives, func(x diagnose.Alternative) bool { return isSuspected(x.Class) })
 	other := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return isSuspected(f.Class) })
 	suspectsOnlyCache := len(a.Classes) > 0 && len(richtext.Without(a.Classes, isBurstOrThrashing)) == 0

@@ -2,7 +2,6 @@ package wording
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -157,11 +156,4 @@ func (a answerer) answerHappened() reply {
 		return answer.andList(title, a.Timeline[omitted:])
 	}
 	return answer.andList("Since it began", a.Timeline)
-}
-
-// readTime returns a time among the finding's facts, zero if it has no such fact.
-func (a answerer) readTime(name string) time.Time {
-	fact, _ := a.finding.Fact(name)
-	t, _ := time.Parse(time.RFC3339, fact.Text)
-	return t
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -227,5 +228,5 @@ func (a answerer) findDeploy() time.Time {
 		}
 	}
 
-	return a.readTime("deployed_at")
+	return eviction.ReadTime(a.finding, "deployed_at")
 }
