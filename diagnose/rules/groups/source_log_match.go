@@ -134,7 +134,7 @@ func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 	if clientID := clientIDOfLine(line); clientID != "" && clientID != l.member.ClientID {
 		return false
 	}
-	if l.isFromOtherPod(line) {
+	if !l.mayBeFromItsOrigin(line) {
 		return false
 	}
 
@@ -226,7 +226,7 @@ func (l *loss) findLogLines() []int {
 		}
 	}
 
-	return indexes
+	return l.keepLinesOfOneOrigin(indexes)
 }
 
 func (l *loss) anyLogLine(matches func(line diagnose.LogFinding) bool) bool {

@@ -24,11 +24,20 @@ func Losses(s *text.Log, id string) []*loss {
 		group: &diagnose.Group{ID: id, Coordinator: -1},
 	}
 
+	// A broker's line has no origin. It counts as from the pod whose own lines have the member id that it names.
+	memberOrigins := findMemberOrigins(s.All)
+	withOrigin := func(i int) diagnose.LogFinding {
+		line := s.All[i]
+		line.Origin = cmp.Or(line.Origin, memberOrigins[line.Member])
+
+		return line
+	}
+
 	// Each line is added to the first loss that isn't over and has no line about a different member. Without such a
 	// loss, the line starts a new one.
 	var losses, ongoing []*loss
 	for _, line := range groupLines.Only(text.LossKinds...) {
-		namesOtherMember := func(other int) bool { return areAboutDifferentMembers(s.All[line], s.All[other]) }
+		namesOtherMember := func(other int) bool { return areAboutDifferentMembers(withOrigin(line), withOrigin(other)) }
 		isEarlierEviction := func(other int) bool { return areSeparateEvictions(groupLines, s.All[other], s.All[line]) }
 		fitsLine := func(l *loss) bool { return !slices.ContainsFunc(l.logLines, namesOtherMember) }
 

@@ -154,3 +154,65 @@ func TestOnlyADeletedPodIsGone(t *testing.T) {
 		}
 	}
 }
+
+// withPrefixedLog adds one log that has the lines of several pods, as kubectl logs --prefix writes it.
+func withPrefixedLog(t *testing.T, evidence diagnose.Evidence, lines ...string) diagnose.Evidence {
+	t.Helper()
+
+	reader := logs.NewReader(logs.Options{Now: evidence.At})
+	if err := reader.Add(strings.NewReader(strings.Join(lines, "\n") + "\n")); err != nil {
+		t.Fatal(err)
+	}
+
+	logs.Attach(&evidence, reader.Text(), "a file")
+	return evidence
+}
+
+func prefixLine(pod string, at time.Time, line string) string {
+	return fmt.Sprintf("[pod/%s/app] %s %s", pod, at.Format(time.RFC3339Nano), line)
+}
+
+const (
+	pollTimeoutLine    = "WARN [Consumer clientId=%s, groupId=%s] consumer poll timeout has expired."
+	sessionTimeoutLine = "INFO [Consumer clientId=%s, groupId=%s] Group coordinator kafka-2:9092 (id: 2147483645 rack: null) " +
+		"is unavailable or invalid due to cause: session timed out without receiving a heartbeat response."
+)
+
+func TestOnlyOnePodOfAFileTellsOfALoss(t *testing.T) {
+	evidence, lost := readPair(t, "java-crash-restart/restricted")
+	client, group := lost.member.ClientID, evidence.Target.Group
+	earlier := lost.droppedAfter.Add(-40 * time.Second)
+
+	listed := lost.history.listings[lost.lastListing].Members
+	replica := listed[slices.IndexFunc(listed, func(member diagnose.RecordMember) bool { return member.Host != lost.member.Host })]
+
+	pollTimeout := prefixLine("b", earlier, fmt.Sprintf(pollTimeoutLine, client, group))
+	maxPoll := prefixLine("b", earlier, "MAXPOLL|"+client+"#consumer-1| [thrd:main]: Application maximum poll interval (300000ms) exceeded by 8ms")
+	sessionTimeout := prefixLine("a", lost.droppedBy, fmt.Sprintf(sessionTimeoutLine, client, group))
+	joinOf := func(pod, group, memberID string) string {
+		return prefixLine(pod, earlier, writeJoinLine(client, group, memberID))
+	}
+
+	for name, tc := range map[string]struct {
+		lines  []string
+		counts bool
+	}{
+		"a single pod":                  {[]string{pollTimeout}, true},
+		"its pod, beside a replica":     {[]string{joinOf("a", group, replica.ID), pollTimeout}, true},
+		"its id is in another pod":      {[]string{joinOf("a", group, lost.member.ID), pollTimeout}, false},
+		"another pod is nearer in time": {[]string{pollTimeout, sessionTimeout}, false},
+		"a replica's pod":               {[]string{joinOf("a", group, "unlisted-1"), joinOf("b", group, replica.ID), pollTimeout}, false},
+		"another service's pod":         {[]string{joinOf("a", group, "unlisted-1"), joinOf("b", "audit", "audit-1"), maxPoll}, false},
+	} {
+		for how, givenAt := range map[string]time.Time{"as a file": {}, "pasted": evidence.At} {
+			logged := withPrefixedLog(t, evidence, tc.lines...)
+			for i := range logged.LogText.Findings {
+				logged.LogText.Findings[i].GivenAt = givenAt
+			}
+
+			if counts := findLastLoss(logged).hasLogLine(diagnose.LogPollTimeout); counts != tc.counts {
+				t.Errorf("%s, %s: the poll timeout counts: %t", name, how, counts)
+			}
+		}
+	}
+}
