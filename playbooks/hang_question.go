@@ -39,10 +39,28 @@ func (v values) takeHangAnswer(given map[string]diagnose.Answer) {
 	}
 }
 
+// findHangAnswer returns whether a person saw the consumer hang. No means that they called its work slow.
+func (v values) findHangAnswer() diagnose.Answer {
+	answers := []string{v["call_blocked"].Text, v["never_ends"].Text}
+
+	switch {
+	case slices.Contains(answers, "yes"):
+		return diagnose.Yes
+	case slices.Contains(answers, "no"):
+		return diagnose.No
+	default:
+		return diagnose.Unknown
+	}
+}
+
+func isHangQuestion(st Step) bool {
+	return st.Question != nil && slices.Contains(eviction.ListHangSteps(), st.ID)
+}
+
 // addHangChoices gives the question about a hang its three answers. Streams and Connect call poll() themselves, and a user's
 // older copy of the playbook has no steps for the third.
 func (b *playbook) addHangChoices(filled *Step, facts values) {
-	if filled.Question == nil || !slices.Contains(eviction.ListHangSteps(), filled.ID) {
+	if !isHangQuestion(*filled) {
 		return
 	}
 
@@ -62,13 +80,15 @@ func (b *playbook) addHangChoices(filled *Step, facts values) {
 
 // putUnderHangCheck makes a longer poll limit depend on the answer, while neither the evidence nor a person has given it.
 func (t *longerTimeout) putUnderHangCheck() {
-	title := slices.Clone(t.step.title)
-	isCalledSlow := t.facts["call_blocked"].Text == "no" || t.facts["never_ends"].Text == "no"
+	// rebalance_needed_ms exists only for a member that missed a rebalance, and then came back.
+	isSeenToEnd := t.facts["work_ends"].Text == "yes" || t.facts.has("rebalance_needed_ms")
+	isCalledSlow := t.facts.findHangAnswer() == diagnose.No
 
-	if t.facts["work_ends"].Text != "no" || isCalledSlow || !t.isOnCard() || title[0].name != "" || title[0].style != Plain {
+	if isSeenToEnd || isCalledSlow || !t.mayPrefixTitle() {
 		return
 	}
 
+	title := slices.Clone(t.step.title)
 	title[0].text = "If the work is only slow, " + say.Lower(title[0].text)
 	t.step.title = title
 }

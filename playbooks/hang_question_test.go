@@ -68,6 +68,44 @@ func TestConsumersThatStopTogetherAreAskedAboutTheirService(t *testing.T) {
 	}
 }
 
+// One of the consumers had a backlog, but fewer records don't help an application that has stopped polling.
+func TestAHealthyServiceLeadsToTheQuestionAboutPolling(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "paused-with-backlog"}.diagnose(t)
+
+	for press, want := range map[string]string{
+		"find-the-blocked-call/hung":        "limit-the-call",
+		"find-the-blocked-call/slow":        "one-slow-record",
+		"find-the-blocked-call/not-polling": "keep-polling",
+		"find-the-blocked-call":             "try-smaller-batches", // Can't tell
+	} {
+		situation := Situation{Answers: answers{"check-what-they-share": diagnose.No}}
+		done := []string{"check-what-they-share"}
+
+		if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, done).Step; step.ID != "find-the-blocked-call" {
+			t.Fatalf("after No comes %s", step.ID)
+		}
+
+		if strings.Contains(press, "/") {
+			situation.Answers[press] = diagnose.Yes
+		}
+
+		if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, append(done, press)).Step; step.ID != want {
+			t.Errorf("after %s comes %s, want %s", press, step.ID, want)
+		}
+	}
+
+	withoutButtons := show(Answer(defaultSet(t).Fill(View{Diagnosis: &d}, nil)))
+	requireInOrder(t, withoutButtons, "If no:", "If the work is only slow:", "max.poll.records=10", "If it isn't calling poll():", "keep polling")
+}
+
+func TestCantTellIsNotFollowedByTheSameQuestionAboutTheService(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "sampled-stops-polling"}.diagnose(t)
+
+	if step, _ := defaultSet(t).Next(d, []string{"check-what-they-share"}); step.ID != "find-the-blocked-call" {
+		t.Errorf("the next step is %s", step.ID)
+	}
+}
+
 // The consumers are back and commit, but nothing dates their last commits.
 func TestUndatedCommitsShowNoCommonStop(t *testing.T) {
 	steps := listStepIDs(t, recordedEviction{evidence: recordings + "catching-up"}.diagnose(t))

@@ -99,7 +99,7 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		exited:          process == "ended",
 		hung:            facts["call_blocked"].Text == "yes" || isDependencyDown,
 		stoppedPolling:  facts.has(notPollingFact),
-		mayAllBeWaiting: facts.has("stopped_together") && facts["call_blocked"].Text != "yes" && facts["never_ends"].Text != "yes",
+		mayAllBeWaiting: facts.has("stopped_together") && facts.findHangAnswer() != diagnose.Yes,
 		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].Text == "yes",
 		isAway:          facts.has("away_seconds") || facts["came_back"].Text == "no",
 		isSinkTask:      facts.has("connector_task"),
@@ -185,7 +185,7 @@ func (p latePoll) findDelay() pollDelay {
 		return delayChanged
 	case p.stoppedPolling:
 		return delayNotPolling
-	case p.hung:
+	case p.hung, p.mayHaveAllStoppedPolling(): // that branch asks what the consumer does before it changes a setting
 		return delayBlockedCall
 	case p.mayHaveMoreTime() && (p.mayBeOneRecord() || !canShrink):
 		return delaySlowCall
@@ -196,6 +196,14 @@ func (p latePoll) findDelay() pollDelay {
 	}
 }
 
+// mayHaveAllStoppedPolling reports whether the consumers stopped together, and nothing shows that they work meanwhile.
+// A backlog doesn't show it: an application that stops polling while its queue is full builds one too.
+func (p latePoll) mayHaveAllStoppedPolling() bool {
+	isSeenWorking := p.finished || p.isBatchMeasured()
+
+	return p.mayAllBeWaiting && !isSeenWorking
+}
+
 // mayBeOneRecord reports whether even a batch of one record may exceed the limit.
 func (p latePoll) mayBeOneRecord() bool {
 	keptUp := p.batches == diagnose.BatchesSmall
@@ -203,20 +211,29 @@ func (p latePoll) mayBeOneRecord() bool {
 	return keptUp || !p.hasWorkedInTime() || (p.hasShortLimit() && p.perRecord == 0)
 }
 
-// mayHaveMoreTime reports whether a longer limit can be advised without asking whether the consumer hung.
+// mayHaveMoreTime reports whether a longer limit can be offered without first asking whether the consumer hung.
 func (p latePoll) mayHaveMoreTime() bool {
-	switch {
-	case p.isOneLongStall():
-		return false
-	case p.finished, p.isOneRecordTooSlow() && p.perRecord > 0: // commits have measured such records
-		return true
-	case p.finishedBefore && !p.exited && !p.hangs():
-		return true
-	case p.hasShortLimit(): // a healthy call can exceed it, and a hang would then cost only a minute
-		return !p.hasWorkedInTime() || (p.cameBack && (p.repeats || p.happenedBefore || !p.hasAlternatives))
-	default:
+	return p.isWorkSeenToEnd() || p.mayHaveTooShortLimit()
+}
+
+// isWorkSeenToEnd reports whether the late work has ended by itself, this time or at an earlier eviction.
+func (p latePoll) isWorkSeenToEnd() bool {
+	hasCommittedSlowRecords := p.isOneRecordTooSlow() && p.perRecord > 0
+	isLikeEarlierEviction := p.finishedBefore && !p.exited && !p.hangs()
+
+	return !p.isOneLongStall() && (p.finished || hasCommittedSlowRecords || isLikeEarlierEviction)
+}
+
+// mayHaveTooShortLimit reports whether a healthy call may have exceeded the limit, such as one of 10 s. With the longer
+// limit, a hang would cost only a minute.
+func (p latePoll) mayHaveTooShortLimit() bool {
+	if !p.hasShortLimit() || p.isOneLongStall() {
 		return false
 	}
+
+	isSurelyPollTimeout := p.repeats || p.happenedBefore || !p.hasAlternatives
+
+	return !p.hasWorkedInTime() || (p.cameBack && isSurelyPollTimeout)
 }
 
 // isOneLongStall reports whether the measured poll is an exception, and so no measure for a limit. A log alone doesn't

@@ -131,6 +131,9 @@ func (v values) findSignInEvidence(finding diagnose.Finding, mayBePollTimeout bo
 	logTells := logged != signUnknown && (wokeUp || !mayBePollTimeout)
 	wouldAsk := isOwnPollTimeout || v.isPollTimeoutOpen() || mayHaveLostSession(finding, v)
 
+	// Where a log is the only evidence, its lines have named the race, and the question would ask for them again.
+	isLoggedRace := finding.Class == diagnose.JoinSyncRace && finding.Basis == diagnose.BasisLogs
+
 	switch {
 	case isOwnPollTimeout && isUndisputed:
 		return signUnknown, true
@@ -139,7 +142,7 @@ func (v values) findSignInEvidence(finding diagnose.Finding, mayBePollTimeout bo
 	case logTells && wouldAsk && lacksSessionSteps(finding.Class):
 		return logged, true
 	default:
-		return signUnknown, logTells || v.has("reason")
+		return signUnknown, logTells || isLoggedRace || v.has("reason")
 	}
 }
 

@@ -101,3 +101,36 @@ func TestAnOverlaysExtensionMayBeInCapitals(t *testing.T) {
 		t.Errorf("the first step is %s", step.ID)
 	}
 }
+
+func TestARejectedSyncGroupAloneGetsTheFixOfTheRace(t *testing.T) {
+	answer := answerLog(t, "INFO [Consumer clientId=consumer-mail-1, groupId=mail] SyncGroup failed: The coordinator is not aware of this member.\n")
+
+	requireInOrder(t, answer, "after its JoinGroup", "If yes:", "Finish slow startup work", "If no:", "GC logs")
+	if strings.Contains(answer, "max.poll.interval.ms=") {
+		t.Error(answer)
+	}
+}
+
+func TestAShortLimitIsRaisedOnlyIfTheWorkIsSlow(t *testing.T) {
+	const maxPoll = "MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (10000ms) exceeded by 80ms: leaving group\n"
+
+	requireInOrder(t, answerLog(t, maxPoll), "f the work is only slow, allow more time", "max.poll.interval.ms=60000")
+}
+
+func TestAnotherPodsPollTimeoutExplainsNoExpiredSession(t *testing.T) {
+	const (
+		joined = "[pod/mailer-0/app] 2031-03-04 09:00:00,000 INFO [Consumer clientId=consumer-mail-4, groupId=mail] Successfully joined group " +
+			"with generation Generation{generationId=4, memberId='consumer-mail-4-7d0c2a51-93be-4c1f-8a6e-52f1b7c9e0d3', protocol='range'}\n"
+		pollTimeout = "[pod/mailer-1/app] 2031-03-04 09:04:40,000 WARN [Consumer clientId=consumer-mail-4, groupId=mail] consumer poll timeout has expired.\n"
+	)
+
+	var classes []diagnose.Class
+	for _, finding := range diagnoseLogText(t, joined+pollTimeout+mailExpired).Findings {
+		classes = append(classes, finding.Class)
+	}
+
+	slices.Sort(classes)
+	if !slices.Equal(classes, []diagnose.Class{diagnose.PollInterval, diagnose.SessionTimeout}) {
+		t.Errorf("the causes are %v", classes)
+	}
+}

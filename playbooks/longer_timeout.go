@@ -129,6 +129,12 @@ func (t *longerTimeout) isInDiff() bool {
 // isOnCard reports whether the longer timeout is the step's own advice, and no remark in its text.
 func (t *longerTimeout) isOnCard() bool { return t.isInTitle() || t.isInDiff() }
 
+// mayPrefixTitle reports whether a condition can be put before the step's title. The step must advise the longer timeout
+// itself, and its title must begin with plain words, since their first letter is lowered.
+func (t *longerTimeout) mayPrefixTitle() bool {
+	return t.isOnCard() && t.step.title[0].name == "" && t.step.title[0].style == Plain
+}
+
 // priorTimeout is what a setting is before the step.
 type priorTimeout struct {
 	seconds   float64
@@ -330,7 +336,7 @@ func (t *longerTimeout) putUnderPollCheck() {
 	title := slices.Clone(t.step.title)
 	isUnanswered := t.facts.isPollTimeoutOpen() && !t.facts.has("poll_timeout_not_logged")
 
-	if !isUnanswered || !t.isOnCard() || title[0].name != "" || title[0].style != Plain {
+	if !isUnanswered || !t.mayPrefixTitle() {
 		return
 	}
 

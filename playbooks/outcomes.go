@@ -22,7 +22,8 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 	answers := listAnswers(asking)
 	isWarnedOf := func(other Step) bool { return warnsOfStep(asking, other) }
 
-	for i, picked := range s.pickStepsOfAnswers(asking, v, done) {
+	picks := s.pickStepsOfAnswers(asking, v, done)
+	for i, picked := range picks {
 		outcomes.LiftWarning = outcomes.LiftWarning || slices.ContainsFunc(picked, isWarnedOf)
 		groups = addOutcome(groups, answers[i].label, wording.DescribeOutcome(picked))
 	}
@@ -34,6 +35,16 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 		}
 
 		outcomes.Lines = append(outcomes.Lines, richtext.JoinSentences(richtext.InBold(heading), group.description))
+	}
+
+	// The question about a hang is no fix itself. Where the last line leads to it, its own answers follow.
+	last := len(answers) - 1
+	if picked := picks[last]; len(groups) == len(answers) && len(picked) > 0 && isHangQuestion(picked[0]) {
+		v.Situation = answers[last].addTo(v.Situation)
+		v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
+
+		outcomes.Lines[last] = richtext.JoinSentences(outcomes.Lines[last], wording.DescribeQuestion(picked[0], v.Situation))
+		outcomes.Lines = append(outcomes.Lines, s.listOutcomes(picked[0], v, done).Lines...)
 	}
 
 	return outcomes
@@ -75,6 +86,16 @@ func (s *Set) pickStepsOfAnswers(asking Step, v View, done []string) (picked [][
 type possibleAnswer struct {
 	label, id string
 	answer    diagnose.Answer
+}
+
+// addTo returns the situation as it would be after the answer.
+func (a possibleAnswer) addTo(situation Situation) Situation {
+	answers := map[string]diagnose.Answer{}
+	maps.Copy(answers, situation.Answers)
+	answers[a.id] = a.answer
+	situation.Answers = answers
+
+	return situation
 }
 
 func listAnswers(asking Step) []possibleAnswer {
@@ -145,11 +166,6 @@ func pickOutcomeSteps(steps, afterOtherAnswers []Step) []Step {
 
 // listStepsAfter returns the steps that the card would offer after an answer, with the steps before the question done.
 func (s *Set) listStepsAfter(asking Step, answer possibleAnswer, v View, done []string) []Step {
-	situation := v.Situation
-	situation.Answers = map[string]diagnose.Answer{}
-	maps.Copy(situation.Answers, v.Situation.Answers)
-	situation.Answers[answer.id] = answer.answer
-
 	passed := slices.Clone(done)
 	for _, st := range v.Steps {
 		passed = append(passed, st.ID)
@@ -159,5 +175,5 @@ func (s *Set) listStepsAfter(asking Step, answer possibleAnswer, v View, done []
 	}
 
 	isPassed := func(st Step) bool { return st.IsDone(passed) }
-	return slices.DeleteFunc(s.listSteps(*v.Diagnosis, situation), isPassed)
+	return slices.DeleteFunc(s.listSteps(*v.Diagnosis, answer.addTo(v.Situation)), isPassed)
 }

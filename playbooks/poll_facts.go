@@ -33,7 +33,7 @@ func listPollFacts() []typedFact {
 			name:    "work_ends",
 			words:   yesAndNo,
 			meaning: "whether something shows that the work ends by itself, so that a longer limit prolongs no hang",
-			derive:  derivePollText(func(p latePoll) string { return yesOrNo(p.mayHaveMoreTime()).Text }),
+			derive:  derivePollText(func(p latePoll) string { return yesOrNo(p.isWorkSeenToEnd()).Text }),
 		},
 		{
 			name:    "records_per_poll",

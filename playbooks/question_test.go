@@ -103,7 +103,7 @@ func listBranchings() []branching {
 		{stopped, "check-what-they-call", "fix-the-dependency", "find-the-blocked-call", "find-the-blocked-call"},
 		{
 			evicted(diagnose.PollInterval, confirmed, txt("batches", "full"), txt("stopped_together", "yes")),
-			"check-what-they-share", "fix-the-dependency", "cap-the-batch", "cap-the-batch",
+			"check-what-they-share", "fix-the-dependency", "find-the-blocked-call", "find-the-blocked-call",
 		},
 		{blocked, "find-the-blocked-call", "limit-the-call", "one-slow-record", "limit-the-call"},
 		{evicted(diagnose.PollInterval, confirmed), "find-the-blocked-call", "limit-the-call", "one-slow-record", "try-smaller-batches"},

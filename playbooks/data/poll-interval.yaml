@@ -56,9 +56,10 @@ conditions:
   hang_is_known: (unhealthy_dependency == "yes" and not has(stopped_together)) or never_ends == "yes"
   all_stopped_at_once: has(stopped_together) and poll_delay in ["too-much-work", "slow-call", "blocked-call"]
   batch_may_be_large: >-
-    not has(batches) and not has(dependency_errors) and
+    (not has(batches) or batches == "full") and not has(dependency_errors) and
     call_blocked == "unknown" and unhealthy_dependency != "yes" and never_ends != "yes"
-  group_stands_still: urgency == "act-now" and batches == "small" and not has(loop_seconds)
+  # Consumers that stopped together have been asked about their service already.
+  group_stands_still: urgency == "act-now" and batches == "small" and not has(loop_seconds) and not has(stopped_together)
   has_spring_listener: framework == "spring" and poll_loop == "own"
 
 steps:
