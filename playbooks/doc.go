@@ -92,6 +92,8 @@
 //	  first: …                   # what to look at before choosing a branch
 //	  command: …                 # a command for that, which only reads
 //	  order: [raise-slots]       # the steps to read first; the card goes by the file's order
+//	  same_as: {a-step: b-step}  # a-step repeats the fix of b-step: in that branch it is left out, and in another
+//	                             # it has only its title, its general text and a reference
 //	  example: {slots: 1000}     # values of facts, for diffs and texts
 //	  sign: …                    # how to tell it from other causes; an undecided answer shows the first sentence
 //	  fix: …                     # its main fix, to stand beside that

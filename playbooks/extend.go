@@ -33,7 +33,7 @@ type branchKeys struct {
 }
 
 // mergedByKey are the blocks of which an extension may change a part. It replaces any other value whole.
-var mergedByKey = []string{"conditions", "runbook", "example", "verify", "asks"}
+var mergedByKey = []string{"conditions", "runbook", "example", "same_as", "verify", "asks"}
 
 // variantTexts are the keys of a step that a library's variant may hide.
 var variantTexts = []string{"title", "tells", "text", "command", "diff", "avoid"}
@@ -231,6 +231,10 @@ func overrideVariants(merged, change *strictyaml.Node) {
 		}
 
 		merged.Get("general").Delete(entry.Key)
+		if entry.Key == "tells" { // the general text stands for both tells and text
+			merged.Get("general").Delete("text")
+		}
+
 		for _, variant := range variants {
 			if variant.IsMap() {
 				variant.Set(entry)

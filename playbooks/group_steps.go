@@ -52,6 +52,7 @@ func readBuiltInSteps(class string) []StepDef {
 		step.When = ""
 		step.Unless = ""
 		step.If = ""
+		step.General.Text = "" // it would hide the text of the step that uses this one
 	}
 
 	return steps

@@ -58,6 +58,8 @@ type RunbookDef struct {
 	// Order has the ids of the steps that lead the runbook. The others follow as in the file,
 	// whose order is that in which the bot offers them.
 	Order []string `yaml:"order"`
+	// SameAs names, for a step that repeats a fix, the step that gives it. Only playbooks with branches use it.
+	SameAs map[string]string `yaml:"same_as"`
 	// Prevent says how to keep the trouble away, and Spring what that takes with Spring Boot.
 	Prevent []string `yaml:"prevent"`
 	Spring  []string `yaml:"spring"`

@@ -87,7 +87,7 @@ func isMainStep(def StepDef) bool    { return def.Branch() == "" }
 func isSpecialCase(def StepDef) bool { return !isMainStep(def) }
 
 // listSteps returns the steps of a branch that fit the client, in its words. It leaves out a step that only
-// words an earlier one for other facts.
+// words another one of the branch for other facts.
 func (w *branchWriter) listSteps(branchID string) []StepDef {
 	var steps []StepDef
 
@@ -102,7 +102,44 @@ func (w *branchWriter) listSteps(branchID string) []StepDef {
 		}
 	}
 
+	for _, def := range slices.Clone(steps) {
+		if original := slices.IndexFunc(steps, w.givesFixOf(def)); original >= 0 {
+			steps[original].Avoid = cmp.Or(steps[original].Avoid, def.Avoid) // the warning must outlive its step
+			steps = slices.DeleteFunc(steps, func(other StepDef) bool { return other.ID == def.ID })
+		}
+	}
+
 	return steps
+}
+
+// givesFixOf returns a test for the step whose fix def repeats. The short runbook has no such repeats, and a step that a
+// user has reworded may no longer be one.
+func (w *branchWriter) givesFixOf(def StepDef) func(StepDef) bool {
+	written, _ := w.book.findStep(def.ID)
+
+	return func(other StepDef) bool {
+		return !w.short && !written.isOwn && other.ID == w.book.Runbook.SameAs[def.ID]
+	}
+}
+
+// findOriginal says where another branch gives the fix of a step, as in "C, step 2". It is empty if none does.
+func (w *branchWriter) findOriginal(def StepDef) string {
+	if w.book.Runbook.SameAs[def.ID] == "" {
+		return ""
+	}
+
+	for _, branch := range w.branches {
+		steps := w.listSteps(branch.ID)
+
+		switch index := slices.IndexFunc(steps, w.givesFixOf(def)); {
+		case index >= 0 && len(steps) == 1:
+			return w.findLetter(branch.ID)
+		case index >= 0:
+			return w.findLetter(branch.ID) + ", step " + strconv.Itoa(index+1)
+		}
+	}
+
+	return ""
 }
 
 // isMain reports whether the short runbook has a branch. It leaves out those that only a special case leads to.
@@ -213,7 +250,7 @@ func (w *branchWriter) describeSteps(steps []StepDef) []RunbookItem {
 		}
 
 		item := w.describeStep(def)
-		if def.Asks != nil {
+		if len(item.Question) > 0 {
 			item.Question = richtext.JoinSentences(item.Question, w.describeExits(steps, i))
 		}
 		if def.Avoid != nil {
@@ -233,6 +270,11 @@ func (w *branchWriter) describeStep(def StepDef) RunbookItem {
 	}
 
 	item := w.book.describeStep(def)
+	if place := w.findOriginal(def); place != "" {
+		text := readProse(def.General.Text + " See " + place + ".")
+		item = RunbookItem{ID: item.ID, Title: item.Title, Touches: item.Touches, Text: text, Avoid: item.Avoid}
+	}
+
 	if w.short && def.Safety == ChangeClient {
 		item.Touches = ""
 	}

@@ -1,9 +1,11 @@
 package playbooks
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
@@ -66,11 +68,61 @@ func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 			def, _ := book.newExampleClient("").wordStep(st)
 			title, _ := def.InGeneral()
 
+			if original, repeats := book.findStep(book.Runbook.SameAs[def.ID]); repeats && original.def.branchID == def.branchID {
+				title = nil
+			}
+
 			for _, part := range []Rich{title, richtext.FirstSentence(def.AvoidInGeneral())} {
 				if !strings.Contains(text, strings.ToLower(part.String())) {
 					t.Errorf("%s lacks %q of %s", class, part, def.ID)
 				}
 			}
+		}
+	}
+}
+
+func TestARunbookGivesEachFixOnce(t *testing.T) {
+	for _, class := range []diagnose.Class{
+		diagnose.RestartBurst, diagnose.CacheThrash, diagnose.PollInterval, diagnose.SessionTimeout, diagnose.JoinSyncRace, diagnose.RebalanceTimeout,
+	} {
+		runbook, _ := defaultSet(t).Runbook(class)
+		givenBy := map[string]string{}
+
+		for _, section := range runbook.Sections {
+			for _, item := range section.Items {
+				for line := range strings.Lines(item.Diff + "\n" + item.Command + "\n") {
+					isFix := strings.HasPrefix(line, "kafka-") || (strings.HasPrefix(line, "+") && strings.Contains(line, "="))
+					if earlier := givenBy[line]; isFix && earlier != "" && earlier != item.ID {
+						t.Errorf("%s: %s and %s both give %q", class, earlier, item.ID, line)
+					}
+
+					givenBy[line] = item.ID
+				}
+			}
+		}
+	}
+
+	runbook, _ := defaultSet(t).Runbook(diagnose.SessionTimeout)
+	requireInOrder(t, show(runbook.Message(at)), "A. If", "2. If the pauses go on, lengthen", "D. If", "lengthen the session", "See A, step 2.")
+}
+
+func TestTheRunbookKeepsAUsersWords(t *testing.T) {
+	overlay := &fstest.MapFile{Data: []byte("extends: session-timeout\nsteps: " +
+		"[{id: cpu-throttling, text: Ask the platform team.}, {id: find-the-pause, tells: Open our dashboard.}]")}
+	runbook, _ := loadFolder(t, fstest.MapFS{"team.yaml": overlay}).Runbook(diagnose.SessionTimeout)
+
+	requireInOrder(t, show(runbook.Message(at)), "CPU limit", "Ask the platform team.", "Open our dashboard.")
+}
+
+func TestNoRunbookSpeaksAsTheBot(t *testing.T) {
+	firstPerson := regexp.MustCompile(`\b(I |I'|[Mm]e\b|[Mm]y |mine\b)`)
+
+	for class := range defaultSet(t).byClass {
+		runbook, _ := defaultSet(t).Runbook(class)
+		runbook.Title = "" // it is the card's headline, such as "I can't tell yet"
+
+		if text := show(runbook.Message(at)); firstPerson.MatchString(text) {
+			t.Errorf("%s says %q", class, firstPerson.FindAllString(text, -1))
 		}
 	}
 }

@@ -22,6 +22,7 @@ runbook:
     slots_needed_by: >-
       Take 10,000, or twice a broker's consumers if that is more. At 50 partitions a session, 10,000 slots take 51 MB of
       heap.
+  same_as: {biggest-group: who-needs-sessions}
   prevent:
     - Count the slots again whenever a group grows. Alert on evictions that come with errors, since stale sessions fill any cache.
   spring:
@@ -50,6 +51,7 @@ branches:
         if: the cache seems large enough for its clients
         title: Check {decides}
         text: "It could also be: {alternatives}."
+        general: {title: "Look for a broker that has just restarted, or an address that brokers share"}
         safety: look
         asks:
           name: other_cause

@@ -20,6 +20,14 @@ runbook:
     poll_limit_needed_ms: 600000
     poll_limit_needed_by: Twice as long is a guess.
     and_start_it: ""
+  same_as:
+    one-slow-record: cap-the-batch
+    shrink-the-backlogs-batches: cap-the-batch
+    check-what-they-share: check-what-they-call
+    fix-what-its-log-names: check-what-they-call
+    rule-out-a-hang: find-the-blocked-call
+    dump-the-next-owner: find-the-blocked-call
+    try-smaller-batches: find-the-blocked-call
   sign: >-
     The consumer logs `poll timeout has expired` (librdkafka: `MAXPOLL`), and leaves by itself.
   fix: >-
@@ -125,7 +133,7 @@ branches:
           if_yes: blocked-call
 
   - id: slow-call
-    if: a few records take too long (the group kept up, and the consumer finished late)
+    if: the work is only slow (a few records take too long, and the consumer finishes late)
     then: it-goes-on
     steps:
       - id: more-time
@@ -201,7 +209,7 @@ branches:
         if: it still hangs
         title: Take {stack_dump} of `{who}`{on_host}, then restart it
         tells: If it waits for a service, fix that first.
-        text: It rejoins only when it polls again. If its process has exited, give me the end of its log.
+        text: It rejoins only when it polls again. If its process has exited, the end of its log says why.
         safety: restart
         remedy: dump-threads, restart-consumer
         avoid: &no-more-time
@@ -233,9 +241,11 @@ branches:
       - id: check-what-they-call
         when: group_stands_still
         unless: has(dependency_errors)
-        if: the whole group stands still
+        if: the whole group stands still, or its log has failed calls
         title: *check-the-service
         text: The group had kept up until it stopped. A restart helps only once that call is answered.
+        general:
+          text: A restart helps only once the call is answered. If the service is healthy, check the consumer's connection pool and its network.
         safety: look
         asks: *is-it-down
         verify: *moves
@@ -256,6 +266,12 @@ branches:
         text: >-
           A call hangs if it never ends by itself, as with a lock or a missing timeout. If the consumer went on later, or
           exited at its next commit, the work was only slow. If no thread works on its records, it isn't calling poll().
+        general:
+          text: >-
+            Use `jstack PID` for Java, or `py-spy dump --pid PID` for Python, also on a consumer that has taken over its
+            records and hangs too. A call hangs if it never ends by itself, as with a lock or a missing timeout. If the
+            consumer went on later, or exited at its next commit, the work was only slow. If no thread works on its records,
+            it isn't calling poll(). If you can't tell, taking fewer records per poll harms nothing.
         safety: look
         remedy: dump-threads
         asks:
@@ -310,6 +326,7 @@ branches:
         title: Take fewer records per poll
         tells: The hang has left a backlog, so every batch is full now.
         text: Note today's value, and go back to it once the group has caught up.
+        general: {text: Go back to today's value once the group has caught up.}
         diff: *fewer
         safety: change-client
         remedy: lower max.poll.records
@@ -455,6 +472,7 @@ branches:
         if: batches finish in time again
         title: Let it catch up
         text: Its batches now finish in time.
+        general: {text: Its lag should shrink.}
         safety: look
         remedy: wait
         verify: *drains

@@ -63,7 +63,7 @@ branches:
       - id: more-time-to-rejoin
         when: process_lived
         unless: keeps_waiting_for_minutes
-        if: rebalances don't keep waiting for 5 minutes or more
+        if: its process lived, and rebalances don't keep waiting for 5 minutes or more
         title: Raise the rebalance timeout on every consumer
         tells: "{rebalance_needed_by} A hung consumer can then stall the group for the new timeout."
         text: >-

@@ -34,6 +34,14 @@ runbook:
     session_now_ms: 45000
     session_needed_ms: 90000
     session_needed_by: Take 1.5 times the silence, here of a minute.
+  same_as:
+    long-collections: find-the-pause
+    cpu-throttling: find-the-pause
+    end-the-pauses: find-the-pause
+    outlast-the-restart: longer-session
+    outlast-the-handler: longer-session
+    ride-out-short-gaps: longer-session
+    unblock-an-unknown-client: unblock-the-heartbeats
   prevent:
     - Alert on garbage collections and CPU throttling long before they near the session timeout.
     - Keep the session timeout at 45 s or more, and the heartbeat interval at a third of that or less.
@@ -167,6 +175,12 @@ branches:
         text: >-
           A pause leaves a gap in its log just before the eviction. Swapping, a suspended VM, SIGSTOP and a debugger cause one
           too. If it went on logging failed requests, the network failed instead.
+        general:
+          text: >-
+            After long garbage collections, give it more heap, or a collector with short pauses, and raise the container's
+            limit with the heap. If its CPU was throttled, raise or lift the container's CPU limit. If it lacks neither,
+            move it to another host, since a busy or swapping host pauses every process. A suspended VM, SIGSTOP and a
+            debugger leave such a gap too.
         safety: look
       - id: longer-session
         was: [default-session]
@@ -178,7 +192,7 @@ branches:
       - id: longer-group-session
         when: group_session_is_unread
         unless: is_running == "no"
-        if: the bot can't read a KIP-848 group's session
+        if: the group uses KIP-848
         title: As a stopgap, raise the group's `consumer.session.timeout.ms` above the pause
         tells: Set it with kafka-configs.sh, because these clients refuse a session timeout of their own.
         text: >-
@@ -261,6 +275,7 @@ branches:
         title: Call kafkajs's `heartbeat()` in the handler, or move it off aiokafka's event loop
         tells: In aiokafka, first turn off auto-commit, and commit only what was processed.
         text: *either-library
+        general: {text: *either-library}
         libraries:
           - for: [kafkajs]
             title: Call `heartbeat()` every few seconds while the handler works

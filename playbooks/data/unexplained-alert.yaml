@@ -1,6 +1,6 @@
 class: unexplained-alert
-meaning: The alert still fires, and I found no cause for it.
-impact: I can't tell the impact. The alert's severity is all there is to go by.
+meaning: The alert still fires, and no cause was found for it.
+impact: The impact is unknown. The alert's severity is all there is to go by.
 runbook:
   first: Read what the alert measures, and when its value began to change.
 conditions:

@@ -4,8 +4,8 @@ steps:
     if: you don't know whether its process lived
     title: Check the uptime of `{who}`{on_host}, which went silent
     text: >-
-      A longer timeout helps a process that lives on. After a crash, it only prolongs the outage. If it rejoined by itself,
-      and somebody restarted it later, answer No.
+      A longer timeout helps a process that lives on. After a crash, it only prolongs the outage. A restart doesn't count
+      if the consumer had rejoined by itself before it.
     safety: look
     asks:
       name: restarted
