@@ -72,9 +72,8 @@ func (p *page) write() {
 	p.printf("# %s\n", r.Title)
 	p.writeParagraph(markdown.Inline(r.Meaning))
 
-	short, _ := p.set.RunbookWith(r.Class, playbooks.RunbookOptions{Short: true})
-	if short.Shortened {
-		p.writeShortRunbook(short)
+	if len(p.book.Branches) > 0 {
+		r = p.writeBranches(r)
 		p.writeParagraph("## Is it this cause?")
 	}
 
@@ -84,13 +83,9 @@ func (p *page) write() {
 	}
 	writeSymptoms(&p.text, p.book.Symptoms, p.set)
 
-	if short.Shortened {
-		p.writeParagraph("## All steps")
-	}
-
 	p.writeParagraph(markdown.Inline(r.Note))
 	for _, s := range r.Sections {
-		p.writeRunbookSection(s, short.Shortened && s.Items[0].ID != "")
+		p.writeRunbookSection(s, false)
 		if s.Heading.String() == "To verify" {
 			p.writeParagraph(gauges[r.Class])
 		}
@@ -112,14 +107,23 @@ func (p *page) write() {
 	p.checkLegend()
 }
 
-// writeShortRunbook puts the main fixes on a page's first screen.
-func (p *page) writeShortRunbook(short playbooks.Runbook) {
-	p.writeParagraph("## The fix")
-	p.writeParagraph("Values are examples. Further down: [is it this cause?](#is-it-this-cause) and [all steps](#all-steps).")
+// writeBranches puts the fixes on a page's first screen, and returns the rest of the runbook.
+func (p *page) writeBranches(whole playbooks.Runbook) (rest playbooks.Runbook) {
+	p.writeParagraph("## All steps")
+	p.writeParagraph(markdown.Inline(whole.Note) + " Further down: [is it this cause?](#is-it-this-cause)")
 
-	for _, section := range short.Sections {
-		p.writeRunbookSection(section, true)
+	rest.Class = whole.Class
+	rest.Impact = whole.Impact
+
+	for _, section := range whole.Sections {
+		if section.Items[0].ID != "" || section.Heading.String() == "In any case" {
+			p.writeRunbookSection(section, true)
+		} else {
+			rest.Sections = append(rest.Sections, section)
+		}
 	}
+
+	return rest
 }
 
 func (p *page) writeRunbookSection(section playbooks.RunbookSection, isSubsection bool) {
