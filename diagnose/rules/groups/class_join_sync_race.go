@@ -46,8 +46,9 @@ func describeUnfinishedJoin(l *loss, n int) clause {
 	return says("it", "they", "stalled between JoinGroup and SyncGroup")(l, n)
 }
 
-// nameUnfinishedJoinLookAlike names a crash at the member's first record, which leaves the same traces as a missing
-// SyncGroup. It returns "" if a rejected SyncGroup was counted, or if no such crash is possible.
+// nameUnfinishedJoinLookAlike returns words for a second explanation of a member that seems to have sent no SyncGroup.
+// A process that crashes at its first record also expires one session timeout after its join, without a commit. The
+// result is "" if the coordinator counted a rejected SyncGroup, or if no such crash is possible.
 func nameUnfinishedJoinLookAlike(l *loss) string {
 	rejectedSyncs, _ := l.countRejectedSyncs()
 	if rejectedSyncs != 0 || !l.sentNoHeartbeat() {
@@ -61,7 +62,8 @@ func nameUnfinishedJoinLookAlike(l *loss) string {
 	return ""
 }
 
-// describeUnfinishedJoinWait says for how long the member had partitions without reading them.
+// describeUnfinishedJoinWait returns the card's sentence on the damage done by a member that never finished joining:
+// for how long nobody read the partitions that were assigned to it.
 func describeUnfinishedJoinWait(l *loss) string {
 	if waited := min(l.rebalanceTimeout(), l.timeAsMember()); waited > 0 {
 		return "Nobody read the consumer's partitions for " + say.Ago(waited)
@@ -90,9 +92,10 @@ func syncDueSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{Name: "sync_due_at", Unit: diagnose.UnitTime, Meaning: "when the next member would be dropped, while one that has joined since is not known to have sent its SyncGroup", Optional: true}
 }
 
-// findNextSyncDeadline looks for a member that has joined since this loss, and isn't known to have sent its SyncGroup.
-// It returns when the coordinator would drop that member. Until then the group looks stable. The timer counts from the
-// last rebalance.
+// findNextSyncDeadline predicts the next eviction for a missing SyncGroup. It looks for a member that has joined since
+// this loss, and has neither committed nor led the group, so that it may be stuck in the same way. due is when the
+// coordinator would drop that member, counted from the last rebalance. Until then the group looks stable. isPending is
+// false if there is no such member, or that time has passed.
 func (l *loss) findNextSyncDeadline() (due time.Time, isPending bool) {
 	past := l.history
 
@@ -122,7 +125,8 @@ func (l *loss) findNextSyncDeadline() (due time.Time, isPending bool) {
 	return due, past.facts.At().Before(due.Add(exactWithin))
 }
 
-// citeUnfinishedJoin cites that the member never committed, and that its SyncGroup was rejected, as far as either was seen.
+// citeUnfinishedJoin returns the evidence that the member never finished joining: it never committed, and the
+// coordinator rejected a SyncGroup afterwards. Each of the two is cited only if it was seen.
 func citeUnfinishedJoin(l *loss) []diagnose.Citation {
 	var cites []diagnose.Citation
 
@@ -143,15 +147,19 @@ func citeUnfinishedJoin(l *loss) []diagnose.Citation {
 	return cites
 }
 
-// expiredAtSyncDeadline reports whether the member never committed, and was evicted one rebalance timeout
-// after it joined.
+// expiredAtSyncDeadline reports whether the member never committed, and was evicted one rebalance timeout after it
+// joined. That is how long the coordinator waits for the SyncGroup of a member that sends heartbeats.
 func (l *loss) expiredAtSyncDeadline() bool {
 	return l.syncDeadline(l.groupRebalanceTimeout()).isDue()
 }
 
-// syncedTooLate reports whether the client keeps joining, and its session expires before it sends its SyncGroup. Some
-// clients send no heartbeat until then. A process that crashes at its start has the same timing, so the coordinator
-// must have counted a rejected SyncGroup. If that counter isn't available, it is enough that other members stay alive.
+// syncedTooLate reports whether the member's client keeps joining, and each time is evicted before it sends its
+// SyncGroup. Some clients send no heartbeat between JoinGroup and SyncGroup, so their session expires if they are slow
+// there.
+//
+// A process that crashes right after its start has the same timing. So the coordinator must have counted a rejected
+// SyncGroup, which only a living process sends. If that counter isn't available or the member had no partitions, it is
+// enough that other members stayed in the group.
 func (l *loss) syncedTooLate() bool {
 	if l.sentLeave() || !l.sentNoHeartbeat() || !l.keepsRejoining() {
 		return false
@@ -168,8 +176,8 @@ func (l *loss) syncedTooLate() bool {
 	return l.survivors > 0 && (isUncounted || len(l.member.Partitions) == 0)
 }
 
-// sentNoHeartbeat reports whether the member never committed, and was evicted one session timeout after it
-// joined.
+// sentNoHeartbeat reports whether the member seems to have sent nothing after its JoinGroup: it never committed, and
+// was evicted one session timeout after it joined.
 func (l *loss) sentNoHeartbeat() bool {
 	if !l.syncDeadline(l.sessionTimeout()).isDue() {
 		return false
@@ -180,9 +188,9 @@ func (l *loss) sentNoHeartbeat() bool {
 	return l.timeAsMember() <= l.sessionTimeout()+slack
 }
 
-// keepsRejoining reports whether the member's client joined again after the drop. For a member without partitions that
-// isn't enough, since a deploy looks the same. Its client must also have expired right after joining in an adjacent
-// loss.
+// keepsRejoining reports whether the member's client joins again after it is evicted. For a member that held
+// partitions, one later rejoin shows that. For a member without partitions, one rejoin may be a deploy. There the same
+// client's previous or next member must have expired one session timeout after its join, without a commit.
 func (l *loss) keepsRejoining() bool {
 	rejoinedLater := l.rejoin != nil && !l.rejoin.sameRecord
 	if rejoinedLater && len(l.member.Partitions) > 0 {
@@ -203,9 +211,10 @@ func (l *loss) syncedAsLeader() bool {
 	return (l.expiredAtSyncDeadline() || l.sentNoHeartbeat()) && history.HasLed(l.history.group, l.member.ID)
 }
 
-// hungLikeAnother reports whether this member, which never committed, was lost in the same way as a member that is
-// known to have sent its SyncGroup. Then it probably hung on its records too. The other member is the previous owner of
-// those records, or the group's leader, as when a bad deploy makes all members hang.
+// hungLikeAnother reports whether a member that never committed probably hung on its first records, rather than failing
+// to send its SyncGroup. Both look alike, so the member is compared with another one that is known to have sent its
+// SyncGroup. Either the previous owner of the same records hung on them, or the group's leader was lost with the same
+// timing, as when a bad deploy makes all members hang.
 func (l *loss) hungLikeAnother() bool {
 	if l.expiredAtSyncDeadline() && l.pollLimit() > 0 && l.inheritedHang() {
 		return true
@@ -224,8 +233,10 @@ func (l *loss) hungLikeAnother() bool {
 	})
 }
 
-// expiredAfterSync reports whether the member expired one session after its join although it had sent its SyncGroup.
-// That is known if it was the group's leader, or was lost in the same way as a member that had sent one.
+// expiredAfterSync reports whether the member had finished joining, although it never committed and expired one session
+// timeout after its join. The group's leader is known to have finished, because the coordinator writes a generation's
+// record only at the leader's SyncGroup. Another member is taken to have finished if it was lost in the same way as one
+// that had.
 func (l *loss) expiredAfterSync() bool {
 	if !l.sentNoHeartbeat() || l.sentLeave() {
 		return false
@@ -234,8 +245,10 @@ func (l *loss) expiredAfterSync() bool {
 	return l.syncedAsLeader() || l.hungLikeAnother()
 }
 
-// mayHaveMissedLastSync reports whether a follower that had worked before took part in a rebalance, and then fell silent
-// at once. The record is written at the leader's SyncGroup, so it doesn't show whether a follower sent its own.
+// mayHaveMissedLastSync reports whether a member that used to commit may have failed to send its SyncGroup in its last
+// rebalance. It committed nothing after that rebalance, expired one session timeout later, and came back on its host.
+// The coordinator writes the group record when the leader's SyncGroup arrives, so the record doesn't show whether a
+// follower sent its own.
 func (l *loss) mayHaveMissedLastSync() bool {
 	assigned := l.assignedAt()
 	timesKnown := l.silence.known && !assigned.IsZero() && l.sessionTimeout() != 0
@@ -253,7 +266,10 @@ func (l *loss) mayHaveMissedLastSync() bool {
 	return l.droppedAfter.Before(expiry.Add(syncSlack)) && l.droppedBy.After(expiry.Add(-syncSlack))
 }
 
-// mayHaveJustJoined reports whether the member may have been lost while it joined.
+// mayHaveJustJoined reports whether the member may have been lost between its JoinGroup and its SyncGroup. If group
+// records date the join, the drop must have come one session timeout after it. If there are only snapshots, it is
+// enough that the member hadn't committed since its last rebalance, and went soon after it or another member had
+// joined.
 func (l *loss) mayHaveJustJoined() bool {
 	// Group records show when the member joined, so the drop must have come one session timeout after that.
 	hasOnlySnapshots := l.history.isClassic() && !l.history.hasRecords() && !l.isFromLogOnly()
@@ -278,8 +294,8 @@ func (l *loss) mayHaveJustJoined() bool {
 	return listedFor <= max(l.rebalanceTimeout(), 5*time.Minute) || l.wentSoonAfterNewcomer()
 }
 
-// wentSoonAfterNewcomer reports whether another member joined within a usual session timeout before the drop. All
-// members join again then.
+// wentSoonAfterNewcomer reports whether another member joined at most a default session timeout before this member was
+// dropped. A newcomer makes all members of a classic group rejoin, so this member may have been lost while it did.
 func (l *loss) wentSoonAfterNewcomer() bool {
 	for i, listed := range l.history.listings[:l.lastListing+1] {
 		isRecent := l.droppedAfter.Sub(listed.From) <= longestUsualSession

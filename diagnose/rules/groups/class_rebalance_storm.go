@@ -51,8 +51,9 @@ func judgeStorms(f *Membership) []diagnose.Outcome {
 	return f.judgeEachGroup((*groupHistory).judgeStorm)
 }
 
-// judgeStorm answers whether the group keeps rebalancing for no reason that another class names: a pattern, members
-// that come and go within seconds, or rebalances without a loss.
+// judgeStorm answers whether the group keeps rebalancing for a reason that no other rule names. That covers consumers
+// that keep restarting or being scaled, members that leave within seconds of joining, and rebalances in which nobody is
+// lost. The answer is No if evictions or the group's start explain the rebalances.
 func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
@@ -124,8 +125,9 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	}
 }
 
-// wasRestartedAmidStorm reports whether an earlier card has reported the group's rebalances, and all members that were
-// lost since were stopped by somebody's restart. Those losses don't explain the rebalances, which began before.
+// wasRestartedAmidStorm reports whether the group's only losses come from a restart that somebody made after the bot
+// had reported too many rebalances. Lost members normally explain rebalances, but these don't, since the rebalances
+// began before the restart.
 func (s *groupHistory) wasRestartedAmidStorm() bool {
 	if len(s.losses) == 0 || slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.wasRestarted() }) {
 		return false
@@ -136,9 +138,10 @@ func (s *groupHistory) wasRestartedAmidStorm() bool {
 	return slices.ContainsFunc(s.facts.Evidence.Earlier.Causes, isStorm)
 }
 
-// losesEveryConsumerRepeatedly reports whether most losses are repeated evictions of the whole group, whose consumers
-// keep coming back on their hosts. With a session timeout of 6 s, such a consumer stays as briefly as a health check
-// that joins and leaves. But a health check joins beside members that stay.
+// losesEveryConsumerRepeatedly reports whether most of the losses are evictions of the whole group at once, whose
+// consumers come back on their hosts and are evicted again. This tells evictions from a health check that joins and
+// leaves. With a session timeout of 6 s both stay equally briefly, but a health check comes and goes beside members
+// that stay.
 func (s *groupHistory) losesEveryConsumerRepeatedly() bool {
 	evicted := 0
 	for _, l := range s.losses {
@@ -150,7 +153,8 @@ func (s *groupHistory) losesEveryConsumerRepeatedly() bool {
 	return 2*evicted > len(s.losses)
 }
 
-// buildChurnOutcome builds the finding about rebalances that come from members who leave within seconds of joining.
+// buildChurnOutcome builds the finding about a group that keeps rebalancing because members join and leave again within
+// seconds.
 func (s *groupHistory) buildChurnOutcome(rebalances storm, churn diagnose.Sign) diagnose.Outcome {
 	outcome := s.buildStormOutcome(rebalances)
 	outcome.Facts = append(outcome.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
@@ -168,7 +172,7 @@ func (s *groupHistory) buildChurnOutcome(rebalances storm, churn diagnose.Sign) 
 }
 
 // buildRepetitionOutcome builds the finding about a group that keeps rebalancing although its members stay the same. It
-// ignores changes from before those rebalances began, such as a deploy.
+// counts only the rebalances since that began (churn.Since), so that an earlier deploy isn't blamed.
 func (s *groupHistory) buildRepetitionOutcome(churn diagnose.Sign) diagnose.Outcome {
 	unchanged := stormChanges{kind: "unknown", words: s.describeNoChange()}
 
@@ -190,7 +194,8 @@ func (s *groupHistory) describeChurn(outcome *diagnose.Outcome, churn diagnose.S
 	}
 }
 
-// countJoins counts the listings in the window that have a new member.
+// countJoins counts how often members joined in the window. Several members that first appear in the same member list
+// count once.
 func (s *groupHistory) countJoins() int {
 	joins := 0
 	for i, listed := range s.listings {
@@ -224,7 +229,8 @@ func (s *groupHistory) startedInWindow() bool {
 	return false
 }
 
-// afterCoordinatorStart reports whether all the rebalances came shortly after the coordinator started.
+// afterCoordinatorStart reports whether all the rebalances came shortly after the group's coordinator had started.
+// Members find the restarted broker one by one, and each of them causes a rebalance.
 func (s *groupHistory) afterCoordinatorStart(rebalances storm) bool {
 	coordinator := s.coordinator()
 	if coordinator == nil || coordinator.Start.IsZero() {
@@ -234,7 +240,8 @@ func (s *groupHistory) afterCoordinatorStart(rebalances storm) bool {
 	return !rebalances.from.Before(coordinator.Start) && rebalances.to.Sub(coordinator.Start) <= facts.AfterStart
 }
 
-// stormHeadlineEndings end the headline of a storm, by the kind of change from one rebalance to the next.
+// stormHeadlineEndings has the last words of the headline about a group that keeps rebalancing. The key says what
+// changed from one rebalance to the next.
 var stormHeadlineEndings = map[string]string{
 	"scaling":  ": consumers join one by one",
 	"metadata": ": its topics change",
@@ -242,8 +249,8 @@ var stormHeadlineEndings = map[string]string{
 	"unknown":  "; I can't see why",
 }
 
-// buildStormOutcome builds the finding about a run of rebalances, with what changed in them and what couldn't be
-// seen.
+// buildStormOutcome builds the finding about a group that keeps rebalancing. It says what changed from one rebalance to
+// the next, such as members or topics, and what the bot couldn't see.
 func (s *groupHistory) buildStormOutcome(rebalances storm) diagnose.Outcome {
 	return s.buildOutcomeOfChanges(rebalances, s.findChanges())
 }
@@ -293,8 +300,9 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 	return outcome
 }
 
-// noteStormUnknowns adds to the finding what couldn't be seen, and the other classes that remain possible because of
-// it. If several things are unknown, the last of them sets outcome.Decides.
+// noteStormUnknowns adds to a finding about frequent rebalances what the bot couldn't see, and the explanations that
+// remain possible because of that. For example, if the earlier members are unknown, a deploy may have caused the
+// rebalances. outcome.Decides can name only one thing to find out, so the last unknown wins.
 func (s *groupHistory) noteStormUnknowns(outcome *diagnose.Outcome, triggerIsUnknown bool) {
 	if triggerIsUnknown {
 		outcome.Missing = append(outcome.Missing,

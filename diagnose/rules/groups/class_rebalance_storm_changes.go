@@ -12,10 +12,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// stormChanges is what changed in at least half of a storm's rebalances. One member that joined once doesn't
-// explain seven later rebalances.
+// stormChanges is the reason why a group keeps rebalancing, such as members that join or topics that change. It names
+// only what changed in at least half of the rebalances, because one member that joined once doesn't explain seven later
+// rebalances.
 type stormChanges struct {
-	// kind is scaling, metadata, assignor, unknown or a pattern, as the fact "changed" has it.
+	// kind is the value of the fact "changed". It is "scaling" if members joined, "metadata" if topics or partitions
+	// changed, "assignor", "unknown", or the name of a [diagnose.ChurnPattern].
 	kind string
 	// words describe the change for the card.
 	words string
@@ -84,7 +86,8 @@ func (s *groupHistory) findChanges() stormChanges {
 	return changes
 }
 
-// describeNoChange words a storm in which no change was seen.
+// describeNoChange returns the card's words for a group that keeps rebalancing although no change of members, topics or
+// partitions was seen. They suggest that a client asks for the rebalances, as with enforceRebalance.
 func (s *groupHistory) describeNoChange() string {
 	const reasons = "(a changing subscription, enforceRebalance, or a topic pattern)"
 
@@ -95,9 +98,9 @@ func (s *groupHistory) describeNoChange() string {
 	return "the members, topics and partitions stayed the same, so a client asks for them " + reasons
 }
 
-// inferScalingFromSnapshots does the work of findChanges for a group whose records weren't read. Snapshots show only
-// new members. The change is "scaling" if there are at least half as many new members as rebalances, and otherwise
-// "unknown".
+// inferScalingFromSnapshots works out why a group keeps rebalancing when __consumer_offsets wasn't read. Snapshots show
+// only one reason, which is that members joined. So the kind of the result is "scaling" if there are at least half as
+// many new members as rebalances, and otherwise "unknown".
 func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 	changes := stormChanges{kind: "unknown", words: s.describeNoChange()}
 

@@ -7,8 +7,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// patternWords holds the card's words for each pattern: what happened each time, the headline in the past tense, and
-// the likely reason.
+// patternWords holds the card's words for each way in which a group's members keep changing: consumers restart, an
+// autoscaler adds and removes them, or a host keeps adding them. The words say what happened to a consumer each time,
+// the headline in the past tense, and the likely reason.
 var patternWords = map[diagnose.ChurnPattern]struct{ happened, past, reason string }{
 	diagnose.PatternRestarts: {
 		"left and came back",
@@ -62,7 +63,8 @@ func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign
 	return outcome
 }
 
-// readPattern returns the pattern that a finding about rebalances names, or "".
+// readPattern returns how the members keep changing according to a finding about rebalances, such as by restarts. It
+// returns "" if the finding blames something else, such as a change of topics.
 func readPattern(finding diagnose.Finding) diagnose.ChurnPattern {
 	changed, _ := finding.Fact("changed")
 	if _, isPattern := patternWords[diagnose.ChurnPattern(changed.Text)]; !isPattern {
@@ -72,8 +74,9 @@ func readPattern(finding diagnose.Finding) diagnose.ChurnPattern {
 	return diagnose.ChurnPattern(changed.Text)
 }
 
-// stormCovers reports whether a finding about rebalances explains another finding about the same group. It explains a
-// consumer that seems stuck in a slow batch only if a process keeps adding consumers without closing the old ones.
+// stormCovers reports whether a finding about frequent rebalances (cause) explains another finding (effect), which it
+// does if both are about the same group. The exception is a consumer that seems stuck in a slow batch. Rebalances
+// explain that only if a process keeps creating consumers and abandons the old ones, which then never poll.
 func stormCovers(_ *facts.Facts, cause, effect diagnose.Finding) bool {
 	mayExplain := effect.Class != diagnose.SlowBatch || readPattern(cause) == diagnose.PatternGrowth
 

@@ -35,7 +35,8 @@ func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 	return explained
 }
 
-// explainDecision lists the clues that matched, for people.
+// explainDecision returns the reasoning about one lost member in a form that people can read: when each of its timeouts
+// would have run out, which clues hold, and what each clue says about the possible causes.
 func (l *loss) explainDecision() Weighed {
 	weighed := Weighed{
 		Group:    l.history.group.ID,
@@ -85,7 +86,8 @@ type Weighed struct {
 	Deadlines []Deadline
 }
 
-// Deadline is when one timer of a lost member was due, for people.
+// Deadline says when one of a lost member's timeouts would have run out, and how its drop compares. It is for showing
+// to people.
 type Deadline struct {
 	// Timer is "join", "rebalance", "session" or "poll".
 	Timer string
@@ -108,7 +110,8 @@ type Spoken struct {
 	Of []ClassesOf
 }
 
-// ClassesOf lists the classes for which a clue means the same, such as "proof of" or "against".
+// ClassesOf lists the causes about which a clue says the same thing. For example, Means is "against", and Classes are
+// all the causes that the clue rules out.
 type ClassesOf struct {
 	Means   string
 	Classes []diagnose.Class
@@ -139,7 +142,8 @@ type Clue struct {
 	Means string
 }
 
-// clueKinds lists what a clue can mean for a class, from the strongest support to exclusion.
+// clueKinds lists what a clue can say about a class, from proof down to exclusion. Each entry has the words that people
+// are shown, and a function that returns the classes about which a clue says that.
 var clueKinds = [...]struct {
 	means   string
 	classes func(c *clue) []diagnose.Class

@@ -38,9 +38,12 @@ var peopleClues = []clue{
 	},
 }
 
-// findAnsweredTimer returns the class of the timeout that a person's answer about the log points to, or "". It ignores
-// an answer that the rebalance explains: a member that holds up a rebalance also leaves gaps, failed requests and
-// restarts in its log, and a leader that sends no assignment also has its SyncGroup rejected.
+// findAnsweredTimer returns the kind of timeout that a person says they found in the consumer's log, such as a poll
+// timeout, or "".
+//
+// It ignores an answer that a stuck rebalance explains just as well. A member that holds up a rebalance leaves gaps,
+// failed requests and restarts in its log, like one whose session expired. And a leader that sends no assignment has
+// its SyncGroup rejected, like a member that was only late with it.
 func (l *loss) findAnsweredTimer() diagnose.Class {
 	timer := l.answer.Trigger()
 
@@ -56,8 +59,9 @@ func (l *loss) findAnsweredTimer() diagnose.Class {
 	}
 }
 
-// yieldsToAnswer reports whether the clue makes unlikely the timeout that a person has found in the log. Such a clue
-// rests on an assumption, so the answer wins and the clue is ignored.
+// yieldsToAnswer reports whether a clue must be ignored because it speaks against the timeout that a person has found
+// in the consumer's log. This applies to clues that make a cause only unlikely. They rest on an assumption about how
+// clients behave, and what the person has read counts for more.
 func (c *clue) yieldsToAnswer(timer diagnose.Class) bool {
 	return timer != "" && slices.ContainsFunc(c.unlikely, func(class diagnose.Class) bool { return class.Trigger() == timer })
 }

@@ -39,7 +39,8 @@ type clue struct {
 	opens []diagnose.Class
 }
 
-// assumption is a behaviour that most consumers have. Some library or application breaks each of them.
+// assumption is something that a clue takes for granted about the client, such as that it has the usual timeouts. Most
+// consumers behave that way, but some library or application breaks each assumption.
 type assumption string
 
 const (
@@ -61,12 +62,14 @@ const (
 	keepsItsAddress           assumption = "a running process keeps its address"
 )
 
-// states reports whether the clue is a log line that names this class outright.
+// states reports whether the clue is a log line that proves the class by naming it, such as "consumer poll timeout has
+// expired" for a poll timeout.
 func (c *clue) states(class diagnose.Class) bool {
 	return c.isStatement && slices.Contains(c.only, class)
 }
 
-// describeWithAssumption returns the observation, and what it takes for granted.
+// describeWithAssumption returns the clue's observation in words, followed by "this assumes that …" if the clue takes
+// something for granted about the client.
 func (c *clue) describeWithAssumption() string {
 	if c.assumes == "" {
 		return c.says
@@ -75,7 +78,8 @@ func (c *clue) describeWithAssumption() string {
 	return c.says + "; this assumes that " + string(c.assumes)
 }
 
-// describeDoubt says why a class is unlikely, and still a candidate.
+// describeDoubt words why a clue makes a cause unlikely without excluding it: "OBSERVATION, which rules it out only if
+// ASSUMPTION".
 func (c *clue) describeDoubt() string {
 	return c.says + ", which rules it out only if " + string(c.assumes)
 }

@@ -9,7 +9,8 @@ import (
 // withHeartbeats are the causes for which a timer runs out although the member's process runs and reaches Kafka.
 var withHeartbeats = slices.Concat(pollTimeouts, []diagnose.Class{diagnose.RebalanceTimeout, diagnose.JoinSyncRace})
 
-// sampleClues are the clues that work without __consumer_offsets, and so without knowing the member's timeouts.
+// sampleClues are the clues for a group whose records in __consumer_offsets can't be read, so that its members'
+// timeouts and exact commits are unknown. They go mainly by the watcher's samples of the committed offsets.
 var sampleClues = []clue{
 	// What the watcher's samples of its offsets say.
 	{

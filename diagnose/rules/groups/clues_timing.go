@@ -2,7 +2,8 @@ package groups
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// timingClues compare the member's silence with its timeouts, and read its client's own metrics.
+// timingClues are the clues that compare the time from the member's last commit to its drop with its timeouts, and the
+// clues from the client's own metrics.
 var timingClues = []clue{
 	// How long the member had been silent, compared with its timeouts.
 	{

@@ -7,7 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// lossCauses are all the ways to lose a member, commoner ones first.
+// lossCauses are all the ways to lose a member. The order matters: of two causes that fit the clues equally well, the
+// earlier and commoner one is decided.
 var lossCauses = [...]lossCause{
 	joinSyncRace,
 	pollInterval,
@@ -24,8 +25,8 @@ var lossCauses = [...]lossCause{
 	groupMetadataLost,
 }
 
-// matchClues returns the indexes of the rows of clueTable that hold for this loss. If the member was lost in an outage
-// of its coordinator, only the row that proves the outage counts, since the member's timing and successor then say
+// matchClues returns the indexes of the clues in clueTable that hold for this loss. If the member was lost in an outage
+// of its coordinator, only the clue that proves the outage counts. When the member went and who took its place then say
 // nothing about the consumer.
 func (l *loss) matchClues() []int {
 	matched := make([]int, 0, 12)
@@ -46,13 +47,14 @@ func (l *loss) matchClues() []int {
 	return matched
 }
 
-// weighClues decides the cause of one loss from the clues that hold for it.
+// weighClues decides the cause of one loss. matched are the indexes in clueTable of the clues that hold for it.
 //
-// A proven class stands alone. Otherwise a class that fits beats one that is merely possible, and that beats an
-// unlikely one. Among equals the commoner class is decided, and the others are its alternatives.
+// A proven cause stands alone. Otherwise a cause that a clue points to beats one that is merely not excluded, and that
+// beats an unlikely one. Among equals the commoner cause is decided, and the others are its alternatives.
 //
-// The loss stays undecided in three cases: an equally good class needs a different fix (see rivals), only unlikely
-// classes are left, or no clue fits the best class and the drop missed its deadline.
+// The loss stays undecided if an equally good cause needs a different fix, if only unlikely causes are left, or if a
+// log line contradicts the measurements. It also stays undecided if no clue points to the best cause, and the member
+// wasn't dropped when that cause's timeout would have run out.
 func weighClues(matched []int) decision {
 	var summaries [len(lossCauses)]clueSummary
 	for _, i := range matched {
@@ -106,8 +108,9 @@ func weighClues(matched []int) decision {
 	return decided
 }
 
-// rivals reports whether another class fits as well as the best one, and needs such a different fix that the loss must
-// stay undecided.
+// rivals reports whether another cause fits the clues as well as the best one, and needs such a different fix that the
+// loss must stay undecided. A poll timeout and a deploy are rivals. A frozen process and a failed network aren't, since
+// the session expired in both.
 func (best assessment) rivals(other assessment) bool {
 	isUnmeasuredCoordinator := other.Class == diagnose.CoordinatorTrouble && other.fit == possible
 
@@ -128,7 +131,8 @@ func (best assessment) rivals(other assessment) bool {
 	return !hasOwnClue
 }
 
-// clueSummary holds, for one class, the first matching clue of each kind.
+// clueSummary sums up what the matching clues say about one cause. For each thing that a clue can say, such as that it
+// excludes or proves the cause, it keeps the first clue that says so.
 type clueSummary struct {
 	excludes, only, fits, doubts, misses, opens string
 	unlikely                                    *clue
@@ -172,7 +176,7 @@ func (w *lossCause) assess(clues clueSummary) assessment {
 	}
 }
 
-// excludeUnproven excludes all other classes once one is proven.
+// excludeUnproven excludes all other causes of the loss once a clue has proven one.
 func (d *decision) excludeUnproven() {
 	i := slices.IndexFunc(d.assessments, func(a assessment) bool { return a.fit == proven })
 	if i < 0 {
@@ -207,7 +211,8 @@ func (d *decision) reopenContradictedStatement() {
 	}
 }
 
-// compareAssessments puts a better fit first, and among merely possible causes the usual one.
+// compareAssessments orders the possible causes of a loss, the one that fits the clues best first. Of two causes that
+// no clue points to or against, one that is marked as usual comes first.
 func compareAssessments(a, b assessment) int {
 	switch {
 	case a.fit != b.fit:
@@ -221,9 +226,10 @@ func compareAssessments(a, b assessment) int {
 	}
 }
 
-// promoteHiddenRival handles a loss for which the coordinator's LeaveGroup or error counter can't be used, because
-// other groups raise it too. It weighs the loss again with Yes and with No for that counter. If another class would
-// then win, that class becomes the first alternative, and the decision is marked as contested.
+// promoteHiddenRival checks whether the decided cause would hold if the coordinator's counters could be used. A broker
+// counts LeaveGroup requests and UNKNOWN_MEMBER_ID errors for all its groups together, so other groups can hide whether
+// this member caused one. The loss is weighed again, once as if it had and once as if it hadn't. If another cause would
+// then win, that cause becomes the first alternative, and the decision is marked as contested.
 func (l *loss) promoteHiddenRival() {
 	past := l.history
 	decided := &l.decision
@@ -258,7 +264,9 @@ func (l *loss) promoteHiddenRival() {
 	}
 }
 
-// promoteWinnerOf makes the class of a trial decision the first alternative, if it is an alternative and fits there.
+// promoteWinnerOf compares the decision with a trial, which is the same loss weighed with a guess in place of a missing
+// observation. If one of the decision's alternatives wins the trial with a clue in its favour, that alternative moves
+// to the front, and the decision is marked as contested.
 func (d *decision) promoteWinnerOf(trial decision) {
 	i := slices.IndexFunc(d.alternatives, func(a assessment) bool {
 		return trial.is(a.Class) && trial.assessmentOf(a.Class).fit >= fits
@@ -294,8 +302,9 @@ func (s *groupHistory) weighEarlierLosses() {
 	}
 }
 
-// forgetContradictedLogLines takes log lines away from a loss whose measurements contradict them, if another loss with
-// a decided cause has the same lines. Replicas share their client id, so one line may match several losses.
+// forgetContradictedLogLines corrects log lines that were matched to the wrong loss. Replicas share their client id, so
+// one line can match several losses. If a loss's measurements contradict a line, and another loss with a decided cause
+// has the same line, the line is taken from the first loss, which is then weighed again.
 func (s *groupHistory) forgetContradictedLogLines() {
 	for _, l := range s.losses {
 		if !l.decision.contradiction.isSet() {

@@ -26,7 +26,9 @@ const (
 	firstCommitDelay = 30 * time.Second
 )
 
-// loop is a group's evictions for one cause, with what shows whether they repeat and will go on.
+// loop is a group's evictions for one cause, together with whether they repeat and will go on. In a typical loop, a
+// batch takes longer than max.poll.interval.ms, its consumer is evicted, and the next owner of the partition is evicted
+// on the same batch.
 type loop struct {
 	cause *lossCause
 	// losses are the evictions, oldest first. They include those from before the window that later ones repeat.
@@ -40,11 +42,12 @@ type loop struct {
 	ongoing bool
 }
 
-// forgetTransientMembers removes the losses of member ids that came and went within a rebalance that lost another
-// member. Such an id belongs to a JoinGroup that its client gave up, or to a newcomer that was stopped with the rest.
+// forgetTransientMembers removes losses that cost the group no working consumer. One kind is a member id that joined
+// during a rebalance, and was dropped with a real member before it ever got partitions. It belongs to a JoinGroup that
+// its client gave up, or to a newcomer that was stopped with the rest.
 //
-// If that rebalance timed out, the coordinator still assigns partitions to the abandoned id, which expires one session
-// later. That loss is removed too.
+// The other kind follows a rebalance that timed out. The coordinator then assigns partitions even to an id whose
+// JoinGroup was given up, and that id expires one session timeout later.
 func (s *groupHistory) forgetTransientMembers() {
 	dropsOwner := map[int]bool{} // by group record: whether it drops a member that held partitions
 	var timedOut []time.Time     // the ends of the rebalances that waited for a member in vain
@@ -68,7 +71,8 @@ func (s *groupHistory) forgetTransientMembers() {
 }
 
 // hasActiveTwin reports whether the member never committed, while a second member id of the same client and host was
-// listed beside it and stayed. The lost id is then probably that of an abandoned JoinGroup.
+// listed beside it and stayed. The client has then probably given up a JoinGroup and joined again, and the lost id was
+// never a working consumer.
 func (l *loss) hasActiveTwin() bool {
 	if l.silence.known || l.dropListing < 0 || l.joined.IsZero() {
 		return false
@@ -81,8 +85,9 @@ func (l *loss) hasActiveTwin() bool {
 	})
 }
 
-// findLoop returns the group's evictions for a recurring cause, and whether they go on. The loop is empty if none
-// of them lies in the window.
+// findLoop returns the group's evictions for a cause that can repeat, such as a poll timeout. The result says how far
+// apart they are, which partitions have been stuck since, and whether another eviction is to be expected. It is empty
+// if the window has no harmful eviction for that cause.
 func (s *groupHistory) findLoop(cause *lossCause) loop {
 	decided := s.listEvictions(cause.Class)
 	canRepeat := cause.recurs || cause.endsProcess
@@ -108,8 +113,8 @@ func (s *groupHistory) findLoop(cause *lossCause) loop {
 	return found
 }
 
-// isStuck reports whether the partition's committed offset hasn't moved since before the eviction of one of its owners.
-// holders are the indexes in p.losses of the evicted members that held the partition.
+// isStuck reports whether a partition has unread records, and its committed offset hasn't moved since before one of its
+// owners was evicted. holders are the evicted members that held the partition, as indexes into p.losses.
 func (p loop) isStuck(partition timeline.Partition, holders []int) bool {
 	if partition.RestingSince.IsZero() || p.isQueued(partition) {
 		return false
@@ -118,12 +123,13 @@ func (p loop) isStuck(partition timeline.Partition, holders []int) bool {
 	return slices.ContainsFunc(holders, func(i int) bool { return partition.RestingSince.Before(p.losses[i].droppedBy) })
 }
 
-// findRestartLoop returns the loop of a process that keeps dying and being restarted. The loop is empty unless one
-// consumer died at least minDeaths times in a row, the last time in the window.
+// findRestartLoop looks for a process that keeps dying and being restarted. The result is empty unless one consumer
+// died at least minDeaths times in a row, the last time in the window.
 //
-// Kubernetes waits longer before each restart. The early deaths then look like a replaced process and the later ones
-// like a process that is gone, so both causes count. A process that hung first may have been killed for hanging. Its
-// death isn't counted, but doesn't break the chain either.
+// Kubernetes waits longer before each restart. At first the new process joins before the old session expires, so that
+// the loss looks like a replaced process. Later it looks like a process that is gone, so both causes count. A process
+// that hung before it died may have been killed for hanging. Its death isn't counted, but the deaths before and after
+// it still count as being in a row.
 func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 	deaths := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		return l.decision.lossCause == nil || !l.decision.lossCause.endsProcess || l.didNoHarm()
@@ -171,7 +177,8 @@ func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 	return found
 }
 
-// traceRestartChain returns the indexes of deaths[last] and of its client's earlier processes, newest first.
+// traceRestartChain follows one consumer back through its restarts. It begins at the death with index last, finds the
+// death after which that process was started, and so on. It returns the indexes into deaths.losses, newest first.
 func traceRestartChain(deaths lossIndex, last int) []int {
 	death := deaths.losses[last]
 	for _, i := range slices.Backward(deaths.byNextID[death.member.ID]) {
@@ -183,15 +190,16 @@ func traceRestartChain(deaths lossIndex, last int) []int {
 	return []int{last}
 }
 
-// isWithinPeriod reports whether the loop's next eviction may still come: at most one and a half periods, and the time
-// for a first commit, have passed since the last one.
+// isWithinPeriod reports whether the last eviction is so recent that the next one may still come. It allows one and a
+// half times the longest interval between two evictions, and the time that a new owner needs for its first commit.
 func (p loop) isWithinPeriod() bool {
 	return p.period > 0 && p.lastLoss().timeSinceDrop() <= p.period*3/2+firstCommitDelay
 }
 
-// isQueued reports whether the partition stands still only because its owner is busy with another partition. That is so
-// if the group is catching up. It is also so if the owner has committed elsewhere since the last eviction, either on a
-// larger backlog or in slow batches that do finish.
+// isQueued reports whether a partition stands still only because its owner is busy with another partition, so that it
+// isn't stuck. That is so while the group works off a backlog. It is also so if the owner has committed on another
+// partition since the last eviction, and either that partition has more lag or the owner's batches are slow but do
+// finish.
 func (p loop) isQueued(partition timeline.Partition) bool {
 	if partition.Owner == "" {
 		return false
@@ -214,8 +222,9 @@ func (p loop) isQueued(partition timeline.Partition) bool {
 
 func (p loop) lastLoss() *loss { return p.losses[len(p.losses)-1] }
 
-// hasRecovered reports whether no partition is stuck, and either the group was restarted after the last eviction
-// or a new owner got through the batch.
+// hasRecovered reports whether the repeated evictions are over. None of the evicted members' partitions may still be
+// stuck. Also, either the group was restarted after the last eviction, or the consumer that took over the slow batch
+// has finished it and commits again.
 func (p loop) hasRecovered() bool {
 	if len(p.stuck) > 0 {
 		return false
@@ -231,7 +240,6 @@ func (p loop) hasRecovered() bool {
 	return batchWasInherited && last.history.countCommitsSince(last.droppedBy.Add(firstCommitDelay)) >= 2
 }
 
-// countCommitsSince counts the group's commit requests after a moment.
 func (s *groupHistory) countCommitsSince(t time.Time) int {
 	i, _ := slices.BinarySearchFunc(s.commitTimes, t, time.Time.Compare)
 	return len(s.commitTimes) - i
@@ -262,7 +270,9 @@ func (p loop) expectsNextEviction() bool {
 	return (len(p.stuck) > 0 || stallsAgain) && !isOverdue
 }
 
-// explainsClass reports whether a finding of that class is an effect of the loop.
+// explainsClass reports whether the repeated evictions explain a finding of the given class about the same group. While
+// they go on, they explain effects such as a slow batch. They explain a stuck partition only if a slow batch causes
+// them, and offsets that went back only if that happened when an evicted member rejoined.
 func (p loop) explainsClass(class diagnose.Class) bool {
 	if class == diagnose.OffsetRewound {
 		return p.rewoundAtReturn()
@@ -287,8 +297,8 @@ func (p loop) rewoundAtReturn() bool {
 	})
 }
 
-// rewoundPastLoss reports whether a later commit lies below the offset at which the member was lost. A stale commit
-// doesn't go back that far, but an offset reset does.
+// rewoundPastLoss reports whether the group's offsets were later moved back to before where they stood when the member
+// was lost. That points to an offset reset. An evicted member's late commit also moves offsets back, but not that far.
 func (l *loss) rewoundPastLoss() bool {
 	return timeline.Of(l.history.facts, l.history.group).WasRewoundPast(l.droppedAfter)
 }
@@ -310,8 +320,9 @@ func (p loop) isHandingOver() bool {
 	})
 }
 
-// restartsBatch reports whether the slow batch of an evicted member also stops the member that inherited it. Either
-// that member was evicted too, or it has had the batch for a while without a commit.
+// restartsBatch reports whether the batch that got a member evicted also stops the consumer that took it over, so that
+// the group makes no progress. Either that consumer was evicted too, or it has had a backlog for a while without a
+// commit.
 func (p loop) restartsBatch() bool {
 	if !p.ongoing || len(p.stuck) == 0 || !p.cause.causedByBatch {
 		return false
@@ -326,7 +337,7 @@ func (p loop) restartsBatch() bool {
 	return nextOwnerHadTime && p.findBacklog() == diagnose.Yes
 }
 
-// nextOwner is the member that holds an evicted one's stuck records now.
+// nextOwner is the member that has taken over the records on which an evicted member was stuck.
 type nextOwner struct {
 	diagnose.RecordMember
 	// joined is when the member first appeared in a member list.
@@ -335,8 +346,8 @@ type nextOwner struct {
 	isNew bool
 }
 
-// findNextOwner returns the owner of a partition that is stuck, or has stalled again. It prefers an owner that is
-// known to be stuck to one that is new.
+// findNextOwner returns the present owner of a partition that is stuck after an eviction, while the evictions go on. Of
+// several owners it prefers one that has had time to commit and hasn't, to one that has only just joined.
 func (p loop) findNextOwner() (owner nextOwner, found bool) {
 	if !p.ongoing {
 		return owner, false
@@ -380,7 +391,8 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 	return owner, found
 }
 
-// batchesFinish reports whether restarted consumers now finish their batches, and lag shrinks.
+// batchesFinish reports whether evictions for slow batches have ended, as after a restart with a smaller
+// max.poll.records. The consumers now finish their batches, and the lag shrinks.
 func (p loop) batchesFinish() bool {
 	if len(p.losses) == 0 || !p.cause.causedByBatch {
 		return false
@@ -401,7 +413,9 @@ func (p loop) batchesFinish() bool {
 	return behind.PerMinute < 0 && behind.HabitSeconds > 0 && movedSinceRestart
 }
 
-// declareLoopEffects lets a recurring cause explain the group's stalls, lag and rewinds while its loop goes on.
+// declareLoopEffects tells the rule for a cause that repeats, such as a poll timeout, which other findings it explains.
+// While the evictions go on, the group also stalls, lags and has offsets that go back. Those are then reported as
+// effects of the evictions, and not as separate troubles.
 func (f *Membership) declareLoopEffects(rule *facts.Rule, recurring *lossCause) {
 	phases := []diagnose.Class{diagnose.SlowBatch, diagnose.StuckPartition, diagnose.HotPartition, diagnose.OffsetRewound}
 
@@ -439,8 +453,9 @@ func (f *Membership) declareLoopEffects(rule *facts.Rule, recurring *lossCause) 
 	}
 }
 
-// listRepetitionFacts returns the fact loop_seconds, which is the longest time between two evictions. It returns
-// nothing unless evictions keep coming, whatever their causes, and the next one isn't overdue.
+// listRepetitionFacts returns the fact loop_seconds for a group whose consumers keep being evicted, for whatever
+// causes. Its value is the longest time between two of those evictions. It returns nothing if the evictions don't
+// repeat, or seem to have ended because the next one is overdue.
 func (lost lossScope) listRepetitionFacts() []diagnose.Fact {
 	if !slices.ContainsFunc(lost, (*loss).isRepeatedEviction) {
 		return nil

@@ -11,8 +11,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// tellPhase rewords the card if the loop's present phase says more than a count of evictions: a batch never finishes,
-// the next rebalance is waiting, the group is catching up, or the next owner is stuck too.
+// tellPhase rewords the card about evictions to say what the group is going through now, if that is one of four things:
+// no consumer ever finishes the batch, the next rebalance is stuck too, the group is catching up, or the consumer that
+// took over the records is stuck too.
 func (p loop) tellPhase(outcome *diagnose.Outcome, l *loss) {
 	switch {
 	case p.neverFinishesBatch():
@@ -26,9 +27,10 @@ func (p loop) tellPhase(outcome *diagnose.Outcome, l *loss) {
 	}
 }
 
-// neverFinishesBatch reports whether a partition with a backlog hasn't moved since before the loop's first eviction,
-// and no restart has helped since the last one. A single commit makes this false for the rest of the loop, so the
-// headline doesn't change back and forth with each eviction.
+// neverFinishesBatch reports whether every consumer is evicted before it finishes the same batch. The sign is a
+// partition with a backlog whose committed offset hasn't moved since before the first eviction, and no restart has
+// helped since. After a single commit the answer stays false, so that the headline doesn't change back and forth with
+// each eviction.
 func (p loop) neverFinishesBatch() bool {
 	if !p.restartsBatch() || p.findBacklog() != diagnose.Yes {
 		return false
@@ -95,8 +97,9 @@ func (p loop) describeNextOwner() string {
 	return "The consumer that took over hasn't committed either."
 }
 
-// citeStuckPartition cites the partition that has stood still for longest in a loop. It also puts that partition first
-// in the finding's scope, because the playbook's steps are about the first one.
+// citeStuckPartition adds evidence to a finding about repeated evictions: the partition whose committed offset has
+// stood still for longest. It also puts that partition first among the finding's partitions, because the playbook's
+// steps are about the first one.
 func (p loop) citeStuckPartition(outcome *diagnose.Outcome) {
 	if !p.ongoing || len(p.stuck) == 0 {
 		return
@@ -114,5 +117,4 @@ func (p loop) citeStuckPartition(outcome *diagnose.Outcome) {
 	outcome.Citations = append(outcome.Citations, past.citePartition(longest)...)
 }
 
-// compareLastMove orders partitions by when their committed offset last moved.
 func compareLastMove(a, b diagnose.PartitionProgress) int { return a.Still.Compare(b.Still) }

@@ -6,9 +6,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// nameLoopAfterLeadingCause gives all evictions of a loop one cause, so that they make one finding. For example, a
-// consumer that keeps missing the rebalance timeout is the group's leader every other time, and then looks like a
-// leader that sent no assignment. The cause comes from the stored list of departures, so the headline doesn't change as
+// nameLoopAfterLeadingCause gives evictions that repeat each other one cause, so that they make one finding. For
+// example, a consumer that keeps missing the rebalance timeout is the group's leader every other time, and then looks
+// like a leader that sent no assignment.
+//
+// The common cause is chosen from all the evictions that earlier checks have stored, so the headline doesn't change as
 // old evictions leave the window.
 func (s *groupHistory) nameLoopAfterLeadingCause() {
 	if len(s.remembered.Losses) == 0 || len(s.losses) == 0 {
@@ -39,8 +41,9 @@ func (s *groupHistory) nameLoopAfterLeadingCause() {
 	}
 }
 
-// listLossesOfLoop returns the window's evictions that belong to a loop, and so may take the loop's cause. It leaves
-// out a process that died, and a loss whose cause a log or a person has stated. Those keep their own findings.
+// listLossesOfLoop returns the window's evictions that repeat another eviction or are repeated by one, and so may be
+// reported under a common cause. It leaves out a process that died, and a loss whose cause a log or a person has named.
+// Those keep their own findings.
 func (s *groupHistory) listLossesOfLoop() (looping []*loss) {
 	all := slices.Concat(s.earlier, s.losses)
 
@@ -61,8 +64,8 @@ func (s *groupHistory) listLossesOfLoop() (looping []*loss) {
 	return looping
 }
 
-// favourCause decides the loss for the cause that a log or a person has stated for another eviction of the same loop.
-// The other candidates remain, but only as possible.
+// favourCause makes the given class the decided cause of this loss, because a log or a person has named that cause for
+// another of the same repeated evictions. The loss's other candidates remain as alternatives, but rank below it.
 func (l *loss) favourCause(class diagnose.Class) {
 	l.recallCause(class)
 

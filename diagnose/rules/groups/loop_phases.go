@@ -15,8 +15,9 @@ import (
 // A loop of evictions has phases: the group waits, evicts a member, works briefly, and waits again. These functions
 // make a check give the same answer in whichever phase it runs.
 
-// findNextWait reports whether, after a rebalance timed out, the next rebalance is keeping records waiting too, and
-// since when. A wait that has outlasted the rebalance timeout doesn't count, since it must have another reason.
+// findNextWait reports whether the group is stuck in a rebalance again after one has timed out, and since when records
+// have been waiting for it. A wait that is already longer than the rebalance timeout doesn't count, since it must have
+// another reason.
 func (p loop) findNextWait() (since time.Time, waits bool) {
 	if len(p.losses) == 0 || p.cause.timer != rebalanceTimer {
 		return since, false
@@ -42,8 +43,8 @@ func (p loop) waitsAgain() bool {
 	return waits
 }
 
-// findStallStart returns when the group stopped committing: the start of its stall, or its last commit if health
-// doesn't report a stall yet.
+// findStallStart returns when the group stopped committing. That is the start of the stall that package health reports,
+// or the group's last commit of a new offset if the pause is still too short for that.
 func (s *groupHistory) findStallStart() (since time.Time) {
 	if stall, stalled := s.findSign(diagnose.SignStalled); stalled {
 		return stall.Since
@@ -88,8 +89,9 @@ func (s *groupHistory) findAwaitedMember() (_ diagnose.RecordMember, found bool)
 	return diagnose.RecordMember{}, false
 }
 
-// hasConfirmedEviction reports whether the loop goes on, and one of its evictions has all the evidence for its cause.
-// The latest eviction often lacks some, until its member is back and the coordinator has been scraped.
+// hasConfirmedEviction reports whether the evictions keep repeating, and at least one of those in the window has all
+// the evidence for its cause. The finding then needn't list missing evidence. The latest eviction alone often lacks
+// some, until its member is back and the coordinator has been scraped.
 func (p loop) hasConfirmedEviction(inWindow lossScope) bool {
 	lacksNothing := func(l *loss) bool { return len(l.listMissingEvidence(p.cause)) == 0 }
 	return p.ongoing && p.period > 0 && slices.ContainsFunc(inWindow, lacksNothing)

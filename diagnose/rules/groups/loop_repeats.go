@@ -7,9 +7,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// alignRepeatedLosses gives evictions that repeat each other the same cause, unless their own clues differ. A member
-// that inherits a slow batch never commits, and so leaves few clues of its own. Causes are passed from earlier
-// evictions to later ones first, and then the other way.
+// alignRepeatedLosses gives evictions that repeat each other the same cause, unless an eviction's own clues point
+// elsewhere. For example, a consumer that takes over a slow batch never commits, and so leaves few clues. It gets the
+// cause of the eviction before. Causes are passed from earlier evictions to later ones first, and then the other way.
 func (s *groupHistory) alignRepeatedLosses() {
 	all := slices.Concat(s.earlier, s.losses)
 
@@ -31,9 +31,9 @@ func (s *groupHistory) alignRepeatedLosses() {
 	}
 }
 
-// adoptCommonestCauses gives the losses of each loop the cause that most of them have. In a long loop, the timing of
-// some loss fits another cause by chance. A loss keeps its own cause if its clues exclude the common one, or clearly
-// show another, such as a deploy.
+// adoptCommonestCauses gives all evictions that repeat each other the cause that most of them have. Among many such
+// evictions, the timing of one or another fits a different cause by chance. A loss keeps its own cause if its clues
+// exclude the common one, or clearly show another, such as a deploy.
 func (s *groupHistory) adoptCommonestCauses() {
 	for _, chain := range s.listRepetitionChains() {
 		model := findCommonestLoss(chain)
@@ -53,8 +53,8 @@ func (s *groupHistory) adoptCommonestCauses() {
 	}
 }
 
-// listRepetitionChains splits the window's losses into chains. Each loss of a chain, except the first, repeats an
-// earlier loss of that chain.
+// listRepetitionChains groups the window's losses into series of evictions that repeat each other, because they hit the
+// same consumer or the same partitions. A loss that repeats no earlier one begins a new series.
 func (s *groupHistory) listRepetitionChains() [][]*loss {
 	var chains [][]*loss
 	chainOf := make([]int, len(s.losses))
@@ -79,8 +79,9 @@ func (s *groupHistory) listRepetitionChains() [][]*loss {
 	return chains
 }
 
-// findCommonestLoss looks for a recurring cause that fits more than half of a chain's losses. It returns the last loss
-// with that cause, or nil.
+// findCommonestLoss looks, among evictions that repeat each other, for a cause that clues point to in more than half of
+// them. It returns the last loss with that cause, or nil. Only causes that a process survives count, such as a poll
+// timeout.
 func findCommonestLoss(chain []*loss) *loss {
 	votes := map[diagnose.Class]int{}
 	var model *loss
@@ -100,8 +101,9 @@ func findCommonestLoss(chain []*loss) *loss {
 	return model
 }
 
-// adoptCauseOf takes another loss's cause, and keeps the alternatives that explain both losses. A deploy is never
-// kept: it doesn't repeat on a timer.
+// adoptCauseOf gives this loss the cause of another loss that it repeats, or that repeats it. Only the alternatives
+// that are possible for both losses remain. A deploy is never among them, since a deploy doesn't keep coming back the
+// way a timeout does.
 func (l *loss) adoptCauseOf(other *loss) {
 	shared := slices.DeleteFunc(slices.Clone(other.decision.alternatives), func(a assessment) bool {
 		return !l.mayBeCausedBy(a.Class) || a.Class == diagnose.RollingDeploy
@@ -112,7 +114,9 @@ func (l *loss) adoptCauseOf(other *loss) {
 	l.decision.contested = l.decision.contested && len(shared) > 0
 }
 
-// canShareCauseOf reports whether the other loss has a recurring cause, and no cause fits this loss better.
+// canShareCauseOf reports whether this loss may be given the cause of another. That cause must be one that can evict
+// the same process again, such as a poll timeout, and no other cause may fit this loss better. If no clue of this loss
+// points to it, both members must have been silent for about equally long before their drops.
 func (l *loss) canShareCauseOf(other *loss) bool {
 	cause := other.decision.lossCause
 	if cause == nil || !cause.recurs {
@@ -165,8 +169,9 @@ func (l *loss) repeatsLoss(before *loss) bool {
 	return !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
 }
 
-// traceRepetitions builds the loop from the window's evictions, adds the evictions from before the window that they
-// repeat, and measures the loop's period.
+// traceRepetitions builds the loop of a cause from its evictions in the window. It adds the evictions from before the
+// window that those repeat, because they hit the same consumer or the same partitions. It also sets the loop's period,
+// which is the longest time until an eviction was repeated.
 func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loop {
 	all := slices.Concat(s.earlier, evictions)
 	byID := newLossIndex(all).byID
@@ -212,9 +217,9 @@ func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loo
 	return found
 }
 
-// followsRollbackSince reports whether, between an earlier loss and this one, all members ran with a longer timeout
-// than this member had. Then somebody fixed the earlier trouble and the fix was rolled back, so this loss starts a new
-// loop.
+// followsRollbackSince reports whether a fix was rolled back between an earlier loss and this one. The sign is that,
+// for a while in between, all members had a longer session or rebalance timeout than this member had. This loss then
+// begins a new series of evictions, and doesn't continue the earlier one.
 func (l *loss) followsRollbackSince(before *loss) bool {
 	if before.dropListing < 0 || l.lastListing <= before.dropListing {
 		return false
@@ -229,10 +234,12 @@ func (l *loss) followsRollbackSince(before *loss) bool {
 	})
 }
 
-// passesOnTo reports whether the cause of this loss can also have stopped the member next, which last made progress at
-// stopped. That is so if next is the same consumer after its return, or holds one of the lost member's partitions. If
-// the lost member wasn't back before by, only its records can have carried the cause. Then next must have stopped as
-// soon as it got them.
+// passesOnTo reports whether the trouble that evicted this member can also have stopped another member, next, which
+// last made progress at the time stopped. That is so if next is the same consumer after its return, or has taken over
+// one of the lost member's partitions.
+//
+// If the lost member wasn't back before the time by, only its records can have carried the trouble on. Then next must
+// have stopped as soon as it got them.
 func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) bool {
 	if l.rejoin != nil && l.rejoin.id == next.ID {
 		return true
@@ -250,8 +257,9 @@ func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) boo
 	return sharesPartition && (isBack || stoppedAtOnce)
 }
 
-// passesOnToStall reports whether the cause of this loss can also be what stalls a partition now. It applies passesOnTo
-// to the partition's present owner, and holds if that owner is unknown.
+// passesOnToStall reports whether the trouble that evicted this member can also be what stalls a partition now. That is
+// so if the partition's present owner is the same consumer, or took over the lost member's records (see
+// [loss.passesOnTo]). It also holds if the owner is unknown.
 func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 	if stall.Partition.Topic == "" {
 		return true
@@ -277,8 +285,8 @@ func (l *loss) lastProgress() time.Time {
 	return l.silence.lastCommit.Add(-l.timeWithoutProgress())
 }
 
-// mayBeSpareInDeploy reports whether the member may be an extra one that a deploy closed: it had no partitions,
-// so its silence means nothing.
+// mayBeSpareInDeploy reports whether the member may be a surplus consumer that a deploy closed. Such a member has no
+// partitions and commits nothing, so its lack of commits is no sign of an eviction.
 func (l *loss) mayBeSpareInDeploy() bool {
 	if !l.mayBeCausedBy(diagnose.RollingDeploy) || (l.sentNoHeartbeat() && l.keepsRejoining()) {
 		return false

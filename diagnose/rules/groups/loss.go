@@ -156,7 +156,8 @@ func (l *loss) rejoinedFromSameHost() bool { return l.rejoin != nil && !l.rejoin
 // rejoinedFromOtherHost reports whether the member's client id is back on another host.
 func (l *loss) rejoinedFromOtherHost() bool { return l.rejoin != nil && l.rejoin.elsewhere }
 
-// rejoinedAs reports whether this member's consumer came back as the member that was then lost in next.
+// rejoinedAs reports whether the two losses hit the same consumer one after the other: after this loss it came back
+// under the member id that was then lost in next.
 func (l *loss) rejoinedAs(next *loss) bool {
 	if l.loggedNext != nil {
 		return l.loggedNext == next
@@ -205,8 +206,8 @@ func (l *loss) findLaterDeploy() *loss {
 }
 
 // findLaterRestart returns when the group was restarted after its last eviction, or zero if it wasn't. A consumer that
-// hangs is already out of its group when somebody restarts it, so Kafka shows no loss then. Only the stored list of
-// departures knows of such a restart.
+// hangs is already out of its group when somebody restarts it, so Kafka shows no departure then. Such a restart is
+// known only from what the bot has noted in its stored list of departures.
 func (l *loss) findLaterRestart() time.Time {
 	if l.endedInDeploy() {
 		return l.findLaterDeploy().droppedBy
@@ -244,7 +245,8 @@ func (l *loss) name() string {
 // shortName is the member's client id, or else its member id.
 func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID) }
 
-// distinctName returns a name that tells the member from those that were listed with it.
+// distinctName returns a name for the member that no other member of its group had. That is its client id, or a
+// shortened member id if another member had the same client id and host.
 func (l *loss) distinctName() string {
 	if l.lastListing < 0 {
 		return l.shortName()

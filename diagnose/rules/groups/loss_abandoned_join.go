@@ -11,9 +11,9 @@ import (
 // A rebalance may wait for longer than a client's request timeout. The client then gives up its JoinGroup, and sends
 // another under a new member id. The coordinator keeps the first id until the rebalance ends, or for one more session.
 
-// forgetAbandonedJoins removes the losses of member ids whose JoinGroup was given up, since no consumer was lost with
-// them. It does so only if earlier checks have stored a recent eviction. Otherwise these ids may be the only sign of a
-// rebalance that is stuck.
+// forgetAbandonedJoins removes the losses of member ids whose client gave up its JoinGroup and joined again under
+// another id. Such an id expires, but no consumer is lost with it. They are removed only if earlier checks have stored
+// a recent eviction. Otherwise these ids may be the only sign of a rebalance that is stuck.
 func (s *groupHistory) forgetAbandonedJoins() {
 	if s.findRecentEviction().IsZero() {
 		return

@@ -17,8 +17,9 @@ import (
 // smallBatch is a number of records so small that a lower max.poll.records wouldn't help.
 const smallBatch = 20
 
-// findBacklog says whether the evicted members already had a backlog when they stopped. Each eviction leaves a backlog
-// for the next member, so the answer is No if even one of them had kept up.
+// findBacklog says whether the evicted members already had a backlog when they stopped, which tells a batch that is too
+// big from one slow call. Each eviction leaves a backlog for the next member, so the answer is No if even one of them
+// had kept up.
 func (p loop) findBacklog() diagnose.Answer {
 	answer := diagnose.Unknown
 	for _, l := range p.losses {
@@ -89,7 +90,8 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	return unread, diagnose.Unknown
 }
 
-// partitionStop is when and how a partition came to stand still, as far as its owners and offsets show.
+// partitionStop says when a partition's committed offset stopped moving, and whether that began under an earlier owner
+// than the lost member.
 type partitionStop struct {
 	at time.Time
 	// midway says that the partition stopped under an earlier owner, which had been committing on it and then hung.
@@ -98,8 +100,9 @@ type partitionStop struct {
 	unseen bool
 }
 
-// findStop returns when a partition of the lost member stopped: when its first owner hung on it, or else at the member's
-// own last poll.
+// findStop works out when one of the lost member's partitions stopped making progress. If an earlier owner had already
+// hung on the partition, that is when the earlier owner stopped. Otherwise it is the member's own last poll. committed
+// is the partition's committed offset at the member's drop.
 func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) partitionStop {
 	lastMove, isExact := l.history.commits.FindLastProgress(partition, l.droppedBy)
 
@@ -156,8 +159,8 @@ func listEndOffsetsUpToNow(partition diagnose.PartitionProgress, now time.Time) 
 	return append(slices.Clone(partition.Ends), diagnose.Sample{T: now, V: float64(partition.End)})
 }
 
-// inheritedHang reports whether the member inherited records on which an earlier owner had hung, after that owner had
-// been committing normally.
+// inheritedHang reports whether the member took over a partition whose previous owner had committed normally, and then
+// hung. The same records may then have stopped this member too.
 func (l *loss) inheritedHang() bool {
 	for _, partition := range l.listHeldProgress() {
 		committed, known := l.history.findOffsetAt(partition, l.droppedBy)

@@ -42,11 +42,13 @@ func (d deadline) isDue() bool      { return d.timing == due }
 func (d deadline) isTooEarly() bool { return d.timing == tooEarly }
 func (d deadline) isOutlived() bool { return d.timing == outlived }
 
-// isMissed reports whether the drop lies clearly before or after the deadline.
+// isMissed reports whether the member was dropped clearly before or clearly after this timeout would have run out, so
+// that the timeout isn't what ended its membership.
 func (d deadline) isMissed() bool { return d.isTooEarly() || d.isOutlived() }
 
-// newDeadline returns the deadline of a timer that started at some time in start, and runs for between least and most.
-// The deadline is due if the member was dropped within it. Otherwise its timing is left unknown.
+// newDeadline returns when a timeout would have run out that began at some time within start, and lasts between least
+// and most. If the member was dropped within that span, the deadline is marked as due, which means that this timeout
+// can be the cause. Otherwise the caller decides whether the drop was too early or too late.
 func (l *loss) newDeadline(start timeline.Span, least, most time.Duration) deadline {
 	end := deadline{Span: timeline.Span{From: start.From.Add(least), To: start.To.Add(most)}}
 	if end.Holds(l.droppedBy) {
@@ -56,13 +58,14 @@ func (l *loss) newDeadline(start timeline.Span, least, most time.Duration) deadl
 	return end
 }
 
-// spanAround returns the span from a while before a moment to a while after it.
+// spanAround returns the span from at minus before to at plus after.
 func spanAround(at time.Time, before, after time.Duration) timeline.Span {
 	return timeline.Span{From: at.Add(-before), To: at.Add(after)}
 }
 
-// dateLastSignOfLife returns when the member was last at work: at its last commit, or up to one commit interval later.
-// The coordinator of a classic group also renews a session at the end of each rebalance.
+// dateLastSignOfLife returns the span in which the member was last known to be alive, which is when its session timer
+// last started. That is its last commit, or up to one commit interval later. For a classic member it may also be the
+// end of its last rebalance, at which the coordinator renews all sessions.
 func (l *loss) dateLastSignOfLife() timeline.Span {
 	if l.stall.isSampled {
 		return l.stall.start
@@ -84,8 +87,9 @@ func (l *loss) dateLastSignOfLife() timeline.Span {
 	return timeline.Span{From: moment.Later(worked.From, renewed), To: moment.Later(worked.To, renewed)}
 }
 
-// dateFirstUnreadRecord returns since when unread records had waited for the member. It is zero if that isn't known, or
-// if the member commits even without new records, as Java's auto-commit does.
+// dateFirstUnreadRecord returns when the first record arrived that the member never committed. A consumer that commits
+// only new offsets may have been idle, and not stuck, until then. The result is zero if the time isn't known, or if the
+// member commits even without new records, as Java's auto-commit does.
 func (l *loss) dateFirstUnreadRecord() time.Time {
 	if l.silence.waited != diagnose.Yes || l.commitsRegardless() {
 		return time.Time{}
@@ -106,7 +110,8 @@ func (l *loss) noticeDelay() time.Duration {
 	return min(l.heartbeatInterval(), defaultHeartbeat) + clockSkew
 }
 
-// sessionDeadline is when the session ran out, if the member's heartbeats stopped when its work did.
+// sessionDeadline returns when the member's session would have run out if its heartbeats had stopped together with its
+// commits, and whether the member was dropped before, at or after that time.
 func (l *loss) sessionDeadline() deadline {
 	session := l.sessionTimeout()
 	if l.stall.isSampled {
@@ -136,8 +141,8 @@ func (l *loss) sessionDeadline() deadline {
 	return end
 }
 
-// sampledSessionDeadline returns when a session of the given length would have run out. It dates the member's stop by
-// the watcher's samples of its offsets.
+// sampledSessionDeadline returns when a session of the given length would have run out, for a member whose commits
+// can't be read. The session is taken to start when the watcher's samples show the member's offsets stopping.
 func (l *loss) sampledSessionDeadline(session time.Duration) deadline {
 	if session == 0 {
 		return deadline{}
@@ -173,8 +178,10 @@ func (l *loss) sampledPollDeadline(limit time.Duration) deadline {
 	return l.newSampledDeadline(start, least, most)
 }
 
-// newSampledDeadline is like [loss.newDeadline], for a drop that is known only to lie between two samples. The deadline
-// can be due or outlived only if the member stalled, since nothing else shows that a timer was running.
+// newSampledDeadline returns when a timeout would have run out that began within start and lasts between least and
+// most, for a member whose commits are known only from the watcher's samples. The result also says whether the member
+// was dropped before, at or after that time. "At" and "after" need samples which show the member's offsets standing
+// still, since nothing else shows that a timeout was running.
 func (l *loss) newSampledDeadline(start timeline.Span, least, most time.Duration) deadline {
 	var end deadline
 	if !start.From.IsZero() && !start.To.IsZero() {
@@ -194,8 +201,9 @@ func (l *loss) newSampledDeadline(start timeline.Span, least, most time.Duration
 	return end
 }
 
-// stayedSilentPast reports whether the member had records to commit for clearly longer than a session, and didn't.
-// Without a known commit interval that takes two sessions.
+// stayedSilentPast reports whether the member stayed in the group without a commit for clearly longer than the given
+// session timeout, although it had records to commit. If its commit interval is unknown, the time must be longer than
+// two session timeouts.
 func (l *loss) stayedSilentPast(session time.Duration) bool {
 	interval := l.silence.commitInterval
 	if interval > 0 && !l.missedCommits() {
@@ -205,9 +213,9 @@ func (l *loss) stayedSilentPast(session time.Duration) bool {
 	return l.hasBusySilence() && l.silence.shortest > cmp.Or(interval, session)+session+l.heartbeatInterval()
 }
 
-// pollDeadline returns when max.poll.interval.ms would have put the member out of its group, and how the drop compares.
-// aiokafka doesn't send that limit to Kafka, so the default is assumed for it. A drop can match an assumed limit, but
-// is never too early or too late for it.
+// pollDeadline returns when max.poll.interval.ms would have put the member out of its group, and whether the member was
+// dropped before, at or after that time. aiokafka doesn't send that limit to Kafka, so the default is assumed for it. A
+// drop can match an assumed limit, but is never called too early or too late for it.
 func (l *loss) pollDeadline() deadline {
 	if l.lacksPollLimit() {
 		return deadline{}
@@ -248,9 +256,10 @@ func (l *loss) pollDeadline() deadline {
 	return end
 }
 
-// wasStaticDropTooSoon reports whether a static member was dropped too soon after its last commit for a poll timeout.
-// At its poll limit such a member only stops its heartbeats, so its session has to run out on top. A client that
-// commits by timer may do so after its last poll, for which at most one heartbeat interval is allowed.
+// wasStaticDropTooSoon reports whether a static member was dropped too soon after its last commit for a poll timeout to
+// be the cause. limit is its max.poll.interval.ms. When that runs out, a static member only stops its heartbeats, so
+// the drop takes a session timeout more. A client that commits in the background may do so after its last poll, for
+// which up to one heartbeat interval is allowed.
 func (l *loss) wasStaticDropTooSoon(limit time.Duration) bool {
 	timeoutsKnown := limit > 0 && l.sessionTimeout() > 0
 	if !l.isStatic() || !l.silence.known || !timeoutsKnown || l.mayHaveCommittedInBatch() {
@@ -270,8 +279,9 @@ func (l *loss) defaultPollDeadline() deadline {
 	return l.matchBatchStart(defaultPollLimit)
 }
 
-// matchBatchStart tries each moment at which the member's last batch may have begun. It returns the poll deadline that
-// matches the drop, or the latest deadline if none does.
+// matchBatchStart returns when a max.poll.interval.ms of the given length would have run out. Kafka doesn't show the
+// member's last poll, so it tries each moment at which that poll may have been. It returns the first deadline that
+// matches the member's drop, or the latest deadline if none does.
 func (l *loss) matchBatchStart(limit time.Duration) deadline {
 	if limit == 0 {
 		return deadline{}
@@ -335,9 +345,10 @@ func (l *loss) listBatchStarts() []timeline.Span {
 	return starts
 }
 
-// listStartsBySlowCommits returns when the last batch may have begun, for a member that commits after each record of a
-// batch. Any commit that a long pause follows may have come with the poll. If the member had been idle, the poll came
-// one such pause before that commit.
+// listStartsBySlowCommits returns possible times of the last poll for a member that commits after each slow record of a
+// batch, so that its last commit doesn't date its last poll. Any commit that is followed by a long pause may have come
+// with the poll. If the member had been idle, the poll came one record's work before that commit, so that time is
+// returned too.
 func (l *loss) listStartsBySlowCommits() []timeline.Span {
 	commits := l.listCommitTimes()
 	afterPoll := min(l.commitAfterPoll(), autoCommitInterval+pollSlack)
@@ -353,9 +364,9 @@ func (l *loss) listStartsBySlowCommits() []timeline.Span {
 	return starts
 }
 
-// listStartsBeforeLateCommit returns an earlier start of the last batch for a member that hung, if its last commit came
-// unusually late. The batch then began at the commit before. For example, an error handler commits the finished
-// records, and then backs off without polling.
+// listStartsBeforeLateCommit returns a further possible time of the last poll for a member that hung, if its last
+// commit came unusually late. For example, an error handler commits the finished records long after the poll, and then
+// backs off without polling. The poll then came with the commit before the last.
 func (l *loss) listStartsBeforeLateCommit() []timeline.Span {
 	commits := l.listCommitTimes()
 	if len(commits) < rhythm.MinRequests || !l.outlivedSession() {
@@ -428,8 +439,8 @@ func (l *loss) rebalanceDeadline() deadline {
 	return end
 }
 
-// revokeDeadline is one rebalance timeout after a KIP-848 member was asked to give up partitions. A client that leaves
-// at its poll limit goes sooner, since it stopped polling before it was asked.
+// revokeDeadline is when the coordinator would have fenced a KIP-848 member for not giving up partitions: one rebalance
+// timeout after it had asked for them. It is zero if no such request was pending at the drop.
 func (l *loss) revokeDeadline() deadline {
 	member, record := l.findLastKIP848State()
 	timeout := l.rebalanceTimeout()
@@ -440,8 +451,9 @@ func (l *loss) revokeDeadline() deadline {
 	return l.newDeadline(spanAround(member.StateAt, 0, 0), timeout-syncSlack, timeout+syncSlack)
 }
 
-// listedRebalanceDeadline is one rebalance timeout after the start of a rebalance in which snapshots list the member.
-// It is zero unless snapshots cover at least half of that time.
+// listedRebalanceDeadline is when a rebalance would have stopped waiting for the member, going by snapshots: one
+// rebalance timeout after the first snapshot that shows the rebalance. It is zero unless snapshots show the member in
+// that rebalance for at least half of the timeout.
 func (l *loss) listedRebalanceDeadline() deadline {
 	wait := l.wait
 	timeout := l.groupRebalanceTimeout()
@@ -461,7 +473,8 @@ func (l *loss) listedRebalanceDeadline() deadline {
 	return l.newDeadline(start, timeout-pollSlack, timeout+syncSlack)
 }
 
-// standstillDeadline is one rebalance timeout after the other members' last commit.
+// standstillDeadline is when a rebalance would have stopped waiting for the member, going by commits. The other members
+// stop committing when a rebalance begins, so the deadline is one rebalance timeout after their last commit.
 func (l *loss) standstillDeadline() deadline {
 	still := l.standstill
 	timeout := l.groupRebalanceTimeout()
@@ -472,8 +485,9 @@ func (l *loss) standstillDeadline() deadline {
 	return l.newDeadline(spanAround(still.since, l.lastCommitDelay(), still.commitInterval), timeout, timeout+syncSlack)
 }
 
-// joinDeadline is when the coordinator gave up on the SyncGroup of a classic member that never committed. That takes
-// its rebalance timeout if it sends heartbeats meanwhile, and else its session timeout.
+// joinDeadline is when the coordinator would have given up waiting for the SyncGroup of a classic member that never
+// committed. That is one rebalance timeout after the join if the member sends heartbeats meanwhile, and otherwise one
+// session timeout after it.
 func (l *loss) joinDeadline() deadline {
 	if withHeartbeats := l.syncDeadline(l.groupRebalanceTimeout()); withHeartbeats.isDue() {
 		return withHeartbeats
@@ -487,7 +501,9 @@ func (l *loss) joinDeadline() deadline {
 	return end
 }
 
-// syncDeadline is one timeout after the join of a classic member that never committed.
+// syncDeadline is when the given timeout would have run out, counted from the member's join. A member that never sends
+// its SyncGroup is dropped then. The result is zero unless the member is of a classic group, and is known never to have
+// committed.
 func (l *loss) syncDeadline(timeout time.Duration) deadline {
 	if !l.history.isClassic() || l.joined.IsZero() || timeout == 0 {
 		return deadline{}

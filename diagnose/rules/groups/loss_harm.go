@@ -9,9 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
-// didNoHarm reports whether the loss is harmless: no records waited for the member, or it went in a deploy or a
-// scale-down, or its job's run had ended. A loss is never harmless if something shows that a running process was
-// evicted or failed.
+// didNoHarm reports whether the loss hurt nobody: no records waited for the member, or it went in a deploy or a
+// scale-down, or it belonged to a batch job whose run had ended. A loss is never harmless if something shows that a
+// running process was evicted or failed.
 func (l *loss) didNoHarm() bool {
 	if l.showsEviction() {
 		return false
@@ -25,8 +25,9 @@ func (l *loss) didNoHarm() bool {
 	return l.endedWithJobRun() || l.wasStoppedWithoutLeave()
 }
 
-// showsHarmfulEviction reports whether the member looks evicted, and that counts against the group's health. It doesn't
-// count if it did no harm, or if a restart, a pattern or the coordinator's outage explains it.
+// showsHarmfulEviction reports whether the member looks evicted, in a way that makes its group unwell. A loss doesn't
+// count if it did no harm. Nor does it count if it is explained by a restart, by a pattern such as repeated scale-ins,
+// or by an outage of the coordinator.
 func (l *loss) showsHarmfulEviction() bool {
 	looksEvicted := l.fellSilent() || l.letRecordsWait() || l.exceededTimeoutWithRecords() || l.isRepeatedEviction()
 	if !looksEvicted && !l.isSampledEviction() && !l.outwaitedRebalance() {
@@ -39,8 +40,9 @@ func (l *loss) showsHarmfulEviction() bool {
 }
 
 // outwaitedRebalance reports whether the member held partitions, and was dropped from a rebalance that had stalled its
-// group for minutes. A healthy member that waits in such a rebalance and is then restarted looks the same. So this
-// counts only while the group is in known trouble, because only then are restarts recognised.
+// group for minutes. That points to an eviction. But a healthy member that somebody restarts during such a rebalance
+// looks the same. The bot recognises restarts only in a group that is known to be in trouble, so the answer is false
+// for any other group.
 func (l *loss) outwaitedRebalance() bool {
 	if l.lastListing < 0 || len(l.member.Partitions) == 0 || l.decision.is(diagnose.RollingDeploy) {
 		return false
@@ -146,7 +148,8 @@ func (l *loss) wasReplacedElsewhere() bool {
 	return false
 }
 
-// wentInDeploy reports whether the member never came back, and one from a new host took its place.
+// wentInDeploy reports whether the member seems to have been replaced in a rollout: it never came back on its host, and
+// a member from a new host joined at about the time of its drop.
 func (l *loss) wentInDeploy() bool {
 	return !l.rejoinedFromSameHost() && l.wasReplacedElsewhere()
 }
@@ -165,9 +168,9 @@ func (l *loss) undidScaleUp() bool {
 	return sizeBefore > 0 && len(past.listings[l.dropListing].IDs) >= sizeBefore
 }
 
-// findSizeBeforeScaleUp returns how many members the group had before the scale-up that added a member in listing
-// first. It goes back through the listings for as long as members only joined. It returns 0 if a member went just
-// before that join, which is then a replacement.
+// findSizeBeforeScaleUp returns how many members the group had before a scale-up. first is the index of the member list
+// in which one of the added members first appears. From there it goes back for as long as members only joined. It
+// returns 0 if a member went just before that join, since the newcomer then only replaced it.
 func findSizeBeforeScaleUp(listings []listing, first int) int {
 	wasGoneAtJoin := func(id string) bool { return !listings[first].Has(id) }
 	sizeBefore := 0
@@ -201,8 +204,9 @@ func (l *loss) keepsFailing() bool {
 	})
 }
 
-// failedAgainAs reports whether this member's consumer came back on its host and was lost again in later, while another
-// member stayed through both losses.
+// failedAgainAs reports whether the same consumer failed twice on its host: it came back after this loss, and later is
+// its next loss. Another member must have stayed in the group through both, since a deploy would have replaced that
+// member too.
 func (l *loss) failedAgainAs(later *loss) bool {
 	switch {
 	case !l.rejoinedAs(later), l.member.Host != later.member.Host:
@@ -216,7 +220,8 @@ func (l *loss) failedAgainAs(later *loss) bool {
 	return l.history.countSurvivorsBetween(l.lastListing, later.dropListing) > 0
 }
 
-// heldUpOthers reports whether a rebalance waited for the member while records waited anywhere in the group.
+// heldUpOthers reports whether the member was lost for holding up a rebalance, while records waited on any of the
+// group's partitions. Such a loss does harm even if the member itself had nothing to read.
 func (l *loss) heldUpOthers() bool {
 	if !l.decision.is(diagnose.SickLeader) && !l.decision.is(diagnose.RebalanceTimeout) {
 		return false
@@ -236,7 +241,8 @@ func (l *loss) heldUpOthers() bool {
 	})
 }
 
-// findRole tells whether the group is a job.
+// findRole tells whether the group is a batch job, which has members only during its runs, or a service that should
+// always be running.
 func (s *groupHistory) findRole() timeline.Role {
 	return s.cache.role.get(func() timeline.Role {
 		unread := timeline.FindUnread(s.facts.Evidence, s.group.ID)
@@ -245,7 +251,7 @@ func (s *groupHistory) findRole() timeline.Role {
 	})
 }
 
-// endedWithJobRun reports whether the member went with the end of one of a job's runs.
+// endedWithJobRun reports whether the group is a batch job, and the member went when one of the job's runs ended.
 func (l *loss) endedWithJobRun() bool {
 	past := l.history
 
@@ -268,8 +274,8 @@ func (lost lossScope) areHarmless() bool {
 	return !slices.ContainsFunc(lost, func(l *loss) bool { return !l.didNoHarm() })
 }
 
-// listEvictions returns the losses that were decided for a class. If some of them did harm, it leaves out the harmless
-// ones. For the class of a deploy it returns all.
+// listEvictions returns the losses that a finding about the given cause should report. If some of the losses with that
+// cause did harm, it leaves out the harmless ones. Normal closes in a deploy are all returned.
 func (s *groupHistory) listEvictions(class diagnose.Class) []*loss {
 	decided := s.lossesDecidedFor(class)
 	if class == diagnose.RollingDeploy || lossScope(decided).areHarmless() {
@@ -280,7 +286,8 @@ func (s *groupHistory) listEvictions(class diagnose.Class) []*loss {
 }
 
 // letRecordsWait reports whether the member may have been evicted while unread records waited for it, for longer than
-// its usual time between commits. That shows harm even if the member commits too rarely for fellSilent to hold.
+// its usual time between commits. This finds a harmful eviction even of a member that commits so rarely that a missed
+// commit can't be seen.
 func (l *loss) letRecordsWait() bool {
 	var mayBeEviction bool
 	if l.decision.lossCause == nil {
@@ -302,9 +309,9 @@ func (l *loss) letRecordsWait() bool {
 	return l.keptRecordsWaiting() == diagnose.Yes
 }
 
-// isSampledEviction reports whether a member was evicted in a group whose commits can't be read, whatever the cause.
-// The signs are that its sampled offsets stalled, that it came back under its old id, or that its own metrics show
-// trouble.
+// isSampledEviction reports whether a member was evicted, for whatever cause, in a group for which __consumer_offsets
+// can't be read. Any of three signs is enough: the watcher's samples show its offsets standing still, it came back
+// under its old member id, or its own metrics show trouble.
 func (l *loss) isSampledEviction() bool {
 	if l.history.hasRecords() || l.decision.is(diagnose.RollingDeploy) {
 		return false
@@ -313,7 +320,8 @@ func (l *loss) isSampledEviction() bool {
 	return l.stall.isEviction() || (l.stall.isSampled && l.returnedUnderItsID()) || l.client.trouble != noTrouble
 }
 
-// keptRecordsWaiting reports whether records waited for the member for long enough to show that it wasn't simply closed.
+// keptRecordsWaiting tells whether unread records had waited for the member for most of a timeout before its drop. A
+// member that is closed normally commits until it goes, so Yes points to an eviction.
 func (l *loss) keptRecordsWaiting() diagnose.Answer {
 	if l.stall.isSampled {
 		return l.stall.keptRecordsWaiting
@@ -329,8 +337,9 @@ func (l *loss) keptRecordsWaiting() diagnose.Answer {
 	return diagnose.Yes
 }
 
-// shortestTimeToEviction is the member's session timeout. If the loss was decided for another timer and the rebalance
-// timeout is shorter, it is the rebalance timeout.
+// shortestTimeToEviction is the shortest timeout that can have evicted the member. That is normally its session
+// timeout. If the loss was decided as a poll timeout or a missed rebalance, and the rebalance timeout is shorter, it is
+// the rebalance timeout.
 func (l *loss) shortestTimeToEviction() time.Duration {
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
 	if l.timedOutDespiteHeartbeats() && l.rebalanceTimeout() > 0 {
@@ -340,9 +349,9 @@ func (l *loss) shortestTimeToEviction() time.Duration {
 	return session
 }
 
-// exceededTimeoutWithRecords reports whether the member exceeded its poll limit or a rebalance's timeout while records
-// waited. Such a member may leave by itself, and sooner than a session would end, so the tests for a long silence miss
-// it.
+// exceededTimeoutWithRecords reports whether the member was lost to a poll timeout or a missed rebalance while records
+// waited for it. These timeouts can be shorter than the session timeout. So such an eviction isn't found by looking for
+// a member that committed nothing for a whole session.
 func (l *loss) exceededTimeoutWithRecords() bool {
 	// A partition without a committed offset has no lag, so the records of a first batch can't be seen waiting.
 	return l.timedOutDespiteHeartbeats() && (l.keptRecordsWaiting() == diagnose.Yes || l.leftInFirstBatch())
@@ -367,9 +376,9 @@ func (l *loss) fellSilent() bool {
 	return l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
 }
 
-// wasSilentBeforeLeaving reports whether the member was silent for too long for a normal close. One that may
-// have left by itself must have passed max.poll.interval.ms too, since a client may be closed at the end of a
-// long batch.
+// wasSilentBeforeLeaving reports whether the member had gone without a commit for so long before its drop that it can't
+// have been closed normally. That takes about a session timeout. If the member may have sent LeaveGroup, its
+// max.poll.interval.ms must have had time to run out too, since a client may be closed at the end of a long batch.
 func (l *loss) wasSilentBeforeLeaving() bool {
 	isLong := l.silence.known && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()
 
@@ -386,16 +395,18 @@ func (l *loss) wasSilentBeforeLeaving() bool {
 	}
 }
 
-// isRestartedWorker reports whether a Connect worker came back with a new id, in a group that lost no more members than
-// it had. That is taken for a restart. Workers commit nothing, so no last commit can tell their close from an eviction.
+// isRestartedWorker reports whether the member is a Kafka Connect worker that was probably just restarted. It came back
+// under a new id, and the group has had no more losses than it has workers, as in one rolling restart. Workers commit
+// nothing in their own group, so commits can't tell a worker's close from its eviction.
 func (l *loss) isRestartedWorker() bool {
 	isBackWithNewID := l.rejoin != nil && !l.rejoin.sameID
 
 	return l.isWorker() && isBackWithNewID && len(l.history.losses) <= l.history.countMembersBefore()
 }
 
-// mayHaveBeenClosed reports whether the member kept up its heartbeats through a long silence, and may then have been
-// closed. Other groups send so many LeaveGroup requests that this member's can't be seen.
+// mayHaveBeenClosed reports whether a member that hung may then have been closed normally, rather than evicted. It
+// stayed in the group without a commit for longer than its session timeout, so its heartbeats went on. Whether it then
+// sent LeaveGroup is unknown, because other groups of the coordinator send so many of those requests.
 func (l *loss) mayHaveBeenClosed() bool {
 	return l.history.noisyLeaves && l.leave.answer == diagnose.Unknown && l.outlivedSession()
 }

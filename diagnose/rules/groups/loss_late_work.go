@@ -30,7 +30,8 @@ func lateWorkSpecs() []diagnose.FactSpec {
 	}
 }
 
-// listLateWorkFacts returns the values of [lateWorkSpecs].
+// listLateWorkFacts returns what the members' logs say about a poll that took too long: whether the slow work came to
+// an end, and how many errors of a database or service were logged meanwhile. [lateWorkSpecs] declares these facts.
 func (lost lossScope) listLateWorkFacts() facts.Values {
 	var values facts.Values
 
@@ -67,7 +68,8 @@ func (l *loss) logsEndOfLateWork() bool {
 	})
 }
 
-// logEndsInLatePoll reports whether nothing in the log shows that the consumer went on after its last poll timeout.
+// logEndsInLatePoll reports whether the consumer may still be hanging, going by its log: it logged a poll timeout, and
+// afterwards neither a rejoin nor the end of its slow work.
 func (l *loss) logEndsInLatePoll() bool {
 	timeout, isLogged := l.findLastPollTimeout()
 	if !isLogged || !l.logsPollLimit() {
@@ -96,8 +98,9 @@ func isFromPollingThread(line diagnose.LogFinding) bool {
 	}
 }
 
-// findLastPollTimeout returns the last line that the consumer wrote at the moment when max.poll.interval.ms ran out.
-// The line may belong to this loss or to a later one.
+// findLastPollTimeout returns the last line that the member's consumer logged at the very moment when its
+// max.poll.interval.ms ran out, rather than after its slow work had ended. The line may belong to this loss, or to a
+// later loss of the same consumer.
 func (l *loss) findLastPollTimeout() (_ diagnose.LogFinding, found bool) {
 	if !l.hasPollTimeoutLine() {
 		return diagnose.LogFinding{}, false
@@ -164,7 +167,8 @@ func (l *loss) findLineAfter(timeout diagnose.LogFinding, candidates []diagnose.
 	return next, !slices.ContainsFunc(l.listOwnLines(diagnose.LogConsumerStarted), isBetween)
 }
 
-// measureLoggedPoll returns the longest late poll that a log shows for one of the members, or 0.
+// measureLoggedPoll returns the longest time between two polls that any of the members' logs shows at a poll timeout,
+// or 0 if none does.
 func (lost lossScope) measureLoggedPoll() (longest time.Duration) {
 	for _, l := range lost {
 		longest = max(longest, l.measureLoggedPoll())
@@ -173,7 +177,8 @@ func (lost lossScope) measureLoggedPoll() (longest time.Duration) {
 	return longest
 }
 
-// measureLoggedPoll returns how long the consumer's last late poll took by its log, or 0.
+// measureLoggedPoll works out from the consumer's log how long its last late poll took. That is max.poll.interval.ms
+// plus the time from the logged poll timeout to the end of the work. It is 0 if the log doesn't show that.
 func (l *loss) measureLoggedPoll() time.Duration {
 	overrun := l.measureLoggedOverrun()
 	if overrun < time.Second { // a logged exception has no timestamp of its own, and gets that of the line above
@@ -192,7 +197,8 @@ func (l *loss) measureLoggedPoll() time.Duration {
 	}
 }
 
-// measureLoggedOverrun returns the time from the consumer's last poll timeout to the end of its work, or 0.
+// measureLoggedOverrun returns for how long the consumer's slow work went on after its last poll timeout, according to
+// its log. It is 0 if the log doesn't show the end of that work.
 func (l *loss) measureLoggedOverrun() time.Duration {
 	timeout, isLogged := l.findLastPollTimeout()
 	if !isLogged {
@@ -212,8 +218,9 @@ func (l *loss) measureLoggedOverrun() time.Duration {
 	return ended.measureSince(lastMomentOf(timeout))
 }
 
-// findDependencyErrors returns the index of the log's repeated errors of a database or service, if the member has logged
-// a poll timeout during or just after them. A single error is no outage.
+// findDependencyErrors looks in the log for repeated errors of a database or service during the poll that came too
+// late, since those may have caused the delay. It returns their index in LogText.Findings. The member must have logged
+// a poll timeout, and a single error doesn't count.
 func (l *loss) findDependencyErrors() (index int, found bool) {
 	if !l.hasPollTimeoutLine() {
 		return 0, false

@@ -67,8 +67,9 @@ func (m logMoment) measureSince(earlier logMoment) time.Duration {
 	return (elapsed%zoneStep + zoneStep) % zoneStep
 }
 
-// findMomentAfter returns the first line after a moment, among the repeated lines that one log finding sums up. If the
-// finding doesn't keep that line's time, the result has no time, and the position of the finding's last line.
+// findMomentAfter returns when a repeated log line first appeared after the given moment. A LogFinding sums up all
+// repetitions of a line, and keeps the times of only some. If it hasn't kept the wanted one, the result has no time,
+// and its position in the log is that of the last repetition.
 func findMomentAfter(lines diagnose.LogFinding, since logMoment) (_ logMoment, found bool) {
 	first := firstMomentOf(lines)
 	last := lastMomentOf(lines)

@@ -97,8 +97,9 @@ func (l *loss) describeLibrary() string {
 	return string(lib) + ", by " + by
 }
 
-// listLibraryWitnesses returns what the client itself shows of its library: its log, its assignor, a static
-// member's client id, and metrics that only Java clients have.
+// listLibraryWitnesses returns the evidence that the client itself gives of its library, each piece with the library
+// that it points to. The sources are the wording of its log, its assignor, the default client id of a static Java
+// member, and metrics that only Java clients have.
 func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	var witnesses []diagnose.Witness
 	if l.client.known {
@@ -133,9 +134,9 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	return witnesses
 }
 
-// findWriter returns the library that wrote a line, if the line shows that. A broker's lines look like those of Java's
-// client, and several libraries copy that client's words. So a line that only looks like Java's counts only if it names
-// its client.
+// findWriter returns the client library that wrote a log line, or "" if the line doesn't show that. A broker's lines
+// look like those of the Java client, and several libraries copy that client's words. So a line is attributed to Java
+// only if it also names a client id or a member id.
 func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 	if line.By == "broker" {
 		return ""

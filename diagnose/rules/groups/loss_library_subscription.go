@@ -87,7 +87,8 @@ func (l *loss) listPossibleLibraries() []diagnose.Library {
 	return possible
 }
 
-// recognizeSubscription returns the libraries that may have written the member's last recorded subscription.
+// recognizeSubscription returns the client libraries that the member may use, going by the subscription that it sent in
+// its JoinGroup and the group's assignor. Libraries differ in the format in which they write a subscription.
 func (l *loss) recognizeSubscription() []diagnose.Library {
 	for _, record := range slices.Backward(slices.Collect(history.Generations(l.history.group))) {
 		for _, member := range record.Members {

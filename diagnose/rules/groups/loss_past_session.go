@@ -12,7 +12,9 @@ import (
 // the broker, of which only today's value can be read. That may not be the value at the time of the loss, since the
 // playbook tells people to raise it after an eviction.
 
-// backdateSession gives a lost KIP-848 member the session timeout that it had then, or none where that can't be known.
+// backdateSession corrects the session timeout of a lost KIP-848 member to the value that applied at its drop. That
+// timeout is a setting on the broker, of which the bot reads today's value, and somebody may have raised it after the
+// eviction. If the old value can't be worked out, the timeout becomes unknown.
 func (l *loss) backdateSession() {
 	past := l.history
 	if past.isClassic() || l.protocol() == "classic" {
@@ -42,13 +44,15 @@ func (l *loss) backdateSession() {
 	l.sessionChanged = l.member.SessionTimeoutMS != today
 }
 
-// droppedBeforeAnyTimeout reports whether the member stopped committing, and was dropped before any of its timeouts
-// had passed.
+// droppedBeforeAnyTimeout reports whether the member had stopped committing, and yet was dropped before its session
+// timeout or its max.poll.interval.ms can have run out. Its real timeout may then have been shorter than the one that
+// the bot knows.
 func (l *loss) droppedBeforeAnyTimeout() bool {
 	return l.missedCommits() && l.leftRightAfterCommit() && l.cantHavePolledLate()
 }
 
-// findSessionChange returns the first change of the group's own session timeout that may have come after a moment.
+// findSessionChange returns the first change to a KIP-848 group's setting consumer.session.timeout.ms that may have
+// been made after the given moment.
 func (s *groupHistory) findSessionChange(after time.Time) (diagnose.Change, bool) {
 	changes := s.facts.Evidence.Changes
 	if changes == nil {
@@ -65,7 +69,8 @@ func (s *groupHistory) findSessionChange(after time.Time) (diagnose.Change, bool
 	return diagnose.Change{}, false
 }
 
-// wereSettingsWatched reports whether the change log would have every change of the group's settings since a moment.
+// wereSettingsWatched reports whether the bot has been comparing the group's settings since the given moment, so that
+// it would know of any change to them.
 func (s *groupHistory) wereSettingsWatched(since time.Time) bool {
 	evidence := s.facts.Evidence
 

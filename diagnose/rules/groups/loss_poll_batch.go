@@ -24,8 +24,8 @@ const (
 	joinDuration = 5 * time.Second
 	// autoCommitInterval is the default of auto.commit.interval.ms.
 	autoCommitInterval = 5 * time.Second
-	// rareCommits is the least time between two commits at which a commit can date a poll. If commits are more
-	// frequent, one of them is close to any moment by chance.
+	// rareCommits is how far apart a member's commits must be for one of them to be taken as the time of a poll. If
+	// commits are more frequent, one of them is close to any moment by chance.
 	rareCommits = 25 * time.Second
 )
 
@@ -42,8 +42,9 @@ func (l *loss) declaredPollLimit() time.Duration {
 	return l.rebalanceTimeout()
 }
 
-// mayHaveOtherPollLimit reports whether the member's rebalance timeout may differ from its max.poll.interval.ms. That
-// is so for an unknown library whose rebalance timeout is no longer than its session timeout, as aiokafka's is.
+// mayHaveOtherPollLimit reports whether the member's rebalance timeout can't be trusted to be its max.poll.interval.ms.
+// Most clients send the same value for both, but aiokafka sends its session timeout. So there is doubt if the library
+// is unknown, and the rebalance timeout is no longer than the session timeout.
 func (l *loss) mayHaveOtherPollLimit() bool {
 	return !l.profile().IsKnown() && l.rebalanceTimeout() > 0 && l.rebalanceTimeout() <= l.sessionTimeout()
 }
@@ -56,7 +57,9 @@ func (l *loss) wasYoungerThanPollLimit() bool {
 	return limit > 0 && !joined.IsZero() && l.droppedBy.Sub(joined) < limit-joinDuration
 }
 
-// returnedWithoutPollTimeout reports whether the same process came back, and measurements exclude a poll timeout.
+// returnedWithoutPollTimeout reports whether the member came back under its old id, so that its process survived, and
+// can't have had a poll timeout. For example, its library has no max.poll.interval.ms, or it had joined less than that
+// long before its drop.
 func (l *loss) returnedWithoutPollTimeout() bool {
 	if !l.returnedUnderItsID() {
 		return false
@@ -65,7 +68,8 @@ func (l *loss) returnedWithoutPollTimeout() bool {
 	return l.lacksPollLimit() || l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit()
 }
 
-// findLastJoin returns when the member joined last. A KIP-848 member keeps its id through an eviction.
+// findLastJoin returns when the member last joined the group before this loss. A KIP-848 member keeps its id through an
+// eviction, so that may be its return from an earlier eviction, and not its first join.
 func (l *loss) findLastJoin() time.Time {
 	joined := l.joined
 	if joined.IsZero() {
@@ -111,17 +115,18 @@ func (l *loss) fetchedWithinPollLimit() bool {
 	return timeline.Of(l.history.facts, l.history.group).ReadNewRecords(l.member.Partitions, span)
 }
 
-// tooSoonAfterCommitForPollLimit reports whether the member was dropped sooner after its last commit than
-// max.poll.interval.ms allows, if that commit came with a poll.
+// tooSoonAfterCommitForPollLimit reports whether the member was dropped less than max.poll.interval.ms after its last
+// commit. Most consumers commit when they poll, so that speaks against a poll timeout. It is no proof, since a consumer
+// may also commit in the middle of a long batch.
 func (l *loss) tooSoonAfterCommitForPollLimit() bool {
 	hasLimit := l.rebalanceTimeout() > 0 && !l.mayBeAiokafka()
 
 	return l.silence.known && hasLimit && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
 }
 
-// outlastedShortPollLimit reports whether a member whose max.poll.interval.ms is shorter than its session went just
-// when that limit ran out. Such a member leaves so soon after its last commit that it would otherwise pass for a normal
-// close.
+// outlastedShortPollLimit reports whether the member had a poll timeout with a max.poll.interval.ms that is shorter
+// than its session timeout, such as 10 s. It went just when that limit ran out. Such a member leaves so soon after its
+// last commit that it would otherwise pass for a normal close.
 func (l *loss) outlastedShortPollLimit() bool {
 	limit := l.declaredPollLimit()
 	if limit == 0 || !l.leftRightAfterCommit() {
@@ -179,9 +184,9 @@ func (l *loss) neverCommitted() bool {
 	return isCompleteSinceJoin && l.history.hasRecords() && l.silence.commit < 0
 }
 
-// mayHaveCommittedInBatch reports whether the member may have been inside one long batch although it kept committing.
-// During its last max.poll.interval.ms it must have worked only on records that were there before, and finished fewer
-// than one batch holds.
+// mayHaveCommittedInBatch reports whether the member may have had a poll timeout although it kept committing, as a
+// consumer does that commits after each record of one long batch. During its last max.poll.interval.ms it must have
+// worked only on records that were there before, and have finished fewer than the 500 that one poll returns by default.
 func (l *loss) mayHaveCommittedInBatch() bool {
 	limit := l.declaredPollLimit()
 	if limit == 0 || !l.tooSoonAfterCommitForPollLimit() {
@@ -209,9 +214,10 @@ func (l *loss) mayHaveCommittedInBatch() bool {
 	return work.HadBacklog && work.Records < largestBatch
 }
 
-// exceededPollLimitWhileCommitting reports whether a member that committed from within a long batch was dropped for its
-// poll limit. The drop must match the poll deadline. If the member commits too often for a commit to date its poll, it
-// is enough that its session can't have run out.
+// exceededPollLimitWhileCommitting reports whether the member had a poll timeout although it kept committing from
+// within one long batch. The drop must have come one max.poll.interval.ms after a commit that may mark the poll. If the
+// member commits too often for that to be told, it is enough that the drop came too soon after its last commit for an
+// expired session.
 func (l *loss) exceededPollLimitWhileCommitting() bool {
 	if !l.mayHaveCommittedInBatch() {
 		return false

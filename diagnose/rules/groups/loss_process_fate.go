@@ -9,8 +9,8 @@ import (
 // A longer timeout helps a process that lives through its silence, and prolongs the outage of one that crashes. Both
 // come back under a new member id, so a return alone doesn't tell them apart.
 
-// describeSameProcess returns "yes" if the lost members' processes survived, "no" if at least one of them ended, and ""
-// if neither is known. It is the value of [sameProcessSpec].
+// describeSameProcess returns the value of the fact same_process. That is "no" if the process of at least one lost
+// member ended, "yes" if none is known to have ended and one is known to have survived, and otherwise "".
 func (lost lossScope) describeSameProcess() string {
 	switch {
 	case slices.ContainsFunc(lost, (*loss).processEnded):
@@ -48,23 +48,26 @@ func (l *loss) showsEnd() bool {
 // isRecordedAsFailed reports whether its pod or its log says that the process failed.
 func (l *loss) isRecordedAsFailed() bool { return l.pod.hasFailed() || l.logsCrash() }
 
-// neverWokeUp reports whether the coordinator is known to have got no request with the old member id, so that the
-// process probably died. With a library whose handler can block heartbeats, a living process may still be busy. There
-// the answer is true only once the client is back.
+// neverWokeUp reports whether the member's process probably died rather than froze. A frozen process wakes up and sends
+// a request with its old member id, and the coordinator is known to have got none. With a library whose heartbeats stop
+// while a handler blocks, the process may also still be busy. For such a library the answer is true only once the
+// client has joined again.
 func (l *loss) neverWokeUp() bool {
 	isBack := l.rejoin != nil || l.successor != ""
 
 	return l.oldIDUse.answer == diagnose.No && (isBack || !l.handlerBlocksHeartbeats())
 }
 
-// restartedElsewhere reports whether a static member came back on another host, and its old process showed no life.
+// restartedElsewhere reports whether a static member's process was restarted on another host: its instance id came back
+// from there, and nothing shows that the old process was still alive.
 func (l *loss) restartedElsewhere() bool {
 	isBackElsewhere := l.isStatic() && l.rejoin != nil && l.rejoin.elsewhere
 
 	return isBackElsewhere && !l.processLived() && !l.hasSessionTimeoutLine()
 }
 
-// restartOutlastedSession reports whether a static member was evicted while it restarted, and not for a hang before that.
+// restartOutlastedSession reports whether a static member was evicted only because its restart took longer than its
+// session timeout. It came back on another host, and nothing shows that it had hung or crashed before.
 func (l *loss) restartOutlastedSession() bool {
 	return l.restartedElsewhere() && !l.staticExceededPollLimit() && !l.outlivedSession() && !l.logsCrash()
 }

@@ -18,8 +18,9 @@ func (l *loss) findRaisedSession() time.Duration {
 	return l.findRaisedTimeout(func(member diagnose.RecordMember) int32 { return member.SessionTimeoutMS })
 }
 
-// findRaisedTimeout returns the shortest timeout among the present members if it is longer than the lost member's was,
-// which means that somebody has raised it. Otherwise it returns 0. readMS chooses the timeout.
+// findRaisedTimeout detects that somebody has raised a timeout since this loss. It returns the shortest value among the
+// present members if that is longer than the lost member's was, and otherwise 0. readMS reads the timeout in question
+// from a member, such as its session timeout.
 func (l *loss) findRaisedTimeout(readMS func(diagnose.RecordMember) int32) time.Duration {
 	if readMS(l.member) <= 0 {
 		return 0

@@ -10,7 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
 )
 
-// measureStandstill measures for how long the survivors committed nothing before the record that dropped the member.
+// measureStandstill measures for how long the other members of a classic group had committed nothing when this member
+// was dropped. A long time means that a rebalance was waiting for this member, since the others keep committing while a
+// session merely runs out.
 func (l *loss) measureStandstill() standstill {
 	if l.record < 1 || !l.history.isClassic() {
 		return standstill{}
@@ -51,9 +53,9 @@ func (l *loss) commitsShowBlockedRebalance() bool {
 	return stoppedWithOthers && l.standstill.length > l.sessionTimeout()+delay
 }
 
-// rebalanceBeganBeforeLoss reports whether the rebalance that dropped the member had another cause than the member's
-// own expiry. Either another client joined in it, or the coordinator answered heartbeats with REBALANCE_IN_PROGRESS
-// before the member's session can have run out.
+// rebalanceBeganBeforeLoss reports whether the rebalance that dropped the member was started by something other than
+// the end of the member's own session. Either another client joined in that rebalance, or the coordinator answered
+// heartbeats with REBALANCE_IN_PROGRESS before the member's session can have run out.
 func (l *loss) rebalanceBeganBeforeLoss() bool {
 	if l.record < 1 {
 		return false
@@ -77,8 +79,9 @@ func (l *loss) rebalanceBeganBeforeLoss() bool {
 	})
 }
 
-// measureRebalanceWait sets l.wait from the snapshots of the rebalance before the drop. A member that is only slow to
-// rejoin stays listed all through that rebalance. A member whose session expires doesn't.
+// measureRebalanceWait sets l.wait to what snapshots show of the rebalance before the drop: how long it lasted, and for
+// how long it still listed this member. A member that is only slow to rejoin stays listed all through the rebalance. A
+// member whose session expires vanishes earlier.
 func (l *loss) measureRebalanceWait() {
 	wait := rebalanceWait{at: -1, most: -1}
 	var lastListed time.Time

@@ -36,8 +36,9 @@ func (s *groupHistory) countMissing() int {
 	return min(missing, max(0, membersBefore-s.countMembers()))
 }
 
-// followRecovery reports whether these undecided losses are a new trouble. That is so if they hit a different consumer,
-// after the members that were evicted for a known cause had come back.
+// followRecovery reports whether these losses, whose cause is unknown, are a new trouble rather than part of the
+// group's earlier evictions. That is so if they hit a different consumer, after the members that were evicted for a
+// known cause had come back.
 func (lost lossScope) followRecovery() bool {
 	var recovered time.Time
 	for _, l := range lost[0].history.losses {

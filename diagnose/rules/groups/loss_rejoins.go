@@ -8,7 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// findRejoins sets each lost member's rejoin and successor.
+// findRejoins works out under which member id each lost consumer went on. It sets rejoin if the same client joined
+// after the drop, and successor if a new process of that client joined before the drop.
 func (s *groupHistory) findRejoins() {
 	if len(s.losses)+len(s.earlier) == 0 {
 		return
@@ -35,7 +36,8 @@ func (s *groupHistory) findRejoins() {
 	s.matchRejoins(succeeded)
 }
 
-// matchRejoins gives each of the losses the first newcomer that can be its return, and no newcomer twice.
+// matchRejoins sets, for each of the lost members, the new member as which its consumer came back. That is the first
+// member with the same instance id or client id to join after the drop. No new member is used for two losses.
 func (s *groupHistory) matchRejoins(losses []*loss) {
 	if len(losses) == 0 {
 		return
@@ -59,9 +61,9 @@ func (l *loss) wasSucceededOnItsHost() bool {
 	return l.successor != "" && l.lastListing >= 0 && l.history.listings[l.lastListing].Member(l.successor).Host == l.member.Host
 }
 
-// findRejoin finds the first new member after the drop that is the same client:
-// the same instance id, or else the same client id. Where all members share a client
-// id, each new one counts once.
+// findRejoin finds the lost member's return: the first member to join after the drop that has the same instance id, or
+// else the same client id. It returns nil without one. Replicas share a client id, so a new member that is already
+// taken as another loss's return is skipped.
 func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 	first := l.dropListing
 	if first < 0 { // only the watcher saw the loss, so start at the first listing after it
@@ -92,8 +94,8 @@ func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 	return nil
 }
 
-// newcomerQueues holds the ids of the new members in each listing, in order, keyed by the client whose return each may
-// be.
+// newcomerQueues holds the new members that may be the return of a lost member. It has their ids by member list and by
+// client, and notes which ones are already matched to a loss.
 type newcomerQueues struct {
 	ids map[newcomerKey][]string
 	// taken has the ids that are already matched to a lost member.
@@ -126,8 +128,9 @@ func (s *groupHistory) queueNewcomers() newcomerQueues {
 	return queues
 }
 
-// findFirst returns the lowest member id that is new in listing i, belongs to the lost member's client, and isn't yet
-// matched to another loss.
+// findFirst returns the id of a member that first appears in member list i and may be the lost member's return, because
+// it belongs to the same client. It skips members that are already matched to another loss. Of several it takes the
+// lowest id.
 func (q newcomerQueues) findFirst(lost diagnose.RecordMember, i int) (first string, found bool) {
 	isFree := func(id string) bool { return !q.taken[id] && id != lost.ID }
 	keys := []newcomerKey{
@@ -152,7 +155,7 @@ func (q newcomerQueues) findFirst(lost diagnose.RecordMember, i int) (first stri
 	return first, found
 }
 
-// hadHostBy reports whether a listing before the one with index end had a member on the host.
+// hadHostBy reports whether the group had a member on the host in any member list before the one with index end.
 func (s *groupHistory) hadHostBy(host string, end int) bool {
 	first, isKnown := s.indexHosts().firstListing[host]
 
@@ -164,8 +167,9 @@ func sameClient(a, b diagnose.RecordMember) bool {
 	return keyOfClient(a) == keyOfClient(b)
 }
 
-// findSuccessor returns the id of a new member of the same client that was listed together with this one shortly
-// before its drop.
+// findSuccessor returns the id of a new member with the lost member's instance id or client id that joined shortly
+// before the drop, so that both were listed together. That happens when a killed process restarts before its old
+// session has expired. It returns "" without such a member.
 func (s *groupHistory) findSuccessor(l *loss) string {
 	if l.lastListing < 0 {
 		return ""
@@ -185,8 +189,8 @@ func (s *groupHistory) findSuccessor(l *loss) string {
 	return ""
 }
 
-// successorSpan is how long before the member's drop its successor can have joined. It allows one session timeout for
-// the old session to run out, and another for the rebalance.
+// successorSpan is how long before the member's drop a new process that replaces it can have joined. It allows one
+// session timeout for the old session to run out, and another for the rebalance.
 func successorSpan(l *loss) time.Duration {
 	if l.sessionTimeout() == 0 {
 		return time.Minute

@@ -18,8 +18,9 @@ const (
 // moment.
 const stoppedTogether = 15 * time.Second
 
-// isRepeatedEviction reports whether the loss is one of several recent evictions of clients that come back. The
-// newest counts before its client is back, or the trouble would end with each further eviction.
+// isRepeatedEviction reports whether the loss is one of several recent evictions of consumers that come back each time.
+// The newest eviction counts even before its consumer is back. Otherwise the trouble would seem to end whenever a
+// consumer is evicted again.
 func (l *loss) isRepeatedEviction() bool {
 	past := l.history
 	if len(past.earlier)+len(past.losses) < minRepeatedEvictions || !l.looksEvicted() {
@@ -42,7 +43,7 @@ func (l *loss) isRepeatedEviction() bool {
 // too few to be trouble, or if a job's runs or a deploy explain them.
 type repeatedEvictions struct {
 	returned map[*loss]bool
-	// nextIDs are the ids under which they came back.
+	// nextIDs are the member ids under which the evicted clients came back.
 	nextIDs map[string]bool
 	// otherDrops are the moments at which any other client was lost.
 	otherDrops []time.Time
@@ -78,7 +79,8 @@ func (s *groupHistory) findRepeatedEvictions() repeatedEvictions {
 	return repeated
 }
 
-// looksEvicted reports whether a timer ended the membership, or at least nothing points to a normal close.
+// looksEvicted reports whether the loss was decided as an eviction, such as a poll or session timeout. An undecided
+// loss counts too, unless something points to a normal close. A loss in an outage of the coordinator never counts.
 func (l *loss) looksEvicted() bool {
 	if l.wasLostInOutage() {
 		return false

@@ -17,11 +17,12 @@ import (
 const (
 	// responseTime is the least time that a person needs, from the start of trouble, to restart the consumers.
 	responseTime = 2 * time.Minute
-	// successorLead is how long before a drop its successor may join. Kafka drops a killed process one session timeout
-	// after its last heartbeat, and a rollout may start the new pod a minute before it stops the old one.
+	// successorLead is how long before a member's drop the process that replaces it may join. Kafka drops a killed
+	// process one session timeout after its last heartbeat, and a rollout may start the new pod a minute before it
+	// stops the old one.
 	successorLead = defaultSession + deployStartUp
-	// openFor is how long the verdict on a departure waits for a successor from a new host. It covers the successor's
-	// start, and the watcher's next snapshot.
+	// openFor is how long the bot waits before it calls a departure an eviction, because a member from a new host may
+	// still show a restart. It covers that member's start, and the watcher's next snapshot.
 	openFor = deployStartUp + 15*time.Second
 
 	// A person may press the Done button of a restart step up to doneAfter after the restart, or up to doneBefore
@@ -46,15 +47,17 @@ func (s *groupHistory) findTroubleStart() time.Time {
 	return cmp.Or(began, s.findRecentEviction())
 }
 
-// wentAmidTrouble reports whether somebody can have stopped the member in answer to the group's trouble.
+// wentAmidTrouble reports whether the member went at least two minutes after the group's trouble had begun. Only then
+// can a person have had the time to restart it as a fix.
 func (l *loss) wentAmidTrouble() bool {
 	began := l.history.findTroubleStart()
 
 	return !began.IsZero() && l.droppedBy.Sub(began) >= responseTime
 }
 
-// recogniseRestarts finds the losses that somebody's restart explains, and decides them as a deploy. A loss for which
-// it is too early to tell is moved from s.losses to s.open.
+// recogniseRestarts finds the members that went because somebody restarted them to fix the group's trouble, and decides
+// those losses as a deploy. Otherwise the fix would be reported as further evictions. If it is too early to tell,
+// because a new pod may still be starting, the loss is moved from s.losses to s.open.
 func (s *groupHistory) recogniseRestarts() {
 	if s.findTroubleStart().IsZero() {
 		return
@@ -71,12 +74,14 @@ func (s *groupHistory) recogniseRestarts() {
 	s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return slices.Contains(s.open, l) })
 }
 
-// restartWalk goes through a group's departures, oldest first, and decides which of them were restarts.
+// restartWalk goes through a group's departures, oldest first, and decides which of them were restarts by a person.
 //
 // A consumer that is replaced from a new host was usually restarted. But on a platform that gives each process a new
-// address, a crash loop looks like one restart after another. So new hosts prove only the first restart. A further one
-// needs a pressed Done button, a changed timeout, or an evicted consumer that came back on its own host in between.
-// That return shows that the fault itself brings no new hosts.
+// address, a crash loop looks like one restart after another. So new hosts prove only the first restart.
+//
+// A further restart needs other evidence: somebody pressed Done on a playbook's restart step, or a timeout has changed.
+// New hosts count again once an evicted consumer has come back on its own host, since that shows that the fault itself
+// brings no new hosts.
 type restartWalk struct {
 	past *groupHistory
 	// takenHosts maps each new host to the old host that it replaced.
@@ -119,15 +124,17 @@ func (w *restartWalk) judge(l *loss) {
 	}
 }
 
-// noteRestart notes the loss as the start of a new restart, unless it came so soon after the last restart as to be part
-// of it.
+// noteRestart notes the time of this loss as the start of a new restart of the group. A loss within ten minutes of the
+// last restart's start belongs to that restart, as in a rollout that stops one pod after the other.
 func (w *restartWalk) noteRestart(l *loss) {
 	if w.lastRestart.IsZero() || l.droppedBy.Sub(w.lastRestart) > doneBefore {
 		w.lastRestart = l.droppedBy
 	}
 }
 
-// findBasis returns what shows that a restart stopped the member, or "" if nothing does.
+// findBasis returns the kind of evidence that somebody restarted the member, such as a pressed Done button, a changed
+// timeout or a new host. It returns "" if there is none. hasNewHost says that a new host has replaced the member's
+// host.
 func (w *restartWalk) findBasis(l *loss, hasNewHost bool) diagnose.DepartureBasis {
 	switch {
 	case l.staysExcused():
@@ -151,9 +158,9 @@ func (w *restartWalk) findBasis(l *loss, hasNewHost bool) diagnose.DepartureBasi
 	}
 }
 
-// staysExcused reports whether an earlier check has stored this loss as a restart, and nothing about this member
-// contradicts that. The evidence may have faded since. For example, the next pod of a rollout makes it unclear which
-// new host replaced which old one.
+// staysExcused reports whether this loss should still count as a restart by a person, because an earlier check has
+// stored it as one and nothing new contradicts that. The evidence may have faded since. For example, the next pod of a
+// rollout makes it unclear which new host replaced which old one.
 func (l *loss) staysExcused() bool {
 	if l.stored.Kind != diagnose.DepartureRestarted {
 		return false
@@ -169,17 +176,19 @@ func (l *loss) staysExcused() bool {
 	}
 }
 
-// mayBeRestartWithoutDone reports whether the loss may count as a restart although nobody pressed the Done button. It
-// may not if it looks like part of a crash loop: the process came with the last restart, or evictions in this group
-// bring new hosts. A member that hung for minutes may always count, since the processes of a crash loop don't hang.
+// mayBeRestartWithoutDone reports whether the loss may count as a restart by a person, although nobody pressed Done on
+// a playbook's restart step. It may not if it could be part of a crash loop: the process was itself started by the last
+// restart, or real evictions in this group were followed by new hosts too. A member that had hung for minutes may
+// always count, since the processes of a crash loop don't hang.
 func (w *restartWalk) mayBeRestartWithoutDone(l *loss) bool {
 	cameWithLastRestart := !w.lastRestart.IsZero() && l.joinedWithRestartAt(w.lastRestart)
 
 	return l.hungBeforeItWent() || (!w.faultMovesHosts && !cameWithLastRestart)
 }
 
-// joinedWithRestartAt reports whether the member is one of the processes that a restart started, or came later. A member
-// that merely rejoined on a host which that restart hasn't reached is not.
+// joinedWithRestartAt reports whether the member's process was started by the group's restart at restartedAt, or later.
+// Either its host is new since about then, or an earlier member on its host was stopped by that restart. It is false
+// for an old process that merely rejoined after an eviction.
 func (l *loss) joinedWithRestartAt(restartedAt time.Time) bool {
 	past := l.history
 	hostSince := past.listings[past.indexHosts().firstListing[l.member.Host]].From
@@ -192,7 +201,8 @@ func (l *loss) joinedWithRestartAt(restartedAt time.Time) bool {
 	})
 }
 
-// awaitsSuccessor reports whether the member has only just gone, and a new host may yet show that it was restarted.
+// awaitsSuccessor reports whether it is too early to call the loss an eviction. The member has only just gone from a
+// group in trouble, and a member from a new host may still join and show that somebody restarted it.
 func (w *restartWalk) awaitsSuccessor(l *loss) bool {
 	remembered := w.past.remembered
 	isTroubleOpen := remembered.ID != "" && remembered.Recovered.IsZero()
@@ -208,8 +218,9 @@ func (w *restartWalk) awaitsSuccessor(l *loss) bool {
 	return l.wentWithClosedMember() || (!l.ranOutItsTimer(false) && w.mayBeRestartWithoutDone(l))
 }
 
-// openUntil returns until when the bot waits for a new host that would show the departure to be a restart. A member
-// whose session ran out had stopped one session timeout before its drop, so the wait is shorter by that much.
+// openUntil returns until when the bot waits before it calls the departure an eviction. Until then a member from a new
+// host may join, which would show a restart instead. A member whose session expired had already stopped one session
+// timeout before its drop, so the bot waits less for it.
 func (l *loss) openUntil() time.Time {
 	if l.sessionTimeout() > 0 && l.decision.class().Trigger() == diagnose.SessionTimeout {
 		return l.droppedBy.Add(deployStartUp - l.sessionTimeout())
@@ -225,9 +236,10 @@ func (l *loss) wentWithClosedMember() bool {
 	})
 }
 
-// ranOutItsTimer reports whether the member was really evicted, even if a restart followed. A log or a person must name
-// a poll timeout, or the member must have gone just when its poll limit or rebalance timeout ran out. That timing alone
-// doesn't count if a new host had joined before the drop, since a rollout may then have stopped the member.
+// ranOutItsTimer reports whether a timeout really evicted the member, so that a restart at about that time doesn't
+// explain the loss. A log or a person must name a poll timeout, or the member must have gone just when its
+// max.poll.interval.ms or rebalance timeout ran out. That timing alone isn't enough if a new host had joined before the
+// drop, since a rollout may then have stopped the member.
 func (l *loss) ranOutItsTimer(hasNewHost bool) bool {
 	isStated := l.logsPollLimit() || l.answer.Trigger() == diagnose.PollInterval
 	wasDue := l.pollDeadline().isDue() || (l.rebalanceDeadline().isDue() && !l.sessionDeadline().isDue())
@@ -236,8 +248,9 @@ func (l *loss) ranOutItsTimer(hasNewHost bool) bool {
 	return isStated || ((wasDue || l.stalledForPollLimit()) && !mayHaveBeenStopped)
 }
 
-// takeNewHost reports whether the member's host has left the group and a new host has replaced it, and notes that pair
-// in takenHosts. While some of the old hosts remain, each new host can replace only one old host.
+// takeNewHost reports whether the member's host left the group and a new host joined at about that time, as when a pod
+// is replaced. It notes the pair in takenHosts, so that one new pod doesn't explain the departure of two. Once all the
+// old hosts are gone, a new host may stand for several.
 func (w *restartWalk) takeNewHost(l *loss) bool {
 	past := w.past
 	if l.dropListing < 0 || l.member.Host == "" || l.isFollowedOnItsHost() || l.hostOutlivedIt() {
@@ -293,7 +306,8 @@ func (s *groupHistory) hasNewHostBetween(from, to time.Time) bool {
 	return false
 }
 
-// hasHostFromBefore reports whether the group still has a member on a host that it had before listing i.
+// hasHostFromBefore reports whether the group still has a member on one of the hosts that it had before member list i,
+// so that a rollout hasn't replaced all of them.
 func (s *groupHistory) hasHostFromBefore(i int) bool {
 	present := s.listings[len(s.listings)-1].Members
 
@@ -323,9 +337,9 @@ func (l *loss) endedWhileHung() bool {
 	return l.hungBeforeItWent() && l.decision.class().Is(diagnose.ProcessDied) && l.isFollowedOnItsHost()
 }
 
-// isAnnouncedByDone reports whether this departure is the restart that somebody confirmed by pressing the Done button.
-// One press stands for one restart of each process, so only the process's departure that is nearest to the press
-// counts.
+// isAnnouncedByDone reports whether this departure is the restart that somebody confirmed by pressing Done on a
+// playbook's restart step. One press stands for one restart of each process. So if a process went several times, only
+// the departure that is nearest to the press counts.
 func (w *restartWalk) isAnnouncedByDone(l *loss) bool {
 	processLived := l.returnedUnderItsID() || (l.isFollowedOnItsHost() && (l.usedOldID() || l.rejoinedOnExpiry()))
 	if processLived {
@@ -342,8 +356,8 @@ func (w *restartWalk) isAnnouncedByDone(l *loss) bool {
 	})
 }
 
-// hasRestartedFor reports whether the member's process was itself started by the restart for which Done was pressed at
-// that time. The same press can't explain its departure too.
+// hasRestartedFor reports whether the member's process was itself started by the restart that somebody confirmed with
+// the Done button at the time done. If that new process goes too, the same press doesn't explain it.
 func (w *restartWalk) hasRestartedFor(l *loss, done time.Time) bool {
 	i := slices.IndexFunc(w.restarted, func(other *loss) bool { return isNearDone(other.droppedBy, done) })
 
@@ -397,7 +411,8 @@ func (s *groupHistory) findRestartWhileAway(evicted diagnose.EarlierLoss) time.T
 	return time.Time{}
 }
 
-// listEarlierOnItsHost and listLaterOnItsHost return the other losses of the member's process and of its restarts.
+// listEarlierOnItsHost returns the earlier losses of the member's process, or of the processes that ran before it on
+// the same host. [loss.listLaterOnItsHost] returns the later ones.
 func (l *loss) listEarlierOnItsHost() []*loss {
 	return slices.DeleteFunc(l.listLossesOnItsHost(), func(other *loss) bool { return !other.isFollowedBy(l) })
 }
@@ -424,8 +439,9 @@ func groupByHost(losses []*loss) map[string][]*loss {
 	return byHost
 }
 
-// isFollowedBy reports whether the member of a later loss on the same host had joined in this member's place. Two
-// threads of one process are members at the same time, so neither follows the other.
+// isFollowedBy reports whether the member of a later loss on the same host had joined in this member's place, as its
+// return or its restarted process. Two threads of one process are members at the same time, so neither follows the
+// other.
 func (l *loss) isFollowedBy(later *loss) bool {
 	if l.lastListing < 0 || later.lastListing < 0 || !later.droppedBy.After(l.droppedBy) {
 		return false

@@ -43,8 +43,9 @@ func (l *loss) expiredAtSameRecord() bool {
 	})
 }
 
-// indexExpiriesByRecord maps each first unread record to the members that held its partition when their session may
-// have run out.
+// indexExpiriesByRecord maps each record at which a partition was stuck to the lost members that held the partition
+// then, and whose session may have expired. If several members are listed for one record, that record may be what stops
+// them.
 func (s *groupHistory) indexExpiriesByRecord() map[unreadRecord][]*loss {
 	lostAt := map[unreadRecord][]*loss{}
 

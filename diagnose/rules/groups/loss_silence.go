@@ -18,7 +18,8 @@ import (
 // generation.
 const lateCommitSpan = 2 * time.Second
 
-// measureSilence measures the member's silence and narrows the moment of its drop.
+// measureSilence measures the time from the member's last commit to its drop, and stores it in l.silence. On the way it
+// narrows down when the drop was. It needs the records of __consumer_offsets, and does nothing without them.
 func (l *loss) measureSilence() {
 	l.silence = silence{commit: -1, survivorCommit: -1, rejoinTime: -1}
 	if !l.history.hasRecords() {
@@ -65,8 +66,9 @@ func (l *loss) noteLastCommit() {
 	l.silence.commitInterval = rhythm.FindLongestInterval(requests)
 }
 
-// discountIdleTime shortens silence.shortest by the time in which the member had no records to commit, and marks the
-// silence as idle if that was most of it. It leaves alone a member that commits even without new records.
+// discountIdleTime keeps an idle member from looking stuck. Many consumers commit only when there are new records, so
+// time without records is taken off the member's time without a commit (silence.shortest). If that was most of the
+// time, the silence is marked as idle. A member that commits even without new records needs no such correction.
 func (l *loss) discountIdleTime() {
 	groupTimeline := timeline.Of(l.history.facts, l.history.group)
 	silent := &l.silence
@@ -94,7 +96,8 @@ func (l *loss) discountIdleTime() {
 	}
 }
 
-// hasBusySilence reports whether the member's last commit is known, and it wasn't merely idle after it.
+// hasBusySilence reports whether the member stopped committing although it had work: its last commit is known, and it
+// wasn't simply without new records afterwards.
 func (l *loss) hasBusySilence() bool { return l.silence.known && !l.silence.idle }
 
 // commitsRegardless reports whether the member went on committing without a new offset, as Java's auto-commit does.
@@ -102,9 +105,9 @@ func (l *loss) commitsRegardless() bool {
 	return l.silence.commitInterval > 0 && l.timeWithoutProgress() > l.silence.commitInterval
 }
 
-// droppedAfterLogWasRead reports whether the member was dropped after the bot had read __consumer_offsets. The member
-// may have committed in between, so its silence is unknown. The exception is a member that had long been silent, and
-// was dropped within a second of the read.
+// droppedAfterLogWasRead reports whether the member was dropped only after the bot had read __consumer_offsets. The
+// member may have committed in between, so the time since its last commit is unknown. The exception is a member that
+// had missed three commits already, and was dropped within a second of the read.
 func (l *loss) droppedAfterLogWasRead() bool {
 	readAt := l.history.group.History.AsOf
 	if l.record >= 0 || readAt.IsZero() || !readAt.Before(l.droppedBy) {
@@ -124,9 +127,10 @@ func (l *loss) listCommitTimes() []time.Time {
 	return l.history.commits.ListRequestTimes(l.member.ID, l.droppedBy)
 }
 
-// usualCommitInterval is the member's median time between two commit requests. The group's interval is shorter the more
-// members it has, so it is used only if the member has too few requests, or if some may have been left out of the
-// evidence unnoticed.
+// usualCommitInterval is the median time between two commit requests of the member. If the member has too few requests,
+// the interval of the whole group stands in, although that is shorter the more members the group has. The group's
+// interval is also used unless the evidence has a summary of its commits, since some of the member's commits may then
+// be missing unnoticed.
 func (l *loss) usualCommitInterval() time.Duration {
 	requests := l.listCommitTimes()
 	if !l.history.commits.IsSelection() || len(requests) < rhythm.MinRequests {
@@ -150,9 +154,9 @@ func (l *loss) sumUpSurvivors() diagnose.SurvivorCommits {
 	return sum
 }
 
-// narrowDropTime narrows droppedAfter and droppedBy by the group record that no longer lists the member. The
-// coordinator writes that record once the other members have rejoined, so the drop came at most their rejoin time
-// earlier.
+// narrowDropTime narrows down when the member was dropped (droppedAfter and droppedBy), using the first group record
+// without the member. The coordinator writes that record only once the other members have rejoined. So the drop came
+// before the record, by at most the time that the others need to rejoin.
 func (l *loss) narrowDropTime() {
 	if l.record < 0 {
 		return
@@ -223,9 +227,8 @@ func (l *loss) hadNoRecordsToCommit() bool {
 	return l.silence.waited != diagnose.Yes && l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy)
 }
 
-// silentSince is the last sign of life of the member: its last commit, or its
-// join if it never committed. Where neither is known, the drop less a session
-// timeout stands for it.
+// silentSince returns when the member last showed a sign of life. That is its last commit, or its join if it never
+// committed. If neither is known, it is taken to be one session timeout before the drop.
 func (l *loss) silentSince() time.Time {
 	switch {
 	case l.silence.known:
@@ -248,8 +251,8 @@ func (l *loss) lastActive() time.Time {
 	return l.silentSince()
 }
 
-// findSurvivorCommits records whether another member committed all through this one's silence, which shows that
-// the coordinator was healthy.
+// findSurvivorCommits notes in l.silence whether another member kept committing during the whole time in which this
+// member didn't. That shows that the coordinator was healthy.
 func (l *loss) findSurvivorCommits() {
 	if l.lastListing < 0 || l.sessionTimeout() <= 0 {
 		return
@@ -276,15 +279,15 @@ func (l *loss) leftAfterJoining() bool {
 	return l.droppedBy.Sub(assigned) < min(l.minSilenceToExpire(), l.rebalanceTimeout()-pollSlack)
 }
 
-// leftRightAfterCommit says that the member was dropped sooner after its last commit than
-// any timeout allows, so that it must have left or been removed.
+// leftRightAfterCommit reports whether the member was dropped too soon after its last commit for its session to have
+// expired. It then left by itself, or was removed.
 func (l *loss) leftRightAfterCommit() bool {
 	return l.silence.known && l.sessionTimeout() > 0 && l.silence.longest < l.minSilenceToExpire()
 }
 
-// leftBetweenCommits reports whether the member went before its next commit was due, so that its silence shows nothing.
-// For example, a member that commits once a minute looks the same whether it closed or its session of 45 s expired. The
-// answer is false if the coordinator's counters show an eviction.
+// leftBetweenCommits reports whether the member went before its next commit was due, so that its commits don't show how
+// it went. For example, a member that commits once a minute looks the same whether it closed or its session of 45 s
+// expired. The answer is false if the coordinator's counters show an eviction.
 func (l *loss) leftBetweenCommits() bool {
 	noCommitWasDue := l.silence.known && l.silence.longest <= l.silence.commitInterval
 
@@ -299,8 +302,9 @@ func (l *loss) missedCommits() bool {
 	return l.hasBusySilence() && interval > 0 && l.silence.shortest > 3*interval
 }
 
-// hasReliableSilence reports whether the member's silence is measured well enough to compare with its timeouts. The
-// member must have missed commits, and no slow member may have delayed the group record that shows the drop.
+// hasReliableSilence reports whether the time from the member's last commit to its drop is known well enough to compare
+// it with the member's timeouts. The member must have missed several commits. And the group record that dates the drop
+// must not have been delayed by another member that was slow to rejoin.
 func (l *loss) hasReliableSilence() bool {
 	wasRecordedPromptly := l.silence.rejoinTime == 0 || l.silence.survivorsCommitted
 
@@ -317,9 +321,11 @@ func (l *loss) detectionDelay() time.Duration {
 // heartbeats must have gone on.
 func (l *loss) outlivedSession() bool { return l.sessionDeadline().isOutlived() }
 
-// wentAfterSessionDeadline reports whether the member stayed in the group past the end of its session, certainly or
-// probably, so that its heartbeats went on. A drop can seem late only because a slow member delayed the rebalance. But
-// the watcher would have seen such a long rebalance.
+// wentAfterSessionDeadline reports whether the member stayed in the group for longer than a session timeout after it
+// had stopped working, certainly or probably. Its heartbeats must then have gone on, as they do before a poll timeout.
+//
+// The drop is dated by the end of the next rebalance, so a slow rebalance can make it seem later than it was. That is
+// ruled out if the watcher was running and saw no long rebalance.
 func (l *loss) wentAfterSessionDeadline() bool {
 	session := l.sessionDeadline()
 	if session.isOutlived() {
@@ -337,8 +343,9 @@ func (l *loss) wentAfterSessionDeadline() bool {
 	return l.hasReliableSilence() || probablyAfter.After(session.To)
 }
 
-// isLongGone reports whether the member has been gone for too long to be merely paused. It must be gone for more than
-// two session timeouts, and for more than one and a half times as long as after its previous loss.
+// isLongGone reports whether the member has been away for so long that its process is more likely dead than paused.
+// That takes more than two session timeouts. If the same consumer came back from an earlier eviction, it also takes
+// more than one and a half times as long as that return took.
 func (l *loss) isLongGone() bool {
 	if l.rejoin != nil || l.isFromLogOnly() {
 		return false
@@ -378,8 +385,9 @@ func (x silence) describeLastCommit() string {
 	return x.format() + " before it dropped out"
 }
 
-// wasSilentForSession reports whether the member was dropped one session timeout after it stopped working. Unlike
-// matchesSession, it doesn't need three missed commits, so it also holds if a session lasts only two commit intervals.
+// wasSilentForSession reports whether the member was dropped one session timeout after it stopped working. It asks for
+// no missed commits, so it also holds for a member that commits rarely, such as every 20 s with a session timeout of
+// 45 s.
 func (l *loss) wasSilentForSession() bool { return l.sessionDeadline().isDue() }
 
 // timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.

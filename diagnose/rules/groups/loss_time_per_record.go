@@ -50,9 +50,10 @@ func (l *loss) measureTimePerRecord() pace {
 	}
 }
 
-// hadBacklogIn reports whether the group was behind while the member did this work. That takes at least two lag
-// samples, all above what the group reads in 10 s or in three commit intervals. Later samples don't count, since the
-// stall itself creates lag.
+// hadBacklogIn reports whether the group had a backlog during the given span of a member's last commits. Only then do
+// those commits show how fast the member can work. It takes at least two lag samples, all above what the group reads in
+// 10 s or in three commit intervals. Samples from after the span don't count, since the member's stall itself creates
+// lag.
 func (s *groupHistory) hadBacklogIn(work timeline.LastWork) bool {
 	commitInterval := work.Length() / time.Duration(work.Requests-1)
 	perSecond := float64(work.GroupRecords) / work.Length().Seconds()

@@ -53,8 +53,8 @@ func (l *loss) groupRebalanceTimeout() time.Duration {
 	return longest
 }
 
-// adoptLoggedTimeouts takes the member's timeouts from its log, where no record has them. A KIP-848 client logs a
-// session timeout that it doesn't use.
+// adoptLoggedTimeouts takes the member's timeouts from the settings that its client has logged, if __consumer_offsets
+// wasn't read. It ignores the session timeout of a KIP-848 client, which logs a value although the broker's applies.
 func (l *loss) adoptLoggedTimeouts() {
 	if l.history.hasRecords() {
 		return
@@ -126,8 +126,9 @@ func (l *loss) longestHeartbeat() (interval time.Duration, source string) {
 // session timeout less one heartbeat interval.
 func (l *loss) minSilenceToExpire() time.Duration { return l.sessionTimeout() - l.heartbeatInterval() }
 
-// silenceSureToExpire is the length of a pause from which the session is taken to expire. It is the session timeout
-// less the configured or the default heartbeat interval, such as 42 s for a session of 45 s.
+// silenceSureToExpire is how long a process must pause for the rules to take its session as expired. The last heartbeat
+// before the pause may already be one interval old. So it is the session timeout less the configured or the default
+// heartbeat interval, such as 42 s for a session of 45 s.
 func (l *loss) silenceSureToExpire() time.Duration {
 	if configured := l.configuredHeartbeat(); configured > 0 {
 		return l.sessionTimeout() - configured
@@ -138,12 +139,13 @@ func (l *loss) silenceSureToExpire() time.Duration {
 // groupSessionKey is a KIP-848 group's own setting for its session timeout.
 const groupSessionKey = "consumer.session.timeout.ms"
 
-// serverSession is the session timeout of KIP-848 groups in milliseconds, a setting
-// of the group itself or else of the coordinator; 0 when neither was read.
+// serverSession is the session timeout of a KIP-848 group in milliseconds, which isn't set by the clients. It is the
+// group's own setting, or else the default of its coordinator. It is 0 if neither was read.
 func (s *groupHistory) serverSession() int32 { return s.serverSetting(groupSessionKey) }
 
-// serverSetting is a setting of KIP-848 groups in milliseconds: the group's own, or
-// else its coordinator's, whose name begins with "group."; 0 when neither was read.
+// serverSetting returns a setting of a KIP-848 group in milliseconds, such as consumer.session.timeout.ms. If the group
+// has no value of its own, it returns the coordinator's default, which is named group.consumer.session.timeout.ms in
+// that example. It is 0 if neither was read.
 func (s *groupHistory) serverSetting(name string) int32 {
 	if own := timeoutSetting(s.group.Settings[name]); own > 0 {
 		return own
@@ -161,9 +163,9 @@ func (s *groupHistory) coordinatorSetting(name string) int32 {
 	return timeoutSetting(coordinator.Settings["group."+name])
 }
 
-// longestSession is what the broker lets a session timeout be at most: its
-// group.consumer.max.session.timeout.ms for KIP-848 groups, group.max.session.timeout.ms
-// for classic ones, else their defaults (60 s, 30 min). Rounded down to 5 s.
+// longestSession is the longest session timeout that the broker allows for this group, rounded down to 5 s. That is
+// group.consumer.max.session.timeout.ms for a KIP-848 group, and group.max.session.timeout.ms for a classic one. If the
+// setting wasn't read, it is the default of 60 s or 30 min.
 func (s *groupHistory) longestSession() time.Duration {
 	if s.isClassic() {
 		return s.longestClassicSession()
@@ -176,8 +178,9 @@ func (s *groupHistory) longestClassicSession() time.Duration {
 	return s.readSessionLimit("group.max.session.timeout.ms", 30*time.Minute)
 }
 
-// readSessionLimit returns a limit of the coordinator, or the fallback where the setting wasn't read. It is rounded
-// down to 5 s, unless it is less than that.
+// readSessionLimit returns a broker setting that limits the session timeout, such as group.max.session.timeout.ms, or
+// the fallback if the coordinator's value wasn't read. The result is rounded down to a multiple of 5 s, unless it is
+// less than that.
 func (s *groupHistory) readSessionLimit(name string, fallback time.Duration) time.Duration {
 	limit := fallback
 	if coordinator := s.coordinator(); coordinator != nil {
@@ -193,7 +196,8 @@ func (s *groupHistory) readSessionLimit(name string, fallback time.Duration) tim
 	return limit.Truncate(5 * time.Second)
 }
 
-// timeoutSetting is a setting in milliseconds. It is 0 if the setting wasn't read, or is no timeout of up to a day.
+// timeoutSetting parses a setting that holds a timeout in milliseconds. It returns 0 if the setting wasn't read, or
+// isn't a number from 0 up to one day.
 func timeoutSetting(setting diagnose.Setting) int32 {
 	const dayMS = 24 * 3600 * 1000
 

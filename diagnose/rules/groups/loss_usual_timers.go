@@ -45,9 +45,9 @@ func (l *loss) likelyPollDeadline() deadline {
 	return l.sampledPollDeadline(l.likelyPollLimit())
 }
 
-// hasOnlyStallAsEvidence reports whether the length of the member's stall is the only evidence of which timer ran out.
-// It isn't if the group waited for its leader, if the client's metrics show what went wrong, or if a SyncGroup was
-// rejected.
+// hasOnlyStallAsEvidence reports whether the only hint at which timeout evicted the member is for how long its offsets
+// had stood still in the watcher's samples. There is better evidence if the group waited for its leader's assignment,
+// if the client's metrics show what went wrong, or if a SyncGroup was rejected.
 func (l *loss) hasOnlyStallAsEvidence() bool {
 	if !l.stall.isEviction() || l.wentAmidLeaderStall() || l.client.trouble != noTrouble {
 		return false
@@ -56,9 +56,10 @@ func (l *loss) hasOnlyStallAsEvidence() bool {
 	return !l.logsLateSync() && !l.returnedWithRejectedSync()
 }
 
-// stalledForSession reports whether the member's stall lasted as long as its session timeout, and nothing points to a
-// slow batch. A max.poll.interval.ms can be just as short. So where that is possible, the member must have had no
-// backlog, and its records must not stop their next owner.
+// stalledForSession reports whether the watcher's samples point to an expired session: the member's offsets stood still
+// for one session timeout before its drop. An unknown max.poll.interval.ms can be just as short. So unless a poll
+// timeout is ruled out, nothing may point to a slow batch: the member had no backlog, and its records don't stop their
+// next owner.
 func (l *loss) stalledForSession() bool {
 	if !l.hasOnlyStallAsEvidence() || l.stall.isCoarse || !l.likelySessionDeadline().isDue() {
 		return false
@@ -77,8 +78,9 @@ func (l *loss) stalledForSession() bool {
 	return wasBehind != diagnose.Yes && (nextOwnerStalls == diagnose.No || hadNoNextOwner)
 }
 
-// stalledForPollLimit reports whether the member's stall lasted as long as max.poll.interval.ms, and doesn't match the
-// session timeout. A stall that began with a rebalance doesn't count, since it matches the rebalance timeout too.
+// stalledForPollLimit reports whether the watcher's samples point to a poll timeout: the member's offsets stood still
+// for one max.poll.interval.ms before its drop, and that time doesn't match the session timeout. It doesn't count if
+// the offsets stopped with the start of a rebalance, since the rebalance timeout is just as long.
 func (l *loss) stalledForPollLimit() bool {
 	if !l.hasOnlyStallAsEvidence() || l.stalledWithRebalance() {
 		return false
@@ -87,9 +89,10 @@ func (l *loss) stalledForPollLimit() bool {
 	return l.likelyPollDeadline().isDue() && !l.likelySessionDeadline().isDue()
 }
 
-// stalledOnItsRecords reports whether at least two of three signs point to a slow batch: the member had a backlog, the
-// same records stop their next owner too, and the stall outlasted the session timeout. It is false if a new process
-// came before the drop, as it does when a record crashes the consumer.
+// stalledOnItsRecords reports whether the watcher's samples point to a slow batch as the reason for the eviction. That
+// takes two of three signs: the member had a backlog, the same records stop their next owner too, and the member stayed
+// without a commit for longer than its session timeout. It is false if a new process joined before the drop, as one
+// does when a record crashes the consumer.
 func (l *loss) stalledOnItsRecords() bool {
 	if !l.hasOnlyStallAsEvidence() || l.lacksPollLimit() || l.pollDeadline().isMissed() {
 		return false
@@ -130,8 +133,10 @@ func (l *loss) mayHaveMissedFirstSync() bool {
 	return !wasPollTimeout(l.stall.inheritedFrom) && !wasPollTimeout(l.findPreviousLoss())
 }
 
-// returnedWithRejectedSync reports whether a member stalled from its join on, and its coordinator rejected a SyncGroup
-// just as it came back. That count names no group, but a client whose SyncGroup is rejected joins again at once.
+// returnedWithRejectedSync reports whether the member was probably evicted for a late SyncGroup. It committed nothing
+// after its last rebalance, and the coordinator rejected a SyncGroup just as the member came back. The broker's count
+// of those rejections names no group. But a client whose SyncGroup is rejected joins again at once, so the timing ties
+// the rejection to this member.
 func (l *loss) returnedWithRejectedSync() bool {
 	broker := l.history.coordinator()
 	if broker == nil || !l.stall.isEviction() || !l.rejoinedFromSameHost() {
@@ -143,8 +148,9 @@ func (l *loss) returnedWithRejectedSync() bool {
 	return slices.ContainsFunc(rejections, l.returnedWith) && l.wasLastSeenJoining() && !l.history.hasForeignSyncRejections()
 }
 
-// hasForeignSyncRejections reports whether, since the group's first loss, its coordinator has also rejected a SyncGroup
-// when none of its members came back. Another group has that trouble then, and any rejection may be that group's.
+// hasForeignSyncRejections reports whether another group of the coordinator seems to have its SyncGroup requests
+// rejected, so that no rejection can be attributed to this group. A rejected client rejoins at once. So the sign is a
+// rejection, since this group's first loss, at a time when none of this group's members came back.
 func (s *groupHistory) hasForeignSyncRejections() bool {
 	lost := slices.Concat(s.earlier, s.losses)
 
@@ -156,8 +162,9 @@ func (s *groupHistory) hasForeignSyncRejections() bool {
 	})
 }
 
-// wasLastSeenJoining reports whether snapshots are the only evidence, and show the member taking part in a finished
-// rebalance with no commit or LeaveGroup since.
+// wasLastSeenJoining reports whether the last thing known of the member is that it joined a rebalance, after which it
+// neither committed nor sent LeaveGroup. It applies only if __consumer_offsets wasn't read, and the group wasn't
+// waiting for its leader's assignment.
 func (l *loss) wasLastSeenJoining() bool {
 	hasOnlySnapshots := !l.history.hasRecords() && l.lastListing >= 0
 
@@ -175,7 +182,8 @@ func (l *loss) showsRestartsOnHost() bool {
 	return !l.history.isClassic() && (wasReplacedOnHost(l) || wasReplacedOnHost(l.findPreviousLoss()))
 }
 
-// noteTimersUnknown returns an entry for Outcome.Missing if the cause rests on a guess at the member's timeouts.
+// noteTimersUnknown returns a note for the finding's list of missing evidence, if the cause rests on assuming that the
+// member has the default timeouts.
 func noteTimersUnknown(l *loss, cause *lossCause) []string {
 	isGuessed := l.stall.isSampled || l.client.trouble != noTrouble
 	if !isGuessed || l.knowsBothTimers() || cause.timer == noTimer || l.decision.isStated {
@@ -185,9 +193,9 @@ func noteTimersUnknown(l *loss, cause *lossCause) []string {
 	return []string{"its timeouts: give me its log, or state them under groups in my configuration"}
 }
 
-// heldUpRebalanceForLong reports whether snapshots list the member in one rebalance for longer than a usual session
-// timeout, right up to its eviction. Its heartbeats must then have gone on. This applies only if the member's rebalance
-// timeout is unknown.
+// heldUpRebalanceForLong reports whether the member held up a rebalance, for a member whose rebalance timeout is
+// unknown. Snapshots must list it in one rebalance for about a default session timeout or more, right up to its
+// eviction. So its heartbeats went on, although it didn't rejoin.
 func (l *loss) heldUpRebalanceForLong() bool {
 	if l.rebalanceTimeout() > 0 || l.lastListing < 0 {
 		return false

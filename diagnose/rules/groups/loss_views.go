@@ -47,8 +47,8 @@ type silence struct {
 	// rejoinTime is the longest that the other members can have taken to rejoin after the drop. It is negative if
 	// unknown.
 	rejoinTime time.Duration
-	// survivorCommit is the index of a survivor's commit that was accepted meanwhile,
-	// -1 if there is none.
+	// survivorCommit is the index in History.Commits of another member's commit that the coordinator accepted while
+	// this member was silent, or -1 if there is none.
 	survivorCommit int
 	// survivorsCommitted says that the coordinator kept accepting another member's commits during the silence, with no
 	// gap near a session timeout. So the coordinator was healthy.
@@ -135,8 +135,8 @@ type coordinatorView struct {
 	isInferred bool
 }
 
-// peers is how the coordinator's other groups fared at the moment of a loss. Groups that lose
-// members all the time are left out.
+// peers says which of the coordinator's other groups lost members at the same time as this loss, and how many didn't.
+// Many groups at once point to the coordinator. Groups that lose members all the time are left out.
 type peers struct {
 	// hit are the other groups that lost members at about the same time. hitAtOnce are those among them for which both
 	// losses are dated to within seconds.

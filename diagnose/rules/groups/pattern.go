@@ -37,8 +37,8 @@ const (
 	betweenAdditions = 20 * time.Second
 )
 
-// pattern is what keeps happening to a group's members: one host restarts, the group is scaled out and in, or one host
-// adds members. The zero value is no pattern.
+// pattern is a repeated change of a group's members that is no eviction: the consumer on one host keeps restarting, the
+// group is scaled out and in again and again, or one host keeps adding members. The zero value is no pattern.
 type pattern struct {
 	kind diagnose.ChurnPattern
 	// moments are when it happened, oldest first: each restart of one host, each scale-in, or each addition.
@@ -51,8 +51,8 @@ type pattern struct {
 
 func (p pattern) last() time.Time { return p.moments[len(p.moments)-1] }
 
-// goesOn reports whether the pattern is still active, because its next restart or scale-in isn't overdue. A pattern of
-// growth is always active.
+// goesOn reports whether the repeated restarts or scale-ins are still going on, because the next one isn't overdue. A
+// host that keeps adding members always counts, since its abandoned members stay until its process ends.
 func (p pattern) goesOn(now time.Time) bool {
 	if p.kind == "" {
 		return false
@@ -66,8 +66,9 @@ func (p pattern) goesOn(now time.Time) bool {
 	return p.kind == diagnose.PatternGrowth || now.Sub(p.last()) <= wait // abandoned members stay until their process ends
 }
 
-// recognisePattern looks for a pattern in the group as a whole. If it finds one, the pattern gets the finding, and the
-// causes that were only guessed for single losses are withdrawn.
+// recognisePattern sets s.pattern if the group's members keep changing in one of three ways: one host's consumer keeps
+// restarting, the group is scaled out and in, or one host keeps adding members. That pattern then gets the finding.
+// Single losses get none of their own, unless there is real evidence that a timeout evicted the member.
 func (s *groupHistory) recognisePattern() {
 	if s.findRole().IsJob() || slices.ContainsFunc(s.listCrashSites(), crashSite.showsCrashes) {
 		return
@@ -96,7 +97,8 @@ func (s *groupHistory) recognisePattern() {
 	}
 }
 
-// joinPattern makes the loss a normal close, so that it gets no finding of its own and counts as no eviction.
+// joinPattern marks the loss as one of the group's repeated restarts or scale-ins. It becomes a normal close, so that
+// it gets no finding of its own and doesn't count as an eviction.
 func (l *loss) joinPattern() {
 	l.isInPattern = true
 	l.closedForRestart = false
@@ -105,10 +107,12 @@ func (l *loss) joinPattern() {
 	l.decision.outvoted = nil
 }
 
-// reopenGuessedCauses makes losses undecided again in a group where a host keeps losing members that hadn't stalled.
-// Samples of offsets don't show whether such members restart, or outlast a short session timeout. A few of them stall
-// first by chance, and get a cause from that. If those are at most a quarter of the losses, their cause is withdrawn,
-// so that it doesn't speak for the rest.
+// reopenGuessedCauses withdraws the causes that a few losses got by chance, in a group where one host keeps losing
+// members.
+//
+// Most of those members commit until they go, so samples of their offsets don't show whether they restart or exceed a
+// short session timeout. A few happen to pause before they go, and are given a timeout as their cause. If those are at
+// most a quarter of the losses, they become undecided again, so that their cause isn't reported for all.
 func (s *groupHistory) reopenGuessedCauses() {
 	guessed := slices.DeleteFunc(slices.Clone(s.losses), (*loss).wentWithoutStall)
 	if 4*len(guessed) > len(s.losses) {
@@ -125,8 +129,8 @@ func (s *groupHistory) reopenGuessedCauses() {
 	}
 }
 
-// showsTimer reports whether there is real evidence that a timeout ended the membership: a normal close is excluded, a
-// log or a person names the cause, or the member hung for minutes.
+// showsTimer reports whether there is real evidence that a timeout evicted the member, beyond timing that may fit by
+// chance. A normal close is excluded, or a log or a person names the cause, or the member hung for minutes.
 func (l *loss) showsTimer() bool {
 	if l.decision.is(diagnose.RollingDeploy) || l.decision.is(diagnose.RemovedByAdmin) || l.isSaidToRestart() {
 		return false
@@ -137,15 +141,17 @@ func (l *loss) showsTimer() bool {
 	return wasNotClosed || l.decision.isStated || l.answer != "" || l.hungBeforeItWent()
 }
 
-// seemsClosed reports whether the member left without being evicted, and not for a restart that somebody made as a fix.
+// seemsClosed reports whether the member seems to have stopped by itself, as when its process restarts. It wasn't
+// evicted, wasn't restarted by somebody as a fix, and wasn't lost in an outage of the coordinator.
 func (l *loss) seemsClosed() bool {
 	hasClosed := !l.looksEvicted() && !l.showsTimer()
 
 	return (hasClosed || l.isSaidToRestart()) && !l.wasRestarted() && !l.wasLostInOutage()
 }
 
-// isSaidToRestart reports whether the member went without a stall, and a person has answered that a consumer's log
-// shows a restart. Samples of offsets alone don't tell a restart from a short session that runs out.
+// isSaidToRestart reports whether the member was committing normally when it went, and a person has told the bot that a
+// consumer's log shows a restart. That answer is needed because samples of offsets don't tell a restart from a short
+// session that expires.
 func (l *loss) isSaidToRestart() bool {
 	remembered := l.history.remembered
 	showsRestart := func(given diagnose.GivenAnswer) bool {
@@ -161,8 +167,9 @@ func (l *loss) wentWithoutStall() bool {
 	return l.decision.lossCause == nil && l.stall.keptRecordsWaiting == diagnose.No
 }
 
-// findRestarts looks for a host whose consumer keeps going and coming back. It considers only the losses for which
-// counts returns true. Of several such hosts it returns the one that restarted last.
+// findRestarts looks for a host whose consumer keeps leaving the group and coming back, at least three times in ten
+// minutes. It considers only the losses that the function counts accepts. Of several such hosts it returns the one that
+// restarted last.
 func (s *groupHistory) findRestarts(counts func(*loss) bool) (found pattern) {
 	byHost := groupByHost(slices.Concat(s.earlier, s.losses))
 
@@ -212,13 +219,14 @@ func (s *groupHistory) hasJoinFrom(host string, listing int) bool {
 	return hosts[host]
 }
 
-// mayBeDeploys reports whether a deploy, its rollback and a second try can explain the restarts: there were at most
-// three, and each replaced the whole group.
+// mayBeDeploys reports whether a deploy, its rollback and a second try can explain a host's repeated restarts. rounds
+// has one loss for each restart. There must be at most three, and each must have replaced all members of the group.
 func mayBeDeploys(rounds []*loss) bool {
 	return len(rounds) <= minRestarts && !slices.ContainsFunc(rounds, (*loss).leftOthersRunning)
 }
 
-// leftOthersRunning reports whether another member stayed from a minute before the drop until a minute after it.
+// leftOthersRunning reports whether some other member stayed in the group from a minute before this member's drop until
+// a minute after it. A deploy would have replaced that member too.
 func (l *loss) leftOthersRunning() bool {
 	past := l.history
 	findListingAt := func(at time.Time) int {
@@ -231,9 +239,9 @@ func (l *loss) leftOthersRunning() bool {
 	return l.timeSinceDrop() >= deployStartUp && past.countSurvivorsBetween(before, after) > 0
 }
 
-// areShortVisits reports whether the lost members may be those of a health check that joins the group briefly. Most of
-// them must have stayed only for seconds. Also, other members must have stayed throughout, or the group must have only
-// one host.
+// areShortVisits reports whether a host's members that keep coming and going may be those of a health check that joins
+// the group briefly. rounds has one loss for each time. Most of the members must have stayed only for seconds. Also,
+// other members must have stayed throughout, or the group must have only one host.
 func (s *groupHistory) areShortVisits(rounds []*loss) bool {
 	visits := 0
 	for _, l := range rounds {
@@ -245,8 +253,9 @@ func (s *groupHistory) areShortVisits(rounds []*loss) bool {
 	return 2*visits > len(rounds) && (s.keptMemberThrough(rounds) || len(s.indexHosts().firstListing) == 1)
 }
 
-// findSwings finds a group that is repeatedly scaled out to new hosts and back in, if records wait at each scale-in.
-// Some member must have stayed throughout. A rollout also adds members and then removes some, but replaces all of them.
+// findSwings looks for a group that is repeatedly scaled out to new hosts and back in, as by an autoscaler, so that
+// records wait at each scale-in. Some member must have stayed throughout. That tells scaling from a rollout, which also
+// adds members and then removes some, but replaces all of them.
 func (s *groupHistory) findSwings() pattern {
 	scaledIn := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		wasScaledIn := l.dropListing >= 0 && !l.isFollowedOnItsHost() && !l.showsTimer() && l.undidScaleUp()
@@ -284,9 +293,9 @@ func (l *loss) heldUpRecords() bool {
 	return wait >= harmfulWait && !mayHaveExpired
 }
 
-// listRounds reduces the losses to one for each restart or scale-in. A loss starts a new round only if its member
-// joined after the previous round. So the threads of one process count once, and so do pods behind one address. The
-// result is empty unless the last round lies in the window, and it reaches back at most span.
+// listRounds reduces the losses to one for each restart or scale-in, since one of those may stop several members, such
+// as the threads of a process. A loss counts as a new restart only if its member joined after the previous one. The
+// result is empty unless the last restart lies in the window, and it goes back at most span from there.
 func (s *groupHistory) listRounds(losses []*loss, span time.Duration) (rounds []*loss) {
 	for _, l := range losses {
 		if len(rounds) == 0 || !s.listings[rounds[len(rounds)-1].lastListing].Has(l.member.ID) {
@@ -318,8 +327,9 @@ func newPattern(kind diagnose.ChurnPattern, rounds []*loss) pattern {
 	return found
 }
 
-// findGrowth finds a host that keeps adding members, although they get no partition or hold up rebalances. Pods behind
-// one address that are scaled out do neither.
+// findGrowth looks for a host that keeps adding members to the group, as a process does that creates consumers and
+// never closes the old ones. Pods behind one address that are scaled out look similar. So several members must be
+// without a partition, or a rebalance must have waited for minutes, neither of which a scale-out causes.
 func (s *groupHistory) findGrowth() pattern {
 	// A killed process, and a JoinGroup that its client gave up, stay listed for a session timeout. So only members
 	// count that were listed longer ago than that, and still are.
@@ -353,7 +363,8 @@ func (s *groupHistory) findGrowth() pattern {
 	return pattern{}
 }
 
-// suffersFromMembers reports whether several members have no partition, or a rebalance has waited for minutes.
+// suffersFromMembers reports whether the group seems to have too many members for its own good. Either several members
+// in the given list have no partition, or a rebalance has waited for minutes for a member that was then lost.
 func (s *groupHistory) suffersFromMembers(settled listing) bool {
 	idle := 0
 	for _, member := range settled.Members {
@@ -368,8 +379,9 @@ func (s *groupHistory) suffersFromMembers(settled listing) bool {
 	return hasIdleMembers || slices.ContainsFunc(s.losses, wasWaitedFor)
 }
 
-// listAdditions returns the recent moments at which a host's number of members rose. before is the highest number that
-// the host had kept for minutes until then. It is 0 if the host was only starting up.
+// listAdditions returns the recent moments at which the number of members on one host rose. before is the host's normal
+// number of members, which is the highest that it had kept for minutes until then. It is 0 if the host was only
+// starting up.
 func (s *groupHistory) listAdditions(host string) (growth pattern, before int) {
 	growth.kind = diagnose.PatternGrowth
 	size := 0

@@ -76,9 +76,9 @@ func newCoordinatorView(l *loss) coordinatorView {
 	return coordinatorView{why: "no other group or member shows whether the coordinator was well"}
 }
 
-// wholeGroupWasSilent returns for how long nobody in the group committed before the loss, and whether that is long
+// wholeGroupWasSilent returns for how long nobody in the group had committed before the loss, and whether that is long
 // enough to expire a session. If so, the coordinator may have frozen. The answer is false if the coordinator's metrics
-// were read, since those tell more, and if the member was alone.
+// were read, since those show a freeze better. It is also false if the member was the group's only one.
 func (l *loss) wholeGroupWasSilent() (time.Duration, bool) {
 	broker := l.history.coordinator()
 	hasScrapes := broker != nil && len(broker.Scrapes.Times) > 0
@@ -193,8 +193,9 @@ func (l *loss) expiredOneSessionAfterLoad(started time.Time) bool {
 }
 
 // keptSessionAfter reports whether the member stayed in the group for so long after its coordinator came back that its
-// heartbeats must have arrived. It applies only to a member without useful commits. Such a member's silence counts from
-// its join, and would otherwise blame any restart of the broker since then.
+// heartbeats must have arrived. The broker's restart or freeze then didn't evict it. This is needed only for a member
+// whose commits don't show when it stopped. Such a member counts as silent since its join, and so any trouble of the
+// broker since then would get the blame.
 func (l *loss) keptSessionAfter(back time.Time) bool {
 	return !l.hasBusySilence() && l.sessionTimeout() > 0 && l.droppedAfter.Sub(back) > l.sessionTimeout()+groupLoadTime
 }
@@ -202,8 +203,9 @@ func (l *loss) keptSessionAfter(back time.Time) bool {
 // groupLoadTime is how long a broker may take from its start until it has loaded its groups.
 const groupLoadTime = time.Minute
 
-// findCoordinatorFreeze finds a gap in the coordinator's scrapes while the member was silent. A frozen broker's
-// timers fire when it resumes, so a loss at the end of the gap is its doing.
+// findCoordinatorFreeze looks for a freeze of the coordinator that explains the loss. The sign is a gap in the broker's
+// scrapes between the member's last commit and its drop. A frozen broker's session timers fire when it resumes, so the
+// freeze is certain only if the drop came then, and other members suffered too.
 func (l *loss) findCoordinatorFreeze(broker *facts.Broker) (coordinatorView, bool) {
 	silentSince := l.silentSince()
 	minFreeze := minScrapeGap(broker, l.minSilenceToExpire())
@@ -235,8 +237,9 @@ func (l *loss) findCoordinatorFreeze(broker *facts.Broker) (coordinatorView, boo
 	return coordinatorView{}, false
 }
 
-// expiredAfterReload reports whether the coordinator reloaded the group when it resumed, listed this member
-// again, and evicted it one session timeout later.
+// expiredAfterReload reports whether the member was evicted in the aftermath of a coordinator's freeze. When the broker
+// resumed, it reloaded the group from __consumer_offsets and so listed this member again. The member then expired one
+// session timeout later.
 func (l *loss) expiredAfterReload(resumed time.Time) bool {
 	relistedAt := l.history.relisted[l.member.ID]
 	wasRelisted := !relistedAt.Before(resumed) && !relistedAt.After(l.droppedBy)
@@ -278,7 +281,8 @@ func (f *Membership) listUnreadMetadata() []string {
 	return []string{"whether this is Apache Kafka: the cluster's metadata were not read"}
 }
 
-// touchedGroups marks groups as affected by something that happened at a moment.
+// touchedGroups lists the groups that a coordinator's trouble hit at the given moment, for [diagnose.Outcome.Touched].
+// Each counts as affected until a little later, since an alert fires with a delay.
 func touchedGroups(ids []string, at time.Time) []diagnose.Touched {
 	var touched []diagnose.Touched
 	for _, id := range ids {

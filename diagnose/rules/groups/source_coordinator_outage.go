@@ -43,8 +43,9 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 	return l.findCoordinatorElection()
 }
 
-// findCoordinatorElection finds an outage that no watcher saw, by the leader epochs of __consumer_offsets. A consumer
-// may also die while its coordinator moves, so only a member whose client is back on its host counts.
+// findCoordinatorElection looks for an outage of the coordinator that explains the loss, and that the watcher didn't
+// see. A new leader epoch in __consumer_offsets shows that the coordinator restarted or moved. A consumer may also die
+// at such a time, so the outage is blamed only if the member's client joined again from its host.
 func (l *loss) findCoordinatorElection() (coordinatorView, bool) {
 	group := l.history.group
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
@@ -101,8 +102,9 @@ func (s *groupHistory) listedBy(id string, at time.Time) bool {
 	return slices.ContainsFunc(s.listings, func(l listing) bool { return !l.From.After(at) && l.Has(id) })
 }
 
-// forgetReconnections removes from s.replaced the static members that took a new member id only because their
-// coordinator was away.
+// forgetReconnections keeps an outage of the coordinator from looking like a restart of static members. A static member
+// that loses its coordinator may rejoin under a new member id, just as a restarted process does. Such members are
+// removed from s.replaced.
 func (s *groupHistory) forgetReconnections() {
 	s.replaced = slices.DeleteFunc(s.replaced, func(replaced *loss) bool {
 		// Measure a copy, because the other rules expect a replaced member's silence to be unset.
@@ -116,7 +118,9 @@ func (s *groupHistory) forgetReconnections() {
 	})
 }
 
-// fellSilentWithOutage reports whether the member fell silent when an outage began, and was lost because of it.
+// fellSilentWithOutage reports whether an outage of the coordinator explains the loss. The outage must have been long
+// enough to end a session, and the member must have been dropped during it or soon after. The member must not have hung
+// before the outage, nor have committed again after it.
 func (l *loss) fellSilentWithOutage(outage diagnose.GroupOutage) bool {
 	// waitingCommit is how long after the outage a commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
@@ -140,8 +144,9 @@ func (l *loss) fellSilentWithOutage(outage diagnose.GroupOutage) bool {
 	return !workedAfterwards && !l.hadHungBy(outage.From)
 }
 
-// findEndOfOutage returns when an outage was over for the member. The bot finds the next coordinator within seconds. A
-// client may wait on its frozen connection for a session timeout or more, and its commits show how long.
+// findEndOfOutage returns when a coordinator's outage was over for this member, which may be later than for the bot.
+// The bot finds the next coordinator within seconds, while a client may wait on its dead connection for a session
+// timeout or more. The member's next commit shows when it got through again.
 func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 	commits := l.listCommitTimes()
 	began := timeline.Span{From: outage.From.Add(-l.usualCommitInterval()), To: outage.To}
@@ -157,14 +162,16 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 	return outage.To
 }
 
-// hadHungBy reports whether, by a moment, the member had left records waiting for longer than a pause explains.
+// hadHungBy reports whether the member was already hanging at the given moment: it had records to read, and had gone
+// without a commit for much longer than it usually does.
 func (l *loss) hadHungBy(at time.Time) bool {
 	longestPause := max(timeline.MinStallTimeout/2, timeline.UsualPauses*l.usualCommitInterval())
 	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
 }
 
-// hungWhileCoordinatorAnswered reports whether the member had already been hanging one session before its drop, so that
-// an unnoticed freeze of the coordinator can't be the cause. The caller must have ruled out the outages that were seen.
+// hungWhileCoordinatorAnswered reports whether the member had already been hanging one session timeout before its drop.
+// A freeze of the coordinator that nobody noticed then can't be what stopped it. The caller must have ruled out the
+// outages that the bot did see.
 func (l *loss) hungWhileCoordinatorAnswered() bool {
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
 	return l.history.seesNeighbours() && l.hadHungBy(l.droppedAfter.Add(-session))
@@ -173,7 +180,9 @@ func (l *loss) hungWhileCoordinatorAnswered() bool {
 // wasLostInOutage reports whether the member was lost in an outage of its coordinator or of the cluster.
 func (l *loss) wasLostInOutage() bool { return l.coordinator.kind == coordAway }
 
-// findEvictingBroker returns the broker that the loss is put down to. Another may coordinate the group by now.
+// findEvictingBroker returns the id of the broker that coordinated the group when the member was lost. After an outage
+// that is the broker which failed, although another may coordinate the group by now. Otherwise it is the present
+// coordinator.
 func (l *loss) findEvictingBroker() int32 {
 	if l.wasLostInOutage() {
 		return l.coordinator.outage.Broker
@@ -182,7 +191,8 @@ func (l *loss) findEvictingBroker() int32 {
 	return l.history.group.Coordinator
 }
 
-// nameOutageSubject names what didn't answer in an outage, as the subject of a sentence.
+// nameOutageSubject returns the words with which a sentence about an outage begins: "the cluster", or for example
+// "broker 1, the coordinator,".
 func nameOutageSubject(outage diagnose.GroupOutage) string {
 	if outage.Of == diagnose.OutageOfCluster {
 		return "the cluster"

@@ -12,8 +12,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// logsKill reports whether a log shows a killed process at most one session timeout and 30 s before the member
-// expired. The line must share a name with the member, unless it names nobody and the log has only one group.
+// logsKill reports whether a log shows that a process was killed shortly before the member's session expired, at most a
+// default session timeout and 30 s earlier. The line must share a distinctive word, such as "orders", with the member's
+// ids or its group's name. A line that names nobody counts only if the log is about a single group.
 func (l *loss) logsKill() bool {
 	const slack = 30 * time.Second
 
@@ -44,8 +45,9 @@ func (l *loss) logsKill() bool {
 	return linesAboutIt.Has(diagnose.LogProcessKilled)
 }
 
-// splitDistinctiveWords are the parts of names that may tell processes apart: words of three
-// letters and more, without those that every consumer's name has.
+// splitDistinctiveWords splits names, such as client ids, into the words that can tell one application from another.
+// For "consumer-orders-1" that is "orders". It drops words with digits, words of under three letters, and words that
+// nearly every consumer's name has.
 func splitDistinctiveWords(names string) []string {
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	words := strings.FieldsFunc(strings.ToLower(names), isSeparator)
@@ -71,8 +73,9 @@ func (l *loss) hasClientLog() bool {
 	return l.isFromLogOnly() && l.anyLogLine(func(f diagnose.LogFinding) bool { return f.By != "broker" })
 }
 
-// onlyAutoCommitFailed reports whether the log shows a failed auto-commit and a rejoin, but no other rejected
-// commit or heartbeat. Auto-commit runs inside poll, so that poll came too late.
+// onlyAutoCommitFailed reports whether the log shows a failed auto-commit and a rejoin, but no other rejected commit or
+// heartbeat. Auto-commit runs inside poll, so this points to a poll that came too late, after the member was already
+// out of its group.
 func (l *loss) onlyAutoCommitFailed() bool {
 	if !l.text.Has(diagnose.LogAutoCommitFailed) || !l.text.Has(diagnose.LogRejoin) {
 		return false
@@ -134,9 +137,9 @@ func (l *loss) logsJoinSince(from time.Time) bool {
 	return between.Has(diagnose.LogJoined, diagnose.LogSynced, diagnose.LogStabilized)
 }
 
-// formatTimeSinceRebalance words the time from the start of the missed rebalance to the member's rejection. If several
-// lines show either event, it says "at least", because it counts from the latest rebalance, which may not be the missed
-// one.
+// formatTimeSinceRebalance words the time from the start of the rebalance that the member missed to the rejection of
+// its next request, according to its log. It counts from the latest rebalance, although the member may have missed an
+// earlier one. So it says "at least" if the log has several rebalances or rejections.
 func (l *loss) formatTimeSinceRebalance() string {
 	lines := l.findMissedRebalance()
 	if len(lines) == 0 {
@@ -170,8 +173,8 @@ func (l *loss) logsOnlySessionTimeout() bool {
 	)
 }
 
-// logsClose reports whether a log says that the member left because it was closed. A KIP-848 member's leave gives no
-// reason.
+// logsClose reports whether a log says that the member left because its consumer was closed. A line about a KIP-848
+// member's leave doesn't count, since it gives no reason.
 func (l *loss) logsClose() bool { return l.hasLogLine(diagnose.LogMemberClosed) }
 
 // logShowsProcessRan tells from the client's log whether its process kept running while its session expired. Yes points
@@ -254,8 +257,9 @@ func (l *loss) findDownstreamLines() []int {
 	return slices.DeleteFunc(slices.Concat(l.logLines, l.text.Only(diagnose.LogDownstreamTrouble)), isUnrelated)
 }
 
-// citeOwnLogLines cites the first two log lines about the member, and those that its cause rests on: the state in which
-// it was fenced, the start of a rebalance that it missed, and what failed its application before.
+// citeOwnLogLines returns the log lines that the finding quotes. These are the first two lines about the loss, and
+// further lines that the cause rests on: the one in which a KIP-848 member was fenced, the start of a rebalance that
+// the member missed, and errors of a database or service before the loss.
 func (l *loss) citeOwnLogLines() []diagnose.Citation {
 	evidence := l.history.facts.Evidence
 	cited := slices.Clone(l.logLines[:min(2, len(l.logLines))])

@@ -59,9 +59,9 @@ func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 	return !slices.ContainsFunc(l.history.losses, fitsBetter) && !slices.ContainsFunc(l.history.earlier, fitsBetter)
 }
 
-// hasLossBeforePaste reports whether a member that can have written a pasted line had already been lost when the line
-// was pasted. The line then belongs to that loss and not to a later one. People often paste the log of an eviction, and
-// then restart the consumers.
+// hasLossBeforePaste reports whether, when a person pasted a log line, the group had already lost a member that can
+// have written it. The line then belongs to that loss, and not to a later one. People often paste the log of an
+// eviction and then restart the consumers, which causes further losses.
 func (s *groupHistory) hasLossBeforePaste(line diagnose.LogFinding) bool {
 	fitsLine := func(l *loss) bool {
 		return l.droppedBy.Before(line.GivenAt) && l.mayHaveWritten(line) && line.MayBeWithin(l.spanOfItsLogLines())
@@ -70,8 +70,8 @@ func (s *groupHistory) hasLossBeforePaste(line diagnose.LogFinding) bool {
 	return slices.ContainsFunc(s.losses, fitsLine) || slices.ContainsFunc(s.earlier, fitsLine)
 }
 
-// listMemberIDsGivenWith returns the member ids that appear in the same pasted log as the line, written by the same
-// process.
+// listMemberIDsGivenWith returns the member ids that a pasted log shows for the process that wrote the given line. They
+// tell which member a line is about if the line itself names none.
 func (s *groupHistory) listMemberIDsGivenWith(line diagnose.LogFinding) []string {
 	if line.By == "broker" {
 		return nil
@@ -104,7 +104,8 @@ func (l *loss) rejoinedUpon(line diagnose.LogFinding) bool {
 	return line.First.After(l.droppedAfter) && untilRejoin >= 0 && untilRejoin <= wakeUpSpan
 }
 
-// spanOfItsLogLines is the time in which the member's client may have logged this loss.
+// spanOfItsLogLines is the span in which a log line can be about this loss. It reaches from the member's timeouts and a
+// further minute before the drop, to a rebalance timeout and a minute after it.
 func (l *loss) spanOfItsLogLines() (from, to time.Time) {
 	from = l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 	to = l.droppedBy.Add(l.rebalanceTimeout() + time.Minute)
@@ -143,17 +144,18 @@ func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 	return !l.droppedAfter.After(latestDrop)
 }
 
-// distanceFromLastSession returns how far a line's time lies outside the last session timeout before the member's drop.
-// It is 0 for a line from within that time.
+// distanceFromLastSession returns how far a log line's time lies from the span in which the member's session ran out,
+// which is the session timeout before its drop. It is 0 for a line from within that span.
 func (l *loss) distanceFromLastSession(line diagnose.LogFinding) time.Duration {
 	sessionBegan := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession))
 
 	return max(0, sessionBegan.Sub(line.Last), line.First.Sub(l.droppedBy))
 }
 
-// fitsTimeBetter reports whether a line's time fits this loss better than the other loss. Often only the time can tell,
-// since the replicas of a Java application share their client id. The log's clock may be a minute off, so this loss
-// must be nearer by more than a minute. For a line from within this member's last session, a few seconds are enough.
+// fitsTimeBetter reports whether a log line belongs to this loss rather than to the other loss, going by its time.
+// Often only the time can tell, since the replicas of a Java application share their client id. The log's clock may be
+// a minute off, so this loss must be nearer by more than a minute. A few seconds are enough if the line dates from the
+// last session timeout before this member's drop.
 func (l *loss) fitsTimeBetter(other *loss, line diagnose.LogFinding) bool {
 	// A client that learns of its eviction rejoins. An id that never came back may be that of an abandoned JoinGroup.
 	switch {
@@ -204,7 +206,8 @@ func (l *loss) matchesLogLine(line diagnose.LogFinding) bool {
 	return !line.Last.Before(from) && !line.First.After(to)
 }
 
-// ownsLog reports whether the log names this group and no other.
+// ownsLog reports whether the log names this group and no other, so that even its lines without a group's name can be
+// taken to be about this group.
 func (s *groupHistory) ownsLog() bool {
 	log := s.facts.Evidence.LogText
 	namesGroup := func(line diagnose.LogFinding) bool { return line.Group == s.group.ID }

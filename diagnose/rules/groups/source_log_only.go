@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// Losses returns the lost members that a log tells of for one group, each with its lines. It is for evidence that has
-// nothing but the log.
+// Losses returns the members that the group with the given id lost according to a log, each with its lines and its
+// decided cause. It is for a diagnosis whose only evidence is that log.
 func Losses(s *text.Log, id string) []*loss {
 	groupLines := s.Group(id)
 	past := &groupHistory{
@@ -65,9 +65,9 @@ func Losses(s *text.Log, id string) []*loss {
 	return losses
 }
 
-// areSeparateEvictions reports whether two log lines are about two different losses. The earlier line must name a
-// timeout or a rejected SyncGroup. Then the later line is about another loss if the client rejoined in between, or if
-// it names a different timeout long afterwards.
+// areSeparateEvictions reports whether two log lines are about two different evictions, and not about the same one.
+// That can be told only if the earlier line names a timeout or a rejected SyncGroup. The later line is then about
+// another eviction if the client rejoined in between, or if it names a different timeout long afterwards.
 func areSeparateEvictions(group text.Scope, earlier, later diagnose.LogFinding) bool {
 	timers := []diagnose.LogKind{diagnose.LogPollTimeout, diagnose.LogSessionTimedOut, diagnose.LogSyncUnknown}
 	if earlier.Last.IsZero() || earlier.Kind == later.Kind || !slices.Contains(timers, earlier.Kind) {
@@ -86,9 +86,9 @@ func areSeparateEvictions(group text.Scope, earlier, later diagnose.LogFinding) 
 	return own.JoinedBetween(earlier.Last, later.First) || (slices.Contains(timers, later.Kind) && distance > logcause.Pause)
 }
 
-// linkLossesOfOneConsumer sets loggedNext, which links each loss in a log to the same consumer's next loss. A consumer
-// gets a new member id after each eviction, so the link goes by client id. Replicas share a client id too, but their
-// member ids are in use at the same time.
+// linkLossesOfOneConsumer links each loss in a log to the same consumer's next loss, through the field loggedNext. A
+// consumer gets a new member id after each eviction, so the link goes by client id. Replicas share a client id too, so
+// two losses aren't linked if their member ids were in use at the same time.
 func linkLossesOfOneConsumer(losses []*loss) {
 	for i, next := range losses {
 		nextLine := next.text.S.All[next.logLines[0]]
@@ -166,8 +166,9 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 }
 
 // listLoggedCandidates returns the possible causes of an undecided loss that only a log shows, the likeliest first.
-// Among causes that fit equally well, the timeouts come first. A missing SyncGroup is the last of those, because a
-// client usually logs that in so many words.
+// Causes that fit equally well are ordered session timeout, poll timeout, rebalance timeout, late SyncGroup, and then
+// the rest. A late SyncGroup ranks low because a client usually logs it clearly, and the loss would then not be
+// undecided.
 func (l *loss) listLoggedCandidates() []diagnose.Alternative {
 	usualOrder := []diagnose.Class{diagnose.SessionTimeout, diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.JoinSyncRace}
 	place := func(class diagnose.Class) int {
@@ -226,9 +227,9 @@ func areAboutDifferentMembers(a, b diagnose.LogFinding) bool {
 	return client != "" && len(member) > kip848IDLength && !strings.HasPrefix(member, client)
 }
 
-// addRepeatedClientLines adds to the loss those repeated lines that its client wrote at about that time. Most of a
-// client's lines name no member id, so a single log finding sums them up for all of that client's losses, and has to be
-// shared among them.
+// addRepeatedClientLines adds to this loss the client's repeated log lines from about that time. All repetitions of a
+// line that names no member id, such as "session timed out", are summed up in one LogFinding. So if the client was
+// evicted several times, that one finding has to be added to each of its losses.
 func (l *loss) addRepeatedClientLines() {
 	ownLine := l.text.S.All[l.logLines[0]]
 	loggedAt := ownLine.First
@@ -326,12 +327,14 @@ func trimMemberID(member string) string {
 	return member[:max(0, strings.LastIndexByte(member, '-'))]
 }
 
-// wasLoggedInLastSession reports whether a line first or last appeared in the member's last session.
+// wasLoggedInLastSession reports whether a log line first or last appeared while the member's session was running out,
+// which is within a default session timeout before its drop.
 func (l *loss) wasLoggedInLastSession(line diagnose.LogFinding) bool {
 	return l.isInLastSession(line.First) || l.isInLastSession(line.Last)
 }
 
-// isInLastSession reports whether a line's time lies within a usual session timeout before the member expired.
+// isInLastSession reports whether a log line's time lies within a default session timeout before the member's drop,
+// which is when its heartbeats must have stopped.
 func (l *loss) isInLastSession(at time.Time) bool {
 	return !at.IsZero() && at.Before(l.droppedBy) && l.droppedBy.Sub(at) <= longestUsualSession
 }
@@ -359,7 +362,9 @@ func countGroupsHitAt(log *text.Log, at time.Time) int {
 	return len(facts.Unique(groups))
 }
 
-// describeLoggedLoss says as much of an undecided loss as its lines do.
+// describeLoggedLoss returns the summary for a loss that only a log shows, and whose cause is undecided. It says no
+// more than the lines do, such as that the member left with a LeaveGroup request, and quotes the logged reason if there
+// is one.
 func (l *loss) describeLoggedLoss() string {
 	who := say.Upper(l.name())
 	if l.logsSilence() && l.followedCoordinatorMove() {
@@ -411,7 +416,8 @@ func (l *loss) mayNeverHaveJoined() bool {
 	return !wasMember && l.hasLogLine(diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 }
 
-// nameMissingLog says what to read in order to decide. The consumer's log comes first, since its team can read that.
+// nameMissingLog tells people which further log would show the cause of a loss that the given log leaves open. It asks
+// for the consumer's log before the coordinator's, since the consumer's team may have no access to a broker.
 func (l *loss) nameMissingLog() string {
 	const ownLog = "the consumer's own log for what it was doing just before"
 

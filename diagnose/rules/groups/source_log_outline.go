@@ -59,8 +59,9 @@ func (l *loss) findOwnLossLine() (_ diagnose.LogFinding, found bool) {
 	return findLastLine(lines)
 }
 
-// listOwnLines returns the log lines of the given kinds that the member's client may have written, at any time. The
-// kinds must all be findings, or all be entries of the log's outline, such as starts and exits.
+// listOwnLines returns the log lines of the given kinds that the member's client may have written, at any time. Lines
+// about trouble (LogText.Findings) are kept apart from routine lines such as starts and exits (LogText.Outline), so all
+// the kinds must be from one of those two lists.
 func (l *loss) listOwnLines(kinds ...diagnose.LogKind) []diagnose.LogFinding {
 	evidence := l.history.facts.Evidence
 	if !evidence.Logs.Usable() {
@@ -111,7 +112,8 @@ func (l *loss) listOwnJoins() []diagnose.LogFinding {
 	return l.listOwnLines(diagnose.LogJoined, diagnose.LogSynced, diagnose.LogClientReady)
 }
 
-// readProcessLog returns what the member's log shows of its process.
+// readProcessLog returns what became of the member's process according to its log: it lived on, ended, or was
+// restarted. The result is fateUnknown if the log doesn't tell.
 func (l *loss) readProcessLog() processFate {
 	starts := l.listOwnLines(diagnose.LogConsumerStarted)
 	joins := l.listOwnJoins()
@@ -163,7 +165,8 @@ func hasLineBetween(lines []diagnose.LogFinding, from, to diagnose.LogFinding) b
 
 func (l *loss) isBackInGroup() bool { return l.rejoin != nil || l.wasReplaced() }
 
-// findLoggedEnd returns the last error or exit that ended the member's consumer, unless that was an earlier event.
+// findLoggedEnd returns the last log line that shows the member's consumer ending, such as a fatal error or an exit.
+// found is false if that line belongs to an earlier run of the consumer, and not to this loss.
 func (l *loss) findLoggedEnd() (_ diagnose.LogFinding, found bool) {
 	end, found := findLastLine(l.listOwnLines(diagnose.LogConsumerEnded))
 	if !found {
@@ -196,7 +199,8 @@ func (l *loss) isNamedIn(line diagnose.LogFinding) bool {
 	return lineNamesMemberID(line) && line.Member == l.member.ID
 }
 
-// isStartAfterLoss reports whether a start came after the member fell silent.
+// isStartAfterLoss reports whether a log line about a consumer's start dates from after the member had stopped, so that
+// the start is a restart after this loss.
 func (l *loss) isStartAfterLoss(start diagnose.LogFinding) bool {
 	joins := l.listOwnJoins()
 	if i := slices.IndexFunc(joins, l.isNamedIn); i >= 0 {
@@ -219,8 +223,8 @@ func (l *loss) isLogAheadOfClock() bool {
 }
 
 // logsCrash reports whether the member's log shows that its process died, and has no line about an eviction. It applies
-// only if Kafka shows the loss too. A logged crash explains the client's last loss, and also earlier ones in which it
-// sent no LeaveGroup or was silent for a session.
+// only if Kafka shows the loss too. The logged crash is taken to explain the client's last loss. It explains an earlier
+// loss only if that looks like a crash too, because the member sent no LeaveGroup or its session expired.
 func (l *loss) logsCrash() bool {
 	if l.isFromLogOnly() {
 		return false

@@ -7,7 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// classicLines are written only by, or about, a member of the classic protocol.
+// classicLines are the kinds of log lines that occur only under the classic protocol. One such line shows that the
+// member doesn't use KIP-848.
 var classicLines = []diagnose.LogKind{
 	diagnose.LogMemberFailed, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatOld, diagnose.LogSyncUnknown,
 	diagnose.LogPendingSync, diagnose.LogPendingMember, diagnose.LogNotJoined,
@@ -32,7 +33,8 @@ func (l *loss) findLoggedProtocol() string {
 	return known
 }
 
-// findListedGroup returns the log's group as the cluster lists it. It is zero if the cluster doesn't, or wasn't read.
+// findListedGroup returns what the admin API says about the group that a log is about, for a loss that only the log
+// shows. It is zero if the cluster wasn't read, or has no such group.
 func (l *loss) findListedGroup() diagnose.Group {
 	evidence := l.history.facts.Evidence
 	id := cmp.Or(l.history.group.ID, evidence.Target.Group)

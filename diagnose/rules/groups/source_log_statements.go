@@ -39,7 +39,8 @@ func (l *loss) missedRebalanceFirst() bool {
 	return l.blockedRebalance() && l.commitsShowBlockedRebalance() && l.tooSoonAfterCommitForPollLimit()
 }
 
-// sessionExpiredBefore reports whether the member had lost its session when it logged a poll timeout.
+// sessionExpiredBefore reports whether the member's session had already expired when it logged a poll timeout. A
+// process that wakes from a long freeze logs both timeouts at once, and the poll timeout then isn't what evicted it.
 func (l *loss) sessionExpiredBefore(pollTimeout diagnose.LogFinding) bool {
 	if pollTimeout.First.IsZero() {
 		return false
@@ -71,7 +72,8 @@ func (l *loss) logsExpiry() bool {
 	return l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 }
 
-// logsLateSync reports whether the member's SyncGroup was rejected, so that it was dropped after its JoinGroup.
+// logsLateSync reports whether a log says that the member's SyncGroup was rejected because its id was unknown. The
+// coordinator had then dropped the member between its JoinGroup and its SyncGroup.
 func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown) }
 
 // logsExpiredNewID reports whether the coordinator rejected a JoinGroup because the member id that it had just handed
@@ -99,8 +101,10 @@ func (l *loss) logsExpiredNewID() bool {
 // logsRejectedHeartbeat reports whether the member's own log says that the coordinator didn't know its id any more.
 func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHeartbeatUnknown) }
 
-// mayHaveQueuedBehindCommits reports whether librdkafka says that a heartbeat timed out behind a commit on their shared
-// connection, and the member may commit often enough to cause that. A slow link or a frozen coordinator gives that line too.
+// mayHaveQueuedBehindCommits reports whether the member's heartbeats may have been held up by its own commits.
+// librdkafka sends both over one connection, and logs when a heartbeat timed out behind a commit. A slow link or a
+// frozen coordinator causes that line too, so it doesn't count for a member that is known to commit at most once a
+// second.
 func (l *loss) mayHaveQueuedBehindCommits() bool {
 	if l.silence.known && l.usualCommitInterval() >= time.Second {
 		return false
@@ -122,7 +126,8 @@ var evictionLines = []diagnose.LogKind{
 	diagnose.LogAutoCommitFailed, diagnose.LogSessionTimedOut,
 }
 
-// logShowsProcessLived reports whether the member's own log goes on after its eviction.
+// logShowsProcessLived reports whether the member's client has logged its own eviction, which shows that its process
+// was still alive afterwards.
 func (l *loss) logShowsProcessLived() bool {
 	if l.isFromLogOnly() {
 		return l.hasClientLog()
@@ -133,9 +138,10 @@ func (l *loss) logShowsProcessLived() bool {
 	})
 }
 
-// usedIDThatLeavingForgets reports whether a classic member used its old id after the drop, which speaks against a poll
-// timeout: a client that leaves the group forgets its id. Some clients still send one commit after leaving. So a
-// rejected commit alone doesn't count if the timing fits a poll timeout.
+// usedIDThatLeavingForgets reports whether a classic member sent a request with its old id after its drop, in a way
+// that speaks against a poll timeout. A client that leaves over a poll timeout forgets its id, so it shouldn't send
+// such a request. Some clients still send one commit, though. So a rejected commit alone doesn't count if the timing
+// fits a poll timeout.
 func (l *loss) usedIDThatLeavingForgets() bool {
 	if !l.usedOldID() || !l.history.isClassic() {
 		return false
@@ -144,9 +150,9 @@ func (l *loss) usedIDThatLeavingForgets() bool {
 	return l.oldIDUse.byHeartbeat || (!l.pollDeadline().isDue() && !l.exceededPollLimitWhileCommitting())
 }
 
-// logsFormerCoordinator reports whether librdkafka logged a session timeout at a broker that no longer coordinates the
-// group, so that this broker may have been the trouble. The answer is false if the consumer's process had frozen, or if
-// other members' commits were accepted meanwhile.
+// logsFormerCoordinator reports whether the broker that failed to answer the member, according to librdkafka's line
+// about a session timeout, no longer coordinates the group. That broker may then have been the trouble. The answer is
+// false if the consumer's process had frozen, or if other members' commits were accepted meanwhile.
 func (l *loss) logsFormerCoordinator() bool {
 	present := l.history.group.Coordinator
 	hasMoved := present >= 0 && l.findSilentBroker() != present

@@ -52,16 +52,17 @@ type stall struct {
 	wasPassedOn   bool
 }
 
-// isEviction reports whether the member went after a stall.
+// isEviction reports whether the member's offsets stood still for so long before its drop, while records waited, that
+// it must have been evicted and not simply closed.
 func (s *stall) isEviction() bool { return s.keptRecordsWaiting == diagnose.Yes }
 
 // isUnusual reports whether unread records waited for the member for longer than they usually did, even if only
 // slightly.
 func (s *stall) isUnusual() bool { return s.Waiting.Length() > s.Usual }
 
-// measureStalls sets the stall of each lost member from the watcher's samples, if __consumer_offsets can't be read. It
-// handles all losses together, because a short stall counts only if the group's usual pace is known, or if another
-// member stalled on the same records.
+// measureStalls works out from the watcher's samples for how long each lost member's offsets had stood still before its
+// drop. It does so only if __consumer_offsets can't be read. It handles all losses together, because a short standstill
+// counts only if the group's usual time between commits is known, or if another member stopped on the same records.
 func (s *groupHistory) measureStalls() {
 	if s.group.History.Usable() || !s.facts.Evidence.Watcher.Usable() {
 		return
@@ -98,8 +99,8 @@ func (s *groupHistory) measureStalls() {
 
 // commitPace is how long records usually wait for a commit in a group.
 type commitPace struct {
-	// expected comes from the group's software and the commit schedule that the bot has learned. seen comes from the
-	// samples of the group's lost members.
+	// expected is the time that follows from the group's software and from the commit schedule that the bot has
+	// learned. seen is the time in the samples of the group's lost members, and isSeen says that there is one.
 	expected, seen time.Duration
 	isSeen         bool
 }
@@ -115,8 +116,8 @@ func (s *groupHistory) findKnownCommitPause() commitPace {
 	return commitPace{expected: max(learned, s.readerKind().CommitInterval)}
 }
 
-// measureStall sets l.stall from the samples of the member's offsets. withItsID are the indexes of the entries in the
-// group's LostMembers that have this member's id.
+// measureStall sets l.stall to how long the member's committed offsets had stood still before its drop, by the
+// watcher's samples. withItsID are the indexes in the group's LostMembers of the samples for this member id.
 func (l *loss) measureStall(withItsID []int) {
 	if l.lastListing < 0 {
 		return
@@ -137,9 +138,10 @@ func (l *loss) measureStall(withItsID []int) {
 	}
 }
 
-// findOffsets returns the samples of the member's offsets from its last time in the group. A KIP-848 member keeps its
-// id, and so may have several sets. If the watcher kept no samples by member, and all members went together, the
-// group's summed offsets are used.
+// findOffsets returns the watcher's samples of the offsets that the member committed before this loss, and the name of
+// the evidence's field that holds them. A KIP-848 member keeps its id, and so may have a set of samples for each time
+// that it was lost. If the watcher kept no samples by member, and all members went together, the sum of the group's
+// offsets is used.
 func (l *loss) findOffsets(withItsID []int) (offsets diagnose.MemberOffsets, field string) {
 	group := l.history.group
 	joined := l.findLastJoin().Add(-clockSkew)
@@ -167,8 +169,9 @@ func (s *groupHistory) rebalancedDuring(span timeline.Span) bool {
 	})
 }
 
-// applyPace sets how long records usually waited for the member's commits, and from that the span in which the member
-// stopped. A member with too few commits of its own gets the pace of its group.
+// applyPace estimates when the member stopped working, from the watcher's samples. That lies between its last commit
+// and the moment at which its next commit was overdue. So it needs the time that records usually wait for a commit,
+// which it also stores. A member with too few commits of its own gets that time from its group.
 func (l *loss) applyPace(group commitPace) {
 	stalled := &l.stall
 	if !stalled.ShowsPace {
@@ -213,8 +216,9 @@ func (l *loss) findLastSampledRebalance() (_ timeline.Span, found bool) {
 	return timeline.Span{}, false
 }
 
-// inheritStall links the member to the earlier lost members that had stalled on the same unread records. It marks each
-// of them with wasPassedOn, and sets this member's inheritedFrom to the oldest.
+// inheritStall notes that the member stopped on the same unread records as earlier lost members, which points to those
+// records as the cause. It sets this member's inheritedFrom to the oldest of them, and marks each of them with
+// wasPassedOn.
 func (l *loss) inheritStall(earlier []*loss) {
 	restingSince := l.stall.restingSince
 	if !l.stall.isUnusual() || restingSince.IsZero() {
@@ -255,7 +259,8 @@ func (l *loss) judgeStall() diagnose.Answer {
 	}
 }
 
-// wentAmidLeaderStall reports whether the member went while its group waited for an assignment, and so read nothing.
+// wentAmidLeaderStall reports whether the member went while its group was waiting for the leader's assignment. Nobody
+// can read then, so it says nothing about this member that its offsets stood still.
 func (l *loss) wentAmidLeaderStall() bool {
 	return !l.history.listings[l.lastListing].IsSettled() && l.sawLeaderStall()
 }
@@ -269,7 +274,8 @@ func (l *loss) mayHaveAwaitedOthers() bool {
 	return l.stalledWithRebalance() && (goesOnWithoutIt || l.together > 1)
 }
 
-// stalledWithRebalance reports whether the member's stall began with the rebalance in which it went, or after that.
+// stalledWithRebalance reports whether the member's offsets stopped moving only with, or after, the start of the
+// rebalance in which it was dropped. The rebalance may then be why they stopped, rather than a slow batch.
 func (l *loss) stalledWithRebalance() bool {
 	if l.wait.at < 0 {
 		return !l.history.isClassic() && l.measureTimeInRebalance() >= l.stall.Waiting.Length()-watcherInterval-clockSkew
@@ -367,7 +373,9 @@ func (l *loss) formatStall() string {
 	return "about " + say.Seconds((l.stall.Waiting.Length() + watcherInterval).Round(rounding))
 }
 
-// describeStall says what the member's offsets show, or why they show nothing. It is empty where its commits were read.
+// describeStall returns a sentence on what the watcher's samples show of the member's end, such as "the consumer
+// committed until it left", or on why they show nothing. It is empty if __consumer_offsets was read, since that shows
+// the exact commits.
 func (l *loss) describeStall() string {
 	stalled := &l.stall
 
@@ -389,7 +397,8 @@ func (l *loss) describeStall() string {
 	}
 }
 
-// citeStall cites the member's samples. It has no path without them.
+// citeStall cites the watcher's samples that show how the member's offsets moved before its drop. It returns the zero
+// citation if there are no such samples.
 func (l *loss) citeStall() diagnose.Citation {
 	if !l.stall.isSampled {
 		return diagnose.Citation{}

@@ -117,7 +117,8 @@ func (v *podView) noteRestart(l *loss, pod *diagnose.Pod, podPath string) {
 // podGoneAfter is how long a pod may go unseen before it counts as gone.
 const podGoneAfter = 2 * time.Minute
 
-// findTerminationReason is why the container ended last, as scraped with its restart.
+// findTerminationReason returns the reason that Kubernetes gives for a container's last end, such as OOMKilled, or "".
+// It uses only samples from the given restart on, since older ones describe an earlier end.
 func findTerminationReason(pod *diagnose.Pod, container string, restarted time.Time) string {
 	isSetSinceRestart := func(sample diagnose.Sample) bool { return sample.V == 1 && !sample.T.Before(restarted) }
 

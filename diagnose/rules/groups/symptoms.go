@@ -145,7 +145,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	return []facts.Symptom{symptom}
 }
 
-// putFirst returns the consumers with this loss's consumer moved to the front.
+// putFirst returns the lost consumers in a new order, with the one that this loss hit at the front. A finding describes
+// the first of its consumers.
 func (l *loss) putFirst(consumers lossScope) lossScope {
 	i := slices.IndexFunc(consumers, func(other *loss) bool { return keyOfClientOnHost(other.member) == keyOfClientOnHost(l.member) })
 	if i < 0 {
@@ -171,9 +172,9 @@ func (lost lossScope) lookRestarted() bool {
 	return lost.areHarmless() && slices.ContainsFunc(lost, (*loss).committedUntilItLeft) && !slices.ContainsFunc(lost, isNoDeploy)
 }
 
-// listCandidates returns the possible causes of an undecided loss, ordered for a card, which names only the first two.
-// A deploy comes first if the member committed until it left. Otherwise the rebalance timeout moves up to second place
-// if a rebalance was seen to wait for the member.
+// listCandidates returns the possible causes of an undecided loss in the order for a card, which names only the first
+// two. They are ordered by how well they fit, with two exceptions. A deploy comes first if the member committed until
+// it left. Otherwise the rebalance timeout moves up to second place if a rebalance was seen to wait for the member.
 func (l *loss) listCandidates() []diagnose.Alternative {
 	all := l.listAlternatives()
 
@@ -354,8 +355,9 @@ func (f *Membership) findErrorsWithoutLossAt(broker *facts.Broker) (_ facts.Symp
 	return symptom, true
 }
 
-// headlineErrorsAt is the headline for a group whose coordinator rejected requests that may be any group's. It leads with
-// what was measured of the group, and suspects a lost consumer only if the group is unwell.
+// headlineErrorsAt returns the headline for a group whose coordinator answers UNKNOWN_MEMBER_ID, although no lost
+// member was seen. The errors may be any group's. So the headline says that the group looks fine if it is healthy, and
+// otherwise names its lag or says that it may have lost a consumer.
 func (s *groupHistory) headlineErrorsAt(broker *facts.Broker) string {
 	measured := s.facts.HealthOf(facts.OfGroup(s.group.ID))
 	backlog, isBehind := measured.Sign(diagnose.SignBehind)
@@ -370,8 +372,9 @@ func (s *groupHistory) headlineErrorsAt(broker *facts.Broker) string {
 	}
 }
 
-// topicReadersAreKnown reports whether the question is about a topic, and none of its groups at this coordinator
-// can have lost a member unseen. The broker's errors are then another group's.
+// topicReadersAreKnown reports whether the user asked about a topic, and the past members of all the topic's groups at
+// this coordinator are known. None of those groups can then have lost a member unseen, so the broker's
+// UNKNOWN_MEMBER_ID errors must come from a group that doesn't read the topic.
 func (f *Membership) topicReadersAreKnown(broker int32) bool {
 	target := f.Evidence.Target
 	isAboutTopic := target.Topic != "" && target.Group == "" && target.Broker == nil
@@ -413,7 +416,8 @@ func (f *Membership) findErrorSubject(broker *facts.Broker) (string, bool) {
 	}
 }
 
-// coordinatorLostMemberBy says that a group of the coordinator lost or replaced a member by a moment.
+// coordinatorLostMemberBy reports whether any group of the given coordinator may have lost a member before the time by,
+// or has had a static member replaced. Either would explain the broker's UNKNOWN_MEMBER_ID errors.
 func (f *Membership) coordinatorLostMemberBy(broker int32, by time.Time) bool {
 	if slices.ContainsFunc(f.losses[broker], func(lost diagnose.Loss) bool { return lost.After.Before(by) }) {
 		return true
@@ -424,8 +428,8 @@ func (f *Membership) coordinatorLostMemberBy(broker int32, by time.Time) bool {
 	})
 }
 
-// countUnknownMemberErrors counts UNKNOWN_MEMBER_ID on heartbeats and commits in the window, and
-// says which signal has most of them.
+// countUnknownMemberErrors counts a broker's UNKNOWN_MEMBER_ID errors on heartbeats and commits in the window. It also
+// returns which of those counters rose most, for the finding to cite.
 func countUnknownMemberErrors(broker *facts.Broker, f *Membership) (float64, diagnose.Signal) {
 	sum := 0.0
 	most := 0.0
