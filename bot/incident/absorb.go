@@ -18,8 +18,10 @@ func (s State) Absorbs(o State, p Policy, now time.Time) bool {
 	return s.canMerge(o) && !o.hasFiring(isUnexplained)
 }
 
-// Absorb merges incident o into s: it moves o's alerts and pages to s, and closes o. If s had ended, the new alerts
-// start another diagnosis. The effects have no [Decided], because each alert got one when it was delivered to o.
+// Absorb merges incident o into s, when both turn out to be the same trouble: it moves o's alerts and pages to s, and
+// closes o. If s had ended, the new alerts start another diagnosis. It returns both incidents and the actions to carry
+// out, such as Slack edits. Those include no record of how each alert was handled ([Decided]), because each alert got
+// one when it was delivered to o.
 func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects []Effect) {
 	m := p.begin(s, now)
 	m.isRoutine = true

@@ -40,9 +40,9 @@ func (s *State) listAiling() []ailing {
 	return all
 }
 
-// listUnmeasuredAiling returns the subjects in trouble on a card whose diagnosis names a cause, although no check has
-// measured any subject as unwell. The result is what that cause is about, such as "broker 3". It is empty unless the
-// cause's urgency is Act now or Today.
+// listUnmeasuredAiling says what is in trouble when the card's diagnosis names a cause, although no check has measured
+// any group or cluster as unhealthy. It returns what that cause is about, such as "broker 3". The result is empty
+// unless the card's urgency is "Act now" or "Today".
 func (s *State) listUnmeasuredAiling() []ailing {
 	cause := s.cause()
 	if cause.Urgency != diagnose.ActNow && cause.Urgency != diagnose.Today {
@@ -64,8 +64,9 @@ func (s *State) listUnmeasuredAiling() []ailing {
 	return all
 }
 
-// hasRecoveredAlone reports whether the subject of the measurement x has recovered, while its card stays open for other
-// subjects.
+// hasRecoveredAlone reports whether one group, broker or topic has recovered while its card stays open for others. x is
+// that subject's latest measurement. Its page can then end before the incident does. The result is false while the
+// card's trouble keeps coming and going.
 func (s *State) hasRecoveredAlone(x Standing) bool {
 	if !x.HasRecovered() || s.Flapping {
 		return false
@@ -112,8 +113,8 @@ func (s *State) listSubjectsOf(standing Standing) []Subject {
 	return []Subject{cmp.Or(s.findOpener().Subject, s.firstAlert().Subject)}
 }
 
-// findOpener returns the first alert that has fired in the present spell of trouble. It returns the zero Alert if a
-// check noticed that the trouble was back, and no alert has fired for it.
+// findOpener returns the alert that fired first since the incident began or, after a relapse, since the trouble came
+// back. It returns the zero Alert if one of the bot's checks noticed the relapse, and no alert has fired for it.
 func (s *State) findOpener() Alert {
 	for _, alert := range s.Alerts {
 		if alert.Occurrence == s.Occurrence {

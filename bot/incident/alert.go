@@ -51,12 +51,14 @@ type Subject struct {
 	Name string      `json:"name,omitempty"`
 }
 
-// Broker is the subject of a broker id.
+// Broker returns the Subject that names the Kafka broker with the given id as the thing that an alert or incident is
+// about.
 func Broker(id int32) Subject {
 	return Subject{SubjectBroker, strconv.FormatInt(int64(id), 10)}
 }
 
-// String is the form that findings use: "broker 3", "group orders".
+// String names the subject by its kind and name, such as "broker 3" or "group orders", or returns "cluster" for the
+// whole cluster. Findings name their subjects in the same form, so the two can be compared.
 func (s Subject) String() string {
 	if s.Kind == SubjectCluster {
 		return "cluster"
@@ -144,8 +146,9 @@ type Alert struct {
 	Watcher bool `json:"watcher,omitempty"`
 }
 
-// WatcherFingerprint returns the fingerprint for the watcher's report on a subject. Each Slack channel gets its own
-// report.
+// WatcherFingerprint returns the id of an alert that the bot's own background monitoring raises about a group, broker
+// or topic. Such an alert doesn't come from Alertmanager, and so has no fingerprint by which to recognise its repeats.
+// The id includes the Slack channel, because each channel gets its own alert.
 func WatcherFingerprint(cluster, channel string, sub Subject) string {
 	return "watcher " + strconv.Quote(cluster) + " " + channel + " " + sub.String()
 }
@@ -167,10 +170,13 @@ func (a Alert) IsAtAlertmanager() bool { return !a.Grafana && !a.Watcher && !a.L
 // WorstRank is the rank of a critical alert.
 const WorstRank = 3
 
-// Rank orders alerts by severity; the highest is the worst.
+// Rank turns the alert's severity label into a number, so that the worst of several alerts can be picked. Labels such
+// as "critical" rank highest and labels such as "info" lowest. "warning" and unknown labels lie in between.
 func (a Alert) Rank() int { return rankSeverity(a.Severity) }
 
-// LostMembers reports whether the alert is about a group that lost members.
+// LostMembers reports whether the alert names a consumer group and is about that group's membership, that is, its
+// members, rebalances or heartbeats. It is false for a lag alert, and for an alert on a coordinator's counters, which
+// names only a broker.
 func (a Alert) LostMembers() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectGroup
 }
@@ -188,7 +194,9 @@ func (a Alert) findMeasure() measure.Measure {
 	return measure.Of(a.Expression, a.Labels, a.Name)
 }
 
-// rankSeverity orders the severities that rules use.
+// rankSeverity turns the severity label of a Prometheus or Grafana alert into a number, so that alerts can be compared
+// although teams use different labels. Labels such as "critical" and "p1" give 3 ([WorstRank]), labels such as "info"
+// give 1, and "warning" and all unknown labels give 2.
 func rankSeverity(severity string) int {
 	switch severity {
 	case "critical", "crit", "page", "pager", "paging", "emergency", "disaster", "fatal", "alert", "urgent",
@@ -214,12 +222,13 @@ func (s *State) firing() iter.Seq[*Alert] {
 	}
 }
 
-// hasFiring reports whether any firing alert fits.
+// hasFiring reports whether the incident has an alert that is still firing, and for which the function fits returns
+// true.
 func (s *State) hasFiring(fits func(Alert) bool) bool {
 	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && fits(a) })
 }
 
-// Fires reports whether an alert fires in this incident.
+// Fires reports whether the alert with the given Alertmanager fingerprint belongs to this incident and is still firing.
 func (s State) Fires(fingerprint string) bool {
 	return s.hasFiring(func(a Alert) bool { return a.Fingerprint == fingerprint })
 }
@@ -228,14 +237,16 @@ func (s State) Fires(fingerprint string) bool {
 // own watcher are stored as alerts too, and don't count.
 func (s *State) isAlerting() bool { return s.hasFiring(func(a Alert) bool { return !a.Watcher }) }
 
-// hasOnlyOwnAlerts reports whether no alert of the user's fires. Any alert that does fire then comes from the bot's
-// watcher or from the bot's own metrics: see [Alert.IsOwn].
+// hasOnlyOwnAlerts reports whether every alert that fires for the incident merely repeats the bot's own judgement. Such
+// an alert comes from the bot's own watching of the groups, or from a Prometheus rule on the bot's metrics (see
+// [Alert.IsOwn]). The result is also true if no alert fires.
 func (s *State) hasOnlyOwnAlerts() bool {
 	return !s.hasFiring(func(a Alert) bool { return !a.IsOwn() })
 }
 
-// Counts returns how many of the incident's alerts fire, and how many have resolved in the present spell of trouble.
-// The reports of the bot's watcher are counted only on a card that merely lists alerts.
+// Counts returns how many of the incident's alerts fire, and how many have resolved since the trouble began or last
+// came back. The alerts that the bot raises itself by watching the groups are left out, except on a card that only
+// lists unrelated alerts.
 func (s State) Counts() (firing, resolved int) {
 	for _, alert := range s.Alerts {
 		switch {

@@ -98,7 +98,9 @@ func (m *move) noteAlongside(others []Beginning) {
 	state.Alongside = alongside
 }
 
-// sharesWith reports whether two groups have a topic, a host or a client id in common, or followed a similar change.
+// sharesWith reports whether two consumer groups have a topic, a host or a client id in common, or both got into
+// trouble after a similar change, such as a deploy. If two such groups stop together, the bot takes that for one outage
+// rather than chance.
 func (s Standing) sharesWith(other Standing) bool {
 	overlap := func(a, b []string) bool {
 		return slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
@@ -163,7 +165,8 @@ func (s State) HasReleased(sub Subject) bool {
 	return slices.ContainsFunc(s.listAiled(), keepsCardOpen)
 }
 
-// countRebalances returns the highest number of rebalances that any finding on a group has counted.
+// countRebalances returns how often a consumer group has rebalanced, according to a diagnosis. Several findings about
+// the group may each have a count, so the highest one is taken. The result is 0 if none has a count.
 func countRebalances(d diagnose.Diagnosis, group string) (n int) {
 	for _, f := range d.Findings {
 		if count, _ := f.Fact("rebalances"); f.Subject == group {

@@ -55,8 +55,9 @@ func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
 }
 
-// withFirst returns a copy of a diagnosis in which finding i leads. The chart belongs to the former leading finding, so
-// it is dropped if finding i is about another subject.
+// withFirst returns a copy of the diagnosis with finding i moved to the front, which makes it the main finding. The
+// diagnosis's chart was drawn for the former main finding, so the chart is dropped if finding i is about another group,
+// broker or topic.
 func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
 	if d.Findings[i].Subject != d.Primary().Subject {
 		d.Chart = nil
@@ -99,7 +100,9 @@ func (m *move) answerAlerts(diagnosis diagnose.Diagnosis) {
 	}
 }
 
-// isCovered reports whether a diagnosis of a target has looked at a subject.
+// isCovered reports whether a diagnosis that was run for target has examined the group, topic or broker that an alert
+// names (subject). Only then can the diagnosis say whether the alert is explained. For example, a diagnosis of one
+// group covers no other group, while one of the whole cluster covers every broker but no group or topic.
 func isCovered(subject Subject, target diagnose.Target) bool {
 	switch {
 	case subject.isGroup():
@@ -115,8 +118,9 @@ func isCovered(subject Subject, target diagnose.Target) bool {
 	return target.Topic == ""
 }
 
-// mayExplain reports whether a finding can be why an alert fires. The caller passes the alert's measure, which is
-// costly to work out.
+// mayExplain reports whether a finding can be why an alert fires. For example, a finding that a group's consumer was
+// evicted can explain a lag alert on that group. measured is what the alert's rule watches, such as consumer lag or
+// disk space. The caller passes that in because it is costly to work out.
 func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure) bool {
 	isOnSameSubject := finding.Subject == alert.Subject.String()
 	harmsItsSubject := isOnSameSubject && finding.Urgency != diagnose.NothingToDo
@@ -142,9 +146,9 @@ func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure)
 
 func isOfBroker(f diagnose.Finding) bool { return subjects.Parse(f.Subject).Kind == subjects.Broker }
 
-// findsOnlyTheEnd reports whether the top finding of a diagnosis only says that nothing is wrong any more. An alert may
-// still fire then, because its rule looks back some minutes. The result is false if the diagnosis can't explain such an
-// alert, and no recent trouble explains it either.
+// findsOnlyTheEnd reports whether a check's top finding only says that nothing is wrong in Kafka any more. That
+// includes a finding that no cause was found for an alert, since an alert's rule looks back some minutes and so fires
+// on after the trouble. But the result is false if an alert still fires that no recent trouble explains either.
 func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
 	if finding.Class == diagnose.UnexplainedAlert {
 		return !s.hasFiring(func(a Alert) bool { return a.Unexplained })

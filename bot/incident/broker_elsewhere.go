@@ -40,8 +40,9 @@ func (m *move) handOverOutage(diagnosis diagnose.Diagnosis) {
 	}
 }
 
-// noteBrokerElsewhere sets [State.BrokerElsewhere] after a check. The field only changes the card's words, and has no
-// effect on mentions or pages.
+// noteBrokerElsewhere records after a check whether this group's card blames an offline broker for which the team that
+// owns the brokers has its own card. If that has changed, the Slack message is edited. Only the card's words depend on
+// it, not who is mentioned or paged.
 func (m *move) noteBrokerElsewhere() {
 	state := &m.state
 	isCurrent := !state.Kept && state.Gone.IsZero() && !state.hasEnded()

@@ -23,7 +23,8 @@ func isFetchSessionTrouble(f diagnose.Finding) bool {
 	return isAboutFetchSessions(f) && namesTrouble(f)
 }
 
-// isStillFullCache reports whether a finding is a cache that is still too small.
+// isStillFullCache reports whether a finding says that a broker's fetch session cache has too few slots for its
+// clients, and that this trouble isn't over yet.
 func isStillFullCache(f diagnose.Finding) bool {
 	return f.Class.Is(diagnose.FullCache) && !f.IsOver()
 }
@@ -145,8 +146,9 @@ func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits)
 	return len(idle) > 0
 }
 
-// noteDisplacedCache saves the card's diagnosis of a full fetch session cache when a broker's fault or restart takes
-// the headline, so that returnToCache can bring it back.
+// noteDisplacedCache is called before the finding next becomes the card's headline. If the card is about a full fetch
+// session cache, and next is a broker's fault or restart, the diagnosis of the cache is saved, so that the card can
+// return to it once the broker is well. A new finding about fetch sessions discards the saved diagnosis.
 func (s *State) noteDisplacedCache(next diagnose.Finding) {
 	switch {
 	case isAboutFetchSessions(next):
@@ -175,7 +177,9 @@ func (m *move) returnToCache() {
 	}
 }
 
-// listIdleBrokers returns the brokers that are offline, or wait for their partitions after a restart.
+// listIdleBrokers returns the names of the brokers that serve no clients: they are offline, or lead no partitions yet
+// after a restart. The other brokers serve those clients meanwhile, so it can't be judged whether the fetch session
+// caches are large enough.
 func listIdleBrokers(diagnosis diagnose.Diagnosis, t Traits) (idle []string) {
 	for _, id := range slices.Concat(t.Offline, t.Returning) {
 		idle = append(idle, Broker(id).String())

@@ -15,12 +15,14 @@ func isGroup(subject string) bool { return subjects.Parse(subject).Kind == subje
 
 func isOfGroup(f diagnose.Finding) bool { return isGroup(f.Subject) }
 
-// isOtherGroupThan reports whether the subject is a group, and a finding is about another group.
+// isOtherGroupThan reports whether s names one consumer group and the finding is about a different consumer group. It
+// is false if either is about something else, such as a broker.
 func (s Subject) isOtherGroupThan(f diagnose.Finding) bool {
 	return s.isGroup() && isOfGroup(f) && groupOf(f) != s
 }
 
-// isOfUnknownGroup reports whether a finding is about a group that is not among the incident's subjects.
+// isOfUnknownGroup reports whether a finding is about a consumer group that this incident doesn't deal with so far.
+// Such a finding is different trouble from the card's, and may need a card of its own.
 func (s *State) isOfUnknownGroup(f diagnose.Finding) bool {
 	return isOfGroup(f) && !s.About(groupOf(f))
 }
@@ -40,7 +42,9 @@ func isBrokerFaultOrRestart(f diagnose.Finding) bool {
 	return !isOfGroup(f) && (familyOf(f.Class) == diagnose.FamilyBasics || f.Class == diagnose.RestartBurst)
 }
 
-// areBoth reports whether both classes have the nature n, such as [diagnose.Hangs].
+// areBoth reports whether two diagnosed causes have the property n in common. For example, with [diagnose.Hangs] both
+// must be about consumers that stay in the group and commit nothing. The bot uses this to tell another phase of the
+// same trouble from a new cause.
 func areBoth(a, b diagnose.Class, n diagnose.Nature) bool { return a.Is(n) && b.Is(n) }
 
 // togetherWithin is the most time between the stops of two consumer groups that may still be put down to one cause.
@@ -97,7 +101,8 @@ func groupOf(f diagnose.Finding) Subject {
 	return Subject{SubjectGroup, subjects.Parse(f.Subject).Name}
 }
 
-// namesTrouble reports whether a finding names a cause, and doesn't rate it as harmless.
+// namesTrouble reports whether a finding names a cause that somebody may have to act on, such as a session timeout. It
+// is false if the finding is undecided, found nothing, or rates its cause as needing no action.
 func namesTrouble(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Urgency != diagnose.NothingToDo
 }

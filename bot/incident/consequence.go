@@ -36,9 +36,9 @@ func isHang(class diagnose.Class) bool {
 	return class.Is(diagnose.Hangs) || trigger == diagnose.PollInterval || missesRebalance
 }
 
-// markConsequence returns a group's new measurement, corrected for side effects that aren't the group's own trouble. It
-// sets Remedy if the diagnosis only found the restart with which somebody tries to fix the group, and ByBroker if it
-// only found the effects of an outage of brokers.
+// markConsequence returns a group's new measurement of health, corrected for side effects that aren't the group's own
+// trouble. It marks the measurement if the diagnosis only found the restart with which somebody tries to fix the group,
+// or only the effects of an outage of brokers.
 //
 // A group that an outage holds up then counts as unknown instead of unwell. A restarted group counts as unwell only if
 // its offsets show trouble, or its members keep being evicted.
@@ -86,9 +86,10 @@ func (m *move) markConsequence(standing Standing) Standing {
 	return standing
 }
 
-// recallAfterEnd returns the subject's last stored measurement, with which a check after the recovery is compared to
-// detect a relapse. Its field Evicted is set to no earlier than a minute before the recovery. Otherwise a member that
-// left long ago would look like a new eviction, if a diagnosis only now decides that it was evicted.
+// recallAfterEnd returns the last stored health of a group or other subject whose trouble is over. A later check is
+// compared with the result to detect a relapse, such as a newer eviction. The time of the last eviction in the result
+// is moved up to at least a minute before the recovery. Otherwise a member that left long ago would look like a new
+// eviction, if a diagnosis only now decides that it was evicted.
 func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
 	known := s.standingOf(cluster, sub)
 	known.Evicted = moment.Later(s.recoveredAt().Add(-time.Minute), known.Evicted)
@@ -313,8 +314,9 @@ func (s *State) isOutlastedBy(finding diagnose.Finding, standing Standing) bool 
 	return isGroupsOwn && needsOwnSteps(s.cause(), finding, standing)
 }
 
-// Advised returns the diagnosis whose playbook steps the card shows, or nil before the first verdict. That is the
-// diagnosis which named the card's cause, unless the steps for that cause no longer help: see [State.Present].
+// Advised returns the diagnosis whose playbook steps the card shows, or nil if the card has no diagnosis yet. Normally
+// that is the diagnosis which named the cause in the headline. If the steps for that cause no longer help, as when a
+// restart after an eviction has left the group without consumers, it is the latest diagnosis instead.
 func (s State) Advised() *diagnose.Diagnosis { return cmp.Or(s.Present, s.Diagnosis) }
 
 func (s *State) advisedClass() diagnose.Class {
@@ -335,9 +337,10 @@ func (s State) IsCatchingUp() bool {
 	return showsEarlierCause && readsAgain && !isAboutEviction && !isAboutNextStall
 }
 
-// Knows reports whether a new diagnosis of a group that was in trouble on this card shows no further trouble. That is
-// so if the group is healthy and has had no new eviction. While the card is open, it is also so if the diagnosis only
-// finds the restart with which somebody tries to fix the group.
+// Knows reports whether a diagnosis of a consumer group that was in trouble on this card adds no trouble to what the
+// card has shown, so that a later alert on the group needs no card of its own. That is so if the group is healthy and
+// has had no new eviction. While the card is open, it is also so if the diagnosis only finds the restart with which
+// somebody tries to fix the group.
 func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	group := Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)

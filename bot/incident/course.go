@@ -107,9 +107,9 @@ type Figures struct {
 	Lag     int64     `json:"lag"`
 }
 
-// recordStanding stores what a check has measured of a subject's health in [State.Standings], in place of the previous
-// measurement. It asks for an edit if the card would now read differently. The returned value also has the subject's
-// history in its field Course.
+// recordStanding stores what a check has measured of the health of a group, broker or topic, in place of the previous
+// measurement. It asks for an edit of the card in Slack if the card would now read differently. It returns the
+// measurement with the history of the trouble added, such as when it began and the highest lag so far.
 func (m *move) recordStanding(standing Standing) Standing {
 	state := &m.state
 	before := state.standingOf(standing.Cluster, standing.Subject)
@@ -245,14 +245,17 @@ func (s *Standing) followBacklog(before Standing) {
 	}
 }
 
-// markPending makes the subject's health unknown until a later check can tell.
+// markPending records that this check came too early to tell whether a group or broker is healthy, as when a group has
+// paused too briefly to count as stalled. The health becomes unknown, and is flagged as something that a later check
+// will settle.
 func (s *Standing) markPending() {
 	s.State = diagnose.HealthUnknown
 	s.Pending = true
 }
 
-// noteTrouble adds this measurement to the subject's history (Course): whether the subject has been in trouble or Act
-// now, since when, and the highest lag and waiting time so far.
+// noteTrouble adds this check's result to what is remembered of a group's or broker's trouble: whether and since when
+// it has been in trouble, whether it has had the highest urgency, "Act now", and the highest lag and longest wait of
+// its records so far. before is the previous check's result. If that showed a recovery, the peaks stay as they are.
 func (s *Standing) noteTrouble(before Standing) {
 	course := &s.Course
 	if !course.Ailed && s.showsTrouble(before) {
@@ -329,9 +332,9 @@ func (s Standing) goesOnCatchingUp(before Standing) bool {
 	return wasCatchingUp && isOnlyBehind && hasShrunk
 }
 
-// findBeginning estimates when the trouble began for a group that hasn't stopped consuming. An eviction's trouble began
-// at least a session timeout before the eviction. Growing lag has no date, and is taken to have begun catchUpWindow
-// ago.
+// findBeginning estimates when the trouble began for a group that is unwell but hasn't stopped consuming. After an
+// eviction, that is one session timeout before the eviction, and one interval between evictions earlier still if they
+// repeat. Growing lag has no date, and is taken to have begun 5 minutes ago (catchUpWindow).
 func (s *Standing) findBeginning() time.Time {
 	if s.Evicted.IsZero() {
 		return cmp.Or(s.Sign.Since, s.At.Add(-catchUpWindow))
@@ -427,9 +430,9 @@ func (s *Standing) holdUrgency(before Standing) {
 	}
 }
 
-// hasOutlastedOutage reports whether a group has been consuming without trouble for long enough that its card needn't
-// be Act now any more. Normally that takes calmAfterEviction. If the group's records are still late, it must also have
-// consumed for as long as its last stop lasted.
+// hasOutlastedOutage reports whether a group that had stopped or had an eviction has since been consuming for long
+// enough that its card can lose the top urgency, "Act now". Normally that takes two minutes (calmAfterEviction). If the
+// group's records are still late, it must also have consumed for as long as its last stop lasted.
 func (s *Standing) hasOutlastedOutage() bool {
 	if len(s.Traits.Offsets) == 0 || !s.keepsUp() || s.IsUrgent() {
 		return false
@@ -453,7 +456,9 @@ const shortestRecovery = 55 * time.Second
 // If the consumer hangs again, the stall takes that long to show.
 const calmAfterEviction = 2 * time.Minute
 
-// countWells counts the healthy measurements in a row. Two of them are a recovery: see [Standing.HasRecovered].
+// countWells updates the count of checks in a row that have found the group or broker healthy. Two such checks are a
+// recovery: see [Standing.HasRecovered]. A check doesn't count if it comes within two minutes of an eviction, or within
+// 55 seconds of the first healthy check. before is the measurement of the previous check.
 func (s *Standing) countWells(before Standing) {
 	course := &s.Course
 	if s.State == diagnose.Unwell {

@@ -63,8 +63,9 @@ func (m *move) findAlert(fingerprint string) int {
 	return slices.IndexFunc(m.state.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
 }
 
-// applyAlert adds an alert to the incident or updates it, and returns what became of it. ifNew is the decision for an
-// alert that is added.
+// applyAlert takes one delivered alert into the incident. It updates an alert that the incident has, and adds a new
+// one, unless that is already resolved or the incident has too many alerts. It returns what became of the alert and
+// why, such as that it was dropped as over the limit. ifNew is what to return for an alert that is added.
 func (m *move) applyAlert(placed Placed, ifNew Decision, changes *alertChanges) (Decision, Reason) {
 	state := &m.state
 
@@ -153,7 +154,9 @@ func (m *move) updateAlert(i int, delivered Alert, changes *alertChanges) (Decis
 	return Ended, WhyKnown
 }
 
-// repeatAlert updates a firing alert that was delivered as firing again.
+// repeatAlert handles another delivery of an alert that is already firing on the card, as at Alertmanager's
+// repeat_interval. It updates the stored alert's summary and the time when it was last seen. The result tells such a
+// repeat from a duplicate, which another Alertmanager replica or a retry sends within 30 s.
 func (m *move) repeatAlert(known *Alert, delivered Alert, changes *alertChanges) (Decision, Reason) {
 	isDuplicate := !changes.repeat && m.now.Sub(known.LastSeen) < resentWithin
 	known.LastSeen = m.now
@@ -258,7 +261,8 @@ func (e MovedOut) apply(m *move) {
 	m.requestEdit()
 }
 
-// ignoreAlerts records that alerts for a closed incident were ignored.
+// ignoreAlerts handles alerts that are delivered to an incident that is already closed. The card stays as it is, and
+// each alert is only recorded as ignored for that reason. Other kinds of events are dropped.
 func (m *move) ignoreAlerts(e Event) {
 	if d, ok := e.(Delivered); ok {
 		for _, a := range d.Alerts {

@@ -79,8 +79,9 @@ func (e Dismissed) apply(m *move) {
 	m.reply(Say{Line: LineDismissed, Dismissal: &dismissal})
 }
 
-// hasOthersAiling reports whether the card has had trouble with anything besides the group that a command to close the
-// card names. Closing the whole card would then hide that other trouble.
+// hasOthersAiling reports whether the card has had trouble with anything besides the consumer group that a person's
+// command names. For example, somebody tells the bot to ignore group A, but group B on the same card has stalled too.
+// Closing the whole card would then hide B's trouble.
 func (s *State) hasOthersAiling(command Dismissal) bool {
 	group := Subject{SubjectGroup, command.Group}
 	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != group })

@@ -69,12 +69,14 @@ type Done struct {
 	LastStopped time.Time `json:"last_stopped,omitzero"`
 }
 
-// Pending reports whether it is still unknown if the step has worked.
+// Pending reports whether the bot has yet to judge if a playbook step that somebody marked as done in Slack has helped.
+// It is false for a step that has no waiting time for its effect.
 func (d Done) Pending() bool { return d.Wait > 0 && d.Judged.IsZero() }
 
 func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrence }
 
-// DoneSteps returns the ids of the steps of the card's playbook that were done or skipped in this occurrence.
+// DoneSteps returns the ids of the steps in the card's playbook that people have marked as done or skipped during the
+// present spell of trouble. A step is left out if its answer was taken back, or if it has to be done again.
 func (s State) DoneSteps() []string {
 	var ids []string
 	for _, step := range slices.Concat(s.Done, s.Skipped) {
@@ -115,8 +117,9 @@ func (s *State) survivesNewClass(step Done) bool {
 	return isAboutLoss && step.Subject == s.Lead && step.At.After(lost)
 }
 
-// fellShort reports whether somebody has raised the slots of a full fetch session cache for this step, but not by
-// enough: the step was judged to have failed. The card then advises the step again.
+// fellShort reports whether a playbook step that somebody marked as done was too small a fix for a broker's full fetch
+// session cache: max.incremental.fetch.session.cache.slots was raised, but a later check found that the step hadn't
+// helped. The card then advises the step again.
 func (s *State) fellShort(d Done) bool {
 	hasFailed := !d.Judged.IsZero() && !d.Worked && !d.Uncredited
 	return hasFailed && d.Class.Is(diagnose.FullCache) && s.Fix.ChangesSetting()
@@ -205,7 +208,10 @@ func (m *move) checkSteps(e Examined) {
 	}
 }
 
-// judgeStepIfDue judges a pending step once its subject is better, or once it is clear that the step wasn't enough.
+// judgeStepIfDue decides whether a playbook step that somebody has marked as done, such as restarting the consumers,
+// has helped. It decides only once the group or broker is better, or once the step clearly wasn't enough, for example
+// because the step's waiting time is over and the trouble goes on. The result is stored in step for the card. A step
+// that wasn't enough also gets a reply in the Slack thread.
 func (m *move) judgeStepIfDue(step *Done, e Examined) {
 	state := &m.state
 	diagnosis := e.Diagnosis
@@ -252,8 +258,9 @@ func (m *move) judgeStepIfDue(step *Done, e Examined) {
 	}
 }
 
-// isBetterSince reports whether a subject has improved after a step that was done at the given time. It has if it is
-// healthy now, or if it is a group that has begun to consume again since then and is no longer Act now.
+// isBetterSince reports whether a group or cluster has improved since somebody carried out a playbook step at the given
+// time. It has if it is healthy now. A group has also improved if it has begun to consume again since then, and no
+// longer has the highest urgency, Act now.
 func (s Standing) isBetterSince(at time.Time) bool {
 	switch {
 	case !s.Course.Ailed: // its health was never measured to be bad, so nothing speaks against it
@@ -278,8 +285,9 @@ func (s Standing) isUnsettledSince(at time.Time) bool {
 	return isUnmeasured || awaitsEviction
 }
 
-// CheckBy returns the earliest time at which a done step's waiting time ends, so that a check has to judge the step. It
-// is zero if no step waits.
+// CheckBy returns when the bot next has to check whether a playbook step has helped. After somebody marks a step as
+// done in Slack, the step gets a waiting time to take effect, and CheckBy returns the earliest end of such a wait. It
+// is zero if no step awaits its result.
 func (s State) CheckBy() (at time.Time) {
 	for _, x := range s.Done {
 		if x.Pending() {

@@ -21,11 +21,12 @@ func FindAskingStep(id string) string {
 
 func (d Done) isChoice() bool { return FindAskingStep(d.Step) != d.Step }
 
-// isClue reports whether the answer is about a consumer's log and can change the diagnosis, so that a check has to
-// follow it at once.
+// isClue reports whether a person's answer to a playbook question says what a consumer's log shows, such as a poll
+// timeout. Such an answer can change the diagnosis, so a check has to follow at once. "Can't tell" doesn't count.
 func (d Done) isClue() bool { return eviction.ReadLogSign(d.toGiven(d.Loss)) != "" }
 
-// Answers returns the answers that hold for the card's playbook, by the id of the step that asked.
+// Answers returns what people have answered in Slack to the questions of the playbook that the card now shows, keyed by
+// the id of the step that asked. Answers that were withdrawn, or were about other trouble, are left out.
 func (s State) Answers() map[string]diagnose.Answer {
 	answers := map[string]diagnose.Answer{}
 	for _, d := range s.Done {
@@ -76,7 +77,9 @@ func (s *State) isCarried(i int) bool {
 	return !s.isSuperseded(i) && eviction.Repeats(s.describeShownLoss(), answer.Loss)
 }
 
-// isSuperseded reports whether somebody has answered the question of Done[i] again later, about the same consumer.
+// isSuperseded reports whether a person's answer to a playbook question, stored at s.Done[i], is out of date because
+// somebody answered the same question about the same consumer again later. The later answer then counts as evidence in
+// its place.
 func (s *State) isSuperseded(i int) bool {
 	answer := s.Done[i]
 
@@ -134,8 +137,9 @@ func (d Done) toGiven(about diagnose.EarlierLoss) diagnose.GivenAnswer {
 	return diagnose.GivenAnswer{Step: d.Step, Answer: d.Answer, Found: d.Found, At: d.At, About: about}
 }
 
-// LastAnswer returns the newest answer to a playbook question that still applies to the card, be it about the present
-// trouble or about an earlier loss of the same kind.
+// LastAnswer returns the newest answer that a person has given in Slack to a playbook question, such as what the
+// consumer's log shows, and that still applies to the card. An answer about an earlier lost member applies too, if the
+// present member was lost in the same way.
 func (s State) LastAnswer() (_ Done, found bool) {
 	if i := s.findLastAnswer(); i >= 0 {
 		return s.Done[i], true
@@ -191,7 +195,9 @@ func (m *move) noteQuestion(asked Question) {
 	m.state.Questions = keepLast(others, asked, maxQuestions)
 }
 
-// FindOpenQuestion returns a question that the card has asked in this occurrence, unless it has an answer.
+// FindOpenQuestion returns the question that the card has asked in the given playbook step, such as what a consumer's
+// log says, so that a late click on an answer is still accepted. found is false if the card hasn't asked that question
+// since the trouble last began, or if somebody has answered or skipped it since then.
 func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
 	isAnswered := slices.ContainsFunc(slices.Concat(s.Done, s.Skipped), func(done Done) bool {
 		return FindAskingStep(done.Step) == step && s.isOfOccurrence(done) && done.WithdrawnBy == ""
@@ -205,9 +211,9 @@ func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
 	return s.Questions[i], true
 }
 
-// followsAnswer reports whether a new finding changes the cause of the card's eviction only because somebody has
-// answered a playbook question, or has taken an answer back. The change then needs no reply in the thread. before and
-// standing are the group's measurements at the previous check and at this one.
+// followsAnswer reports whether a new finding names another cause for the eviction on the card only because a person
+// has answered a playbook's question in Slack, or has taken an answer back. The bot then needn't announce the new cause
+// in the thread. before and standing are the group's measurements at the previous check and at this one.
 func followsAnswer(cause, finding diagnose.Finding, before, standing Standing) bool {
 	restsOnAnswer := before.Evictions.Basis == diagnose.BasisAnswer || standing.Evictions.Basis == diagnose.BasisAnswer
 	isSameLoss := cause.Subject == finding.Subject && eviction.IsSameLoss(eviction.Describe(cause), eviction.Describe(finding))

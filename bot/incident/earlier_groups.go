@@ -50,7 +50,8 @@ func compareByRecovery(a, b diagnose.EarlierGroup) int {
 	return b.Recovered.Compare(a.Recovered)
 }
 
-// ListAbout returns the incidents that are about a subject.
+// ListAbout returns the indexed incidents that concern the given consumer group, broker, topic or other subject in this
+// cluster. The bot uses them to recall what it already knows about a group when it diagnoses that group.
 func (b *Index) ListAbout(cluster string, sub Subject) []State {
 	var states []State
 	for _, id := range b.bySubject[subjectKey{cluster, sub}] {
@@ -117,7 +118,9 @@ func (s State) RecallOthers() (groups []diagnose.EarlierGroup) {
 	return groups
 }
 
-// listRestartsDone returns when people pressed Done on steps that restart consumers, in the last hour.
+// listRestartsDone returns the times in the last hour at which somebody pressed the Done button in Slack on a playbook
+// step that stops or restarts consumers. The next diagnosis uses them to recognise a consumer's restart as somebody's
+// attempt at a fix.
 func (s *State) listRestartsDone() (pressed []time.Time) {
 	for _, step := range s.Done {
 		if (step.StopsConsumers || step.Restarts) && s.LastLook.Sub(step.At) < relapseWithin {

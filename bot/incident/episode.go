@@ -45,8 +45,10 @@ func (s *State) isCutOffFromGroup() bool {
 	return health == "" || health == diagnose.HealthUnknown
 }
 
-// followHealth runs after each check, and declares the trouble over once every subject that was unwell has recovered.
-// It also decides whether the incident still counts as flapping, and whether a fix has been shown to work.
+// followHealth runs after each check, and declares the trouble over once every group, broker or topic that was unwell
+// has recovered. It then ends the alerts that the bot raised itself, and asks for the card to be edited. It also
+// decides whether the trouble still counts as coming and going (flapping), and whether a raised setting or a redeploy
+// has been shown to work.
 func (m *move) followHealth(e Examined) {
 	state := &m.state
 	lead := state.LeadStanding()
@@ -111,7 +113,9 @@ func (m *move) endWatcherAlerts() {
 	}
 }
 
-// replyOverIfInvolved replies once that the trouble is over, if people were mentioned or have acted.
+// replyOverIfInvolved posts a reply in the card's Slack thread that the trouble is over, at most once. It does so only
+// if people were mentioned or have acted on the card, as by acknowledging it. Most cards that merely list unrelated
+// alerts get the reply in any case.
 func (m *move) replyOverIfInvolved() {
 	state := &m.state
 	isAwaited := state.isInvolved() || (state.Gathers() && state.Kind != KindEarlier)
@@ -153,7 +157,8 @@ func (m *move) wakeForAlert(alert Alert) {
 // check has yet told whether the trouble is back.
 func (s *State) hasUndiagnosedAlert() bool { return s.Waking && s.isAlerting() }
 
-// reopenUndiagnosed treats an alert after the end as a relapse although there is no diagnosis, and replies that the
+// reopenUndiagnosed reopens an ended incident whose alert fires again, when no diagnosis can tell whether the trouble
+// is really back, as after a failed check. It counts the alert as a relapse, and replies in the Slack thread that the
 // alert fires again.
 func (m *move) reopenUndiagnosed() {
 	m.reopen(true)
@@ -201,9 +206,10 @@ func (m *move) reopen(isRelapse bool) {
 	state.Known.Outages = nil
 }
 
-// beginOccurrence resets the state when trouble comes back after a recovery. Two things are kept from previous. The
-// count of quick relapses is needed to recognise flapping. The time of each group's last eviction is needed so that an
-// old eviction doesn't count as new.
+// beginOccurrence resets the incident's state when its trouble comes back after a recovery, such as a group that stalls
+// again. From previous, the state before the relapse, it keeps the count of quick relapses, which shows when trouble
+// keeps coming and going. It also keeps the time of each group's last eviction, so that an old eviction doesn't count
+// as new.
 func (m *move) beginOccurrence(previous *State, isQuickRelapse bool) {
 	state := &m.state
 	state.forget(oneOccurrence)

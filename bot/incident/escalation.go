@@ -25,9 +25,10 @@ func (e PageSilenced) apply(m *move) {
 // into a new group and the pager rings again.
 func (s *State) escalatePast(page Page) { s.Escalation = max(s.Escalation, page.Escalation+1) }
 
-// escalatePastSilencedEnds makes sure that a relapse rings after a page has ended under a silence. Alertmanager sends
-// no end while it is silenced, so its notification log may still have the page as firing. It would take a new page with
-// the same labels for a repeat.
+// escalatePastSilencedEnds makes sure that the pager rings again if trouble returns after an earlier page ended during
+// an Alertmanager silence. Alertmanager sends no "resolved" while silenced, so its notification log may still have that
+// page as firing, and it would take a new page with the same labels for a repeat. So further pages get a higher value
+// of the label "escalation".
 func (s *State) escalatePastSilencedEnds() {
 	for _, page := range s.Pages {
 		if !page.Ended.IsZero() && page.SilencedUntil.After(page.Ended) {
@@ -36,9 +37,10 @@ func (s *State) escalatePastSilencedEnds() {
 	}
 }
 
-// escalatePages adds a second page for each silenced outage that has got worse, so that the pager rings again.
-// Alertmanager has already sent a notification for the first page, and wouldn't send another. The first page keeps
-// firing, because its end would read as a recovery.
+// escalatePages makes the pager ring again when an outage gets worse after somebody has silenced it. The bot pages by
+// posting an alert to Alertmanager, which has already sent a notification for that alert and wouldn't send another. So
+// a second alert is added, with a higher "escalation" label. The first alert keeps firing, because its end would read
+// as a recovery.
 func (m *move) escalatePages() {
 	state := &m.state
 

@@ -36,8 +36,9 @@ func extentOf(sign diagnose.Sign) Extent {
 // take a record.
 const restartWithin = 150 * time.Second
 
-// followExtent updates how much of a stopped group stands still. A change counts only once it has lasted for
-// restartWithin, so that a restart of the consumers doesn't look like a growing outage.
+// followExtent records after a check how much of a stopped group stands still: some partitions, all of them, or the
+// group has no consumers left. A change counts only once it has lasted for 150 s (restartWithin), so that a restart of
+// the consumers doesn't look like a growing outage.
 func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	seen := extentOf(s)
 	if seen != c.LastExtent {
@@ -53,8 +54,9 @@ func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	}
 }
 
-// isChangingExtent reports whether more or less of a stopped group stands still than before, and it is too early to
-// tell whether that is only a restart.
+// isChangingExtent reports whether a stopped group has just changed between having some partitions stalled, all of them
+// stalled, and no consumer left. A restart of the consumers causes such a change briefly too, so the bot checks again
+// soon, and accepts the change only once it has lasted.
 func (s Standing) isChangingExtent() bool { return s.HasStopped() && !s.Course.ExtentChanging.IsZero() }
 
 // shownWithin is how long the card may take to show that more of a group's partitions have stopped. People who were

@@ -37,7 +37,9 @@ func (f Fix) ChangesSetting() bool {
 	return f.Was != "" && now > was
 }
 
-// isPending reports whether a change was seen, and isn't confirmed yet to have worked.
+// isPending reports whether somebody has raised the setting that the card advises, or redeployed the consumers, and the
+// bot hasn't yet confirmed that this worked. A fix is confirmed once the fault has stayed away for longer than it used
+// to take to come back.
 func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
 // redeployShowsWithin is how long checks go on after a group has recovered from repeated evictions, so that they can
@@ -53,7 +55,9 @@ func (s *State) awaitsFix() bool {
 	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < redeployShowsWithin)
 }
 
-// followFix records the advised change, and confirms it once the fault has stayed away.
+// followFix notices after a check whether somebody has applied a fix, such as raising the setting that the playbook
+// advises or redeploying the consumers. Once the fault has then stayed away for longer than it used to take to come
+// back, followFix marks the fix as confirmed on the card.
 func (m *move) followFix(e Examined) {
 	state := &m.state
 	if !state.Ailed() || !state.Fix.At.IsZero() {
@@ -93,8 +97,9 @@ func (m *move) isFreeOfTrouble(diagnosis diagnose.Diagnosis) bool {
 	return !hasOtherCard && !isInDoubt && !current.hasEvictionSince(lead)
 }
 
-// noteAdvisedChange updates [State.Fix] after a check. It records the value that the advised setting had during the
-// trouble, the value that it has now, and when the consumers were last redeployed.
+// noteAdvisedChange watches whether somebody has applied the card's advice, such as raising max.poll.interval.ms or
+// redeploying the consumers. After a check, it stores in [State.Fix] the value that the advised setting had during the
+// trouble, the value that it has now, and the time of the redeploy that ended the group's repeated evictions.
 func (m *move) noteAdvisedChange() {
 	fix := &m.state.Fix
 	cause := m.state.cause()
@@ -123,8 +128,10 @@ func (m *move) noteAdvisedChange() {
 	}
 }
 
-// confirmFix records that the advised change has worked, and settles the done steps that still await their result. It
-// says so in the thread, unless a reply has already announced the end of the trouble.
+// confirmFix handles a check which shows that a change that the bot had advised, such as a higher timeout, has ended
+// the trouble. It records that success for the card. Playbook steps that people had marked as done, and whose result
+// was still open, count as having worked, unless the check saw no sign of them. The bot says in the thread that the
+// trouble is fixed, unless a reply has already announced its end.
 func (m *move) confirmFix(e Examined) {
 	state := &m.state
 
@@ -172,7 +179,8 @@ func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
 	return slices.ContainsFunc(changes, isDeploy) || slices.ContainsFunc(s.Done, isChange)
 }
 
-// findRuledOut returns the observation by which a diagnosis rules a class out, if it does.
+// findRuledOut returns the observation, in words, by which a diagnosis excludes the cause c, or "" if the diagnosis
+// doesn't exclude it. After somebody has applied a fix, the bot keeps those words as evidence that the cause is gone.
 func findRuledOut(d diagnose.Diagnosis, c diagnose.Class) string {
 	if i := slices.IndexFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == c }); i >= 0 {
 		return d.RuledOut[i].Because
@@ -191,9 +199,10 @@ func (s *State) hasFaultStayedAway(now time.Time) bool {
 	return true
 }
 
-// provesFix reports whether one subject has been healthy for so long that the fix must have worked. If a redeploy ended
-// repeated evictions, the time counts from that redeploy. If a setting was raised, the time counts from the recovery. A
-// raised setting proves nothing if several groups on the card had stopped, because only one group has it.
+// provesFix reports whether one group or cluster has been healthy for so long that its fault would have come back by
+// now if the fix hadn't worked. If a redeploy ended repeated evictions, the time counts from that redeploy. If a
+// setting was raised, the time counts from the recovery. A raised setting proves nothing if several groups on the card
+// had stopped, because only one group has it.
 func (s *State) provesFix(standing Standing, now time.Time) bool {
 	if standing.Retired || standing.Sign.Kind == diagnose.SignBetweenRuns {
 		return false

@@ -102,8 +102,10 @@ func (f Flaps) resemble(cause diagnose.Class, extent Extent, lasted time.Duratio
 	return !hasOtherCause && !stopsMore && !lastsLonger
 }
 
-// reviewFlapping ends the flapping when the present trouble differs from the earlier flaps, or has lasted for
-// flappingEndsAfter. The incident then mentions and pages people like any other.
+// reviewFlapping checks an incident whose trouble keeps coming and going (flapping), and which has therefore stopped
+// alarming people at each return. If the present outage differs from the earlier short ones, or the trouble has lasted
+// for 30 minutes (flappingEndsAfter), the incident no longer counts as flapping. It then mentions and pages people like
+// any other.
 func (m *move) reviewFlapping() {
 	state := &m.state
 	if !state.Flapping {
@@ -138,9 +140,9 @@ func (m *move) reviewFlapping() {
 	}
 }
 
-// noteLull records in [State.Lull] when all subjects of a flapping card have become healthy again. The value stays
-// until a check finds trouble, even if checks in between can't measure anything, so that the next trouble counts as a
-// relapse.
+// noteLull handles a card that stays open because its trouble keeps coming back. When everything on that card is
+// healthy again, it stores the time and asks for the Slack message to be updated. The time stays until a check finds
+// trouble, even if checks in between can't measure anything, so that the next trouble counts as a new relapse.
 func (m *move) noteLull() {
 	state := &m.state
 	if state.Lull.IsZero() && state.IsAiling() && state.IsBetweenFlaps() {
@@ -169,8 +171,8 @@ func (s State) CountTimes() int {
 	return s.Occurrence + s.Flaps.Further
 }
 
-// IsBetweenFlaps reports whether the incident is flapping and its subjects are healthy at the moment. The card stays
-// open only because the trouble is expected back.
+// IsBetweenFlaps reports whether the incident's trouble keeps coming and going (flapping), and its groups or brokers
+// are healthy at the moment. The card stays open only because the trouble is expected back.
 func (s State) IsBetweenFlaps() bool {
 	isUnrecovered := func(x Standing) bool { return !x.HasRecovered() }
 	isUnwell := func(x Standing) bool { return x.State == diagnose.Unwell }

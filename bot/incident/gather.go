@@ -42,16 +42,18 @@ func (s State) Gathers() bool {
 	return slices.Contains([]Kind{KindUnknownCluster, KindRest, KindEarlier, KindSelf, KindTest}, s.Kind)
 }
 
-// Gathering returns the incident of the given kind that currently lists a channel's alerts, if one was opened within
-// gatherFor.
+// Gathering returns the incident whose card lists the alerts of this kind that get no thread of their own in a Slack
+// channel, for example because too many threads are open. It returns false unless such a card was opened within the
+// last hour. Slack notifies nobody of an edit, so later alerts are listed in a new message.
 func (b *Index) Gathering(channel string, kind Kind, now time.Time) (State, bool) {
 	return b.findAbout("", Subject{SubjectChannel, channel}, func(s State) bool {
 		return s.Kind == kind && now.Sub(s.Opened) < gatherFor
 	})
 }
 
-// Threads counts the incidents that have a Slack thread of their own. open counts all that aren't closed, and young
-// counts only those that were opened after the given time.
+// Threads counts the incidents that have a Slack thread of their own, so that the bot can limit how many threads it
+// opens in a storm of alerts. open counts all that aren't closed, and young counts only those that were opened after
+// the given time.
 func (b *Index) Threads(after time.Time) (open, young int) {
 	for _, state := range b.byID {
 		if state.Gathers() {
@@ -67,7 +69,8 @@ func (b *Index) Threads(after time.Time) (open, young int) {
 	return open, young
 }
 
-// Ended returns the resolved incident whose end is longest ago, among those that have a Slack thread of their own.
+// Ended returns the incident that was resolved longest ago, among those that have a Slack thread of their own, or false
+// if there is none. When the limit on open incidents is reached, the bot closes that one to make room for a new thread.
 func (b *Index) Ended() (State, bool) {
 	over := slices.DeleteFunc(b.All(), func(s State) bool { return !s.isOver() || s.Gathers() })
 	if len(over) == 0 {

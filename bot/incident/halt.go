@@ -30,8 +30,10 @@ type Halt struct {
 
 func (h Halt) isActive() bool { return h.Kind != "" }
 
-// follow compares a new measurement of the group with the offsets at which it stopped, and returns the updated record
-// of the stop. It returns the zero Halt once the group has made real progress.
+// follow decides after each check whether a group that had stopped consuming still counts as stopped. A Halt holds the
+// committed offsets at which the group stopped, and follow compares the newly measured offsets with those. It returns
+// the zero Halt once the group has made real progress, which takes more than one committed record, and otherwise the
+// updated Halt.
 func (h Halt) follow(standing Standing) Halt {
 	traits := standing.Traits
 
@@ -70,8 +72,9 @@ func (h Halt) follow(standing Standing) Halt {
 }
 
 // isEndedByHealth reports whether a group that had stopped consumes again. It is used when the group's offsets can't be
-// compared with those at the stop, as while a partition has no leader. The diagnosis must then find the group well, or
-// merely lagging once catchUpWindow has passed, by when a new stall would have shown.
+// compared with those at the stop, as while a partition has no leader. The latest check (standing) must then find the
+// group healthy. A group that merely lags counts too once 5 minutes (catchUpWindow) have passed since the stop, by when
+// a new stall would have shown.
 func (h Halt) isEndedByHealth(standing Standing) bool {
 	hasNotRun := standing.Sign.Kind == diagnose.SignBetweenRuns && standing.Sign.Since.Before(h.At)
 	isWell := standing.State == diagnose.Well && !hasNotRun

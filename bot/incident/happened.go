@@ -140,7 +140,9 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	return entries
 }
 
-// findInputEntry returns the entry for a person's note, log or skipped step, if the incident took it.
+// findInputEntry returns the entry for the incident's history if the event e is a person adding a note, pasting a log
+// or skipping a playbook step. was and now are the incident before and after e. The result is false for any other
+// event, and if the incident ignored the input, as a closed incident ignores a note.
 func findInputEntry(was, now State, e Event) (Entry, bool) {
 	switch e := e.(type) {
 	case Noted:
@@ -172,7 +174,9 @@ var entryOfLine = map[Line]func(Say) Entry{
 	LineUnmuted:    func(s Say) Entry { return Entry{What: WasUnmuted, By: s.By} },
 }
 
-// listChangedAlerts lists alerts that began or ended, each at its own time.
+// listChangedAlerts compares an incident before an event (was) and after it (now), and returns entries for the
+// incident's history about the alerts that began or stopped firing. The entries are dated by the alerts' own start or
+// end. Alerts that the bot's own watcher raised are left out.
 func listChangedAlerts(was, now State, at time.Time) []Entry {
 	fired := map[string]bool{}
 	for _, a := range was.Alerts {
@@ -194,7 +198,9 @@ func listChangedAlerts(was, now State, at time.Time) []Entry {
 	return append(out, listAlertEntries(AlertEnded, ended, func(a Alert) time.Time { return a.EndsAt }, at)...)
 }
 
-// listAlertEntries makes an entry for each of the maxListed most severe alerts. The last entry counts the rest.
+// listAlertEntries makes the entries in an incident's timeline for alerts that began, or ended, at once. Each of the
+// ten (maxListed) most severe alerts gets an entry, and the last entry says how many more there were. when returns an
+// alert's time, and at is used if that time is zero.
 func listAlertEntries(what Happening, alerts []Alert, when func(Alert) time.Time, at time.Time) []Entry {
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
 

@@ -25,7 +25,8 @@ type subjectKey struct {
 	subject Subject
 }
 
-// NewIndex returns an empty index.
+// NewIndex returns an empty Index, the in-memory collection of incidents that finds the incident to which an incoming
+// alert belongs.
 func NewIndex(p Policy) *Index {
 	return &Index{
 		policy:        p,
@@ -35,7 +36,9 @@ func NewIndex(p Policy) *Index {
 	}
 }
 
-// Put adds or replaces an incident. A closed one is removed.
+// Put stores an incident in the index, in place of its earlier version, so that it can be looked up by its id, by the
+// fingerprints of its alerts, and by its groups, brokers or topics. An incident that is closed for good is removed from
+// the index instead.
 func (b *Index) Put(s State) {
 	b.removeIncident(s.ID)
 	if s.Phase == Closed {
@@ -84,13 +87,14 @@ func (b *Index) removeIncident(id string) {
 	}
 }
 
-// Get returns a state by id.
+// Get returns the current state of the incident with the given id, and whether the index holds that incident.
 func (b *Index) Get(id string) (State, bool) {
 	s, ok := b.byID[id]
 	return s, ok
 }
 
-// All returns the states, oldest first.
+// All returns every incident in the index, of all clusters and Slack channels, in the order in which they were opened.
+// The index holds the incidents that may still change, so the result includes resolved incidents that can reopen.
 func (b *Index) All() []State {
 	ids := slices.SortedFunc(maps.Keys(b.byID), func(x, y string) int { // a State is too large to move about
 		return cmp.Or(b.byID[x].Opened.Compare(b.byID[y].Opened), cmp.Compare(x, y))
@@ -104,7 +108,8 @@ func (b *Index) All() []State {
 	return all
 }
 
-// Known returns the incident that holds a fingerprint.
+// Known returns the incident that already has the alert with this fingerprint, such as an alert that Alertmanager
+// delivers again. It returns false if no incident in the index has that alert.
 func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFingerprint[fingerprint]) }
 
 // About returns the incident about a group, broker or topic. It prefers an open incident to an ended one, and then the
@@ -117,7 +122,9 @@ func (b *Index) findAbout(cluster string, sub Subject, fits func(State) bool) (S
 	return b.findBest(slices.Values(b.bySubject[subjectKey{cluster, sub}]), fits)
 }
 
-// findBest returns, among the incidents that pass the test fits, the one that isPreferred ranks first.
+// findBest picks the incident that an alert should go to, among those with the given ids for which fits returns true.
+// An incident with its own Slack thread wins over one whose card only lists alerts. Next, an open incident wins over an
+// ended one, and last, the newer one wins.
 func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best State, found bool) {
 	for id := range ids {
 		if s := b.byID[id]; fits(s) && (!found || isPreferred(s, best)) {
@@ -178,9 +185,10 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	return "", "", false
 }
 
-// keepsAlert reports whether an alert that this incident has had before goes to this incident again. An alert that had
-// resolved and now fires again is placed like a new alert in three cases: this card only lists alerts, the alert may
-// now be about another group (see isDoneWith), or the card's present diagnosis doesn't account for the alert.
+// keepsAlert reports whether an alert that was on this card before goes to this card again when it is delivered anew.
+// It does, unless it had resolved and now fires again, and one of three things holds: this card only lists unrelated
+// alerts, the alert is on a broker and may now be about another group (see isDoneWith), or the card's present diagnosis
+// doesn't account for the alert. The alert is then placed like a new one.
 func (s State) keepsAlert(alert Alert) bool {
 	firesAgain := alert.Firing && !s.Fires(alert.Fingerprint)
 	if !firesAgain {
@@ -205,9 +213,9 @@ func (s State) isDoneWith(alert Alert) bool {
 	return !blamesThatBroker && alert.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(alertDelay))
 }
 
-// findNewHome finds an open incident for an alert that fires again after its own incident has ended. The alert's group
-// may have got a newer card meanwhile. And an alert on a coordinator's counters names no group, so this time it may be
-// about the group of another card.
+// findNewHome finds an open incident to take an alert that fires again after its own incident has ended, and says why
+// that incident fits. The alert's consumer group may have got a newer card meanwhile. And an alert on a coordinator's
+// error counters names no group, so this time it may be about the group of another card.
 func (b *Index) findNewHome(cluster string, alert Alert, now time.Time) (State, Reason, bool) {
 	if alert.countsAtCoordinator() {
 		home, found := b.findExplaining(cluster, alert, now)
@@ -229,12 +237,16 @@ func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, b
 }
 
 // FindHome returns the existing incident into which the new incident o should be merged, now that o has its first
-// diagnosis. The choices are, in this order:
+// diagnosis, so that one fault has one Slack thread. The choices are, in this order.
 //
-//  1. The ended incident whose alert fired again ([State.Suspected]), if the trouble of its group is back.
-//  2. The oldest incident with the same cause: the same finding, a shared stop, or the outage of brokers behind it.
-//  3. That ended incident, if other trouble of its own is back, such as a broker's.
-//  4. An incident about the group that o blames, or one that expects the restart of a broker that o has found.
+// First, if o began because an ended incident's alert fired again: that ended incident, if its group's trouble is back.
+//
+// Second, the oldest incident with the same cause: the same finding, a group that stopped consuming together with o's,
+// or the outage of brokers behind o's trouble.
+//
+// Third, that ended incident, if other trouble of its own is back, such as a broker's.
+//
+// Last, an incident about the group that o blames, or one that expects the restart of a broker that o has found.
 func (b *Index) FindHome(o State) (home State, found bool) {
 	lead := o.LeadStanding()
 	isCrowd := b.countStoppedAlike(o) >= minCrowd
@@ -287,8 +299,9 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 	})
 }
 
-// Covers reports whether an incident already deals with the trouble that the watcher saw at the time seen, so that the
-// watcher needn't report it. An incident in another Slack channel counts too, unless the trouble is critical.
+// Covers reports whether an incident already deals with trouble that the bot has noticed by itself while watching
+// Kafka, so that the bot needn't report that trouble again. The alert a describes the trouble, and seen is when it was
+// noticed. An incident in another Slack channel counts too, unless the trouble is critical.
 func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 	_, found := b.findBest(maps.Keys(b.byID), func(state State) bool {
 		isOngoing := !state.hasRecovered() && (state.Ailed() || state.Looking)

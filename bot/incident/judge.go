@@ -69,7 +69,9 @@ func (e Examined) apply(m *move) {
 	m.requestEditIf(hasOtherNextStep)
 }
 
-// takeDiagnosis notes which of the card's firing alerts a diagnosis explains, and then decides what the card shows.
+// takeDiagnosis applies the result of a check to the incident. It notes which of the firing alerts the diagnosis
+// explains, and then decides which cause the card shows. traits are what the check has measured, such as the group's
+// offsets and the offline brokers.
 func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	hadEnded := state.hasRecovered()
@@ -97,7 +99,9 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	}
 }
 
-// judgeDiagnosis decides what the card shows after a check.
+// judgeDiagnosis takes the diagnosis of a check that has just finished, and decides which cause and state of health the
+// card in Slack shows from now on. It picks one of three ways to do so: for the card's first diagnosis, for a card
+// about a fault of brokers, topics or connectors, and for a card about a consumer group or without a cause.
 func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.adoptGroup(diagnosis.Primary())
 	m.handOverOutage(diagnosis)
@@ -205,16 +209,17 @@ func (m *move) assessLead(diagnosis diagnose.Diagnosis, traits Traits) Standing 
 	return m.markConsequence(Assess(diagnosis, m.state.leadSubject(), traits))
 }
 
-// recordOnly stores the health that a check has measured, without changing the card's headline. It is for a diagnosis
-// whose top finding belongs on another card.
+// recordOnly stores whether a check found the card's group or cluster healthy, without changing the card's headline. It
+// is used when the diagnosis's top finding is about a separate fault, which belongs on another card.
 func (m *move) recordOnly(standing Standing) {
 	m.state.Over = m.state.hasEnded()
 	m.state.Waking = false
 	m.recordStanding(standing)
 }
 
-// judgeOwn updates the card with a diagnosis that belongs on it. An open card may change its cause or its urgency. A
-// card that has ended may reopen, if the diagnosis shows that the trouble is back.
+// judgeOwn updates the card after a check whose diagnosis is about this card's trouble, and not about a separate fault.
+// An open card may change the cause or the urgency that it shows. A card that has ended may reopen, if the diagnosis
+// shows that the trouble is back.
 func (m *move) judgeOwn(diagnosis diagnose.Diagnosis, standing Standing) {
 	if m.state.hasEnded() {
 		m.judgeAfterEnd(diagnosis, standing)
@@ -223,7 +228,9 @@ func (m *move) judgeOwn(diagnosis diagnose.Diagnosis, standing Standing) {
 	}
 }
 
-// showFirstVerdict puts the first verdict of an occurrence on the card.
+// showFirstVerdict puts the first diagnosis of a new spell of trouble on the card, and stores the health that the check
+// measured. The alert may have resolved while the check was running. If the check found trouble all the same, the
+// incident is reopened.
 func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing) {
 	if m.state.isOver() && standing.showsTrouble(Standing{}) { // the verdict came after the alert's end
 		m.reopen(false)

@@ -131,7 +131,8 @@ func listSubjects(finding diagnose.Finding) (all []Subject) {
 	return all
 }
 
-// hasKey reports whether a finding is about any of the faults that the given keys identify.
+// hasKey reports whether a finding is about any of the given faults. A key identifies a fault by what it affects and by
+// its kind, such as broker 3's disk, so that the same fault is recognised from one check to the next.
 func hasKey(finding diagnose.Finding, keys ...Key) bool {
 	return slices.ContainsFunc(listKeys(finding), func(key Key) bool { return slices.Contains(keys, key) })
 }

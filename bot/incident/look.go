@@ -21,15 +21,16 @@ func (m *move) checkWithin(wait time.Duration) {
 	m.wantedChecks = append(m.wantedChecks, m.now.Add(wait))
 }
 
-// isDiagnosed reports whether the incident gets checks at all. A closed incident gets none. Of the incidents that only
-// list alerts, just KindRest does.
+// isDiagnosed reports whether the bot checks Kafka for this incident at all. A closed incident gets no checks. Nor does
+// a card that only lists unrelated alerts, except the card for the alerts that exceed the limit on Slack threads.
 func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
 
 // awaitsVerdict reports whether the card still waits for its first diagnosis. A card that only lists alerts never gets
 // one, and doesn't wait.
 func (s *State) awaitsVerdict() bool { return s.Diagnosis == nil && !s.Gathers() }
 
-// startCheck asks for a diagnosis if one is due, and none is under way.
+// startCheck asks for a new diagnosis of the incident from fresh Kafka data, if one is wanted and none is running. A
+// check that isn't wanted at once also waits until the configured minimum time since the last check has passed.
 func (m *move) startCheck() {
 	state := &m.state
 	state.Again = (state.Again || m.checkNow) && state.isDiagnosed()
@@ -72,7 +73,9 @@ func (m *move) startCheck() {
 	})
 }
 
-// endCheck notes that a check has ended. It returns false for a result that is no newer than the last one.
+// endCheck records that the check with the sequence number seq has delivered its result, so that the next check can be
+// scheduled. It returns false and changes nothing if the result of this check or of a later one has already arrived.
+// The result is then stale.
 func (m *move) endCheck(seq int64) bool {
 	if seq <= m.state.SeenSeq {
 		return false
@@ -86,8 +89,9 @@ func (m *move) endCheck(seq int64) bool {
 	return true
 }
 
-// scheduleCheck sets the timer for the next check to the earliest time at which anything needs one. A timer that is due
-// sooner stays as it is.
+// scheduleCheck sets the timer for when the bot next reads Kafka and diagnoses the incident again. It picks the
+// earliest time at which anything needs a check, but keeps a minimum gap between checks. A timer that is due sooner
+// stays as it is. The timer is cleared if the incident is over and needs no follow-up.
 func (m *move) scheduleCheck() {
 	state := &m.state
 	if state.Looking || !state.isDiagnosed() {
@@ -137,8 +141,10 @@ func (m *move) findEarliestWantedCheck() time.Time {
 // confirmWithin is how soon the next check comes after one whose result needs a second check to confirm it.
 const confirmWithin = 20 * time.Second
 
-// healthInterval returns how soon the subjects' health has to be measured again. It is short while a recovery may be
-// near, and 0 if nothing on the card depends on health.
+// healthInterval returns how soon the next check has to measure the health of the card's groups or brokers. That is 1 s
+// for newly reported trouble that no check has measured, and 20 s if a stopped group seems to recover, or more or less
+// of it has stopped. It is 1 min while trouble lasts or a result is awaited, and 0 if nothing on the card depends on
+// health.
 func (s *State) healthInterval() time.Duration {
 	switch {
 	case s.hasUnchecked():
@@ -157,8 +163,9 @@ func (s *State) healthInterval() time.Duration {
 	return 0
 }
 
-// needsFollowUp reports whether a resolved incident needs another diagnosis. It may have to judge a step that somebody
-// did, confirm a fix or a provisional verdict, or see whether the cause has gone along with the alert.
+// needsFollowUp reports whether the bot has to check Kafka again although the incident is resolved. The check may have
+// to judge a playbook step that somebody did, confirm a fix or a diagnosis that was only provisional, or see whether
+// the cause has gone along with the alert.
 func (m *move) needsFollowUp() bool {
 	state := &m.state
 

@@ -26,7 +26,8 @@ func (s Standing) differsInEvictions(other Standing) bool {
 	return otherTimeout || otherBacklog || onlyOtherReturns
 }
 
-// areKnownToDiffer reports whether two values differ, and neither is zero.
+// areKnownToDiffer reports whether two values differ and both are known. The zero value stands for unknown, such as a
+// setting that wasn't read, and so differs from nothing.
 func areKnownToDiffer[T comparable](a, b T) bool {
 	var unknown T
 	return a != unknown && b != unknown && a != b
@@ -39,8 +40,9 @@ var backlogOf = map[diagnose.Batches]diagnose.Answer{
 	diagnose.BatchesSmall: diagnose.No,
 }
 
-// readLoop reads from a group's findings how often its members are evicted, whether their batches are full, and when
-// the group was last redeployed.
+// readLoop copies into a group's measurement (s) what the diagnosis says about repeated evictions: the time between two
+// of them, whether the consumers work on full batches, and when the group was last redeployed. The incident needs these
+// to tell whether another eviction is still to be expected.
 func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 	s.Repeats = s.Class.Is(diagnose.ProcessDied) && diagnosis.Primary().Dropout().Period > 0
 
@@ -83,9 +85,10 @@ func (c Course) evictionGrace() time.Duration {
 // doneWithin is how long before pressing Done somebody may have carried a step out.
 const doneWithin = 10 * time.Minute
 
-// isEvictedDespite reports whether the evictions have gone on after a step, so that the step has failed. If the
-// consumers were seen to restart for the step, any eviction of the new consumers counts. Otherwise only an eviction
-// after evictionGrace does, because an earlier one may be of a batch that began before the step.
+// isEvictedDespite reports whether a group's consumers are still being evicted after somebody has carried out an
+// advised step, such as raising a timeout. The step has then failed. If the consumers were seen to restart for the
+// step, any eviction of the new consumers counts. Otherwise an eviction counts only after a grace period
+// ([Course.evictionGrace]), because an earlier one may be of a batch that began before the step.
 func (s Standing) isEvictedDespite(step Done) bool {
 	if restart := s.Evictions.Restart; restart.At.After(step.At.Add(-doneWithin)) && step.StopsConsumers {
 		return restart.Relapses > 0 && s.Evictions.Last.After(step.At)

@@ -66,7 +66,8 @@ type Known struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// forget removes a subject from the outages that people have been told of, so that its next outage mentions them again.
+// forget takes the group or broker of the measurement x off the list of outages that the people on call already know
+// of. If that group or broker has another outage, they are then @-mentioned in Slack again.
 func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
@@ -79,8 +80,9 @@ const mentionReadWithin = 8 * time.Second
 // only the bot's checks see it.
 const maxCalls = 3
 
-// decideMention decides whether and when people are mentioned for the card, or why not. Only an outage that no silence,
-// plan or other mute covers can cause a mention.
+// decideMention decides whether and when the bot @-mentions the people on call in the card's Slack thread, or else why
+// it stays quiet. They are mentioned for a new outage, and reminded at intervals until somebody acknowledges it. An
+// outage that is muted, such as by a silence or by announced maintenance, causes no mention.
 func (m *move) decideMention() Mention {
 	state := &m.state
 
@@ -146,8 +148,9 @@ func (m *move) listMentionable() []ailing {
 	return []ailing{{subject: state.leadSubject()}}
 }
 
-// findUnmutedNews returns the name of a subject that is Act now, that people don't know of, and that nothing mutes. It
-// returns "" if there is none.
+// findUnmutedNews returns the name of a group, broker or other subject whose outage calls for a new @-mention in Slack.
+// Its urgency is Act now, people don't know of the outage yet, and no silence, announced maintenance or other mute
+// covers it. The result is "" if there is none.
 func (m *move) findUnmutedNews() string {
 	for _, a := range m.state.listAiling() {
 		if a.isNews(m.state.Known) && !m.findHold(a).mutesMentions() {
@@ -157,9 +160,9 @@ func (m *move) findUnmutedNews() string {
 	return ""
 }
 
-// readsBetweenEvictions reports whether nothing on the card does harm at the moment, so that a reminder can wait. Every
-// subject that is Act now must be a group whose consumers are evicted again and again, but which was keeping up with
-// its records at the last check.
+// readsBetweenEvictions reports whether nothing on the card does harm at the moment, so that a reminder to the people
+// on call can wait. Everything that has the highest urgency, "Act now", must be a group whose consumers are evicted
+// again and again, but which was keeping up with its records at the last check.
 func (s *State) readsBetweenEvictions() bool {
 	isHarmedNow := func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) }
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isHarmedNow)
@@ -215,8 +218,9 @@ func (m *move) extendLastMention() {
 	state.Unanswered = last
 }
 
-// mentionPeople posts a reply that mentions people. If this event has also added a reply about a worse, changed or
-// returned trouble, the mention takes its place. Any acknowledgement ends, because it was for lesser trouble.
+// mentionPeople posts a reply in the card's Slack thread that @-mentions the people on call. If the bot was about to
+// reply that the trouble is worse, has changed or is back, the mention replaces that reply. An earlier acknowledgement
+// of the card ends, because it was for lesser trouble.
 func (m *move) mentionPeople() {
 	state := &m.state
 	mention := Say{
@@ -245,7 +249,9 @@ func (m *move) mentionPeople() {
 	state.Mention = m.decideMention()
 }
 
-// listOutages returns the names of the subjects that were Act now at their last check.
+// listOutages returns the names, such as "group orders" or "broker 3", of everything on the card that had the highest
+// urgency, "Act now", at its last check. The bot stores these names when it @-mentions people, so that it can tell a
+// further outage from one that they already know of.
 func (s *State) listOutages() (names []string) {
 	for _, a := range s.listAiling() {
 		if a.isOutage {
@@ -270,7 +276,8 @@ func (s *State) hasNewOutage() bool {
 	return slices.ContainsFunc(s.listAiling(), func(a ailing) bool { return a.isNews(s.Known) })
 }
 
-// urgency is the highest urgency of the card's subjects.
+// urgency returns how soon people have to act on the card, such as Act now. That is the highest urgency among the
+// groups and other subjects that checks have found unwell, or the urgency of the card's cause if there are none.
 func (s *State) urgency() diagnose.Urgency {
 	all := []diagnose.Urgency{}
 	for _, x := range s.listAiled() {
@@ -300,8 +307,9 @@ func (s *State) markTroubleKnown(now time.Time) {
 // isTakenOn reports whether somebody has acknowledged or silenced the card.
 func (s *State) isTakenOn() bool { return s.AckedBy != "" || s.Silence != nil }
 
-// AckedUntil returns until when the acknowledgement of a recovered card would still hold for a relapse. It is zero if
-// nobody has acknowledged the card.
+// AckedUntil returns until when trouble may return without people being mentioned in Slack again, because somebody had
+// acknowledged the card before it recovered. That is 10 minutes (ackHoldsFor) after the recovery. It is zero if nobody
+// has acknowledged the card.
 func (s State) AckedUntil() time.Time {
 	if s.AckedBy == "" {
 		return time.Time{}
@@ -315,12 +323,12 @@ func (s *State) isInvolved() bool {
 	return s.Known.Occurrence == s.Occurrence || slices.ContainsFunc(s.Done, s.isOfOccurrence)
 }
 
-// reviewKnown updates [State.Known], the trouble that people have been told of. Any outage that isn't in there mentions
-// them.
+// reviewKnown updates the record of which trouble people already know of ([State.Known]). An outage that isn't in that
+// record gets them an @-mention in Slack.
 //
-// After a relapse, people still count as told only if the cause is the same and no more urgent. A subject that has
-// recovered is removed, so that its next outage mentions them again. A group that had already stopped when they were
-// last mentioned is added, so that it gets no mention of its own.
+// When trouble comes back after a recovery, people still count as told only if the cause is the same and no more
+// urgent. A group or broker that has recovered is removed from the record, so that its next outage mentions them again.
+// A group that had already stopped when they were last mentioned is added, so that it gets no mention of its own.
 func (m *move) reviewKnown() {
 	state := &m.state
 	known := &state.Known
@@ -353,9 +361,9 @@ func (m *move) reviewKnown() {
 	}
 }
 
-// renameKnownOutage avoids a second mention for one outage of brokers. Say that people were mentioned for "broker 3". A
-// later check finds that this broker has stopped the card's group, and the outage is then named "group orders", which
-// would look new. So the entry in [State.Known] gets the new name.
+// renameKnownOutage avoids a second @-mention in Slack for one outage of brokers. The bot remembers by name which
+// outages people were mentioned for, such as "broker 3". If a later check finds that this broker has stopped the card's
+// group, the outage is named "group orders" and would look new. So the remembered name is changed too.
 func (s *State) renameKnownOutage() {
 	lead := s.LeadStanding()
 	isStoppedByBrokers := lead.Course.Ailed && lead.IsUrgent() && lead.Class.Is(diagnose.CutsOffClients)
@@ -365,8 +373,9 @@ func (s *State) renameKnownOutage() {
 	}
 }
 
-// wouldBeNewOutage reports whether a subject has been healthy for so long that another outage should mention people
-// again. That takes longer if the card is acknowledged or silenced, or if the trouble keeps coming and going.
+// wouldBeNewOutage reports whether a group or cluster has been healthy for so long that, if it failed again, the people
+// on call should get a new Slack mention. That takes longer if the card is acknowledged or silenced, or if the trouble
+// keeps coming and going.
 func (m *move) wouldBeNewOutage(standing Standing) bool {
 	state := &m.state
 
@@ -400,8 +409,9 @@ func (m *move) isCoveredByLastMention(standing Standing) bool {
 	return sinceMention <= mentionReadWithin || state.isCommonOutage(standing)
 }
 
-// forgetKnown ends the acknowledgement and forgets which trouble people know of, so that the next outage mentions them.
-// Under a silence the known outages stay, because the silence holds for them until it ends.
+// forgetKnown ends the card's acknowledgement, and forgets which trouble the people on call were already told of, so
+// that they get a new Slack mention at the next outage. While the card is silenced, the outages that they know of are
+// kept, because the silence holds for those until it ends.
 func (m *move) forgetKnown() {
 	m.resetMentions()
 
@@ -411,7 +421,9 @@ func (m *move) forgetKnown() {
 	}
 }
 
-// resetMentions ends an acknowledgement, and makes a mention due as soon as nothing mutes it.
+// resetMentions makes the bot forget that it has mentioned the people on call in the thread, and that one of them has
+// acknowledged the card. They are then mentioned afresh as soon as an outage isn't muted. This is needed when a new
+// outage begins, for example.
 func (m *move) resetMentions() {
 	m.state.AckedBy = ""
 	m.state.AckedID = ""
@@ -455,7 +467,8 @@ func (s *State) hasJustResumed() bool {
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isStillStopped)
 }
 
-// commitsAgain reports whether a group that was stopped some minutes ago has moved its committed offsets since.
+// commitsAgain reports whether a group that was found stopped within the last 5 minutes (catchUpWindow) has moved its
+// committed offsets since the stop. Such a group has resumed, even if the diagnosis still calls its trouble urgent.
 func (s Standing) commitsAgain() bool {
 	return s.Course.Halt.Moves > 0 && s.At.Sub(s.Course.LastStopped) < catchUpWindow
 }

@@ -85,8 +85,9 @@ func (m Missing) isEndedBy(join Join) bool {
 	return join.ClientID == m.ClientID && join.Host == m.Host && join.At.After(m.At)
 }
 
-// followMissing carries a lost consumer over from the previous check, until that consumer has rejoined or the group has
-// its former size. The size alone isn't enough: if evictions repeat, every check may find some other consumer away.
+// followMissing remembers from check to check that a group still lacks a consumer that it lost, until that consumer has
+// rejoined or the group has its former size. The size alone isn't enough: if evictions repeat, every check may find
+// some other consumer away. before is the previous check's measurement.
 func (s *Standing) followMissing(before Standing) {
 	if s.Traits.LostAddedMember {
 		s.Missing = Missing{}
@@ -108,8 +109,8 @@ func (s *Standing) followMissing(before Standing) {
 	}
 }
 
-// noteMissingAtEnd records how many consumers each group lacks at the recovery. Consumers that the group loses later
-// are no part of this incident.
+// noteMissingAtEnd is for the moment when the card's groups have recovered. It records how many of its lost consumers
+// each group still lacks, so that the card can say so. Consumers that a group loses later are no part of this incident.
 func (s *State) noteMissingAtEnd() {
 	for i, standing := range s.Standings {
 		course := &s.Standings[i].Course

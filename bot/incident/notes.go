@@ -49,8 +49,9 @@ type LogGiven struct {
 	EvidenceID string
 }
 
-// apply stores the log, and puts the cause that it has established on the card. The card's colour stays as it is,
-// because only checks measure health.
+// apply handles a log, such as a consumer's, that somebody has given to the bot. It stores the log with the incident.
+// If the log has established the cause of the group's trouble, the card shows that cause and the bot says so in the
+// thread. The card's colour stays as it is, because only checks measure health.
 func (e LogGiven) apply(m *move) {
 	state := &m.state
 
@@ -76,7 +77,8 @@ func (e LogGiven) apply(m *move) {
 	m.checkNow = e.Log.Decided == "" && !state.isOver()
 }
 
-// ListGivenLines returns the log lines that people have given in this occurrence. Each check adds them to its evidence.
+// ListGivenLines returns the lines of the logs that people have given to the bot during the incident's present spell of
+// trouble. Each check adds those lines to its evidence, so a log has to be given only once.
 func (s State) ListGivenLines() (lines []diagnose.LogFinding) {
 	for _, l := range s.Logs {
 		lines = append(lines, l.Lines...)
@@ -84,8 +86,9 @@ func (s State) ListGivenLines() (lines []diagnose.LogFinding) {
 	return lines
 }
 
-// FindDecidingLog returns the log that a person has given to the bot and that established the cause now on the card, if
-// there is one.
+// FindDecidingLog returns the log that a person has given to the bot and that established the cause now on the card, so
+// that the bot can say whose log the cause rests on. Of several such logs it takes the newest. It returns false if
+// there is none.
 func (s State) FindDecidingLog() (GivenLog, bool) {
 	for _, l := range slices.Backward(s.Logs) {
 		if l.Decided != "" && l.Decided == s.cause().Class {

@@ -89,9 +89,9 @@ func (a ailing) is(cluster string, sub Subject) bool {
 	return a.standing.Cluster == cluster && a.subject == sub
 }
 
-// decideOutages updates [State.Outages]: for each subject that is Act now, whether people are notified or why not. If
-// the bot has just decided not to page because a user's alert has paged already, it asks Alertmanager whether that
-// alert still fires.
+// decideOutages lists the card's groups, brokers, topics and connectors that need action now, and stores for each in
+// [State.Outages] whether people are notified or why not. One reason not to page is that an alert from the user's own
+// rules has paged already. When that reason first applies, the bot asks Alertmanager whether that alert still fires.
 func (m *move) decideOutages() {
 	var outages []Outage
 	for _, a := range m.state.listAiling() {
@@ -109,8 +109,8 @@ func (m *move) decideOutages() {
 }
 
 // isUnseenUnderAlert reports whether the bot can no longer measure a group that was in trouble, while a critical alert
-// of the user's fires for that group. The group may have stopped by now. So it is listed in [State.Outages], and its
-// trouble isn't put down to an outage of brokers.
+// from the user's own monitoring fires for that group. The group may have stopped by now. So it is listed among the
+// incident's outages, and its trouble isn't put down to an outage of brokers.
 func (m *move) isUnseenUnderAlert(troubled ailing) bool {
 	standing := troubled.standing
 	isUnseen := standing.State == diagnose.HealthUnknown && !standing.Traits.Measured && !standing.Traits.Partial
@@ -122,8 +122,9 @@ func (m *move) isUnseenUnderAlert(troubled ailing) bool {
 	return covers && alert.Firing && !alert.isMereWarning()
 }
 
-// isHeldByFiringAlert reports whether the bot holds a page back because one of the user's own alerts still fires for
-// the same outage.
+// isHeldByFiringAlert reports whether the bot refrains from paging for an outage on this card because one of the user's
+// own alerts has paged for that outage and still fires. While that is so, the bot keeps asking Alertmanager whether the
+// alert has resolved.
 func (s *State) isHeldByFiringAlert() bool {
 	return slices.ContainsFunc(s.Outages, func(o Outage) bool {
 		return o.Hold.Reason == HoldOwnAlert && o.Hold.Until.IsZero()
@@ -141,7 +142,10 @@ func (s *State) listDecidingChecks() (moments []time.Time) {
 	return moments
 }
 
-// findHold is the only place that says why a subject's trouble notifies nobody. The first reason that applies decides.
+// findHold returns why nobody is paged for the trouble of a group or broker, or the zero Hold if nothing stands in the
+// way. For example, a broker outage explains the trouble, somebody has closed or silenced the card, maintenance was
+// announced, or another alert already pages for it. The first reason that applies is returned. No other function
+// decides this.
 func (m *move) findHold(troubled ailing) Hold {
 	state := &m.state
 
@@ -175,7 +179,9 @@ func (m *move) findHold(troubled ailing) Hold {
 	return Hold{}
 }
 
-// isNews reports whether a subject is in an outage that people don't know of.
+// isNews reports whether this group, broker or other subject has an outage that people don't know of yet, and so may
+// call for an @-mention in Slack. known lists the outages for which people were mentioned, or which they have
+// acknowledged, silenced or closed.
 func (a ailing) isNews(known Known) bool {
 	return a.isOutage && !slices.Contains(known.Outages, a.name)
 }
@@ -209,8 +215,9 @@ func (s Standing) isStartingUp() bool {
 	return isRunning && isEarly
 }
 
-// isInhibited reports whether Alertmanager inhibits the card's alerts. That mutes the outages that the card had when
-// the inhibition was first seen, but no further one.
+// isInhibited reports whether the trouble of this group or broker notifies nobody because an inhibition rule in
+// Alertmanager mutes the card's alerts. The inhibition covers only the outages that the card had when the bot first saw
+// the inhibition. For example, it doesn't cover a further group that stops later.
 func (m *move) isInhibited(a ailing) bool {
 	isFirst := len(m.state.Known.Outages) == 0
 	return m.state.Inhibited() && (isFirst || !a.isNews(m.state.Known))
@@ -241,8 +248,9 @@ func (m *move) isSilenced(troubled ailing) bool {
 // seems to go on. The outage may be ending too.
 const alertEndGrace = 2 * time.Minute
 
-// findEndOfGrace returns the time alertEndGrace after the alert's end, and zero while the alert fires. If the end was
-// never delivered, the time counts from when Alertmanager first failed to list the alert.
+// findEndOfGrace returns until when the bot holds back its own page after this alert of the user's has resolved, since
+// the outage may be ending too. That is two minutes (alertEndGrace) after the alert's end, and zero while the alert
+// fires. If the end was never delivered, the time counts from when Alertmanager first failed to list the alert.
 func (a Alert) findEndOfGrace() time.Time {
 	switch {
 	case a.AtSender == SenderForgot && !a.Missed.IsZero():
@@ -253,8 +261,9 @@ func (a Alert) findEndOfGrace() time.Time {
 	return time.Time{}
 }
 
-// findPagingAlert returns one of the user's own alerts that has already paged for a subject's trouble, so that the bot
-// needn't page too. An alert that has resolved stops counting once a check after alertEndGrace shows no progress.
+// findPagingAlert returns one of the user's own alerts that has already paged somebody for the trouble of this group or
+// broker, so that the bot needn't page too. An alert may resolve although the outage goes on. It stops counting once a
+// check at least two minutes after its end (alertEndGrace) shows no progress, and the bot may then page.
 func (m *move) findPagingAlert(troubled ailing) (_ Alert, found bool) {
 	if m.policy.Paging == PageAll {
 		return Alert{}, false
@@ -311,8 +320,8 @@ func (s *State) isAlertOn(alert Alert, troubled ailing) bool {
 	return !alert.Subject.isGroup() || !alert.Joined
 }
 
-// findOutage returns a subject's entry in [State.Outages], which says whether people are notified of it. It returns the
-// zero Outage if the subject has no entry.
+// findOutage looks up whether people are notified of the urgent trouble of one group, broker, topic or connector, and
+// if not, why not. It returns that entry of [State.Outages], or the zero Outage if sub has none.
 func (s *State) findOutage(cluster string, sub Subject) Outage {
 	for _, outage := range s.Outages {
 		if outage.Cluster == cluster && outage.Subject == sub {

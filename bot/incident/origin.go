@@ -18,8 +18,10 @@ type Origin struct {
 	Rates *diagnose.EarlierRates `json:"rates,omitempty"`
 }
 
-// findOrigin returns [State.Origin], completed from the card's diagnosis. An incident that an earlier release stored
-// has no origin, so there everything comes from the diagnosis.
+// findOrigin returns when the card's trouble began, and the group's read and write rates from before its lag grew.
+// Later checks need both, since their evidence no longer reaches back that far. The stored values are completed from
+// the card's diagnosis. An incident that an earlier release stored has none, so there everything comes from the
+// diagnosis.
 func (s *State) findOrigin() Origin {
 	cause := s.Diagnosis.Primary()
 

@@ -19,8 +19,9 @@ type Other struct {
 	Subject Subject `json:"subject"`
 }
 
-// Others lists the subjects that a check has to measure besides the one that it diagnoses. The subject that has gone
-// unmeasured for longest comes first.
+// Others lists the further subjects on the card, usually consumer groups, whose health the next check has to measure. A
+// check diagnoses only the card's main subject, and would otherwise miss that another group recovers or gets worse. The
+// subject that has gone unmeasured for longest comes first.
 func (s State) Others() []Other {
 	if !s.isDiagnosed() {
 		return nil
@@ -52,14 +53,15 @@ func (s State) Others() []Other {
 	return others
 }
 
-// measuresApart reports whether each check measures this subject's health separately, instead of as part of the whole
-// cluster. That is so for the consumer groups on an ordinary card, and for every subject on the card that lists the
-// alerts beyond the limit on threads (KindRest).
+// measuresApart reports whether the incident tracks the health of this group, topic or broker by itself, instead of as
+// part of the whole cluster's health. That is so for the consumer groups on an ordinary card. It is also so for
+// everything on the overflow card (KindRest), which lists unrelated alerts when too many Slack threads are open.
 func (s *State) measuresApart(sub Subject) bool {
 	return s.Kind == KindRest || (sub.isGroup() && !s.Gathers())
 }
 
-// hasUnchecked reports whether the watcher has reported a subject that no check has measured yet.
+// hasUnchecked reports whether the bot's watcher, which samples Kafka in the background, has reported trouble that no
+// check has measured yet, such as that of a further consumer group on this card. The next check then comes at once.
 func (s *State) hasUnchecked() bool {
 	return s.hasFiring(func(a Alert) bool {
 		return s.measuresApart(a.Subject) && a.Watcher && s.standingOf(a.Cluster, a.Subject).At.IsZero()
@@ -208,8 +210,9 @@ func (m *move) splitSubjects(leaving []Subject, dismissal *Dismissal) {
 	m.addEffect(Split{Alerts: moved, Dismissal: dismissal, Carried: carried, Pages: pages})
 }
 
-// listAlertsToMove returns the firing alerts of a group that leaves the card. If all of them have resolved, the group
-// may still be unwell. It then gets a watcher's alert, because a new incident needs a firing alert.
+// listAlertsToMove returns the firing alerts that a consumer group takes along when it moves from this card to another.
+// If all of its alerts have resolved, the group may still be in trouble. The result is then one alert that the bot
+// raises itself, because a new incident needs a firing alert.
 func (s *State) listAlertsToMove(group Subject) []Alert {
 	own := slices.DeleteFunc(slices.Clone(s.Alerts), func(a Alert) bool { return a.Subject != group })
 	firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
@@ -330,9 +333,9 @@ func (s State) Common() []Standing {
 	return all
 }
 
-// isCommonOutage reports whether a group's stop is surely part of the card's outage. Either the group shares something,
-// such as a topic or a host, with another stopped group, or at least minCrowd groups have stopped, which is too many
-// for chance.
+// isCommonOutage reports whether a consumer group that has stopped consuming is surely part of the same outage as the
+// other groups on the card. Either the group shares something, such as a topic or a host, with another stopped group,
+// or at least three groups have stopped, which is too many for chance.
 func (s *State) isCommonOutage(x Standing) bool {
 	all := s.Common()
 	return len(all) >= minCrowd || (len(all) > 0 && s.isTiedTo(x))

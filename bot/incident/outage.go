@@ -25,13 +25,17 @@ func (b *Index) FindOutage(of State) (last time.Time) {
 	return s.LeadStanding().Course.OutageAt
 }
 
-// FindOutageStart returns when the outage of brokers that [Index.FindOutage] finds began, or zero if that is unknown.
+// FindOutageStart returns when the brokers went offline, in the latest broker outage that a card in the given
+// incident's cluster and Slack channel has shown. That is the outage that [Index.FindOutage] finds, and a group's
+// trouble around that time may be put down to it. The result is zero if there was no outage, or its start is unknown.
 func (b *Index) FindOutageStart(of State) time.Time {
 	s := b.findLastOutage(of)
 	return s.findOutageStart()
 }
 
-// findLastOutage returns the incident of the latest outage of brokers in an incident's cluster and channel.
+// findLastOutage returns the incident in which a check most recently found an urgent outage of brokers. It looks only
+// at incidents with the same cluster, Slack channel and team as the given one, and skips the given one if that is about
+// a consumer group. It returns the zero State if there was no such outage.
 func (b *Index) findLastOutage(of State) (last State) {
 	cutsOffClients := func(c diagnose.Class) bool { return c.Is(diagnose.CutsOffClients) }
 
@@ -61,7 +65,8 @@ func (s *State) findOutageStart() time.Time {
 	return time.Time{}
 }
 
-// readDeparture returns when the brokers of an outage left, zero for any other finding.
+// readDeparture returns when the brokers went offline, for a finding about an outage of brokers. For any other finding
+// it returns the zero time.
 func readDeparture(finding diagnose.Finding) time.Time {
 	if !finding.Class.Is(diagnose.CutsOffClients) {
 		return time.Time{}
@@ -99,8 +104,9 @@ func (m *move) followsOutage(standing Standing) bool {
 	return isRecent || standing.State == diagnose.Well
 }
 
-// beganDuringOutage reports whether a group's trouble began during the brokers' outage. It is false if the remaining
-// brokers are known to have served the group at that time.
+// beganDuringOutage reports whether a consumer group stalled or had an eviction while brokers were down, or up to 90 s
+// afterwards, so that the brokers' outage may be the cause. It is false if the remaining brokers are known to have
+// served the group at that time.
 func (m *move) beganDuringOutage(standing Standing) bool {
 	began := moment.Later(standing.Evicted, standing.Sign.Since)
 
@@ -142,12 +148,12 @@ func (s Standing) beganBefore(outage time.Time) bool {
 	return s.Sign.Since.Add(stallTimeout / 2).Before(outage)
 }
 
-// adoptLoss handles a group that lost a member while brokers were down, and is healthy again. If the group has a card
-// that has measured no other trouble, the loss is counted as the group's own trouble after all, and not as an effect of
-// the outage.
+// adoptLoss handles a group that lost a member while brokers were down, and is healthy again. Such a loss normally
+// counts as an effect of the outage. But if the group has a card that has seen no other trouble, the returned
+// measurement (standing) counts the loss as the group's own trouble.
 //
-// Only a card with trouble of its own keeps its cause. So without this, the next restart of the consumers would replace
-// the loss in the headline.
+// A card keeps its headline against later findings only if its group has had trouble of its own. So without this, the
+// next restart of the consumers would replace the loss in the headline.
 func (m *move) adoptLoss(standing Standing) Standing {
 	isPastLoss := standing.ByBroker && standing.State == diagnose.Well
 	if !isPastLoss || m.state.Ailed() {

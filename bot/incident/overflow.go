@@ -61,8 +61,9 @@ func (e MentionCarried) apply(m *move) {
 	m.state.Known = Known{At: e.At, Occurrence: m.state.Occurrence, Outages: []string{e.Subject.String()}}
 }
 
-// dropGathered takes the subjects for which fits is true off a card that only lists alerts, with their alerts and
-// measurements.
+// dropGathered removes entries from a card that only lists many unrelated alerts, instead of giving each a Slack
+// thread. For every group or other subject for which fits is true, it deletes the alerts and the stored health
+// measurements. The card is then edited in Slack.
 func (m *move) dropGathered(fits func(cluster string, sub Subject) bool) {
 	state := &m.state
 	state.Alerts = slices.DeleteFunc(state.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })

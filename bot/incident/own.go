@@ -9,9 +9,10 @@ import (
 // A diagnosis ranks its findings, and some of them may belong on other cards. A card leaves those out, and otherwise
 // keeps to the ranking. So it has the same headline as the command line would give for that trouble.
 
-// leadWithOwn returns the diagnosis with one of the card's own findings, whose indexes are in own, moved to the front.
-// It takes the first that is Act now, or else the first outage of brokers, or else the first trouble, or else the first
-// of all.
+// leadWithOwn chooses the card's headline when a check has found several faults, and returns the diagnosis with that
+// finding first. own has the indexes of the findings that belong on this card. Of those it takes the first with the
+// urgency Act now, or else the first outage of brokers, or else the first that needs attention and isn't a broker's
+// restart, or else the first of all.
 func leadWithOwn(diagnosis diagnose.Diagnosis, own []int) diagnose.Diagnosis {
 	isUrgent := func(f diagnose.Finding) bool { return isTrouble(f) && urgencyOf(f) == diagnose.ActNow }
 	isOffline := func(f diagnose.Finding) bool {

@@ -13,7 +13,7 @@ type Owner struct {
 	Team    string `json:"team,omitempty"`
 }
 
-// Owner returns where the alert is routed.
+// Owner returns the Slack channel and the team that the alert is routed to.
 func (a Alert) Owner() Owner { return Owner{a.Channel, a.Team} }
 
 // Owner returns the Slack channel and the team that the incident belongs to, which are those of its first alert.
@@ -107,7 +107,9 @@ func (e Reassigned) chooseHome(state *State) Owner {
 	return home
 }
 
-// hasAlertOwnedBy reports whether the new routing gives any of the incident's alerts on sub to the owner o.
+// hasAlertOwnedBy reports whether, after the configuration has changed which team gets which alerts, at least one of
+// the incident's alerts about sub (such as a consumer group) goes to the owner o. If none goes to the card's owner, sub
+// leaves the card.
 func (e Reassigned) hasAlertOwnedBy(s *State, sub Subject, o Owner) bool {
 	for i, a := range s.Alerts {
 		if a.Subject == sub && e.Owners[i] == o {
@@ -117,7 +119,9 @@ func (e Reassigned) hasAlertOwnedBy(s *State, sub Subject, o Owner) bool {
 	return false
 }
 
-// handOverSubjects takes subjects off the card. Those that are still in trouble get a card of their own.
+// handOverSubjects takes groups or other subjects off the card, because their alerts are now routed to another team or
+// Slack channel. Those that are still in trouble get a card of their own. Unless the incident is over, a new check
+// follows at once, since the card may show the diagnosis of a subject that has left.
 func (m *move) handOverSubjects(leaving []Subject) {
 	if len(leaving) == 0 {
 		return

@@ -26,7 +26,9 @@ func (s *State) findSlack(now time.Time) time.Duration {
 	return now.Sub(moment.Later(s.Reworded, s.Since)) / 10
 }
 
-// areFiguresDue reports whether new figures alone are worth an edit.
+// areFiguresDue reports whether enough time has passed to edit the card in Slack when only its numbers, such as the
+// lag, have changed. The wait since the last edit is between 1 and 30 minutes, and grows the longer the card's words
+// have stayed the same.
 func (s *State) areFiguresDue(now time.Time) bool {
 	wait := min(max(s.findSlack(now), soonestFigures), latestFigures)
 

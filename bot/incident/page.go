@@ -59,8 +59,10 @@ const PageLife = 15 * time.Minute
 // bot's own silences are never longer.
 const SilencedEndLife = 48 * time.Hour
 
-// IsDue reports whether the bot still has to post the page, or its end, to Alertmanager. Alertmanager doesn't pass an
-// end on to the pager during a silence, so the end is posted until PageLife after the silence.
+// IsDue reports whether the bot still has to post this page to Alertmanager. A page is an alert that the bot raises
+// there to reach the pager. It is posted for as long as it fires, and then as resolved for another 15 minutes
+// ([PageLife]). Alertmanager doesn't pass a resolution on to the pager during a silence, so those minutes count from
+// the end of the silence.
 func (p Page) IsDue(now time.Time) bool {
 	if p.Ended.IsZero() {
 		return true
@@ -70,12 +72,14 @@ func (p Page) IsDue(now time.Time) bool {
 	return now.Sub(unsilenced) < PageLife
 }
 
-// ListFiringPages returns the pages that haven't ended.
+// ListFiringPages returns the incident's pages that are still firing. A page is an alert that the bot itself posts to
+// Alertmanager about one group, broker or other subject in trouble.
 func (s State) ListFiringPages() []Page {
 	return slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.Ended.IsZero() })
 }
 
-// FindCriticalPage returns the firing page of an outage.
+// FindCriticalPage returns the page of severity critical that the bot has raised for the outage of a group, broker or
+// topic, and that hasn't ended. found is false if no such page fires, for example because paging is being held back.
 func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
 	troubled := ailing{subject: outage.Subject, standing: Standing{Cluster: outage.Cluster}}
 
@@ -88,16 +92,18 @@ func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
 	return Page{}, false
 }
 
-// IsHeldBack reports whether no page of the bot's reaches the pager for an outage. That is so if the outage is
-// silenced, or if there is a reason not to page ([Outage.Hold]) and no critical page is firing. A reason that came up
-// after the page had begun doesn't count, because the pager has rung already.
+// IsHeldBack reports whether the bot's own alert about an outage is kept from reaching the on-call pager. That is so if
+// the outage is silenced, or if the bot has a reason not to page, such as announced maintenance, and no critical page
+// is firing. A reason that came up after the page had begun doesn't count, because the pager has rung already.
 func (s State) IsHeldBack(outage Outage) bool {
 	_, isPaged := s.FindCriticalPage(outage)
 	return outage.Hold.Reason == HoldSilenced || (outage.Hold.Reason != "" && !isPaged)
 }
 
-// followPages begins a page for each subject in trouble, and ends the pages of subjects that have recovered. When a
-// warning becomes critical, the warning keeps firing beside the new page, because its end would read as a recovery.
+// followPages keeps the bot's pages, the alerts that it raises in Alertmanager to reach the pager, in step with the
+// incident. It begins a page for each group or other subject whose trouble calls for one, and ends the pages of those
+// that have recovered. When a warning becomes critical, the warning keeps firing beside the new page, because its end
+// would read as a recovery.
 func (m *move) followPages() {
 	state := &m.state
 	troubled := state.listAiling()
@@ -122,8 +128,10 @@ func (m *move) followPages() {
 	}
 }
 
-// endPage ends a page. If the bot has posted a silence for the card, the page counts as silenced even if no
-// [PageSilenced] has confirmed that yet.
+// endPage marks as ended a page, which is an alert that the bot has sent to Alertmanager to ring the pager. During a
+// silence Alertmanager doesn't tell the pager of the end, so the bot has to keep posting the end until the silence is
+// over. If the bot has itself created a silence for the card, endPage therefore notes the silence's end on the page,
+// without waiting for a [PageSilenced] event to confirm it.
 func (m *move) endPage(page *Page) {
 	page.Ended = m.now
 
@@ -181,8 +189,10 @@ func (s *State) qualifyCluster(cluster string) string {
 	return ""
 }
 
-// chooseSeverity says whether a subject's trouble gets a page, and with which severity. Act now is critical, and other
-// trouble is a warning. An empty group that may be a job between two runs is only a warning.
+// chooseSeverity says whether the bot sends a page to Alertmanager for the trouble of a group or broker, and with which
+// severity. An outage, which the card labels "Act now", is critical, and other trouble is a warning. An empty group
+// that may be a batch job between two runs is only a warning. There is no page if something holds it back, such as a
+// silence or announced maintenance.
 func (m *move) chooseSeverity(troubled ailing) (_ PageSeverity, pages bool) {
 	switch hold := m.findHold(troubled); {
 	case hold.Reason == HoldMayBeJob:
@@ -196,7 +206,9 @@ func (m *move) chooseSeverity(troubled ailing) (_ PageSeverity, pages bool) {
 	return PageWarning, true
 }
 
-// beginPage adds a subject's page, unless it has one for this trouble that is at least as severe.
+// beginPage starts a page, which is an alert that the bot posts to Alertmanager, for a group or other subject in
+// trouble. It does nothing if a page that is at least as severe already fires for this trouble. But a critical page
+// that began during an earlier spell of flapping trouble doesn't stop a new one.
 func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 	state := &m.state
 
@@ -239,7 +251,8 @@ func (s *State) standsFor(page Page, troubled ailing) bool {
 	return namesNothing && !s.Gathers() && page.Subject.Wide()
 }
 
-// findTeamOf returns the team that a subject's alert was routed to, or else the card's.
+// findTeamOf returns the team to page for a group, topic or broker that is in trouble. That is the team to which the
+// alert on it was routed or, if the incident has no such alert, the team that owns the card.
 func (s *State) findTeamOf(a ailing) string {
 	for _, alert := range s.Alerts {
 		if a.is(alert.Cluster, alert.Subject) {
@@ -249,7 +262,9 @@ func (s *State) findTeamOf(a ailing) string {
 	return s.Owner().Team
 }
 
-// takePages removes the firing pages of subjects that move to another card, and returns them.
+// takePages is used when a group or broker moves to another card. It removes from this incident the unresolved pages to
+// on-call people that moves selects, and returns them, so that the other card can take them over and resolve them
+// later.
 func (s *State) takePages(moves func(Page) bool) (taken []Page) {
 	var kept []Page
 	for _, page := range s.Pages {

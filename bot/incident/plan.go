@@ -28,11 +28,13 @@ func (e Replanned) apply(m *move) {
 	}
 }
 
-// isPlanRunning reports whether a plan has yet to end.
+// isPlanRunning reports whether planned work, during which trouble is expected and doesn't alarm the people on call,
+// has yet to reach its end time.
 func (m *move) isPlanRunning(plan ledger.Plan) bool { return plan.Until.After(m.now) }
 
-// followPlan updates [State.Plan], the planned work that covers the card. When the plan ends or no longer covers the
-// trouble, the trouble counts as new, and people are mentioned for it.
+// followPlan updates [State.Plan], the planned work that people have announced and during which the card's trouble is
+// expected. It says in the Slack thread when such work begins to cover the card. When the work ends or no longer covers
+// the trouble, the trouble counts as new, and the people on call are mentioned for it.
 func (m *move) followPlan() {
 	state := &m.state
 	previous := state.Plan
@@ -99,7 +101,9 @@ func (m *move) forgetPlannedSubjects() {
 	}
 }
 
-// findPlanOf returns the plan that covers a subject's trouble for longest, nil if none does.
+// findPlanOf returns the announced maintenance that accounts for the trouble of one group, broker, topic or connector
+// on the card, or nil. Maintenance that mutes the whole card comes first. Otherwise it is the running maintenance that
+// covers this trouble and ends last.
 func (m *move) findPlanOf(troubled ailing) (longest *ledger.Plan) {
 	state := &m.state
 	if state.Plan != nil {
@@ -127,7 +131,9 @@ func (m *move) findPlanOf(troubled ailing) (longest *ledger.Plan) {
 	return longest
 }
 
-// isUnwell reports whether the card has an outage, or a subject that was last measured to be unwell.
+// isUnwell reports whether anything on the card is still in trouble: there is an urgent outage, or the incident hasn't
+// recovered and the latest check found one of its groups or brokers unhealthy. This tells whether trouble has outlasted
+// announced maintenance.
 func (s *State) isUnwell() bool {
 	if len(s.listOutages()) > 0 {
 		return true
@@ -179,7 +185,10 @@ func (s *State) mayBeCoveredBy(p ledger.Plan, x Standing) bool {
 	return isItsCluster && (p.CoversLoss || !s.showsLoss(x))
 }
 
-// isCoveredBy reports whether a plan covers a subject's trouble.
+// isCoveredBy reports whether work that somebody has announced (plan), such as maintenance, accounts for the trouble of
+// a group, broker, topic or connector, so that nobody is woken for that trouble. The plan must be for this cluster,
+// allow for trouble this bad, and include whatever is to blame. For example, a group that offline brokers have cut off
+// is covered only if the plan includes all of those brokers.
 func (s *State) isCoveredBy(plan ledger.Plan, standing Standing) bool {
 	if !s.mayBeCoveredBy(plan, standing) {
 		return false
@@ -218,7 +227,8 @@ func namesTopicOrConnector(plan ledger.Plan, subject Subject) bool {
 	return plan.CoversTopic(subject.Name)
 }
 
-// showsLoss reports whether a subject has leaderless partitions, rejected writes or lost data.
+// showsLoss reports whether a check found leaderless partitions, rejected writes or lost data for a group, broker or
+// topic on the card. Announced maintenance excuses trouble this bad only if the announcement says so.
 func (s *State) showsLoss(standing Standing) bool {
 	cause := s.cause()
 	rejected, _ := cause.Fact("rejected")

@@ -37,7 +37,9 @@ type Policy struct {
 	BroadcastRefired bool `yaml:"broadcast_refired"`
 }
 
-// DefaultPolicy returns the documented times.
+// DefaultPolicy returns the timing of an incident when the configuration sets none. For example, the bot diagnoses a
+// firing incident again 1, 3, 5 and 15 minutes after its start and then every 15 minutes, and trouble that returns
+// within 12 hours reopens the same Slack thread.
 func DefaultPolicy() Policy {
 	return Policy{
 		Looks:   []time.Duration{time.Minute, 3 * time.Minute, 5 * time.Minute, 15 * time.Minute},
@@ -50,7 +52,9 @@ func DefaultPolicy() Policy {
 	}
 }
 
-// nextLook returns the time of the next scheduled check, for an occurrence that began at since.
+// nextLook returns when the bot should next check Kafka for an incident whose present trouble began at since. By
+// default the checks come 1, 3, 5 and 15 min after that start, and then at a fixed interval. A check that would come
+// sooner than [Policy.MinGap] from now is skipped.
 func (p Policy) nextLook(since, now time.Time) time.Time {
 	for _, d := range p.Looks {
 		if at := since.Add(d); at.Sub(now) >= p.MinGap {

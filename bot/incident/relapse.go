@@ -68,8 +68,9 @@ func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	}
 }
 
-// showRelapse begins a new occurrence, and puts the diagnosis on the card. It replies that the trouble is back, unless
-// the finding is harmless or the card was flapping.
+// showRelapse reopens the card when a check finds trouble again after a recovery. The incident counts one more
+// occurrence of the trouble, and the card shows the diagnosis. The bot also replies in the thread that the trouble is
+// back, unless the finding is harmless or the trouble was already known to keep coming and going.
 func (m *move) showRelapse(diagnosis diagnose.Diagnosis, standing Standing) {
 	state := &m.state
 	wasFlapping := state.Flapping

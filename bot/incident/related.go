@@ -8,7 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// SharesChannel reports whether two alerts are routed to one channel and team.
+// SharesChannel reports whether two alerts are routed to the same Slack channel and team, which they must be to share a
+// card. An alert without a channel, as an earlier release stored them, matches any other.
 func (a Alert) SharesChannel(o Alert) bool {
 	return a.Channel == "" || o.Channel == "" || a.Owner() == o.Owner()
 }
@@ -59,8 +60,9 @@ func (s State) answersAlert(alert Alert) bool {
 	return canExplain(cause, alert) || (isCoveredByCheck && cause.Urgency != diagnose.NothingToDo)
 }
 
-// canExplain reports whether a finding's class can change what an alert measures, and so be why it fires. A harmless
-// finding never explains a critical alert: only a diagnosis made for that alert may call it harmless.
+// canExplain reports whether the finding's kind of fault can affect the metric that an alert is on, such as consumer
+// lag, and so be why the alert fires. A harmless finding never explains a critical alert: only a diagnosis made for
+// that alert may call it harmless.
 func canExplain(finding diagnose.Finding, alert Alert) bool {
 	if dismissesCritical(finding, alert) {
 		return false
@@ -70,7 +72,9 @@ func canExplain(finding diagnose.Finding, alert Alert) bool {
 	return finding.Class.CanExplain(measured) || (measured == measure.Unknown && alert.Kind != KindOther)
 }
 
-// dismissesCritical reports whether a finding would call a critical alert harmless.
+// dismissesCritical reports whether the alert has the highest severity while the finding says that there is nothing to
+// do. Such a finding must not be taken to explain the alert, because only a diagnosis that was made for a critical
+// alert may call that alert harmless.
 func dismissesCritical(f diagnose.Finding, a Alert) bool {
 	return f.Urgency == diagnose.NothingToDo && a.Rank() == WorstRank
 }
@@ -99,9 +103,10 @@ func (s State) SharesCause(o State) bool {
 	return isSame || areBoth(own.Class, other.Class, diagnose.FullCache)
 }
 
-// isSameOpenQuestion reports whether two undecided findings leave the same symptom of one subject unexplained. The
-// symptoms are compared by the fact "sign", or else by whether they have a possible cause in common. A finding that is
-// undecided for lack of evidence matches no other.
+// isSameOpenQuestion reports whether two findings that name no cause describe the same unexplained symptom of one group
+// or broker, so that their incidents should be merged. The kinds of symptom, such as a stall, must match. If neither
+// finding gives a kind, they must have a possible cause in common. A finding that is undecided for lack of evidence
+// matches no other.
 func isSameOpenQuestion(own, other diagnose.Finding) bool {
 	isAlike := own.Class == other.Class && own.Subject == other.Subject && own.Urgency == other.Urgency
 	if !isAlike || sawTooLittle(own) || sawTooLittle(other) {
@@ -122,9 +127,9 @@ func sawTooLittle(finding diagnose.Finding) bool {
 	return blind.Text == "yes"
 }
 
-// holdsTroubleOf reports whether the incident other is about a fault of brokers that belongs on this open card about
-// brokers. Either this card has that fault already, or this card shows a rolling restart and the fault is that restart
-// going wrong, as when a broker stays away.
+// holdsTroubleOf reports whether the incident other duplicates this open incident, so that one card is enough. Both
+// must be about brokers. Either this card already shows the other's fault, or this card shows a rolling restart and the
+// fault is that restart going wrong, as when a broker stays away.
 func (s State) holdsTroubleOf(other State) bool {
 	finding := other.cause()
 	if !s.hasClusterCause() || s.hasRecovered() || !other.hasClusterCause() || !isOfBrokersOrCluster(finding) {

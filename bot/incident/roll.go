@@ -12,7 +12,8 @@ import (
 // that is trouble for as long as the rules rate it as harmless. Restarts of several brokers in a row are one rolling
 // restart (a roll), and share a card.
 
-// isRestart reports whether a finding is only what every restart of a broker brings.
+// isRestart reports whether a finding shows only the normal effects of restarting a broker: the short burst of errors
+// around a restart, or a broker whose absence isn't urgent. Such a finding doesn't count as a fault of the cluster.
 func isRestart(f diagnose.Finding) bool {
 	return f.Class == diagnose.RestartBurst || (f.Class.Is(diagnose.BrokerAway) && f.Urgency == diagnose.CanWait)
 }
@@ -24,7 +25,8 @@ func (s State) RollingRestart() (back, all int, ok bool) {
 	return len(s.Restarted), s.LeadStanding().Traits.Brokers, s.countRolled() > 1
 }
 
-// countRolled counts the brokers that have restarted or are offline now. It is 0 unless the card shows a restart.
+// countRolled returns how many brokers a rolling restart has reached: those that have restarted, and those that are
+// offline now. It is 0 unless the cause on the card is a broker's restart.
 func (s *State) countRolled() int {
 	if !isRestart(s.cause()) {
 		return 0
@@ -32,8 +34,9 @@ func (s *State) countRolled() int {
 	return len(s.Restarted) + len(s.LeadStanding().Traits.Offline)
 }
 
-// countRestarts updates [State.Restarted] after a check. A check reports only recent restarts, so brokers from earlier
-// checks stay listed, unless they are offline again.
+// countRestarts updates the list of brokers that are back from a restart, from which the card shows the progress of a
+// rolling restart. A check reports only recent restarts, so brokers from earlier checks stay listed, unless they are
+// offline again. The card is edited if the count has changed.
 func (m *move) countRestarts(traits Traits) {
 	isOffline := func(id int32) bool { return slices.Contains(traits.Offline, id) }
 

@@ -39,7 +39,8 @@ const askAgainAfter = 2 * time.Minute
 // The end of that alert may never be delivered, and the bot would then never page.
 const askWhileHeld = time.Minute
 
-// scheduleSenderCheck sets the timer for asking Alertmanager whether the incident's alerts still fire.
+// scheduleSenderCheck sets the timer for asking Alertmanager whether the incident's alerts still fire or were silenced,
+// since the notice of an alert's end may never be delivered. It sets none if no alert from outside the bot is firing.
 func (m *move) scheduleSenderCheck() {
 	if !m.state.isAlerting() {
 		return
@@ -57,8 +58,10 @@ func (m *move) scheduleSenderCheck() {
 	m.setTimer(TimerNews, m.now.Add(wait))
 }
 
-// isRepeatOverdue reports whether Alertmanager should have sent a firing alert again by now, because [Policy.News] has
-// passed since the last news. It is always true if the bot asks Alertmanager only at that point ([Policy.Ask] is 0).
+// isRepeatOverdue reports whether Alertmanager should have sent a firing alert again by now: it hasn't delivered or
+// confirmed any of the incident's alerts for [Policy.News], which is longer than its repeat_interval. An alert that
+// Alertmanager no longer lists then ends at once. The result is always true if the bot asks Alertmanager only after
+// that time ([Policy.Ask] is 0).
 func (m *move) isRepeatOverdue() bool {
 	return m.policy.Ask == 0 || !m.now.Before(m.state.LastNews.Add(m.policy.News))
 }
@@ -95,7 +98,10 @@ func (m *move) askAboutRemainingAlerts(e Delivered) {
 	}
 }
 
-// apply takes in Alertmanager's answer to whether the alerts still fire.
+// apply updates the incident after the bot has asked Alertmanager whether the card's alerts still fire. It brings the
+// alerts and their silence into line with the answer, and schedules the next query. If there is no answer,
+// Alertmanager's repeat notification is overdue and the bot measures no trouble itself, the incident's state becomes
+// unknown.
 func (a Asked) apply(m *move) {
 	state := &m.state
 	silenceEndLine := LineLoud
@@ -124,8 +130,10 @@ func (a Asked) apply(m *move) {
 	}
 }
 
-// syncAlertsWithSender updates the firing alerts from Alertmanager's answer, and reports whether to ask again soon. An
-// alert that is no longer listed ends when it is missing for the second time, or at once with endsAtOnce.
+// syncAlertsWithSender updates the incident's firing alerts after the bot has asked Alertmanager which alerts still
+// fire and which are muted. An alert that Alertmanager no longer lists counts as resolved when it is missing for the
+// second time, or at once with endsAtOnce. asksAgain is true if an alert is missing for the first time, so that the bot
+// should ask again soon.
 func (m *move) syncAlertsWithSender(answer Asked, endsAtOnce bool) (asksAgain bool) {
 	changes := alertChanges{alerting: true}
 
@@ -167,7 +175,8 @@ func (m *move) syncAlertsWithSender(answer Asked, endsAtOnce bool) (asksAgain bo
 	return asksAgain
 }
 
-// statusOr returns SenderSilences if a silence mutes the alert, and else the given status.
+// statusOr returns the status to store for an alert after Alertmanager was asked about it. That is "silenced"
+// (SenderSilences) if a silence matches the alert, and otherwise the given status, such as "inhibited".
 func (x Muted) statusOr(otherwise AtSender) AtSender {
 	if x.Until.IsZero() {
 		return otherwise
@@ -175,7 +184,9 @@ func (x Muted) statusOr(otherwise AtSender) AtSender {
 	return SenderSilences
 }
 
-// syncSilence follows a silence that somebody created, changed or expired in Alertmanager itself.
+// syncSilence updates the card after somebody created, changed or expired a silence in Alertmanager itself, rather than
+// through the bot. The card counts as silenced once all its alerts are, until the latest end in muted. If a silence
+// that the bot posted seems to be gone, a check looks it up first, since the alerts may just be newer than the silence.
 func (m *move) syncSilence(muted []Muted) {
 	var longest Muted
 	for _, mute := range muted {
@@ -210,7 +221,9 @@ func (m *move) syncSilence(muted []Muted) {
 	}
 }
 
-// apply mutes a card that has only the watcher's report, if a silence in Alertmanager matches that report.
+// apply makes Alertmanager's silences work for trouble that the bot found by its own watching, which never passes
+// through Alertmanager. If a silence matches the labels of the bot's report, apply mutes the card. It does nothing
+// while an alert from outside the bot fires for the card.
 func (e WatcherMuted) apply(m *move) {
 	if i := m.findAlert(e.Fingerprint); i >= 0 && !m.state.isAlerting() {
 		m.state.Alerts[i].AtSender = e.statusOr(SenderTells)
@@ -218,8 +231,9 @@ func (e WatcherMuted) apply(m *move) {
 	}
 }
 
-// areAllAlerts reports whether alerts fire and all have this status in Alertmanager. The watcher's alerts count only if
-// no others fire.
+// areAllAlerts reports whether the incident has firing alerts, and Alertmanager treats all of them in the given way,
+// for example by silencing or inhibiting them. The reports of the bot's own Kafka watcher are stored as alerts too, but
+// count only if no other alert fires.
 func (s *State) areAllAlerts(status AtSender) bool {
 	countsWatcher := !s.isAlerting()
 	hasStatus := func(a Alert) bool { return a.AtSender == status }
@@ -228,5 +242,6 @@ func (s *State) areAllAlerts(status AtSender) bool {
 	return s.hasFiring(hasStatus) && !s.hasFiring(differs)
 }
 
-// Inhibited reports whether the sender mutes all of the incident's alerts because of another alert.
+// Inhibited reports whether Alertmanager mutes all of the incident's firing alerts by an inhibition rule, that is,
+// because another alert fires.
 func (s State) Inhibited() bool { return s.areAllAlerts(SenderInhibits) }

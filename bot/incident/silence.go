@@ -24,7 +24,8 @@ type Silence struct {
 	Outgrown bool `json:"outgrown,omitempty"`
 }
 
-// silence returns the incident's silence, or the zero Silence.
+// silence returns the silence with which somebody has muted the incident, or the zero Silence if the incident isn't
+// muted.
 func (s *State) silence() Silence { return *cmp.Or(s.Silence, &Silence{}) }
 
 // SilencePosted is like [Silenced], but also says that the bot has created matching silences in Alertmanager.
@@ -118,8 +119,9 @@ func (m *move) handleSilenceEnd() {
 	}
 }
 
-// endSilence removes the incident's silence. If an alert still fires or the trouble goes on, it tells the thread so,
-// with a reply of the given kind.
+// endSilence records that the incident's alerts are no longer silenced, and has the card edited. If an alert still
+// fires or the trouble goes on, it also posts a reply in the Slack thread that the silence has ended. line selects the
+// wording of that reply.
 func (m *move) endSilence(line Line) {
 	ended := m.state.Silence
 	m.state.Silence = nil

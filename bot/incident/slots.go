@@ -25,7 +25,8 @@ type CacheSlots struct {
 	Outgrown int `json:"outgrown,omitempty"`
 }
 
-// NeedsMore reports whether the broker's cache is too small at its present size.
+// NeedsMore reports whether the broker's fetch session cache is known to be too small at its present number of slots,
+// so that max.incremental.fetch.session.cache.slots still has to be raised on this broker.
 func (c CacheSlots) NeedsMore() bool { return c.TooFew >= c.Now }
 
 // HasFix reports whether this broker's fetch session cache has been given more slots, and the new size isn't known to
@@ -40,8 +41,9 @@ func (c CacheSlots) HasFix(all []CacheSlots) bool {
 	return c.Outgrown > 0 || !slices.ContainsFunc(all, hasOutgrownIt)
 }
 
-// awaitsSlots reports whether the card is open for fetch session caches that were too small. More slots need a restart,
-// so the brokers' restarts then belong on this card.
+// awaitsSlots reports whether the card's trouble still goes on, and a broker's fetch session cache was found to be too
+// small. Raising max.incremental.fetch.session.cache.slots takes a restart of the broker. So brokers that restart
+// during this time are shown on this card, as part of the fix.
 func (s *State) awaitsSlots() bool {
 	return s.IsAiling() && slices.ContainsFunc(s.Slots, func(c CacheSlots) bool { return c.Outgrown > 0 })
 }
@@ -87,7 +89,9 @@ func (m *move) followSlots(diagnosis diagnose.Diagnosis, traits Traits) {
 	m.requestEditIf(!slices.EqualFunc(before, state.Slots, isAlike))
 }
 
-// noteSlots stores the present size of a broker's fetch session cache, and returns the broker's entry in [State.Slots].
+// noteSlots stores how many slots a broker's fetch session cache has now, on a card about full caches. It returns the
+// card's record for that broker, which the caller may update. The record also keeps the first size seen, so that it
+// shows whether somebody has enlarged the cache since.
 func (s *State) noteSlots(broker Subject, size int) *CacheSlots {
 	i := slices.IndexFunc(s.Slots, func(c CacheSlots) bool { return c.Broker == broker })
 	if i < 0 {

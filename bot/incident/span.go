@@ -96,7 +96,8 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	return last
 }
 
-// About reports whether the incident is about a subject, or has taken in alerts on it.
+// About reports whether the incident concerns the given consumer group, broker or topic: the card is about it, or has
+// taken in alerts on it.
 func (s State) About(sub Subject) bool { return slices.Contains(s.allSubjects(), sub) }
 
 // Carried is the history that a stopped group takes along when it moves from one card to another: when it stopped, its
@@ -144,8 +145,9 @@ func (s *State) listCarried(leaving []Subject) (all []Carried) {
 	return all
 }
 
-// findFirstCause returns the first cause that was found for a group in this occurrence. Only a group that has led the
-// card has entries in [State.History]. For any other group, the result has a class but no headline.
+// findFirstCause returns the first cause that was diagnosed for a group since the incident opened, or last reopened.
+// The result is zero if there was none. Headlines are stored only for a group that has been the card's main group. For
+// any other group on the card, the result has the kind of cause but no headline.
 func (s *State) findFirstCause(group Subject) Verdict {
 	for _, entry := range s.History {
 		if entry.Subject == group.String() && entry.Class.Decides() && !entry.At.Before(s.Since) {

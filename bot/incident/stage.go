@@ -41,7 +41,9 @@ const (
 
 var stageOfPhase = map[Phase]Stage{Resolved: StageOver, Unknown: StageNoNews, Closed: StageClosed}
 
-// Stage returns where the incident is in its life, such as not yet posted, open or over.
+// Stage returns where the incident is in its life, as people see it in Slack. Its card is not yet posted, open, or
+// dismissed by a person. Or the trouble seems over while an alert still fires, or is over, or nobody can say whether
+// the alerts still fire. The last stage is closed, which is final.
 func (s State) Stage() Stage {
 	if stage, found := stageOfPhase[s.Phase]; found {
 		return stage
@@ -59,10 +61,10 @@ func (s State) Stage() Stage {
 	return StageOpen
 }
 
-// isOver reports whether the incident is resolved or closed.
 func (s *State) isOver() bool { return s.Phase == Resolved || s.Phase == Closed }
 
-// hasRecovered reports whether the trouble is over, although alerts may still fire.
+// hasRecovered reports whether checks have found the incident's trouble in Kafka to be over, or the incident is
+// resolved or closed. Its alerts may still fire, because they often resolve some minutes after the recovery.
 func (s *State) hasRecovered() bool { return s.isOver() || !s.Gone.IsZero() }
 
 // recoveredAt returns when checks found the trouble to be over. It is zero while the trouble lasts, and if no check
@@ -74,7 +76,8 @@ func (s *State) recoveredAt() time.Time {
 	return s.Gone
 }
 
-// IsAiling reports whether checks have measured trouble that isn't over yet.
+// IsAiling reports whether the bot's checks of Kafka have found something on the card unwell, such as a group that has
+// stopped consuming, and haven't seen it recover yet. A firing alert alone doesn't make it true.
 func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
 
 // enter sets [State.Phase]. If the incident is now resolved, or nothing is known of its alerts any more, enter also
@@ -88,7 +91,10 @@ func (m *move) enter(phase Phase) {
 	}
 }
 
-// settleStage runs after every event, and moves the incident to its next stage if that is due.
+// settleStage runs after every event, such as an alert, a finished check or a pressed button, and updates the
+// incident's status. It posts a card that was waiting for confirmation, reopens a card that somebody closed if the
+// trouble has got worse, and resolves the incident once its alerts and its trouble have ended. Otherwise an open
+// incident is marked as firing, or as partly resolved if only some of its alerts have ended.
 func (m *move) settleStage() {
 	switch m.state.Stage() {
 	case StageChecking:
@@ -116,8 +122,9 @@ func (m *move) settleStage() {
 	}
 }
 
-// postIfConfirmed posts the card once an alert fires or a diagnosis confirms the trouble. If a
-// diagnosis doesn't, the incident closes without a message.
+// postIfConfirmed handles an incident that has no Slack message yet. It posts the card once an alert fires, or a
+// diagnosis confirms the trouble. If a check has finished without confirming it, the incident closes and nothing is
+// ever posted.
 func (m *move) postIfConfirmed() {
 	state := &m.state
 
@@ -143,8 +150,9 @@ func (m *move) postIfConfirmed() {
 // has come.
 const firstCheckWithin = time.Minute
 
-// mayEnd reports whether the incident can be resolved: no alert fires, no measured trouble goes on, and no check is
-// awaited that could still find some.
+// mayEnd reports whether the incident can be marked as resolved in Slack. That needs three things: no alert fires, the
+// checks find no group or broker on the card still in trouble, and no check is running or awaited that could still find
+// trouble.
 func (m *move) mayEnd() bool {
 	state := &m.state
 
@@ -165,7 +173,9 @@ func (m *move) mayEnd() bool {
 	return state.hasRecovered() || !slices.ContainsFunc(state.Standings, isPending)
 }
 
-// resolveIncident ends the incident. It may come back until its thread closes.
+// resolveIncident marks the incident as resolved, once no alert fires and no measured trouble goes on. It asks for an
+// edit of the card and for one more check within a minute. If people were involved, a reply in the Slack thread tells
+// them that the trouble is over. The incident can still reopen until its thread closes.
 func (m *move) resolveIncident() {
 	m.state.Ended = m.now
 	m.state.Timers.News = 0
@@ -177,8 +187,9 @@ func (m *move) resolveIncident() {
 	m.requestEdit()
 }
 
-// markUnknown marks an incident whose alerts were neither repeated nor resolved, and about which
-// Alertmanager can't be asked.
+// markUnknown sets the incident's phase to Unknown, and says once in the Slack thread that there is no news. It is used
+// when the incident's alerts have been neither repeated nor resolved in time, and Alertmanager can't be asked whether
+// they still fire.
 func (m *move) markUnknown() {
 	if m.state.Phase != Unknown {
 		m.reply(Say{Line: LineUnknown, Lasted: m.now.Sub(m.state.LastNews)})

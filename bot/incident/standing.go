@@ -182,8 +182,9 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	s.decideGroupState(health, finding)
 }
 
-// decideGroupState decides whether a group is well. It goes by the health that the group's offsets show, and by the
-// leading finding for harm that offsets don't show. If neither tells, the state stays unknown.
+// decideGroupState sets s.State to say whether a check found the consumer group healthy or in trouble. It goes by what
+// the group's offsets show, such as a stall or growing lag. The diagnosis's top finding can add harm that offsets don't
+// show, such as a failed Connect task. If neither tells, the state stays unknown.
 func (s *Standing) decideGroupState(health diagnose.Health, finding diagnose.Finding) {
 	isOwnCause := finding.Subject == health.Subject && finding.Class.Decides()
 	isUrgent := isOwnCause && finding.Urgency == diagnose.ActNow
@@ -209,7 +210,9 @@ func (s *Standing) decideGroupState(health diagnose.Health, finding diagnose.Fin
 	}
 }
 
-// findEviction dates a group's last loss of a member that did not close normally.
+// findEviction returns when a group last lost a member that didn't close normally, as by a timeout or a crash,
+// according to a diagnosis. It is zero if there is no such loss. Findings that are over, that can wait, or that look
+// like an ordinary deploy don't count.
 func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits Traits) (at time.Time) {
 	lost, _ := health.Sign(diagnose.SignMembersLost)
 
@@ -241,19 +244,21 @@ func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits T
 	return at
 }
 
-// mayBe reports whether a finding has a class, or names it as an alternative.
+// mayBe reports whether a finding names the given cause (class), such as a poll timeout, either as its conclusion or as
+// one of the alternatives that the evidence leaves open.
 func mayBe(finding diagnose.Finding, class diagnose.Class) bool {
 	hasClass := func(a diagnose.Alternative) bool { return a.Class == class }
 	return finding.Class == class || slices.ContainsFunc(finding.Alternatives, hasClass)
 }
 
-// HasStopped reports whether the group was measured not to consume.
+// HasStopped reports whether a check found that the group has stopped consuming: its committed offsets don't move, or
+// it has no consumers left. It is false while the pause is still too short for the group to count as unwell.
 func (s Standing) HasStopped() bool {
 	return s.State == diagnose.Unwell && s.mayHaveStopped()
 }
 
-// IsUnproven reports whether the bot can't say if the group's records wait for too long, because the watcher has never
-// seen the group work. It may be a job that runs once a day.
+// IsUnproven reports whether a consumer group has unread records, but the bot can't say if they wait for too long,
+// because its background monitoring has never seen the group consume. The group may be a job that runs once a day.
 func (s Standing) IsUnproven() bool { return !s.Sign.UnprovenSince.IsZero() }
 
 // mayHaveStopped reports whether the group commits nothing or has no consumers. Unlike [Standing.HasStopped], it is
@@ -267,21 +272,24 @@ func (s Standing) keepsUp() bool {
 	return !s.Traits.Partial && s.hasNoSign()
 }
 
-// hasNoSign reports whether the group shows no symptom: no stall, no growing lag and no overdue record. If the group
-// had stopped earlier, its offsets must also have shown progress since.
+// hasNoSign reports whether a check saw nothing wrong with the group's consumption: its committed offsets haven't
+// stalled, its lag isn't growing, and no record has waited too long. If the group had stopped earlier, its offsets must
+// also have shown progress since.
 func (s Standing) hasNoSign() bool {
 	return s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
 }
 
-// isObscured reports whether the subject's health is unknown because evidence is missing or brokers are down, rather
-// than because it is too early to tell.
+// isObscured reports whether a check couldn't tell if a group is healthy because it lacked evidence or brokers were
+// down. It is false if it is merely too early to tell. A card keeps the cause that it shows after such a check, if no
+// earlier check has measured trouble either.
 func (s Standing) isObscured() bool {
 	lacksEvidence := !s.Pending && !s.Class.Decides()
 	return s.State == diagnose.HealthUnknown && (s.ByBroker || lacksEvidence)
 }
 
-// IsUnconfirmed reports whether the subject was last measured healthy, and the latest check can't tell yet whether it
-// still is.
+// IsUnconfirmed reports whether a group or other subject had got better and was last measured healthy, while the latest
+// check can tell neither that it still is nor that anything is wrong. The card can then say "Too early to tell" instead
+// of showing a recovery or a relapse.
 func (s Standing) IsUnconfirmed() bool {
 	wasWell := !s.Course.Improved.IsZero() && s.Course.UnwellSince.IsZero()
 	isUndecided := s.State == diagnose.HealthUnknown && s.Traits.Measured && !s.IsUrgent()
@@ -289,18 +297,21 @@ func (s Standing) IsUnconfirmed() bool {
 	return wasWell && isUndecided && s.hasNoSign()
 }
 
-// lag returns the group's lag by its offsets. If the offsets weren't read, it returns the lag that Sign reports.
+// lag returns how many records the consumer group was behind at this check, by its committed and log end offsets. If
+// the offsets weren't read, it returns the lag that the diagnosis gave with the group's worst symptom, such as a stall.
 func (s Standing) lag() int64 { return max(s.Traits.Lag, s.Sign.Lag()) }
 
-// IsUrgent reports whether somebody has to act now, as far as was last measured.
+// IsUrgent reports whether the last check gave this consumer group or cluster the highest urgency, Act now, and didn't
+// measure it as healthy.
 func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.State != diagnose.Well }
 
 // sameEviction is how far apart two timestamps may be and still mean the same eviction. The watcher only samples the
 // member list, so its dates are rough.
 const sameEviction = 30 * time.Second
 
-// showsTrouble reports whether the subject is unwell, or has had a member evicted since the earlier measurement before.
-// An eviction doesn't count if it only follows from a restart that is to fix the group, or from an outage of brokers.
+// showsTrouble reports whether this measurement of a group, broker or topic finds it unwell, or shows that a member was
+// evicted since the previous measurement, which is passed as before. An eviction doesn't count if it happened only
+// because somebody restarted the consumers as a fix, or because brokers were down.
 func (s Standing) showsTrouble(before Standing) bool {
 	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isConsequence())
 }
@@ -309,24 +320,26 @@ func (s Standing) hasEvictionSince(before Standing) bool {
 	return s.Evicted.After(before.Evicted.Add(sameEviction))
 }
 
-// HasRecovered reports whether two checks in a row have found the subject healthy, or whoever reported the subject has
-// confirmed its recovery.
+// HasRecovered reports whether the trouble of a group, broker or topic counts as over. Normally two checks in a row
+// must have found it healthy. No second check is needed if the part of the bot that reported the trouble has itself
+// confirmed the recovery.
 func (s Standing) HasRecovered() bool { return s.Course.Wells >= 2 || s.Settled }
 
 func (s Standing) hasBeenWellFor(d time.Duration, now time.Time) bool {
 	return s.HasRecovered() && now.Sub(s.Course.WellSince) >= d
 }
 
-// hasLongRecovered reports whether the subject has been healthy for so long that new trouble would not count as a quick
-// relapse.
+// hasLongRecovered reports whether the group or broker has been healthy for an hour (relapseWithin). Trouble that comes
+// back sooner counts towards flapping, while trouble after that time counts as new.
 func (s Standing) hasLongRecovered(now time.Time) bool { return s.hasBeenWellFor(relapseWithin, now) }
 
 // mayBeRecovering reports whether a stopped group's committed offsets have moved, so that another check soon may
 // confirm that the group reads again.
 func (s Standing) mayBeRecovering() bool { return s.Course.Halt.Moves > 0 }
 
-// standingOf returns the latest measurement of a subject's health, or the zero Standing if there is none yet. cluster
-// is "" except on a card that lists alerts of several clusters.
+// standingOf returns what the latest check found about the health of a group, broker or topic on the card, such as
+// whether it is well and how urgent its trouble is. The result is zero if no check has measured that subject yet.
+// cluster is "" except on a card that lists alerts of several clusters.
 func (s *State) standingOf(cluster string, sub Subject) Standing {
 	if i := s.findStanding(cluster, sub); i >= 0 {
 		return s.Standings[i]
@@ -338,12 +351,13 @@ func (s *State) findStanding(cluster string, sub Subject) int {
 	return slices.IndexFunc(s.Standings, func(x Standing) bool { return x.Subject == sub && x.Cluster == cluster })
 }
 
-// LeadStanding returns the latest measurement of the group whose diagnosis the card shows, or of the cluster if the
-// card isn't about a group.
+// LeadStanding returns what the last check measured, such as health and urgency, for the consumer group whose diagnosis
+// the card shows. If the card isn't about a group, it returns the same for the Kafka cluster.
 func (s State) LeadStanding() Standing { return s.standingOf("", s.leadSubject()) }
 
-// leadSubject returns the consumer group whose diagnosis the card shows. On a card about brokers or topics it returns
-// the cluster, under which their health is stored as one measurement.
+// leadSubject returns the consumer group whose diagnosis the card shows, which is the main one if the card covers
+// several groups. On a card about brokers or topics it returns the cluster instead, because checks store the health of
+// those as one measurement of the whole cluster.
 func (s *State) leadSubject() Subject {
 	if s.Lead.isGroup() {
 		return s.Lead
@@ -355,8 +369,8 @@ func (s *State) haveBrokersAiled() bool {
 	return s.standingOf("", Subject{Kind: SubjectCluster}).Course.Ailed
 }
 
-// listAiled returns the latest measurements of the subjects that have been unwell at some time during the present
-// trouble, including those that have recovered since.
+// listAiled returns the latest health measurement of each consumer group on the card, or of the cluster, that a check
+// has found unwell during the present trouble. Those that have recovered since are included.
 func (s *State) listAiled() []Standing {
 	return slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return !x.Course.Ailed })
 }

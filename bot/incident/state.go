@@ -237,7 +237,9 @@ var fieldsByLife = func() map[lifetime][]int {
 	return fields
 }()
 
-// forget zeroes the fields of a lifetime that has ended.
+// forget clears the part of the incident's state that holds only for one check, or only for one occurrence of the
+// trouble, so that the next one starts without stale values. Each field of [State] has a struct tag "life" that says
+// for how long it holds, and every field whose tag equals life is set to zero.
 func (s *State) forget(life lifetime) {
 	for _, i := range fieldsByLife[life] {
 		reflect.ValueOf(s).Elem().Field(i).SetZero()
@@ -264,7 +266,8 @@ const (
 	maxShown = 50
 )
 
-// clone copies the slices and maps that a step changes in place.
+// clone returns a copy of the incident that can be changed while an event is handled, without changing the caller's
+// original. Only the slices and maps that event handling modifies in place are copied, and the rest stay shared.
 func (s State) clone() State {
 	s.Subjects = slices.Clone(s.Subjects)
 	s.Joined = slices.Clone(s.Joined)
@@ -284,8 +287,8 @@ func (s State) clone() State {
 	return s
 }
 
-// Cause returns the finding that the card shows as its headline, with the urgency that the card shows. It is zero
-// before the first verdict.
+// Cause returns the finding that the card shows as its headline, such as a consumer's poll timeout, with the urgency
+// that the card shows. It is zero until the incident has its first diagnosis.
 func (s State) Cause() diagnose.Finding { return s.cause() }
 
 func (s *State) cause() diagnose.Finding {
@@ -299,7 +302,8 @@ func (s *State) cause() diagnose.Finding {
 // from an older one. It returns nil before the first verdict.
 func (s State) LatestDiagnosis() *diagnose.Diagnosis { return cmp.Or(s.Latest, s.Present, s.Diagnosis) }
 
-// hasCause reports whether the card names a cause.
+// hasCause reports whether the card's diagnosis names a cause, such as a poll timeout. It is false before the first
+// diagnosis, and if the diagnosis found nothing wrong or couldn't explain the trouble.
 func (s *State) hasCause() bool { return s.Diagnosis != nil && s.cause().Class.Decides() }
 
 // Verdict is the short form of a diagnosis that the incident keeps in its history: the top finding's class, subject and

@@ -5,13 +5,15 @@ import (
 	"time"
 )
 
-// New returns the state of an incident that has had no event. The first event
-// must be a [Delivered] with a firing alert.
+// New returns the empty state of a new incident, which then changes only through events such as an alert or a finished
+// check. The first event must be a [Delivered], which is the arrival of alerts, and one of those alerts must be firing.
 func New(id, cluster string, kind Kind) State {
 	return State{ID: id, Cluster: cluster, Kind: kind}
 }
 
-// Step applies one event, and returns the new state and what the caller has to do. The given state is not changed.
+// Step advances an incident by one event, such as an alert's arrival, a check's result or a click in Slack. It returns
+// the incident's new state, and the actions that the caller has to carry out, such as editing the card or starting a
+// check. The given state is not changed.
 func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	m := p.begin(s, now)
 	if s.Phase == Closed {
@@ -63,8 +65,13 @@ func (p Policy) begin(s State, now time.Time) *move {
 	return m
 }
 
-// finish runs after every event. It derives, in this order: the stage, a check that is due now, what people know, planned
-// work, an outgrown silence, the decision on each outage, the pages, the mention, the card's edit and the next check's timer.
+// finish runs after every event, such as an alert, a check's result or a click in Slack. It returns the incident's new
+// state, and the actions that the caller has to carry out.
+//
+// In this order, it moves the incident to its next stage, starts a check that is due, updates which trouble people have
+// been told of, applies announced maintenance, ends the bot's silences if they would hide a new or worse outage,
+// decides for each outage whether to notify people, begins and ends pages, mentions the people on call, edits the card,
+// and sets the timer for the next check.
 func (m *move) finish() (State, []Effect) {
 	if m.state.Phase == "" {
 		return m.state, m.effects
@@ -90,7 +97,9 @@ func (m *move) addEffect(e Effect) { m.effects = append(m.effects, e) }
 // them.
 var progressLines = []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired}
 
-// reply adds a reply to the thread. It also edits the card, which shows whatever a reply says.
+// reply asks for a reply in the incident's Slack thread, and for an edit of the card, which shows whatever a reply
+// says. If a person has closed the card, replies on how the trouble develops, such as that it got worse or was
+// resolved, are left out.
 func (m *move) reply(say Say) {
 	m.requestEdit()
 
@@ -100,7 +109,9 @@ func (m *move) reply(say Say) {
 	}
 }
 
-// takeReplies removes the replies of some kinds that this event has added so far, and returns them.
+// takeReplies withdraws the Slack thread replies of the given kinds that the present event has queued so far, and
+// returns them. It is used when one reply makes another needless. For example, a mention of the people on call replaces
+// the reply that the trouble got worse.
 func (m *move) takeReplies(lines ...Line) (taken []Say) {
 	m.effects = slices.DeleteFunc(m.effects, func(effect Effect) bool {
 		say, isReply := effect.(Say)
@@ -115,7 +126,8 @@ func (m *move) takeReplies(lines ...Line) (taken []Say) {
 	return taken
 }
 
-// requestEdit notes that the words of the card have changed.
+// requestEdit marks the card's text as changed, so that its Slack message is edited once the present event has been
+// handled. Several calls during one event lead to a single edit.
 func (m *move) requestEdit() { m.needsEdit = true }
 
 func (m *move) requestEditIf(changed bool) {
@@ -151,7 +163,9 @@ func (m *move) refreshCard() {
 	}
 }
 
-// slotOf returns the field that holds the number of a kind's current timer.
+// slotOf returns the field with the sequence number of the incident's pending timer of this kind, such as the timer for
+// its next check. Setting a timer stores a new number there, so a replaced timer that still fires with an older number
+// is ignored.
 func (t *Timers) slotOf(k TimerKind) *int64 {
 	switch k {
 	case TimerLook:

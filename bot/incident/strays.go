@@ -30,7 +30,9 @@ type Elsewhere struct {
 	BrokersHaveOtherOwner bool
 }
 
-// has reports whether a finding's trouble is on another card already, or may be.
+// has reports whether the fault in a finding, such as a full disk, is already on another open card of the cluster, and
+// so needs no new card. One card lists brokers that were in trouble before the bot started, without naming their
+// faults. While that card exists, any fault with the urgency Today is assumed to be on it.
 func (e Elsewhere) has(finding diagnose.Finding) bool {
 	mayBeEarlier := e.HasEarlier && finding.Urgency == diagnose.Today
 	return isTrouble(finding) && (mayBeEarlier || hasKey(finding, e.Keys...))
@@ -135,7 +137,10 @@ const (
 	failoverPatience = 30 * time.Second
 )
 
-// findPatience returns how long a trouble must last to get a card without an alert.
+// findPatience returns how long a fault that a check came across, and for which no alert fires, must last before it
+// gets a card of its own. The wait is 2 min, to outlast the brief trouble after a broker's restart, or 30 s if
+// partitions are offline or reject writes. There is no wait for trouble with a disk or a fetch session cache, or for a
+// broker that is confirmed to be down.
 func findPatience(finding diagnose.Finding) time.Duration {
 	kind := kindOf(finding)
 	hasOutlastedRestart := finding.Class == diagnose.BrokerDown && finding.Confidence != diagnose.Provisional
@@ -150,7 +155,9 @@ func findPatience(finding diagnose.Finding) time.Duration {
 	return strayPatience
 }
 
-// timeStray records a trouble that no card is about yet, and returns how much longer it has to last to get a card.
+// timeStray handles a fault that a check of brokers came across and that no card is about, such as a full disk during a
+// rolling restart. It notes the fault on this incident, and returns how much longer the fault has to last to get a card
+// of its own without an alert. The result is 0 or less if it has lasted long enough.
 func (m *move) timeStray(finding diagnose.Finding) time.Duration {
 	since := m.now
 	m.noteTroubles(finding, func(t *Trouble) {
@@ -207,8 +214,9 @@ func (s *State) selectAlertsOf(stray diagnose.Finding, diagnosis diagnose.Diagno
 	}
 }
 
-// moveAlertsOf moves the firing alerts that pass the test fits to a new incident about a finding, and reports whether
-// there were any.
+// moveAlertsOf takes the firing alerts for which fits is true off this card, and asks for a new incident with those
+// alerts. It is for a finding that doesn't belong on this card, such as an unrelated full disk. It reports whether any
+// alert was moved.
 func (m *move) moveAlertsOf(finding diagnose.Finding, fits func(Alert) bool) bool {
 	moved := m.takeAlerts(fits)
 	if len(moved) == 0 {
@@ -239,8 +247,9 @@ func (m *move) mustHost(finding diagnose.Finding) bool {
 	return !state.isOver() || finding.Urgency == diagnose.ActNow
 }
 
-// mayOpenThread reports whether a finding may get a thread although no alert fires for it. As for the watcher's
-// reports, that must be switched on, no silence may match, and the finding must be worse than Can wait.
+// mayOpenThread reports whether a finding may get its own Slack thread although no alert fires for it. The rules are
+// those for trouble that the bot's background monitoring finds: such threads must be switched on, no Alertmanager
+// silence may match, and the finding must be more urgent than "Can wait".
 func (m *move) mayOpenThread(finding diagnose.Finding) bool {
 	isSilenced := m.state.hasFiring(func(a Alert) bool { return a.Watcher && a.AtSender == SenderSilences })
 	return m.elsewhere.OpensThreads && !isSilenced && finding.Urgency.Exceeds(diagnose.CanWait)
@@ -257,9 +266,10 @@ func (m *move) openCardFor(finding diagnose.Finding) {
 	m.moveAlertsOf(finding, func(Alert) bool { return true })
 }
 
-// dropEndedOutages handles a card about brokers that also shows an unrelated fault, which could get no card of its own.
-// That fault may keep the card open for days. So once everything that was Act now is over, the critical pages for the
-// brokers end and their outage is forgotten. A further outage then mentions and pages people again.
+// dropEndedOutages lets a second outage of brokers alarm people although the card of the first is still open. That card
+// may stay open for days if it also shows an unrelated fault that could get no card of its own. So once all the faults
+// of the highest urgency (Act now) are over, the function resolves the critical pages for the brokers, and forgets that
+// people were told of the outage. A further outage then mentions and pages them again.
 func (m *move) dropEndedOutages() {
 	state := &m.state
 	held := state.listHeld()
@@ -282,6 +292,7 @@ func (m *move) dropEndedOutages() {
 	state.Known.Outages = slices.DeleteFunc(state.Known.Outages, func(name string) bool { return !isGroup(name) })
 }
 
-// mayGetGuest reports whether a check has just found an unrelated fault, and the bot may not open a thread for it
-// without an alert. If that fault lasts, this card will have to show it, so the card can't end yet.
+// mayGetGuest reports whether the card must stay open because it may have to show a second fault. That is so if a check
+// has just found an unrelated fault, such as a full disk, and the bot isn't allowed to open a Slack thread without an
+// alert. If that fault lasts, only this card can show it.
 func (m *move) mayGetGuest() bool { return m.state.hasStray() && !m.elsewhere.OpensThreads }

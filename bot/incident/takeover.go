@@ -42,14 +42,17 @@ func namesCause(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Class != diagnose.RollingDeploy
 }
 
-// includes reports whether other says nothing new compared with the cause c. It must have the same class, and either
-// agree on whether writes rose or reads fell, or not know that. The subjects aren't compared.
+// includes reports whether the cause other is nothing new compared with c, a cause that the card has shown, so that it
+// needs no reply in the Slack thread. Both must be the same kind of fault. For growing lag, other must also agree on
+// whether producers wrote more or consumers read less, or not know that. Which group or broker they concern isn't
+// compared.
 func (c Cause) includes(other Cause) bool {
 	return c.Class == other.Class && (c.Shift == other.Shift || other.Shift == Shift{})
 }
 
-// hasNamed reports whether the card has already shown this cause in this occurrence, so that its return needs no reply.
-// If the group was healthy in between and has then lost members again, the earlier verdicts don't count.
+// hasNamed reports whether the card has already shown this cause since the trouble last began. If the diagnosis goes
+// back to such a cause, the Slack thread needs no reply about it. If the group was healthy in between and has then lost
+// members again, the causes that were shown before that don't count.
 func (s *State) hasNamed(cause Cause) bool {
 	lead := s.LeadStanding()
 	isNewLoss := cause.Class.Is(diagnose.TellsLosses) && lead.Evicted.After(lead.Course.Improved)
@@ -165,7 +168,8 @@ func leadWithCause(diagnosis diagnose.Diagnosis, cause diagnose.Finding) (diagno
 	return withFirst(diagnosis, i), true
 }
 
-// findNamedAt returns when the card began to show the class of its present cause.
+// findNamedAt returns since when the card has shown its present kind of cause, such as a poll timeout, without showing
+// another in between. Callers use that time to tell evictions from before the cause was named from later ones.
 func (s *State) findNamedAt() (at time.Time) {
 	for _, entry := range slices.Backward(s.History) {
 		if entry.Class != s.cause().Class {

@@ -66,9 +66,10 @@ func (s *State) asksCoordinatorAgain(subjects []Subject) bool {
 
 func (s Subject) isGroup() bool { return s.Kind == SubjectGroup }
 
-// spansBrokers reports whether the card's checks have to look at all brokers, because a restart or a full fetch session
-// cache concerns several of them, or may. More slots are rolled out to all brokers, and a broker's cache can be too
-// small without any error that would fire an alert.
+// spansBrokers reports whether the card's checks have to look at all brokers, and not just the one in the alert. That
+// is so if a restart or a full fetch session cache concerns several brokers, or may. The fix for a full cache, a higher
+// max.incremental.fetch.session.cache.slots, is rolled out to all brokers. And a broker's cache can be too small
+// without any error that would fire an alert.
 func (s *State) spansBrokers() bool {
 	isOverflowing := func(t Trouble) bool { return !t.Stray && overflows(t.Class) }
 	if len(s.Slots) > 0 || slices.ContainsFunc(s.Troubles, isOverflowing) {
@@ -87,8 +88,10 @@ func brokerID(name string) *int32 {
 	return new(int32(n))
 }
 
-// listAlertSubjects returns the subjects of the incident's own firing alerts, in the order in which they came, and the
-// topics that the first subject's alerts name. If none fires, it returns all of [State.Subjects].
+// listAlertSubjects returns the groups, brokers or topics that the incident's firing alerts name, in the order in which
+// the alerts came, and the topics in the alerts on the first of them. It skips alerts that are here only as a side
+// effect, such as a group's lag on the card of an offline broker. If no alert is left, it returns everything that the
+// incident is about.
 func (s *State) listAlertSubjects() (subjects []Subject, topics []string) {
 	for alert := range s.firing() {
 		if alert.Joined && (alert.Subject.isGroup() || !s.Lead.isGroup()) {

@@ -99,8 +99,8 @@ type Offset struct {
 }
 
 // sumOffsets adds up the group's committed offsets, and separately the log end offsets, over the partition first and
-// the partitions in others. The returned sum is labelled with the partition first. read is how many of these partitions
-// had known offsets.
+// the partitions in others. Later checks compare such sums to see whether stopped partitions are consumed again. The
+// sum is labelled with the partition first, and read is how many of the partitions had known offsets.
 func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
 	isWanted := map[diagnose.TopicPartition]bool{first: true}
 	for _, partition := range others {
@@ -119,12 +119,14 @@ func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.Topi
 	return sum, read
 }
 
-// sessionTimeout returns the group's session timeout, or else Kafka's default.
+// sessionTimeout returns how long the coordinator waits for a heartbeat before it evicts a member of this group. If the
+// check didn't find the group's session timeout, the result is Kafka's default of 45 s.
 func (t Traits) sessionTimeout() time.Duration {
 	return cmp.Or(t.findTimeout(diagnose.SettingSessionTimeout), 45*time.Second)
 }
 
-// findTimeout returns the value of a setting that is given in milliseconds, or 0 if the setting wasn't read.
+// findTimeout returns the Kafka timeout setting with the given name, such as the group's session timeout, as the check
+// has read it in milliseconds. It returns 0 if the setting wasn't read.
 func (t Traits) findTimeout(name string) time.Duration {
 	for _, setting := range t.Settings {
 		if setting.Name == name {
@@ -240,8 +242,9 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 	}
 }
 
-// hasReturnedSinceLastScrape reports whether the watcher saw a broker come back, and its metrics can't show the start
-// yet.
+// hasReturnedSinceLastScrape reports whether the bot saw a broker rejoin the cluster in the last 15 minutes, and
+// Prometheus hasn't scraped the broker since. The broker's metrics can't show its new start time yet, but the broker
+// already counts as restarted.
 func hasReturnedSinceLastScrape(f *facts.Facts, broker *facts.Broker) bool {
 	lastScrape := broker.Scrapes.Last()
 	if lastScrape.IsZero() {
@@ -284,7 +287,8 @@ func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
 	t.readTimeouts(&group)
 }
 
-// readOffsets reads a group's topics, and where it stands in their partitions.
+// readOffsets copies into t the topics that a consumer group reads, and each partition's committed offset and log end
+// offset. Topics that another group has taken over are skipped, since this group's offsets there never move again.
 func (t *Traits) readOffsets(group *diagnose.Group) {
 	for _, partition := range group.Progress.Partitions {
 		if timeline.FindTopic(group, partition.Topic).MovedTo != "" { // old offsets never move again
@@ -298,7 +302,9 @@ func (t *Traits) readOffsets(group *diagnose.Group) {
 	}
 }
 
-// readClients reads the hosts and client ids of a group's members.
+// readClients records the hosts and client ids of a group's members, which may show what several groups that stop at
+// the same time have in common. Loopback addresses and the libraries' default client ids are left out. It also notes
+// from the client ids whether the group is a Kafka Streams application.
 func (t *Traits) readClients(group *diagnose.Group) {
 	for _, member := range history.LastDescribedMembers(group) {
 		t.Streams = t.Streams || strings.Contains(member.ClientID, "-StreamThread-")
@@ -316,7 +322,8 @@ func (t *Traits) readClients(group *diagnose.Group) {
 	}
 }
 
-// readTimeouts reads the session timeout and the poll limit of a group's members.
+// readTimeouts copies the session timeout and max.poll.interval.ms of a group's members into t, so that later checks
+// can tell whether somebody has raised them. A setting is kept only if all members have the same known value.
 func (t *Traits) readTimeouts(group *diagnose.Group) {
 	var session, poll []string
 	for _, member := range history.LastRecordedMembers(group) {
@@ -333,7 +340,8 @@ func (t *Traits) readTimeouts(group *diagnose.Group) {
 	t.addSetting(facts.OfGroup(group.ID), diagnose.SettingPollInterval, poll...)
 }
 
-// addSetting keeps a setting if all of its values agree, and are neither empty nor 0.
+// addSetting records the value of a Kafka setting of a broker or group (of), such as session.timeout.ms. For a group,
+// values has what its members use. Nothing is recorded if the values differ, or if the value is empty or 0.
 func (t *Traits) addSetting(of, name string, values ...string) {
 	values = slices.Compact(values)
 	if len(values) == 1 && values[0] != "" && values[0] != "0" {

@@ -28,9 +28,10 @@ type Trouble struct {
 	Urgent bool `json:"urgent,omitempty"`
 }
 
-// listHeld returns the faults that this card is about. Unrelated faults that are only waiting for a card of their own
-// are left out. The card's cause is always included, even if [State.Troubles] lacks it, as on a group's card or on one
-// that an earlier release stored.
+// listHeld returns the faults that this card is about, such as an offline broker or a full disk. Unrelated faults that
+// a check came across, and that only wait for a card of their own, are left out. The cause in the card's headline is
+// always included, even if the incident's stored list of faults lacks it, as on a group's card or on one that an
+// earlier release stored.
 func (s *State) listHeld() []Trouble {
 	held := slices.DeleteFunc(slices.Clone(s.Troubles), func(t Trouble) bool { return t.Stray })
 	if s.Diagnosis == nil {
@@ -153,8 +154,9 @@ func (s *State) isCorrectedBy(diagnosis diagnose.Diagnosis) bool {
 	return finding.Subject == cause.Subject || !s.Ailed()
 }
 
-// awaitsConfirmation reports whether the card ended because its alert resolved, while its verdict was still
-// provisional.
+// awaitsConfirmation reports whether the card ended only because its alert resolved, while its cause was still a
+// provisional guess and no check had measured any trouble. A later finding about the same group or broker may then
+// still correct the card's cause, instead of counting as new trouble.
 func (s *State) awaitsConfirmation() bool {
 	return s.isOver() && !s.Ailed() && s.cause().Confidence == diagnose.Provisional
 }
@@ -186,8 +188,9 @@ func (m *move) followTroubles(diagnosis diagnose.Diagnosis, traits Traits, own [
 	state.Troubles = slices.DeleteFunc(state.Troubles, func(t Trouble) bool { return t.Stray && t.Sight != sightPresent })
 }
 
-// noteTroubles adds a finding's troubles to [State.Troubles] if they are new, updates them from the finding, and calls
-// mark on each.
+// noteTroubles records the faults that a finding reports, such as that broker 1 is down, in the card's list of faults
+// that later checks follow ([State.Troubles]). A new fault is added, and a known one is updated from the finding. mark
+// is called on each entry, so that the caller can say whether the fault belongs on this card.
 func (m *move) noteTroubles(finding diagnose.Finding, mark func(*Trouble)) {
 	state := &m.state
 

@@ -24,7 +24,9 @@ func (s *State) readAppearance() appearance {
 	return appearance{cause: causeOf(finding), urgency: finding.Urgency}
 }
 
-// noteTurn remembers the evidence of a check that has changed the card's cause or colour, so that the store keeps it.
+// noteTurn protects the raw evidence of a check from deletion, if the check has changed the card's cause or colour. The
+// database keeps evidence for only a limited number of an incident's checks, and spares the ids noted here. before is
+// how the card looked before the check.
 func (m *move) noteTurn(before appearance, evidenceID string) {
 	if evidenceID != "" && m.state.readAppearance() != before {
 		m.state.Turns = keepLast(m.state.Turns, evidenceID, maxHistory)

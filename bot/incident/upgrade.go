@@ -18,8 +18,9 @@ func (s *State) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// upgrade derives what earlier releases didn't store. It recognises their incidents by the empty Mention, which every
-// step of this release sets.
+// upgrade fills in the fields that are missing from an incident that an earlier release of the bot stored, such as its
+// latest health measurement and which trouble people have been told of. It recognises such an incident by its empty
+// [State.Mention], which this release sets whenever it handles an event.
 func (s *State) upgrade() {
 	if s.Mention.Reason != "" || s.Phase == "" {
 		return
@@ -58,8 +59,9 @@ func (s *State) upgrade() {
 	}
 }
 
-// recallFlaps fills in [State.Flaps] for a flapping incident from a release that didn't store that field. The next flap
-// would otherwise count as a different outage, and page people again.
+// recallFlaps upgrades a stored incident whose trouble keeps coming and going (flapping). An older release of the bot
+// didn't store the causes, size and length of the earlier spells of trouble ([State.Flaps]), so they are estimated from
+// the rest of the incident. The next spell would otherwise count as a different outage, and page people again.
 func (s *State) recallFlaps() {
 	if !s.Flapping || len(s.Flaps.Causes) > 0 {
 		return

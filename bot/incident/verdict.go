@@ -48,8 +48,9 @@ func (m *move) reviseVerdict(v verdict) {
 	}
 }
 
-// reviseUrgency changes the urgency of a card that keeps its cause. [State.History] gets no entry, because no check has
-// named that cause again.
+// reviseUrgency changes how urgent the card says its trouble is, and keeps the card's cause. For example, it lowers the
+// urgency when a group consumes again but still lacks a consumer that had hung. The incident's history of diagnoses
+// gets no entry, because no check has named that cause again.
 func (m *move) reviseUrgency(urgency diagnose.Urgency) {
 	state := &m.state
 	cause := state.cause()
@@ -60,8 +61,9 @@ func (m *move) reviseUrgency(urgency diagnose.Urgency) {
 	state.Urgency = finding.Urgency
 }
 
-// replyToChange replies if the incident has become more urgent, or has a new cause. cause is what the card has shown so
-// far, and finding leads the new diagnosis.
+// replyToChange posts a reply in the card's Slack thread if a new diagnosis shows that the incident has become more
+// urgent, or has a new cause. cause is the finding that the card has shown so far, and finding is the top finding of
+// the new diagnosis.
 func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnose.Diagnosis) {
 	state := &m.state
 
@@ -100,7 +102,9 @@ func (m *move) nameCause(v verdict) {
 	m.isNamed = true
 }
 
-// showVerdict puts a diagnosis on the card and into the history, which always keeps the first verdict.
+// showVerdict makes a diagnosis the one that the card shows, and asks for the card to be edited in Slack. It also
+// appends the diagnosis's main finding to the incident's history. When the history is full, its second oldest entry is
+// dropped, so that the first diagnosis is always kept.
 func (m *move) showVerdict(v verdict) {
 	m.nameCause(v)
 	m.requestEdit()
@@ -111,8 +115,9 @@ func (m *move) showVerdict(v verdict) {
 	}
 }
 
-// noteLatest stores a diagnosis that hasn't changed the card's cause as [State.Latest]. A diagnosis that measured
-// nothing isn't stored, so the card keeps its step and its last figures.
+// noteLatest stores the result of a repeated check that hasn't changed the cause on the card, so that the card can show
+// current figures. A check that measured nothing isn't stored, and the card keeps its advised step and its last
+// figures.
 func (m *move) noteLatest(diagnosis diagnose.Diagnosis) {
 	state := &m.state
 
@@ -125,7 +130,9 @@ func (m *move) noteLatest(diagnosis diagnose.Diagnosis) {
 	}
 }
 
-// IsBlind reports whether the trouble isn't over, and the last check has failed or has measured nothing.
+// IsBlind reports whether the bot has lost sight of trouble that isn't over: its last check of the cluster has failed
+// or has measured nothing, so the diagnosis on the card may be out of date. It is false if the card shows a diagnosis
+// that itself says which evidence is missing.
 func (s State) IsBlind() bool {
 	lead := s.LeadStanding()
 	isUnknown := lead.State == diagnose.HealthUnknown && !lead.Pending
@@ -148,13 +155,15 @@ type gist struct {
 
 func gistOf(f diagnose.Finding) gist { return gist{causeOf(f), f.Confidence, f.Urgency} }
 
-// hasShown reports whether the card has shown, in this occurrence, a verdict whose class passes the test fits.
+// hasShown reports whether the card has shown a kind of cause for which fits returns true, such as an outage of
+// brokers, at any time since the trouble began or last came back.
 func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
 	return slices.ContainsFunc(s.History, func(v Verdict) bool { return fits(v.Class) && !v.At.Before(s.Since) })
 }
 
-// isMoreUrgent reports whether a finding is more urgent than the previous one. If either urgency is unknown, only a
-// rise to Act now counts. The harmless effects of a broker's restart never count.
+// isMoreUrgent reports whether the current finding is more urgent than the previous one, so that the card's thread
+// should say that the trouble got worse. If either urgency is unknown, only a rise to the highest urgency, Act now,
+// counts. The harmless effects of a broker's restart never count.
 func isMoreUrgent(previous, current diagnose.Finding) bool {
 	before := urgencyOf(previous)
 	after := urgencyOf(current)

@@ -79,8 +79,10 @@ const (
 	joinTimer // the wait for a SyncGroup after JoinGroup, which lasts the session or the rebalance timeout
 )
 
-// completeRule returns the rule for this cause, with defaults for what the cause doesn't declare. By default a rule
-// needs __consumer_offsets, explains the group's rebalances and lag, and provides the usual facts about a lost member.
+// completeRule returns the diagnosis rule for one cause of lost members, such as a session timeout, with defaults
+// filled in for what the cause doesn't declare. By default the rule needs __consumer_offsets as evidence, its finding
+// counts as the reason for the group's rebalances and lag, and that finding provides the usual facts about a lost
+// member.
 func (w *lossCause) completeRule() diagnose.Rule {
 	rule := w.Rule
 
@@ -158,7 +160,8 @@ type decision struct {
 // is reports whether the given class is the decided cause of the loss. is("") reports whether the loss is undecided.
 func (d decision) is(c diagnose.Class) bool { return d.class() == c }
 
-// class returns the decided cause of the loss, or "" if the loss is undecided.
+// class returns the cause that the diagnosis has settled on for a member's loss, such as a session timeout or a rolling
+// deploy. It returns "" if the evidence leaves the cause undecided.
 func (d decision) class() diagnose.Class {
 	if d.lossCause == nil {
 		return ""
@@ -166,7 +169,8 @@ func (d decision) class() diagnose.Class {
 	return d.lossCause.Class
 }
 
-// assessmentOf returns how well a class explains the loss.
+// assessmentOf returns how well one possible cause (c), such as a poll timeout, fits the evidence about a member's
+// loss, on a scale from excluded to proven, together with the reason.
 func (d decision) assessmentOf(c diagnose.Class) assessment {
 	i := slices.IndexFunc(d.assessments, func(v assessment) bool { return v.Class == c })
 	return d.assessments[i]
@@ -182,7 +186,8 @@ func (w *lossCause) family() diagnose.Family {
 // noHeartbeats are the causes in which heartbeats stop arriving, so that the session runs out.
 var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
 
-// mayBeCausedBy reports whether a class is the decided cause or one of its alternatives.
+// mayBeCausedBy reports whether class, such as a poll timeout or a deploy, is still a possible reason why this member
+// went from its group: it is the cause that the bot chose, or one of the alternatives that the bot lists with it.
 func (l *loss) mayBeCausedBy(class diagnose.Class) bool {
 	if l.decision.is(class) {
 		return true

@@ -155,8 +155,9 @@ func (s *groupHistory) shortestSilenceToExpire() time.Duration {
 	return session - session/3
 }
 
-// buildFreezeOutcome builds the finding about a coordinator that froze without costing this group a member for
-// good.
+// buildFreezeOutcome builds the finding that the group's coordinator froze and evicted consumers, although this group
+// lost none for good: the evicted ones belonged to other groups, or are back. gap is the time in which the broker
+// answered no metrics scrape, and commitGap is how long this group committed nothing.
 func (s *groupHistory) buildFreezeOutcome(gap scrapeGap, evictions freezeEvictions, commitGap time.Duration) diagnose.Outcome {
 	broker := s.coordinator()
 

@@ -125,7 +125,8 @@ func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 	return s.buildCrashLoopOutcome(sites)
 }
 
-// listCrashSites returns the stuck partitions that keep losing their consumers. It caches the result of findCrashSites.
+// listCrashSites returns the partitions whose committed offset is stuck while one consumer after another takes them
+// over and is lost, as when a record crashes each consumer that reads it. It caches the result of findCrashSites.
 func (s *groupHistory) listCrashSites() []crashSite {
 	if !s.group.Progress.Usable() {
 		return nil
@@ -134,7 +135,8 @@ func (s *groupHistory) listCrashSites() []crashSite {
 	return s.lossCache.crashSites.get(s.findCrashSites)
 }
 
-// isAtCrashSite reports whether the member is one of the owners that a stuck partition keeps losing.
+// isAtCrashSite reports whether this lost member held a partition whose committed offset is stuck and whose owners keep
+// disappearing from the group. That is how it looks when one record crashes every consumer that reads it.
 func (l *loss) isAtCrashSite() bool {
 	return slices.ContainsFunc(l.history.listCrashSites(), func(site crashSite) bool { return slices.Contains(site.lost, l) })
 }
@@ -346,8 +348,9 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 	return !slices.ContainsFunc(c.lost, func(l *loss) bool { return !slices.Contains(other.lost, l) })
 }
 
-// listDeparted returns all members that went in the window, oldest first. Unlike s.losses, it includes static members
-// whose instance id passed to a new process without a rebalance.
+// listDeparted returns all members that left the group or were dropped from it in the period that this check examines,
+// oldest first. Unlike s.losses, it includes static members whose group.instance.id passed to a new process without a
+// rebalance, as when a crashed consumer restarts within its session timeout.
 func (s *groupHistory) listDeparted() []*loss {
 	departed := slices.Concat(s.losses, s.replaced)
 	slices.SortStableFunc(departed, compareLossesByDroppedBy)

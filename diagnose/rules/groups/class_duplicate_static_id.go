@@ -251,7 +251,10 @@ func (s *groupHistory) findOnlyStaticMember() *loss {
 	return only
 }
 
-// listDuplicateFacts returns the facts of duplicate-static-id. oldHolder is nil if it isn't known who held the id.
+// listDuplicateFacts returns the named values for a finding that two processes share a group.instance.id: the group and
+// its coordinator, the id, the old and the new host, the time and number of takeovers, and how many requests the
+// coordinator rejected. oldHolder is the member whose id was taken over. If it is nil because that member isn't known,
+// the id, the hosts and the time are left out.
 func (s *groupHistory) listDuplicateFacts(oldHolder *loss, rejected float64) []diagnose.Fact {
 	var values facts.Values
 	values.Text("group", s.group.ID)

@@ -40,7 +40,9 @@ var groupMetadataLost = lossCause{
 	describeCheck: func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
 }
 
-// findStateLoss returns the last moment in the window at which the coordinator lost the group's state, or nil.
+// findStateLoss looks for signs that the coordinator has forgotten the group, such as a generation or epoch that starts
+// over, a group that vanished, or "group not found" errors. It returns the latest such event in the period that this
+// check examines, or nil.
 func (s *groupHistory) findStateLoss() *stateLoss {
 	candidates := []*stateLoss{
 		s.findGenerationReset(),
@@ -192,8 +194,10 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 	return &stateLoss{after: before.Until, by: first.At(), members: len(before.IDs), cite: cite}
 }
 
-// findGroupNotFoundErrors finds GROUP_ID_NOT_FOUND errors right before the first record of a group that nobody
-// watched. From 4.0 on, members get that error when their group's state is gone.
+// findGroupNotFoundErrors looks for a sign that a seemingly new group is an old one whose state the coordinator has
+// lost, when the bot wasn't watching the cluster before. The sign is GROUP_ID_NOT_FOUND errors right before the group's
+// first record in __consumer_offsets. From Kafka 4.0 on, members get that error when their group's state is gone. The
+// result is nil without that sign.
 func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 	firstRecordAt, isUnseen := s.UnseenBirth()
 	broker := s.coordinator()
@@ -260,7 +264,8 @@ func (s *groupHistory) findEpochReset() *stateLoss {
 	return latest
 }
 
-// droppedAtStateLoss reports whether the member was dropped when the coordinator lost the group's state.
+// droppedAtStateLoss reports whether the member vanished from its group at the moment when the coordinator forgot the
+// whole group and began it anew. The member's loss is then the coordinator's doing, and not the consumer's.
 func (l *loss) droppedAtStateLoss() bool {
 	reset := l.history.Rebirth
 	if reset == nil {
@@ -304,7 +309,9 @@ func judgeMetadataLost(f *Membership) []diagnose.Outcome {
 	return f.judgeEachGroup((*groupHistory).judgeStateLoss)
 }
 
-// judgeStateLoss answers whether the coordinator lost the group's state.
+// judgeStateLoss answers whether the coordinator has forgotten the group and begun it anew, which shows as a generation
+// or epoch that falls back instead of rising. The outcome holds the finding if so. Otherwise it says why that is ruled
+// out, or which evidence is missing to tell.
 func (s *groupHistory) judgeStateLoss() diagnose.Outcome {
 	if s.facts.NotApacheKafka() {
 		return diagnose.Excluded("%s", s.facts.describeOtherCoordinator())

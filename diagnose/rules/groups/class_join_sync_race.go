@@ -324,16 +324,18 @@ func (l *loss) commitsVisible() bool {
 	return l.history.commits.HasAnyBetween(l.joined.Add(-l.sessionTimeout()), l.droppedBy)
 }
 
-// syncedAfterEviction reports whether the member was evicted at its rebalance timeout, and its SyncGroup was
-// rejected afterwards.
+// syncedAfterEviction reports whether the member seems to have sent its SyncGroup too late. It never committed, it was
+// evicted one rebalance timeout after it joined, and the coordinator rejected a SyncGroup afterwards. It is false if
+// that rejection may have been another group's, since a broker counts errors for all its groups together.
 func (l *loss) syncedAfterEviction() bool {
 	rejectedSyncs, _ := l.countRejectedSyncs()
 
 	return l.expiredAtSyncDeadline() && rejectedSyncs > 0 && !l.history.noisyErrors
 }
 
-// countRejectedSyncs counts UNKNOWN_MEMBER_ID on SyncGroup after the drop; 0 when it
-// is not known.
+// countRejectedSyncs returns how many SyncGroup requests the coordinator rejected with UNKNOWN_MEMBER_ID after the
+// member's drop, and a line of evidence that says so. Such a rejection suggests that the member was dropped between its
+// JoinGroup and its SyncGroup. The count is 0 if the broker's metric wasn't read.
 func (l *loss) countRejectedSyncs() (float64, diagnose.Citation) {
 	broker := l.history.coordinator()
 	if broker == nil || !broker.Counter(diagnose.SignalSyncGroup25).Known {

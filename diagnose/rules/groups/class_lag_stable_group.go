@@ -87,7 +87,8 @@ func newLagTrend(trend timeline.Trend) lagTrend {
 	return lagTrend{Trend: trend, total: trend.Last.Total, figure: say.Count(trend.Last.Total)}
 }
 
-// isFallingFromPeak reports whether the lag is now clearly below its peak.
+// isFallingFromPeak reports whether the group's latest total lag is below 90% of its peak in the period that the
+// diagnosis examines. The group is then catching up, and isn't reported for growing lag.
 func (t lagTrend) isFallingFromPeak() bool {
 	return float64(t.Last.Total) < fallingLagShare*float64(t.Peak)
 }

@@ -83,8 +83,9 @@ func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membe
 	return outcome
 }
 
-// buildFallingBehindOutcome builds the finding about a stable group for which package health already reports growing
-// lag. The urgency comes from that report.
+// buildFallingBehindOutcome builds the finding that a group is falling behind because its consumers are too slow, while
+// its members stay the same. It is for a group whose growing lag the check's measurement of group health already
+// reports as trouble, and it takes the urgency from that measurement.
 func buildFallingBehindOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membership stability) diagnose.Outcome {
 	groupHealth := f.HealthOf(facts.OfGroup(group.ID))
 	behind, _ := groupHealth.Sign(diagnose.SignBehind)

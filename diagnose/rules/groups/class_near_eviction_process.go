@@ -155,7 +155,9 @@ func (p memberProcess) listSamples(signal diagnose.Signal) []diagnose.Sample {
 	return clientSamples(p.client, signal, time.Time{}, p.scrapes[len(p.scrapes)-1].Add(sameScrape))
 }
 
-// findLongestPoll returns the longest time between two polls, or since the last one if that is longer.
+// findLongestPoll returns, from a consumer's own metrics, the longest time between two of its polls, or since its last
+// poll if that is longer. The caller compares that time with max.poll.interval.ms, to warn of a consumer that came
+// close to being evicted.
 func (p memberProcess) findLongestPoll() (longest processStall) {
 	consider := func(kind stallKind, signal diagnose.Signal, seenAt time.Time, took time.Duration, words string) {
 		isLongest := took > longest.took || longest.seenAt.IsZero()

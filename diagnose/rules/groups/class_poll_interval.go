@@ -75,8 +75,9 @@ func noteLeaveUnknown(l *loss) []string {
 	return []string{l.describeMissingLog() + "whether it sent LeaveGroup is open (" + l.leave.why + ")"}
 }
 
-// noteRejoinUnknown returns a note for the finding's list of missing evidence, if only the member's return could show
-// that its process survived, and it isn't back yet.
+// noteRejoinUnknown returns the note "whether it will rejoin" for a finding's list of missing evidence. The note
+// applies while an evicted member isn't back in its group, and only its return could show that its process survived.
+// Otherwise the result is nil.
 func noteRejoinUnknown(l *loss) []string {
 	if !l.awaitsRejoin() {
 		return nil
@@ -99,7 +100,8 @@ func (l *loss) cantHavePolledLate() bool { return l.lacksPollLimit() || l.pollDe
 // It can't if its library has no such setting, or if it is a static member, which only stops its heartbeats.
 func (l *loss) leavesAtPollLimit() bool { return !l.lacksPollLimit() && !l.isStatic() }
 
-// surelyLeavesAtPollLimit reports whether the member's software is known to leave at a poll timeout.
+// surelyLeavesAtPollLimit reports whether the member's client library is known to send LeaveGroup when
+// max.poll.interval.ms runs out. If a log says that such a member's session expired, a poll timeout can't be the cause.
 func (l *loss) surelyLeavesAtPollLimit() bool {
 	return l.reactionToPollTimeout() == clientlib.PollTimerLeaves && !l.mayStaySilentAtPollLimit()
 }
@@ -282,8 +284,8 @@ func (s *groupHistory) hasPollTimeoutAfterCommit() bool {
 	})
 }
 
-// wasListedBy reports whether the member was in the group at a moment. A member of the oldest listing is taken to have
-// been there all along.
+// wasListedBy reports whether the lost member had already joined its group at the given time, going by the first member
+// list that shows it. A member of the oldest list that the bot has is taken to have been there all along.
 func (l *loss) wasListedBy(at time.Time) bool {
 	first := l.findFirstListing()
 	return first <= 0 || !l.history.listings[first].From.After(at)

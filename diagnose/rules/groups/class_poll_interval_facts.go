@@ -34,8 +34,9 @@ func batchSpecs() []diagnose.FactSpec {
 	)
 }
 
-// batchFacts returns the values of the facts that batchSpecs declares, such as how long the slowest batch took and how
-// large the backlog was.
+// batchFacts returns the figures that a playbook needs when consumers are evicted because a batch takes longer than
+// max.poll.interval.ms. Examples are how long the slowest batch took, and how large the backlog was. batchSpecs
+// declares their names.
 func (p loop) batchFacts() []diagnose.Fact {
 	var values facts.Values
 	backlog := p.findBacklog()

@@ -195,8 +195,9 @@ func (l *loss) wasReplacedLikeOthers() bool {
 	return showsNewProcess && l.returnedAmidDeploy()
 }
 
-// returnedAmidDeploy reports whether the member's client came back soon after the drop, possibly as a new process,
-// while another member was replaced by a new process within 5 minutes.
+// returnedAmidDeploy reports whether a rolling deploy may have replaced the member, although the loss looks like an
+// eviction. Its client must have rejoined soon after the drop, possibly as a new process, and another member must have
+// been replaced by a new process within 5 minutes of this loss.
 func (l *loss) returnedAmidDeploy() bool {
 	mayBeNewProcess := l.rejoin != nil && !l.rejoin.sameID && !l.usedOldID()
 	if !mayBeNewProcess || l.rejoin.at.Sub(l.droppedBy) > max(l.sessionTimeout(), time.Minute) {
@@ -234,8 +235,10 @@ func (l *loss) returnedBesideSuccessor() bool {
 	return l.findSuccessorsHost() != l.member.Host
 }
 
-// mayHaveSucceededItself reports whether the successor can be the member's own process. librdkafka joins under a new id
-// when its coordinator doesn't answer in time, and the old id then expires beside it.
+// mayHaveSucceededItself reports whether a new member that seems to have replaced the lost one may really be the same
+// process, so that nothing was restarted. librdkafka joins under a new member id when its coordinator doesn't answer in
+// time, and the old id then expires beside the new one. The new member must be on the same host, and the pod must not
+// show that the process ended.
 func (l *loss) mayHaveSucceededItself() bool {
 	isLibrdkafka := l.profile().Library == diagnose.LibraryLibrdkafka
 	mayBeLibrdkafka := isLibrdkafka || (!l.profile().IsKnown() && l.mayCommitByTimer())

@@ -206,8 +206,9 @@ func (s *groupHistory) countJoins() int {
 	return joins
 }
 
-// startedInWindow reports whether the group was created, or was empty, in the window. A group that starts up
-// rebalances as its members come.
+// startedInWindow reports whether the group was created, or had no members at some point, during the time window that
+// is being diagnosed. A group that starts up rebalances as its members join, so those rebalances needn't be a rebalance
+// storm.
 func (s *groupHistory) startedInWindow() bool {
 	// If membership is known and nothing was written before the window, the group began in it. The first record's
 	// epoch doesn't tell, as KIP-848 groups begin at epoch 2 (measured on 4.4.0).
@@ -301,8 +302,9 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 }
 
 // noteStormUnknowns adds to a finding about frequent rebalances what the bot couldn't see, and the explanations that
-// remain possible because of that. For example, if the earlier members are unknown, a deploy may have caused the
-// rebalances. outcome.Decides can name only one thing to find out, so the last unknown wins.
+// remain possible because of that. For example, if the group's earlier members are unknown, a deploy may have caused
+// the rebalances. The finding can suggest only one thing to find out next, so it names the last of these that is
+// unknown: the rebalances' trigger, the coordinator's start time, and the earlier members.
 func (s *groupHistory) noteStormUnknowns(outcome *diagnose.Outcome, triggerIsUnknown bool) {
 	if triggerIsUnknown {
 		outcome.Missing = append(outcome.Missing,

@@ -26,8 +26,9 @@ type stormChanges struct {
 	cites  []diagnose.Citation
 }
 
-// findChanges says what changed in at least half of the window's rebalances: members, partitions or the
-// assignor.
+// findChanges looks for the reason why a group keeps rebalancing. It returns what changed in at least half of the
+// rebalances in the period under diagnosis: members joined, a topic's number of assigned partitions changed, or the
+// assignor changed. If nothing changed that often, the reason is "unknown".
 func (s *groupHistory) findChanges() stormChanges {
 	generations := history.ListGenerations(s.group, s.facts.From(), s.facts.At())
 	if len(generations) == 0 {

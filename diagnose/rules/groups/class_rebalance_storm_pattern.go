@@ -63,8 +63,9 @@ func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign
 	return outcome
 }
 
-// readPattern returns how the members keep changing according to a finding about rebalances, such as by restarts. It
-// returns "" if the finding blames something else, such as a change of topics.
+// readPattern returns what keeps happening to a group's members according to a finding about frequent rebalances: for
+// example, consumers keep restarting, or an autoscaler keeps adding and removing them. It returns "" if the finding
+// blames something other than members, such as a change of topics.
 func readPattern(finding diagnose.Finding) diagnose.ChurnPattern {
 	changed, _ := finding.Fact("changed")
 	if _, isPattern := patternWords[diagnose.ChurnPattern(changed.Text)]; !isPattern {

@@ -166,7 +166,9 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	return outcome
 }
 
-// writeDeployCard words the card about members that closed normally.
+// writeDeployCard writes the card's headline and summary into outcome when the lost members were shut down normally
+// instead of being evicted. kind selects the wording, such as that the group was redeployed, was scaled out and back
+// in, or is a job whose consumers leave after each run.
 func (s *groupHistory) writeDeployCard(outcome *diagnose.Outcome, kind deployKind, closed []*loss) {
 	allBack := ""
 	outcome.SoFar = "No member was evicted, and no record is lost."
@@ -287,7 +289,9 @@ func (s *groupHistory) keptSizeFrom(index int) bool {
 	})
 }
 
-// hasItsFormerMembers reports whether the group has exactly the members that it had before the window.
+// hasItsFormerMembers reports whether the group now has exactly the member ids that it had before the period that the
+// diagnosis covers. Members that left in between were then only temporary, as when a group is scaled out and back in,
+// so nobody is missing.
 func (s *groupHistory) hasItsFormerMembers() bool {
 	i := slices.IndexFunc(s.listings, func(listed listing) bool { return len(listed.IDs) > 0 })
 	if i < 0 {
@@ -299,7 +303,8 @@ func (s *groupHistory) hasItsFormerMembers() bool {
 	return first.From.Before(s.facts.From()) && s.countMembers() == len(first.IDs) && s.stillHasAll(first.IDs)
 }
 
-// noteLagUnknown returns an entry for Outcome.Missing if lag wasn't read.
+// noteLagUnknown returns a note for a finding's list of missing evidence if the group's lag wasn't read, and otherwise
+// nil. The note says that the bot can't tell whether the lag keeps rising.
 func (s *groupHistory) noteLagUnknown() []string {
 	if _, wasRead := history.LastLag(s.group); wasRead {
 		return nil
@@ -314,7 +319,8 @@ func listDeployFacts(decided []*loss, missing int) []diagnose.Fact {
 	return v
 }
 
-// measureLagGrowthSince is the growth of the group's lag since a moment, 0 when unknown.
+// measureLagGrowthSince returns by how many records the group's total lag has grown since the given time, or 0 if that
+// is unknown. Lag that keeps growing after a deploy is over isn't explained by the deploy alone.
 func (s *groupHistory) measureLagGrowthSince(since time.Time) int64 {
 	return timeline.Of(s.facts, s.group).MeasureLagGrowthSince(since)
 }

@@ -84,7 +84,8 @@ func (l *loss) findPauseReason(n int) (_ clause, found bool) {
 	}
 }
 
-// hasOpenReason reports whether the member's session ran out, and nothing shows why.
+// hasOpenReason reports whether the member was evicted for a session timeout, and no evidence shows why its heartbeats
+// stopped, such as a GC pause, CPU throttling or an unreachable coordinator.
 func (l *loss) hasOpenReason() bool {
 	_, found := l.findPauseReason(1)
 

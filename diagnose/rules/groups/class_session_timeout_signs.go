@@ -60,8 +60,9 @@ func (l *loss) wasFencedAndReturned() bool {
 // commit.
 func (l *loss) matchesSession() bool { return l.hasReliableSilence() && l.wasSilentForSession() }
 
-// onlySessionFits reports whether the member was dropped as its session expired, and max.poll.interval.ms can't
-// have made it leave then.
+// onlySessionFits reports whether the timing of a loss points to missed heartbeats rather than slow processing: the
+// member was dropped just when its session timeout would have run out, and max.poll.interval.ms can't have made it
+// leave then.
 func (l *loss) onlySessionFits() bool {
 	return l.matchesSession() && l.cantHavePolledLate()
 }

@@ -89,7 +89,9 @@ func findExpiredBatches(samples []diagnose.Sample, from time.Time, lock time.Dur
 	return batches
 }
 
-// judgeShareLock answers whether a share group's acquisition locks keep expiring.
+// judgeShareLock tests whether a share group's consumers keep taking longer than their acquisition locks last, so that
+// the broker delivers the same records again. It returns a finding if several batches of one partition have expired,
+// and the expiries still go on. The answer is unknown if the broker's metrics on expired locks weren't read.
 func judgeShareLock(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	if group.Locks == nil || !group.Locks.Usable() {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "how often locks ran out was not read")

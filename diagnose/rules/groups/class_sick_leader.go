@@ -63,7 +63,9 @@ var sickLeader = lossCause{
 	},
 }
 
-// citeWaitForLeader cites what shows that the group waited for an assignment, and that the followers were alive.
+// citeWaitForLeader returns the evidence for a finding that the group's leader never sent its partition assignment. It
+// cites that the group sat in CompletingRebalance, or that a rebalance ended without an assignment. It also cites any
+// heartbeats that show the other members to have been alive meanwhile.
 func citeWaitForLeader(l *loss) []diagnose.Citation {
 	var citations []diagnose.Citation
 
@@ -88,7 +90,9 @@ func citeWaitForLeader(l *loss) []diagnose.Citation {
 	return citations
 }
 
-// wasGroupLeader reports whether the member was the leader in the last record before its drop that names one.
+// wasGroupLeader reports whether the lost member was its group's leader, the consumer that computes the partition
+// assignment in a classic rebalance. A leader that hangs holds up the whole group. The answer comes from the last group
+// record in __consumer_offsets that precedes the drop and names a leader.
 func (l *loss) wasGroupLeader() bool {
 	leader, found := history.FindLeader(l.history.group, l.droppedBy, l.record)
 	return found && leader == l.member.ID
@@ -233,8 +237,9 @@ func (l *loss) wasLostInEndlessRebalance() bool {
 	})
 }
 
-// wasNeverAssigned reports whether a classic member was seen to join, and the group never finished a rebalance while
-// that member was in it.
+// wasNeverAssigned reports whether a member of a classic group was seen to join and was dropped again without ever
+// getting partitions, because the group finished no rebalance in between. If that happens to the same consumer twice in
+// a row, the group is stuck in an endless rebalance.
 func (l *loss) wasNeverAssigned() bool {
 	first := l.findFirstListing()
 	sawJoinAndDrop := first > 0 && l.dropListing >= 0

@@ -136,8 +136,9 @@ func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broke
 	}
 }
 
-// unknownWithoutLogs returns the answer Unknown, with the note that logs are needed. A broker counts rejected commits
-// for all its groups together, so only a log can tell whose they were.
+// unknownWithoutLogs returns the answer "can't tell without logs" to the question whether a group's offset commits are
+// being rejected, with because as the explanation. A broker counts rejected commits for all its groups together, so
+// only a log can tell whose they were.
 func unknownWithoutLogs(because string) diagnose.Outcome {
 	return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: because}
 }
@@ -215,8 +216,9 @@ func StrayUnseen(broker string) diagnose.Outcome {
 	}
 }
 
-// judgeRejectedCommits answers whether a broker's UNKNOWN_MEMBER_ID errors on commits come from a client that is
-// no member.
+// judgeRejectedCommits decides whether the offset commits that a broker rejects with UNKNOWN_MEMBER_ID come from a
+// client outside the group, such as one that uses assign(). An evicted member gets the same error. So an outside client
+// is blamed only if the rejections persist, no lost member explains them, and no heartbeats are rejected.
 func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome {
 	counter := broker.Counter(diagnose.SignalOffsetCommit25)
 	if !f.Evidence.Metrics.Usable() || !counter.Known || !broker.Fresh() {

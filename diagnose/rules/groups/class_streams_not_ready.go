@@ -160,8 +160,9 @@ func describeUnevenSources(group *diagnose.Group, uneven streamsTopics, outcome 
 	outcome.Missing = []string{"whether the application joins them"}
 }
 
-// countSourceRecords returns the fact "to_read": how many records the source topics hold. It returns none unless the
-// size of every source partition is known.
+// countSourceRecords counts the records in a Kafka Streams application's source topics, which the application would
+// have to read after a reset. It returns the count as the playbook value "to_read". It returns nil unless the size of
+// every source partition is known.
 func countSourceRecords(group *diagnose.Group) []diagnose.Fact {
 	var records int64
 
@@ -222,7 +223,9 @@ func (ts streamsTopics) filter(keep func(diagnose.StreamsTopic) bool) streamsTop
 	return kept
 }
 
-// findUnevenSources returns the source topics of the first subtopology in which their partition counts differ.
+// findUnevenSources looks for a Kafka Streams subtopology whose source topics have different partition counts, which
+// can keep the application from starting if the topics must be co-partitioned. It returns the source topics of the
+// first such subtopology, or nil.
 func (ts streamsTopics) findUnevenSources() streamsTopics {
 	for _, topic := range ts {
 		sources := ts.filter(func(t diagnose.StreamsTopic) bool {
@@ -255,7 +258,9 @@ func (ts streamsTopics) describePartitionCounts() string {
 	return strings.Join(counts, ", ")
 }
 
-// cite returns a citation of the first of the topics. words say what is wrong with that topic, such as "doesn't exist".
+// cite returns a line of evidence for a finding that a Kafka Streams application can't start work because of its source
+// or internal topics. The line names only the first of these topics, followed by words, which say what is wrong with
+// that topic, such as "doesn't exist".
 func (ts streamsTopics) cite(g *diagnose.Group, words string) diagnose.Citation {
 	i := slices.Index(g.Streams, ts[0])
 	return facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("streams[%d]", i)), ts[0].Topic+": "+words, g.Reading)

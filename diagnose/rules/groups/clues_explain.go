@@ -9,7 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 )
 
-// Explain shows how each lost member was weighed: its deadlines, and the rows of the table of clues that matched. It
+// Explain shows how the cause of each lost member was chosen, for debugging a diagnosis with the replay command. For
+// each member it returns when its timeouts would have run out, and which clues spoke for or against each cause. It
 // takes the same evidence and limits as rules.Classify.
 func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 	e = e.Sorted()
@@ -117,8 +118,9 @@ type ClassesOf struct {
 	Classes []diagnose.Class
 }
 
-// Clues returns all clues about one class from the table that weighs lost members. It is empty for a class that is no
-// way to lose a member.
+// Clues lists the observations that the bot counts for or against one cause of a member's loss, such as a poll timeout.
+// The list is shown where the bot's rules are explained to people. It is empty if c isn't a cause for which a group
+// loses members.
 func Clues(c diagnose.Class) []Clue {
 	var clues []Clue
 	for _, kind := range clueKinds {

@@ -91,7 +91,9 @@ func (l *loss) forgetContradictedAnswer() {
 	l.overruled = named
 }
 
-// describeOverruledAnswer returns a sentence on why the finding doesn't follow a person's answer, or "" if it does.
+// describeOverruledAnswer returns a sentence for the case that a person has told the bot what a lost consumer's log
+// shows, and the finding still names another cause. The sentence says why: the answer contradicts the measurements, or
+// also fits a consumer that holds up a rebalance. The result is "" if no answer was overruled.
 func (lost lossScope) describeOverruledAnswer() string {
 	i := slices.IndexFunc(lost, func(l *loss) bool { return l.overruled.lossCause != nil })
 	isFollowed := slices.ContainsFunc(lost, func(l *loss) bool { return l.answer != "" })

@@ -68,8 +68,9 @@ func (c *clue) states(class diagnose.Class) bool {
 	return c.isStatement && slices.Contains(c.only, class)
 }
 
-// describeWithAssumption returns the clue's observation in words, followed by "this assumes that …" if the clue takes
-// something for granted about the client.
+// describeWithAssumption returns the sentence for a clue, which is an observation that speaks for or against a cause of
+// a member's loss. If the clue holds only for a client that behaves in a certain way, the sentence ends with "; this
+// assumes that …".
 func (c *clue) describeWithAssumption() string {
 	if c.assumes == "" {
 		return c.says
@@ -78,8 +79,8 @@ func (c *clue) describeWithAssumption() string {
 	return c.says + "; this assumes that " + string(c.assumes)
 }
 
-// describeDoubt words why a clue makes a cause unlikely without excluding it: "OBSERVATION, which rules it out only if
-// ASSUMPTION".
+// describeDoubt words why a piece of evidence makes one cause of a member's loss unlikely without excluding it. The
+// words have the form "<what was observed>, which rules it out only if <an assumption>".
 func (c *clue) describeDoubt() string {
 	return c.says + ", which rules it out only if " + string(c.assumes)
 }

@@ -157,8 +157,9 @@ func (s *clueSummary) addClue(row *clue, class diagnose.Class) {
 	}
 }
 
-// assess decides how well this cause fits, from the clues about it. A measurement that excludes the cause beats proof,
-// and proof beats any clue that rests on an assumption.
+// assess rates one possible cause of a member's loss, such as a poll timeout, as excluded, unlikely, possible, fitting
+// or proven, from the observations (clues) for and against that cause. If clues conflict, a measurement that excludes
+// the cause beats proof, and proof beats any clue that rests on an assumption about the client.
 func (w *lossCause) assess(clues clueSummary) assessment {
 	switch {
 	case clues.excludes != "":
@@ -176,7 +177,8 @@ func (w *lossCause) assess(clues clueSummary) assessment {
 	}
 }
 
-// excludeUnproven excludes all other causes of the loss once a clue has proven one.
+// excludeUnproven rules out the other possible causes of a member's loss, such as a session timeout or a deploy, once a
+// piece of evidence has proven one cause. It does nothing if no cause is proven.
 func (d *decision) excludeUnproven() {
 	i := slices.IndexFunc(d.assessments, func(a assessment) bool { return a.fit == proven })
 	if i < 0 {
@@ -191,9 +193,9 @@ func (d *decision) excludeUnproven() {
 	}
 }
 
-// reopenContradictedStatement handles a log line that names a cause which the measurements exclude. Either the line or
-// the measurement is wrong or about another loss. So the logged cause becomes a candidate again, and the contradiction
-// is noted for the card.
+// reopenContradictedStatement handles a log line that names a cause for the member's loss, such as a poll timeout,
+// which the measurements have ruled out. One of the two is wrong, or is about another loss. So the logged cause becomes
+// a candidate again, and the contradiction is noted so that the card can show it.
 func (d *decision) reopenContradictedStatement() {
 	isLeft := func(class diagnose.Class) bool { return d.assessmentOf(class).fit != excluded }
 
@@ -264,9 +266,10 @@ func (l *loss) promoteHiddenRival() {
 	}
 }
 
-// promoteWinnerOf compares the decision with a trial, which is the same loss weighed with a guess in place of a missing
-// observation. If one of the decision's alternatives wins the trial with a clue in its favour, that alternative moves
-// to the front, and the decision is marked as contested.
+// promoteWinnerOf marks the cause chosen for a loss as contested if evidence that the bot lacks could have changed the
+// choice. trial is the same choice made again with a guess for that evidence, such as that the member did send
+// LeaveGroup. If one of the decision's alternative causes wins the trial with a clue in its favour, that cause becomes
+// the first alternative. The chosen cause stays.
 func (d *decision) promoteWinnerOf(trial decision) {
 	i := slices.IndexFunc(d.alternatives, func(a assessment) bool {
 		return trial.is(a.Class) && trial.assessmentOf(a.Class).fit >= fits
@@ -279,8 +282,10 @@ func (d *decision) promoteWinnerOf(trial decision) {
 	d.contested = true
 }
 
-// weighEarlierLosses decides the causes of the losses from before the window. It goes by their timing alone, because
-// the coordinator's counters are matched to losses only within the window.
+// weighEarlierLosses decides why members were dropped before the period that the diagnosis examines, which shows
+// whether the group's evictions repeat. It goes by timing alone, because the coordinator's counts of LeaveGroup
+// requests and UNKNOWN_MEMBER_ID errors are matched to losses only within that period. If the period itself has no loss
+// other than in a deploy, the earlier losses are discarded.
 func (s *groupHistory) weighEarlierLosses() {
 	// Earlier losses matter only for a loop, which needs a loss in the window that is no deploy.
 	isNoDeploy := func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }

@@ -74,12 +74,14 @@ func (s *groupHistory) findAnswerAbout(departure diagnose.EarlierLoss) (found di
 	return found
 }
 
-// isSettled reports whether an earlier check has stored the cause of this loss as final, and nothing has been learnt
-// about the member since, such as a log line or its return.
+// isSettled reports whether an earlier check has stored the cause of this member's loss as final, and nothing has been
+// learnt about the member since, such as a log line, a person's answer or its return. The stored cause is then
+// preferred to what this check would conclude about the same loss.
 func (l *loss) isSettled() bool { return l.stored.Settled && !l.hasNews() }
 
-// hasNews reports whether there is evidence about this very member that its stored entry may lack: a log line, a
-// person's answer that was given or taken back, or the member's return.
+// hasNews reports whether the cause that an earlier check stored for this loss may need another look. That is so if
+// there is evidence about this very member that the earlier check may have lacked: a log line, a person's answer in
+// Slack that was given or taken back, or the member's return to the group.
 func (l *loss) hasNews() bool {
 	hasStatement := len(l.logLines) > 0 || l.answer != "" || l.stored.Basis == diagnose.BasisAnswer
 	hasJustReturned := l.isFollowedOnItsHost() && !l.stored.Returned && l.stored.Times == 1
@@ -87,13 +89,13 @@ func (l *loss) hasNews() bool {
 	return hasStatement || hasJustReturned
 }
 
-// recallVerdicts keeps the cause of a loss from changing between checks as its evidence ages. A loss gets back its
-// stored cause if that cause was final and this check names another timeout. It also does if this check can no longer
-// decide, although the cause was confirmed or the incident is over. A log line or a person's answer outranks the stored
-// cause.
+// recallVerdicts keeps the card from changing its mind about why a member was lost, merely because the evidence has
+// aged. A loss gets back the cause that an earlier check stored, if that cause was final and this check names another
+// timeout. It also does if this check can no longer decide, although the cause was confirmed or the incident is over. A
+// log line or a person's answer outranks the stored cause.
 //
-// Losses from before the window aren't touched. With their stored causes, one eviction an hour would look like
-// evictions that keep repeating.
+// Losses from before the period that the check examines aren't touched. With their stored causes, one eviction an hour
+// would look like evictions that keep repeating.
 func (s *groupHistory) recallVerdicts() {
 	for _, l := range s.losses {
 		stored := l.stored
@@ -120,9 +122,9 @@ func (s *groupHistory) recallVerdicts() {
 	}
 }
 
-// recallCause makes the given class, which comes from an earlier check or a related loss, the decided cause of this
-// loss. It does nothing unless the class is one of the loss's alternatives and the loss did harm. The cause that was
-// decided before becomes the first alternative.
+// recallCause replaces the cause that this check has chosen for a lost member with the given cause, which comes from an
+// earlier check or a related loss. The replaced cause becomes the first alternative. Nothing changes if the given cause
+// isn't among those that remain possible for this loss, or if the loss was harmless, as in a deploy.
 func (l *loss) recallCause(class diagnose.Class) {
 	decided := &l.decision
 
@@ -140,12 +142,15 @@ func (l *loss) recallCause(class diagnose.Class) {
 	decided.alternatives = others
 }
 
-// wereConfirmed reports whether earlier checks have confirmed the cause of all these losses.
+// wereConfirmed reports whether earlier checks have already confirmed why each of these members was lost. The finding
+// then lists no missing evidence.
 func (lost lossScope) wereConfirmed() bool {
 	return !slices.ContainsFunc(lost, func(l *loss) bool { return !l.decision.wasConfirmed })
 }
 
-// findRecentEviction returns the time of the first stored eviction of the last hour, or zero.
+// findRecentEviction returns when the group's recent evictions began, going by the losses that earlier checks have
+// stored. It takes the first stored eviction that happened, or last repeated, within the past hour. It is zero if there
+// is none.
 func (s *groupHistory) findRecentEviction() time.Time {
 	for _, entry := range s.remembered.Losses {
 		if entry.IsEviction() && s.facts.At().Sub(entry.Last) < time.Hour {
@@ -156,7 +161,8 @@ func (s *groupHistory) findRecentEviction() time.Time {
 	return time.Time{}
 }
 
-// toEntry returns an entry for the list of departures that says who went and when, but not why.
+// toEntry returns the loss as an entry for the list of departed members that is kept from one check to the next. The
+// entry says which consumer went, from which host and when. Its cause is left empty.
 func (l *loss) toEntry() diagnose.EarlierLoss {
 	return diagnose.EarlierLoss{
 		Times:    1,
@@ -168,7 +174,9 @@ func (l *loss) toEntry() diagnose.EarlierLoss {
 	}
 }
 
-// listDepartures returns the group's stored list of departures, updated with what this check has seen.
+// listDepartures returns the record of which members went from the group, when and why. It merges the entries that
+// earlier checks have stored with those that this check has added or revised, so the result also has losses that are
+// too old for this check's evidence.
 func (s *groupHistory) listDepartures() eviction.Departures {
 	if len(s.remembered.Losses) == 0 {
 		return s.listRevisedDepartures()
@@ -179,8 +187,9 @@ func (s *groupHistory) listDepartures() eviction.Departures {
 	})
 }
 
-// listRevisedDepartures returns the entries that this check adds to the group's stored list of who went and why, or
-// changes in that list. The result is cached.
+// listRevisedDepartures returns what this check has learned about which members left the group and why. The bot keeps a
+// list of those departures from one check to the next, and the result has only the entries that are new or have
+// changed. The result is cached.
 func (s *groupHistory) listRevisedDepartures() []diagnose.EarlierLoss {
 	return s.lossCache.revised.get(func() []diagnose.EarlierLoss { return s.addLateNews(s.judgeDepartures()) })
 }
@@ -210,9 +219,10 @@ func (s *groupHistory) judgeDepartures() (revised []diagnose.EarlierLoss) {
 	return revised
 }
 
-// addLateNews updates the stored evictions about which something was learnt afterwards: a person has said what the
-// consumer's log shows, or the consumer was restarted. That can take so long that the eviction is no longer in the
-// window. revised are the entries that this check changes anyway, and the result includes them.
+// addLateNews updates the evictions that earlier checks have stored, when something was learnt afterwards: a person has
+// said what the consumer's log shows, or somebody has restarted the consumer. That can take so long that the eviction
+// is older than the period that this check examines. revised are the stored entries that this check changes anyway, and
+// the result includes them.
 func (s *groupHistory) addLateNews(revised []diagnose.EarlierLoss) []diagnose.EarlierLoss {
 	if len(s.remembered.Answers) == 0 && s.findTroubleStart().IsZero() {
 		return revised
@@ -235,8 +245,9 @@ func (s *groupHistory) addLateNews(revised []diagnose.EarlierLoss) []diagnose.Ea
 	return ledger.AddLosses(revised, late)
 }
 
-// applyLateAnswer gives a stored eviction the cause that a person has named after the eviction had left the window. The
-// clues can't be weighed again by then, so the answer wins unless the stored cause was confirmed.
+// applyLateAnswer gives a stored eviction the cause that a person has named in Slack from the consumer's log, if the
+// answer came when the eviction was already older than the period that checks examine. The evidence can't be weighed
+// again by then, so the answer wins unless the stored cause was confirmed.
 func (s *groupHistory) applyLateAnswer(entry diagnose.EarlierLoss) diagnose.EarlierLoss {
 	given := s.findAnswerAbout(entry)
 	answered := eviction.ReadLogSign(given).Trigger()
@@ -341,8 +352,9 @@ func (l *loss) findKind() diagnose.DepartureKind {
 	}
 }
 
-// findOwnClass returns the cause to store for this loss, which is the one that its own clues show. The card may name
-// another cause, because evictions that repeat are all reported under the cause that most of them have.
+// findOwnClass returns the cause that the evidence shows for this one lost member, such as a poll timeout, to be stored
+// for later checks. The card may name another cause, because evictions that repeat are all reported under the cause
+// that most of them have.
 func (l *loss) findOwnClass() diagnose.Class {
 	switch {
 	case l.isShownCrash():
@@ -367,8 +379,9 @@ func (l *loss) findBasis() diagnose.DepartureBasis {
 	}
 }
 
-// isShownCrash reports whether the member is one of the consumers that a stuck partition keeps losing, and there is
-// evidence that the group's consumers really crash, such as a log or a pod's restart.
+// isShownCrash reports whether this lost member counts as part of a proven crash loop. The member must have held a
+// partition whose offset is stuck and whose owners keep disappearing, as happens when one record crashes every reader.
+// There must also be evidence that the group's consumers really crash, such as a log or a pod's restart.
 func (l *loss) isShownCrash() bool {
 	return l.isAtCrashSite() && slices.ContainsFunc(l.history.listCrashSites(), crashSite.showsCrashes)
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
 
-// SumUpEvictions returns a summary for each group that was asked about and has lately had an eviction, or was restarted
-// while it was in trouble.
+// SumUpEvictions returns, for each consumer group that the check was asked about, how many members were evicted, when,
+// and mostly for which cause. A group is included only if it has lately had an eviction, or was restarted while it was
+// in trouble.
 func (f *Membership) SumUpEvictions() (sums []diagnose.Evictions) {
 	for _, group := range f.GroupsAsked() {
 		sum := f.History(group).sumUpEvictions()
@@ -23,7 +24,9 @@ func (f *Membership) SumUpEvictions() (sums []diagnose.Evictions) {
 	return sums
 }
 
-// ListDepartures returns a group's whole list of departures, and the entries that this check has added or revised.
+// ListDepartures returns the record, kept from check to check, of which members went from a consumer group, when and
+// why. all is the whole record, including what earlier checks stored. revised are only the entries that this check has
+// added or changed.
 func (f *Membership) ListDepartures(group *diagnose.Group) (all, revised []diagnose.EarlierLoss) {
 	past := f.History(group)
 

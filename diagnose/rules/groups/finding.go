@@ -13,7 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// judgeGroups answers, for every group that was asked about, whether it lost members for this cause.
+// judgeGroups tests one possible cause of lost members, such as an exceeded max.poll.interval.ms, against each consumer
+// group that the diagnosis was asked about. Each outcome says whether a group lost members for that cause.
 func (w *lossCause) judgeGroups(f *Membership) []diagnose.Outcome {
 	if w.judge != nil {
 		return w.judge(f)
@@ -80,7 +81,8 @@ func (s *groupHistory) explainExcludedCause(class diagnose.Class) string {
 	return because
 }
 
-// findMostSevereLoss returns the last loss of the most severe class, and whether there are losses of other classes.
+// findMostSevereLoss returns, of the members that the group lost, the one whose cause is the most severe, and the
+// latest one if several are equally severe. mixed reports whether the members were lost for different causes.
 func (s *groupHistory) findMostSevereLoss() (mostSevere *loss, mixed bool) {
 	highestSeverity := -1
 	for _, l := range s.losses {
@@ -98,8 +100,9 @@ func (s *groupHistory) findMostSevereLoss() (mostSevere *loss, mixed bool) {
 	return mostSevere, mixed
 }
 
-// judgeWithoutLosses answers for a group in which no loss was found. The answer is No only if a loss would have been
-// seen.
+// judgeWithoutLosses gives a rule's answer, such as to "did a session time out?", for a group in which no lost member
+// was found. The answer is No only if a loss would have been seen. It is Unknown if the group's earlier members aren't
+// visible, or if a member has only just gone and may be restarting.
 func (s *groupHistory) judgeWithoutLosses() diagnose.Outcome {
 	if len(s.open) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "a member has only just gone, maybe in a restart"}
@@ -337,7 +340,9 @@ func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 	return slices.DeleteFunc(cites, func(c diagnose.Citation) bool { return c.Path == "" })
 }
 
-// citeRejoin cites the member's return. l.rejoin must not be nil.
+// citeRejoin returns a line of evidence for the finding that says when the lost consumer came back to its group, such
+// as "it rejoined after 12 s". The line also says if that was on another host. The consumer must have come back, so
+// l.rejoin must not be nil.
 func (l *loss) citeRejoin() diagnose.Citation {
 	words := "it " + l.nameReturn() + " after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
 	if l.isFromClientOnly() {
@@ -350,7 +355,9 @@ func (l *loss) citeRejoin() diagnose.Citation {
 	return facts.Cite(l.rejoin.path, words, l.rejoin.reading)
 }
 
-// listMissingEvidence names what would confirm the cause and wasn't seen.
+// listMissingEvidence returns notes for a finding on what would confirm the given cause of this member's loss, but what
+// the bot couldn't see. An example is who sent a LeaveGroup request, if the bot wasn't watching the coordinator's other
+// groups.
 func (l *loss) listMissingEvidence(cause *lossCause) []string {
 	// If the client or the coordinator has logged the cause, no counter and no earlier record is needed.
 	switch {
@@ -381,7 +388,8 @@ func (l *loss) listMissingEvidence(cause *lossCause) []string {
 	return missing
 }
 
-// listUnreadSources returns the sources that weren't read and could have told the causes of a loss apart.
+// listUnreadSources returns the kinds of data, such as broker metrics, client metrics or __consumer_offsets, that the
+// check didn't read and that could have shown why the member was lost.
 func (s *groupHistory) listUnreadSources(l *loss) []diagnose.Need {
 	var helpful []diagnose.Need
 	if (l.leave.unreadable && s.isClassic()) || l.oldIDUse.unreadable {
@@ -403,8 +411,8 @@ func (s *groupHistory) listUnreadSources(l *loss) []diagnose.Need {
 	return slices.DeleteFunc(helpful, wasRead)
 }
 
-// buildLogOutcome builds the finding about members whose loss only a log shows. It claims nothing that no line
-// says.
+// buildLogOutcome builds the finding about lost members when the only evidence is a log, and Kafka's own data doesn't
+// show the loss. The finding quotes the log's lines, and claims nothing that those lines don't say.
 func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	l := lost[0]
 	outcome := diagnose.Outcome{

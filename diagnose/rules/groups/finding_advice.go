@@ -148,8 +148,8 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	return append(values, lost.listLogFacts()...)
 }
 
-// addLatePollFacts adds the facts that the steps for a poll timeout need. They are used once somebody has found a poll
-// timeout in the consumer's log.
+// addLatePollFacts adds the values that the playbook's steps need once somebody has found a poll timeout in the
+// consumer's log: the member's client id, its max.poll.interval.ms, and whether it keeps being evicted and coming back.
 func (l *loss) addLatePollFacts(values *facts.Values) {
 	values.Text("client_id", l.member.ClientID)
 	lossScope{l}.addPollLimit(values)

@@ -87,8 +87,8 @@ func sortPredicates(causes []clause) []clause {
 	})
 }
 
-// joinPredicate returns a predicate with the separator that appends it to a list. That is " or ", or a comma if the
-// predicate has an "or" of its own.
+// joinPredicate returns the text that appends one more possible cause to a sentence such as "its process froze". For
+// "died" that is " or died". If the given words have an "or" of their own, a comma is put before them instead.
 func joinPredicate(predicate string) string {
 	if strings.Contains(predicate, " or ") {
 		return ", " + predicate
@@ -97,7 +97,8 @@ func joinPredicate(predicate string) string {
 	return " or " + predicate
 }
 
-// joinFirstNames lists at most six names.
+// joinFirstNames joins names with commas. After the first six it only counts the rest, as in "a, b, c, d, e, f, 3
+// more".
 func joinFirstNames(names []string) string {
 	const most = 6
 

@@ -46,8 +46,9 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	return values
 }
 
-// addTimingFacts adds facts for the playbook: the member's timeouts, the time from its last commit to its drop, and how
-// long it took to process one record.
+// addTimingFacts adds the figures that a playbook's advice on timeouts is filled in with: the lost member's timeouts
+// and heartbeat interval, the time from its last commit until the group dropped it, and how long it took to process one
+// record.
 func (l *loss) addTimingFacts(values *facts.Values) {
 	if l.silence.known {
 		values.Seconds("delta_seconds", l.silence.longest)
@@ -102,8 +103,9 @@ func (l *loss) longestSession() time.Duration {
 	return l.history.longestSession()
 }
 
-// addPollLimit adds the fact poll_limit_seconds if all lost members have the same max.poll.interval.ms. If they differ,
-// a step that computes a new limit from one value could lower the limit of others.
+// addPollLimit gives the playbook the lost members' max.poll.interval.ms, under the name "poll_limit_seconds", so that
+// a step can advise a higher value. It does so only if all of them have the same value. Otherwise a new limit computed
+// from one member's value could lower the limit of others.
 func (lost lossScope) addPollLimit(values *facts.Values) {
 	limit := lost[0].pollLimit()
 	differs := func(l *loss) bool { return l.lacksPollLimit() || l.pollLimit() != limit || l.mayHaveOtherPollLimit() }
@@ -138,8 +140,9 @@ func (l *loss) addRejoinFacts(values *facts.Values) {
 	}
 }
 
-// findEarliestJoin returns when the member joined. If its join wasn't seen, it returns when the group was created,
-// since the member can't be older. It is zero if the records show neither.
+// findEarliestJoin returns when the lost member had joined its consumer group. If the join wasn't seen, it returns when
+// the group was created, since the member can't have joined earlier. It is zero if the group's records in
+// __consumer_offsets show neither.
 func (l *loss) findEarliestJoin() time.Time {
 	past := l.history
 	if l.joined.IsZero() && timeline.Of(past.facts, past.group).FromBirth {

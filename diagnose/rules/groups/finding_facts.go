@@ -70,8 +70,9 @@ func protocolSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or else consumer (KIP-848) or streams, whose session is a setting of the group and not of its clients", Optional: true}
 }
 
-// pollLimitSpec declares the fact poll_limit_seconds. A step that raises the session timeout needs it to work out a
-// matching max.poll.interval.ms.
+// pollLimitSpec declares poll_limit_seconds, a value that a finding passes to its playbook of repair steps. The value
+// is the lost members' max.poll.interval.ms, if they all have the same. A step that raises session.timeout.ms needs it
+// to work out a matching max.poll.interval.ms.
 func pollLimitSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "poll_limit_seconds",

@@ -15,7 +15,9 @@ func (l *loss) libraryLogsSessionTimeout() bool {
 	return l.protocol() != "consumer" && (lib == diagnose.LibraryJava || lib == diagnose.LibraryLibrdkafka)
 }
 
-// describeSilenceCheck says how the member's log tells a failed network from a frozen process.
+// describeSilenceCheck returns advice for people on what to look for in the log of a member whose heartbeats stopped,
+// to tell a failed network from a frozen process. For example, failed requests point to the network, and a gap in the
+// log to a freeze.
 func describeSilenceCheck(l *loss) string {
 	if l.libraryLogsSessionTimeout() {
 		return "“Session timed out” in the log of " + l.name() + ". Written while it was away: the network failed. Just after: the process froze."
@@ -23,7 +25,9 @@ func describeSilenceCheck(l *loss) string {
 	return "The log of " + l.name() + " while it was away. Failed requests: the network failed. A gap: the process froze."
 }
 
-// namePollLine quotes how the member's library reports an exceeded max.poll.interval.ms, where its words are known.
+// namePollLine returns the words to search for in the member's log to confirm an exceeded max.poll.interval.ms, such as
+// “consumer poll timeout has expired” for the Java client. For a library other than Java or librdkafka, it returns just
+// "a poll timeout".
 func (l *loss) namePollLine() string {
 	switch lib, _ := l.findLibrary(); lib {
 	case diagnose.LibraryJava:
@@ -39,7 +43,8 @@ func describePollCheck(l *loss) string {
 	return "Whether " + l.name() + " logs " + l.namePollLine() + "."
 }
 
-// describeEvictionCheck says how the member's log tells an eviction from a restart.
+// describeEvictionCheck words what people should look for in a lost consumer's log to tell an eviction from a restart.
+// It names the lines that the consumer's library writes on an eviction, such as "session timed out".
 func describeEvictionCheck(l *loss) string {
 	lines := "lost partitions"
 	if l.libraryLogsSessionTimeout() {
@@ -71,7 +76,9 @@ func describeLateJoinCheck(l *loss) string {
 	}
 }
 
-// addBrokersLine adds the coordinator's words to a check of a consumer's log, unless nobody can read a broker's log.
+// addBrokersLine extends the advice to search a consumer's log (check) by a sentence that says to search the broker's
+// log for the given words, which the coordinator writes at such an eviction. The advice is returned unchanged if nobody
+// can read the brokers' logs.
 func (l *loss) addBrokersLine(check, words string) string {
 	if l.history.facts.Evidence.HidesBrokers() {
 		return check
@@ -91,7 +98,9 @@ func hiddenBrokersSpec() diagnose.FactSpec {
 	}
 }
 
-// addHiddenBrokers adds the fact brokers_hidden if the cluster is a managed service whose broker logs users can't read.
+// addHiddenBrokers tells the playbook, through the fact brokers_hidden, that the cluster is a managed service whose
+// broker logs users can't read. The playbook then doesn't send people to those logs. For other clusters it adds
+// nothing.
 func (s *groupHistory) addHiddenBrokers(values *facts.Values) {
 	if s.facts.Evidence.HidesBrokers() {
 		values.Text("brokers_hidden", "yes")

@@ -38,8 +38,9 @@ func (lost lossScope) listLogFacts() []diagnose.Fact {
 	return slices.Concat(values, newestFirst.listProcessFacts(), newestFirst.listLoggedSettings(), newestFirst.listLateWorkFacts())
 }
 
-// listProcessFacts returns the facts that say whether a lost member's process ended, restarted or lived on. They come
-// from the first of the members whose log shows that.
+// listProcessFacts tells the playbook whether a lost member's process ended, restarted or lived on, going by the first
+// of the members whose log shows that. For a process that lived on, it adds the length of a gap in the log just before
+// the eviction, which points to a freeze.
 func (lost lossScope) listProcessFacts() facts.Values {
 	var values facts.Values
 

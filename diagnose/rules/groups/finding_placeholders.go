@@ -36,7 +36,9 @@ func (l *loss) fillPlaceholders(sentence string) string {
 	})
 }
 
-// formatPlaceholder returns the value of a placeholder, empty if it is unknown.
+// formatPlaceholder returns the text that replaces a placeholder in a sentence about this loss. For example, in "its
+// session ({session}) can't have run out", the name "session" gives the member's session timeout. The result is empty
+// if the value is unknown.
 func (l *loss) formatPlaceholder(name string) string {
 	switch name {
 	case "leaves":

@@ -35,14 +35,17 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	c.Facts = append(c.Facts, diagnose.FactCount("rebalances", float64(rebalances.count)))
 }
 
-// isAboutProgress reports whether a class is about a group's offsets and lag, and not about its members.
+// isAboutProgress reports whether a kind of finding says that a group's offsets stand still or its lag grows, as
+// opposed to a finding about lost members or rebalances. Only such a finding gets an added sentence on how often the
+// group rebalanced, since the others have their own counts.
 func isAboutProgress(c diagnose.Class) bool {
 	entry, _ := diagnose.Lookup(c)
 	return entry.Family == diagnose.FamilyStandstill || c.Is(diagnose.Hangs|diagnose.Lags)
 }
 
-// RebalanceFacts declares the fact "rebalances", which [Membership.NoteRebalances] may add to findings of the given
-// class. It returns nil for a class that isn't about a group's offsets or lag.
+// RebalanceFacts declares the playbook value "rebalances": how often a group has rebalanced since it stalled or fell
+// behind, if that was often. [Membership.NoteRebalances] may add the value to findings of the kind c. The result is nil
+// if such findings aren't about a group's offsets or lag.
 func RebalanceFacts(c diagnose.Class) []diagnose.FactSpec {
 	if !isAboutProgress(c) {
 		return nil

@@ -64,7 +64,8 @@ func (lost lossScope) listPartitions() []diagnose.TopicPartition {
 // maxNamedPartitions is how many partitions a sentence names. If there are more, it gives their number.
 const maxNamedPartitions = 2
 
-// namePartitions is "orders-0 and orders-3", or "5 partitions"; empty if the members held none.
+// namePartitions words the partitions that the lost members held, for a sentence on the card. It names up to two, as in
+// "orders-0 and orders-3", and otherwise counts them, as in "5 partitions". It returns "" if the members held none.
 func (lost lossScope) namePartitions() string {
 	var names []string
 	for _, p := range lost.listPartitions() {
@@ -259,7 +260,9 @@ func (lost lossScope) listEntries() []diagnose.EarlierLoss {
 	return entries
 }
 
-// citeDrop cites the first record or snapshot that no longer lists the member.
+// citeDrop returns the evidence that the member is gone from its group, for a finding to quote. That is the first
+// record in __consumer_offsets, or the first description of the group from the admin API, that no longer lists the
+// member. Without one, it is what the bot's background polling or the client's own metrics showed.
 func (l *loss) citeDrop() diagnose.Citation {
 	if l.isFromClientOnly() {
 		return l.lapse

@@ -58,7 +58,9 @@ func (l *loss) buildTimeline(cause *lossCause, outcome diagnose.Outcome) []diagn
 	}
 }
 
-// citeLastCommit cites the member's last commit, together with its timeouts.
+// citeLastCommit returns the lost member's last offset commit as evidence for a finding to quote. The text also gives
+// the member's session.timeout.ms and max.poll.interval.ms, as far as they are known, so that people can compare them
+// with the time until its drop.
 func (l *loss) citeLastCommit() diagnose.Citation {
 	words := "its last commit was " + l.silence.describeLastCommit()
 	if l.sessionTimeout() > 0 {

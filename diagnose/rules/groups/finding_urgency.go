@@ -48,7 +48,8 @@ func (s *groupHistory) wasEmptiedBy(lost lossScope) bool {
 	return s.countMembers() == 0 && !cameBackFirst && !lost[0].endedInDeploy() && lost.wentLast()
 }
 
-// hadNothingToRead reports whether the lost members held no partitions, and the group has no lag.
+// hadNothingToRead reports whether the lost members held no partitions, and the group has no lag. No record waits
+// because of such a loss, so the finding needn't have the highest urgency.
 func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
 	last, _ := history.LastLag(s.group)
 	hasNoLag := s.group.LagReading.Usable() && last.Total == 0

@@ -78,7 +78,9 @@ func (s *groupHistory) describeRemainingMembers(lost lossScope, opening string) 
 	}
 }
 
-// describeReturn says whether the lost members are back. who is what to call a single one.
+// describeReturn returns the card's words on whether the lost members have rejoined their group, such as "neither
+// consumer is back". If only one member was lost, the words give the time of its return or its drop, and call the
+// member by the parameter who, such as "the consumer".
 func (lost lossScope) describeReturn(who string) string {
 	total := len(lost)
 	away := total - lost.countRejoined()
@@ -119,7 +121,7 @@ func (l *loss) nameReturn() string {
 	}
 }
 
-// hasOnlyLostMembers reports whether nothing is wrong with the group apart from its lost members, so that it has
+// hasOnlyLostMembers reports whether the loss of members is the group's only trouble, which means that the group has
 // neither stalled nor fallen behind. It is false if the group's offsets or lag weren't read.
 func (s *groupHistory) hasOnlyLostMembers() bool {
 	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))

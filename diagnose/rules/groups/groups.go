@@ -146,8 +146,9 @@ func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 	return s
 }
 
-// summarizePasts returns a summary of each group's losses, in the order of the evidence. Package health and the rules
-// outside this package read these summaries.
+// summarizePasts returns a summary of each consumer group's lost members, such as which member went last and how many
+// evictions did harm. The groups are in the same order as in the collected evidence. Package health and the rules
+// outside this package learn of losses from these summaries.
 func (f *Membership) summarizePasts() []facts.GroupPast {
 	var summaries []facts.GroupPast
 	for _, past := range f.histories {
@@ -231,8 +232,9 @@ func (s *groupHistory) keptMembersSince(since time.Time) bool {
 	return len(membersBefore) > 0 && s.stillHasAll(membersBefore)
 }
 
-// Rules returns the rules about consumer groups. They judge by what m knows of the groups' members. With a nil m they
-// can be listed, but not run.
+// Rules returns the rules that diagnose consumer groups, such as for frequent rebalances, growing lag, and each cause
+// of a lost member. They judge by m, the history of who joined and left each group. With a nil m they can be listed,
+// but not run.
 func Rules(m *Membership) []facts.Rule {
 	bind := func(judge func(*Membership) []diagnose.Outcome) func(*facts.Facts) []diagnose.Outcome {
 		return func(*facts.Facts) []diagnose.Outcome { return judge(m) }

@@ -22,7 +22,8 @@ type Membership struct {
 	lossMoments map[string][]time.Time
 }
 
-// History returns what is known of a group's members over time, or nil if the group isn't in the evidence.
+// History returns what the check knows of a consumer group's members over time, such as who joined and who was lost. It
+// returns nil if the group isn't among those that the check has read.
 func (f *Membership) History(g *diagnose.Group) *groupHistory {
 	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.group.ID == g.ID })
 	if i < 0 {
@@ -31,8 +32,9 @@ func (f *Membership) History(g *diagnose.Group) *groupHistory {
 	return f.histories[i]
 }
 
-// judgeEachGroup runs a judge on every group that was asked about. A share group is answered with No, because its other
-// members simply get the records of a lost one.
+// judgeEachGroup calls judge, which tests one cause of lost members, for each consumer group that the diagnosis was
+// asked about, and returns the answers. For a share group the cause is ruled out without calling judge, because the
+// other members of such a group simply get the records of a lost one.
 func (f *Membership) judgeEachGroup(judge func(s *groupHistory) diagnose.Outcome) []diagnose.Outcome {
 	always := func(*diagnose.Group) bool { return true }
 
@@ -45,7 +47,8 @@ func (f *Membership) judgeEachGroup(judge func(s *groupHistory) diagnose.Outcome
 	})
 }
 
-// judgeGroupsWhere returns one answer for each group that was asked about and to which the rule applies.
+// judgeGroupsWhere runs one diagnostic rule on the consumer groups that the diagnosis was asked about. It calls judge
+// for each group for which applies is true, and returns the answers, each labelled with its group.
 func (f *Membership) judgeGroupsWhere(
 	applies func(*diagnose.Group) bool, judge func(*diagnose.Group) diagnose.Outcome,
 ) []diagnose.Outcome {
@@ -151,10 +154,13 @@ func (s *groupHistory) hasRecords() bool {
 	return s.group.History.Usable() && found
 }
 
-// watchedWholeWindow reports whether the watcher has been running for the whole window.
+// watchedWholeWindow reports whether the bot's background polling of consumer groups (the watcher) has been running for
+// the whole period that this check examines. If not, as just after the bot's start, members may have come and gone
+// unseen.
 func (s *groupHistory) watchedWholeWindow() bool { return s.facts.watchedSince(s.facts.From()) }
 
-// hasSeenMembers reports whether any source has shown a member list or a lost member of the group.
+// hasSeenMembers reports whether the check has any evidence of who was in the consumer group: at least one member list,
+// or at least one member that is known to have gone.
 func (s *groupHistory) hasSeenMembers() bool { return len(s.listings) > 0 || len(s.losses) > 0 }
 
 // Invisible returns nil if the group's members are known, even if there are none. Otherwise it returns the sources that
@@ -172,7 +178,8 @@ func (s *groupHistory) Invisible() []diagnose.Need {
 	return []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedOffsets, diagnose.NeedWatcher}
 }
 
-// mayHaveLostMemberBy reports whether one of the window's lost members may have been dropped before t.
+// mayHaveLostMemberBy reports whether the group may have lost a member before t, within the period that the diagnosis
+// examines. The time of a drop is known only as a range, so it is enough that the range begins before t.
 func (s *groupHistory) mayHaveLostMemberBy(t time.Time) bool {
 	return slices.ContainsFunc(s.losses, func(l *loss) bool { return l.droppedAfter.Before(t) })
 }
@@ -196,7 +203,8 @@ func (s *groupHistory) countMembers() int {
 	return count
 }
 
-// stillHasAll reports whether the last listing has all of these members.
+// stillHasAll reports whether all of these member ids are still in the consumer group, according to its newest member
+// list.
 func (s *groupHistory) stillHasAll(ids []string) bool {
 	for _, id := range ids {
 		if !s.listings[len(s.listings)-1].Has(id) {
@@ -207,8 +215,8 @@ func (s *groupHistory) stillHasAll(ids []string) bool {
 	return true
 }
 
-// countMembersBefore is the number of members that the group had before its first loss in the window, or -1 if that
-// isn't known.
+// countMembersBefore returns how many members the consumer group had before it lost the first of them in the period
+// that the check examines, or -1 if that isn't known. If the group lost none, it returns the present number.
 func (s *groupHistory) countMembersBefore() int {
 	if len(s.losses) == 0 {
 		return s.countMembers()
@@ -228,7 +236,8 @@ func (s *groupHistory) countMembersBefore() int {
 	return -1
 }
 
-// lossesDecidedFor are the losses that were decided for a class, latest last.
+// lossesDecidedFor returns the group's lost members whose diagnosed cause is c, such as a session timeout. The oldest
+// loss comes first.
 func (s *groupHistory) lossesDecidedFor(c diagnose.Class) (decided []*loss) {
 	for _, l := range s.losses {
 		if l.decision.is(c) {
@@ -270,8 +279,9 @@ type memberChange struct {
 	hasNewMember bool
 }
 
-// findSign returns what package health has measured for one kind of trouble in this group, such as a stall. The second
-// result is true only if that trouble is present, and bad enough for the group to count as unwell.
+// findSign returns the measurement of one symptom of this group, such as committed offsets that have stopped or lag
+// that grows. The second result is true only if the group has that symptom, and badly enough to count as unwell.
+// Package health makes these measurements.
 func (s *groupHistory) findSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	sign, found := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(kind)
 	return sign, found && sign.State == diagnose.Unwell
@@ -288,24 +298,25 @@ func (s *groupHistory) isRebalancing() bool {
 	return timeline.Of(s.facts, s.group).Rebalancing
 }
 
-// isBetweenRuns reports whether the group has no members and is healthy all the same, like a batch job between two
-// runs.
+// isBetweenRuns reports whether the group has no members and was judged healthy all the same, like a batch job between
+// two runs. Its consumers left because their work was done, so the empty group is no sign of trouble.
 func (s *groupHistory) isBetweenRuns() bool {
 	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))
 
 	return s.countMembers() == 0 && groupHealth.State == diagnose.Well && len(groupHealth.Signs) > 0
 }
 
-// watchedSince reports whether the watcher has been running since a moment, so that all groups' losses since then are
-// known.
+// watchedSince reports whether the bot's watcher, which keeps polling Kafka for the members of all groups, has been
+// running since the time from. If so, the bot knows of every member that any group has lost since then.
 func (f *Membership) watchedSince(from time.Time) bool {
 	watcher := f.Evidence.Watcher
 
 	return watcher.Usable() && !watcher.Since.IsZero() && !watcher.Since.After(from)
 }
 
-// HistoryFrom returns the moment from which __consumer_offsets was read without a gap for all groups that were asked
-// about.
+// HistoryFrom returns how far back the diagnosis can see the membership of all groups that it was asked about, by
+// reading __consumer_offsets without a gap. That is the start of the examined period, or later if compaction or a limit
+// on reading cut the history short. It is zero if no history was read.
 func (f *Membership) HistoryFrom() (from time.Time) {
 	for _, group := range f.GroupsAsked() {
 		if group.History.Usable() && !group.History.CompleteFrom.IsZero() {

@@ -92,7 +92,8 @@ func groupByClient(listed listing, ids []string) map[clientKey][]string {
 	return byClient
 }
 
-// listMembersOf returns the member ids that a client has in the member list with index i.
+// listMembersOf returns the member ids that one client, known by its group.instance.id or else its client id, has in
+// the group's member list with index i. Callers use it to see whether a lost consumer is back under a new member id.
 func (s *groupHistory) listMembersOf(client clientKey, i int) []string {
 	index := func() map[clientKey][]string { return groupByClient(s.listings[i], s.listings[i].IDs) }
 
@@ -117,8 +118,9 @@ func (s *groupHistory) findNewcomerLike(l *loss, i int) string {
 	return ""
 }
 
-// hasJoinedIn reports whether the group record with that index has a new member with the given member's client and
-// host.
+// hasJoinedIn reports whether a member with the same client id and host as the given one is new in the group's
+// membership record with that index, among those read from __consumer_offsets. That is how an evicted consumer is
+// recognised when it rejoins under a new member id.
 func (s *groupHistory) hasJoinedIn(record int, member diagnose.RecordMember) bool {
 	joined := s.cache.joinedByRecord.get(record, func() map[clientKey]bool {
 		clients := map[clientKey]bool{}
@@ -279,15 +281,18 @@ func (x lossIndex) listAdjacent(l *loss) (adjacent []*loss) {
 	return adjacent
 }
 
-// listAdjacentLosses returns the losses in the window that may be the same consumer's previous or next loss.
-// [loss.rejoinedAs] tells whether they are.
+// listAdjacentLosses returns the losses that may be the same consumer's previous or next one, within the period that
+// the diagnosis covers. For example, if a consumer is evicted as member A, rejoins as member B and is evicted again,
+// the losses of A and B are adjacent. These are only candidates, which [loss.rejoinedAs] confirms.
 func (l *loss) listAdjacentLosses() []*loss {
 	past := l.history
 
 	return past.lossCache.window.get(func() lossIndex { return newLossIndex(past.losses) }).listAdjacent(l)
 }
 
-// listAdjacentEarlier is like [loss.listAdjacentLosses], but searches the losses from before the window.
+// listAdjacentEarlier returns the losses from before the diagnosed time window that may be this same consumer's
+// previous or next loss. Callers use them to recognise a consumer that is evicted again and again.
+// [loss.listAdjacentLosses] does the same for the losses within the window.
 func (l *loss) listAdjacentEarlier() []*loss {
 	past := l.history
 

@@ -23,8 +23,9 @@ type storm struct {
 
 func (s *groupHistory) countRebalances() storm { return s.countRebalancesSince(s.facts.From()) }
 
-// countRebalancesSince counts the rebalances in the group's records, in the snapshots and in the clients' metrics, and
-// returns the highest count. Each source may miss some. The records win a tie.
+// countRebalancesSince returns how often the group has rebalanced since from. It counts separately in the group's
+// records in __consumer_offsets, in the bot's snapshots of the group, and in the clients' metrics. Each source may miss
+// some rebalances, so the highest count is returned. The records win a tie.
 func (s *groupHistory) countRebalancesSince(from time.Time) storm {
 	most := s.countRebalancesInRecords(from)
 
@@ -38,7 +39,8 @@ func (s *groupHistory) countRebalancesSince(from time.Time) storm {
 	return most
 }
 
-// countRebalancesInRecords counts the records in __consumer_offsets that raise the group's generation or epoch.
+// countRebalancesInRecords counts the group's rebalances since from, by the records in __consumer_offsets that raise
+// its generation or epoch. The result also has the time that they span, and a line of evidence.
 func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 	rebalances := s.keepStepsSince(from, s.membership.ListRecordedRebalances())
 	if len(rebalances) == 0 {
@@ -56,8 +58,8 @@ func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 	return found
 }
 
-// keepStepsSince filters the steps from one of the group's member lists to the next. It keeps those whose newer list
-// dates from between from and the time of the check.
+// keepStepsSince selects the rebalances to count for a group: those between the time from and the time of the check.
+// Each step is a change from one of the group's member lists to the next, and is dated by the newer list.
 func (s *groupHistory) keepStepsSince(from time.Time, steps []timeline.Step) []timeline.Step {
 	return slices.DeleteFunc(steps, func(step timeline.Step) bool {
 		return step.After.At().Before(from) || step.After.At().After(s.facts.At())
@@ -73,7 +75,9 @@ func (s *groupHistory) generationWord() string {
 	return "epoch"
 }
 
-// countRebalancesInSnapshots counts how often snapshots show the group leaving Stable, or a higher epoch.
+// countRebalancesInSnapshots counts the group's rebalances since from, as the bot's periodic descriptions of the group
+// show them. A rebalance shows there as a change from Stable to another state, or as a higher group epoch. The result
+// also has the times of the first and the last rebalance, and a line of evidence.
 func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
 	rebalances := s.keepStepsSince(from, s.membership.ListDescribedRebalances())
 	if len(rebalances) == 0 {
@@ -89,7 +93,9 @@ func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
 	return found
 }
 
-// countRebalancesInClientMetrics takes the highest increase of rebalance-total among the group's members.
+// countRebalancesInClientMetrics counts the group's rebalances since from, using the rebalance-total metric of its
+// present members' clients. Several members count the same rebalance, so the result is the highest increase of any one
+// client, and not the sum.
 func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
 	var most storm
 	if !s.facts.Evidence.ClientsReading.Usable() || len(s.listings) == 0 {
@@ -113,7 +119,8 @@ func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
 	return most
 }
 
-// countClientRebalances returns the increase of one client's rebalance-total in a span.
+// countClientRebalances counts the rebalances that one consumer took part in between from and to, by the increase of
+// its rebalance-total metric. The result also has the times of the first and the last increase, and a line of evidence.
 func countClientRebalances(client diagnose.Client, from, to time.Time) storm {
 	metric := client.Signals[diagnose.SignalRebalances]
 	if !metric.Usable() {

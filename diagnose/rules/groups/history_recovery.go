@@ -34,7 +34,9 @@ func (f *Membership) markRecoveredGroups() {
 	}
 }
 
-// hasRecovered reports whether the group has had no trouble since its incident ended.
+// hasRecovered reports whether the group has stayed healthy since an earlier incident about it ended, so that the
+// members which it lost before then no longer count as trouble. Its offsets must show nothing wrong, and it must have
+// lost no member since, other than to a deploy.
 func (s *groupHistory) hasRecovered() bool {
 	recovered := s.facts.Evidence.EarlierOf(s.group.ID).Recovered
 	if recovered.IsZero() || !s.group.Progress.Usable() {

@@ -21,12 +21,15 @@ type stability struct {
 	By diagnose.Citation
 }
 
-// Stability tells whether any member joined or left the group during the window that the check judges.
+// Stability tells whether any consumer joined or left the group during the period that the check examines, and cites
+// the evidence. The answer is unknown if no change was seen but no source covers the whole period.
 func (f *Membership) Stability(g *diagnose.Group) stability {
 	return f.checkStabilitySince(g, f.From())
 }
 
-// checkStabilitySince tells whether members came or went since a moment.
+// checkStabilitySince tells whether any consumer has joined or left the group since from, and cites the evidence. It is
+// used to tell whether lag grew while the members stayed the same. The answer is unknown if no change was seen but no
+// source covers the whole time.
 func (f *Membership) checkStabilitySince(group *diagnose.Group, from time.Time) stability {
 	changed := func(by diagnose.Citation) stability {
 		return stability{Changed: true, Known: true, How: by.Value, By: by}

@@ -453,9 +453,9 @@ func (f *Membership) declareLoopEffects(rule *facts.Rule, recurring *lossCause) 
 	}
 }
 
-// listRepetitionFacts returns the fact loop_seconds for a group whose consumers keep being evicted, for whatever
-// causes. Its value is the longest time between two of those evictions. It returns nothing if the evictions don't
-// repeat, or seem to have ended because the next one is overdue.
+// listRepetitionFacts tells the playbook that the group's consumers keep being evicted, for whatever causes. It returns
+// one fact, named loop_seconds, whose value is the longest time between two successive evictions. It returns nothing if
+// the evictions don't repeat, or seem to have ended because the next one is overdue.
 func (lost lossScope) listRepetitionFacts() []diagnose.Fact {
 	if !slices.ContainsFunc(lost, (*loss).isRepeatedEviction) {
 		return nil

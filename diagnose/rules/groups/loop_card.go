@@ -82,8 +82,10 @@ func (p loop) writeCatchingUpCard(outcome *diagnose.Outcome, l *loss) {
 	outcome.Summary = ""
 }
 
-// describeNextOwner says how the member fares that has inherited an evicted member's records. While those records are
-// stuck, the usual "the consumer is back" would read like a recovery. The result is empty if nothing is stuck.
+// describeNextOwner returns the card's sentence on the consumer that took over an evicted member's partitions while
+// they are still stuck, such as "The consumer that took over hasn't committed either." The usual "the consumer is back"
+// would read like a recovery then. The result is empty if nothing is stuck, or if the eviction is too recent to expect
+// a commit.
 func (p loop) describeNextOwner() string {
 	owner, found := p.findNextOwner()
 

@@ -57,7 +57,9 @@ func (s *groupHistory) findStallStart() (since time.Time) {
 	return since
 }
 
-// describeNextWait says since when the next rebalance has been waiting, and for which consumer if that is known.
+// describeNextWait returns a sentence for the card of a group that is stuck in a rebalance again, after an earlier
+// rebalance timed out. The sentence says since when the new rebalance has been waiting, and for which consumer if that
+// is known.
 func (p loop) describeNextWait() string {
 	since, _ := p.findNextWait()
 
@@ -89,9 +91,9 @@ func (s *groupHistory) findAwaitedMember() (_ diagnose.RecordMember, found bool)
 	return diagnose.RecordMember{}, false
 }
 
-// hasConfirmedEviction reports whether the evictions keep repeating, and at least one of those in the window has all
-// the evidence for its cause. The finding then needn't list missing evidence. The latest eviction alone often lacks
-// some, until its member is back and the coordinator has been scraped.
+// hasConfirmedEviction reports whether a group's consumers keep being evicted, and at least one of the evictions in the
+// diagnosed time window has all the evidence for its cause. The finding then needn't say that evidence is missing. The
+// latest eviction alone often lacks some, until its member is back and the coordinator's metrics have been scraped.
 func (p loop) hasConfirmedEviction(inWindow lossScope) bool {
 	lacksNothing := func(l *loss) bool { return len(l.listMissingEvidence(p.cause)) == 0 }
 	return p.ongoing && p.period > 0 && slices.ContainsFunc(inWindow, lacksNothing)

@@ -79,9 +79,10 @@ func (s *groupHistory) listRepetitionChains() [][]*loss {
 	return chains
 }
 
-// findCommonestLoss looks, among evictions that repeat each other, for a cause that clues point to in more than half of
-// them. It returns the last loss with that cause, or nil. Only causes that a process survives count, such as a poll
-// timeout.
+// findCommonestLoss looks for the majority cause in a series of evictions that hit the same consumer or the same
+// partitions, so that the others in the series can be given that cause too. The evidence must point to the cause in
+// more than half of the evictions. The result is the last loss with that cause, or nil. Only causes that a process
+// survives count, such as a poll timeout.
 func findCommonestLoss(chain []*loss) *loss {
 	votes := map[diagnose.Class]int{}
 	var model *loss
@@ -169,9 +170,9 @@ func (l *loss) repeatsLoss(before *loss) bool {
 	return !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
 }
 
-// traceRepetitions builds the loop of a cause from its evictions in the window. It adds the evictions from before the
-// window that those repeat, because they hit the same consumer or the same partitions. It also sets the loop's period,
-// which is the longest time until an eviction was repeated.
+// traceRepetitions collects the evictions that keep recurring for one cause, such as a poll timeout. It starts with the
+// given evictions, from the period that the check examines. It adds older evictions that those repeat, by hitting the
+// same consumer or the same partitions. The result's period is the longest time that an eviction took to be repeated.
 func (s *groupHistory) traceRepetitions(cause *lossCause, evictions []*loss) loop {
 	all := slices.Concat(s.earlier, evictions)
 	byID := newLossIndex(all).byID

@@ -123,7 +123,8 @@ func compareLossesByDroppedBy(a, b *loss) int { return a.droppedBy.Compare(b.dro
 // isStatic reports whether the member has a group.instance.id.
 func (l *loss) isStatic() bool { return l.member.InstanceID != "" }
 
-// sentLeave reports whether the member is known to have left by itself, as with a LeaveGroup request.
+// sentLeave reports whether the member is known to have left its group by itself, as with a LeaveGroup request, rather
+// than being evicted by the coordinator. It is also false if the evidence doesn't show how the member went.
 func (l *loss) sentLeave() bool { return l.leave.answer == diagnose.Yes }
 
 // sentNoLeave reports whether the member is known not to have left by itself. If both this and sentLeave are false, it
@@ -134,7 +135,9 @@ func (l *loss) sentNoLeave() bool { return l.leave.answer == diagnose.No }
 // the process was still alive.
 func (l *loss) usedOldID() bool { return l.oldIDUse.answer == diagnose.Yes }
 
-// mayHaveUsedOldID is like usedOldID, but also holds if the counted UNKNOWN_MEMBER_ID errors may be another member's.
+// mayHaveUsedOldID reports whether the consumer may have sent a request with its old member id after it was dropped,
+// which would show that its process was still alive. The sign is an UNKNOWN_MEMBER_ID error that the coordinator
+// counted then. Unlike usedOldID, it also accepts an error that may have been another member's.
 func (l *loss) mayHaveUsedOldID() bool {
 	return l.usedOldID() || (l.oldIDUse.answer == diagnose.Unknown && l.oldIDUse.n > 0)
 }
@@ -150,10 +153,12 @@ func (l *loss) heldPartition(p diagnose.TopicPartition) bool {
 	return slices.Contains(l.member.Partitions, p)
 }
 
-// rejoinedFromSameHost reports whether the member is back, and not on another host.
+// rejoinedFromSameHost reports whether the consumer has rejoined its group after this loss, and not from another host,
+// as a replacement pod might.
 func (l *loss) rejoinedFromSameHost() bool { return l.rejoin != nil && !l.rejoin.elsewhere }
 
-// rejoinedFromOtherHost reports whether the member's client id is back on another host.
+// rejoinedFromOtherHost reports whether the lost member's client id has joined the group again from another host, as
+// when a pod is replaced. That shows a new process, rather than the old one coming back.
 func (l *loss) rejoinedFromOtherHost() bool { return l.rejoin != nil && l.rejoin.elsewhere }
 
 // rejoinedAs reports whether the two losses hit the same consumer one after the other: after this loss it came back
@@ -179,7 +184,8 @@ func (l *loss) findNextID() (id string, found bool) {
 	}
 }
 
-// findPreviousLoss returns the same consumer's previous loss in the window, or nil.
+// findPreviousLoss returns the last time that the same consumer went from the group before this loss: the loss after
+// which it rejoined as this member. It returns nil if the period under diagnosis has no such loss.
 func (l *loss) findPreviousLoss() *loss {
 	for _, previous := range l.listAdjacentLosses() {
 		if previous != l && previous.rejoinedAs(l) {
@@ -190,7 +196,9 @@ func (l *loss) findPreviousLoss() *loss {
 	return nil
 }
 
-// findLaterDeploy returns the last member that was closed normally after this one was lost, nil without one.
+// findLaterDeploy looks for a deploy of the group's consumers after this member was lost, since such a deploy may have
+// brought a fix. It returns the loss of the last member that was shut down normally after this one, or nil if there is
+// none.
 func (l *loss) findLaterDeploy() *loss {
 	deploys := l.history.lossesDecidedFor(diagnose.RollingDeploy)
 	if len(deploys) == 0 {
@@ -221,8 +229,9 @@ func (l *loss) findLaterRestart() time.Time {
 	return time.Time{}
 }
 
-// endedInDeploy reports whether the group's last member to go was closed normally, after this one
-// was lost. If the group is empty now, that deploy emptied it.
+// endedInDeploy reports whether this member's loss was followed by a deploy: the last member to leave the group went
+// later, and closed normally. If the group is empty now, the card must then put that down to the deploy, and not to
+// this loss.
 func (l *loss) endedInDeploy() bool {
 	deploy := l.findLaterDeploy()
 	return deploy != nil && deploy == l.history.losses[len(l.history.losses)-1]
@@ -242,7 +251,8 @@ func (l *loss) name() string {
 	return "member " + who
 }
 
-// shortName is the member's client id, or else its member id.
+// shortName returns a short name for the lost member in text for people: its client id or, if it has none, its member
+// id.
 func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID) }
 
 // distinctName returns a name for the member that no other member of its group had. That is its client id, or a

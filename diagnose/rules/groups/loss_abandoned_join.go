@@ -22,8 +22,10 @@ func (s *groupHistory) forgetAbandonedJoins() {
 	s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return l.stored.Member == "" && l.isAbandonedJoin() })
 }
 
-// isAbandonedJoin reports whether the member never committed, and its client took another id on the same host within the
-// rebalance in which it had joined.
+// isAbandonedJoin reports whether the lost member id is only the leftover of a JoinGroup request that its client gave
+// up and sent again under a new id. The old id then expires, but no consumer is lost. The signs are that the member
+// never committed, and that the same client on the same host took another id within the rebalance in which the member
+// had joined.
 func (l *loss) isAbandonedJoin() bool {
 	past := l.history
 	first := l.findFirstListing()
@@ -50,8 +52,9 @@ func (l *loss) isAbandonedJoin() bool {
 	return false
 }
 
-// findRebalanceEnd returns when the group left the PreparingRebalance state that listing i shows. It returns the
-// present if the group hasn't.
+// findRebalanceEnd returns when a rebalance stopped waiting for members to join. i is the index of a snapshot of the
+// group that shows the state PreparingRebalance, and the result is when another state was first seen after it. If the
+// group is still in that state, the result is the time of this check.
 func (s *groupHistory) findRebalanceEnd(i int) time.Time {
 	for _, listed := range s.listings[i:] {
 		if listed.State != groupstate.PreparingRebalance {

@@ -154,7 +154,8 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 	return partitionStop{at: l.polledAt()}
 }
 
-// listEndOffsetsUpToNow returns a copy of a partition's samples of its end offset, followed by the present one.
+// listEndOffsetsUpToNow returns how a partition's log end offset has moved as producers wrote to it: a copy of the
+// earlier samples, followed by the present end offset with the time now.
 func listEndOffsetsUpToNow(partition diagnose.PartitionProgress, now time.Time) []diagnose.Sample {
 	return append(slices.Clone(partition.Ends), diagnose.Sample{T: now, V: float64(partition.End)})
 }
@@ -201,7 +202,9 @@ func estimateEnd(partition diagnose.PartitionProgress, at, now time.Time) (estim
 	return estimatedEnd{offset: ends[0].V - writtenSince, margin: writtenSince / 10, perSecond: perSecond}, true
 }
 
-// findOffsetAt returns a partition's committed offset at a moment.
+// findOffsetAt returns the offset that the group had committed for a partition at a past time, such as when a member
+// was dropped. That is the present offset if it hasn't moved since, and otherwise comes from the history of commits.
+// known is false if neither shows it.
 func (s *groupHistory) findOffsetAt(partition diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
 	hasNotMovedSince := !partition.Still.IsZero() && partition.Still.Before(at)
 	if partition.Committed >= 0 && hasNotMovedSince {

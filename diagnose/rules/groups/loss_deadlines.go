@@ -58,7 +58,6 @@ func (l *loss) newDeadline(start timeline.Span, least, most time.Duration) deadl
 	return end
 }
 
-// spanAround returns the span from at minus before to at plus after.
 func spanAround(at time.Time, before, after time.Duration) timeline.Span {
 	return timeline.Span{From: at.Add(-before), To: at.Add(after)}
 }
@@ -178,10 +177,10 @@ func (l *loss) sampledPollDeadline(limit time.Duration) deadline {
 	return l.newSampledDeadline(start, least, most)
 }
 
-// newSampledDeadline returns when a timeout would have run out that began within start and lasts between least and
-// most, for a member whose commits are known only from the watcher's samples. The result also says whether the member
-// was dropped before, at or after that time. "At" and "after" need samples which show the member's offsets standing
-// still, since nothing else shows that a timeout was running.
+// newSampledDeadline tests whether a timeout can explain the member's drop when the bot has only periodic samples of
+// its committed offsets, and no exact commit times. The timeout began within start, and lasts between least and most.
+// The result says when it would have run out, and whether the member was dropped before, at or after that time. "At"
+// and "after" need samples which show the offsets standing still, since nothing else shows that a timeout was running.
 func (l *loss) newSampledDeadline(start timeline.Span, least, most time.Duration) deadline {
 	var end deadline
 	if !start.From.IsZero() && !start.To.IsZero() {
@@ -269,8 +268,9 @@ func (l *loss) wasStaticDropTooSoon(limit time.Duration) bool {
 	return l.silence.longest < limit+l.minSilenceToExpire()-min(l.silence.commitInterval, l.heartbeatInterval())
 }
 
-// defaultPollDeadline returns the deadline of the default max.poll.interval.ms for a member that may use aiokafka. That
-// library doesn't send its limit to Kafka, and leaves the group when the limit runs out.
+// defaultPollDeadline returns when a member that may use aiokafka would have had a poll timeout, assuming the default
+// max.poll.interval.ms of 5 minutes. That library doesn't send its limit to Kafka, and leaves the group when the limit
+// runs out. The result is zero for other libraries, and for a member that is known to have sent no LeaveGroup.
 func (l *loss) defaultPollDeadline() deadline {
 	if !l.mayBeAiokafka() || l.sentNoLeave() {
 		return deadline{}

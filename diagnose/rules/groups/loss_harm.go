@@ -88,8 +88,9 @@ func (l *loss) returnedUnderItsID() bool { return l.rejoin != nil && l.rejoin.sa
 // deployStartUp is how long before or after a member's end its successor may start.
 const deployStartUp = time.Minute
 
-// wasStoppedWithoutLeave reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes
-// or freezes comes back on the same host instead.
+// wasStoppedWithoutLeave reports whether the member was stopped on purpose, in a deploy or a scale-down, although it
+// sent no LeaveGroup. The signs are that a member on another host replaced it, or that its going undid an earlier
+// scale-up. A process that crashes or freezes comes back on the same host instead.
 func (l *loss) wasStoppedWithoutLeave() bool {
 	// A group leader that is stopped during a rebalance sends no assignment, and so looks like a leader that hangs.
 	mayBeStoppedLeader := l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != ""
@@ -357,16 +358,17 @@ func (l *loss) exceededTimeoutWithRecords() bool {
 	return l.timedOutDespiteHeartbeats() && (l.keptRecordsWaiting() == diagnose.Yes || l.leftInFirstBatch())
 }
 
-// timedOutDespiteHeartbeats reports whether the loss was decided for a timer that can run out although heartbeats
-// arrive: the poll limit, the rebalance timeout, or the wait for a SyncGroup.
+// timedOutDespiteHeartbeats reports whether the diagnosis blames the member's loss on a timeout that can run out
+// although the member's heartbeats arrive: max.poll.interval.ms, the rebalance timeout, or the coordinator's wait for a
+// SyncGroup. It is false for a session timeout, and for an undecided loss.
 func (l *loss) timedOutDespiteHeartbeats() bool {
 	cause := l.decision.lossCause
 
 	return cause != nil && cause.timer != noTimer && cause.timer != sessionTimer
 }
 
-// fellSilent reports whether the member stopped committing for about a session timeout before it went, and
-// wasn't seen to close normally.
+// fellSilent reports whether the member stopped committing for about a session timeout before it went, and wasn't seen
+// to close normally. That suggests an eviction, since a consumer that is shut down commits until it leaves.
 func (l *loss) fellSilent() bool {
 	closed := l.logsClose() || (l.sentLeave() && !l.wasSilentBeforeLeaving())
 	if closed || !l.missedCommits() || l.sessionTimeout() <= 0 {

@@ -81,8 +81,10 @@ func (l *loss) logEndsInLatePoll() bool {
 	return !hasRejoined && !l.logsEndOfLateWork()
 }
 
-// isFromPollingThread reports whether a line about an eviction is written only once the application's work has ended. A
-// library's own threads also write during a hang.
+// isFromPollingThread reports whether a consumer's log line about its eviction, such as a failed commit, comes from the
+// application's own thread. That thread logs only once it has finished its slow batch, so the line shows that the
+// consumer no longer hangs. Lines from a library's background threads don't show that, since those threads also write
+// during a hang.
 func isFromPollingThread(line diagnose.LogFinding) bool {
 	if line.By == "broker" || clientlib.MayBeFromBackground(line.Sample) {
 		return false
@@ -119,8 +121,9 @@ func (l *loss) findLastPollTimeout() (_ diagnose.LogFinding, found bool) {
 	return slices.MaxFunc(timeouts, func(a, b diagnose.LogFinding) int { return lastMomentOf(a).compare(lastMomentOf(b)) }), true
 }
 
-// listLinesOfItsClient returns the matching lines that the member's consumer wrote at any time, since slow work may end
-// long after the loss.
+// listLinesOfItsClient returns the log lines that the lost member's own consumer process wrote, and for which matches
+// is true. Lines from any time count, because a consumer that was evicted in a slow batch may log the end of that batch
+// long after the eviction.
 func (l *loss) listLinesOfItsClient(matches func(diagnose.LogFinding) bool) []diagnose.LogFinding {
 	lossLine, hasLossLine := l.findOwnLossLine()
 

@@ -35,12 +35,16 @@ func (l *loss) profile() clientlib.Profile {
 	return clientlib.Lookup(library)
 }
 
-// reactionToPollTimeout is what the member does when its max.poll.interval.ms runs out.
+// reactionToPollTimeout returns what the member's client library does when the application hasn't polled for
+// max.poll.interval.ms: it leaves the group, it only stops its heartbeats, or it stays a member. The answer depends
+// also on static membership and on the group protocol, and may be unknown.
 func (l *loss) reactionToPollTimeout() clientlib.PollTimer {
 	return l.profile().OnPollTimeout(clientlib.Membership{Static: l.isStatic(), KIP848: l.protocol() == "consumer"})
 }
 
-// handlerBlocksHeartbeats reports whether the member's library is known to send no heartbeats while a handler blocks.
+// handlerBlocksHeartbeats reports whether the member's client library is known to send no heartbeats while the
+// application's message handler blocks. With such a library, slow processing alone can make the session expire, so
+// missing heartbeats don't prove that the process died or froze.
 func (l *loss) handlerBlocksHeartbeats() bool {
 	profile := l.profile()
 
@@ -76,7 +80,8 @@ func (l *loss) findFramework() string {
 	return ""
 }
 
-// logsAsWorker reports whether the member's own lines are those of a Connect worker.
+// logsAsWorker reports whether the lost member's log shows it to be a Kafka Connect worker, by text such as "[Worker
+// clientId=". The card then calls it a worker, and names rebalance.timeout.ms in place of max.poll.interval.ms.
 func (l *loss) logsAsWorker() bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool { return workerMarks.MatchString(line.Sample) })
 }
@@ -154,8 +159,8 @@ func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 	return l.findWriterByPattern(line)
 }
 
-// findWriterByPattern returns the library whose log pattern matched a line. It returns "" for kafka-python's patterns,
-// because aiokafka writes the same lines.
+// findWriterByPattern tells from the wording of a log line which Kafka client library wrote it. It returns "" for a
+// line in kafka-python's wording, because aiokafka writes the same lines.
 func (l *loss) findWriterByPattern(line diagnose.LogFinding) diagnose.Library {
 	library := line.Library(l.member.ClientID)
 	if library == diagnose.LibraryKafkaPython {
@@ -241,7 +246,8 @@ func (l *loss) mayCommitByTimer() bool {
 	return slices.ContainsFunc(connected, func(s diagnose.Software) bool { return s.Library() == diagnose.LibraryLibrdkafka })
 }
 
-// longestClientSession is the longest session timeout that every library accepts.
+// longestClientSession returns the highest session.timeout.ms that every known client library accepts, which is
+// librdkafka's limit of one hour. Advice to raise the timeout must stay within it.
 func longestClientSession() time.Duration { return clientlib.Lookup("").Constraints.MaxSession }
 
 // protocol returns "classic" or "consumer" for this member. A group that is being converted to KIP-848 still has
@@ -263,8 +269,8 @@ func (l *loss) protocol() string {
 	return l.history.group.Protocol
 }
 
-// commonProtocol is the protocol that all lost members have in common, empty when they
-// have none.
+// commonProtocol returns the group protocol that all the lost members used: "classic", or "consumer" for KIP-848. It
+// returns "" if they differ, as they may while a group is being converted to KIP-848.
 func commonProtocol(all []*loss) string {
 	for _, l := range all[1:] {
 		if l.protocol() != all[0].protocol() {
@@ -274,8 +280,9 @@ func commonProtocol(all []*loss) string {
 	return all[0].protocol()
 }
 
-// lacksPollLimit reports whether the client has no max.poll.interval.ms, and so never leaves over slow
-// processing.
+// lacksPollLimit reports whether the lost member has no max.poll.interval.ms, because its client library has no such
+// limit or because it is a Kafka Connect worker. Such a member never leaves its group over slow processing, so a poll
+// timeout can't be the cause of its loss.
 func (l *loss) lacksPollLimit() bool {
 	return !l.profile().MayHavePollTimer() || l.isWorker()
 }

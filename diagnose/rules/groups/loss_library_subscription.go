@@ -25,8 +25,9 @@ func (l *loss) findLibraryForSteps() (diagnose.Library, string) {
 	return possible[0], "the format of its subscription"
 }
 
-// describePossibleLibraries returns the libraries that the member may use, separated by spaces, for the fact
-// possible_libraries. It is empty if the library is known, or could be any.
+// describePossibleLibraries returns the Kafka client libraries that the lost member may use, separated by spaces, when
+// the evidence narrows them down without naming one. Playbooks get the list as the value possible_libraries. It is
+// empty if the library is known, or could be any.
 func (l *loss) describePossibleLibraries() string {
 	if library, _ := l.findLibraryForSteps(); library != "" {
 		return ""

@@ -49,7 +49,8 @@ func (l *loss) mayHaveOtherPollLimit() bool {
 	return !l.profile().IsKnown() && l.rebalanceTimeout() > 0 && l.rebalanceTimeout() <= l.sessionTimeout()
 }
 
-// wasYoungerThanPollLimit reports whether the member went less than max.poll.interval.ms after it had joined.
+// wasYoungerThanPollLimit reports whether the member went from its group less than max.poll.interval.ms after it had
+// joined. That rules out a poll timeout. The result is false if the limit or the time of the join is unknown.
 func (l *loss) wasYoungerThanPollLimit() bool {
 	limit := l.declaredPollLimit()
 	joined := l.findLastJoin()
@@ -145,8 +146,8 @@ func (l *loss) outlastedShortPollLimit() bool {
 	return l.silence.longest >= limit && l.pollDeadline().isDue()
 }
 
-// leftInFirstBatch reports whether the member never committed, and went one max.poll.interval.ms after it had got its
-// partitions, or its first records.
+// leftInFirstBatch reports whether the member seems to have had a poll timeout on its very first batch: it never
+// committed, and went from the group one max.poll.interval.ms after it had got its partitions, or its first records.
 func (l *loss) leftInFirstBatch() bool {
 	if l.declaredPollLimit() == 0 || !l.leavesAtPollLimit() || !l.neverCommitted() {
 		return false

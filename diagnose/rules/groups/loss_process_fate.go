@@ -9,8 +9,9 @@ import (
 // A longer timeout helps a process that lives through its silence, and prolongs the outage of one that crashes. Both
 // come back under a new member id, so a return alone doesn't tell them apart.
 
-// describeSameProcess returns the value of the fact same_process. That is "no" if the process of at least one lost
-// member ended, "yes" if none is known to have ended and one is known to have survived, and otherwise "".
+// describeSameProcess tells the playbook, as its value same_process, whether the lost members' processes kept running.
+// It returns "no" if at least one process ended, "yes" if none is known to have ended and one is known to have
+// survived, and otherwise "".
 func (lost lossScope) describeSameProcess() string {
 	switch {
 	case slices.ContainsFunc(lost, (*loss).processEnded):
@@ -45,7 +46,8 @@ func (l *loss) showsEnd() bool {
 	return hasClosed || hasNewProcess || l.neverWokeUp() || l.pod.ended == diagnose.Yes
 }
 
-// isRecordedAsFailed reports whether its pod or its log says that the process failed.
+// isRecordedAsFailed reports whether there is direct evidence that the lost member's process crashed: Kubernetes gives
+// a failure such as OOMKilled as the reason for its container's end, or its own log shows the crash.
 func (l *loss) isRecordedAsFailed() bool { return l.pod.hasFailed() || l.logsCrash() }
 
 // neverWokeUp reports whether the member's process probably died rather than froze. A frozen process wakes up and sends

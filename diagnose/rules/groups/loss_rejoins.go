@@ -155,7 +155,9 @@ func (q newcomerQueues) findFirst(lost diagnose.RecordMember, i int) (first stri
 	return first, found
 }
 
-// hadHostBy reports whether the group had a member on the host in any member list before the one with index end.
+// hadHostBy reports whether a consumer on the given host was in the group earlier: in any of the group's successive
+// member lists before the one with index end. Pods may share a client id. So a member that joins from such a host is
+// taken for that pod coming back, and not for the successor of a member that was lost on another host.
 func (s *groupHistory) hadHostBy(host string, end int) bool {
 	first, isKnown := s.indexHosts().firstListing[host]
 

@@ -79,8 +79,9 @@ func (s *groupHistory) findRepeatedEvictions() repeatedEvictions {
 	return repeated
 }
 
-// looksEvicted reports whether the loss was decided as an eviction, such as a poll or session timeout. An undecided
-// loss counts too, unless something points to a normal close. A loss in an outage of the coordinator never counts.
+// looksEvicted reports whether the member seems to have been put out of its group, for example by a poll or session
+// timeout, so that it counts when the bot looks for repeated evictions. If the cause is undecided, the member counts
+// unless something points to a normal close. A member that was lost in an outage of the coordinator never counts.
 func (l *loss) looksEvicted() bool {
 	if l.wasLostInOutage() {
 		return false
@@ -91,9 +92,10 @@ func (l *loss) looksEvicted() bool {
 	return l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
 }
 
-// leftBetweenEvictions reports whether the member committed until it went, although the same consumer stalled for a
-// whole session before its previous or next eviction. So an eviction of this consumer shows in the samples, and this
-// was none. For example, a consumer unsubscribes, joins again, and only then hangs.
+// leftBetweenEvictions reports whether a consumer that is evicted at other times seems to have left by itself this
+// time. It kept committing until it went, whereas before its previous or next loss its offsets stood still for a whole
+// session timeout. So the sampled offsets do show this consumer's evictions, and show none here. For example, a
+// consumer unsubscribes, joins again, and only then hangs.
 func (l *loss) leftBetweenEvictions() bool {
 	if !l.committedUntilItLeft() {
 		return false

@@ -229,7 +229,8 @@ func (l *loss) openUntil() time.Time {
 	return l.droppedBy.Add(openFor)
 }
 
-// wentWithClosedMember reports whether another member was closed normally in the same moment.
+// wentWithClosedMember reports whether this member dropped out of its group within 12 s of a member that was shut down
+// normally, as in a deploy. That suggests that somebody restarted both, and that this member wasn't evicted.
 func (l *loss) wentWithClosedMember() bool {
 	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
 		return other.decision.is(diagnose.RollingDeploy) && other.droppedBy.Sub(l.droppedBy).Abs() <= exactWithin
@@ -285,7 +286,9 @@ func (l *loss) hostOutlivedIt() bool {
 	return lastListed.Until.Sub(l.droppedBy) > cmp.Or(l.sessionTimeout(), defaultSession)+exactWithin
 }
 
-// isFollowedOnItsHost reports whether the member came back, or a new member of its host has joined in its place.
+// isFollowedOnItsHost reports whether the lost member's host has a member in the group again: either the same consumer
+// has rejoined from there, or a new member has joined from that host since the lost one was last listed. A member that
+// was removed in a scale-in has no such successor.
 func (l *loss) isFollowedOnItsHost() bool {
 	if l.rejoinedFromSameHost() {
 		return true

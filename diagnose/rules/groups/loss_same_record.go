@@ -17,9 +17,10 @@ type unreadRecord struct {
 	offset int64
 }
 
-// expiredAtSameRecord reports whether the member fell silent as soon as it got its partitions, and another owner's
-// session ran out at the same unread record. That other owner must have finished joining, or have run on another host.
-// Otherwise one client's late SyncGroup could explain both losses.
+// expiredAtSameRecord reports whether one Kafka record seems to have silenced two consumers in turn. This member fell
+// silent as soon as it got its partitions, and another member's session ran out with the same record next to read. That
+// speaks for a session timeout, and against an eviction for a late SyncGroup. The other member must have finished
+// joining, or have run on another host. Otherwise one client's late SyncGroup could explain both losses.
 func (l *loss) expiredAtSameRecord() bool {
 	fellSilentAtOnce := l.sentNoHeartbeat() || l.mayHaveMissedLastSync()
 	if !fellSilentAtOnce || l.sentLeave() {
@@ -62,8 +63,9 @@ func (s *groupHistory) indexExpiriesByRecord() map[unreadRecord][]*loss {
 	return lostAt
 }
 
-// listUnreadRecords returns the first uncommitted record of each of the member's partitions that is known to have had
-// lag at the drop.
+// listUnreadRecords returns the records on which a lost member may have been stuck: the partition and offset of the
+// first uncommitted record in each of its partitions that is known to have had lag at the drop. If several members were
+// lost at the same record, that record may be what stops them.
 func (l *loss) listUnreadRecords() (records []unreadRecord) {
 	past := l.history
 

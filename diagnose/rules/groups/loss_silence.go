@@ -18,8 +18,9 @@ import (
 // generation.
 const lateCommitSpan = 2 * time.Second
 
-// measureSilence measures the time from the member's last commit to its drop, and stores it in l.silence. On the way it
-// narrows down when the drop was. It needs the records of __consumer_offsets, and does nothing without them.
+// measureSilence measures the time from the lost member's last offset commit to its drop from the group, which hints at
+// the timeout that evicted it, and stores the result in l.silence. On the way it narrows down when the drop was. It
+// needs the records of __consumer_offsets, and leaves the time unknown without them.
 func (l *loss) measureSilence() {
 	l.silence = silence{commit: -1, survivorCommit: -1, rejoinTime: -1}
 	if !l.history.hasRecords() {
@@ -47,7 +48,9 @@ func (l *loss) measureSilence() {
 	l.standstill = l.measureStandstill()
 }
 
-// noteLastCommit records the member's last commit and its commit interval, if it committed.
+// noteLastCommit records when the lost member last committed offsets and at what interval it committed, which helps to
+// date when it stopped working. It records nothing if the member never committed, or if its last commit came so soon
+// after its join that it may be from the partition's former owner.
 func (l *loss) noteLastCommit() {
 	requests := l.listCommitTimes()
 	if len(requests) == 0 {
@@ -100,7 +103,9 @@ func (l *loss) discountIdleTime() {
 // wasn't simply without new records afterwards.
 func (l *loss) hasBusySilence() bool { return l.silence.known && !l.silence.idle }
 
-// commitsRegardless reports whether the member went on committing without a new offset, as Java's auto-commit does.
+// commitsRegardless reports whether the lost member had kept committing the same offsets for longer than its commit
+// interval, as Java's auto-commit does when no records arrive. If such a member stops committing, a lack of new records
+// doesn't explain that.
 func (l *loss) commitsRegardless() bool {
 	return l.silence.commitInterval > 0 && l.timeWithoutProgress() > l.silence.commitInterval
 }
@@ -122,7 +127,8 @@ func (l *loss) droppedAfterLogWasRead() bool {
 
 func (l *loss) commitAt(i int) time.Time { return l.history.commits.TimeOf(i) }
 
-// listCommitTimes returns when the member sent its last commit requests.
+// listCommitTimes returns the times of the last offset commits that the member sent before it was dropped from its
+// group, one for each request. The gaps between them show how often the member usually committed.
 func (l *loss) listCommitTimes() []time.Time {
 	return l.history.commits.ListRequestTimes(l.member.ID, l.droppedBy)
 }
@@ -140,8 +146,9 @@ func (l *loss) usualCommitInterval() time.Duration {
 	return facts.MedianGap(requests)
 }
 
-// sumUpSurvivors summarises the commits of the members that stayed when this classic member was dropped. The result is
-// cached, since all members that one group record drops share it.
+// sumUpSurvivors summarises how the remaining members of a classic group committed before the rebalance that dropped
+// this member, such as how often they committed and when they stopped. Their pause helps to tell how long that
+// rebalance lasted. The result is cached, since it is the same for all members that one group record drops.
 func (l *loss) sumUpSurvivors() diagnose.SurvivorCommits {
 	past := l.history
 
@@ -242,8 +249,10 @@ func (l *loss) silentSince() time.Time {
 	}
 }
 
-// lastActive returns when the member was last known to be at work. That is its last commit or, for a classic member,
-// the end of its last rebalance if that is later. It falls back on silentSince.
+// lastActive returns when the lost member was last known to be at work. Under the classic protocol, that is its last
+// commit or the end of its last rebalance, whichever is later. Under other protocols, or if that rebalance isn't known,
+// it is the last commit. Without a known commit, [loss.silentSince] then estimates the time, for example from the
+// member's join.
 func (l *loss) lastActive() time.Time {
 	if at := l.assignedAt(); l.history.isClassic() && !at.IsZero() {
 		return moment.Later(at, l.silence.lastCommit)
@@ -251,8 +260,9 @@ func (l *loss) lastActive() time.Time {
 	return l.silentSince()
 }
 
-// findSurvivorCommits notes in l.silence whether another member kept committing during the whole time in which this
-// member didn't. That shows that the coordinator was healthy.
+// findSurvivorCommits looks for another member that kept committing offsets from the lost member's last sign of life
+// until its drop. If there is one, the coordinator was healthy during that time, and isn't to blame for the loss. The
+// result, with one such commit as evidence, is stored in l.silence.
 func (l *loss) findSurvivorCommits() {
 	if l.lastListing < 0 || l.sessionTimeout() <= 0 {
 		return
@@ -366,7 +376,8 @@ const watcherInterval = 10 * time.Second
 // for records that are written only after the survivors' rejoin.
 const exactWithin = 12 * time.Second
 
-// format writes the silence as a range, such as "40 s to 52 s", or as one number if both ends are close.
+// format words for how long a lost member had gone without a commit when its group dropped it. The time of the drop
+// isn't known exactly, so the result is a range such as "40 s to 52 s", or one number if both ends are close.
 func (x silence) format() string {
 	if x.longest-x.shortest < 1500*time.Millisecond || say.Seconds(x.shortest) == say.Seconds(x.longest) {
 		return say.Seconds(x.longest)
@@ -377,7 +388,8 @@ func (x silence) format() string {
 	return fmt.Sprintf("%s to %s", say.Seconds(x.shortest), say.Seconds(x.longest))
 }
 
-// describeLastCommit says how long before the drop the last commit was.
+// describeLastCommit returns the words for when a lost member last committed an offset, such as "45 s before it dropped
+// out". If the gap is under 50 ms, the words are "right before it dropped out".
 func (x silence) describeLastCommit() string {
 	if x.longest < 50*time.Millisecond {
 		return "right before it dropped out"
@@ -390,7 +402,9 @@ func (x silence) describeLastCommit() string {
 // 45 s.
 func (l *loss) wasSilentForSession() bool { return l.sessionDeadline().isDue() }
 
-// timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.
+// timeWithoutProgress returns how long the lost member had kept committing unchanged offsets: the time from the last
+// commit that moved an offset to its very last commit. A client that commits in the background does that while its
+// application is stuck or has no records.
 func (l *loss) timeWithoutProgress() time.Duration {
 	moved := l.history.commits.FindLastMove(l.member.ID, l.droppedBy)
 	return max(0, l.silence.lastCommit.Sub(moved))

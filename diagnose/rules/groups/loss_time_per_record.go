@@ -18,8 +18,9 @@ type pace struct {
 	missing string
 }
 
-// measureTimePerRecord derives the processing time from the member's last commits. That needs a backlog: without
-// one, commits show the producers' pace.
+// measureTimePerRecord estimates how long the member took to process one record, from how fast its last commits
+// advanced. That needs a backlog, since without one the commits only show how fast producers write. The result is then
+// only an upper bound.
 func (l *loss) measureTimePerRecord() pace {
 	if !l.silence.known {
 		return pace{missing: "its commits are not known"}

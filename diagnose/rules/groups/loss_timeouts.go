@@ -96,7 +96,8 @@ func (l *loss) configuredHeartbeat() time.Duration {
 	return interval
 }
 
-// defaultHeartbeatInterval is the default heartbeat interval of the group's protocol.
+// defaultHeartbeatInterval is how often the member sends heartbeats if nobody has configured that: every 3 s in a
+// classic group, and every 5 s under KIP-848.
 func (l *loss) defaultHeartbeatInterval() time.Duration {
 	if l.history.isClassic() {
 		return defaultHeartbeat

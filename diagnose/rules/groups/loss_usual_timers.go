@@ -23,7 +23,8 @@ func (l *loss) knowsBothTimers() bool {
 	return l.sessionTimeout() > 0 && (l.rebalanceTimeout() > 0 || l.lacksPollLimit())
 }
 
-// likelySession is the member's session timeout, or else the default of its library or protocol.
+// likelySession returns the best guess at the lost member's session timeout. That is the real value if it is known.
+// Otherwise it is the default of the member's client library in a classic group, or else Kafka's default of 45 s.
 func (l *loss) likelySession() time.Duration {
 	if !l.history.isClassic() {
 		return cmp.Or(l.sessionTimeout(), defaultSession)
@@ -204,7 +205,9 @@ func (l *loss) heldUpRebalanceForLong() bool {
 	return l.measureTimeInRebalance() >= longestUsualSession-watcherInterval/2
 }
 
-// measureTimeInRebalance is how long the snapshots before its drop list the member in a group that rebalances.
+// measureTimeInRebalance returns how long the member's group had been rebalancing, with the member in it, right before
+// the member was dropped. It goes by the bot's periodic snapshots of the group's state and members. A long time
+// suggests that the member held up the rebalance.
 func (l *loss) measureTimeInRebalance() time.Duration {
 	if l.history.isClassic() {
 		return l.wait.listedFor

@@ -97,8 +97,8 @@ func (s *groupHistory) recognisePattern() {
 	}
 }
 
-// joinPattern marks the loss as one of the group's repeated restarts or scale-ins. It becomes a normal close, so that
-// it gets no finding of its own and doesn't count as an eviction.
+// joinPattern marks the loss as one of a series in which the group's consumers keep being restarted, or removed by an
+// autoscaler. The member then counts as closed normally and not as evicted, and gets no finding of its own.
 func (l *loss) joinPattern() {
 	l.isInPattern = true
 	l.closedForRestart = false
@@ -168,8 +168,8 @@ func (l *loss) wentWithoutStall() bool {
 }
 
 // findRestarts looks for a host whose consumer keeps leaving the group and coming back, at least three times in ten
-// minutes. It considers only the losses that the function counts accepts. Of several such hosts it returns the one that
-// restarted last.
+// minutes. The argument counts is a filter, and losses for which it returns false are ignored. If several hosts
+// qualify, the result describes the one that restarted last.
 func (s *groupHistory) findRestarts(counts func(*loss) bool) (found pattern) {
 	byHost := groupByHost(slices.Concat(s.earlier, s.losses))
 
@@ -189,8 +189,9 @@ func (s *groupHistory) findRestarts(counts func(*loss) bool) (found pattern) {
 	return found
 }
 
-// isBackSoonOnItsHost reports whether a new member joined from the lost member's host within longestRestart. A KIP-848
-// member that comes back under its old id isn't new, and hasn't restarted.
+// isBackSoonOnItsHost reports whether a new member joined from the lost member's host within 90 s of the loss, as when
+// the consumer's process is restarted. A KIP-848 member that comes back under its old id isn't new, and hasn't
+// restarted.
 func (l *loss) isBackSoonOnItsHost() bool {
 	if l.dropListing < 0 || l.member.Host == "" {
 		return false

@@ -16,7 +16,9 @@ import (
 // samples of 30 s.
 const pollMemory = 60 * time.Second
 
-// newClientView reads the lost member's own poll metrics around its loss.
+// newClientView sums up what a lost consumer's own metrics show around its loss: the longest time between two polls,
+// gaps in which the process answered no scrape, and trouble such as a GC pause or a restart. These tell slow processing
+// from a frozen or dead process. The result is zero if there are no such metrics.
 func newClientView(l *loss) clientView {
 	if !l.history.facts.Evidence.ClientsReading.Usable() {
 		return clientView{}
@@ -80,7 +82,8 @@ func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	return from, to
 }
 
-// clientSamples returns the samples of all series of a client's signal in a span, in the order of time.
+// clientSamples returns the scraped values of one of a consumer's own metrics, such as last-poll-seconds-ago, between
+// from and to inclusive. If the metric has several time series, their samples are merged, oldest first.
 func clientSamples(client *diagnose.Client, signal diagnose.Signal, from, to time.Time) []diagnose.Sample {
 	var samples []diagnose.Sample
 	for _, chain := range facts.Chains(client.Signals[signal]) {
@@ -96,8 +99,9 @@ func clientSamples(client *diagnose.Client, signal diagnose.Signal, from, to tim
 	return samples
 }
 
-// findPeak returns the highest value of a client's gauge in a span as a duration, and its citation. The gauge counts
-// in unit, and format words the citation around the value.
+// findPeak returns the highest value between from and to of a consumer's metric that measures time, such as the longest
+// time between two polls. unit is the metric's unit. It also returns the line of evidence for a finding, which is
+// format with the value filled in. Both are zero if there are no samples.
 func findPeak(
 	client *diagnose.Client, signal diagnose.Signal, from, to time.Time, unit time.Duration, format string,
 ) (time.Duration, diagnose.Citation) {
@@ -155,7 +159,8 @@ func (l *loss) wasScrapedWhileSilent(client *diagnose.Client) bool {
 	return false
 }
 
-// anyMetricChanged reports whether one of the client's metrics changed its value in a span.
+// anyMetricChanged reports whether any of a consumer's own metrics changed its value between from and to. That shows
+// that its process was alive. Scrapes alone don't, because a push gateway serves a dead process's last values for ever.
 func anyMetricChanged(client *diagnose.Client, from, to time.Time) bool {
 	for _, metric := range client.Signals {
 		for _, chain := range facts.Chains(metric) {

@@ -48,8 +48,9 @@ func (s *groupHistory) ownsClient(client *diagnose.Client) bool {
 	return hasDefaultID || slices.ContainsFunc(s.listings[len(s.listings)-1].Members, isIt)
 }
 
-// findLapse looks in a client's own metrics for the last time at which it sent no heartbeats for long enough to lose
-// its membership. It returns the span in which the client must have been dropped.
+// findLapse detects an eviction from a consumer's own metrics. It looks for the last time at which the consumer sent no
+// heartbeats for long enough to lose its membership, as when it had stopped polling or was cut off from its
+// coordinator. It returns the span of time in which the consumer must have been dropped from its group.
 func (s *groupHistory) findLapse(client *diagnose.Client) (dropped timeline.Span, found bool) {
 	session := cmp.Or(millis(s.group.SessionTimeoutMS), defaultSession)
 	ages := listClientAges(client)

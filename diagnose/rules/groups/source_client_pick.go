@@ -69,7 +69,8 @@ func (l *loss) pickTroubledClient(candidates []*diagnose.Client) *diagnose.Clien
 	return troubled[0]
 }
 
-// findAddress returns the host of a client's scrape target, in the form of [diagnose.MemberAddress].
+// findAddress returns the host from which a consumer's metrics were scraped, without the port. The host is normalised
+// by [diagnose.MemberAddress], so that it can be compared with the hosts of the group's members.
 func findAddress(client *diagnose.Client) string {
 	address := client.Instance
 	if port := strings.LastIndex(address, ":"); port > strings.LastIndex(address, "]") {
@@ -79,7 +80,9 @@ func findAddress(client *diagnose.Client) string {
 	return diagnose.MemberAddress(strings.Trim(address, "[]"))
 }
 
-// hasHadHost reports whether any member of the group ran at an address.
+// hasHadHost reports whether any past or present member of the group connected from this address. When the bot looks
+// for a lost consumer's metrics, it uses this to skip a process on another member's host, since those metrics are that
+// member's.
 func (s *groupHistory) hasHadHost(address string) bool {
 	for host := range s.indexHosts().firstListing {
 		if address != "" && diagnose.MemberAddress(host) == address {

@@ -26,7 +26,8 @@ const (
 	lostItsNetwork
 )
 
-// isPause reports whether the whole process stood still.
+// isPause reports whether the consumer's metrics show that its whole process stood still, in a garbage collection or
+// another freeze. Such a pause stops the heartbeats too.
 func (t clientTrouble) isPause() bool { return t == collectedGarbage || t == wasFrozen }
 
 // showsLife reports whether this kind of trouble shows that the process survived the loss. Every kind does, such as a
@@ -37,8 +38,10 @@ func (t clientTrouble) showsLife() bool { return t != noTrouble && t != wasResta
 // session that a library has by default.
 const clearDelay = 10 * time.Second
 
-// findClientTrouble returns what the client's metrics show to have gone wrong at the drop. It returns a citation only
-// for a restart or a lost network. The other troubles show in the longest poll, which the caller cites.
+// findClientTrouble reads from a consumer's own metrics what went wrong when its group dropped it: a restart, a GC
+// pause, an application that stopped polling, a frozen process or a lost network. It returns a line of evidence only
+// for a restart or a lost network. The other troubles show in the longest time between two polls, which the caller
+// cites.
 func (l *loss) findClientTrouble(client *diagnose.Client) (clientTrouble, diagnose.Citation) {
 	from, to := l.clientMetricsSpan()
 	longestPoll, _ := findPeak(client, diagnose.SignalPollMax, from, to, time.Millisecond, "%s")
@@ -97,7 +100,9 @@ func (l *loss) findRestart(client *diagnose.Client) (started time.Time, found bo
 	return time.Time{}, false
 }
 
-// pausedForGC reports whether garbage collection took most of the time in which the member stood still.
+// pausedForGC reports whether JVM garbage collection explains why a consumer stood still before its eviction. The
+// consumer's metrics must show that GC took at least two thirds of that time. longestPoll is its longest time between
+// two polls.
 func (l *loss) pausedForGC(client *diagnose.Client, longestPoll time.Duration) bool {
 	spent, known := measureGC(client, l.silentSince(), l.droppedBy)
 	stoodStill := max(longestPoll, l.stall.Waiting.Length())
@@ -150,8 +155,9 @@ func listClientAges(client *diagnose.Client) (ages []clientAges) {
 	return ages
 }
 
-// sentHeartbeatsWithoutPolling reports whether the client kept sending heartbeats while it didn't poll, and that pause
-// in its polls lasted until the drop.
+// sentHeartbeatsWithoutPolling reports whether a consumer's own metrics show that it had stopped calling poll() while
+// its heartbeats went on, and that this lasted until it was dropped. The application was then stuck in a process that
+// still ran. ages gives the time since the last poll and since the last heartbeat at each scrape.
 func (l *loss) sentHeartbeatsWithoutPolling(ages []clientAges, longestPoll time.Duration) bool {
 	return slices.ContainsFunc(ages, func(age clientAges) bool {
 		polled := age.at.Add(-age.poll)

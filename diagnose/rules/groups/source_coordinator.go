@@ -10,8 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// longestCommitGap is the longest time without a commit of the group that overlaps a span. A gap of up to three usual
-// commit intervals counts as 0.
+// longestCommitGap returns the longest pause between two offset commits of the group, among the pauses that overlap the
+// time between from and to. A long pause of all members at once may mean that the coordinator froze. The result is 0 if
+// the pause is at most three usual commit intervals, or if the usual interval isn't known.
 func (s *groupHistory) longestCommitGap(from, to time.Time) time.Duration {
 	longest := longestOverlappingGap(s.commitTimes, from, to)
 	if s.usualCommitInterval == 0 || longest <= 3*s.usualCommitInterval {
@@ -30,8 +31,9 @@ const (
 	coordSeveralGroups = "several groups"
 )
 
-// newCoordinatorView tells whether the coordinator was healthy while the member was lost. If it accepted other members'
-// commits meanwhile, that outweighs every sign of trouble except an outage.
+// newCoordinatorView judges whether the group's coordinator broker was healthy when the member was lost, and gives the
+// reason. A broker that restarts or freezes can evict consumers that did nothing wrong. If the coordinator accepted
+// other members' commits meanwhile, that outweighs every sign of trouble except an outage.
 func newCoordinatorView(l *loss) coordinatorView {
 	group := l.history.group
 
@@ -130,8 +132,8 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 	return view, l.wentWithMostOfCoordinatorsGroups()
 }
 
-// wentWithMostOfCoordinatorsGroups reports whether most groups of the coordinator, this one included, lost members at
-// the moment of this loss.
+// wentWithMostOfCoordinatorsGroups reports whether most of the groups that the same broker coordinates, this one
+// included, lost members at the moment of this loss. That points to trouble at the broker rather than in this consumer.
 func (l *loss) wentWithMostOfCoordinatorsGroups() bool {
 	hit := len(l.peers.hit)
 	hitAtOnce := len(l.peers.hitAtOnce)
@@ -251,8 +253,10 @@ func (l *loss) expiredAfterReload(resumed time.Time) bool {
 // overloaded. A healthy broker takes a few milliseconds. The limit itself is an estimate, and wasn't measured.
 const slowHeartbeatMS = 1000
 
-// findCoordinatorOverload finds heartbeats that took over a second at the broker. That only counts if other
-// groups lost members too.
+// findCoordinatorOverload looks for signs that the member was lost because its coordinator was overloaded. The broker's
+// 99th percentile time for Heartbeat requests must have exceeded a second while the member was silent, and other groups
+// of that coordinator must have lost members too. If both hold, it returns the coordinator as unhealthy, with the
+// evidence.
 func (l *loss) findCoordinatorOverload(broker *facts.Broker) (coordinatorView, bool) {
 	slowestMS := 0.0
 	for _, sample := range broker.Gauge(diagnose.SignalHeartbeatP99) {
@@ -273,7 +277,9 @@ func (l *loss) findCoordinatorOverload(broker *facts.Broker) (coordinatorView, b
 	return coordinatorView{healthy: diagnose.No, sure: true, kind: coordOverloaded, why: why, cite: cite}, true
 }
 
-// listUnreadMetadata returns an entry for Outcome.Missing if the cluster's metadata weren't read.
+// listUnreadMetadata returns a note for a finding's list of missing evidence if the cluster's metadata weren't read.
+// The note says that it is then unknown whether the brokers are Apache Kafka. The result is nil if the metadata were
+// read.
 func (f *Membership) listUnreadMetadata() []string {
 	if f.Evidence.Cluster.Usable() {
 		return nil
@@ -281,8 +287,9 @@ func (f *Membership) listUnreadMetadata() []string {
 	return []string{"whether this is Apache Kafka: the cluster's metadata were not read"}
 }
 
-// touchedGroups lists the groups that a coordinator's trouble hit at the given moment, for [diagnose.Outcome.Touched].
-// Each counts as affected until a little later, since an alert fires with a delay.
+// touchedGroups lists the consumer groups that a coordinator's trouble hit at the given moment, so that the finding
+// about the coordinator can explain alerts on those groups too. Each group counts as affected until a little later,
+// since an alert fires with a delay.
 func touchedGroups(ids []string, at time.Time) []diagnose.Touched {
 	var touched []diagnose.Touched
 	for _, id := range ids {

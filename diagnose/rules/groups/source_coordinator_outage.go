@@ -17,7 +17,10 @@ import (
 // id. Its old id then expires one session timeout after a coordinator has loaded the group. That looks like a replaced
 // process, but says nothing about the consumer.
 
-// findCoordinatorOutage finds an outage that cut the member off for long enough to end its session.
+// findCoordinatorOutage looks for a time in which the group's coordinator was unreachable for long enough that the lost
+// member's session expired. The evidence is that the broker or the cluster didn't answer the bot, or else a leader
+// election that moved the coordinator. It returns the verdict on the coordinator with that evidence, and whether there
+// was such an outage.
 func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 	group := l.history.group
 	outages := l.history.cache.outages.get(timeline.Of(l.history.facts.Facts, group).ListOutages)
@@ -97,7 +100,9 @@ func (l *loss) reconnectedAfter(at time.Time) bool {
 	return !l.leftRightAfterCommit() && !l.matchesPollLimit()
 }
 
-// listedBy reports whether a listing up to a moment has the member.
+// listedBy reports whether the member with this id had already been seen in the group by the given time, in a group
+// record of __consumer_offsets or in one of the bot's snapshots of the group. An id that hadn't been seen yet may be
+// the new id of a consumer that rejoined later.
 func (s *groupHistory) listedBy(id string, at time.Time) bool {
 	return slices.ContainsFunc(s.listings, func(l listing) bool { return !l.From.After(at) && l.Has(id) })
 }
@@ -177,7 +182,8 @@ func (l *loss) hungWhileCoordinatorAnswered() bool {
 	return l.history.seesNeighbours() && l.hadHungBy(l.droppedAfter.Add(-session))
 }
 
-// wasLostInOutage reports whether the member was lost in an outage of its coordinator or of the cluster.
+// wasLostInOutage reports whether the member dropped out of its group during an outage of the group's coordinator
+// broker or of the whole cluster. The outage, and not the consumer, is then the likely reason for the loss.
 func (l *loss) wasLostInOutage() bool { return l.coordinator.kind == coordAway }
 
 // findEvictingBroker returns the id of the broker that coordinated the group when the member was lost. After an outage
@@ -226,7 +232,9 @@ func countMissingSinceOutage(lost []*loss) (missing int) {
 	return missing
 }
 
-// writeOutageSummary says in the summary whether the consumers are back from an outage.
+// writeOutageSummary writes the summary of a finding about consumers that were dropped during an outage of their
+// coordinator. The summary says how many of them haven't rejoined since, or else that all are back and did nothing
+// wrong.
 func writeOutageSummary(outcome *diagnose.Outcome, lost []*loss) {
 	if missing := countMissingSinceOutage(lost); missing > 0 {
 		outcome.Summary = say.Plural(missing, "consumer hasn't", "consumers haven't") + " rejoined since."

@@ -21,7 +21,8 @@ type exportedFacts struct {
 	path string
 }
 
-// findExported returns a group's exported series, nil where there are none.
+// findExported returns the Prometheus series that a lag exporter publishes for the group with the given id, or nil if
+// there are none. They stand in when Kafka itself can't be asked about the group.
 func (f *Membership) findExported(id string) *exportedFacts {
 	if !f.Evidence.Exported.Usable() {
 		return nil
@@ -255,8 +256,9 @@ func (f *Membership) membershipKnown(id string) bool {
 	}
 }
 
-// describeUnreadMembership completes the sentence "why I can't read …" for a group whose members couldn't be read. It
-// names the admin API and __consumer_offsets, and the error that the bot got.
+// describeUnreadMembership words what to look into when a lag exporter shows that a group lost members, but the bot
+// can't ask Kafka about the group. The words complete the phrase "why I can't read …". They name the admin API and
+// __consumer_offsets, the error that the bot got, and any hint on how to fix it.
 func (f *Membership) describeUnreadMembership(id string) string {
 	readings := []diagnose.Reading{f.Evidence.Cluster.Reading, f.Evidence.GroupsReading}
 	if group := f.Group(id); group != nil {

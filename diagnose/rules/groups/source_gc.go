@@ -113,8 +113,9 @@ func (k gcKind) isConcurrent() bool {
 	return strings.Contains(collector, "cycle") || strings.Contains(collector, "concurrent")
 }
 
-// isCreatedAtFirstUse reports whether the series is one of Micrometer or OpenTelemetry, which appears with the first
-// collection of its kind.
+// isCreatedAtFirstUse reports whether this metric of a JVM's garbage collection appears only with the first collection
+// of its kind, as those of Micrometer and OpenTelemetry do. Such a counter was 0 before its first sample, so that
+// sample already counts as GC time.
 func (k gcKind) isCreatedAtFirstUse() bool { return k.action != "" }
 
 // startAtZero puts samples of 0 in front of a GC counter that didn't exist yet at the scrape at the time before. Some
@@ -150,7 +151,9 @@ func sumCollections(byKind map[gcKind]time.Duration) time.Duration {
 // all samples of a scrape the same time, but an agent that pushes metrics dates each by itself.
 const sameScrape = time.Second
 
-// findScrapesAround returns a client's last scrape at or before from, and its first at or after to.
+// findScrapesAround returns the two Prometheus scrapes of a consumer's metrics that enclose a span of time: the last at
+// or before from, and the first at or after to. The growth of the GC counters between them covers any pause in that
+// span. found is false if either scrape is missing.
 func findScrapesAround(client *diagnose.Client, from, to time.Time) (before, after time.Time, found bool) {
 	for _, metric := range client.Signals {
 		for _, series := range metric.Series {
@@ -167,7 +170,8 @@ func findScrapesAround(client *diagnose.Client, from, to time.Time) (before, aft
 	return before, after, !before.IsZero() && !after.IsZero()
 }
 
-// listScrapes returns the times at which any of a client's signals was sampled, in order.
+// listScrapes returns the times at which any of a consumer process's own metrics was scraped, oldest first and without
+// duplicates. A gap in these times shows when the process didn't deliver its metrics.
 func listScrapes(client *diagnose.Client) []time.Time {
 	var scrapes []time.Time
 	for _, metric := range client.Signals {

@@ -64,8 +64,9 @@ func (l *loss) findLastKIP848State() (diagnose.RecordMember, int) {
 	return l.history.membership.FindLastRecordOf(l.member.ID, l.record)
 }
 
-// expiredAfterStaticLeave reports whether a static KIP-848 member left temporarily, and was dropped once its session
-// had run out.
+// expiredAfterStaticLeave reports whether a static member of a KIP-848 group announced a temporary leave (member epoch
+// -2), as it does on closing, and was dropped a session timeout or more later. The member then simply didn't return in
+// time, which rules out that an admin removed it.
 func (l *loss) expiredAfterStaticLeave() bool {
 	member, record := l.findLastKIP848State()
 	if record < 0 || member.Epoch != diagnose.EpochLeftForNow {
@@ -75,8 +76,9 @@ func (l *loss) expiredAfterStaticLeave() bool {
 	return l.sessionTimeout() > 0 && l.droppedBy.Sub(member.StateAt) >= l.sessionTimeout()
 }
 
-// findStaticLeave reports whether a KIP-848 group's records show that this static member left temporarily (member epoch
-// -2) before its drop. Such a member has left by itself.
+// findStaticLeave reports whether a KIP-848 group's records in __consumer_offsets show that this static member
+// announced a temporary leave (member epoch -2) before its drop, as it does on closing. The member then left by itself,
+// and the first result cites that record.
 func (l *loss) findStaticLeave() (signalView, bool) {
 	member, record := l.findLastKIP848State()
 	if record < 0 || member.Epoch != diagnose.EpochLeftForNow {

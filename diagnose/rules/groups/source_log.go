@@ -62,13 +62,15 @@ var commonNames = []string{
 	"consumer", "group", "kafka", "client", "service", "worker", "rdkafka", "sarama", "app", "pod", "prod",
 }
 
-// logsSilence reports whether a log is the only evidence of the loss, and says that the member's session expired.
+// logsSilence reports whether the member's loss is known only from a client's or broker's log, and that log says that
+// the member's session expired, which means that its heartbeats stopped arriving.
 func (l *loss) logsSilence() bool {
 	return l.isFromLogOnly() && l.hasLogLine(diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 }
 
-// hasClientLog reports whether a log is the only evidence of the loss, and at least one of its lines about the loss is
-// from the client and not from a broker.
+// hasClientLog reports whether the bot knows of this lost member only from a log, and at least one line about the loss
+// was written by the consumer and not by a broker. If only a broker's lines are there, the bot asks people for the
+// consumer's log.
 func (l *loss) hasClientLog() bool {
 	return l.isFromLogOnly() && l.anyLogLine(func(f diagnose.LogFinding) bool { return f.By != "broker" })
 }
@@ -93,15 +95,17 @@ func (l *loss) downstreamWasFailing() bool {
 	return failingFor >= 5*time.Minute
 }
 
-// rejectedWithoutPollLimit reports whether the log shows a rejected commit or join of a client that has no max.poll.interval.ms.
+// rejectedWithoutPollLimit reports whether a log shows that the coordinator rejected a commit or join of a client whose
+// library has no max.poll.interval.ms. Such a client can't have had a poll timeout, so it may have been evicted for
+// missing a rebalance.
 func (l *loss) rejectedWithoutPollLimit() bool {
 	lib, _ := l.findLibrary()
 	return !lib.HasPollLimit() && l.hasLogLine(diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 }
 
-// wasRejectedLongAfterRebalance reports whether a commit or join was rejected a minute or more after a rebalance began,
-// with no join in between. It applies to clients without max.poll.interval.ms, whose default rebalance timeout is at
-// most a minute.
+// wasRejectedLongAfterRebalance reports whether the log shows that the member's commit or join was rejected about a
+// minute or more after a rebalance began, with no join in between. The member then probably missed that rebalance. The
+// test applies to clients without max.poll.interval.ms, whose default rebalance timeout is at most a minute.
 func (l *loss) wasRejectedLongAfterRebalance() bool { return len(l.findMissedRebalance()) > 0 }
 
 // findMissedRebalance looks for a rebalance that began a minute or more before the member's commit or join was
@@ -129,7 +133,8 @@ func (l *loss) findMissedRebalance() []int {
 	return lines
 }
 
-// logsJoinSince reports whether the group's log shows a finished join between a moment and the loss.
+// logsJoinSince reports whether the group's log shows that a join was completed between the time from and this member's
+// drop. If so, a rebalance that began at from had ended, and the member wasn't evicted for missing that rebalance.
 func (l *loss) logsJoinSince(from time.Time) bool {
 	isBetween := func(at time.Time) bool { return !at.Before(from) && at.Before(l.droppedBy) }
 	between := l.text.Where(func(line diagnose.LogFinding) bool { return isBetween(line.First) || isBetween(line.Last) })

@@ -92,8 +92,9 @@ func (s *groupHistory) listMemberIDsGivenWith(line diagnose.LogFinding) []string
 	return ids
 }
 
-// rejoinedUpon reports whether a line tells of an eviction, was written while the member was out of its group, and was
-// followed by the member's return within seconds.
+// rejoinedUpon reports whether the member seems to have rejoined its group in reaction to a log line: the line tells of
+// an eviction, was written while the member was out, and the member was back within 10 s. When replicas share a client
+// id, this helps to tell which of the lost members wrote the line.
 func (l *loss) rejoinedUpon(line diagnose.LogFinding) bool {
 	if l.rejoin == nil || !slices.Contains(evictionLines, line.Kind) {
 		return false
@@ -215,7 +216,9 @@ func (s *groupHistory) ownsLog() bool {
 	return log.Groups == 1 && slices.ContainsFunc(log.Findings, namesGroup)
 }
 
-// findLogLines returns the indexes of the log lines about this loss.
+// findLogLines picks the lines that are about this member's loss from the consumer and broker logs that the diagnosis
+// has. Lines that another pod wrote are left out. It returns indexes into LogText.Findings, the list of recognised log
+// lines, or nil if no log could be read.
 func (l *loss) findLogLines() []int {
 	evidence := l.history.facts.Evidence
 	if !evidence.Logs.Usable() {
@@ -242,7 +245,8 @@ func (l *loss) anyLogLine(matches func(line diagnose.LogFinding) bool) bool {
 	return false
 }
 
-// hasLogLine reports whether a log has a line of one of the kinds about this loss.
+// hasLogLine reports whether the logs that the bot was given have a line that was matched to this lost member, and is
+// of one of the given kinds, such as the client's message about a poll timeout.
 func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool { return slices.Contains(kinds, line.Kind) })
 }

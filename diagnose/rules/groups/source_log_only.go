@@ -129,8 +129,9 @@ func newLogOnlyLoss(past *groupHistory, groupLines text.Scope) *loss {
 	}
 }
 
-// LostInLog returns the findings about the [Losses] of one group, one for each class. If no loss was decided, it returns
-// one undecided finding.
+// LostInLog returns the findings for members of one group whose loss is known only from a log (see [Losses]). Losses
+// with the same cause, such as a poll timeout, share one finding. If no loss has a decided cause, the result is a
+// single undecided finding that lists the possible causes.
 func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	var findings []diagnose.Finding
 	for i := range lossCauses {
@@ -200,8 +201,10 @@ func (l *loss) listLoggedCandidates() []diagnose.Alternative {
 	return slices.Insert(candidates, afterTimers, outsider)
 }
 
-// areAboutDifferentMembers reports whether two log lines are about different members. A classic member id begins
-// with the client id; a KIP-848 id has 22 characters and doesn't.
+// areAboutDifferentMembers reports whether two log lines are known to be about different members of a group, so that
+// they can't describe the same loss. If one line has only a member id and the other only a client id, the two can still
+// be compared: a classic member id begins with the client id. A KIP-848 id has 22 characters and doesn't, so it shows
+// no difference.
 func areAboutDifferentMembers(a, b diagnose.LogFinding) bool {
 	const kip848IDLength = 22
 
@@ -249,7 +252,9 @@ func (l *loss) addRepeatedClientLines() {
 	}
 }
 
-// readMemberAndTime fills in who was lost and when, for a loss that only a log shows.
+// readMemberAndTime takes the lost member's ids and the time of its loss from log lines, for a loss that only a log
+// shows. The member stays unnamed if a line says that a healthy member gave up waiting for the group's leader: the lost
+// member is then the leader, which that line doesn't name.
 func (l *loss) readMemberAndTime() {
 	// Each name comes from the first line that has it, and the time from the earliest line.
 	for _, i := range l.logLines {
@@ -276,8 +281,9 @@ func (l *loss) readMemberAndTime() {
 	}
 }
 
-// inferViewsFromLog sets from log lines what the broker's counters and the group's records would otherwise show:
-// whether the member left by itself, whether its process lived, its successor, and the coordinator's health.
+// inferViewsFromLog fills in, for a loss that only a log shows, what the broker's counters and __consumer_offsets would
+// otherwise tell. From the log lines it infers whether the member sent LeaveGroup, whether its process outlived the
+// eviction, whether a new process had already joined in its place, and whether the coordinator was in trouble.
 func (l *loss) inferViewsFromLog() {
 	if l.hasLogLine(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
 		l.leave.answer = diagnose.Yes
@@ -349,7 +355,8 @@ func (l *loss) followedCoordinatorMove() bool {
 // not a client or its host.
 const minGroupsHitTogether = 3
 
-// countGroupsHitAt is how many groups lost members within a second of a moment.
+// countGroupsHitAt returns how many consumer groups had a member expire within a second of the time at, according to a
+// broker's log. If several groups are hit at once, the coordinator is to blame rather than their consumers.
 func countGroupsHitAt(log *text.Log, at time.Time) int {
 	var groups []string
 	for i, line := range log.All {
@@ -409,7 +416,9 @@ func (l *loss) explainRejection() string {
 	return words
 }
 
-// mayNeverHaveJoined reports whether a client was rejected, and no line shows that it was ever a member.
+// mayNeverHaveJoined reports whether a log shows that the coordinator rejected a client's commit or member id, and no
+// line shows that the client was ever in the group. The client may then not have been evicted at all. It may use
+// assign(), and commit under the group.id of a group that has other members.
 func (l *loss) mayNeverHaveJoined() bool {
 	wasMember := l.sentLeave() || l.text.Has(diagnose.LogHeartbeatUnknown, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogRejoin)
 

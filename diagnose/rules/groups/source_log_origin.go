@@ -24,7 +24,8 @@ func (s *groupHistory) isFetched(line diagnose.LogFinding) bool {
 	return s.facts.Evidence.LogText.Fetched && line.GivenAt.IsZero()
 }
 
-// isFromOtherPod reports whether the member's pod is known, and a line is from another known pod.
+// isFromOtherPod reports whether a log line was written by another Kubernetes pod than the one that ran the lost
+// member, so that the line isn't taken as evidence about this member. It is false unless both pods are known.
 func (l *loss) isFromOtherPod(line diagnose.LogFinding) bool {
 	if l.pod.pod == nil || line.Origin == l.pod.pod.Name {
 		return false

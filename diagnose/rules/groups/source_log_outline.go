@@ -46,7 +46,8 @@ func hasLineAfter(lines []diagnose.LogFinding, earlier diagnose.LogFinding) bool
 	})
 }
 
-// findOwnLossLine returns the last line in which the member's client tells of this loss.
+// findOwnLossLine returns the last log line in which the consumer itself, and not a broker, shows that it has lost its
+// membership. Examples are a session timeout, a failed commit, or lost partitions.
 func (l *loss) findOwnLossLine() (_ diagnose.LogFinding, found bool) {
 	var lines []diagnose.LogFinding
 	for _, i := range l.logLines {
@@ -262,8 +263,10 @@ func (l *loss) logLacksPollTimeout() bool {
 		!slices.ContainsFunc(l.listOwnLines(diagnose.LogPollTimeout, diagnose.LogPollOvershoot), mayBeSince)
 }
 
-// findTimeBeforePollTimeout returns how far back the log must reach to rule out a poll timeout for this loss. That is
-// the client's last join or start before the loss, on the log's clock. It is zero if no such moment is known.
+// findTimeBeforePollTimeout returns how far back a consumer's log must reach before the lack of a "poll timeout has
+// expired" line proves that there was no such timeout. That is the client's last join or start before lossLine, the
+// line that tells of its eviction, on the log's clock. If the log shows neither, it is one session timeout before the
+// drop, provided that the log's clock agrees with Kafka's. Otherwise it is zero.
 func (l *loss) findTimeBeforePollTimeout(lossLine diagnose.LogFinding) (since time.Time) {
 	// An evicted client logs an attempt to rejoin in the same moment in which it learns of its eviction. Such a line
 	// doesn't count.
@@ -303,7 +306,9 @@ func (l *loss) measureLogSilence() (longest time.Duration) {
 	return longest
 }
 
-// findLoggedSettings returns the settings that the member's client has logged last.
+// findLoggedSettings returns the consumer configuration that the lost member's client last printed in its log.
+// librdkafka prints none by default, so a missing max.poll.interval.ms is taken from the client's last line about a
+// poll timeout.
 func (l *loss) findLoggedSettings() diagnose.LogSettings {
 	var settings diagnose.LogSettings
 	if listing, found := findLastLine(l.listOwnLines(diagnose.LogConsumerSettings)); found && listing.Settings != nil {

@@ -17,8 +17,9 @@ var classicLines = []diagnose.LogKind{
 // kip848MemberID matches the member id of a KIP-848 member, which is 16 bytes in base64.
 var kip848MemberID = regexp.MustCompile(`^[\w+/-]{21}[AQgw](?:==)?$`)
 
-// findLoggedProtocol returns the protocol of a member that only a log shows, or "". What is known of the member
-// outranks its group's protocol, since a KIP-848 group can have classic members.
+// findLoggedProtocol tells which group protocol a lost member used, when the loss is known only from a log. It returns
+// "classic", "consumer" (KIP-848), or "" if nothing shows the protocol. A classic member id or a log line of the
+// classic protocol outranks the group's protocol, since a KIP-848 group can have classic members.
 func (l *loss) findLoggedProtocol() string {
 	hasClassicID := len(l.member.ID)-len(trimMemberID(l.member.ID)) == uuidLength
 	if hasClassicID || l.hasLogLine(classicLines...) {

@@ -160,7 +160,9 @@ func (l *loss) logsFormerCoordinator() bool {
 	return hasMoved && l.logShowsProcessRan() != diagnose.No && !l.silence.survivorsCommitted
 }
 
-// findSilentBroker returns the broker that the member's own log says didn't answer, or else the present coordinator.
+// findSilentBroker returns the id of the broker that failed to answer the lost member before its session timed out, as
+// the member's own log names it. If the log names none, it returns the group's present coordinator. The two differ when
+// the group has moved to another coordinator since.
 func (l *loss) findSilentBroker() int32 {
 	for _, i := range l.logLines {
 		line := l.history.facts.Evidence.LogText.Findings[i]
@@ -186,8 +188,9 @@ func isFencingLine(line diagnose.LogFinding) bool {
 	return line.Kind == diagnose.LogHeartbeatUnknown && line.By == "java" && line.Detail != ""
 }
 
-// wasFencedIn reports whether a log is the only evidence, and shows that the member was fenced in that state and no
-// other. If its poll timer had run out first, it would have become STALE instead.
+// wasFencedIn reports whether the log of a Java KIP-848 consumer says that the coordinator fenced the member while it
+// was in the given state, such as STABLE, and in no other. That rules out a poll timeout, which would have made the
+// member STALE first. It is false unless a log is the only evidence of the loss.
 func (l *loss) wasFencedIn(state memberState) bool {
 	isInState := func(line diagnose.LogFinding) bool { return isFencingLine(line) && line.Detail == string(state) }
 	isInOtherState := func(line diagnose.LogFinding) bool { return isFencingLine(line) && line.Detail != string(state) }

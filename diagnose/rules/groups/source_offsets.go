@@ -116,8 +116,10 @@ func (s *groupHistory) findKnownCommitPause() commitPace {
 	return commitPace{expected: max(learned, s.readerKind().CommitInterval)}
 }
 
-// measureStall sets l.stall to how long the member's committed offsets had stood still before its drop, by the
-// watcher's samples. withItsID are the indexes in the group's LostMembers of the samples for this member id.
+// measureStall works out how long the member's committed offsets had stood still before its drop, and stores that in
+// l.stall. It goes by the bot's periodic samples of the offsets. A member that is closed normally commits until it
+// goes, so a stall points to an eviction. withItsID are the indexes in the group's LostMembers of the samples for this
+// member id.
 func (l *loss) measureStall(withItsID []int) {
 	if l.lastListing < 0 {
 		return
@@ -162,16 +164,19 @@ func (l *loss) findOffsets(withItsID []int) (offsets diagnose.MemberOffsets, fie
 	return offsets, "lag"
 }
 
-// rebalancedDuring reports whether a snapshot shows a classic group in a rebalance, which stops all its members.
+// rebalancedDuring reports whether a snapshot from the admin API shows a classic group in a rebalance during the span.
+// A rebalance stops all members, so a pause in a member's commits at that time says nothing about how often the member
+// usually commits.
 func (s *groupHistory) rebalancedDuring(span timeline.Span) bool {
 	return slices.ContainsFunc(s.listings, func(listed listing) bool {
 		return listed.State.IsJoiningOrSyncing() && listed.From.Before(span.To) && listed.Until.After(span.From)
 	})
 }
 
-// applyPace estimates when the member stopped working, from the watcher's samples. That lies between its last commit
-// and the moment at which its next commit was overdue. So it needs the time that records usually wait for a commit,
-// which it also stores. A member with too few commits of its own gets that time from its group.
+// applyPace estimates when a lost member stopped working, from the bot's periodic samples of its offsets. That moment
+// lies between its last commit and the time at which its next commit was overdue. So applyPace needs the time that
+// records usually wait for a commit, which it also stores. A member with too few commits of its own gets that time from
+// its group.
 func (l *loss) applyPace(group commitPace) {
 	stalled := &l.stall
 	if !stalled.ShowsPace {
@@ -234,7 +239,9 @@ func (l *loss) inheritStall(earlier []*loss) {
 	}
 }
 
-// judgeStall tells whether the member kept records waiting for so long that it wasn't simply closed.
+// judgeStall tells an eviction from a normal shutdown by the group's sampled offsets. Yes means that the member's
+// committed offsets had stood still before its drop, with records waiting, for so long that it wasn't simply closed. No
+// means that the pause was nothing unusual, and Unknown that the samples can't tell.
 func (l *loss) judgeStall() diagnose.Answer {
 	stalled := &l.stall
 	waited := stalled.Waiting.Length()
@@ -284,10 +291,13 @@ func (l *loss) stalledWithRebalance() bool {
 	return l.history.listings[l.wait.at].From.Sub(l.stall.Waiting.From) < shortestStall
 }
 
-// stallRepeats reports whether another lost member stalled on the same records, before or after this one.
+// stallRepeats reports whether another member also stopped committing at the same records as this member, and was lost
+// too, before or after this one. That suggests that the records stop whichever consumer gets them.
 func (l *loss) stallRepeats() bool { return l.stall.inheritedFrom != nil || l.stall.wasPassedOn }
 
-// checkNextOwnerStalls tells whether the records on which the member stalled stop their next owner too.
+// checkNextOwnerStalls tells whether the consumer that took over the lost member's partitions is stuck on the same
+// records. A Yes suggests that the records are at fault, and not the lost member's process. The answer is Unknown if
+// the offsets weren't read, or a stuck partition hasn't had a new owner for long enough.
 func (l *loss) checkNextOwnerStalls() diagnose.Answer {
 	if l.stallRepeats() {
 		return diagnose.Yes
@@ -316,9 +326,10 @@ func (l *loss) checkNextOwnerStalls() diagnose.Answer {
 	return answer
 }
 
-// measureSampledBacklog does the work of [loss.measureBacklog] from the watcher's samples. For a member that inherited
-// a stall, it returns the backlog of the first member that stalled, since everything after that piled up because of the
-// stall.
+// measureSampledBacklog returns how many records were unread when a lost member stopped committing, and whether that
+// was clearly more than usual. It uses the bot's periodic samples of the offsets. If the member took over records on
+// which earlier members had stalled, the result is the backlog of the first of them, since everything after that piled
+// up because of the stall.
 func (l *loss) measureSampledBacklog() (unread float64, behind diagnose.Answer) {
 	first := l
 	for first.stall.inheritedFrom != nil {
@@ -351,7 +362,9 @@ func (l *loss) crawledRepeatedly() bool {
 	})
 }
 
-// committedUntilItLeft reports whether the samples show the member at work right before it went.
+// committedUntilItLeft reports whether the sampled offsets show that the member committed at its usual pace until right
+// before it went, and kept no records waiting. That points to a normal shutdown and not to an eviction. A member that
+// was only creeping through one long batch doesn't count.
 func (l *loss) committedUntilItLeft() bool {
 	stalled := &l.stall
 	if stalled.keptRecordsWaiting != diagnose.No || stalled.Commit.To.IsZero() || l.crawled() {
@@ -361,7 +374,9 @@ func (l *loss) committedUntilItLeft() bool {
 	return l.droppedAfter.Sub(stalled.Commit.To) <= stalled.Usual+exactWithin
 }
 
-// formatStall says roughly for how long the member's offsets had stood still when it went.
+// formatStall words how long the lost member had committed nothing while records waited, such as "about 40 s". The time
+// is rounded to 10 s, because it comes from periodic samples of the offsets. The result is "" if the pause was no
+// longer than was usual for the member.
 func (l *loss) formatStall() string {
 	const rounding = 10 * time.Second
 

@@ -21,7 +21,9 @@ import (
 // too, but later.
 const restartDelay = 2 * time.Minute
 
-// newPodView tells from the member's pod whether its process ended, and how much CPU it was denied.
+// newPodView looks up the Kubernetes pod in which the lost member ran, and sums up what happened to that pod around the
+// loss: whether its process ended, by a restart, an OOM kill or a deletion, and how much its CPU was throttled. If no
+// pod is known, the result says why.
 func newPodView(l *loss) podView {
 	evidence := l.history.facts.Evidence
 	view := podView{throttled: -1}
@@ -73,7 +75,9 @@ func (l *loss) pickPod() (index int, byName bool) {
 	return members.FindPod(l.history.facts.Evidence.PodList, l.member, l.silentSince())
 }
 
-// noteRestart records whether a container was restarted while the member was silent.
+// noteRestart records whether Kubernetes restarted a container of the lost member's pod between the member's last sign
+// of life and its drop, and for what reason. Such a restart shows that the process ended. A restart only after the
+// eviction leaves that open, because the process may have hung first.
 func (v *podView) noteRestart(l *loss, pod *diagnose.Pod, podPath string) {
 	restarts := pod.Signals[diagnose.SignalPodRestarts]
 	path := podPath + "." + string(diagnose.SignalPodRestarts)
@@ -136,7 +140,9 @@ func findTerminationReason(pod *diagnose.Pod, container string, restarted time.T
 	return ""
 }
 
-// noteOOMKill records a process that the kernel killed for memory while the member was silent.
+// noteOOMKill checks whether the kernel killed a process in the lost member's Kubernetes pod for lack of memory,
+// between the member's last sign of life and its drop from the group. If the pod's OOM counter rose in that time, v
+// gets "OOMKilled" as the reason why the process ended, with the counter as evidence.
 func (v *podView) noteOOMKill(l *loss, pod *diagnose.Pod, podPath string) {
 	kills := pod.Signals[diagnose.SignalPodOOM]
 
@@ -156,7 +162,9 @@ func (v *podView) noteOOMKill(l *loss, pod *diagnose.Pod, podPath string) {
 	}
 }
 
-// noteDeletion records that the pod itself went away around the loss.
+// noteDeletion checks whether the lost member's Kubernetes pod disappeared around the time of the loss. If so, it
+// records in v that the member's process has ended, and cites when the pod was last seen. A pod that was still seen
+// well after the loss doesn't count.
 func (v *podView) noteDeletion(l *loss, pod *diagnose.Pod, podPath string) {
 	outlivedLoss := pod.LastSeen.After(l.droppedBy.Add(restartDelay))
 	if !l.isPodGone(pod) || outlivedLoss {
@@ -172,7 +180,9 @@ func (l *loss) isPodGone(pod *diagnose.Pod) bool {
 	return !pod.LastSeen.IsZero() && l.history.facts.At().Sub(pod.LastSeen) >= podGoneAfter
 }
 
-// noteThrottling records the share of throttled CPU periods of the container for which it is highest.
+// noteThrottling measures how hard Kubernetes throttled the CPU of the lost member's pod between the member's last sign
+// of life and its drop, since a throttled process can miss its heartbeats. It stores in v the share of throttled CPU
+// periods of the worst-hit container, with the metric as evidence.
 func (v *podView) noteThrottling(l *loss, pod *diagnose.Pod, podPath string) {
 	const signal = diagnose.SignalPodThrottled
 
@@ -206,7 +216,9 @@ func (v *podView) noteThrottling(l *loss, pod *diagnose.Pod, podPath string) {
 	}
 }
 
-// addPodFacts adds what is known of the member's pod and JVM.
+// addPodFacts gives the playbook what is known of the lost consumer's Kubernetes pod and JVM: the pod's namespace and
+// name, whether the pod is gone, how its process ended, how much its CPU was throttled, and the time spent on garbage
+// collection. Unknown values are left out.
 func (l *loss) addPodFacts(values *facts.Values) {
 	if l.gc.known {
 		values.Seconds("gc_seconds", l.gc.spent)

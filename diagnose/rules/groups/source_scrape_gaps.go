@@ -74,7 +74,9 @@ func minScrapeGap(broker *facts.Broker, silence time.Duration) time.Duration {
 	return max(silence, 5*broker.Scrapes.Every/2)
 }
 
-// monitoringWasDown reports whether there are other brokers, and none of them was scraped in a span either.
+// monitoringWasDown reports whether a gap in Prometheus's scrapes of one broker (except) is a failure of the
+// monitoring, and so no sign that the broker froze. That is so if there are other brokers with metrics, and none of
+// them was scraped between from and to either.
 func monitoringWasDown(f *facts.Facts, from, to time.Time, except *facts.Broker) bool {
 	hasOthers := false
 	for _, broker := range f.Brokers {

@@ -112,7 +112,9 @@ func restartedBeforeNextScrape(broker *facts.Broker, at time.Time) bool {
 // Over a longer time, consumers that came and went unseen may have sent it.
 const leaveWithin = time.Minute
 
-// sumOverlappingSteps adds up a counter's increases between scrapes, for all scrape intervals that overlap (from, to].
+// sumOverlappingSteps returns how much a scraped counter, such as a broker's count of LeaveGroup requests, may have
+// risen in (from, to]. Each step is the increase between two scrapes, and counts in full if its interval overlaps that
+// span.
 func sumOverlappingSteps(steps []facts.Step, from, to time.Time) float64 {
 	sum := 0.0
 	for _, step := range steps {
@@ -123,7 +125,9 @@ func sumOverlappingSteps(steps []facts.Step, from, to time.Time) float64 {
 	return sum
 }
 
-// widenToSteps extends (from, to] to cover every overlapping scrape interval in which the counter rose.
+// widenToSteps extends the time range (from, to] to cover every overlapping Prometheus scrape interval in which a
+// broker's counter rose. steps are those intervals. A counted request, such as a LeaveGroup, may have come at any time
+// in its interval, so it has to be compared with the members that went in the wider range.
 func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time) {
 	start = from
 	end = to
@@ -316,7 +320,8 @@ func (l *loss) listPossiblyOwnErrors(steps ...facts.Step) []facts.Step {
 	return own
 }
 
-// lastStepTime is when a counter rose last, zero without steps.
+// lastStepTime returns the time of the last scrape at which a counter, such as a broker's count of rejected commits,
+// had risen. steps are the counter's increases, oldest first. The result is zero if there are none.
 func lastStepTime(steps []facts.Step) time.Time {
 	if len(steps) == 0 {
 		return time.Time{}

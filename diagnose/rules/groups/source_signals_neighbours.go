@@ -83,8 +83,9 @@ func (f *Membership) listLossMoments() map[string][]time.Time {
 	return byGroup
 }
 
-// losesMembersOften reports whether a group lost members at so many moments that one more says nothing about its
-// coordinator.
+// losesMembersOften reports whether a group lost members at three or more moments in the period that the diagnosis
+// examines. Several groups that lose members at once point to trouble at their coordinator, but such a group may be
+// among them by chance.
 func (f *Membership) losesMembersOften(group string) bool {
 	return len(f.lossMoments[group]) >= backgroundMoments
 }
@@ -156,7 +157,8 @@ func newLossTimes(losses []diagnose.Loss) (times lossTimes) {
 	return times
 }
 
-// countWithin counts the losses that can lie between two moments.
+// countWithin counts the lost members that may have gone from their groups between from and to. The time of each loss
+// is known only as an earliest and a latest moment, so a loss counts if that range overlaps the given one.
 func (t lossTimes) countWithin(from, to time.Time) int {
 	begun := sort.Search(len(t.after), func(i int) bool { return !t.after[i].Before(to) })
 	over := sort.Search(len(t.by), func(i int) bool { return t.by[i].After(from) })
@@ -262,8 +264,9 @@ func (s *groupHistory) listLossesWithoutLeave(all coordinatorLosses, ofNeighbour
 	})
 }
 
-// findPeers finds the coordinator's other groups that lost members at the same moment, and counts those that
-// didn't.
+// findPeers finds the other groups on the same coordinator broker that lost members at the same moment as this member
+// was lost, and counts the groups that didn't. If many groups were hit at once, the fault probably lies with the
+// coordinator and not with the consumer.
 func (l *loss) findPeers() peers {
 	past := l.history
 	sameMoment := time.Duration(past.facts.Limits.SameMomentMS) * time.Millisecond
@@ -308,8 +311,9 @@ type groupCount struct {
 
 func (c groupCount) cite(words string) diagnose.Citation { return facts.Cite(c.path, words, c.reading) }
 
-// countGroupsAt returns how many of a coordinator's groups kept or lost members. It prefers the count from
-// __consumer_offsets to the watcher's.
+// countGroupsAt returns how many of the groups that this broker coordinates have kept all their members, and how many
+// have lost some. The counts show whether the broker's error counters can be about more than one group. They come from
+// __consumer_offsets if possible, and otherwise from the bot's own watch on the cluster's groups.
 func (f *Membership) countGroupsAt(broker int32) groupCount {
 	if recorded := f.countRecordedGroupsAt(broker); recorded.known {
 		return recorded
@@ -339,13 +343,17 @@ func findGroupCount(broker int32, counts []diagnose.CoordinatorGroups, path stri
 	return groupCount{}
 }
 
-// seesNeighbours reports whether any source lists the losses of the coordinator's other groups.
+// seesNeighbours reports whether the bot would notice members going from the other groups that this group's coordinator
+// serves. A broker counts LeaveGroup requests for all its groups together, so without that view the bot can't tell
+// which group sent one.
 func (s *groupHistory) seesNeighbours() bool {
 	return s.facts.Evidence.Watcher.Usable() || s.facts.countRecordedGroupsAt(s.group.Coordinator).known
 }
 
-// knowsNeighboursSince reports whether the losses of the coordinator's other groups are known from a moment of the
-// window on.
+// knowsNeighboursSince reports whether the bot knows which members the coordinator's other groups have lost since from.
+// It does if it has been watching the cluster's groups since then, or has read those groups' records in
+// __consumer_offsets. Otherwise a LeaveGroup or an error in the broker's counters may come from a loss in another group
+// that nobody saw.
 func (s *groupHistory) knowsNeighboursSince(from time.Time) bool {
 	return s.facts.watchedSince(from) || s.facts.countRecordedGroupsAt(s.group.Coordinator).known
 }

@@ -27,7 +27,10 @@ const (
 	rejectedAtReturn
 )
 
-// fitRejection says how well this loss explains one increase in the coordinator's count of UNKNOWN_MEMBER_ID errors.
+// fitRejection says whether this lost member may have got the UNKNOWN_MEMBER_ID errors that its coordinator counted
+// between two scrapes. The counter doesn't name the member, so timing decides. The best fit is an evicted member that
+// rejoined just then. A member doesn't fit if it was still in the group, had long been back, or had left by itself and
+// forgotten its id.
 func (l *loss) fitRejection(step facts.Step) rejectionFit {
 	if !step.At.After(l.droppedAfter) || l.decision.is(diagnose.RollingDeploy) {
 		return notRejected
@@ -78,8 +81,9 @@ func (s *groupHistory) listRejections() []facts.Step {
 	return steps
 }
 
-// citeSharedRejections cites UNKNOWN_MEMBER_ID errors that may be this member's or another group's. They prove nothing,
-// so they are cited only if the question or the alert is about that error.
+// citeSharedRejections returns the coordinator's count of UNKNOWN_MEMBER_ID errors as evidence for a finding, when
+// those errors may be this lost member's or another group's. A broker counts them for all its groups together, so they
+// prove nothing. The result is therefore empty unless the person's question or the alert is about that error.
 func (l *loss) citeSharedRejections() diagnose.Citation {
 	evidence := l.history.facts.Evidence
 
@@ -101,10 +105,10 @@ func (l *loss) citeSharedRejections() diagnose.Citation {
 // unreadRise is how long before an alert its error counter is assumed to have risen, if the counter wasn't read.
 const unreadRise = 2 * time.Minute
 
-// RateRejections helps to rank the findings for an alert about UNKNOWN_MEMBER_ID errors. The rating is the higher, the
-// better the finding's lost members explain the errors that the coordinator counted, and 0 if they can't have got them.
-// onset is when the alert began. The last increase of the counter before onset weighs most, since that one set off the
-// alert. isRated is false for a finding without lost members.
+// RateRejections helps to choose the finding that explains an alert about UNKNOWN_MEMBER_ID errors, which a coordinator
+// returns to members that it has dropped. The better the finding's lost members fit the increases of the error counter,
+// the higher the rating. It is 0 if those members can't have got the errors. The last increase before onset, the start
+// of the alert, weighs most, since that one set off the alert. isRated is false for a finding without lost members.
 func (f *Membership) RateRejections(finding diagnose.Finding, onset time.Time) (rating int, isRated bool) {
 	group := f.SubjectGroup(finding.Subject)
 	if group == nil {

@@ -46,8 +46,9 @@ func (s *groupHistory) handleRelisted(l *loss, again listing) {
 	}
 }
 
-// cancelDrop marks a loss as one that never happened, by clearing the time of its drop.
-// [groupHistory.splitLossesByKind] then discards it.
+// cancelDrop withdraws a loss when the member turns out never to have left its group, as when two sources disagree only
+// because of their clocks. It clears the time at which the member was dropped. [groupHistory.splitLossesByKind] later
+// discards every loss without that time.
 func (l *loss) cancelDrop() { l.droppedBy = time.Time{} }
 
 // addLoss adds a loss for the member with the given id, and returns it. last is the index of the last member list that
@@ -85,8 +86,9 @@ func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 	return l
 }
 
-// countSurvivorsBetween counts the members that are in both of two listings. The result is cached, since all members
-// that were lost between those listings need it.
+// countSurvivorsBetween counts the members that stayed in the group from one of its member lists to a later one. last
+// and drop are the indexes of those lists. The result is cached, since it is needed for every member that was lost
+// between them.
 func (s *groupHistory) countSurvivorsBetween(last, drop int) int {
 	pair := [2]int{last, drop}
 	if survivors, known := s.survivorCounts[pair]; known {
@@ -173,8 +175,8 @@ func (s *groupHistory) compareRecords(record int) memberChange {
 	return s.changes[record]
 }
 
-// dropRecord returns the member list of the first group record that no longer has the member. It is zero if there is no
-// such record yet.
+// dropRecord returns the group's member list right after this member was dropped, from the first group metadata record
+// in __consumer_offsets that no longer has the member. It is zero if there is no such record yet.
 func (l *loss) dropRecord() listing { return l.history.membership.ListingOf(l.record) }
 
 // splitLossesByKind divides the losses that were found. Those in the window stay in s.losses, and older ones go to
@@ -270,8 +272,10 @@ func (s *groupHistory) addWatcherLosses() {
 	}
 }
 
-// narrowByWatcher narrows the time of the drop to the span in which the watcher saw the member go, if the two overlap.
-// i is the index of seen in Watcher.Losses.
+// narrowByWatcher dates more exactly when the member was dropped from its group. The bot's watcher polls the group's
+// member list in the background, and seen has the two polls between which the member vanished. If that span overlaps
+// the one known so far, only the overlap is kept. i is the index of seen in the watcher's list of losses, and is stored
+// for citing it.
 func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	after := seen.After.Add(-clockSkew)
 	by := seen.By.Add(clockSkew)
@@ -284,9 +288,10 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	l.droppedBy = moment.Earlier(l.droppedBy, by)
 }
 
-// findLossOf returns the loss from the group's member lists that is the same event as a loss which the watcher saw, or
-// nil. withItsID are the indexes in s.losses of the losses with that member id. A KIP-848 member can be lost twice
-// under one id, so the loss nearest to the watcher's time is taken, if it is within a minute.
+// findLossOf keeps one departure from being counted twice. seen is a member that the bot's background polling saw
+// vanish. The function returns the same loss as found in the group's member lists, or nil. withItsID are the indexes in
+// s.losses of the losses with that member id. A KIP-848 member can be lost twice under one id, so the loss nearest in
+// time is taken, if it is within a minute.
 func (s *groupHistory) findLossOf(seen diagnose.Loss, withItsID []int) *loss {
 	var nearest *loss
 	shortest := time.Minute
@@ -307,12 +312,14 @@ func (s *groupHistory) findLossOf(seen diagnose.Loss, withItsID []int) *loss {
 	return nearest
 }
 
-// listedAfter reports whether a listing after a moment has the member.
+// listedAfter reports whether the member with the given id was still in the group after t, according to any member list
+// from a group record in __consumer_offsets or from a snapshot of the group.
 func (s *groupHistory) listedAfter(id string, t time.Time) bool {
 	return slices.ContainsFunc(s.listings, func(listed listing) bool { return listed.From.After(t) && listed.Has(id) })
 }
 
-// firstRecordAt is the time of the oldest record that was read, or the start of the window without one.
+// firstRecordAt returns the time of the oldest membership record of the group that the bot has read from
+// __consumer_offsets. If it has read none, the result is the start of the period that this check examines.
 func (s *groupHistory) firstRecordAt() time.Time {
 	if !s.hasRecords() {
 		return s.facts.From()
@@ -320,7 +327,8 @@ func (s *groupHistory) firstRecordAt() time.Time {
 	return s.firstRecord().At()
 }
 
-// firstRecord is the listing of the oldest record that was read, zero without one.
+// firstRecord returns the group's member list according to the oldest group metadata record that the bot has read from
+// __consumer_offsets. The result is zero if no such record was read.
 func (s *groupHistory) firstRecord() listing { return s.membership.ListingOf(0) }
 
 // baselineKnown reports whether it is known who the group's members were at the start of the window. Only then would
@@ -338,14 +346,17 @@ func (s *groupHistory) baselineKnown() bool {
 	}
 }
 
-// hasFirstRecord says that the oldest record which was read is the group's first.
+// hasFirstRecord reports whether the bot has read the group's membership records in __consumer_offsets back to the
+// group's creation. That is so if the oldest record read is of generation 1 or less, or if the bot was already
+// monitoring the cluster and saw the group first appear with that record.
 func (s *groupHistory) hasFirstRecord() bool {
 	return s.hasRecords() && (s.firstRecord().Generation <= 1 || s.watchedBeforeFirstRecord())
 }
 
-// watchedBeforeFirstRecord reports whether the watcher had been running before the group's oldest known record, and
-// hadn't seen the group. The group was then created with that record, even if the record is of generation 2, as it is
-// when the first two members join at once.
+// watchedBeforeFirstRecord reports whether the group's oldest known record in __consumer_offsets marks the group's
+// creation, so that no earlier members can have been missed. That is so if the bot was already watching the cluster's
+// groups before that record, and hadn't seen this group. The record may be of generation 2, as it is when the first two
+// members join at once.
 func (s *groupHistory) watchedBeforeFirstRecord() bool {
 	first := s.firstRecord()
 	if first.Generation > firstGenerations {
@@ -363,10 +374,12 @@ func (s *groupHistory) watchedBeforeFirstRecord() bool {
 // first record is of generation 2 (measured).
 const firstGenerations = 2
 
-// timeAsMember is the longest possible time from the member's join to its drop.
+// timeAsMember returns how long the lost member was in its group at most. The moment of its drop is known only as a
+// span, so the time runs from its join to the end of that span.
 func (l *loss) timeAsMember() time.Duration { return l.droppedBy.Sub(l.joined) }
 
-// findFirstListing returns the index of the first listing that has the member, -1 without one.
+// findFirstListing finds where the lost member first appears among the group's member lists, which are in the order of
+// time. It returns the index of that list, or -1 if no list has the member.
 func (l *loss) findFirstListing() int {
 	return slices.IndexFunc(l.history.listings, func(listed listing) bool { return listed.Has(l.member.ID) })
 }

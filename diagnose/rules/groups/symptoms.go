@@ -35,7 +35,9 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 	return append(symptoms, f.findErrorsWithoutLoss()...)
 }
 
-// findUndecidedLosses returns one symptom for all members whose loss has no decided cause.
+// findUndecidedLosses reports the members that the group lost for reasons that the evidence doesn't settle. It returns
+// one symptom for all of them, with a headline such as "lost 2 consumers; I can't tell why", the possible causes, and
+// what would tell those apart. It returns nil if every loss has a cause.
 func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	var lost lossScope // newest first
 	for _, l := range slices.Backward(s.losses) {
@@ -273,8 +275,9 @@ func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 	}}
 }
 
-// findErrorsWithoutLoss returns a symptom for each broker in scope that answers UNKNOWN_MEMBER_ID although no
-// loss was seen there.
+// findErrorsWithoutLoss looks for coordinators that reject requests with UNKNOWN_MEMBER_ID, although none of their
+// groups was seen to lose a member. Some client then uses a member id that no known eviction explains. It returns one
+// symptom for each such broker within the scope of the diagnosis.
 func (f *Membership) findErrorsWithoutLoss() (symptoms []facts.Symptom) {
 	for _, broker := range f.Brokers {
 		if symptom, found := f.findErrorsWithoutLossAt(broker); found {
@@ -387,8 +390,9 @@ func (f *Membership) topicReadersAreKnown(broker int32) bool {
 	})
 }
 
-// findGroupWithUnknownPast returns the group that was asked about, if this broker coordinates it and its earlier
-// members are unknown.
+// findGroupWithUnknownPast returns the group that the diagnosis was asked about, if this broker coordinates it and the
+// bot doesn't know which members it had earlier. Otherwise it returns nil. Such a group may have lost a member unseen,
+// which could explain the broker's UNKNOWN_MEMBER_ID errors.
 func (f *Membership) findGroupWithUnknownPast(broker int32) *groupHistory {
 	for _, past := range f.histories {
 		if past.group.ID == f.Evidence.Target.Group && past.group.Coordinator == broker && !past.baselineKnown() {
@@ -398,8 +402,10 @@ func (f *Membership) findGroupWithUnknownPast(broker int32) *groupHistory {
 	return nil
 }
 
-// findErrorSubject returns the subject under which a broker's UNKNOWN_MEMBER_ID errors are reported: the group that was
-// asked about, or else the broker. It also reports whether that broker is relevant to the question.
+// findErrorSubject decides under whose name a broker's UNKNOWN_MEMBER_ID errors are reported, since the broker's
+// counter names no group. That is the group that the diagnosis was asked about, or else the broker. The second result
+// says whether this broker's errors matter to the question. For example, they don't if another broker coordinates that
+// group.
 func (f *Membership) findErrorSubject(broker *facts.Broker) (string, bool) {
 	target := f.Evidence.Target
 	switch {
