@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
@@ -31,6 +32,7 @@ func (b *batch) showMore(ctx context.Context, click pressed) string {
 		buttons = b.chat.listButtonsUnderMore(state, click.May)
 	case isAsk && ask.Done:
 		view = b.answerView(*ask)
+		view.OpenIncidents = b.dropLaterIncidents(view.OpenIncidents, ask.Created)
 	default:
 		closed, isKept := b.ReadClosed(ctx, id)
 		if !isKept || closed.Gathers() {
@@ -57,6 +59,16 @@ func (b *batch) showMore(ctx context.Context, click pressed) string {
 
 	b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message})
 	return "ok"
+}
+
+// dropLaterIncidents leaves out the incidents whose trouble began after a question was asked. The headline of such an
+// incident would otherwise stand above the old answer's evidence and steps.
+func (b *batch) dropLaterIncidents(open []playbooks.OpenIncident, askedAt time.Time) []playbooks.OpenIncident {
+	return slices.DeleteFunc(open, func(listed playbooks.OpenIncident) bool {
+		state, _ := b.Incident(listed.ID)
+
+		return state.Since.After(askedAt)
+	})
 }
 
 // listAllowedUnderMore returns somebody's rights, each as a button under More that needs it. A right that Slack can't

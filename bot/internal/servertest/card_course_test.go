@@ -87,3 +87,21 @@ func TestHistoryKeepsTheCauseOfTheFirstOccurrence(t *testing.T) {
 		d.WantText(d.Slash(bottest.DeskAnna, "history orders"), "2 times", "the first time: a consumer hangs")
 	})
 }
+
+func TestMoreOnAnOldAnswerLeavesOutALaterOutage(t *testing.T) {
+	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
+		d.Ward.Mend("orders")
+		bottest.Pass(20 * time.Minute)
+		healthy := d.Slash(bottest.DeskAnna, "group orders")
+
+		d.Ward.Stop("orders", diagnose.GroupWithoutMembers, 0)
+		bottest.Pass(5 * time.Minute)
+		d.WantText(d.Card(), "Act now")
+
+		d.Press(bottest.DeskAnna, healthy, "More")
+
+		if more := d.Private(bottest.DeskAnna).Terminal(); strings.Contains(more, "Act now") {
+			t.Errorf("the old answer's details stand under the new headline:\n%s", more)
+		}
+	})
+}
