@@ -328,7 +328,7 @@ func (t *longerTimeout) addMaxLag() {
 	t.facts["max_lag_rule"] = literal("{match: " + strconv.Quote(group.Text) + ", max_lag: " + formatWhole(minutes) + "m}")
 
 	t.explain("If such pauses are normal now, add `{max_lag_rule}` to the cluster's `groups` in my configuration, " +
-		"or I report them as outages. Allow more if records queue up behind them. Remove the line to go back.")
+		"or I may report them as outages. Allow more if records queue up behind them. Removing that rule undoes it.")
 }
 
 // putUnderPollCheck makes a longer session depend on what the consumer's log shows.

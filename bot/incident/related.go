@@ -72,16 +72,16 @@ func canExplain(finding diagnose.Finding, alert Alert) bool {
 	return finding.Class.CanExplain(measured) || (measured == measure.Unknown && alert.Kind != KindOther)
 }
 
-// dismissesCritical reports whether the alert has the highest severity while the finding says that there is nothing to
-// do. Such a finding must not be taken to explain the alert, because only a diagnosis that was made for a critical
-// alert may call that alert harmless.
+// dismissesCritical reports whether a new alert has the highest severity, while an existing incident's finding says
+// that there is nothing to do. The alert must not join that incident, whose green card would hide it. It gets a
+// diagnosis of its own instead.
 func dismissesCritical(f diagnose.Finding, a Alert) bool {
 	return f.Urgency == diagnose.NothingToDo && a.Rank() == WorstRank
 }
 
-// SharesCause reports whether two open incidents of one Slack channel have the same diagnosis, and so should be one.
-// They do if they have the same cause, or the same unexplained symptom, on the same subject. Full fetch session caches
-// count as one cause even on different brokers. An incident whose cause is over takes in none whose trouble goes on.
+// SharesCause reports whether this incident may absorb the incident o of the same Slack channel, because both have the
+// same diagnosis: the same cause, or the same unexplained symptom, on the same subject. Full fetch session caches count
+// as one cause even on different brokers. It is false if this incident's trouble has ended while that of o goes on.
 func (s State) SharesCause(o State) bool {
 	own := s.cause()
 	other := o.cause()

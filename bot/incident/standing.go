@@ -279,9 +279,9 @@ func (s Standing) hasNoSign() bool {
 	return s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
 }
 
-// isObscured reports whether a check couldn't tell if a group is healthy because it lacked evidence or brokers were
-// down. It is false if it is merely too early to tell. A card keeps the cause that it shows after such a check, if no
-// earlier check has measured trouble either.
+// isObscured reports whether a check couldn't tell if a group is healthy, because evidence was missing or brokers were
+// down. It is false if it is merely too early to tell. Such a check is no reason to take a cause off a card, for
+// example an eviction that never showed in the group's lag.
 func (s Standing) isObscured() bool {
 	lacksEvidence := !s.Pending && !s.Class.Decides()
 	return s.State == diagnose.HealthUnknown && (s.ByBroker || lacksEvidence)

@@ -32,7 +32,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	d.MoreStandingOut = 20
 	d.Survey = diagnose.Survey{Groups: 3}
 	restart := diagnose.GroupRestart{At: now, Stopped: 2, WithoutLeave: 1, IsAnnounced: true, IsCalm: true, Relapses: 1, WaitedSeconds: 300}
-	d.Evictions = []diagnose.Evictions{{Group: "pay", Count: 3, AtLeast: true, Restart: restart}}
+	d.Evictions = []diagnose.Evictions{{Group: "pay", Count: 3, AtLeast: true, MayBeRestarts: true, Restart: restart}}
 	d.FurthestBehind = []diagnose.GroupLag{{Group: "pay", Lag: 9}}
 	d.ErrorName = diagnose.FetchSessionIDNotFound
 	d.ErrorNote = "No FETCH_SESSION_ID_NOT_FOUND on broker 3 in the last 10 min."

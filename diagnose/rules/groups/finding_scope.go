@@ -159,7 +159,8 @@ func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	return lines
 }
 
-// wentLast reports whether one of these members is the last that the group lost, or went within seconds of the last.
+// wentLast reports whether the group has lost nobody since the members that a finding is about, apart from members that
+// went within seconds of them. Only then can the finding's evictions be the reason that the group is empty now.
 func (lost lossScope) wentLast() bool {
 	all := lost[0].history.losses
 	if len(all) == 0 {

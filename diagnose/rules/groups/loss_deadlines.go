@@ -345,10 +345,12 @@ func (l *loss) listBatchStarts() []timeline.Span {
 	return starts
 }
 
-// listStartsBySlowCommits returns possible times of the last poll for a member that commits after each slow record of a
-// batch, so that its last commit doesn't date its last poll. Any commit that is followed by a long pause may have come
-// with the poll. If the member had been idle, the poll came one record's work before that commit, so that time is
-// returned too.
+// listStartsBySlowCommits returns the times at which a lost member may last have called poll(), to test whether
+// max.poll.interval.ms ran out. It is for a consumer that commits after each slow record, so that any of its commits
+// may be the first of the last batch.
+//
+// Each commit before a slow record gives two times. The poll may have followed that commit at once, or it may have come
+// one record earlier, if that commit was for the batch's first record.
 func (l *loss) listStartsBySlowCommits() []timeline.Span {
 	commits := l.listCommitTimes()
 	afterPoll := min(l.commitAfterPoll(), autoCommitInterval+pollSlack)
