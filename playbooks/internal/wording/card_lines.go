@@ -98,7 +98,10 @@ func (v View) showsAnswerUnderWhy(finding diagnose.Finding) bool {
 	}
 	hasChoice := slices.ContainsFunc(slices.Collect(maps.Keys(v.Situation.Answers)), isChoice)
 
-	return hasChoice && isGroupSubject(finding.Subject) && len(v.LastAnswer) > 0 && shownStep(v) != nil
+	// A gap in the log fits a missing SyncGroup, but is no reason to name that cause.
+	isOutranked := finding.Class == diagnose.JoinSyncRace && findAnsweredReason(v.Situation) != ""
+
+	return hasChoice && !isOutranked && isGroupSubject(finding.Subject) && len(v.LastAnswer) > 0 && shownStep(v) != nil
 }
 
 // describeCause names the cause in a sentence about the past, for a card whose headline tells the present.
