@@ -106,11 +106,34 @@ func TestAnAnswerTellsSampledRestartsFromEvictions(t *testing.T) {
 	}
 }
 
-// A consumer unsubscribes, joins again, and then sends no SyncGroup. That happened three times, so six members went.
-func TestALeaveBetweenEvictionsIsNotCounted(t *testing.T) {
-	diagnosis := classifyRecording(t, "race-log-forgotten", func(e *diagnose.Evidence) { e.Earlier.Groups[0].Losses = nil })
+// A consumer unsubscribes, joins again, and then mostly sends no SyncGroup. So it leaves more often than it is evicted.
+func TestLeavesBetweenEvictionsAreNeitherCountedNorAPattern(t *testing.T) {
+	for name, evictions := range map[string]int{
+		"race-log-forgotten":        3,
+		"race-after-leaves":         2, // with a pasted log, whose lines without a member id fit the leaves too
+		"sampled-race-after-leaves": 2, // a third stall ended without an eviction, and looks like the group's pace
+	} {
+		t.Run(name, func(t *testing.T) {
+			diagnosis := classifyRecording(t, name, func(e *diagnose.Evidence) { e.Earlier.Groups[0].Losses = nil })
 
-	if counted := diagnosis.EvictionsOf(diagnosis.Target.Group); counted.Count != 3 || counted.MayBeRestarts {
-		t.Errorf("counted %+v, want 3 evictions", counted)
+			if counted := diagnosis.EvictionsOf(diagnosis.Target.Group); counted.Count != evictions || counted.MayBeRestarts {
+				t.Errorf("counted %+v, want %d evictions", counted, evictions)
+			}
+			if got := findPattern(diagnosis); got != "" {
+				t.Errorf("the group has the pattern %q", got)
+			}
+		})
+	}
+}
+
+// A process had abandoned eight consumers, two of which were evicted. Then somebody restarted it with a fix.
+func TestARestartDoesNotTurnAbandonedConsumersIntoPollTimeouts(t *testing.T) {
+	diagnosis := classifyRecording(t, "abandoned-then-restarted", func(*diagnose.Evidence) {})
+
+	if lead := diagnosis.Primary(); lead.Class.Trigger() == diagnose.PollInterval {
+		t.Errorf("%s leads: %s", lead.Class, lead.Headline)
+	}
+	if got := findPattern(diagnosis); got != "" {
+		t.Errorf("the pattern %q goes on", got)
 	}
 }

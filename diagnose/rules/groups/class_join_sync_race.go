@@ -141,7 +141,14 @@ func citeUnfinishedJoin(l *loss) []diagnose.Citation {
 			cite.Value += " (a broker-wide count)"
 		}
 
-		cites = append(cites, cite)
+		return append(cites, cite)
+	}
+
+	// The cause may come from an earlier loss of the loop, since the last one's rejection isn't scraped yet.
+	if i := slices.IndexFunc(l.history.losses, (*loss).returnedWithRejectedSync); i >= 0 {
+		broker := l.history.coordinator()
+		words := fmt.Sprintf("broker %d rejected a SyncGroup just as the consumer came back at %s", broker.ID, say.Clock(l.history.losses[i].rejoin.at))
+		cites = append(cites, broker.Cite(diagnose.SignalSyncGroup25, words))
 	}
 
 	return cites

@@ -52,7 +52,7 @@ func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign
 	outcome.Past = s.title() + words.past
 	outcome.Summary = words.reason
 	outcome.Alternatives, outcome.Blind = nil, nil // neither a deploy nor a coordinator's start repeats like that
-	outcome.Missing = []string{"what starts and stops these consumers"}
+	outcome.Missing = []string{"why these consumers start and stop"}
 	outcome.Decides = ""
 
 	var values facts.Values

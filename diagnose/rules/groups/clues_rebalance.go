@@ -37,6 +37,11 @@ var rebalanceClues = []clue{
 		fits: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
+		says:     "it went right after a commit ({silence}), so the rejected SyncGroup in the log is another member's",
+		seen:     func(l *loss) bool { return l.logsLateSync() && l.leftRightAfterCommit() },
+		excludes: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
 		says:     "it led the group, whose record is written at its leader's SyncGroup",
 		seen:     (*loss).syncedAsLeader,
 		excludes: []diagnose.Class{diagnose.JoinSyncRace},

@@ -225,6 +225,7 @@ type lossCache struct {
 	lostAtRecord    lazy[map[unreadRecord][]*loss]
 	logsHeldBack    lazy[bool]
 	byHost          lazy[map[string][]*loss]
+	stalledClients  lazy[map[clientKey]bool]
 	departures      lazy[eviction.Departures]
 	revised         lazy[[]diagnose.EarlierLoss]
 }

@@ -93,19 +93,25 @@ func (l *loss) looksEvicted() bool {
 }
 
 // leftBetweenEvictions reports whether a consumer that is evicted at other times seems to have left by itself this
-// time. It kept committing until it went, whereas before its previous or next loss its offsets stood still for a whole
-// session timeout. So the sampled offsets do show this consumer's evictions, and show none here. For example, a
-// consumer unsubscribes, joins again, and only then hangs.
+// time. It kept committing until it went, whereas before another loss its offsets stood still while records waited. So
+// the sampled offsets do show this consumer's evictions, and show none here. For example, a consumer unsubscribes,
+// joins again, and only then hangs.
 func (l *loss) leftBetweenEvictions() bool {
-	if !l.committedUntilItLeft() {
-		return false
+	past := l.history
+
+	return l.committedUntilItLeft() && past.lossCache.stalledClients.get(past.findStalledClients)[keyOfClientOnHost(l.member)]
+}
+
+// findStalledClients returns the consumers whose sampled offsets had stalled before one of their losses.
+func (s *groupHistory) findStalledClients() map[clientKey]bool {
+	stalled := map[clientKey]bool{}
+	for _, l := range slices.Concat(s.earlier, s.losses) {
+		if l.stall.Waiting.Length() >= shortestStall && !l.committedUntilItLeft() {
+			stalled[keyOfClientOnHost(l.member)] = true
+		}
 	}
 
-	return slices.ContainsFunc(slices.Concat(l.listAdjacentEarlier(), l.listAdjacentLosses()), func(other *loss) bool {
-		isSameConsumer := l.rejoinedAs(other) || other.rejoinedAs(l)
-
-		return isSameConsumer && other.stall.isEviction() && other.likelySessionDeadline().isDue()
-	})
+	return stalled
 }
 
 // mayBeRestartsOnPurpose reports whether a deploy and its rollback can explain the losses. Clients that stop without a

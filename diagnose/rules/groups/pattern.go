@@ -47,14 +47,16 @@ type pattern struct {
 	member diagnose.RecordMember
 	// pod is what Kubernetes' metrics show of the member that was last restarted or removed.
 	pod podView
+	// hasEnded says that a host which kept adding members has fewer again, as after a restart of its process.
+	hasEnded bool
 }
 
 func (p pattern) last() time.Time { return p.moments[len(p.moments)-1] }
 
 // goesOn reports whether the repeated restarts or scale-ins are still going on, because the next one isn't overdue. A
-// host that keeps adding members always counts, since its abandoned members stay until its process ends.
+// host that keeps adding members counts until its process ends, since its abandoned members stay that long.
 func (p pattern) goesOn(now time.Time) bool {
-	if p.kind == "" {
+	if p.kind == "" || p.hasEnded {
 		return false
 	}
 
@@ -63,7 +65,7 @@ func (p pattern) goesOn(now time.Time) bool {
 		wait = max(wait, p.moments[i].Sub(p.moments[i-1])*3/2)
 	}
 
-	return p.kind == diagnose.PatternGrowth || now.Sub(p.last()) <= wait // abandoned members stay until their process ends
+	return p.kind == diagnose.PatternGrowth || now.Sub(p.last()) <= wait
 }
 
 // recognisePattern sets s.pattern if the group's members keep changing in one of three ways: one host's consumer keeps
@@ -77,7 +79,7 @@ func (s *groupHistory) recognisePattern() {
 	if s.pattern = s.findGrowth(); s.pattern.kind != "" {
 		// The host's process keeps creating consumers without closing the old ones. Those do exceed their timeouts, but
 		// neither a longer timeout nor a smaller batch would help, so their losses get no finding.
-		s.losses = slices.DeleteFunc(s.losses, func(l *loss) bool { return l.member.Host == s.pattern.member.Host })
+		s.losses = slices.DeleteFunc(s.losses, (*loss).wasAddedByGrowingHost)
 		return
 	}
 
@@ -95,6 +97,15 @@ func (s *groupHistory) recognisePattern() {
 	case s.findRestarts((*loss).wentWithoutStall).kind != "":
 		s.reopenGuessedCauses()
 	}
+}
+
+// wasAddedByGrowingHost reports whether the member ran on the host that keeps adding members. After that growth has
+// ended, it is false for the members of the restarted process.
+func (l *loss) wasAddedByGrowingHost() bool {
+	growth := l.history.pattern
+	joinedLater := growth.hasEnded && l.findLastAbsence().After(growth.last())
+
+	return l.member.Host == growth.member.Host && !joinedLater
 }
 
 // joinPattern marks the loss as one of a series in which the group's consumers keep being restarted, or removed by an
@@ -164,7 +175,7 @@ func (l *loss) isSaidToRestart() bool {
 }
 
 func (l *loss) wentWithoutStall() bool {
-	return l.decision.lossCause == nil && l.stall.keptRecordsWaiting == diagnose.No
+	return l.decision.lossCause == nil && l.stall.keptRecordsWaiting == diagnose.No && !l.leftBetweenEvictions()
 }
 
 // findRestarts looks for a host whose consumer keeps leaving the group and coming back, at least three times in ten
@@ -174,10 +185,17 @@ func (s *groupHistory) findRestarts(counts func(*loss) bool) (found pattern) {
 	byHost := groupByHost(slices.Concat(s.earlier, s.losses))
 
 	for _, host := range slices.Sorted(maps.Keys(byHost)) {
-		restarted := slices.DeleteFunc(byHost[host], func(l *loss) bool { return !counts(l) || !l.isBackSoonOnItsHost() })
+		restarted := slices.DeleteFunc(slices.Clone(byHost[host]), func(l *loss) bool { return !counts(l) || !l.isBackSoonOnItsHost() })
 
 		rounds := s.listRounds(restarted, restartsWithin)
-		if len(rounds) < minRestarts || s.areShortVisits(rounds) || mayBeDeploys(rounds) {
+		if len(rounds) < minRestarts {
+			continue
+		}
+
+		others := slices.DeleteFunc(byHost[host], counts)
+
+		hasOtherReason := s.areShortVisits(rounds) || mayBeDeploys(rounds) || areAmidEvictions(rounds, others)
+		if hasOtherReason {
 			continue
 		}
 
@@ -220,6 +238,21 @@ func (s *groupHistory) hasJoinFrom(host string, listing int) bool {
 	return hosts[host]
 }
 
+// areAmidEvictions reports whether a host was also evicted for a known cause, at least half as often as it restarted.
+// That loop of evictions then keeps its card. For example, a consumer unsubscribes, joins again, and each time is evicted
+// before its SyncGroup.
+func areAmidEvictions(rounds, otherLosses []*loss) bool {
+	evictions := 0
+	for _, l := range otherLosses {
+		isAmidRounds := l.droppedBy.After(rounds[0].droppedBy)
+		if isAmidRounds && l.decision.lossCause != nil && l.looksEvicted() {
+			evictions++
+		}
+	}
+
+	return 2*evictions >= len(rounds)
+}
+
 // mayBeDeploys reports whether a deploy, its rollback and a second try can explain a host's repeated restarts. rounds
 // has one loss for each restart. There must be at most three, and each must have replaced all members of the group.
 func mayBeDeploys(rounds []*loss) bool {
@@ -230,14 +263,15 @@ func mayBeDeploys(rounds []*loss) bool {
 // a minute after it. A deploy would have replaced that member too.
 func (l *loss) leftOthersRunning() bool {
 	past := l.history
-	findListingAt := func(at time.Time) int {
-		return max(0, sort.Search(len(past.listings), func(i int) bool { return past.listings[i].From.After(at) })-1)
-	}
-
-	before := findListingAt(l.droppedBy.Add(-deployStartUp))
-	after := findListingAt(l.droppedBy.Add(deployStartUp))
+	before := past.findListingAt(l.droppedBy.Add(-deployStartUp))
+	after := past.findListingAt(l.droppedBy.Add(deployStartUp))
 
 	return l.timeSinceDrop() >= deployStartUp && past.countSurvivorsBetween(before, after) > 0
+}
+
+// findListingAt returns the index of the member list that was current at a time, or else of the oldest one.
+func (s *groupHistory) findListingAt(at time.Time) int {
+	return max(0, sort.Search(len(s.listings), func(i int) bool { return s.listings[i].From.After(at) })-1)
 }
 
 // areShortVisits reports whether a host's members that keep coming and going may be those of a health check that joins
@@ -329,25 +363,55 @@ func newPattern(kind diagnose.ChurnPattern, rounds []*loss) pattern {
 }
 
 // findGrowth looks for a host that keeps adding members to the group, as a process does that creates consumers and
-// never closes the old ones. Pods behind one address that are scaled out look similar. So several members must be
-// without a partition, or a rebalance must have waited for minutes, neither of which a scale-out causes.
+// never closes the old ones. It also finds such growth after a restart has ended it, because the abandoned consumers'
+// evictions would otherwise look like a new cause.
 func (s *groupHistory) findGrowth() pattern {
 	// A killed process, and a JoinGroup that its client gave up, stay listed for a session timeout. So only members
-	// count that were listed longer ago than that, and still are.
-	settled := -1
+	// count that stayed for longer.
+	const lasts = defaultSession + exactWithin
+
+	latest, largest := -1, -1
 	for i, listed := range s.listings {
-		if listed.IsSettled() && s.facts.At().Sub(listed.From) > defaultSession+exactWithin {
-			settled = i
+		if !listed.IsSettled() || s.facts.At().Sub(listed.From) <= lasts {
+			continue
+		}
+
+		latest = i
+		if largest < 0 || len(listed.IDs) >= len(s.listings[largest].IDs) {
+			largest = i
 		}
 	}
 
-	if settled < 0 || !s.suffersFromMembers(s.listings[settled]) {
+	if latest < 0 {
 		return pattern{}
 	}
 
 	present := s.listings[len(s.listings)-1]
-	lasting := countByHost(slices.DeleteFunc(slices.Clone(s.listings[settled].Members), func(member diagnose.RecordMember) bool {
-		return !present.Has(member.ID)
+	if growth := s.findGrowingHost(s.listings[latest], present); growth.kind != "" {
+		return growth
+	}
+
+	peak := s.listings[largest]
+	ended := s.findGrowingHost(peak, s.listings[s.findListingAt(peak.From.Add(lasts))])
+	if host := ended.member.Host; countByHost(present.Members)[host] >= countByHost(peak.Members)[host] {
+		return pattern{}
+	}
+
+	ended.hasEnded = true
+
+	return ended
+}
+
+// findGrowingHost looks for a host that has added members one after another, which are in both a settled member list
+// and a later one. Pods behind one address that are scaled out look similar. So several members must be without a
+// partition, or a rebalance must have waited for minutes, neither of which a scale-out causes.
+func (s *groupHistory) findGrowingHost(settled, later listing) pattern {
+	if !s.suffersFromMembers(settled) {
+		return pattern{}
+	}
+
+	lasting := countByHost(slices.DeleteFunc(slices.Clone(settled.Members), func(member diagnose.RecordMember) bool {
+		return !later.Has(member.ID)
 	}))
 
 	for _, host := range slices.Sorted(maps.Keys(lasting)) {
