@@ -117,6 +117,8 @@ type LogFinding struct {
 	// Origin is the pod, host or file that a client's lines came from, where the log says so. It tells apart
 	// replicas that share a client id. Errors that are counted for all clients together have none.
 	Origin string `json:"origin,omitempty"`
+	// OriginIsPod says that the log calls Origin a pod. Otherwise it may be a host or a file, whose name says nothing of a pod.
+	OriginIsPod bool `json:"origin_is_pod,omitempty"`
 	// Topic is the topic or partition that an error's first line names.
 	Topic string `json:"topic,omitempty"`
 	// Node is the broker that the line is about. For librdkafka's LogSessionTimedOut it is the coordinator that

@@ -16,15 +16,17 @@ const idShown = 8
 // addConsumers adds the words by which a step names the first of a finding's consumers, and the others.
 func (v values) addConsumers(members []diagnose.ScopeMember) {
 	consumer := v["client"].Text
+	host := v["host"].Text
 	where := ""
 	if len(members) > 0 {
 		consumer = cmp.Or(Clean(members[0].Name, richtext.MaxLine), consumer)
+		host = cmp.Or(host, Clean(members[0].Host, richtext.MaxName))
 	}
 
 	if consumer != "" {
 		v["consumer"] = literal(consumer)
 	}
-	if host := v["host"].Text; host != "" {
+	if host != "" {
 		where = " on " + host
 	}
 

@@ -164,7 +164,7 @@ func (r *Reader) emitElement(from int) {
 		element = []byte(`{"ts":` + cmp.Or(x.stamp, `""`) + `,"message":` + value + "}")
 	}
 
-	r.origins.row = findStreamOrigin(x.text[:from])
+	r.origins.row = r.origins.findStreamOrigin(x.text[:from])
 	r.whole(element, r.lines)
 	r.origins.row = ""
 

@@ -78,7 +78,7 @@ func (h *held) continuedBy(raw []byte) bool {
 }
 
 // startsAnother finds the next record behind whatever stern, grep or an export put before it:
-// the line has a part of a head that the held record has already, or the same prefix.
+// the line has a part of a head that the held record has already, the same prefix, or another pod's.
 func (h *held) startsAnother(line []byte) bool {
 	first := h.line(0)
 	first = first[margin(first):] // never empty: nothing continues a blank line
@@ -94,8 +94,10 @@ func (h *held) startsAnother(line []byte) bool {
 		return true // a second stamp
 	case repeats(" clientId="), repeats("[thrd:"), repeats(`{"`):
 		return true
+	case sharePrefix(first, line), bytes.Contains(line, []byte("Caused by: ")):
+		return true
 	default:
-		return sharePrefix(first, line) || bytes.Contains(line, []byte("Caused by: "))
+		return areOfDifferentOrigins(string(first), string(line))
 	}
 }
 

@@ -133,3 +133,19 @@ func knownLines(t *testing.T) []string {
 	}
 	return out
 }
+
+func TestLinesOfDifferentOriginsAreNotJoined(t *testing.T) {
+	const (
+		maxPoll = "%4|1930381500.000|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (300000ms) exceeded by 9ms: leaving group\n"
+		expired = "[2031-03-04 09:05:20,000] INFO [GroupCoordinator 1]: Member m-1-0c3d in group mail has failed, removing it from the group\n"
+	)
+
+	for client, broker := range map[string]string{"[pod/mailer-0/app] ": "[pod/kafka-0/kafka] ", "mailer.log:": "server.log:"} {
+		_, evidence := classify(t, client+maxPoll+broker+expired)
+
+		found := evidence.LogText.Findings
+		if len(found) != 2 || found[0].Kind != diagnose.LogPollTimeout || found[1].Kind != diagnose.LogMemberFailed || found[1].Client != "" {
+			t.Errorf("behind %q: %s", client, brief(found))
+		}
+	}
+}

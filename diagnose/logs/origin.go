@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // A line's origin is the pod, host or file that it came from. Only forms that can mean nothing else count: a request id
@@ -23,8 +25,8 @@ const (
 )
 
 var (
-	// originForms are ordered from the narrowest origin to the widest: several pods can share a host.
-	originForms = forms(
+	// podForms name a Kubernetes pod.
+	podForms = forms(
 		"[pod/", `\[pod/([\w.-]+)/`, // kubectl --prefix
 		"pod", `["._]pod(?:[._]?[nN]ame)?`+jsonValue,
 		"pod", `"pod`+quotes+`: ?\{[^{}]*"name`+jsonValue,
@@ -33,6 +35,11 @@ var (
 		"] ", `^\[([a-z][a-z0-9-]*-(?:[a-z0-9]{5}|\d+)) [a-z][a-z0-9-]*\] `, // kubetail
 		"]: ", `^[a-z0-9-]+/([a-z0-9-]+)\[[a-z0-9-]+\]: `, // kail
 		"-", `(?:^["\[]?|[,;]"?|\| )(`+deploymentPod+`)(?:["\],; ]|$)`, // a column without a header
+	)
+
+	// widerForms count after podForms. They are ordered from the narrowest origin to the widest: several containers can
+	// share a host.
+	widerForms = forms(
 		"| ", `^([a-z][\w.@-]*\d[\w.@-]*) +\| `, // Compose
 		"container", `"container[._]?[iI]d`+jsonValue,
 		"logStream", `"@?logStream(?:Name)?`+jsonValue,
@@ -71,6 +78,8 @@ type origins struct {
 	// byPath holds the origin of each file, and taken counts the files of each base name.
 	byPath map[string]string
 	taken  map[string]int
+	// isPod holds the origins that a line has called a pod.
+	isPod map[string]bool
 }
 
 func (o *origins) find(line string) string {
@@ -84,13 +93,46 @@ func (o *origins) find(line string) string {
 }
 
 func (o *origins) findInLine(line string) string {
-	if origin := first(originForms, line); origin != "" {
+	if origin := o.findNamed(line); origin != "" {
 		return origin
 	}
+	return o.nameInput(findGrepFile(line))
+}
+
+// findNamed returns the pod, container or host that a text names.
+func (o *origins) findNamed(text string) string {
+	pod := first(podForms, text)
+	if pod == "" {
+		return first(widerForms, text)
+	}
+
+	if len(o.isPod) < maxInputNames {
+		o.isPod[pod] = true
+	}
+
+	return pod
+}
+
+func findGrepFile(line string) string {
 	if match := grepPrefix.FindStringSubmatch(line[:min(len(line), maxHead)]); match != nil {
-		return o.nameInput(match[1])
+		return match[1]
 	}
 	return ""
+}
+
+// areOfDifferentOrigins reports whether two lines name different pods, or have different files' names from grep.
+func areOfDifferentOrigins(a, b string) bool {
+	name := func(line string) string { return cmp.Or(first(podForms, line), findGrepFile(line)) }
+
+	return areDifferentNames(name(a), name(b))
+}
+
+func areDifferentNames(a, b string) bool { return a != "" && b != "" && a != b }
+
+func (o *origins) markPods(findings []diagnose.LogFinding) {
+	for i := range findings {
+		findings[i].OriginIsPod = o.isPod[findings[i].Origin]
+	}
 }
 
 // noteHeading begins a new input at a heading of tail.
@@ -133,7 +175,7 @@ func (o *origins) nameInput(name string) string {
 }
 
 // findStreamOrigin reads the labels that Loki's export has before the lines of a stream.
-func findStreamOrigin(before []byte) string {
+func (o *origins) findStreamOrigin(before []byte) string {
 	const maxLabels = 4 << 10
 
 	before = before[max(0, len(before)-maxLabels):]
@@ -142,5 +184,5 @@ func findStreamOrigin(before []byte) string {
 		return ""
 	}
 
-	return first(originForms, string(before[i:]))
+	return o.findNamed(string(before[i:]))
 }

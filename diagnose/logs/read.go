@@ -100,6 +100,8 @@ type Reader struct {
 	ends map[int]int
 	// lastAt is the time of the last finding.
 	lastAt time.Time
+	// lastOrigin is that of the last record that had a known word.
+	lastOrigin string
 	// head is the beginning of the last line that may carry a stamp and was not
 	// recognised: a stack trace below it has its time.
 	head     [maxHead]byte
@@ -124,7 +126,7 @@ func NewReader(o Options) *Reader {
 	o = o.withDefaults()
 
 	return &Reader{
-		o: o, table: known(), clock: clockOf{now: o.Now}, origins: origins{trustsInput: o.Fetched},
+		o: o, table: known(), clock: clockOf{now: o.Now}, origins: origins{trustsInput: o.Fetched, isPod: map[string]bool{}},
 		kept: keeper{most: o.MaxFindings, group: o.Group}, others: keeper{most: maxOthers}, ends: map[int]int{},
 	}
 }
@@ -233,6 +235,9 @@ func (r *Reader) Text() diagnose.LogText {
 	t.Dropped = r.kept.dropped
 	t.Outline = r.outline.list(r.o)
 
+	r.origins.markPods(t.Findings)
+	r.origins.markPods(t.Outline)
+
 	if r.o.From.IsZero() && r.o.To.IsZero() {
 		r.clock.endToday(t.Findings, t.Outline)
 	}
@@ -306,6 +311,13 @@ func (r *Reader) whole(raw []byte, number int64) {
 	text := cleaned(raw)
 	rec := r.clock.unwrap(text, 0)
 	rec.origin = r.origins.find(text)
+
+	// One pod's exception isn't the stack trace of another pod's error.
+	if areDifferentNames(rec.origin, r.lastOrigin) {
+		r.closeTrace()
+	}
+
+	r.lastOrigin = rec.origin
 	r.record(rec, text)
 
 	for _, s := range rec.stack {

@@ -262,7 +262,7 @@ func (r *Reader) findRowOrigin(cells []string, line string) string {
 	var labelled string
 	for _, cell := range cells {
 		if strings.HasPrefix(cell, "{") {
-			labelled = cmp.Or(labelled, first(originForms, cell))
+			labelled = cmp.Or(labelled, r.origins.findNamed(cell))
 		}
 	}
 

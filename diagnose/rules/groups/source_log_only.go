@@ -142,6 +142,10 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 			continue
 		}
 
+		for _, l := range decided {
+			l.nameOriginAsHost()
+		}
+
 		outcome := cause.buildLogOutcome(decided)
 		outcome.Subject = subject
 		findings = append(findings, diagnose.NewFinding(cause.Class, outcome, nil))

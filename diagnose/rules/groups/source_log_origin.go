@@ -31,12 +31,14 @@ func (l *loss) isFromOtherPod(line diagnose.LogFinding) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(l.history.facts.Evidence.PodList, func(pod diagnose.Pod) bool { return pod.Name == line.Origin })
+	isOrigin := func(pod diagnose.Pod) bool { return pod.Name == line.Origin }
+
+	return line.OriginIsPod || slices.ContainsFunc(l.history.facts.Evidence.PodList, isOrigin)
 }
 
 // mayBeFromItsOrigin reports whether a line may come from the lost member's pod or host. A line that the bot fetched,
 // and that names no group, must be from the member's pod, or from a pod or host whose other lines name only this group.
-// A person who gives the log of a single pod is trusted to have picked the right one.
+// A person who gives the log of a single pod is trusted to have picked the right one, unless it is known to be another.
 func (l *loss) mayBeFromItsOrigin(line diagnose.LogFinding) bool {
 	isFromItsPod := l.pod.pod != nil && line.Origin == l.pod.pod.Name
 
@@ -129,6 +131,22 @@ func findMemberOrigins(lines []diagnose.LogFinding) map[string]string {
 	}
 
 	return origins
+}
+
+// nameOriginAsHost makes the pod, host or file of a logged loss the member's host, if the log has the same client id
+// from elsewhere too. The card then tells replicas apart, as in "rdkafka on billing-2".
+func (l *loss) nameOriginAsHost() {
+	lines := l.text.S.All
+
+	for _, i := range l.logLines {
+		own := lines[i]
+		isOfReplica := func(line diagnose.LogFinding) bool { return line.Client == own.Client && line.IsFromOtherProcess(own) }
+
+		if slices.ContainsFunc(lines, isOfReplica) {
+			l.member.Host = own.Origin
+			return
+		}
+	}
 }
 
 // namesOtherPollLimit reports whether a fetched line about a poll timeout names a different max.poll.interval.ms than

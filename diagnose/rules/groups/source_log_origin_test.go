@@ -216,3 +216,16 @@ func TestOnlyOnePodOfAFileTellsOfALoss(t *testing.T) {
 		}
 	}
 }
+
+func TestAGivenLogOfAnotherPodConfirmsNothing(t *testing.T) {
+	evidence, lost := readPair(t, "java-crash-restart/restricted")
+	line := lost.droppedBy.Format(time.RFC3339Nano) + " " + fmt.Sprintf(pollTimeoutLine, lost.member.ClientID, evidence.Target.Group)
+
+	for prefix, want := range map[string]bool{"[pod/own/app] ": true, "consumer.log:": true, "[pod/stranger/app] ": false, "pod=stranger ": false} {
+		logged := withPrefixedLog(t, withPods(evidence, lost), prefix+line)
+
+		if counts := findLastLoss(logged).hasLogLine(diagnose.LogPollTimeout); counts != want {
+			t.Errorf("behind %q, the line counts: %t", prefix, counts)
+		}
+	}
+}
