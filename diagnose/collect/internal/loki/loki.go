@@ -60,8 +60,10 @@ func New(cfg Config) (*Client, error) {
 		errs = append(errs, fmt.Errorf(`queries: wants 1 to %d LogQL queries, for example {namespace="kafka"} |= "{{group}}"`, maxLokiQueries))
 	}
 
+	cfg.Queries = slices.Clone(cfg.Queries)
 	for i, q := range cfg.Queries {
-		if err := checkLogQL(q); err != nil {
+		cfg.Queries[i] = spacedPlaceholder.ReplaceAllString(q, "{{$1}}")
+		if err := checkLogQL(cfg.Queries[i]); err != nil {
 			errs = append(errs, fmt.Errorf("queries[%d]: %w", i, err))
 		}
 	}
@@ -95,6 +97,9 @@ func New(cfg Config) (*Client, error) {
 var placeholder = regexp.MustCompile(`\{\{(\w*)\}\}`)
 
 var placeholders = []string{"group", "broker", "pod", "cluster", memberPod, memberNamespace}
+
+// spacedPlaceholder matches only known names, since Loki's own templates have such braces too, as in {{ __line__ }}.
+var spacedPlaceholder = regexp.MustCompile(`\{\{ *((?:` + strings.Join(placeholders, "|") + `)(?:_re)?) *\}\}`)
 
 // The placeholders for the pod of a lost member.
 const (
@@ -266,15 +271,24 @@ func (l *Client) query(ctx context.Context, query string, from, to time.Time, or
 type entry struct {
 	at           time.Time
 	origin, text string
+	// namespace is empty unless the origin is a pod.
+	namespace string
 }
 
 func (a answer) lines(most int, order direction) []entry {
 	var all []entry
 	for _, r := range a.Data.Result {
-		origin := cmp.Or(r.Stream["pod"], r.Stream["pod_name"], r.Stream["k8s_pod_name"], r.Stream["instance"], r.Stream["host"])
+		pod := cmp.Or(r.Stream["pod"], r.Stream["pod_name"], r.Stream["k8s_pod_name"])
+		origin := cmp.Or(pod, r.Stream["instance"], r.Stream["host"])
+
+		namespace := ""
+		if pod != "" {
+			namespace = cmp.Or(r.Stream["namespace"], r.Stream["namespace_name"], r.Stream["k8s_namespace_name"])
+		}
+
 		for _, v := range r.Values {
 			if n, err := strconv.ParseInt(v[0], 10, 64); err == nil && len(all) < most {
-				all = append(all, entry{time.Unix(0, n).UTC(), origin, v[1]})
+				all = append(all, entry{time.Unix(0, n).UTC(), origin, v[1], namespace})
 			}
 		}
 	}

@@ -73,6 +73,10 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, awaitLosses func(
 		return Result{Reading: failure(diagnose.StatusSkipped, "no log query fits this question: each needs a value that it does not name", "")}
 	}
 
+	for i := range pages {
+		pages[i].entries = slices.DeleteFunc(pages[i].entries, f.isOfNamesake)
+	}
+
 	text, err := recognise(ctx, pages, logs.Options{Now: q.At, Group: q.Target.Group, Fetched: true})
 
 	reading := judgePages(pages, text)
@@ -82,6 +86,19 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, awaitLosses func(
 
 	reading.Source, reading.AsOf, reading.DurationMS = Source, q.At, now().Sub(start).Milliseconds()
 	return Result{Reading: reading, Text: text}
+}
+
+// isOfNamesake reports whether a line's pod only has the name of a lost member's pod, in another namespace. A finding
+// names its pod without the namespace, so the line would count as the member's own.
+func (f fetch) isOfNamesake(line entry) bool {
+	if line.namespace == "" {
+		return false
+	}
+
+	hasName := func(loss Loss) bool { return loss.Pod == line.origin }
+	isItsPod := func(loss Loss) bool { return hasName(loss) && loss.Namespace == line.namespace }
+
+	return slices.ContainsFunc(f.losses(), hasName) && !slices.ContainsFunc(f.losses(), isItsPod)
 }
 
 // Try runs each query over the span of a usual diagnosis, with a made-up name for each placeholder.
@@ -233,6 +250,13 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 	// A filter's holes would read as silences of the process.
 	text := reader.Text()
 	text.Outline = slices.DeleteFunc(text.Outline, func(e diagnose.LogFinding) bool { return !slices.Contains(wholeLogs, e.Origin) })
+
+	for _, findings := range [][]diagnose.LogFinding{text.Findings, text.Outline} {
+		for i, finding := range findings {
+			lines := byOrigin[finding.Origin]
+			findings[i].OriginIsPod = finding.OriginIsPod || (len(lines) > 0 && lines[0].namespace != "")
+		}
+	}
 
 	return text, nil
 }

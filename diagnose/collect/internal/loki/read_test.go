@@ -27,7 +27,12 @@ func lost(losses ...Loss) func(context.Context) []Loss {
 
 // logStore stands in for Loki. It has the lines of one namespace, oldest first, and heeds a query's pod, span, limit
 // and direction.
-type logStore []entry
+type logStore []storedLine
+
+type storedLine struct {
+	at           time.Time
+	origin, text string
+}
 
 func (store logStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start, _ := strconv.ParseInt(r.FormValue("start"), 10, 64)
@@ -35,7 +40,7 @@ func (store logStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	limit, _ := strconv.Atoi(r.FormValue("limit"))
 	query := r.FormValue("query")
 
-	lines := slices.DeleteFunc(slices.Clone(store), func(line entry) bool {
+	lines := slices.DeleteFunc(slices.Clone(store), func(line storedLine) bool {
 		isOtherPod := strings.Contains(query, "pod=") && !strings.Contains(query, `namespace="shop", pod="`+line.origin+`"`)
 		return isOtherPod || line.at.UnixNano() < start || line.at.UnixNano() >= end
 	})
@@ -129,7 +134,7 @@ func TestABusyLogIsReadAroundTheLoss(t *testing.T) {
 			text = pollTimeout
 		}
 
-		store = append(store, entry{at, "a-0", text})
+		store = append(store, storedLine{at, "a-0", text})
 	}
 
 	for _, query := range []string{memberQuery, namespaceQuery} {
@@ -183,6 +188,31 @@ func TestWhatIsSlowCostsTheOtherQueriesNothing(t *testing.T) {
 
 	got := newClient(t, handler, Config{Queries: []string{`{app="slow"}`, memberQuery, namespaceQuery}}).Read(ctx, lokiQuestion("g"), neverKnown, time.Now)
 	if len(got.Text.Findings) != 1 || !strings.Contains(got.Reading.Error, "2 of 3 queries failed") {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestAPodOfTheSameNameInAnotherNamespaceIsLeftOut(t *testing.T) {
+	for namespace, want := range map[string]int{"shop": 1, "staging": 0} {
+		answer := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"data":{"resultType":"streams","result":[{"stream":{"namespace":%q,"pod":"a-0"},"values":[["%d",%q]]}]}}`,
+				namespace, minutesAgo(5).UnixNano(), pollTimeout)
+		})
+
+		client := newClient(t, answer, Config{Queries: []string{`{app="a"}`}})
+		found := client.Read(t.Context(), lokiQuestion("g"), lost(Loss{minutesAgo(5), "a-0", "shop"}), time.Now).Text.Findings
+
+		if len(found) != want || (want > 0 && !found[0].OriginIsPod) {
+			t.Errorf("in %s: %+v", namespace, found)
+		}
+	}
+}
+
+func TestAPlaceholderMayHaveSpaces(t *testing.T) {
+	store := logStore{{minutesAgo(5), "a-0", pollTimeout}}
+	query := `{namespace="{{ member_namespace }}", pod="{{ member_pod}}"} | line_format "{{ __line__ }}"`
+
+	if got := store.read(t, Config{Queries: []string{query}}, Loss{minutesAgo(5), "a-0", "shop"}); len(got.Text.Findings) != 1 {
 		t.Errorf("%+v", got)
 	}
 }
