@@ -290,3 +290,12 @@ func TestTheStepsAboutChangesHaveAllTheirWords(t *testing.T) {
 		}
 	}
 }
+
+func TestAnswersThatShareALookLeadOnToItsFix(t *testing.T) {
+	d := evicted(diagnose.JoinSyncRace, diagnose.Likely, txt("poll_timeout_open", "yes"))
+	d.Findings[0].Facts = slices.DeleteFunc(d.Findings[0].Facts, func(fact diagnose.Fact) bool { return fact.Name == "joined_at" })
+
+	answer := show(Answer(defaultSet(t).Fill(View{Diagnosis: &d}, nil)))
+
+	requireInOrder(t, answer, "If poll timeout:", "Otherwise:", "after its JoinGroup", "If yes:", "startup work before subscribe()", "If no:")
+}

@@ -72,7 +72,11 @@ func TestAnAnswerAboutALogHasTheFollowingFix(t *testing.T) {
 	requireInOrder(t, answerLog(t, javaTimeout), "max.poll.records=10", "If it goes on:", "only slow", "max.poll.interval.ms=600000")
 
 	paused := stampLine("09:05:00", sessionTimedOut) + stampLine("09:05:02", javaCommit) + stampLine("09:05:05", writeJavaJoin("2"))
-	requireInOrder(t, answerLog(t, paused), "the pause", "If it goes on:", "session.timeout.ms=90000", "not measured")
+	requireInOrder(t, answerLog(t, paused), "the pause", "If the pauses go on", "session.timeout.ms=90000", "not measured")
+
+	if answer := answerLog(t, paused); strings.Contains(answer, "If it goes on") {
+		t.Errorf("the condition is said twice:\n%s", answer)
+	}
 
 	if ofBroker := answerLog(t, mailExpired); strings.Contains(ofBroker, "session.timeout.ms=") {
 		t.Errorf("nothing shows that the process lived:\n%s", ofBroker)
@@ -132,5 +136,16 @@ func TestAnotherPodsPollTimeoutExplainsNoExpiredSession(t *testing.T) {
 	slices.Sort(classes)
 	if !slices.Equal(classes, []diagnose.Class{diagnose.PollInterval, diagnose.SessionTimeout}) {
 		t.Errorf("the causes are %v", classes)
+	}
+}
+
+func TestReplicasWithOneClientIDAreNamedByTheirPods(t *testing.T) {
+	const maxPoll = "%4|1930381500.000|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum poll interval (300000ms) exceeded by 9ms\n"
+
+	answer := answerLog(t, "[pod/mail-1/app] "+maxPoll+"[pod/mail-2/app] "+maxPoll)
+	requireInOrder(t, answer, "on mail-1 did last", "Repeat for", "on mail-2", "rdkafka on mail-1: dropped out", "rdkafka on mail-2: dropped out")
+
+	if alone := answerLog(t, "[pod/mail-1/app] "+maxPoll); strings.Contains(alone, "on mail-1") {
+		t.Errorf("the client id is enough:\n%s", alone)
 	}
 }

@@ -28,19 +28,22 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 		groups = addOutcome(groups, answers[i].label, wording.DescribeOutcome(picked))
 	}
 
-	for _, group := range groups {
+	last := len(groups) - 1
+	for i, group := range groups {
 		heading := "If " + strings.Join(group.labels, " or ") + ":"
 		if len(groups) == 1 {
 			heading = "Either way:"
+		} else if i == last && len(group.labels) > maxJoinedLabels {
+			heading = "Otherwise:"
 		}
 
 		outcomes.Lines = append(outcomes.Lines, richtext.JoinSentences(richtext.InBold(heading), group.description))
 	}
 
-	// The question about a hang is no fix itself. Where the last line leads to it, its own answers follow.
-	last := len(answers) - 1
-	if picked := picks[last]; len(groups) == len(answers) && len(picked) > 0 && isHangQuestion(picked[0]) {
-		v.Situation = answers[last].addTo(v.Situation)
+	// A question is no fix itself. Where the last line leads to one, its own answers follow.
+	lastAnswer := slices.IndexFunc(answers, func(answer possibleAnswer) bool { return answer.label == groups[last].labels[0] })
+	if picked := picks[lastAnswer]; len(picked) > 0 && mayListAnswersBelow(asking, picked[0]) {
+		v.Situation = answers[lastAnswer].addTo(v.Situation)
 		v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 
 		outcomes.Lines[last] = richtext.JoinSentences(outcomes.Lines[last], wording.DescribeQuestion(picked[0], v.Situation))
@@ -50,18 +53,31 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 	return outcomes
 }
 
+// maxJoinedLabels is how many answers the last line's heading names before it says "Otherwise".
+const maxJoinedLabels = 2
+
+// mayListAnswersBelow reports whether the answers to a following question can stand in one list with those to the first.
+// Two pairs of "If yes" and "If no" couldn't be told apart.
+func mayListAnswersBelow(asking, following Step) bool {
+	return isHangQuestion(following) || (following.Question != nil && !following.MayFix() && len(asking.Choices) > 0)
+}
+
 // listFurtherSteps says what follows a step that doesn't help. A log alone gets no later check, so a second
 // diagnosis would only repeat the first step.
 func (s *Set) listFurtherSteps(v View, done []string) []Rich {
 	done = append(slices.Clone(done), v.Step.ID)
-	heading := richtext.InBold("If it goes on:")
 
 	following, found := findFirstOpen(v.Steps, done)
 	if !found {
 		return nil
 	}
 
-	line := richtext.JoinSentences(heading, wording.DescribeOutcome([]Step{*following}))
+	// A title such as "If the pauses go on, lengthen the session" is its own heading.
+	line := wording.DescribeOutcome([]Step{*following})
+	if !strings.Contains(following.Title, " go on, ") {
+		line = richtext.JoinSentences(richtext.InBold("If it goes on:"), line)
+	}
+
 	line = richtext.JoinSentences(line, wording.DescribeQuestion(*following, v.Situation))
 
 	return append([]Rich{line}, s.listOutcomes(*following, v, done).Lines...)

@@ -12,7 +12,7 @@ runbook:
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence, here of a minute.
+    session_needed_by: Take 1.5 times the silence. This example is for a silence of one minute.
 steps:
   - id: commit-less-often
     uses: commit-less-often

@@ -17,7 +17,7 @@ runbook:
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence, here of a minute.
+    session_needed_by: Take 1.5 times the silence. This example is for a silence of one minute.
   prevent:
     - Make the consumer the last thing that the application starts, and poll without a break from then on.
     - Give a starting instance enough CPU. A tight limit slows it down most while it joins.

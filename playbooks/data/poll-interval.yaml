@@ -157,6 +157,7 @@ branches:
         when: needs_smaller_batches_too
         if: a poll may bring several such records
         title: Allow more time and fewer records per poll{and_start_it}
+        general: {title: Also take fewer records per poll}
         tells: *cost
         text: No record gets faster, so find what is slow.
         diff: |-

@@ -16,7 +16,7 @@ runbook:
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence, here of a minute.
+    session_needed_by: Take 1.5 times the silence. This example is for a silence of one minute.
 conditions:
   ended_otherwise: has(ended) and not (has(end_reason) and end_reason == "OOMKilled")
   went_with_its_pod: has(ended) and has(pod_gone) and not (has(end_reason) and end_reason == "OOMKilled")

@@ -13,7 +13,7 @@ runbook:
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence, here of a minute.
+    session_needed_by: Take 1.5 times the silence. This example is for a silence of one minute.
 conditions:
   may_be_streams: not has(instance_id) and (not has(library) or library == "java")
 steps:

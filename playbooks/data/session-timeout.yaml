@@ -33,7 +33,7 @@ runbook:
     throttled_percent: 90
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence, here of a minute.
+    session_needed_by: Take 1.5 times the silence. This example is for a silence of one minute.
   same_as:
     long-collections: find-the-pause
     cpu-throttling: find-the-pause
@@ -195,6 +195,11 @@ branches:
         if: the group uses KIP-848
         title: As a stopgap, raise the group's `consumer.session.timeout.ms` above the pause
         tells: Set it with kafka-configs.sh, because these clients refuse a session timeout of their own.
+        general:
+          title: Set that `consumer.session.timeout.ms` with kafka-configs.sh
+          text: >-
+            These clients refuse a session timeout of their own. Note today's value to go back. The default is 45 s, and
+            `group.consumer.max.session.timeout.ms` allows 60 s by default.
         text: >-
           Note today's value to go back. The default is 45 s, and `group.consumer.max.session.timeout.ms` allows 60 s by
           default. In return, a crash is noticed later.
@@ -221,6 +226,7 @@ branches:
         if: you don't know its library
         title: Check whether its library is kafkajs or aiokafka
         tells: There, a slow handler blocks the heartbeats.
+        general: {text: "If it is, a slow handler may block the heartbeats, and needs a fix."}
         text: &either-library >-
           In kafkajs, call `heartbeat()` every few seconds while the handler works. In aiokafka, set
           `enable_auto_commit=False`, commit only what was processed, and await blocking calls with `asyncio.to_thread()`.

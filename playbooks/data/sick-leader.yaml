@@ -12,7 +12,7 @@ runbook:
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence, here of a minute.
+    session_needed_by: Take 1.5 times the silence. This example is for a silence of one minute.
 conditions:
   fate_decides: process_fate == "unknown" and has(session_needed_ms)
   process_lived: process_fate == "lived" or restarted == "no"
