@@ -140,12 +140,25 @@ func TestLinesOfDifferentOriginsAreNotJoined(t *testing.T) {
 		expired = "[2031-03-04 09:05:20,000] INFO [GroupCoordinator 1]: Member m-1-0c3d in group mail has failed, removing it from the group\n"
 	)
 
-	for client, broker := range map[string]string{"[pod/mailer-0/app] ": "[pod/kafka-0/kafka] ", "mailer.log:": "server.log:"} {
-		_, evidence := classify(t, client+maxPoll+broker+expired)
+	for _, prefix := range []struct{ client, broker string }{{"[pod/mailer-0/app] ", "[pod/kafka-0/kafka] "}, {"mailer.log:", "server.log:"}} {
+		_, evidence := classify(t, prefix.client+maxPoll+prefix.broker+expired)
 
 		found := evidence.LogText.Findings
 		if len(found) != 2 || found[0].Kind != diagnose.LogPollTimeout || found[1].Kind != diagnose.LogMemberFailed || found[1].Client != "" {
-			t.Errorf("behind %q: %s", client, brief(found))
+			t.Errorf("behind %q: %s", prefix.client, brief(found))
+		}
+	}
+}
+
+func TestAnotherPodsExceptionIsNoPartOfAnError(t *testing.T) {
+	const (
+		failure   = "[pod/mailer-0/app] 2031-03-04 09:05:00,000 ERROR the invoice can't be sent\n"
+		exception = "[pod/%s/app] Caused by: org.apache.kafka.common.errors.TopicAuthorizationException: Not authorized to access topics: [mail]\n"
+	)
+
+	for pod, want := range map[string]int{"mailer-0": 1, "audit-0": 2} {
+		if _, evidence := classify(t, failure+fmt.Sprintf(exception, pod)); len(evidence.LogText.Findings) != want {
+			t.Errorf("from %s: %s", pod, brief(evidence.LogText.Findings))
 		}
 	}
 }

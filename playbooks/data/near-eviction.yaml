@@ -29,6 +29,7 @@ branches:
       # The metrics don't show whether one record was slow, or the batch large. This step cures both.
       - id: one-slow-record
         uses: poll-interval/one-slow-record
+        general: {title: Allow more time and fewer records per poll}
         tells: In return, a hang is noticed later.
         diff: |-
           - max.poll.interval.ms={poll_limit_now_ms}
