@@ -72,11 +72,7 @@ func TestAnAnswerAboutALogHasTheFollowingFix(t *testing.T) {
 	requireInOrder(t, answerLog(t, javaTimeout), "max.poll.records=10", "If it goes on:", "only slow", "max.poll.interval.ms=600000")
 
 	paused := stampLine("09:05:00", sessionTimedOut) + stampLine("09:05:02", javaCommit) + stampLine("09:05:05", writeJavaJoin("2"))
-	requireInOrder(t, answerLog(t, paused), "the pause", "If the pauses go on", "session.timeout.ms=90000", "not measured")
-
-	if answer := answerLog(t, paused); strings.Contains(answer, "If it goes on") {
-		t.Errorf("the condition is said twice:\n%s", answer)
-	}
+	requireInOrder(t, answerLog(t, paused), "the pause", "If it goes on:", "session.timeout.ms=90000", "not measured")
 
 	if ofBroker := answerLog(t, mailExpired); strings.Contains(ofBroker, "session.timeout.ms=") {
 		t.Errorf("nothing shows that the process lived:\n%s", ofBroker)

@@ -72,12 +72,7 @@ func (s *Set) listFurtherSteps(v View, done []string) []Rich {
 		return nil
 	}
 
-	// A title such as "If the pauses go on, lengthen the session" is its own heading.
-	line := wording.DescribeOutcome([]Step{*following})
-	if !strings.Contains(following.Title, " go on, ") {
-		line = richtext.JoinSentences(richtext.InBold("If it goes on:"), line)
-	}
-
+	line := richtext.JoinSentences(richtext.InBold("If it goes on:"), wording.DescribeOutcome([]Step{*following}))
 	line = richtext.JoinSentences(line, wording.DescribeQuestion(*following, v.Situation))
 
 	return append([]Rich{line}, s.listOutcomes(*following, v, done).Lines...)
