@@ -74,6 +74,9 @@ func TestARestartOnTheSameHostsIsToldByDone(t *testing.T) {
 				p.waitUntil(restartedAt)
 				p.press("No") // both consumers stopped together, but their database is healthy
 
+				p.waitUntil(restartedAt + 5*time.Second)
+				p.press("The work is only slow")
+
 				p.waitUntil(restartedAt + 10*time.Second)
 				p.readCard().want("max.poll.records=10")
 				p.press("Done → next")
