@@ -98,6 +98,16 @@ func TestAHealthyServiceLeadsToTheQuestionAboutPolling(t *testing.T) {
 	requireInOrder(t, withoutButtons, "If no:", "If the work is only slow:", "max.poll.records=10", "If it isn't calling poll():", "keep polling")
 }
 
+// All three tasks of a sink connector took a backlog at 7 s a record. Connect never stops calling poll() by itself.
+func TestAHealthyServiceLeadsASinkWithABacklogToFewerRecords(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "sink-with-backlog"}.diagnose(t)
+	situation := Situation{Answers: answers{"check-what-they-share": diagnose.No}}
+
+	if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, []string{"check-what-they-share"}).Step; step.ID != "cap-the-batch" {
+		t.Errorf("after No comes %s", step.ID)
+	}
+}
+
 func TestCantTellIsNotFollowedByTheSameQuestionAboutTheService(t *testing.T) {
 	d := recordedEviction{evidence: recordings + "sampled-stops-polling"}.diagnose(t)
 

@@ -66,6 +66,8 @@ type latePoll struct {
 	finished, hung bool
 	// stoppedPolling says that a person saw the application neither hang nor work.
 	stoppedPolling bool
+	// hasOwnPollLoop is false for Connect and Streams, which call poll() themselves.
+	hasOwnPollLoop bool
 	// mayAllBeWaiting says that the consumers stopped together, and that nobody has seen a call hang.
 	mayAllBeWaiting bool
 	// exited says that the process's log ends with a fatal error. That may be the kill that ended a hang.
@@ -99,6 +101,7 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		exited:          process == "ended",
 		hung:            facts["call_blocked"].Text == "yes" || isDependencyDown,
 		stoppedPolling:  facts.has(notPollingFact),
+		hasOwnPollLoop:  facts["poll_loop"].Text != "framework",
 		mayAllBeWaiting: facts.has("stopped_together") && facts.findHangAnswer() != diagnose.Yes,
 		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].Text == "yes",
 		isAway:          facts.has("away_seconds") || facts["came_back"].Text == "no",
@@ -201,7 +204,7 @@ func (p latePoll) findDelay() pollDelay {
 func (p latePoll) mayHaveAllStoppedPolling() bool {
 	isSeenWorking := p.finished || p.isBatchMeasured()
 
-	return p.mayAllBeWaiting && !isSeenWorking
+	return p.hasOwnPollLoop && p.mayAllBeWaiting && !isSeenWorking
 }
 
 // mayBeOneRecord reports whether even a batch of one record may exceed the limit.
