@@ -117,7 +117,6 @@ func TestTheChannelTellsWhatChanged(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka, posts := newAdjustable(t), &lastPosts{}
-		s := serveInMemory(t, loadScriptedConfig(t, 30*time.Second), kafka, func(d *bot.Deps) { d.Poster = posts })
 		producer, err := kgo.NewClient(kgo.SeedBrokers("localhost:9092"), kgo.Dialer(kafka.Dial), kgo.DefaultProduceTopic("events"))
 		check(t, err)
 		defer producer.Close()
@@ -134,6 +133,11 @@ func TestTheChannelTellsWhatChanged(t *testing.T) {
 				time.Sleep(10 * time.Second)
 			}
 		}
+
+		// The consumer runs before the bot starts. A group that the bot sees start, and stop minutes later, may be a job.
+		run(1)
+		s := serveInMemory(t, loadScriptedConfig(t, 30*time.Second), kafka, func(d *bot.Deps) { d.Poster = posts })
+
 		run(8)
 		kafka.set("max.message.bytes", "2000000")
 		run(2)
