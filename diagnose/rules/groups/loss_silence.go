@@ -177,8 +177,10 @@ func (l *loss) narrowDropTime() {
 	l.droppedBy = moment.Earlier(l.droppedBy, recorded)
 	l.silence.rejoinTime = l.estimateRejoinTime(recorded)
 
-	if l.silence.rejoinTime >= 0 {
-		l.droppedAfter = moment.Later(l.droppedAfter, recorded.Add(-l.silence.rejoinTime))
+	// If a snapshot lacked the member even earlier, the others took longer than estimated, as pods do that are shutting down.
+	earliest := recorded.Add(-l.silence.rejoinTime)
+	if l.silence.rejoinTime >= 0 && !earliest.After(l.droppedBy) {
+		l.droppedAfter = moment.Later(l.droppedAfter, earliest)
 	}
 
 	l.droppedAfter = moment.Earlier(l.droppedAfter, l.droppedBy)
