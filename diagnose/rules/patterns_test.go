@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 )
 
 // findPattern returns the pattern that the health of the group in question shows.
@@ -26,6 +27,8 @@ func TestAPatternStandsForItsLosses(t *testing.T) {
 		"autoscaler":          diagnose.PatternSwings,   // from 2 to 4 pods and back, and each drains for longer than its session
 		"sampled-autoscaler":  diagnose.PatternSwings,   // the like, seen with Describe rights alone
 		"abandoned-consumers": diagnose.PatternGrowth,   // one process makes a consumer for each viewer
+
+		"abandoned-java-consumers": diagnose.PatternGrowth, // the like, while the rebalance that waited for the first has only just ended
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := classifyRecording(t, name, func(*diagnose.Evidence) {})
@@ -135,5 +138,49 @@ func TestARestartDoesNotTurnAbandonedConsumersIntoPollTimeouts(t *testing.T) {
 	}
 	if got := findPattern(diagnosis); got != "" {
 		t.Errorf("the pattern %q goes on", got)
+	}
+}
+
+// In the recording, one consumer holds up a rebalance for five minutes, and five more join from its host meanwhile.
+func TestJoinsDuringALongRebalanceNeedNotBeGrowth(t *testing.T) {
+	for name, changeNewcomer := range map[string]func(*diagnose.Member){
+		"a client keeps giving up its JoinGroup": func(m *diagnose.Member) { m.ClientID = "consumer-gamidar-2" },
+		"a pod on another host keeps restarting": func(m *diagnose.Member) { m.Host = "/127.0.7.99" },
+	} {
+		diagnosis := classifyRecording(t, "abandoned-java-consumers", func(e *diagnose.Evidence) {
+			for _, snapshot := range e.Groups[0].Snapshots {
+				for i := range snapshot.Members {
+					if member := &snapshot.Members[i]; member.ClientID != "consumer-gamidar-1" {
+						changeNewcomer(member)
+					}
+				}
+			}
+		})
+
+		if lead := diagnosis.Primary(); lead.Class != diagnose.PollInterval {
+			t.Errorf("%s: %s leads: %s", name, lead.Class, lead.Headline)
+		}
+	}
+}
+
+func TestAnAutoscalersPodsAreNoRelease(t *testing.T) {
+	diagnosis := classifyRecording(t, "autoscaler-new-hosts", func(*diagnose.Evidence) {})
+
+	if got := findPattern(diagnosis); got != diagnose.PatternSwings {
+		t.Fatalf("the group has the pattern %q", got)
+	}
+	if suspect, found := changelog.FindSuspect(diagnosis); found {
+		t.Errorf("the first step would be about the change %s", suspect.Kind)
+	}
+}
+
+// Two pods left in a scale-in. The other two were shutting down, and so held up that rebalance for 26 s.
+func TestASlowRebalanceHidesNoLeaveGroupRequest(t *testing.T) {
+	diagnosis := classifyRecording(t, "scale-in-before-restart", func(*diagnose.Evidence) {})
+
+	for _, finding := range diagnosis.Findings {
+		if finding.Class.Trigger() == diagnose.SessionTimeout {
+			t.Errorf("the scale-in is told as %q", finding.Headline)
+		}
 	}
 }

@@ -17,7 +17,7 @@ func rebalanceStormRule() diagnose.Rule {
 		Conditions: []string{
 			"3 or more rebalances completed in the window: by the group's records (generation, KIP-848 epoch), the watcher's samples of its state, or rebalance-total of its clients",
 			"nobody was evicted and nobody left: every member of the beginning is one at the end; or members keep leaving within 20 s of joining; or the last 6 rebalances changed neither members nor partitions",
-			"or the group is no job, and has a pattern: one host closed and came back 3 times in 10 min, or 4 if the whole group did so each time; or twice in 15 min members from new hosts left again, while others stayed and records waited; or one host added members 3 times in 15 min, and several are idle or a rebalance waited 2 min",
+			"or the group is no job, and has a pattern: one host closed and came back 3 times in 10 min, or 4 if the whole group did so each time; or twice in 15 min members from new hosts left again, while others stayed and records waited; or one host added members 3 times in 15 min, and several are idle or a rebalance waited 2 min; or 3 new clients joined from the host of a member that a rebalance waited for",
 			"the group was not started in the window, or it rebalances on after its members had come, or they still come one by one; and its coordinator did not start right before",
 		},
 		Corroboration: []string{

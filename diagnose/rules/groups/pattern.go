@@ -30,11 +30,6 @@ const (
 	// harmfulWait is how long records must wait at a scale-in for that to count as harm. It is many times what a prompt
 	// close and a healthy rebalance take.
 	harmfulWait = 20 * time.Second
-
-	// minAdditions is how often a host must have added members, each time at least betweenAdditions after the last. The
-	// threads of one process join closer together.
-	minAdditions     = 3
-	betweenAdditions = 20 * time.Second
 )
 
 // pattern is a repeated change of a group's members that is no eviction: the consumer on one host keeps restarting, the
@@ -47,7 +42,7 @@ type pattern struct {
 	member diagnose.RecordMember
 	// pod is what Kubernetes' metrics show of the member that was last restarted or removed.
 	pod podView
-	// hasEnded says that a host which kept adding members has fewer again, as after a restart of its process.
+	// hasEnded says that a host which kept adding members has stopped doing so, as after a restart of its process.
 	hasEnded bool
 }
 
@@ -60,12 +55,17 @@ func (p pattern) goesOn(now time.Time) bool {
 		return false
 	}
 
+	return p.kind == diagnose.PatternGrowth || !p.isOverdue(now)
+}
+
+// isOverdue reports whether the pattern has paused for much longer than it ever did between two of its moments.
+func (p pattern) isOverdue(now time.Time) bool {
 	wait := timeline.MinStallTimeout
 	for i := 1; i < len(p.moments); i++ {
 		wait = max(wait, p.moments[i].Sub(p.moments[i-1])*3/2)
 	}
 
-	return p.kind == diagnose.PatternGrowth || now.Sub(p.last()) <= wait
+	return now.Sub(p.last()) > wait
 }
 
 // recognisePattern sets s.pattern if the group's members keep changing in one of three ways: one host's consumer keeps
@@ -97,15 +97,6 @@ func (s *groupHistory) recognisePattern() {
 	case s.findRestarts((*loss).wentWithoutStall).kind != "":
 		s.reopenGuessedCauses()
 	}
-}
-
-// wasAddedByGrowingHost reports whether the member ran on the host that keeps adding members. After that growth has
-// ended, it is false for the members of the restarted process.
-func (l *loss) wasAddedByGrowingHost() bool {
-	growth := l.history.pattern
-	joinedLater := growth.hasEnded && l.findLastAbsence().After(growth.last())
-
-	return l.member.Host == growth.member.Host && !joinedLater
 }
 
 // joinPattern marks the loss as one of a series in which the group's consumers keep being restarted, or removed by an
@@ -360,128 +351,4 @@ func newPattern(kind diagnose.ChurnPattern, rounds []*loss) pattern {
 	}
 
 	return found
-}
-
-// findGrowth looks for a host that keeps adding members to the group, as a process does that creates consumers and
-// never closes the old ones. It also finds such growth after a restart has ended it, because the abandoned consumers'
-// evictions would otherwise look like a new cause.
-func (s *groupHistory) findGrowth() pattern {
-	// A killed process, and a JoinGroup that its client gave up, stay listed for a session timeout. So only members
-	// count that stayed for longer.
-	const lasts = defaultSession + exactWithin
-
-	latest, largest := -1, -1
-	for i, listed := range s.listings {
-		if !listed.IsSettled() || s.facts.At().Sub(listed.From) <= lasts {
-			continue
-		}
-
-		latest = i
-		if largest < 0 || len(listed.IDs) >= len(s.listings[largest].IDs) {
-			largest = i
-		}
-	}
-
-	if latest < 0 {
-		return pattern{}
-	}
-
-	present := s.listings[len(s.listings)-1]
-	if growth := s.findGrowingHost(s.listings[latest], present); growth.kind != "" {
-		return growth
-	}
-
-	peak := s.listings[largest]
-	ended := s.findGrowingHost(peak, s.listings[s.findListingAt(peak.From.Add(lasts))])
-	if host := ended.member.Host; countByHost(present.Members)[host] >= countByHost(peak.Members)[host] {
-		return pattern{}
-	}
-
-	ended.hasEnded = true
-
-	return ended
-}
-
-// findGrowingHost looks for a host that has added members one after another, which are in both a settled member list
-// and a later one. Pods behind one address that are scaled out look similar. So several members must be without a
-// partition, or a rebalance must have waited for minutes, neither of which a scale-out causes.
-func (s *groupHistory) findGrowingHost(settled, later listing) pattern {
-	if !s.suffersFromMembers(settled) {
-		return pattern{}
-	}
-
-	lasting := countByHost(slices.DeleteFunc(slices.Clone(settled.Members), func(member diagnose.RecordMember) bool {
-		return !later.Has(member.ID)
-	}))
-
-	for _, host := range slices.Sorted(maps.Keys(lasting)) {
-		if lasting[host] < minAdditions {
-			continue
-		}
-
-		growth, before := s.listAdditions(host)
-		if len(growth.moments) >= minAdditions && lasting[host] >= before+2 {
-			return growth
-		}
-	}
-
-	return pattern{}
-}
-
-// suffersFromMembers reports whether the group seems to have too many members for its own good. Either several members
-// in the given list have no partition, or a rebalance has waited for minutes for a member that was then lost.
-func (s *groupHistory) suffersFromMembers(settled listing) bool {
-	idle := 0
-	for _, member := range settled.Members {
-		if len(member.Partitions) == 0 {
-			idle++
-		}
-	}
-
-	wasWaitedFor := func(l *loss) bool { return l.wait.listedFor >= timeline.MinStallTimeout }
-	hasIdleMembers := idle > 1 && idle < len(settled.Members) // without any partitions, the assignment may be hidden
-
-	return hasIdleMembers || slices.ContainsFunc(s.losses, wasWaitedFor)
-}
-
-// listAdditions returns the recent moments at which the number of members on one host rose. before is the host's normal
-// number of members, which is the highest that it had kept for minutes until then. It is 0 if the host was only
-// starting up.
-func (s *groupHistory) listAdditions(host string) (growth pattern, before int) {
-	growth.kind = diagnose.PatternGrowth
-	size := 0
-	var sizeSince time.Time
-	isOnHost := func(member diagnose.RecordMember) bool { return member.Host == host }
-
-	for i, listed := range s.listings {
-		previous := size
-		if size = countByHost(listed.Members)[host]; size == previous {
-			continue
-		}
-
-		isFirst := len(growth.moments) == 0
-		if isFirst && listed.From.Sub(sizeSince) >= timeline.MinStallTimeout {
-			before = max(before, previous)
-		}
-		sizeSince = listed.From
-
-		isRecent := before > 0 && s.facts.At().Sub(listed.From) <= repeatedWithin
-		isApart := isFirst || listed.From.Sub(growth.last()) >= betweenAdditions
-
-		if size > previous && s.hasJoinFrom(host, i) && isRecent && isApart {
-			growth.moments = append(growth.moments, listed.From)
-			growth.member = listed.Members[slices.IndexFunc(listed.Members, isOnHost)]
-		}
-	}
-
-	return growth, before
-}
-
-func countByHost(members []diagnose.RecordMember) map[string]int {
-	counts := map[string]int{}
-	for _, member := range members {
-		counts[member.Host]++
-	}
-
-	return counts
 }
