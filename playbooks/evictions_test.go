@@ -165,6 +165,17 @@ func TestALongerSessionTakesTheOtherTimeoutsAlong(t *testing.T) {
 	}
 }
 
+// With a longer session alone, the followers give up their SyncGroup after 30 s, and the group rebalances for good.
+func TestJavasFollowersGetToWaitForASlowLeader(t *testing.T) {
+	d := withFacts(withLibrary(livedThroughPause(), diagnose.LibraryJava), secondsFact("longest_silence_seconds", 60))
+	d.Findings[0].Class = diagnose.SickLeader
+
+	const want = "session.timeout.ms=90000\nrequest.timeout.ms=90000"
+	if got := requireStep(t, d, "outlast-the-stall").View.Command; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestALongerSessionIsSafeForAnUnknownLibrary(t *testing.T) {
 	d := withFacts(livedThroughPause(), secondsFact("longest_silence_seconds", 60), secondsFact("poll_limit_seconds", 60))
 	step := requireStep(t, d, "longer-session")

@@ -53,7 +53,13 @@ steps:
       and the brokers' `group.max.session.timeout.ms`. Each rebalance still waits for the stall. If the leader stalls for
       over 30 s, raise the other members' request timeouts too.
     libraries:
-      - for: [kafkajs] # its followers wait for a SyncGroup only for the request timeout
+      # The followers of these clients wait for their SyncGroup only for the request timeout, and then begin another rebalance.
+      - for: [java]
+        diff: |-
+          - session.timeout.ms={session_now_ms}
+          + session.timeout.ms={session_needed_ms}
+          + request.timeout.ms={session_needed_ms}  # keep a longer one; the default is 30000
+      - for: [kafkajs]
         diff: |-
           - session.timeout.ms={session_now_ms}
           + session.timeout.ms={session_needed_ms}
