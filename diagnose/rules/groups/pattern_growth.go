@@ -15,6 +15,12 @@ const (
 	// threads of one process join closer together.
 	minAdditions     = 3
 	betweenAdditions = 20 * time.Second
+
+	// minSurplus is how many more members than usual such a host must have.
+	minSurplus = 2
+	// lastingMembership is how long an added member must stay after a rebalance. A killed process, and a JoinGroup that
+	// its client gave up, stay listed for a session timeout.
+	lastingMembership = defaultSession + exactWithin
 )
 
 // wasAddedByGrowingHost reports whether the member ran on the host that keeps adding members. After that growth has
@@ -105,16 +111,12 @@ func (s *groupHistory) listNewClientJoins(host string, since time.Time) (joins [
 	return joins
 }
 
-// findLastingGrowth looks for a host whose added members stay in the group after a rebalance, as librdkafka's do. The
-// growth has ended once the host has fewer members than at its peak.
+// findLastingGrowth looks for a host whose added members stay in the group after a rebalance, as librdkafka's do. It
+// examines the latest settled member list, and the largest one, which still shows the growth after a restart.
 func (s *groupHistory) findLastingGrowth() pattern {
-	// A killed process, and a JoinGroup that its client gave up, stay listed for a session timeout. So only members
-	// count that stayed for longer.
-	const lasts = defaultSession + exactWithin
-
 	latest, largest := -1, -1
 	for i, listed := range s.listings {
-		if !listed.IsSettled() || s.facts.At().Sub(listed.From) <= lasts {
+		if !listed.IsSettled() || s.facts.At().Sub(listed.From) <= lastingMembership {
 			continue
 		}
 
@@ -128,33 +130,26 @@ func (s *groupHistory) findLastingGrowth() pattern {
 		return pattern{}
 	}
 
-	present := s.listings[len(s.listings)-1]
-	if growth := s.findGrowingHost(s.listings[latest], present); growth.kind != "" {
+	if growth := s.findGrowingHost(s.listings[latest]); growth.kind != "" {
 		return growth
 	}
 
-	peak := s.listings[largest]
-	ended := s.findGrowingHost(peak, s.listings[s.findListingAt(peak.From.Add(lasts))])
-	if host := ended.member.Host; countByHost(present.Members)[host] >= countByHost(peak.Members)[host] {
-		return pattern{}
-	}
-
-	ended.hasEnded = true
-
-	return ended
+	return s.findGrowingHost(s.listings[largest])
 }
 
-// findGrowingHost looks for a host that has added members one after another, which are in both a settled member list
-// and a later one. Pods behind one address that are scaled out look similar. So several members must be without a
-// partition, or a rebalance must have waited for minutes, neither of which a scale-out causes.
-func (s *groupHistory) findGrowingHost(settled, later listing) pattern {
+// findGrowingHost looks for a host that has added members one after another, which are in a settled member list and
+// stayed on. Pods behind one address that are scaled out look similar. So several members must be without a partition,
+// or a rebalance must have waited for minutes, neither of which a scale-out causes.
+func (s *groupHistory) findGrowingHost(settled listing) pattern {
 	if !s.suffersFromMembers(settled) {
 		return pattern{}
 	}
 
+	later := s.listings[s.findListingAt(settled.From.Add(lastingMembership))]
 	lasting := countByHost(slices.DeleteFunc(slices.Clone(settled.Members), func(member diagnose.RecordMember) bool {
 		return !later.Has(member.ID)
 	}))
+	present := countByHost(s.listings[len(s.listings)-1].Members)
 
 	for _, host := range slices.Sorted(maps.Keys(lasting)) {
 		if lasting[host] < minAdditions {
@@ -162,7 +157,9 @@ func (s *groupHistory) findGrowingHost(settled, later listing) pattern {
 		}
 
 		growth, before := s.listAdditions(host)
-		if len(growth.moments) >= minAdditions && lasting[host] >= before+2 {
+		if len(growth.moments) >= minAdditions && lasting[host] >= before+minSurplus {
+			growth.hasEnded = present[host] < before+minSurplus
+
 			return growth
 		}
 	}
