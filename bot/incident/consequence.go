@@ -115,6 +115,8 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 		return isOfGroup(cause)
 	case s.Lead.isOtherGroupThan(cause):
 		return false
+	case eviction.ReadPattern(finding) == diagnose.PatternGrowth && isOfGroup(cause):
+		return false // a process abandons its consumers, which is why they stalled or were evicted
 	case wasHarmless && cause.Class.Is(diagnose.TellsLosses):
 		return false // a loss that did no harm doesn't explain later harm
 	case s.isAboutEarlierLosses(finding, standing), isNextStall(cause, finding, standing):

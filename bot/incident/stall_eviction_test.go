@@ -188,3 +188,25 @@ func TestAnEvictionWithoutATriggerReplacesItsSlowBatch(t *testing.T) {
 	w.checkWith(hung)
 	w.wantEviction(diagnose.Undecided)
 }
+
+// A process keeps abandoning consumers. The rebalance that waited for the first has just ended, so the group reads for now.
+func TestALeakReplacesTheStallOrEvictionThatItCaused(t *testing.T) {
+	for _, shown := range []diagnose.Class{diagnose.SlowBatch, diagnose.PollInterval} {
+		t.Run(string(shown), func(t *testing.T) {
+			leak := readRecording(t, "abandoned-between-stalls")
+			w := newWorld(t, KindLag)
+			w.now = leak.At.Add(-3 * m)
+
+			w.set(leak.Target.Group, shown, diagnose.SignStalled)
+			w.step(delivery(w.notice(leak.Target.Group)))
+			w.pass(2 * m)
+
+			w.checkWith(leak)
+			w.checkWith(leak)
+
+			if got := w.s.cause(); got.Class != diagnose.RebalanceStorm {
+				t.Errorf("the card names %s", got.Class)
+			}
+		})
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -63,23 +64,11 @@ func (s *groupHistory) buildPatternOutcome(rebalances storm, churn diagnose.Sign
 	return outcome
 }
 
-// readPattern returns what keeps happening to a group's members according to a finding about frequent rebalances: for
-// example, consumers keep restarting, or an autoscaler keeps adding and removing them. It returns "" if the finding
-// blames something other than members, such as a change of topics.
-func readPattern(finding diagnose.Finding) diagnose.ChurnPattern {
-	changed, _ := finding.Fact("changed")
-	if _, isPattern := patternWords[diagnose.ChurnPattern(changed.Text)]; !isPattern {
-		return ""
-	}
-
-	return diagnose.ChurnPattern(changed.Text)
-}
-
 // stormCovers reports whether a finding about frequent rebalances (cause) explains another finding (effect), which it
 // does if both are about the same group. The exception is a consumer that seems stuck in a slow batch. Rebalances
 // explain that only if a process keeps creating consumers and abandons the old ones, which then never poll.
 func stormCovers(_ *facts.Facts, cause, effect diagnose.Finding) bool {
-	mayExplain := effect.Class != diagnose.SlowBatch || readPattern(cause) == diagnose.PatternGrowth
+	mayExplain := effect.Class != diagnose.SlowBatch || eviction.ReadPattern(cause) == diagnose.PatternGrowth
 
 	return cause.Subject == effect.Subject && mayExplain
 }

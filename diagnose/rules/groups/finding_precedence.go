@@ -3,6 +3,7 @@ package groups
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
@@ -17,7 +18,7 @@ func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 			rule.Absorbs = facts.AbsorbOwn
 		case diagnose.RebalanceStorm:
 			rule.Absorbs = func(cause diagnose.Finding, symptom facts.Symptom) bool {
-				return readPattern(cause) != "" && facts.AbsorbOwn(cause, symptom)
+				return eviction.ReadPattern(cause) != "" && facts.AbsorbOwn(cause, symptom)
 			}
 		case diagnose.CoordinatorTrouble:
 			rule.Absorbs = func(cause diagnose.Finding, symptom facts.Symptom) bool { return cause.Subject == symptom.Under }

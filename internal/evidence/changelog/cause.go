@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
@@ -27,13 +28,13 @@ var outsideCauses = map[diagnose.Class][]diagnose.Aspect{
 func canCause(change diagnose.Change, finding diagnose.Finding) bool {
 	isFullCache := finding.Class.Is(diagnose.FullCache)
 	aspects, hasFewCauses := outsideCauses[finding.Class]
-	changed, _ := finding.Fact("changed")
+	isAutoscaled := eviction.ReadPattern(finding) == diagnose.PatternSwings
 
 	switch {
 	case hasFewCauses && change.Of.Kind != diagnose.EntityGroup && !slices.Contains(aspects, change.Aspect):
 		return false
 
-	case changed.Text == string(diagnose.PatternSwings) && (change.Kind == diagnose.ChangeMembers || isNewcomers(change)):
+	case isAutoscaled && (change.Kind == diagnose.ChangeMembers || isNewcomers(change)):
 		// The pods that an autoscaler adds are the trouble itself, and no release to roll back.
 		return false
 

@@ -22,6 +22,20 @@ func IsOver(finding diagnose.Finding) bool {
 	return isLasting && finding.Family == diagnose.FamilyEvictionTrigger
 }
 
+// ReadPattern returns what keeps happening to a group's members according to a finding about frequent rebalances: for
+// example, consumers keep restarting, or an autoscaler keeps adding and removing them. It returns "" if the finding
+// blames something other than members, such as a change of topics.
+func ReadPattern(finding diagnose.Finding) diagnose.ChurnPattern {
+	changed, _ := finding.Fact("changed")
+
+	switch pattern := diagnose.ChurnPattern(changed.Text); pattern {
+	case diagnose.PatternRestarts, diagnose.PatternSwings, diagnose.PatternGrowth:
+		return pattern
+	default:
+		return ""
+	}
+}
+
 // IsUnexplained reports whether a finding is about a lost member that did harm, and names no trigger.
 func IsUnexplained(finding diagnose.Finding) bool {
 	isUndecidedLoss := finding.Class == diagnose.Undecided && !finding.Dropout().At.IsZero()
