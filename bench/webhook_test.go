@@ -228,7 +228,7 @@ func measureRoots(b *testing.B, bin string, cluster lab.Info, t *table) {
 // namesClass looks for the class's code in the card's footer. Headlines get reworded;
 // codes don't.
 func namesClass(root *slackdouble.Message, c diagnose.Class) bool {
-	return strings.Contains(root.Terminal(), say.Cause(c)+" · ")
+	return strings.Contains(root.Terminal(), "playbook: "+say.Cause(c))
 }
 
 // middle is the median and the worst as text, for a handful of values.
