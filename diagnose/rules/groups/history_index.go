@@ -51,7 +51,8 @@ type groupCache struct {
 	kind     lazy[readers.Kind]
 	outages  lazy[[]diagnose.GroupOutage]
 
-	answerTimes lazy[[]time.Time]
+	answerTimes    lazy[[]time.Time]
+	clientArrivals lazy[map[string][]time.Time]
 
 	// These four maps are keyed by the index of a listing.
 	members, newcomers lazyMap[int, map[clientKey][]string]

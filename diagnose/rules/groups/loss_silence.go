@@ -177,7 +177,8 @@ func (l *loss) narrowDropTime() {
 	l.droppedBy = moment.Earlier(l.droppedBy, recorded)
 	l.silence.rejoinTime = l.estimateRejoinTime(recorded)
 
-	// If a snapshot lacked the member even earlier, the others took longer than estimated, as pods do that are shutting down.
+	// If a snapshot already lacked the member before the earliest estimated time, the estimate is wrong and is ignored. For
+	// example, the remaining pods are shutting down too, and so rejoin late.
 	earliest := recorded.Add(-l.silence.rejoinTime)
 	if l.silence.rejoinTime >= 0 && !earliest.After(l.droppedBy) {
 		l.droppedAfter = moment.Later(l.droppedAfter, earliest)

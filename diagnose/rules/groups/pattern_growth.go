@@ -46,11 +46,11 @@ func (s *groupHistory) findGrowth() pattern {
 }
 
 // findGrowthWhileAwaited looks for further clients that joined from the lost member's host while a rebalance waited for
-// that member. The member's heartbeats went on meanwhile, so they weren't restarts of its process.
+// that member. The member's heartbeats went on meanwhile, so the new clients weren't restarts of the member's process.
 //
 // A leak of Java consumers looks like that: consumer-orders-1 is abandoned and holds up the rebalance, while
-// consumer-orders-2 to -6 join. Those send their SyncGroup only in poll(), so the abandoned ones among them are evicted
-// right after the rebalance, and the group never settles with them.
+// consumer-orders-2 to -6 join. A Java consumer sends its SyncGroup only in poll(), so the abandoned newcomers are
+// evicted one session timeout after the rebalance, and the group never settles with them.
 func (l *loss) findGrowthWhileAwaited() pattern {
 	waitBegan, wasAwaited := l.findStartOfLongWait()
 	if !wasAwaited {
@@ -70,7 +70,8 @@ func (l *loss) findGrowthWhileAwaited() pattern {
 }
 
 // findStartOfLongWait returns when the rebalance began that waited for this member for minutes, until the member was
-// dropped. No rebalance waits for a member that first joined in it.
+// dropped. A member that first joined during that rebalance can't have held it up. Unlike l.wait, this also finds the
+// wait if the first snapshot without the member shows CompletingRebalance.
 func (l *loss) findStartOfLongWait() (_ time.Time, found bool) {
 	listings := l.history.listings
 
@@ -91,24 +92,32 @@ func (l *loss) findStartOfLongWait() (_ time.Time, found bool) {
 // listNewClientJoins returns when members with a new client id joined from a host, since a given time. A client that
 // gives up its JoinGroup and sends another keeps its client id, and so doesn't count.
 func (s *groupHistory) listNewClientJoins(host string, since time.Time) (joins []time.Time) {
-	known := map[string]bool{}
-
-	for _, listed := range s.listings {
-		for _, member := range listed.Members {
-			if member.Host != host || known[member.ClientID] {
-				continue
-			}
-
-			known[member.ClientID] = true
-
-			isApart := len(joins) == 0 || listed.From.Sub(joins[len(joins)-1]) >= betweenAdditions
-			if isApart && !listed.From.Before(since) {
-				joins = append(joins, listed.From)
-			}
+	for _, at := range s.cache.clientArrivals.get(s.indexClientArrivals)[host] {
+		isApart := len(joins) == 0 || at.Sub(joins[len(joins)-1]) >= betweenAdditions
+		if isApart && !at.Before(since) {
+			joins = append(joins, at)
 		}
 	}
 
 	return joins
+}
+
+// indexClientArrivals returns, for each host, when each of its client ids was first listed in the group, oldest first.
+func (s *groupHistory) indexClientArrivals() map[string][]time.Time {
+	arrivals := map[string][]time.Time{}
+	known := map[clientKey]bool{}
+
+	for _, listed := range s.listings {
+		for _, member := range listed.Members {
+			client := clientKey{clientID: member.ClientID, host: member.Host}
+			if !known[client] {
+				known[client] = true
+				arrivals[member.Host] = append(arrivals[member.Host], listed.From)
+			}
+		}
+	}
+
+	return arrivals
 }
 
 // findLastingGrowth looks for a host whose added members stay in the group after a rebalance, as librdkafka's do. It
