@@ -100,10 +100,12 @@ var deathWords = []string{
 
 var deathForms = regexp.MustCompile(`(?:^|[\dZ|\]] )panic: |exited with (?:code|status) [1-9]`)
 
-// saramaSession is the only place in which Sarama logs its member id.
-const saramaSession = "consumergroup/session/"
-
-var saramaMember = forms(saramaSession, saramaSession+`(\S+)/\d+ `)
+// ownMemberForms find a client's member id in routine lines that are no findings. The id tells the log of one replica
+// from that of another.
+var ownMemberForms = forms(
+	"consumergroup/session/", `consumergroup/session/(\S+)/\d+ `, // Sarama
+	"member_id", `\bjoined\b.*\bmember_id[=:] ?"?([^\s",;]+)`, // franz-go and kafka-python
+)
 
 // listOutlineWords returns the words that let the outline's lines through the matcher.
 func listOutlineWords() []string {
@@ -199,11 +201,8 @@ func (r *Reader) outlineLine(raw []byte) {
 		r.outlineTraceback(raw)
 	}
 
-	if hasText(raw, saramaSession) {
-		rec := r.peekRecord(raw)
-		entry := r.describeEntry(diagnose.LogOwnMemberID, rec)
-		entry.Member = first(saramaMember, rec.text)
-		r.outline.add(entry)
+	if slices.ContainsFunc(ownMemberForms, func(f form) bool { return hasText(raw, f.word) }) {
+		r.outlineMemberID(r.peekRecord(raw))
 	}
 
 	second, isStamped := readSecondOfDay(raw)
@@ -217,6 +216,17 @@ func (r *Reader) outlineLine(raw []byte) {
 	}
 
 	covered.noteStamp(second)
+}
+
+func (r *Reader) outlineMemberID(rec record) {
+	memberID := first(ownMemberForms, rec.text)
+	if memberID == "" {
+		return
+	}
+
+	entry := r.describeEntry(diagnose.LogOwnMemberID, rec)
+	entry.Member = memberID
+	r.outline.add(entry)
 }
 
 // outlineFinding takes in a known line, and keeps the silence that ended just before it.

@@ -73,3 +73,29 @@ func TestALiveLibrdkafkaConsumerIsNotCalledRestarted(t *testing.T) {
 		}
 	}
 }
+
+// In both recordings, the coordinator evicts one replica twice, and two others with the same client id stop cleanly.
+func TestAFranzGoLogSaysNothingOfItsReplicas(t *testing.T) {
+	for pair, evictedHost := range map[string]string{
+		"franz-go-follower-stalls/": "127.1.47.2",
+		"franz-go-late-in-handler/": "127.1.39.2",
+	} {
+		evidence := evidencetest.ReadPacked(t, matrixPlay+pair+"full.json.gz")
+		stopped := 0
+
+		for _, l := range lossesOf(givenlogtest.Attach(t, evidence, matrixPlay+pair+"client.log.gz")) {
+			if l.history.group.ID != evidence.Target.Group || diagnose.MemberAddress(l.member.Host) == evictedHost {
+				continue
+			}
+
+			stopped++
+			if !l.decision.is(diagnose.RollingDeploy) {
+				t.Errorf("%s: the clean stop on %s is taken for %s", pair, l.member.Host, l.decision.class())
+			}
+		}
+
+		if stopped != 2 {
+			t.Errorf("%s: %d replicas stopped, want 2", pair, stopped)
+		}
+	}
+}
