@@ -39,10 +39,6 @@ var knownToMislead = map[string][]string{
 		"seed-1/java-late-in-callback/full+log without names in the log",
 		"seed-2/java-848-late-in-callback/full+log without the offsets topic",
 	},
-	"The log's repeated rejections name no member, so they also count for two others that closed meanwhile.": {
-		"seed-1/franz-go-late-in-handler/full+log without the offsets topic",
-		"seed-2/franz-go-late-in-handler/full+log without the offsets topic",
-	},
 	"A frozen coordinator keeps members past their session, as heartbeats would.": {
 		"coordinator-trouble/frozen-one-group-4.4.0 without Prometheus",
 		"coordinator-trouble/near-one-group-4.4.0 without Prometheus",
