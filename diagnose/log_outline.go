@@ -6,7 +6,7 @@ const (
 	LogConsumerSettings LogKind = "consumer-settings"
 	// LogConsumerEnded is an error or exit that ended a consumer. Fatal says that its whole process died.
 	LogConsumerEnded LogKind = "consumer-ended"
-	// LogOwnMemberID is a member id that a client has had, from a line that says nothing else.
+	// LogOwnMemberID is a member id that a consumer logged for itself, for example when the consumer joined its group.
 	LogOwnMemberID LogKind = "own-member-id"
 	// LogSilence is a time without any line, in a log that was written steadily until then.
 	LogSilence LogKind = "log-silence"

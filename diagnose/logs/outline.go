@@ -100,8 +100,8 @@ var deathWords = []string{
 
 var deathForms = regexp.MustCompile(`(?:^|[\dZ|\]] )panic: |exited with (?:code|status) [1-9]`)
 
-// ownMemberForms find a client's member id in routine lines that are no findings. The id tells the log of one replica
-// from that of another.
+// ownMemberForms find the member id that a consumer logs for itself, as in "joined; group: mail, member_id: kgo-1f".
+// The pods of one application often share a client id, and then the member id shows which consumer wrote the log.
 var ownMemberForms = forms(
 	"consumergroup/session/", `consumergroup/session/(\S+)/\d+ `, // Sarama
 	"member_id", `\bjoined\b.*\bmember_id[=:] ?"?([^\s",;]+)`, // franz-go and kafka-python

@@ -70,8 +70,8 @@ func (l *loss) findGrowthWhileAwaited() pattern {
 }
 
 // findStartOfLongWait returns when the rebalance began that waited for this member for minutes, until the member was
-// dropped. A member that first joined during that rebalance can't have held it up. Unlike l.wait, this also finds the
-// wait if the first snapshot without the member shows CompletingRebalance.
+// dropped. A member that first joined during that rebalance can't have held it up. Unlike l.wait, this function also
+// finds the wait if the first snapshot without the member shows CompletingRebalance.
 func (l *loss) findStartOfLongWait() (_ time.Time, found bool) {
 	listings := l.history.listings
 
@@ -103,6 +103,7 @@ func (s *groupHistory) listNewClientJoins(host string, since time.Time) (joins [
 }
 
 // indexClientArrivals returns, for each host, when each of its client ids was first listed in the group, oldest first.
+// The key isn't keyOfClientOnHost, because that would tell static members apart by instance id.
 func (s *groupHistory) indexClientArrivals() map[string][]time.Time {
 	arrivals := map[string][]time.Time{}
 	known := map[clientKey]bool{}
