@@ -121,6 +121,8 @@ type LogFinding struct {
 	OriginIsPod bool `json:"origin_is_pod,omitempty"`
 	// Topic is the topic or partition that an error's first line names.
 	Topic string `json:"topic,omitempty"`
+	// Records are the records that an error's lines name, in the order in which they first came.
+	Records []LogRecord `json:"records,omitempty"`
 	// Node is the broker that the line is about. For librdkafka's LogSessionTimedOut it is the coordinator that
 	// didn't answer, and nil if the client had none.
 	Node *int32 `json:"node,omitempty"`
@@ -158,6 +160,15 @@ type LogFinding struct {
 func (f LogFinding) MayBeWithin(from, to time.Time) bool {
 	off := time.Duration(f.UncertainHours) * time.Hour
 	return f.First.IsZero() || (!f.Last.Add(off).Before(from) && !f.First.Add(-off).After(to))
+}
+
+// LogRecord is a record that log lines name by its place.
+type LogRecord struct {
+	// Partition is written like "orders-3".
+	Partition string `json:"partition"`
+	Offset    int64  `json:"offset"`
+	// Count is how many of the finding's lines name this very record.
+	Count int `json:"count"`
 }
 
 // LogRequest is a request of Kafka's protocol, by its name there.

@@ -89,6 +89,13 @@ func forms(in ...string) []form {
 	return out
 }
 
+func (f form) findAll(text string, most int) [][]string {
+	if !strings.Contains(text, f.word) {
+		return nil
+	}
+	return f.re.FindAllStringSubmatch(text, most)
+}
+
 func first(all []form, text string) string {
 	for _, f := range all {
 		if !strings.Contains(text, f.word) {

@@ -138,6 +138,7 @@ func (t *tally) count(line diagnose.LogFinding) *diagnose.LogFinding {
 	}
 
 	t.Count = before.Count + 1
+	t.Records = addRecords(before.Records, line.Records)
 	t.Fatal = before.Fatal || line.Fatal
 	t.Low = min(before.Low, line.Low)
 	t.High = max(before.High, line.High)

@@ -207,6 +207,10 @@ func (r *Reader) keep(c *candidate, root string) {
 		f.Detail = messageOf(c.text, c.end)
 	}
 
+	if quoted {
+		f.Records = findRecords(c.text, root)
+	}
+
 	if c.pattern != nil {
 		r.found++
 		r.groups.count(f.Group)
