@@ -88,7 +88,7 @@ func isScalar(b []byte) bool {
 // Decode reads evidence of this or an earlier schema. Unknown keys are
 // ignored, so that a file with an added key still loads; a newer schema is
 // refused, since its meaning is not known here. Errors say which line and
-// field is wrong.
+// field is wrong. Stored evidence goes through evidencefile.Decode, which also upgrades its log findings.
 func Decode(b []byte) (Evidence, error) {
 	if len(b) > MaxEncodedBytes {
 		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEncodedBytes)

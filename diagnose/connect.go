@@ -60,9 +60,10 @@ type FailedConnector struct {
 	// Task is the first failed task. Without FailedTasks, what follows is about the connector itself.
 	Task   int    `json:"task"`
 	Worker string `json:"worker,omitempty"`
-	// Exception and Message are the trace's root cause, cut and without secrets.
+	// Exception is the class of the trace's root cause. Pattern is the fixed part of a known error in the trace, such
+	// as "Connection refused". The trace's own words aren't kept, since they may quote a record or a password.
 	Exception string `json:"exception,omitempty"`
-	Message   string `json:"message,omitempty"`
+	Pattern   string `json:"pattern,omitempty"`
 	// InConverter says that a converter or a transform failed, which errors.tolerance covers.
 	InConverter bool `json:"in_converter,omitempty"`
 }

@@ -16,6 +16,12 @@ const (
 	UnknownMemberID          ErrorName = "UNKNOWN_MEMBER_ID"
 )
 
+// The other errors with which a coordinator rejects a member. Only log lines have them.
+const (
+	IllegalGeneration ErrorName = "ILLEGAL_GENERATION"
+	FencedMemberEpoch ErrorName = "FENCED_MEMBER_EPOCH"
+)
+
 // IsAboutFetchSessions reports whether a broker's fetch session cache answers with this error.
 func (n ErrorName) IsAboutFetchSessions() bool {
 	return n == FetchSessionIDNotFound || n == InvalidFetchSessionEpoch

@@ -85,7 +85,10 @@ func (g LogGaps) String() string {
 	return strings.Join(out, ", ")
 }
 
-// LogFinding is one kind of line about one subject.
+// LogSubject is the subject of a finding about a log's errors, which may be of any client or broker.
+const LogSubject = "log"
+
+// LogFinding is one kind of line about one subject. It holds what was recognised, and none of the line's own words.
 type LogFinding struct {
 	Kind LogKind `json:"kind"`
 	// Cause names the error more exactly than Kind does, such as "certificate-expired".
@@ -131,8 +134,20 @@ type LogFinding struct {
 	// HeldBackBy is the earlier request on the same connection by which librdkafka says that Request was "possibly
 	// held back". It shows the order of the queue, and not why the broker didn't answer.
 	HeldBackBy LogRequest `json:"held_back_by,omitempty"`
-	// Detail is the reason or error in the line, bounded.
-	Detail string `json:"detail,omitempty"`
+	// Pattern is the fixed part of the known line, by which the line can be searched for.
+	Pattern string `json:"pattern,omitempty"`
+	// Exception is the class of the deepest exception, without its package.
+	Exception string `json:"exception,omitempty"`
+	// ErrorName is the protocol's error with which a member was rejected, where the line tells.
+	ErrorName ErrorName `json:"error_name,omitempty"`
+	Reason    LogReason `json:"reason,omitempty"`
+	// Setting is the one that an error finds fault with, and Version that of a LogSoftwareVersion.
+	Setting string `json:"setting,omitempty"`
+	Version string `json:"version,omitempty"`
+	// Wording numbers the messages of a log's errors from 1. Those that differ only in their digits have one number.
+	Wording int `json:"wording,omitempty"`
+	// Marks are those of the earliest line.
+	Marks LogMarks `json:"marks,omitzero"`
 	// Low and High bound the number in the lines: milliseconds for timeouts, the
 	// session epoch for fetch sessions, the value for metrics.
 	Low  int64 `json:"low,omitempty"`
@@ -142,18 +157,19 @@ type LogFinding struct {
 	Max int64 `json:"max,omitempty"`
 	// Settings are those of a LogConsumerSettings.
 	Settings *LogSettings `json:"settings,omitempty"`
-	// Line is the number of the earliest line, from 1; Source its file and line in
-	// the program that wrote it, or of an error the frame that threw it, where the log says so.
-	Line   int64  `json:"line,omitempty"`
+	// Line is the number of the earliest line, from 1, counted through all inputs. Place says where a person finds it.
+	Line  int64    `json:"line,omitempty"`
+	Place LogPlace `json:"place,omitzero"`
+	// Source is the function or file that threw an error.
 	Source string `json:"source,omitempty"`
 	// LastLine is the highest line number, where there are several lines. It orders lines whose stamps can't.
 	LastLine int64 `json:"last_line,omitempty"`
-	// Sample is the earliest line, cut, without control characters or secrets.
-	Sample string `json:"sample,omitempty"`
 	// GivenAt is when somebody gave the lines as evidence about the group; zero for other lines.
 	GivenAt time.Time `json:"given_at,omitzero"`
 	// UncertainHours is how far the stamps of given lines may be off, as they name no zone or no day.
 	UncertainHours int `json:"uncertain_hours,omitempty"`
+
+	stored StoredLogLine
 }
 
 // MayBeWithin reports whether the lines can have been written in a span. A missing time or zone is no proof against it.
@@ -286,7 +302,7 @@ const (
 	LogOldProtocol    LogKind = "group-protocol-unsupported"
 	LogNoAssignor     LogKind = "assignor-unsupported"
 	LogFlushTimeout   LogKind = "flush-timeout"  // Connect
-	LogEnded          LogKind = "ended-by-error" // a thread, task or container; what it ended by is its Detail
+	LogEnded          LogKind = "ended-by-error" // a thread, task or container; what it ended by is its Exception
 	LogRecordFailed   LogKind = "record-failed"  // in the application's own code
 	LogStateRebuilt   LogKind = "state-rebuilt"  // Kafka Streams
 	LogStateLocked    LogKind = "state-locked"   // Kafka Streams
@@ -300,7 +316,7 @@ const (
 	LogOtherError     LogKind = "other-error"
 )
 
-// Trouble says that a kind is one of them. Its Detail is what the line says.
+// Trouble says that a kind is one of them.
 func (k LogKind) Trouble() bool {
 	switch k {
 	case LogNoConnection, LogWrongAddress, LogNoAnswer, LogReadTimeout, LogNoCoordinator, LogNoLeader, LogFewReplicas, LogTLSFailed, LogNotLoggedIn, LogNotAllowed,
@@ -322,8 +338,8 @@ func compareLogFindings(a, b LogFinding) int {
 	return cmp.Or(
 		a.First.Compare(b.First), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Kind, b.Kind),
 		cmp.Compare(a.By, b.By), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Member, b.Member),
-		cmp.Compare(a.Client, b.Client), cmp.Compare(a.Instance, b.Instance), cmp.Compare(a.Detail, b.Detail),
-		cmp.Compare(a.Sample, b.Sample), a.Last.Compare(b.Last), cmp.Compare(a.Count, b.Count), cmp.Compare(a.Cause, b.Cause),
+		cmp.Compare(a.Client, b.Client), cmp.Compare(a.Instance, b.Instance), cmp.Compare(a.Reason, b.Reason),
+		cmp.Compare(a.Wording, b.Wording), a.Last.Compare(b.Last), cmp.Compare(a.Count, b.Count), cmp.Compare(a.Cause, b.Cause),
 		cmp.Compare(a.Origin, b.Origin),
 	)
 }
@@ -343,10 +359,8 @@ func (t LogText) validate(bad func(string, ...any)) {
 		bad("field logs.outline: %d entries are more than %d", len(t.Outline), maxLogFindings)
 	}
 
-	if i := slices.IndexFunc(t.Findings, func(f LogFinding) bool {
-		return f.Kind == "" || f.Count < 1 || strings.ContainsAny(f.Sample, "\x1b\r\n")
-	}); i >= 0 {
-		bad("field logs.findings[%d]: a finding has a kind, a count above 0 and a sample of one plain line", i)
+	if i := slices.IndexFunc(t.Findings, func(f LogFinding) bool { return f.Kind == "" || f.Count < 1 }); i >= 0 {
+		bad("field logs.findings[%d]: a finding has a kind and a count above 0", i)
 	}
 }
 

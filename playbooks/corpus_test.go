@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
@@ -100,7 +101,7 @@ func readEvidence(file string) (diagnose.Evidence, error) {
 	if err != nil {
 		return diagnose.Evidence{}, err
 	}
-	return diagnose.Decode(data)
+	return evidencefile.Decode(data)
 }
 
 // unfilled is a value that was not filled in; PromQL's braces hold matchers.

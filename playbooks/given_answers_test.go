@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
 )
 
@@ -28,7 +29,7 @@ func replayWithPast(t *testing.T, c recordedEviction, makePast func(diagnose.Ear
 	if err != nil {
 		t.Fatal(err)
 	}
-	if evidence, err = diagnose.Decode(file); err != nil {
+	if evidence, err = evidencefile.Decode(file); err != nil {
 		t.Fatal(err)
 	}
 

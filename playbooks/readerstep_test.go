@@ -29,7 +29,7 @@ func readEvidenceFile(t *testing.T, path string) diagnose.Evidence {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := diagnose.Decode(data)
+	e, err := evidencefile.Decode(data)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // hiddenDelays are the suffixes that Spring gives to retry topics with a fixed delay or an index, and one of two days.
@@ -18,7 +19,7 @@ func replaceInEvidence(t *testing.T, e diagnose.Evidence, old, name string) diag
 	t.Helper()
 	data, err := diagnose.Encode(e)
 	if err == nil {
-		e, err = diagnose.Decode(bytes.ReplaceAll(data, []byte(old), []byte(name)))
+		e, err = evidencefile.Decode(bytes.ReplaceAll(data, []byte(old), []byte(name)))
 	}
 	if err != nil {
 		t.Fatal(err)

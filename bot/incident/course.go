@@ -406,7 +406,6 @@ func (s *Standing) holdUrgency(before Standing) {
 		s.Cause = before.Cause
 		s.Headline = before.Headline
 		s.Urgency = before.Urgency
-		s.FromLogs = before.FromLogs
 
 		hasJustResumed := course.Resumed.Equal(s.At) && !s.Traits.Partial
 		if hasJustResumed || before.Urgency == diagnose.NothingToDo {

@@ -5,7 +5,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
-// maskPeoplesText masks secrets in the notes, corrections, plans and logs of a stored incident. Earlier releases stored
+// maskPeoplesText masks secrets in the notes, corrections and plans of a stored incident. Earlier releases stored
 // that text as it was typed, or masked fewer secrets.
 func (s *State) maskPeoplesText() {
 	for i, note := range s.Notes {
@@ -23,13 +23,6 @@ func (s *State) maskPeoplesText() {
 	for _, plan := range []*ledger.Plan{s.Plan, s.Overrun} {
 		if plan != nil {
 			plan.Words = secret.Mask(plan.Words)
-		}
-	}
-
-	for _, log := range s.Logs {
-		for i, line := range log.Lines {
-			log.Lines[i].Sample = secret.Mask(line.Sample)
-			log.Lines[i].Detail = secret.Mask(line.Detail)
 		}
 	}
 }

@@ -35,7 +35,7 @@ type Standing struct {
 	Cause    string           `json:"cause,omitempty"`
 	Headline string           `json:"headline,omitempty"`
 	Urgency  diagnose.Urgency `json:"urgency,omitempty"`
-	// FromLogs says that the leading finding rests on log text alone, which Headline may quote.
+	// FromLogs is set only in what an earlier release stored, and says that Headline may quote a log.
 	FromLogs bool `json:"from_logs,omitempty"`
 	// Sign is the worst present symptom in the subject's health, such as a stall or growing lag. Lost members don't
 	// count here, because a loss is in the past.
@@ -107,7 +107,6 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 		Cause:    finding.Subject,
 		Headline: finding.Headline,
 		Urgency:  finding.Urgency,
-		FromLogs: finding.Basis == diagnose.BasisLogs,
 		After:    changelog.DigestLastChange(d),
 		Traits:   t,
 	}

@@ -15,6 +15,7 @@ func (s *State) UnmarshalJSON(data []byte) error {
 	s.upgrade()
 	s.recallFlaps()
 	s.maskPeoplesText()
+	s.dropQuotes()
 	return err
 }
 

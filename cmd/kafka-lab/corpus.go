@@ -208,7 +208,7 @@ func packed(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := diagnose.Decode(raw); err != nil {
+	if _, err := evidencefile.Decode(raw); err != nil {
 		return nil, err
 	}
 	var small bytes.Buffer // a tenth smaller without indentation, even packed

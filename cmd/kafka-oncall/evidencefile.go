@@ -30,7 +30,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 			if err != nil {
 				return diagnose.Evidence{}, err
 			}
-			return diagnose.Decode(data)
+			return evidencefile.Decode(data)
 		}
 
 		name = found
@@ -45,7 +45,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 		return diagnose.Evidence{}, err
 	}
 
-	return diagnose.Decode(textfile.Decode(data))
+	return evidencefile.Decode(textfile.Decode(data))
 }
 
 // saveEvidence writes evidence so that replay gives the same verdict. A name

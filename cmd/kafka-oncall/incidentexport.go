@@ -181,7 +181,7 @@ func exportEvidence(r past.Record, names *evidencefile.Names) ([]exportFile, err
 }
 
 func hidden(evidence []byte, names *evidencefile.Names) ([]byte, error) {
-	e, err := diagnose.Decode(evidence)
+	e, err := evidencefile.Decode(evidence)
 	if err != nil {
 		return nil, err
 	}

@@ -193,7 +193,7 @@ func noPlaybook(words string) error {
 
 // printChoice says what a term means, and lists the playbooks that it leads to.
 func (a *app) printChoice(found intent.Found, set *playbooks.Set, flags runbookFlags) error {
-	choice := intent.ExplainFor(found.Term, set, flags.options().Library)
+	choice := found.Explain(set, flags.options().Library)
 	if err := render.Choice(a.stdout, a.env, choice); err != nil || len(found.Classes) == 0 {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -151,7 +152,7 @@ func rejudge(ctx context.Context, s *store.Store, id string, l diagnose.Limits) 
 		return x, now, err
 	}
 
-	e, err := diagnose.Decode(kept.Body)
+	e, err := evidencefile.Decode(kept.Body)
 	if err != nil {
 		return x, now, err
 	}

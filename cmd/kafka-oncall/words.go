@@ -95,6 +95,8 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		if nowhere || len(in.Fits) == 0 {
 			return a.diagnoseLogs(f, r)
 		}
+	case in.OfLine != nil && in.OfLine.Meaning != "":
+		return a.printChoice(*in.OfLine, set, runbookFlags{})
 	case in.Verb == intent.Playbook && (in.Class != "" || in.Term != ""):
 		return a.explain(cmp.Or(string(in.Class), in.Term), set, runbookFlags{})
 	case in.Term != "" && len(f.logs) == 0 && lacksOneTarget:

@@ -127,6 +127,18 @@ type hit struct {
 	end int
 }
 
+// spell returns the pattern's word in the case that the text has it in.
+func (h hit) spell(text string) string {
+	if h.pattern == nil {
+		return ""
+	}
+	if written := text[max(0, h.end-len(h.word)):h.end]; strings.EqualFold(written, h.word) {
+		return strings.Clone(written)
+	}
+
+	return h.word
+}
+
 // match returns what a line says. Where it both reports an end and gives the reason, ended is that end.
 func (r *Reader) match(text string) (best, ended hit) {
 	clear(r.ends)

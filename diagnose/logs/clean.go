@@ -4,13 +4,11 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 var ansi = regexp.MustCompile(`\x1b(?:\[[0-9;?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)?|[@-Z\\-_])`)
 
-// cleaned is a line as it may be shown: no colours, no control characters, valid
+// cleaned is a line as the patterns see it: no colours, no control characters, valid
 // UTF-8, no frame of a terminal table.
 func cleaned(line []byte) string {
 	s := string(line)
@@ -20,6 +18,9 @@ func cleaned(line []byte) string {
 	s = strings.Map(plainRune, strings.ToValidUTF8(s, "\uFFFD"))
 	return strings.TrimSpace(s)
 }
+
+// CleanLine returns the first bytes of a text as one line, without colours and control characters.
+func CleanLine(text string, bytes int) string { return cut(cleaned([]byte(text)), bytes) }
 
 // plainRune turns control and invisible characters into blanks or nothing, and
 // box-drawing frames into blanks.
@@ -36,12 +37,6 @@ func plainRune(r rune) rune {
 	default:
 		return r
 	}
-}
-
-// discreet is the beginning of a text, without what must not be repeated. Patterns
-// see a little more than is shown, so that they know a secret by its end.
-func discreet(s string, most int) string {
-	return cut(secret.MaskLogLine(cut(s, most+1000)), most)
 }
 
 // cut bounds a text to n bytes without splitting a character.

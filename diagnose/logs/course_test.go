@@ -73,7 +73,7 @@ func TestCourseOfALogDecides(t *testing.T) {
 		{"start after start", repeated(joined, 0, 3, 2*minute), diagnose.Undecided, diagnose.UrgencyUnknown, "I know no cause in them"},
 		{"a join that takes minutes", once(joining, 0) + once(joined, 5*minute), diagnose.Undecided, diagnose.UrgencyUnknown, "don't say why"},
 		{"a join that doesn't end", once(joined, 0) + once(joining, 3*second), diagnose.Undecided, diagnose.UrgencyUnknown, "don't say why"},
-		{"an error beside a start", once(joining, 0) + once("WARN printer is out of paper", second) + once(joined, 3*second), diagnose.Undecided, diagnose.UrgencyUnknown, "out of paper"},
+		{"an error beside a start", once(joining, 0) + once("WARN printer is out of paper", second) + once(joined, 3*second), diagnose.Undecided, diagnose.UrgencyUnknown, "message is in line 2"},
 	} {
 		d, _ := classify(t, c.log)
 		if f := d.Primary(); f.Class != c.class || f.Urgency != c.urgency || !strings.Contains(f.Headline+" "+f.Summary, c.says) {

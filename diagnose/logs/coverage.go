@@ -93,7 +93,7 @@ func (c *coverage) noteFinding(line diagnose.LogFinding) {
 	case diagnose.LogCoordinatorFound, diagnose.LogRejoin, diagnose.LogJoined, diagnose.LogSynced:
 		c.noteJoinStep(line.Kind)
 	case diagnose.LogSoftwareVersion:
-		c.isOldJava = oldJavaVersion.MatchString(line.Detail)
+		c.isOldJava = oldJavaVersion.MatchString(line.Version)
 	case diagnose.LogSessionTimedOut, diagnose.LogNoAnswer:
 		c.hasLibrdkafkaWarning = c.hasLibrdkafkaWarning || (line.By == rdkafka && line.Level == levelWarn)
 	default:

@@ -16,7 +16,9 @@
 // origin.go, stamp.go, clock.go) → weighed against its stack trace (trace.go) → counted (keep.go).
 // Beside that, every line counts for the outline of its log (outline.go, listing.go, coverage.go).
 //
-// Memory is bounded whatever the input: one line, a fixed number of findings,
-// cut samples. Nothing secret is kept: values of passwords, tokens and user
-// information in addresses are blanked in samples and details.
+// An application may log anything, so none of a line's own words leave this package. A finding has the known pattern,
+// the exception's class, the time, the place, and Kafka's own names and numbers (names.go, reasons.go, marks.go,
+// records.go). stored.go derives the same from the text that earlier releases kept.
+//
+// Memory is bounded whatever the input: one line, and a fixed number of findings.
 package logs

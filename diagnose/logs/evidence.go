@@ -1,6 +1,8 @@
 package logs
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -31,6 +33,33 @@ func Evidence(t diagnose.LogText, now time.Time) diagnose.Evidence {
 
 	Attach(&e, t, "log text")
 	return e
+}
+
+// Join returns what two texts say together, as if the second had been read after the first.
+func Join(first, second diagnose.LogText) diagnose.LogText {
+	joined := diagnose.LogText{
+		Lines: first.Lines + second.Lines, Bytes: first.Bytes + second.Bytes,
+		Recognised: first.Recognised + second.Recognised, Dropped: first.Dropped + second.Dropped,
+		Groups: max(first.Groups, second.Groups), Gaps: cmp.Or(second.Gaps, first.Gaps),
+		Findings: slices.Concat(first.Findings, renumber(second.Findings, first.Lines)),
+		Outline:  slices.Concat(first.Outline, renumber(second.Outline, first.Lines)),
+	}
+
+	setSpan(&joined)
+
+	return diagnose.Evidence{LogText: joined}.Sorted().LogText
+}
+
+func renumber(findings []diagnose.LogFinding, linesBefore int64) []diagnose.LogFinding {
+	findings = slices.Clone(findings)
+	for i := range findings {
+		findings[i].Line += linesBefore
+		if findings[i].LastLine > 0 {
+			findings[i].LastLine += linesBefore
+		}
+	}
+
+	return findings
 }
 
 // Attach adds log text to evidence.

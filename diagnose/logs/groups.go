@@ -41,9 +41,19 @@ func (g *groups) count(name string) {
 	g.named[maphash.String(g.seed, name)] = struct{}{}
 }
 
+// has reports whether a recognised line, or a client's prefix, has named a group.
+func (g *groups) has(name string) bool {
+	if len(g.named) == 0 {
+		return name == g.last
+	}
+
+	_, isNamed := g.named[maphash.String(g.seed, name)]
+	return isNamed || name == g.last
+}
+
 // hear notes which group a line's client and thread are of.
 func (g *groups) hear(text string, line int64) {
-	name := first(groupForms, text)
+	name := first(ownForms.group, text)
 	if name == "" {
 		return
 	}
@@ -55,7 +65,7 @@ func (g *groups) hear(text string, line int64) {
 	if g.of == nil {
 		g.of = map[string]string{}
 	}
-	if c := first(clientForms, text); c != "" {
+	if c := first(ownForms.client, text); c != "" {
 		g.speaks("client "+c, name)
 	}
 	if t := threadOf(text); t != "" {

@@ -302,7 +302,7 @@ func (r *Reader) findKnownEnd(all []string, from int) int {
 		}
 
 		whole, _ := r.match(strings.Join(all[from:to], " "))
-		if whole.pattern != known.pattern && (whole.pattern != part.pattern || first(clientForms, all[from]) != "") {
+		if whole.pattern != known.pattern && (whole.pattern != part.pattern || first(ownForms.client, all[from]) != "") {
 			end = to
 		}
 

@@ -65,8 +65,7 @@ var pasted = map[string]func(line string, width int) (whole, wrapped string){
 
 // told is what a finding says, without how it was written.
 func told(f diagnose.LogFinding) diagnose.LogFinding {
-	f.Sample, f.Source, f.Line, f.LastLine = "", "", 0, 0
-	f.Detail = strings.ReplaceAll(f.Detail, " ", "")
+	f.Source, f.Line, f.LastLine, f.Place = "", 0, 0, diagnose.LogPlace{}
 	return f
 }
 
@@ -107,7 +106,7 @@ func brief(all []diagnose.LogFinding) string {
 	var out []string
 	for _, f := range all {
 		f = told(f)
-		out = append(out, fmt.Sprintf("%s by %s group=%s client=%s member=%s instance=%s detail=%s %d-%d %s", f.Kind, f.By, f.Group, f.Client, f.Member, f.Instance, f.Detail, f.Low, f.High, f.First.Format("15:04:05.000")))
+		out = append(out, fmt.Sprintf("%s by %s group=%s client=%s member=%s instance=%s reason=%s %d-%d %s", f.Kind, f.By, f.Group, f.Client, f.Member, f.Instance, f.Reason, f.Low, f.High, f.First.Format("15:04:05.000")))
 	}
 	return strings.Join(out, " | ")
 }

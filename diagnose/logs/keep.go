@@ -33,7 +33,9 @@ type keeper struct {
 // tally is a finding while its lines are counted.
 type tally struct {
 	diagnose.LogFinding
-	id       string
+	id string
+	// message is that of an error. It stays in the reader.
+	message  string
 	episodes []diagnose.LogEpisode
 	// lines differs from Count where a line lists several members: it counts for the first only.
 	lines int64
@@ -60,8 +62,8 @@ type findingSort struct {
 // isCountedTogether reports whether a finding counts the lines of all clients.
 func isCountedTogether(f diagnose.LogFinding) bool { return f.Kind.Trouble() || f.Cause != "" }
 
-// key is what a finding is counted under.
-func key(f diagnose.LogFinding) string {
+// key is what a finding is counted under. wording is its message, or the reason that it gives.
+func key(f diagnose.LogFinding, wording string) string {
 	node := int32(-1)
 	if f.Node != nil {
 		node = *f.Node
@@ -71,18 +73,19 @@ func key(f diagnose.LogFinding) string {
 		f.Member = "" // a session id, another one each time
 	}
 	if isCountedTogether(f) {
-		f.Member, f.Client, f.Instance, f.Detail = "", "", "", shape(f.Detail)
+		f.Member, f.Client, f.Instance = "", "", ""
+		wording = shape(wording)
 	}
 
 	return strings.Join([]string{
 		string(f.Kind), f.Cause, f.By, f.Group, f.Member, f.Client, f.Instance, f.Origin,
-		strconv.Itoa(int(node)), f.Detail, string(f.Request), string(f.HeldBackBy),
+		strconv.Itoa(int(node)), wording, string(f.Request), string(f.HeldBackBy),
 	}, "\x00")
 }
 
 // add counts a finding that stands for some lines of the log. If its line is the earliest of its kind, add returns
-// the kept finding, whose sample the caller sets. Otherwise, and if there is no room for it, it returns nil.
-func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
+// the kept finding, for the caller to complete. Otherwise, and if there is no room for it, it returns nil.
+func (k *keeper) add(f diagnose.LogFinding, wording string, lines int64) *diagnose.LogFinding {
 	if k.index == nil {
 		k.index = map[string]*tally{}
 	}
@@ -90,7 +93,7 @@ func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
 		f.Origin = ""
 	}
 
-	id := key(f)
+	id := key(f, wording)
 	if known := k.index[id]; known != nil {
 		known.lines += lines
 		return known.count(f)
@@ -98,6 +101,10 @@ func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
 
 	added := &tally{LogFinding: f, id: id, lines: lines}
 	added.noteTime(f)
+
+	if isCountedTogether(f) {
+		added.message = strings.Clone(wording)
+	}
 
 	isAsked := k.group != "" && f.Group == k.group
 	if k.overflow.has(id) && k.overflow.take(added, isAsked) {
@@ -222,11 +229,12 @@ func (s *shelf) weigh() int {
 }
 
 // list returns the findings, in the order of their lines.
-func (k *keeper) list() []diagnose.LogFinding {
+func (k *keeper) list(numbers wordings) []diagnose.LogFinding {
 	var all []diagnose.LogFinding
 	for _, s := range slices.Concat(k.asked.shelves, k.other.shelves, []*shelf{{tallies: k.overflow.sums}}) {
 		for _, t := range s.tallies {
 			f := t.LogFinding
+			f.Wording = numbers.number(t.message)
 			logcause.SetCourse(&f, t.episodes)
 			all = append(all, f)
 		}
@@ -237,8 +245,8 @@ func (k *keeper) list() []diagnose.LogFinding {
 }
 
 // pickWorst returns the findings with the highest level, then those that say most, then the most frequent.
-func (k *keeper) pickWorst(most int) []diagnose.LogFinding {
-	all := k.list()
+func (k *keeper) pickWorst(most int, numbers wordings) []diagnose.LogFinding {
+	all := k.list(numbers)
 	slices.SortStableFunc(all, func(a, b diagnose.LogFinding) int {
 		return cmp.Or(
 			weighLevel(b.Level)-weighLevel(a.Level),

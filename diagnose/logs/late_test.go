@@ -20,7 +20,7 @@ func TestLateRejoinIsMeasured(t *testing.T) {
 		{"a heartbeat after a silence", stamped(0, began) + stamped(80, beat), diagnose.Undecided, "rebalance timeout", ""},
 	})
 	d, _ := classify(t, stamped(0, began)+stamped(80, commit))
-	if c := d.Primary().Citations; len(c) != 2 || !strings.Contains(c[1].Value, began) {
+	if c := d.Primary().Citations; len(c) != 2 || !strings.Contains(c[1].Value, "heartbeat rebalancing, 10:00:00") {
 		t.Errorf("the rebalance's start isn't cited: %v", c)
 	}
 }

@@ -76,9 +76,9 @@ func (l *listing) hasName(key string) bool {
 func (l *listing) set(key, value string) {
 	switch key {
 	case "client.id":
-		l.entry.Client = strings.Clone(bounded(value))
+		l.entry.Client = bounded(value)
 	case "group.id":
-		l.entry.Group = strings.Clone(bounded(value))
+		l.entry.Group = bounded(value)
 		l.isOfNoMember = l.isOfNoMember || value == "null"
 	case "group.protocol":
 		if i := slices.Index(groupProtocols, strings.ToLower(value)); i >= 0 && !l.isOfNoMember {

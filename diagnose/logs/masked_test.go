@@ -1,7 +1,6 @@
 package logs_test
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -9,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
-// The bot masks a paste before it stores it, and reads it only then.
+// The bot masks what people type before it knows whether that is a log.
 func TestAMaskedPasteGetsTheSameVerdict(t *testing.T) {
 	const (
 		head   = "2031-03-01 10:00:05,120 ERROR "
@@ -43,22 +42,6 @@ func TestAMaskedPasteGetsTheSameVerdict(t *testing.T) {
 		got := after.Primary()
 		if !got.Class.Decides() || got.Class != want.Class || got.Urgency != want.Urgency || got.Subject != want.Subject {
 			t.Errorf("%s becomes %s in\n%s", want.Headline, got.Headline, masked)
-		}
-	}
-}
-
-func TestRecordValuesAreNotKept(t *testing.T) {
-	const head = "2031-03-01 10:00:05,120 ERROR "
-	const jackson = `com.fasterxml.jackson.core.JsonParseException: Unexpected character at [Source: (String)"{"mail":"HIDEME"}"; line: 1, column: 9]`
-
-	for _, log := range []string{
-		head + `Error while processing: ConsumerRecord(topic = a, partition = 0, offset = 7, key = null, value = {"card":"HIDEME"})`,
-		head + jackson,
-		head + "org.apache.kafka.common.errors.SerializationException: Error deserializing key/value for partition a-0 at offset 7\nCaused by: " + jackson,
-	} {
-		kept := fmt.Sprintf("%+v", read(t, log+"\n"))
-		if strings.Contains(kept, "HIDEME") || !strings.Contains(kept, "***") {
-			t.Errorf("%s\nis kept as %s", log, kept)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+	"unicode"
 )
 
 var (
@@ -28,7 +29,7 @@ var (
 )
 
 // messageOf is what a line says, without what the logger adds: its first sentence, or the
-// part around a word that ends at end. It may hold secrets: [Reader.keep] takes them out.
+// part around a word that ends at end. It tells errors apart, and is never kept.
 func messageOf(text string, end int) string {
 	from := 0
 	for _, h := range heads {
@@ -37,7 +38,6 @@ func messageOf(text string, end int) string {
 		}
 	}
 
-	// Only where an exception begins, so that a secret's value never loses its key.
 	lead := text[from:max(from, cmp.Or(end, len(text)))]
 	for _, mark := range []string{"Caused by: ", "nested exception is "} {
 		if i := strings.LastIndex(lead, mark); i >= 0 {
@@ -52,7 +52,7 @@ func messageOf(text string, end int) string {
 		}
 	}
 
-	// A rejected value may hold a full stop, and only the setting after it shows it to be a secret.
+	// A rejected value may hold a full stop, and the setting's name follows it.
 	end = max(end, from, strings.Index(text, " for configuration "))
 	if i := strings.Index(text[end:], ". "); i >= 0 {
 		text = text[:end+i]
@@ -70,19 +70,6 @@ func messageOf(text string, end int) string {
 	return strings.Trim(text, ".:, ")
 }
 
-// shorten leaves out the middle of a long message, since wrapped errors end in their cause.
-func shorten(message string) string {
-	if len(message) <= maxMessage {
-		return message
-	}
-	if strings.HasSuffix(message, "…") {
-		return cut(message, maxMessage)
-	}
-
-	_, tail, _ := strings.Cut(message[len(message)-maxMessage/2:], " ")
-	return strings.TrimSpace(cut(message, maxMessage-len(tail)) + " " + tail)
-}
-
 // shape is a message without numbers and ids: lines that mean the same have the same.
 func shape(message string) string {
 	var b strings.Builder
@@ -94,4 +81,21 @@ func shape(message string) string {
 	}
 
 	return b.String()
+}
+
+// wordings numbers messages, so that the rules can tell errors apart without their words.
+type wordings map[string]int
+
+// number is 0 for no message, and the same for messages that differ only in their digits.
+func (w wordings) number(message string) int {
+	if message == "" {
+		return 0
+	}
+
+	message = strings.Join(strings.FieldsFunc(message, unicode.IsDigit), "")
+	if w[message] == 0 {
+		w[message] = len(w) + 1
+	}
+
+	return w[message]
 }

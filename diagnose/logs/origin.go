@@ -78,6 +78,8 @@ type origins struct {
 	// byPath holds the origin of each file, and taken counts the files of each base name.
 	byPath map[string]string
 	taken  map[string]int
+	// files counts the inputs of each name.
+	files map[string]int
 	// isPod holds the origins that a line has called a pod.
 	isPod map[string]bool
 }
@@ -172,6 +174,22 @@ func (o *origins) nameInput(name string) string {
 
 	o.byPath[folder+base] = origin
 	return origin
+}
+
+// nameFile returns the name by which a person finds an input again. Unlike an origin, it tells rotated files apart.
+func (o *origins) nameFile(name string) string {
+	if name == "" {
+		return ""
+	}
+
+	base := CleanLine(path.Base(filepath.ToSlash(name)), maxName)
+	o.files[base]++
+
+	if n := o.files[base]; n > 1 {
+		return fmt.Sprintf("%s (%d)", base, n)
+	}
+
+	return base
 }
 
 // findStreamOrigin reads the labels that Loki's export has before the lines of a stream.

@@ -170,8 +170,8 @@ func (r *Reader) describeEntry(kind diagnose.LogKind, rec record) *diagnose.LogF
 
 	entry := &diagnose.LogFinding{Kind: kind, Count: 1, Line: r.number, Origin: rec.origin, First: at, Last: at}
 	if strings.Contains(rec.text, "groupId=") {
-		entry.Group = first(groupForms, rec.text)
-		entry.Client = first(clientForms, rec.text)
+		entry.Group = first(ownForms.group, rec.text)
+		entry.Client = first(ownForms.client, rec.text)
 	}
 
 	return entry
@@ -220,7 +220,7 @@ func (r *Reader) outlineLine(raw []byte) {
 
 func (r *Reader) outlineMemberID(rec record) {
 	memberID := first(ownMemberForms, rec.text)
-	if memberID == "" {
+	if !madeMemberID.MatchString(memberID) { // an application may have members that join, too
 		return
 	}
 

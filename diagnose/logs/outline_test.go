@@ -151,10 +151,10 @@ func TestFactsOfAWholeLog(t *testing.T) {
 
 func TestTheOutlineHasFranzGosMemberID(t *testing.T) {
 	for name, line := range map[string]string{
-		"basic logger": "2026/03/01 10:00:00 [INFO] joined; group: mail, member_id: kgo-1f, instance_id: <nil>, generation: 4, leader: false",
-		"leader":       "2026/03/01 10:00:00 [INFO] joined, balancing group; group: mail, member_id: kgo-1f, instance_id: <nil>, generation: 4",
-		"slog text":    "time=2026-03-01T10:00:00Z level=INFO msg=joined group=mail member_id=kgo-1f instance_id=<nil> generation=4",
-		"slog JSON":    `{"time":"2026-03-01T10:00:00Z","level":"INFO","msg":"joined","group":"mail","member_id":"kgo-1f","instance_id":null}`,
+		"basic logger": "2026/03/01 10:00:00 [INFO] joined; group: mail, member_id: kgo-1f0c7a52-0000-4000-8000-000000000001, instance_id: <nil>, generation: 4, leader: false",
+		"leader":       "2026/03/01 10:00:00 [INFO] joined, balancing group; group: mail, member_id: kgo-1f0c7a52-0000-4000-8000-000000000001, instance_id: <nil>, generation: 4",
+		"slog text":    "time=2026-03-01T10:00:00Z level=INFO msg=joined group=mail member_id=kgo-1f0c7a52-0000-4000-8000-000000000001 instance_id=<nil> generation=4",
+		"slog JSON":    `{"time":"2026-03-01T10:00:00Z","level":"INFO","msg":"joined","group":"mail","member_id":"kgo-1f0c7a52-0000-4000-8000-000000000001","instance_id":null}`,
 	} {
 		text, err := logs.Read(strings.NewReader(line+"\n"), logs.Options{Now: incidentStart})
 		if err != nil {
@@ -162,7 +162,7 @@ func TestTheOutlineHasFranzGosMemberID(t *testing.T) {
 		}
 
 		isOwnID := func(entry diagnose.LogFinding) bool {
-			return entry.Kind == diagnose.LogOwnMemberID && entry.Member == "kgo-1f"
+			return entry.Kind == diagnose.LogOwnMemberID && entry.Member == "kgo-1f0c7a52-0000-4000-8000-000000000001"
 		}
 		if !slices.ContainsFunc(text.Outline, isOwnID) {
 			t.Errorf("%s: the outline lacks the member id: %+v", name, text.Outline)

@@ -83,7 +83,7 @@ func (o *overflow) take(client *tally, isAsked bool) bool {
 	return true
 }
 
-// findSum returns the sum for a finding, or nil. A new sum takes its sample and its group from that finding.
+// findSum returns the sum for a finding, or nil. A new sum takes its place and its group from that finding.
 func (o *overflow) findSum(finding diagnose.LogFinding, isAsked bool) *tally {
 	if !slices.Contains(logcause.SessionErrors, finding.Kind) {
 		return nil

@@ -11,6 +11,7 @@ import (
 // pattern is one line that a program writes. Word is the fixed text by which it
 // is found, in lower case; re, where there is one, must match too and names the
 // fields: group, member, instance, client, node, detail, owner, and n for the number.
+// A detail is never kept: [setReason] says what it means.
 type pattern struct {
 	// Not being comparable spares the binary a comparison function for each table.
 	_    [0]func()
@@ -263,12 +264,12 @@ const unknownMember = `(?i:unknown.?member|not aware of this member|member is no
 func rejectionPatterns() []pattern {
 	const rejected = `(?:` + unknownMember + `|ILLEGAL_GENERATION|generation id is not valid)`
 	out := []pattern{
-		p(diagnose.LogHeartbeatUnknown, franz, "heartbeat errored again", `(?P<detail>`+logcause.WhileRevoking+`).*`+rejected),
+		p(diagnose.LogHeartbeatUnknown, franz, "heartbeat errored again", `(?P<detail>`+whileRevoking+`).*`+rejected),
 		p(diagnose.LogHeartbeatUnknown, rdkafka, "heartbeat error response", unknownMember),
 		p(diagnose.LogHeartbeatUnknown, "", "heartbeatresponse", `HeartbeatResponse.*`+unknownMember),
 	}
 
-	for _, state := range logcause.NotJoined {
+	for _, state := range notJoined {
 		is := `(?P<detail>` + regexp.QuoteMeta(state) + `)\b`
 		out = append(out, p(diagnose.LogMemberUnknown, "", strings.ToLower(state), `(?i:commit).*`+is+`.*`+rejected))
 	}
@@ -359,7 +360,7 @@ func javaPatterns() []pattern {
 		p(diagnose.LogPartitionsLost, java, "generation data was cleared by heartbeat thread", ""),
 		p(diagnose.LogHeartbeatUnknown, java, "while releasing assignment after member got fenced", ""),
 		p(diagnose.LogPollTimeout, java, "after member left group due to expired poll timer", ""),
-		p(diagnose.LogMemberUnknown, java, "joingroup failed:", unknownMember+`.*(?P<detail>`+regexp.QuoteMeta(logcause.NoGenerationYet)+`), memberId='[^']`),
+		p(diagnose.LogMemberUnknown, java, "joingroup failed:", unknownMember+`.*(?P<detail>`+regexp.QuoteMeta(noGenerationYet)+`), memberId='[^']`),
 		p(diagnose.LogMemberUnknown, java, "joingroup failed:", `Need to re-join the group`),
 		p(diagnose.LogMemberUnknown, java, "offsetfetch failed with", `not part of the group any ?more`),
 		p(diagnose.LogPartitionsLost, java, "giving away all assigned partitions as lost", ""),

@@ -89,6 +89,9 @@ type Reader struct {
 	// others are errors that no pattern knows.
 	others keeper
 	lines  int64
+	// input names the present one of several inputs, and linesBefore counts the lines of those before it.
+	input       string
+	linesBefore int64
 	// number is that of the line that is read, held what may go on.
 	number int64
 	held   held
@@ -126,8 +129,9 @@ func NewReader(o Options) *Reader {
 	o = o.withDefaults()
 
 	return &Reader{
-		o: o, table: known(), clock: clockOf{now: o.Now}, origins: origins{trustsInput: o.Fetched, isPod: map[string]bool{}},
-		kept: keeper{most: o.MaxFindings, group: o.Group}, others: keeper{most: maxOthers}, ends: map[int]int{},
+		o: o, table: known(), clock: clockOf{now: o.Now},
+		origins: origins{trustsInput: o.Fetched, files: map[string]int{}, isPod: map[string]bool{}},
+		kept:    keeper{most: o.MaxFindings, group: o.Group}, others: keeper{most: maxOthers}, ends: map[int]int{},
 	}
 }
 
@@ -142,6 +146,8 @@ func (r *Reader) Add(in io.Reader) error { return r.AddFrom("", in) }
 // file or pod. Files whose names differ only as rotated files do count as one.
 func (r *Reader) AddFrom(name string, in io.Reader) error {
 	r.origins.input = r.origins.nameInput(name)
+	r.input = r.origins.nameFile(name)
+	r.linesBefore = r.lines
 	r.csv = csvTable{}
 
 	if r.o.Fetched {
@@ -151,18 +157,17 @@ func (r *Reader) AddFrom(name string, in io.Reader) error {
 
 	b := bufio.NewReaderSize(textfile.NewReader(counted{in, &r.bytes}), 16<<10)
 	isBinary := false
-	first := r.lines
 	found := r.found
 	var line []byte
 	var err error
 
 	for err == nil {
 		line, err = r.readLine(b, line[:0])
-		if r.lines-first <= sniffedLines && bytes.IndexByte(line, 0) >= 0 {
+		if r.lines-r.linesBefore <= sniffedLines && bytes.IndexByte(line, 0) >= 0 {
 			isBinary = true
 		}
 
-		if len(line) > 0 && !r.takeTableLine(line, r.lines-first) {
+		if len(line) > 0 && !r.takeTableLine(line, r.lines-r.linesBefore) {
 			r.line(line, r.lines)
 		}
 	}
@@ -229,9 +234,10 @@ func (r *Reader) Text() diagnose.LogText {
 	t.Gaps.AmbiguousDate = r.clock.guessed
 	t.Gaps.DayFirst = r.clock.guessedDayFirst
 
-	recognised := r.kept.list()
+	numbers := wordings{}
+	recognised := r.kept.list(numbers)
 	roomLeft := max(0, r.o.MaxFindings-len(recognised))
-	t.Findings = slices.Concat(recognised, r.others.pickWorst(min(keptOthers, roomLeft)))
+	t.Findings = slices.Concat(recognised, r.others.pickWorst(min(keptOthers, roomLeft), numbers))
 	t.Dropped = r.kept.dropped
 	t.Outline = r.outline.list(r.o)
 
@@ -435,6 +441,7 @@ func (r *Reader) findLevelAbove() string {
 // describe reads who a line is about, and its time.
 func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 	f := diagnose.LogFinding{Kind: diagnose.LogOtherError, Count: 1, Line: r.number, Origin: rec.origin}
+	f.Place = diagnose.LogPlace{Input: r.input, Line: r.number - r.linesBefore}
 	f.First = r.clock.timeRecord(rec, cmp.Or(h.end, maxHead))
 
 	// java.util.logging and Kibana's table put the stamp on a line of its own.
@@ -444,11 +451,13 @@ func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 
 	f.Last = f.First
 	r.lastAt = f.First
+
+	var reason string
 	if h.pattern != nil {
 		f.Kind = h.kind
 		f.Cause = h.id
 		f.By = h.by
-		fill(&f, h.pattern, rec.text)
+		reason = r.fill(&f, h.pattern, rec.text)
 		r.settings.explain(&f)
 	}
 
@@ -459,7 +468,7 @@ func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 		f.Group = r.groupOf(f, rec, goesOn)
 	}
 
-	return candidate{hit: h, finding: f, text: rec.text}
+	return candidate{hit: h, finding: f, text: rec.text, reason: reason}
 }
 
 // groupOf is the group that the lines before name for the client or thread of a
@@ -528,5 +537,6 @@ func (r *Reader) outside(at time.Time) bool {
 // told.
 const maxOthers, keptOthers = 200, 5
 
-// maxSample and maxMessage bound the sample of a finding and what it says, in bytes.
-const maxSample, maxMessage = 280, 160
+// maxMarked is how far into a line its logger and thread are looked for, maxMessage the usual length of a message, and
+// maxReason bounds the reason that a line gives. All are bytes.
+const maxMarked, maxMessage, maxReason = 280, 160, 2000

@@ -95,10 +95,10 @@ func TestNothingSecretOrActiveIsRepeated(t *testing.T) {
 			t.Errorf("%s: %+v", secret, got.Findings)
 		}
 	}
-	got := read(t, "\x1b]0;title\x07\x1b[2J"+base+"\x00\u202e<!channel>\u2028next\n")
-	for _, r := range got.Findings[0].Sample {
+	got := read(t, "\x1b]0;title\x07\x1b[2J"+strings.Replace(base, "clientId=", "clientId=\x00\u202e\x1b[2J", 1)+"\u2028next\n")
+	for _, r := range got.Findings[0].Client {
 		if unicode.IsControl(r) || r == '\u202e' || r == '\u2028' {
-			t.Errorf("%q holds %U", got.Findings[0].Sample, r)
+			t.Errorf("%q holds %U", got.Findings[0].Client, r)
 		}
 	}
 }
@@ -122,10 +122,10 @@ func TestBounds(t *testing.T) {
 			t.Errorf("%d kept, %d dropped, %d recognised", len(got.Findings), got.Dropped, got.Recognised)
 		}
 	})
-	t.Run("names and samples", func(t *testing.T) {
+	t.Run("names", func(t *testing.T) {
 		f := read(t, "[Consumer clientId="+strings.Repeat("é", 9000)+", groupId=g] "+word+"\n").Findings[0]
-		if len(f.Client) > 260 || len(f.Sample) > 300 || !utf8.ValidString(f.Client+f.Sample) {
-			t.Errorf("client %d bytes, sample %d bytes", len(f.Client), len(f.Sample))
+		if len(f.Client) > 260 || !utf8.ValidString(f.Client) {
+			t.Errorf("client %d bytes", len(f.Client))
 		}
 	})
 }

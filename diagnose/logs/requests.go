@@ -1,7 +1,9 @@
 package logs
 
 import (
+	"cmp"
 	"regexp"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -10,6 +12,8 @@ var (
 	// timedOutRequest and heldBackBy are librdkafka's words.
 	timedOutRequest = regexp.MustCompile(`Timed out ([A-Z][A-Za-z]{2,40})Request\b`)
 	heldBackBy      = regexp.MustCompile(`possibly held back by (?:[a-z]+ ){0,2}([A-Z][A-Za-z]{2,40})Request\b`)
+	// promptRequest names a request that a healthy broker answers at once, as the other libraries do.
+	promptRequest = regexp.MustCompile(`(Produce|Metadata|ApiVersions?|ListOffsets?|FindCoordinator|Heartbeat|OffsetCommit|OffsetFetch)(?:Request|\(key)`)
 )
 
 // rejectedRequests are the ways in which clients name the request that got UNKNOWN_MEMBER_ID.
@@ -25,7 +29,12 @@ var rejectedRequests = []struct {
 func findRequests(kind diagnose.LogKind, text string) (failed, ahead diagnose.LogRequest) {
 	switch kind {
 	case diagnose.LogNoAnswer:
-		return findRequestName(timedOutRequest, text), findRequestName(heldBackBy, text)
+		ahead = findRequestName(heldBackBy, text)
+		if ahead == "" && strings.Contains(text, "held back") {
+			return "", "" // it queued behind an unknown request, so its own name would mislead
+		}
+
+		return cmp.Or(findRequestName(timedOutRequest, text), findRequestName(promptRequest, text)), ahead
 	case diagnose.LogMemberUnknown:
 		for _, rejected := range rejectedRequests {
 			if rejected.words.MatchString(text) {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // candidate is a line that becomes a finding unless the rest of its record says more.
@@ -17,6 +16,8 @@ type candidate struct {
 	finding diagnose.LogFinding
 	// text is what the patterns saw, shown the line as it was written.
 	text, shown string
+	// reason is the one that the line gives, in its own words.
+	reason string
 }
 
 // trace is a record and its stack trace, as far as they were read.
@@ -36,7 +37,7 @@ var (
 	// thrown finds an exception with its package, behind whatever a collector put before it.
 	thrown      = regexp.MustCompile(`(?:^|[\s|:,"])(?:[\w$]+[.$])+\w*(?:Exception|Error)(?::|"?$| \()|^\w+(?:Exception|Error): |Caused by: `)
 	stackFrame  = regexp.MustCompile(`(?:^|\s)at [\w.$/<>@-]+ ?\([^()]*\)(?: ~?\[[^\]]*\])?"?$|^File ".*", line \d|^raise |(?:^|: |#\d+ |from )/\S+\.rb:\d+:in .*'$`)
-	javaFrame   = regexp.MustCompile(`(?:^|\s)at (?:[\w.@-]*/+)*((?:[\w$]+\.)+[\w$<>]+)\(`)
+	javaFrame   = regexp.MustCompile(`(?:^|\s)at (?:[\w.@-]*/+)*((?:[\w$]+\.)*[A-Z][\w$]*\.[\w$<>]+)\(`)
 	pythonFrame = regexp.MustCompile(`(\w+[/\\]\w+\.py)", line (\d+)`)
 	runtimeCode = regexp.MustCompile(`^(?:javax?|jdk|sun|scala|kotlin|System)\.`)
 )
@@ -192,49 +193,55 @@ func (r *Reader) closeTrace() {
 	}
 }
 
-// keep counts a finding. root, if there is one, is quoted instead of its own line.
+// keep counts a finding. root, if there is one, is the exception that says more than the finding's own line.
 func (r *Reader) keep(c *candidate, root string) {
 	f := c.finding
-	into := &r.others
 	if r.outside(f.First) {
 		return
 	}
 
-	quoted := c.pattern == nil || c.isError()
+	isError := c.pattern == nil || c.isError()
+	wording := c.reason
 	if root != "" && root != c.text {
-		f.Detail = messageOf(root, 0)
-	} else if quoted {
-		f.Detail = messageOf(c.text, c.end)
+		wording = messageOf(root, 0)
+	} else if isError {
+		wording = messageOf(c.text, c.end)
 	}
 
-	if quoted {
+	if isError {
 		f.Records = findRecords(c.text, root)
 	}
 
+	into := &r.others
 	if c.pattern != nil {
 		r.found++
 		r.groups.count(f.Group)
 		into = &r.kept
-	} else if f.Detail == "" {
+	} else if wording == "" {
 		return
 	}
 
-	if x := into.add(f, 1); x != nil {
-		x.Sample = discreet(c.shown, maxSample)
-		if c.pattern == nil {
-			x.Cause = logcause.FindTheme(*x)
-		} else if !quoted {
-			x.Source = sourceOf(c.shown)
-		}
-
-		if quoted {
-			x.Detail, x.Topic = shorten(secret.MaskLogLine(x.Detail)), first(topicForms, c.text)
-		} else if root != "" {
-			x.Detail = secret.MaskLogLine(x.Detail)
-		}
+	if earliest := into.add(f, wording, 1); earliest != nil {
+		c.complete(earliest, wording, root)
 	}
 
 	r.keepOtherMembers(c)
+}
+
+// complete adds the fields that only a finding's earliest line gives, since they cost too much to read in every line.
+func (c *candidate) complete(f *diagnose.LogFinding, wording, root string) {
+	line := cut(c.shown, maxMarked)
+
+	f.Pattern = c.spell(c.text)
+	f.Exception = cmp.Or(FindException(root), FindException(c.text))
+	setMarks(f, line, wording)
+
+	switch {
+	case c.pattern == nil:
+		f.Cause = logcause.FindTheme(logcause.UnknownError{Line: line, Message: wording, Thrower: f.Source})
+	case c.isError():
+		f.Topic = first(topicForms, c.text)
+	}
 }
 
 // keepOtherMembers counts a line that lists several members for each one after the first.
@@ -249,10 +256,11 @@ func (r *Reader) keepOtherMembers(c *candidate) {
 	}
 
 	f := c.finding
-	f.Sample, f.Source = discreet(c.shown, maxSample), sourceOf(c.shown)
+	c.complete(&f, c.reason, "")
+
 	for _, id := range strings.Split(m[c.re.SubexpIndex("others")], ",") {
 		if f.Member = bounded(strings.TrimSpace(id)); strings.Contains(f.Member, "-") {
-			r.kept.add(f, 0)
+			r.kept.add(f, c.reason, 0)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func TestLoudestError(t *testing.T) {
 		fmt.Fprintf(&b, "2031-03-01 08:00:00,000 WARN [main] c.a.Worker - strange thing %s\n", strings.Repeat("x", i%100))
 	}
 	d, e := classify(t, b.String())
-	if f := d.Primary(); f.Class != diagnose.Undecided || !strings.HasPrefix(f.Headline, "60 × could not store order 0 in 0 ms, since 07:01") {
+	if f := d.Primary(); f.Class != diagnose.Undecided || !strings.HasPrefix(f.Headline, "60 × an unknown error, since 07:01") {
 		t.Errorf("%s: %s", f.Class, f.Headline)
 	}
 	if n := len(e.LogText.Findings); n > 5 {
@@ -30,7 +30,7 @@ func TestLoudestError(t *testing.T) {
 	}
 	known := "2031-03-01 09:00:00,000 WARN [main] o.a.k.c.NetworkClient - [Consumer clientId=a, groupId=g] Connection to node 3 (kafka-3/10.0.0.3:9092) could not be established. Node may not be available.\n"
 	d, _ = classify(t, b.String()+known)
-	if f := d.Primary(); !strings.Contains(f.Summary, "Connection to node 3") || !strings.Contains(f.Summary, "down") {
+	if f := d.Primary(); !strings.Contains(f.Summary, "could not be established") || !strings.Contains(f.Summary, "down") {
 		t.Errorf("a known error comes first: %s: %s", f.Headline, f.Summary)
 	}
 	d, _ = classify(t, b.String()+known+failed("10:00:00,000", "orders"))
@@ -46,9 +46,9 @@ func TestCauseOfAnEnd(t *testing.T) {
 	const trace = "org.apache.kafka.connect.errors.ConnectException: Exiting WorkerSinkTask due to unrecoverable exception.\n\tat a.b.C.d(C.java:1)\nCaused by: org.apache.kafka.connect.errors.DataException: no key schema\n\t... 10 more\n"
 	const next = "[2031-03-01 10:07:02,000] INFO fine (a.B)\njava.lang.IllegalStateException: of something else\n"
 	for log, want := range map[string]string{
-		head + trace:        "DataException: no key schema",
-		head + trace + next: "DataException: no key schema",
-		head + next:         "WorkerSinkTask{id=sink-0} Task threw an uncaught and unrecoverable exception",
+		head + trace:        "DataException",
+		head + trace + next: "DataException",
+		head + next:         "“threw an uncaught and unrecoverable exception”",
 	} {
 		d, _ := classify(t, log)
 		if got := d.Primary().Headline; !strings.HasPrefix(got, want+",") {
@@ -66,7 +66,7 @@ Traceback (most recent call last):
 json.decoder.JSONDecodeError: Expecting value: line 1 column 1 (char 0)
 `
 	d, _ := classify(t, log+log)
-	if f := d.Primary(); !strings.HasPrefix(f.Headline, "2 × json.decoder.JSONDecodeError: Expecting value") {
+	if f := d.Primary(); !strings.HasPrefix(f.Headline, "2 × JSONDecodeError") {
 		t.Errorf("%s: %s", f.Class, f.Headline)
 	}
 }

@@ -72,7 +72,7 @@ func judgeLog(log *text.Log) []diagnose.Finding {
 
 	noCause := diagnose.Outcome{
 		Answer:  diagnose.Unknown,
-		Subject: "log",
+		Subject: diagnose.LogSubject,
 		Summary: say.Plural(log.E.LogText.Lines, "line", "lines") + " read; I know no cause in them.",
 		Missing: []string{text.OnlyText},
 		Decides: "what the client and the group's coordinator wrote when the trouble began",

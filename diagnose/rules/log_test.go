@@ -31,7 +31,6 @@ func testify(t *testing.T, e diagnose.Evidence, f diagnose.LogFinding) diagnose.
 	} else {
 		f.Client = l.ClientID
 	}
-	f.Sample = "a line"
 	e.Logs = diagnose.Reading{Status: diagnose.StatusOK, AsOf: e.At, Source: "log text: test"}
 	e.LogText = diagnose.LogText{Lines: 1, Recognised: int64(f.Count), From: l.At, To: l.At, Findings: []diagnose.LogFinding{f}}
 	return e
@@ -101,7 +100,7 @@ func TestAMeasurementStandsAgainstALog(t *testing.T) {
 func TestLogThatDecidesNothing(t *testing.T) {
 	const in = "undecided/kip848-poll-breach-away-4.4.0"
 	want := Classify(evidencetest.CaseNamed(t, in), diagnose.DefaultLimits())
-	commit := testify(t, evidencetest.CaseNamed(t, in), diagnose.LogFinding{Kind: diagnose.LogCommitFailed, By: "java", Detail: "max.poll.interval.ms"})
+	commit := testify(t, evidencetest.CaseNamed(t, in), diagnose.LogFinding{Kind: diagnose.LogCommitFailed, By: "java"})
 	other := testify(t, evidencetest.CaseNamed(t, in), diagnose.LogFinding{Kind: diagnose.LogPollTimeout, By: "java"})
 	other.LogText.Findings[0].Client = "somebody-else"
 	old := testify(t, evidencetest.CaseNamed(t, in), diagnose.LogFinding{Kind: diagnose.LogPollTimeout, By: "java"})

@@ -47,7 +47,7 @@ type action struct {
 	// openForm answers the button with a form, and submit handles that form in the worker.
 	openForm func(*Chat, context.Context, slack.Click) string
 	submit   func(*batch, incident.State, slack.Submission, formState)
-	// keepForm stores a form as an event of its own, in place of submit.
+	// keepForm reads a form before it is stored. It may store an event of another kind, in place of submit.
 	keepForm func(*Chat, context.Context, slack.Submission, formState) error
 	// checkForm finds mistakes in its fields while the form is still open.
 	checkForm func(*Chat, context.Context, slack.Submission, formState) slack.FieldErrors
@@ -83,7 +83,7 @@ func listActions() []action {
 		},
 		{
 			button: playbooks.ActionPasteLog, right: gate.ToCheck,
-			openForm: formOnCard((*Chat).buildLogForm), submit: (*batch).takeLogForm,
+			openForm: formOnCard((*Chat).buildLogForm), keepForm: (*Chat).keepLogForm, submit: (*batch).takeLogForm,
 			underMore: card.PasteLogLabel, hint: card.PasteLogHint, shownIf: (*Chat).canTakeLog,
 		},
 		{

@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 )
 
 // takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.
-func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, hasPastedLines bool) error {
+// pasted is what the mention's own log lines say.
+func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, pasted diagnose.LogText) error {
 	cmd = ch.addUserName(ctx, cmd)
 	message := slack.Shortcut{
 		ID:        "files of " + cmd.ID,
@@ -22,12 +24,7 @@ func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, hasPastedLi
 		UserName:  cmd.UserName,
 	}
 
-	// A person's own words would pass for a log line if they name an error.
-	if hasPastedLines {
-		message.Text = cmd.Plain()
-	}
-
-	return ch.storeShortcut(ctx, message)
+	return ch.storeShortcut(ctx, message, pasted)
 }
 
 func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }

@@ -22,7 +22,7 @@ func (ch *Chat) OnCommand(ctx context.Context, cmd slack.Command) {
 
 	understood, err := ch.storeCommand(ctx, cmd)
 	if err == nil && cmd.Attached != nil {
-		err = ch.takeAttached(ctx, cmd, understood.hasPastedLines())
+		err = ch.takeAttached(ctx, cmd, understood.LogText)
 	}
 
 	if err != nil {
@@ -99,7 +99,7 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 		verb = "unknown"
 		b.reply(cmd.Command, card.Sentence(parseErr.Error()))
 
-	case !inThread && strings.TrimSpace(cmd.Text) == "" && len(b.listOwnIncidents(cmd.ChannelID)) > 0:
+	case !inThread && cmd.isEmpty() && len(b.listOwnIncidents(cmd.ChannelID)) > 0:
 		result = b.answerAboutOwnIncidents(ctx, cmd.Command)
 
 	default:
@@ -108,6 +108,8 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 
 	b.countCommand(cmd.ID, verb, result)
 }
+
+func (c typed) isEmpty() bool { return c.Intent == nil && strings.TrimSpace(c.Text) == "" }
 
 func (b *batch) countCommand(id, verb, result string) {
 	b.AfterCommit(func() {

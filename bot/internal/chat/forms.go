@@ -28,6 +28,8 @@ type formState struct {
 	Channel string `json:"c,omitempty"`
 	// WarnedOfPage says that the form has warned that saving it resolves its card's page.
 	WarnedOfPage bool `json:"p,omitempty"`
+	// Pasted is what the lines in a filled-in form say. It never goes to Slack.
+	Pasted diagnose.LogText `json:"pasted,omitzero"`
 }
 
 // formBuilder builds a form for an incident, and notes in metadata what it shows. With a problem there is no form.

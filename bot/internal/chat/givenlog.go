@@ -3,12 +3,15 @@ package chat
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -37,7 +40,7 @@ func (ch *Chat) buildLogForm(_ context.Context, state incident.State, _ string, 
 		Name:  fieldLog,
 		Label: "Log lines of group " + cleanName(target.Group),
 		Most:  maxPasted,
-		Hint: "I keep the lines that I know, without secrets. " +
+		Hint: "I keep what I recognise in them, and none of their text. " +
 			"For more, post a file in the thread and choose Diagnose these logs in its menu.",
 	}
 	form := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{field}}
@@ -50,8 +53,27 @@ func (ch *Chat) buildLogForm(_ context.Context, state incident.State, _ string, 
 	return form, ""
 }
 
+// keepLogForm stores what the pasted lines say, and not the lines.
+func (ch *Chat) keepLogForm(ctx context.Context, submission slack.Submission, metadata formState) error {
+	metadata.Pasted = intent.ReadLog(submission.Values[fieldLog], logs.Options{Now: ch.Now()})
+
+	state, err := json.Marshal(metadata)
+	if err != nil {
+		return fmt.Errorf("encoding a pasted log: %w", err)
+	}
+
+	submission.State = string(state)
+	submission.Values = nil
+
+	return ch.Inbox.Append(ctx, inbox.Form, submission)
+}
+
 func (b *batch) takeLogForm(state incident.State, submission slack.Submission, metadata formState) {
-	text := intent.ReadLog(submission.Values[fieldLog], logs.Options{Now: b.Now})
+	text := metadata.Pasted
+	if stored := submission.Values[fieldLog]; stored != "" { // by an earlier release
+		text = intent.ReadLog(stored, logs.Options{Now: b.Now})
+	}
+
 	b.takeLog(state, text, person{submission.UserName, submission.UserID}, privately(submission.ID, metadata.URL))
 }
 

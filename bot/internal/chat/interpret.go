@@ -63,6 +63,8 @@ func (ch *Chat) interpretCommand(ctx context.Context, cmd slack.Command) typed {
 	known := ch.listKnown(ctx, cmd.ChannelID)
 	known.Home, _ = ch.clusterFor(threadCluster, cmd.ChannelID)
 	if len(known.Clusters) == 0 {
+		cmd.Text = "" // it may be a log, and the refusal doesn't need it
+
 		return typed{Command: cmd, Intent: &intent.Intent{Verb: intent.Diagnose, Refused: known.Closed[0]}}
 	}
 
@@ -77,7 +79,7 @@ func (ch *Chat) interpretCommand(ctx context.Context, cmd slack.Command) typed {
 		return asTyped
 	}
 
-	if isParsed && hasName && hasCluster {
+	if isParsed && hasName && hasCluster && !reading.Pasted {
 		asked := diagnose.Target{Cluster: cluster, Group: query.Group, Topic: query.Topic}
 		if keepsName(query.Verb, asked, known, reading) {
 			return asTyped
@@ -99,6 +101,14 @@ func (ch *Chat) interpretCommand(ctx context.Context, cmd slack.Command) typed {
 		interpreted.LogText = evidence.LogText
 	}
 
+	// A log's own words may hold anything, so they go no further than here.
+	switch {
+	case reading.Pasted:
+		interpreted.Text = ""
+	case reading.OfLine != nil:
+		interpreted.Text = string(slack.VerbPlaybook)
+	}
+
 	return interpreted
 }
 
@@ -117,7 +127,7 @@ func keepsName(verb slack.Verb, asked diagnose.Target, known intent.Known, readi
 		return true
 	case hasTopic, slices.Contains(names.Groups, asked.Group):
 		return true
-	case !reading.Named(), reading.Pasted, reading.Fits[0] == asked: // the reading has no other name to suggest
+	case !reading.Named(), reading.Fits[0] == asked: // the reading has no other name to suggest
 		return true
 	}
 

@@ -29,6 +29,10 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 	}
 
 	found := intent.FindPlaybooks(words, set)
+	if asked.Intent != nil && asked.Intent.OfLine != nil {
+		found = *asked.Intent.OfLine
+	}
+
 	wantsAll := asked.Intent != nil && asked.Intent.AllSteps
 
 	if inThread && !wantsAll {
@@ -57,7 +61,7 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 			b.reply(cmd, part)
 		}
 	case found.Term != "":
-		b.reply(cmd, b.offerPlaybooks(intent.Explain(found.Term, set), cmd, found.Classes))
+		b.reply(cmd, b.offerPlaybooks(found.Explain(set, ""), cmd, found.Classes))
 	default:
 		b.askWhichPlaybook(cmd, words, inThread)
 		return "unknown_class"

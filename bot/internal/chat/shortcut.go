@@ -7,27 +7,32 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 )
 
 // shared is a message whose log lines are to be judged, as it waits in the inbox.
 type shared struct {
 	slack.Shortcut
+	// Pasted is what the message's text says. The text itself isn't stored.
+	Pasted diagnose.LogText `json:"pasted,omitzero"`
 	// CheckRefusal is why the author may not have an incident checked; see [batch].
 	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
 // storeShortcut puts a message whose log lines are to be judged into the inbox.
-func (ch *Chat) storeShortcut(ctx context.Context, shortcut slack.Shortcut) error {
+func (ch *Chat) storeShortcut(ctx context.Context, shortcut slack.Shortcut, pasted diagnose.LogText) error {
 	from := slack.Command{UserID: shortcut.UserID, ChannelID: shortcut.ChannelID, ThreadTS: shortcut.ThreadTS}
-	return ch.Inbox.Append(ctx, inbox.Shortcut, shared{shortcut, ch.refuseCheckInThread(ctx, from)})
+	return ch.Inbox.Append(ctx, inbox.Shortcut, shared{shortcut, pasted, ch.refuseCheckInThread(ctx, from)})
 }
 
 // OnShortcut stores a request to judge a message's log lines. When it cannot, the person is told at once.
 func (ch *Chat) OnShortcut(ctx context.Context, shortcut slack.Shortcut) {
-	shortcut.Text = secret.Mask(shortcut.Text)
+	pasted := intent.ReadLog(shortcut.Text, logs.Options{Now: ch.Now()})
+	shortcut.Text = ""
 
-	if err := ch.storeShortcut(ctx, shortcut); err != nil {
+	if err := ch.storeShortcut(ctx, shortcut, pasted); err != nil {
 		ch.Log.Error("shortcut not kept", "shortcut_id", shortcut.ID, "error", err)
 		ch.tellNow(ctx, shortcut.ID, shortcut.ResponseURL, notStored)
 	}
@@ -55,5 +60,5 @@ func (b *batch) takeShortcut(ctx context.Context, shortcut shared) {
 	ask.Look = "ask " + ask.ID
 	b.KeepAsk(ask)
 	b.enqueueProgressNote(*ask)
-	b.AddJob(check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Logs: &shortcut.Shortcut})
+	b.AddJob(check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Logs: &shortcut.Shortcut, Pasted: shortcut.Pasted})
 }

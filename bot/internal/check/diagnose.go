@@ -59,6 +59,7 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 
 	// The verdict is stored with its job, but without the job's long inputs.
 	verdict.Job.Logs = nil
+	verdict.Job.Pasted = diagnose.LogText{}
 	verdict.Job.Others = nil
 	verdict.Job.Lines = nil
 	verdict.Job.Earlier = nil
@@ -117,7 +118,7 @@ func (s *Scheduler) Diagnose(
 
 	switch {
 	case job.Logs != nil:
-		evidence, err = s.readLogs(ctx, *job.Logs)
+		evidence, err = s.readLogs(ctx, *job.Logs, job.Pasted)
 	case s.Diagnoser != nil:
 		return s.askDiagnoser(ctx, job.Request)
 	default:

@@ -29,8 +29,9 @@ type Job struct {
 	Expiry  *ExpiryOrder  `json:"expiry,omitempty"`
 	// SilencedUntil is the end of the bot's silence for the incident, which somebody may have expired in Alertmanager.
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
-	// Logs is the message to read instead of a cluster.
-	Logs *slack.Shortcut `json:"logs,omitempty"`
+	// Logs is the message whose files are read instead of a cluster, and Pasted what that message's own text says.
+	Logs   *slack.Shortcut  `json:"logs,omitempty"`
+	Pasted diagnose.LogText `json:"pasted,omitzero"`
 	// Earlier is what incidents know of the target's past. It is added to the evidence.
 	Earlier *diagnose.Earlier `json:"earlier,omitempty"`
 	// Turns are the ids of the incident's evidence that should outlast this job's.

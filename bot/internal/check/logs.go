@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -29,18 +30,14 @@ func (e shownError) Error() string { return string(e) }
 // Safe marks the text as fit to be shown.
 func (e shownError) Safe() string { return string(e) }
 
-// readLogs makes evidence of a message's text and files.
-func (s *Scheduler) readLogs(ctx context.Context, message slack.Shortcut) (diagnose.Evidence, error) {
-	const codeFence = "```" // people put it around what they paste
-
+// readLogs makes evidence of a message's files, and of what its text says.
+func (s *Scheduler) readLogs(ctx context.Context, message slack.Shortcut, pasted diagnose.LogText) (diagnose.Evidence, error) {
 	now := s.Now()
-	reader := logs.NewReader(logs.Options{Now: now})
-
-	pasted := strings.ReplaceAll(message.Text, codeFence, "\n")
-	if err := reader.Add(strings.NewReader(pasted)); err != nil {
-		return diagnose.Evidence{}, fmt.Errorf("reading a message as a log: %w", err)
+	if message.Text != "" { // an earlier release stored the job
+		pasted = intent.ReadLog(message.Text, logs.Options{Now: now})
 	}
 
+	reader := logs.NewReader(logs.Options{Now: now})
 	bytesLeft := int64(MaxLogBytes)
 	binaryName := ""
 	origins := nameOrigins(message.Files)
@@ -63,7 +60,7 @@ func (s *Scheduler) readLogs(ctx context.Context, message slack.Shortcut) (diagn
 		}
 	}
 
-	text := reader.Text()
+	text := logs.Join(pasted, reader.Text())
 	switch {
 	case binaryName != "" && text.Recognised == 0:
 		name := playbooks.Clean(binaryName, 80)

@@ -22,8 +22,6 @@ const (
 
 // wordPages turns an incident's pages into alerts whose annotations say what its card says.
 func (s *Service) wordPages(state incident.State) (alerts []Alert) {
-	state = dropLogQuotes(state)
-
 	for _, page := range state.Pages {
 		message, class, links := s.describePaged(state, page)
 		annotations := map[string]string{

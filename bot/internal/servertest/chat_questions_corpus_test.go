@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
@@ -30,7 +31,7 @@ func diagnoseCase(t *testing.T, name string) diagnose.Diagnosis {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := diagnose.Decode(data)
+	e, err := evidencefile.Decode(data)
 	if err != nil {
 		t.Fatal(err)
 	}

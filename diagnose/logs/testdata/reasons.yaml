@@ -44,7 +44,7 @@
     kafka.common.InconsistentClusterIdException: The Cluster ID a doesn't match stored clusterId Some(b) in meta.properties.
 - id: streams-partitions
   want: [streams-not-ready]
-  says: "expected: 6; actual: 3"
+  says: about topic sum-a-changelog
   log: |
     10:00:00 ERROR stream-client [sum] All stream threads have died.
     Exception in thread "sum-StreamThread-1" org.apache.kafka.streams.errors.StreamsException: Existing internal topic sum-a-changelog has invalid partitions: expected: 6; actual: 3.
@@ -58,7 +58,7 @@
     Caused by: sun.security.validator.ValidatorException: PKIX path building failed
 - id: unknown-cause
   want: [undecided]
-  says: "InvalidRequestException: no stamps left, since 10:00"
+  says: "InvalidRequestException, since 10:00"
   log: |
     09:59:00 WARN no banner file
     09:59:01 WARN no banner file
@@ -68,7 +68,7 @@
     Caused by: post.office.InvalidRequestException: no stamps left
 - id: error-after-a-close
   want: [undecided]
-  says: out of envelopes
+  says: message is in line 2
   log: |
     10:00:00 INFO [Consumer clientId=a, groupId=mail] Member a-1 sending LeaveGroup request to coordinator b:9092 due to the consumer is being closed
     10:05:00 ERROR out of envelopes
@@ -167,7 +167,7 @@
   log: "ERROR no messages received from kafka within the allocated time for partition 2 of out: [7] Request Timed Out: late"
 - id: empty-fetch-hides-no-error
   want: [undecided]
-  says: "out of paper"
+  says: message is in line 2
   log: "ERROR no messages received from kafka within the allocated time for partition 2 of out: [7] Request Timed Out: late\nERROR printer is out of paper"
 - id: partition-unknown
   want: [request-failed]
@@ -183,7 +183,7 @@
   log: "[2026-12-20 10:00:00,123] INFO [Consumer clientId=c1, groupId=orders] Node 2 was unable to process the fetch request with (sessionId=1000, epoch=3): FETCH_SESSION_ID_NOT_FOUND. (org.apache.kafka.clients.FetchSessionHandler)\n[2026-12-20 10:05:00,000] FATAL Exiting Kafka due to something odd (kafka.Kafka)"
 - id: fatal-among-louder-errors
   want: [undecided]
-  says: "out of ink"
+  says: message is in line 3
   log: "ERROR out of paper\nERROR out of paper\nFATAL out of ink"
 - id: unclean-election
   want: [unclean-election]
@@ -254,7 +254,7 @@
     ValueError: wet
 - id: ruby-frames-are-no-errors
   want: [undecided]
-  says: "out of ink"
+  says: message is in line 1
   log: |
     10:00:00 [warn]: out of ink
     10:00:00 [warn]: /app/mail.rb:5:in `send'
@@ -269,15 +269,15 @@
       at post.Office.call(Office.java:2)
 - id: end-with-a-cause-before-a-louder-one
   want: [broker-error]
-  says: "IllegalArgumentException: unsupported ink, since 10:00 (act-now)"
+  says: "IllegalArgumentException, since 10:00 (act-now)"
   log: |
     10:00:00 ERROR Fatal error during broker startup
     10:00:00 ERROR Fatal error during broker startup
     10:00:01 ERROR Exiting Kafka due to fatal exception
     java.lang.IllegalArgumentException: unsupported ink
-- id: end-quotes-the-error-before
+- id: end-points-to-the-error-before
   want: [broker-error]
-  says: 'Before it: "out of ink"'
+  says: Before it came an unknown error, in line 1
   log: "10:00:00 ERROR out of ink\n10:00:01 ERROR Exiting Kafka due to fatal exception"
 - id: end-long-after-an-error
   want: [broker-error]
@@ -285,7 +285,7 @@
   log: "08:00:00 ERROR out of ink\n10:00:01 ERROR Exiting Kafka due to fatal exception"
 - id: error-before-a-last-close
   want: [undecided]
-  says: out of envelopes
+  says: message is in line 1
   log: |
     10:00:00 ERROR out of envelopes
     10:00:01 INFO [Consumer clientId=a, groupId=mail] Member a-1 sending LeaveGroup request to coordinator b:9092 due to the consumer is being closed
@@ -307,7 +307,7 @@
   log: "mailer: could not write: read tcp 10.0.0.3:5555->10.0.0.4:9092: i/o timeout"
 - id: read-timeout-of-another-service
   want: [undecided]
-  says: i/o timeout
+  says: something didn't answer in time
   log: "mailer: read tcp 10.0.0.3:5555->10.0.0.4:25: i/o timeout"
 - id: login-cut
   want: [login-failed]
@@ -323,11 +323,11 @@
   log: "E0301 10:00:00.000001       1 mail.go:4] can't lick stamps"
 - id: container-exited
   want: [undecided]
-  says: mailer-1 exited with code 2
+  says: message is in line 1
   log: mailer-1 exited with code 2
 - id: exit-hides-no-error
   want: [undecided]
-  says: out of ink
+  says: message is in line 1
   log: "ERROR out of ink\nmailer-1 exited with code 2"
 - id: serializer-reaches-nothing
   want: [undecided]
@@ -339,7 +339,7 @@
   log: "FATAL Exiting because log truncation is not allowed for partition mail-0, current leader's latest offset 7 is less than replica's latest offset 9"
 - id: fatal-fault-behind-another-zone
   want: [broker-error]
-  says: no such stamp
+  says: IllegalStateException, since 10:00
   log: "Mar  1 13:00:00 host kafka[7]: [2026-03-01 10:00:00,100] ERROR Encountered fatal fault: cannot load\nMar  1 13:00:00 host kafka[7]: java.lang.IllegalStateException: no such stamp"
 - id: commit-before-any-join
   want: [undecided]

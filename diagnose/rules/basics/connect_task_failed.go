@@ -113,8 +113,8 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 	}
 
 	read := f.Evidence.Connect.Reading
-	if c.Message != "" {
-		o.Citations = append(o.Citations, facts.Cite(path+".message", "root cause: "+c.Message, read))
+	if c.Pattern != "" {
+		o.Citations = append(o.Citations, facts.Cite(path+".pattern", "its trace says “"+c.Pattern+"”", read))
 	}
 
 	o.Citations = append(o.Citations, facts.Cite(path, fmt.Sprintf("Connect reports %s as FAILED, and %d of %s as RUNNING", who, c.RunningTasks, say.Plural(c.Tasks, "task", "tasks")), read))

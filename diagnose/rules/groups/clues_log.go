@@ -90,7 +90,7 @@ var logClues = []clue{
 	},
 	{
 		says: "its own log says that it was fenced while it was STABLE, and not at a poll timeout or in a revocation",
-		seen: func(l *loss) bool { return l.wasFencedIn(stateStable) },
+		seen: func(l *loss) bool { return l.wasFencedIn(diagnose.LogWhileStable) },
 		excludes: []diagnose.Class{
 			diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout, diagnose.JoinSyncRace,
 			diagnose.SickLeader, diagnose.RollingDeploy,
@@ -99,7 +99,7 @@ var logClues = []clue{
 	},
 	{
 		says: "its own log says that it was fenced while it was still RECONCILING its partitions",
-		seen: func(l *loss) bool { return l.wasFencedIn(stateReconciling) },
+		seen: func(l *loss) bool { return l.wasFencedIn(diagnose.LogWhileReconciling) },
 		excludes: []diagnose.Class{
 			diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.JoinSyncRace, diagnose.SickLeader, diagnose.RollingDeploy,
 		},

@@ -10,7 +10,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
@@ -114,19 +113,19 @@ func logOnlyCases() [][]diagnose.LogFinding {
 
 	expiredID := client(0, diagnose.LogMemberUnknown)
 	expiredID.Request = diagnose.LogRequestJoinGroup
-	expiredID.Detail = logcause.NoGenerationYet
+	expiredID.Reason = diagnose.LogBeforeFirstSync
 
-	fencedIn := func(state memberState) diagnose.LogFinding {
+	fencedIn := func(state diagnose.LogReason) diagnose.LogFinding {
 		line := client(0, diagnose.LogHeartbeatUnknown)
-		line.Detail = string(state)
+		line.Reason = state
 
 		return line
 	}
 
 	return [][]diagnose.LogFinding{
 		{expiredID},
-		{fencedIn(stateStable)},
-		{fencedIn(stateReconciling)},
+		{fencedIn(diagnose.LogWhileStable)},
+		{fencedIn(diagnose.LogWhileReconciling)},
 		{broker(0, diagnose.LogMemberFailed)},
 		{client(0, diagnose.LogHeartbeatUnknown)},
 		{client(0, diagnose.LogSessionTimedOut)},
@@ -145,7 +144,7 @@ func logOnlyCases() [][]diagnose.LogFinding {
 // logLine is one line of a program about the group orders.
 func logLine(after time.Duration, by string, k diagnose.LogKind) diagnose.LogFinding {
 	at := time.Date(2031, 3, 1, 10, 0, 0, 0, time.UTC).Add(after)
-	return diagnose.LogFinding{Kind: k, By: by, Group: "orders", Count: 1, First: at, Last: at, Sample: "a line"}
+	return diagnose.LogFinding{Kind: k, By: by, Group: "orders", Count: 1, First: at, Last: at}
 }
 
 func logEvidence(text []diagnose.LogFinding) diagnose.Evidence {

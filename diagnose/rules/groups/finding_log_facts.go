@@ -1,9 +1,7 @@
 package groups
 
 import (
-	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -189,19 +187,10 @@ type namedRecord struct {
 	offset    int64
 }
 
-// recordName matches Java's "orders-3 at offset 17" and Spring's "orders-3@17". It doesn't match an offset that "…"
-// follows, since the line may have been cut in the middle of the number.
-var recordName = regexp.MustCompile(`([\w.-]+-\d+)(?: at offset |@)(\d+)(?:[^\d…]|$)`)
-
 func listNamedRecords(line diagnose.LogFinding) []namedRecord {
 	var records []namedRecord
-
-	for _, text := range []string{line.Detail, line.Sample} {
-		for _, match := range recordName.FindAllStringSubmatch(text, -1) {
-			if offset, err := strconv.ParseInt(match[2], 10, 64); err == nil {
-				records = append(records, namedRecord{partition: match[1], offset: offset})
-			}
-		}
+	for _, record := range line.Records {
+		records = append(records, namedRecord{partition: record.Partition, offset: record.Offset})
 	}
 
 	return records

@@ -8,7 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // A consumer's log can show what Kafka can't: whether the work that made a poll late ever ended, and what it waited for.
@@ -86,7 +85,7 @@ func (l *loss) logEndsInLatePoll() bool {
 // consumer no longer hangs. Lines from a library's background threads don't show that, since those threads also write
 // during a hang.
 func isFromPollingThread(line diagnose.LogFinding) bool {
-	if line.By == "broker" || clientlib.MayBeFromBackground(line.Sample) {
+	if line.By == "broker" || line.Marks.Thread == diagnose.LogByBackgroundThread {
 		return false
 	}
 
@@ -96,7 +95,7 @@ func isFromPollingThread(line diagnose.LogFinding) bool {
 	case diagnose.LogMemberUnknown:
 		return line.Request == diagnose.LogRequestOffsetCommit
 	default:
-		return line.Kind == diagnose.LogPollTimeout && clientlib.IsPollError(line.Sample)
+		return line.Kind == diagnose.LogPollTimeout && line.Marks.Thread == diagnose.LogByPollingThread
 	}
 }
 

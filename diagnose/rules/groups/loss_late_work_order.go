@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // One log may use two clocks: librdkafka stamps its lines with Unix time, while the application's own lines have local
@@ -21,7 +20,7 @@ type logMoment struct {
 }
 
 func firstMomentOf(lines diagnose.LogFinding) logMoment {
-	return logMoment{at: lines.First, hasZone: logcause.HasExactStamp(lines), givenAt: lines.GivenAt, line: lines.Line}
+	return logMoment{at: lines.First, hasZone: lines.HasExactStamp(), givenAt: lines.GivenAt, line: lines.Line}
 }
 
 func lastMomentOf(lines diagnose.LogFinding) logMoment {

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -51,12 +50,6 @@ func (l *loss) handlerBlocksHeartbeats() bool {
 	return profile.IsKnown() && profile.HandlerCanBlockHeartbeats()
 }
 
-// springMarks are Spring Boot's console format, the threads of Spring's listener containers, and its loggers.
-var springMarks = regexp.MustCompile(`\d --- \[|ntainer#\d+-\d+-C-\d|org\.springframework\.kafka|\bo\.s\.k\.`)
-
-// workerMarks are what Kafka Connect writes about a worker's own membership, and not about its tasks' consumers.
-var workerMarks = regexp.MustCompile(`\[Worker clientId=|worker poll timeout has expired`)
-
 // findFramework returns "spring" or "connect-worker" if the lost member's own log shows that framework, and otherwise
 // "". A broker can't tell Spring from a plain Java client.
 func (l *loss) findFramework() string {
@@ -68,12 +61,8 @@ func (l *loss) findFramework() string {
 	for i, line := range evidence.LogText.Findings {
 		isOwn := line.By != "broker" && (slices.Contains(l.logLines, i) || l.matchesLogLine(line))
 
-		switch {
-		case !isOwn:
-		case workerMarks.MatchString(line.Sample):
-			return "connect-worker"
-		case springMarks.MatchString(line.Sample):
-			return "spring"
+		if isOwn && line.Marks.Framework != "" {
+			return string(line.Marks.Framework)
 		}
 	}
 
@@ -83,7 +72,7 @@ func (l *loss) findFramework() string {
 // logsAsWorker reports whether the lost member's log shows it to be a Kafka Connect worker, by text such as "[Worker
 // clientId=". The card then calls it a worker, and names rebalance.timeout.ms in place of max.poll.interval.ms.
 func (l *loss) logsAsWorker() bool {
-	return l.anyLogLine(func(line diagnose.LogFinding) bool { return workerMarks.MatchString(line.Sample) })
+	return l.anyLogLine(func(line diagnose.LogFinding) bool { return line.Marks.Framework == diagnose.LogByConnectWorker })
 }
 
 // namePollSetting replaces max.poll.interval.ms in a sentence with rebalance.timeout.ms if the member is a Connect
@@ -147,7 +136,7 @@ func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 		return ""
 	}
 
-	recognized := clientlib.Recognize(line.Sample)
+	recognized := line.Marks.Library
 	if recognized != "" && (recognized != diagnose.LibraryJava || line.Client != "") {
 		return recognized
 	}
@@ -173,12 +162,9 @@ func (l *loss) findWriterByPattern(line diagnose.LogFinding) diagnose.Library {
 // hasPythonLine reports whether the member has logged a line of kafka-python or aiokafka.
 func (l *loss) hasPythonLine() bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool {
-		return line.Library("") == diagnose.LibraryKafkaPython || pythonError.MatchString(line.Sample)
+		return line.Library("") == diagnose.LibraryKafkaPython || line.Marks.Family == diagnose.LibraryKafkaPython
 	})
 }
-
-// pythonError matches a broker's error as both Python libraries print it.
-var pythonError = regexp.MustCompile(`\[Error \d+\] \w+Error`)
 
 // listLoggedLibraries returns the libraries whose distinctive wording appears in the log lines about this loss, or in
 // the group's lines about heartbeats.

@@ -234,17 +234,11 @@ func (l *loss) librdkafkaTimeoutShowsProcessRan(line diagnose.LogFinding) diagno
 	}
 }
 
-// connectionErrors are librdkafka's words for a request that failed on its way. A timeout isn't among them, since a
-// process that wakes from a pause reports one too.
-var connectionErrors = []string{
-	"Local: Broker transport failure", "Local: All broker connections are down", "Local: Host resolution failure",
-}
-
 // logsLostConnection reports whether librdkafka says that its last heartbeat before a session timeout failed for want
 // of a connection. The broker may be the reason as well as the network.
 func (l *loss) logsLostConnection() bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool {
-		return line.Kind == diagnose.LogSessionTimedOut && slices.Contains(connectionErrors, line.Detail)
+		return line.Kind == diagnose.LogSessionTimedOut && line.Reason == diagnose.LogConnectionLost
 	})
 }
 
@@ -262,7 +256,7 @@ func (l *loss) findDownstreamLines() []int {
 	return slices.DeleteFunc(slices.Concat(l.logLines, l.text.Only(diagnose.LogDownstreamTrouble)), isUnrelated)
 }
 
-// citeOwnLogLines returns the log lines that the finding quotes. These are the first two lines about the loss, and
+// citeOwnLogLines returns the log lines that the finding cites. These are the first two lines about the loss, and
 // further lines that the cause rests on: the one in which a KIP-848 member was fenced, the start of a rebalance that
 // the member missed, and errors of a database or service before the loss.
 func (l *loss) citeOwnLogLines() []diagnose.Citation {

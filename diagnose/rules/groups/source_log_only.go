@@ -3,7 +3,6 @@ package groups
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -374,7 +373,7 @@ func countGroupsHitAt(log *text.Log, at time.Time) int {
 }
 
 // describeLoggedLoss returns the summary for a loss that only a log shows, and whose cause is undecided. It says no
-// more than the lines do, such as that the member left with a LeaveGroup request, and quotes the logged reason if there
+// more than the lines do, such as that the member left with a LeaveGroup request, and the logged reason if there
 // is one.
 func (l *loss) describeLoggedLoss() string {
 	who := say.Upper(l.name())
@@ -390,16 +389,16 @@ func (l *loss) describeLoggedLoss() string {
 		line := l.text.S.All[i]
 
 		isLeave := line.Kind == diagnose.LogLeaveSent || line.Kind == diagnose.LogMemberLeft
-		if isLeave && !vagueLeave.MatchString(line.Detail) {
-			return who + ` left its group with a LeaveGroup request. The log's reason: "` + line.Detail + `".`
+		switch {
+		case isLeave && line.Reason == diagnose.LogReasonNormalLeave:
+			return who + " left its group with a LeaveGroup request, by its own will."
+		case isLeave && line.Reason == diagnose.LogReasonUnknown:
+			return who + " left its group with a LeaveGroup request. Read its reason in " + text.NamePlace(line) + "."
 		}
 	}
 
 	return who + " is out of its group by a LeaveGroup request, and these lines don't say why." + l.explainRejection()
 }
-
-// vagueLeave matches the logged reasons for a LeaveGroup that explain nothing, such as "not provided".
-var vagueLeave = regexp.MustCompile(`^(?:not provided.*|leave|.*left the consumer group|)$`)
 
 // explainRejection returns sentences that explain a rejected request whose log line would mislead. For example, a
 // rejected commit mentions max.poll.interval.ms whatever the cause. It is empty for other lines.

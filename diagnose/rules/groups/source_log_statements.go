@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // A log line that names a timeout outranks what the rules infer from timing. So the functions here take care to read no
@@ -17,7 +16,7 @@ const wakeUpSpan = 10 * time.Second
 // logsPollLimit reports whether a log says that the member's max.poll.interval.ms ran out. That doesn't count if
 // another timer had evicted it first: a process that wakes from a long freeze finds both timers run out.
 func (l *loss) logsPollLimit() bool {
-	if l.wasFencedIn(stateStable) || l.wasFencedIn(stateReconciling) {
+	if l.wasFencedIn(diagnose.LogWhileStable) || l.wasFencedIn(diagnose.LogWhileReconciling) {
 		return false
 	}
 
@@ -94,7 +93,7 @@ func (l *loss) logsExpiredNewID() bool {
 		})
 		triedInVain := meanwhile.Has(diagnose.LogRejoin) && !meanwhile.Has(diagnose.LogJoined, diagnose.LogSynced)
 
-		return line.Detail == logcause.NoGenerationYet || (triedInVain && line.Last.Sub(line.First) >= shortestSession)
+		return line.Reason == diagnose.LogBeforeFirstSync || (triedInVain && line.Last.Sub(line.First) >= shortestSession)
 	})
 }
 
@@ -174,26 +173,18 @@ func (l *loss) findSilentBroker() int32 {
 	return l.history.group.Coordinator
 }
 
-// memberState is the state of a KIP-848 member, as Java's client logs it.
-type memberState string
-
-const (
-	stateStable      memberState = "STABLE"
-	stateReconciling memberState = "RECONCILING"
-)
-
 // isFencingLine reports whether a line is the one in which Java's KIP-848 client says that it was fenced. The line's
-// Detail is the member's state at that time, such as STABLE.
+// Reason is the member's state at that time.
 func isFencingLine(line diagnose.LogFinding) bool {
-	return line.Kind == diagnose.LogHeartbeatUnknown && line.By == "java" && line.Detail != ""
+	return line.Kind == diagnose.LogHeartbeatUnknown && line.By == "java" && line.Reason != ""
 }
 
 // wasFencedIn reports whether the log of a Java KIP-848 consumer says that the coordinator fenced the member while it
 // was in the given state, such as STABLE, and in no other. That rules out a poll timeout, which would have made the
 // member STALE first. It is false unless a log is the only evidence of the loss.
-func (l *loss) wasFencedIn(state memberState) bool {
-	isInState := func(line diagnose.LogFinding) bool { return isFencingLine(line) && line.Detail == string(state) }
-	isInOtherState := func(line diagnose.LogFinding) bool { return isFencingLine(line) && line.Detail != string(state) }
+func (l *loss) wasFencedIn(state diagnose.LogReason) bool {
+	isInState := func(line diagnose.LogFinding) bool { return isFencingLine(line) && line.Reason == state }
+	isInOtherState := func(line diagnose.LogFinding) bool { return isFencingLine(line) && line.Reason != state }
 
 	hasOtherEnd := l.anyLogLine(isInOtherState) || l.hasLogLine(diagnose.LogPollTimeout)
 

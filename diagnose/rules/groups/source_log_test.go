@@ -12,10 +12,8 @@ import (
 func TestLogTextIsValidated(t *testing.T) {
 	good := evidencetest.CaseNamed(t, "poll-interval/first-batch")
 	for name, f := range map[string]diagnose.LogFinding{
-		"no kind":        {Count: 1},
-		"no count":       {Kind: diagnose.LogJoined},
-		"control":        {Kind: diagnose.LogJoined, Count: 1, Sample: "a\x1b[2J"},
-		"several lines ": {Kind: diagnose.LogJoined, Count: 1, Sample: "a\nb"},
+		"no kind":  {Count: 1},
+		"no count": {Kind: diagnose.LogJoined},
 	} {
 		e := good
 		e.LogText = diagnose.LogText{Findings: []diagnose.LogFinding{f}}

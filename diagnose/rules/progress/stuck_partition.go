@@ -95,7 +95,7 @@ func (t *table) citeRepeatedError(r row) []diagnose.Citation {
 	}
 
 	line := e.LogText.Findings[i]
-	return []diagnose.Citation{facts.Cite(fmt.Sprintf("logs.findings[%d]", i), "logged "+say.Count(line.Count)+" times: "+line.Sample, e.Logs)}
+	return []diagnose.Citation{facts.Cite(fmt.Sprintf("logs.findings[%d]", i), "logged "+say.Count(line.Count)+" times", e.Logs)}
 }
 
 // fetchesFromSameLeader reports whether the leader of a stuck partition still answers this consumer.

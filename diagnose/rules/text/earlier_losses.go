@@ -65,7 +65,7 @@ func (c Scope) isNewLoss(previous, episode diagnose.LogEpisode) bool {
 // has a zone. librdkafka stamps its lines with Unix time, and its application with local time. The order of the lines
 // then decides: they are about two losses only if a join stands between them.
 func (c Scope) mayDifferOnlyByZone(line, later diagnose.LogFinding) bool {
-	haveOneClock := logcause.HasExactStamp(line) == logcause.HasExactStamp(later)
+	haveOneClock := line.HasExactStamp() == later.HasExactStamp()
 	if haveOneClock || later.First.Sub(line.Last) > logcause.MaxZoneOffset+episodePause {
 		return false
 	}

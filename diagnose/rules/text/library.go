@@ -25,7 +25,7 @@ func findLineLibrary(line diagnose.LogFinding) diagnose.Library {
 		return ""
 	}
 
-	return cmp.Or(clientlib.RecognizeFamily(line.Sample), line.Library(""))
+	return cmp.Or(line.Marks.Family, line.Library(""))
 }
 
 // namedSetting is a whole dotted name, or a choice of two, with a word before it that takes the place of an article.

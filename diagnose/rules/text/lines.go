@@ -3,14 +3,12 @@ package text
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // Package groups weighs a log's lines about a lost member with the same clue table as a loss
@@ -41,41 +39,6 @@ func LogsOnly(e *diagnose.Evidence) bool {
 	hasMetrics := e.Metrics.Usable() || e.ClientsReading.Usable()
 
 	return e.Logs.Usable() && !hasKafka && !hasMetrics
-}
-
-// maxLogCites bounds the lines that a finding shows.
-const maxLogCites = 6
-
-// Cite cites a finding of the log.
-func Cite(e *diagnose.Evidence, i int) diagnose.Citation {
-	x := e.LogText.Findings[i]
-	words := strings.ReplaceAll(cmp.Or(x.Cause, string(x.Kind)), "-", " ")
-	if x.Kind == diagnose.LogOtherError { // its Cause is only a guess
-		words = "other error"
-	}
-
-	if x.Count > 1 {
-		words += ", " + say.Plural(x.Count, "line", "lines")
-	}
-
-	if !x.First.IsZero() {
-		// As the log writes it, because that is where the reader looks for it.
-		form := time.TimeOnly
-		if e.LogText.To.Sub(e.LogText.From) > 24*time.Hour {
-			form = time.DateTime
-		}
-
-		words += ", " + x.First.Format(form)
-		if d := x.Last.Sub(x.First); d > 0 {
-			words += " to " + x.Last.Format(form)
-		}
-	}
-
-	if x.Sample != "" {
-		words += ": " + x.Sample
-	}
-
-	return facts.Cite("logs.findings["+strconv.Itoa(i)+"]", words, e.Logs)
 }
 
 // Log is the log's findings by what they are about.

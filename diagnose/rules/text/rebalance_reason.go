@@ -1,86 +1,88 @@
 package text
 
 import (
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// statingKinds are the lines whose Detail is the reason of a rebalance, as the coordinator or the client gives it.
+// statingKinds are the lines whose Reason is that of a rebalance, as the coordinator or the client gives it.
 var statingKinds = []diagnose.LogKind{diagnose.LogRebalanceBegan, diagnose.LogRejoin}
 
 // rebalanceReason is a reason that lines state.
 type rebalanceReason struct {
-	words *regexp.Regexp
+	stated []diagnose.LogReason
 	// because completes "The log's reason: …", and check "Check …".
 	because, check string
-	// inDeploys marks reasons that come with any start or deploy.
+	// inDeploys marks reasons that may come with any start or deploy.
 	inDeploys bool
 }
 
 // rebalanceReasons has the clients' reasons first: the coordinator's line repeats them behind its own, vaguer one.
 var rebalanceReasons = []rebalanceReason{
 	{
-		words:   regexp.MustCompile(`^partitions in topics|^Partition changes found`),
+		stated:  []diagnose.LogReason{diagnose.LogReasonPartitionsChanged},
 		because: "the number of a subscribed topic's partitions changed",
 		check:   "whether somebody added partitions, in kafka-topics --describe",
 	}, {
-		words:   regexp.MustCompile(`(?i)metadata (?:for .*)?has changed|metadata change|effective subscription list changed`),
+		stated: []diagnose.LogReason{
+			diagnose.LogReasonMetadataChanged, diagnose.LogReasonTopicGone,
+			diagnose.LogReasonTopicListChanged, diagnose.LogReasonTopicListShrank,
+		},
 		because: "the metadata of the subscribed topics changed",
 		check:   "whether a subscribed topic was created, deleted or given more partitions; if not, whether all brokers list the same topics",
 	}, {
-		words:   regexp.MustCompile(`(?i)subscription has changed|does not match the current subscription`),
+		stated:  []diagnose.LogReason{diagnose.LogReasonSubscriptionChanged},
 		because: "a consumer's subscription changed",
 		check:   "where the application calls subscribe(), and whether all members subscribe to the same topics",
 	}, {
-		words:   regexp.MustCompile(`(?i)enforced by user|followup rebalance|probing rebalance`),
+		stated:  []diagnose.LogReason{diagnose.LogReasonEnforced},
 		because: "the application asked for a rebalance",
 		check:   "what calls enforceRebalance(); Kafka Streams does so while standby tasks catch up (probing.rebalance.interval.ms)",
 	}, {
-		words:   regexp.MustCompile(`^Adding new member`),
+		stated:  []diagnose.LogReason{diagnose.LogReasonNewMember},
 		because: "a new member joined", inDeploys: true,
 		check: "whether somebody deployed or scaled; if not, whether that member's process keeps restarting",
 	}, {
-		words:   regexp.MustCompile(`^Updating metadata for (?:static )?member|^[Ll]eader \S+ re-joining`),
+		stated:  []diagnose.LogReason{diagnose.LogReasonMemberRejoined},
 		because: "a member that was already in the group joined again", inDeploys: true,
 		check: "that member's own log, for why it rejoined",
+	}, {
+		stated:  []diagnose.LogReason{diagnose.LogReasonMemberRejected},
+		because: "the coordinator rejected a member's request", inDeploys: true,
+	}, {
+		stated:  []diagnose.LogReason{diagnose.LogReasonMemberLeft},
+		because: "a member left the group", inDeploys: true,
 	},
 }
 
-// routineReason is what a client says at its start, and in the second round of any rebalance.
-var routineReason = regexp.MustCompile(`^need to (?:re-join with the given member-id|revoke partitions)|^group is already rebalancing|` +
-	`^rebalance failed due to .*(?:valid member id|MemberIdRequired|RebalanceInProgress)|has changed from (?:\(version\d+: )?\{\}`)
-
-// findRebalanceReason returns the first known reason that the lines state. Without one it quotes the most frequent
+// findRebalanceReason returns the first known reason that the lines state. Without one it points to the most frequent
 // other, and is the zero value if they state none.
 func (c Scope) findRebalanceReason() rebalanceReason {
-	stated := c.Where(func(f diagnose.LogFinding) bool { return f.Detail != "" && !routineReason.MatchString(f.Detail) }).Only(statingKinds...)
-	if len(stated) == 0 {
-		return rebalanceReason{}
-	}
-
 	for _, r := range rebalanceReasons {
-		if slices.ContainsFunc(stated, func(i int) bool { return r.words.MatchString(c.S.All[i].Detail) }) {
+		if c.statesReason(r.stated...) {
 			return r
 		}
 	}
 
-	const maxWords = 20
-	words := strings.Fields(c.S.All[slices.MaxFunc(stated, func(a, b int) int { return c.S.All[a].Count - c.S.All[b].Count })].Detail)
-	if len(words) > maxWords {
-		words = append(words[:maxWords], "…")
+	unknown := c.Where(func(f diagnose.LogFinding) bool { return f.Reason == diagnose.LogReasonUnknown }).Only(statingKinds...)
+	if len(unknown) == 0 {
+		return rebalanceReason{}
 	}
 
-	return rebalanceReason{because: `"` + strings.Join(words, " ") + `"`}
+	mostFrequent := slices.MaxFunc(unknown, func(a, b int) int { return c.S.All[a].Count - c.S.All[b].Count })
+
+	return rebalanceReason{because: "one that I don't know, in " + NamePlace(c.S.All[mostFrequent])}
+}
+
+func (c Scope) statesReason(reasons ...diagnose.LogReason) bool {
+	return c.Where(func(f diagnose.LogFinding) bool { return slices.Contains(reasons, f.Reason) }).Has(statingKinds...)
 }
 
 // statesOwnReason says that the lines give a known reason for a rebalance which no deploy explains.
 func (c Scope) statesOwnReason() bool {
 	r := c.findRebalanceReason()
-	return r.words != nil && !r.inDeploys
+	return r.stated != nil && !r.inDeploys
 }
 
 func (r rebalanceReason) describe() string { return "The log's reason: " + r.because + "." }
@@ -112,26 +114,10 @@ func (s *Log) fitRebalance(l *errorLines) {
 	}
 }
 
-var (
-	// topicCounts are librdkafka's numbers of subscribed topics, before and after.
-	topicCounts = regexp.MustCompile(`list changed from (\d+) to (\d+)`)
-	// topicLists are the partition counts by topic of the Java client and aiokafka, before and after.
-	topicLists = regexp.MustCompile(`has changed from [^{]*\{([^{}]*)\}[^{]*\{([^{}]*)\}`)
-)
-
-// lostSubscribedTopic says that a client rejoined with fewer topics in its metadata than before.
+// lostSubscribedTopic says that a client rejoined with fewer topics in its metadata than before. librdkafka says that
+// in two lines, and its list also shrinks when the application subscribes anew.
 func (c Scope) lostSubscribedTopic() bool {
-	countTopics := func(list string) int { return strings.Count(list, "=") + strings.Count(list, ":") }
-	byMetadata := c.Where(func(f diagnose.LogFinding) bool { return strings.Contains(strings.ToLower(f.Detail), "metadata") }).Has(statingKinds...)
+	shrankByMetadata := c.statesReason(diagnose.LogReasonTopicListShrank) && c.statesReason(diagnose.LogReasonMetadataChanged)
 
-	return byMetadata && c.Where(func(f diagnose.LogFinding) bool {
-		if m := topicCounts.FindStringSubmatch(f.Detail); m != nil {
-			before, _ := strconv.Atoi(m[1])
-			after, _ := strconv.Atoi(m[2])
-			return after < before
-		}
-
-		m := topicLists.FindStringSubmatch(f.Detail)
-		return m != nil && countTopics(m[2]) < countTopics(m[1])
-	}).Has(statingKinds...)
+	return shrankByMetadata || c.statesReason(diagnose.LogReasonTopicGone)
 }

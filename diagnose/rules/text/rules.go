@@ -309,7 +309,7 @@ var groupRules = []rule{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogRebalanceBegan}, beside: []diagnose.LogKind{diagnose.LogStabilized},
 		without: slices.Concat(LossKinds, []diagnose.LogKind{diagnose.LogProcessStop, diagnose.LogStaticReplaced}),
 		when: func(c Scope) bool {
-			return c.Where(func(f diagnose.LogFinding) bool { return f.Detail == "" }).Has(diagnose.LogRebalanceBegan)
+			return c.Where(func(f diagnose.LogFinding) bool { return f.Reason == "" }).Has(diagnose.LogRebalanceBegan)
 		},
 		says:    "The group rebalanced, and this broker is too old to log why. A member joined, left or was evicted.",
 		decides: "the consumers' logs at that time",
@@ -541,8 +541,8 @@ func (c Scope) findOldBrokerFact() []diagnose.Fact {
 	for _, i := range c.Only(diagnose.LogSoftwareVersion) {
 		f := c.S.All[i]
 		var major, minor int
-		if n, _ := fmt.Sscanf(f.Detail, "%d.%d", &major, &minor); f.By == "broker" && n == 2 && (major < 2 || (major == 2 && minor < 5)) {
-			v.Text("broker_version", f.Detail)
+		if n, _ := fmt.Sscanf(f.Version, "%d.%d", &major, &minor); f.By == "broker" && n == 2 && (major < 2 || (major == 2 && minor < 5)) {
+			v.Text("broker_version", f.Version)
 			break
 		}
 	}

@@ -90,7 +90,7 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 // fetchesFail says that not even the first fetch of a new session has worked for a long time.
 // A later epoch shows that the fetches before it did.
 func (c Scope) fetchesFail() bool {
-	first := c.Where(func(f diagnose.LogFinding) bool { return f.Detail == "INITIAL" || f.Detail == "" })
+	first := c.Where(func(f diagnose.LogFinding) bool { return f.Reason != diagnose.LogInLaterEpoch })
 	return first.ofKinds(diagnose.LogFetchTransport).measureStandstill(retryWithin) > 0
 }
 

@@ -20,7 +20,7 @@ var rejections = []diagnose.LogKind{diagnose.LogHeartbeatUnknown, diagnose.LogHe
 func (c Scope) heartbeatedUntilLost() bool {
 	return slices.ContainsFunc(c.Only(rejections...), func(i int) bool {
 		rejection := c.S.All[i]
-		return rejection.Detail == logcause.WhileRevoking || c.heartbeatedUntil(rejection)
+		return rejection.Reason == diagnose.LogWhileRevoking || c.heartbeatedUntil(rejection)
 	})
 }
 
@@ -89,7 +89,7 @@ func (c Scope) measureRebalance() (longest time.Duration) {
 
 // committedWithoutJoining says that a rejected commit came from a client that had no membership.
 func (c Scope) committedWithoutJoining() bool {
-	return c.Where(func(f diagnose.LogFinding) bool { return slices.Contains(logcause.NotJoined, f.Detail) }).Has(diagnose.LogMemberUnknown)
+	return c.Where(func(f diagnose.LogFinding) bool { return f.Reason == diagnose.LogWhileNotJoined }).Has(diagnose.LogMemberUnknown)
 }
 
 // starting are the lines of a client that starts, and ready those that say that it has.

@@ -2,7 +2,6 @@ package text
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,8 +20,11 @@ const (
 	requestTimeout = 30 * time.Second
 )
 
-// promptRequest is a request that a healthy broker answers at once, as librdkafka and kafkajs name it.
-var promptRequest = regexp.MustCompile(`(?:Produce|Metadata|ApiVersions?|ListOffsets?|FindCoordinator|Heartbeat|OffsetCommit|OffsetFetch)(?:Request|\(key)`)
+// promptRequests are those that a healthy broker answers at once. librdkafka writes two of them in the singular.
+var promptRequests = []diagnose.LogRequest{
+	"Produce", "Metadata", "ApiVersions", "ApiVersion", "ListOffsets", "ListOffset", "FindCoordinator", "OffsetFetch",
+	diagnose.LogRequestHeartbeat, diagnose.LogRequestOffsetCommit,
+}
 
 // groupWaits are the requests that wait for the group's other members. So does a request that is queued behind one.
 var groupWaits = map[diagnose.LogRequest]string{
@@ -68,12 +70,7 @@ func isOtherTimeout(f diagnose.LogFinding, cause string) bool {
 	if logcause.WaitsForGroup(f.Cause) || f.Cause == logcause.FetchTimeout {
 		return logcause.WaitsForGroup(f.Cause) != logcause.WaitsForGroup(cause)
 	}
-	return f.Kind == diagnose.LogNoAnswer && promptRequest.MatchString(f.Sample) && !wasHeldBack(f)
-}
-
-// wasHeldBack reports whether librdkafka says that a request queued behind another. Older evidence has only its words.
-func wasHeldBack(f diagnose.LogFinding) bool {
-	return f.HeldBackBy != "" || strings.Contains(f.Sample, "held back")
+	return f.Kind == diagnose.LogNoAnswer && slices.Contains(promptRequests, f.Request) && f.HeldBackBy == ""
 }
 
 // fitTimeout fits the words for a timeout to the client that logged it, and to its value.

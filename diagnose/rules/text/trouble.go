@@ -3,9 +3,9 @@ package text
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
@@ -31,6 +31,8 @@ type errorLines struct {
 	warns bool
 	// weight orders unknown errors.
 	weight int
+	// preceded is a sentence on the error before lines that only say that something stopped.
+	preceded string
 }
 
 // Outage says that the brokers refused connections before anybody lost a member. A client
@@ -127,7 +129,7 @@ func (s *Log) listTroubles() []*errorLines {
 			continue
 		}
 
-		id := cause.Name() + strings.Join(strings.FieldsFunc(f.Detail, unicode.IsDigit), "")
+		id := cause.Name() + " " + strconv.Itoa(f.Wording) + string(f.Reason)
 		l := said[id]
 		if l == nil {
 			l = &errorLines{Cause: *cause}
@@ -298,7 +300,9 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 
 	why := all[i]
 	if !why.fatal {
-		end.Means += ` Before it: "` + s.All[why.at[0]].Detail + `".`
+		earlier := s.All[why.at[0]]
+		end.preceded = "Before it came " + nameError(earlier) + ", in " + NamePlace(earlier) + "."
+
 		if end.Headline == "" {
 			end.Check = "that earlier error first, then whether the process runs again"
 			end.Playbook = false
@@ -361,29 +365,28 @@ func (l *errorLines) causedUrgentEffect(effect *errorLines) bool {
 }
 
 func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
+	line := s.All[l.at[0]]
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: "log", Headline: s.addCountAndTime(l, s.All[l.at[0]].Detail), Summary: l.Means, Urgency: l.Urgency, Decides: l.Check,
+		Answer: diagnose.Yes, Subject: diagnose.LogSubject, Summary: l.Means, Urgency: l.Urgency, Decides: l.Check,
 		Alternatives: l.Alternatives, NamesOpen: true, Missing: []string{OnlyText}, Citations: Scope{S: s}.citeLines(at),
 	}
 
-	if line := s.All[l.at[0]]; l.Headline != "" {
+	if l.Headline == "" {
+		o.Headline = say.Upper(s.addCountAndTime(l, nameError(line)))
+		o.Summary = joinSentences(o.Summary, describeThrower(line), "The message is in "+NamePlace(line)+".", l.preceded)
+	} else {
 		brokers := cmp.Or(Scope{S: s, at: l.at}.nameBrokers(l.Kind), "a broker")
 		o.Headline = nameTopic(strings.Replace(l.Headline, "{broker}", brokers, 1), line.Topic)
-		if quote := l.fitQuote(line.Detail); quote != "" {
-			o.Summary += " Logged: " + s.addCountAndTime(l, `"`+quote+`"`) + "."
-		} else if l.count > 1 {
-			o.Summary += " Logged: " + s.addCountAndTime(l, "this error") + "."
-		}
+
+		logged := s.addCountAndTime(l, describeError(line, o.Headline))
+		o.Summary = joinSentences(o.Summary, "See "+NamePlace(line)+": "+logged+".", l.preceded)
 	}
 
 	if l.IsTheme() {
 		o.Summary = joinSentences("I don't know this exact error.", l.DescribeGuess(), o.Summary)
 	}
-	if source := s.All[l.at[0]].Source; l.Headline == "" && source != "" && l.Kind.Trouble() {
-		o.Summary += " Thrown in " + source + "."
-	}
 	if l.Kind == diagnose.LogOtherError {
-		o.Summary = strings.TrimSpace(logcause.DescribeOrigin(s.All[l.at[0]].Sample, l.fatal) + " " + o.Summary)
+		o.Summary = joinSentences(logcause.DescribeOrigin(line.Marks, l.fatal), o.Summary)
 	}
 
 	if l.Class == diagnose.Undecided || l.Guess {
@@ -403,22 +406,11 @@ func joinSentences(all ...string) string {
 	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), " ")
 }
 
-// fitQuote shortens a line to the words that its card has left. The citation has it anyway.
-func (l *errorLines) fitQuote(line string) string {
-	const cardWords, least = 52, 6
-	words := strings.Fields(line)
-	room := cardWords - len(strings.Fields(l.Means+" "+l.Check))
-
-	switch {
-	case len(say.Moments(line)) > 0: // a card would rewrite them
-		return ""
-	case len(words) <= room:
-		return line
-	case room < least:
+func describeThrower(line diagnose.LogFinding) string {
+	if line.Source == "" || !line.Kind.Trouble() {
 		return ""
 	}
-
-	return strings.Join(slices.Concat(words[:room/3], []string{"…"}, words[len(words)-(room-room/3):]), " ")
+	return "Thrown in " + line.Source + "."
 }
 
 func nameTopic(headline, topic string) string {

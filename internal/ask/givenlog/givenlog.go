@@ -3,14 +3,12 @@ package givenlog
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 const (
@@ -36,8 +34,6 @@ const (
 	OtherGroup
 	OtherTime
 )
-
-var datedStamp = regexp.MustCompile(`\b20\d\d[-/.]\d\d[-/.]\d\d`)
 
 // Select returns the lines that can be about a trouble of a group, or of anything else if group is empty. The
 // entries of the log's outline follow them.
@@ -105,9 +101,9 @@ func selectOutline(text diagnose.LogText, group string, now time.Time) []diagnos
 
 func measureUncertainty(f diagnose.LogFinding) (hours int) {
 	switch {
-	case f.First.IsZero(), logcause.HasExactStamp(f):
+	case f.First.IsZero(), f.HasExactStamp():
 		return 0
-	case datedStamp.MatchString(f.Sample):
+	case f.Marks.Stamp == diagnose.LogStampDated:
 		return zoneHours
 	}
 	return dayHours

@@ -18,10 +18,6 @@ var (
 
 	cacheWords = regexp.MustCompile(`\b(thrash\w*|fetch.?sessions?|session cache|restart bursts?)\b`)
 	epochWords = regexp.MustCompile(`\bsession epochs?\b`)
-
-	unknownMemberWords = regexp.MustCompile(`(?i)unknown.?member|not aware of this member|member is not known`)
-	// otherMemberErrors share their kinds of lines with UNKNOWN_MEMBER_ID.
-	otherMemberErrors = regexp.MustCompile(`(?i)illegal.?generation|generation id is not|fenced.?member`)
 )
 
 // noteErrorName keeps a term that is an error which a question can be about. Of two, one about fetch sessions wins,
@@ -132,8 +128,6 @@ func FindLoggedError(log diagnose.LogText, group string) diagnose.ErrorName {
 
 // readLineError returns the error that a line reports, in any client's words.
 func readLineError(line diagnose.LogFinding) diagnose.ErrorName {
-	words := line.Sample + " " + line.Detail
-
 	switch line.Kind {
 	case diagnose.LogFetchUnknown, diagnose.LogSessionUnknown:
 		return diagnose.FetchSessionIDNotFound
@@ -142,12 +136,12 @@ func readLineError(line diagnose.LogFinding) diagnose.ErrorName {
 		return diagnose.InvalidFetchSessionEpoch
 
 	case diagnose.LogHeartbeatUnknown, diagnose.LogSyncUnknown, diagnose.LogMemberUnknown:
-		if unknownMemberWords.MatchString(words) || !otherMemberErrors.MatchString(words) {
+		if line.ErrorName == diagnose.UnknownMemberID || line.ErrorName == "" {
 			return diagnose.UnknownMemberID
 		}
 
 	case diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogRejoin:
-		if unknownMemberWords.MatchString(words) {
+		if line.ErrorName == diagnose.UnknownMemberID {
 			return diagnose.UnknownMemberID
 		}
 

@@ -29,11 +29,18 @@ func ListTerms(set *playbooks.Set) []string {
 }
 
 // Explain says what a term means, and with which causes it comes.
-func Explain(term string, set *playbooks.Set) playbooks.Message { return ExplainFor(term, set, "") }
+func Explain(term string, set *playbooks.Set) playbooks.Message {
+	return Found{Term: term}.Explain(set, "")
+}
 
-// ExplainFor is [Explain] in the words of a client library.
-func ExplainFor(term string, set *playbooks.Set, library diagnose.Library) playbooks.Message {
-	found := FindPlaybooks(term, set)
+// Explain says what the term means, and with which causes it comes, in the words of a client library.
+func (f Found) Explain(set *playbooks.Set, library diagnose.Library) playbooks.Message {
+	term := f.Term
+	found := f
+	if f.Meaning == "" {
+		found = FindPlaybooks(term, set)
+	}
+
 	causes := playbooks.Detail{Title: "Causes that show it"}
 	avoid := playbooks.Detail{Title: "What not to do"}
 	var codes []string
@@ -45,8 +52,8 @@ func ExplainFor(term string, set *playbooks.Set, library diagnose.Library) playb
 
 	summary := DescribeTerm(term)
 	switch {
-	case found.meaning != "":
-		summary = playbooks.T(found.meaning)
+	case found.Meaning != "":
+		summary = playbooks.T(found.Meaning)
 	case term == kafkakeys.Invented:
 		causes.Title = "Playbooks that warn of it"
 	case kafkakeys.Has(term):

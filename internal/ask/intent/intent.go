@@ -78,6 +78,8 @@ type Intent struct {
 	// Term is an error code, exception, setting, alert or class.
 	Term  string         `json:"term,omitempty"`
 	Class diagnose.Class `json:"class,omitempty"`
+	// OfLine is what a log line leads to whose playbook is asked for. The line itself isn't kept.
+	OfLine *Found `json:"of_line,omitempty"`
 	// AllSteps asks for the whole runbook of Class, with its special cases.
 	AllSteps bool `json:"all_steps,omitempty"`
 	// ErrorName is the error whose cause is asked for, typed or in the pasted lines. AsksMeaning says that the

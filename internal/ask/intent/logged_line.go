@@ -8,7 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -34,7 +33,7 @@ func findByLogLine(line string, set *playbooks.Set) Found {
 		return ofError
 	}
 
-	found := Found{Term: secret.MaskLogLine(line), meaning: describeLoggedFinding(finding)}
+	found := Found{Term: nameLoggedLine(log), Meaning: describeLoggedFinding(finding)}
 	if finding.Class.Decides() && finding.Class != diagnose.Quiet {
 		found.Classes = append(found.Classes, finding.Class)
 	}
@@ -44,6 +43,13 @@ func findByLogLine(line string, set *playbooks.Set) Found {
 	}
 
 	return found
+}
+
+// nameLoggedLine returns the known words of a line. Its other words may hold a password or a customer's data.
+func nameLoggedLine(log diagnose.LogText) string {
+	i := slices.IndexFunc(log.Findings, func(line diagnose.LogFinding) bool { return line.Pattern != "" })
+
+	return log.Findings[i].Pattern
 }
 
 // findErrorInText returns the protocol error whose name or standard message a text holds.

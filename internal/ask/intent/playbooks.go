@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -17,11 +18,11 @@ import (
 type Found struct {
 	// Term is the error, alert, setting or name in its usual spelling. It is empty for a class's
 	// code, and for words that aren't known.
-	Term string
+	Term string `json:"term,omitempty"`
 	// Classes have playbooks that list it, the main causes first.
-	Classes []diagnose.Class
-	// meaning is what Term says, if that is a log line.
-	meaning string
+	Classes []diagnose.Class `json:"classes,omitempty"`
+	// Meaning is what a log line says. Term is then only the known part of that line.
+	Meaning string `json:"meaning,omitempty"`
 }
 
 // ownAlerts are the shipped alerts about the bot. No playbook lists them, since they say nothing of Kafka.
@@ -167,8 +168,8 @@ func (f Found) Introduce(set *playbooks.Set) playbooks.Rich {
 		return nil
 	}
 
-	if f.meaning != "" {
-		return playbooks.T(f.meaning)
+	if f.Meaning != "" {
+		return playbooks.T(f.Meaning)
 	}
 
 	caveat := playbooks.T("One runbook has it. That doesn't make it your cause: a diagnosis tells.")
@@ -233,8 +234,17 @@ func (r *reader) readPlaybook(text string) bool {
 	if m == nil || r.Playbooks == nil {
 		return false
 	}
+
 	found := FindPlaybooks(m[1], r.Playbooks)
-	return (found.Term != "" || len(found.Classes) > 0) && r.takeFound(found)
+	if found.Term == "" && len(found.Classes) == 0 {
+		return false
+	}
+
+	if found.Meaning != "" || r.isPastedLog(m[1], ReadLog(m[1], logs.Options{})) {
+		r.OfLine = &found
+	}
+
+	return r.takeFound(found)
 }
 
 // takeCauseName reads the name of a main cause, such as "restart burst".

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // Provenance and set of a case, as case.json spells them.
@@ -117,7 +118,7 @@ func read(root fs.FS, dir string) (Case, error) {
 	if err != nil {
 		return c, err
 	}
-	if c.Evidence, err = diagnose.Decode(raw); err != nil {
+	if c.Evidence, err = evidencefile.Decode(raw); err != nil {
 		return c, err
 	}
 	return c, nil

@@ -10,7 +10,16 @@ import (
 	"io"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 )
+
+// Decode reads the JSON of evidence that this release or an earlier one has written.
+func Decode(data []byte) (diagnose.Evidence, error) {
+	evidence, err := diagnose.Decode(data)
+	logs.Upgrade(evidence.LogText.Findings)
+
+	return evidence, err
+}
 
 // Pack gzips evidence at a level of compress/gzip. The same bytes give the same
 // result with one release of Go.

@@ -46,7 +46,7 @@ func NewNames() *Names {
 }
 
 // Rename writes into e what as makes of each name, and then what within makes of each
-// sentence, query, link and line of a log.
+// sentence, query and link.
 func Rename(e *diagnose.Evidence, as, within func(string) string) {
 	n := &Names{as: as, within: within}
 	for _, of := range []treatment{name, text} {
@@ -104,8 +104,10 @@ var fields = map[string]treatment{
 	"ClientQuota.Key": kept, "StreamsTopic.Role": kept, "ExportedGroup.Exporter": kept, "ExportedGroup.Doubt": text, "StateSpan.State": kept,
 	"Change.Key": kept, "Change.Before": value, "Change.After": value,
 	"Finding.Past": text, "Alternative.Because": text, "GivenAnswer.Step": kept, "GivenAnswer.Found": text,
-	"FailedConnector.Exception": kept, "FailedConnector.Message": dropped,
-	"LogGaps.AmbiguousDate": kept, "LogFinding.Cause": kept, "LogFinding.By": kept, "LogFinding.Level": kept, "LogFinding.Source": kept, "LogFinding.Detail": text, "LogFinding.Sample": dropped,
+	"FailedConnector.Exception": kept, "FailedConnector.Pattern": kept,
+	"LogGaps.AmbiguousDate": kept, "LogFinding.Cause": kept, "LogFinding.By": kept, "LogFinding.Level": kept, "LogFinding.Source": kept,
+	"LogFinding.Pattern": kept, "LogFinding.Exception": kept, "LogFinding.Setting": kept, "LogFinding.Version": kept,
+	"LogMarks.Doing": kept, "LogPlace.Query": text,
 }
 
 // keptFacts are the facts of a remembered finding whose texts are the rules' own words.

@@ -2,8 +2,6 @@ package logcause
 
 import (
 	"testing"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 func TestEverydayNounsPickAThemeOnlyBesideKafka(t *testing.T) {
@@ -16,7 +14,7 @@ func TestEverydayNounsPickAThemeOnlyBesideKafka(t *testing.T) {
 		"ERROR [Producer clientId=a] The transaction is odd":      "about-transaction",
 		"ERROR [ReplicaFetcher fetcherId=0] The leader is absent": "about-replication",
 	} {
-		if got := FindTheme(diagnose.LogFinding{Sample: line, Detail: line}); got != want {
+		if got := FindTheme(UnknownError{Line: line, Message: line}); got != want {
 			t.Errorf("%s: %q, want %q", line, got, want)
 		}
 	}

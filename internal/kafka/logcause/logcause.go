@@ -83,15 +83,6 @@ func WaitsForGroup(id string) bool { return id == JoinTimeout || id == SyncTimeo
 // the default max.poll.interval.ms.
 const Pause = 6 * time.Minute
 
-// WhileRevoking is how franz-go says that its revoke callback is still running.
-const WhileRevoking = "waiting for user revoke"
-
-// NoGenerationYet is how Java says that a rejected JoinGroup had a member id, but no generation.
-const NoGenerationYet = "Generation{generationId=-1"
-
-// NotJoined is how clients say that they have no membership.
-var NotJoined = []string{"join-state init", "join state init", "generationId=-1", "generation_id=-1", "generation=-1", "generation: -1", "generation -1"}
-
 var load = sync.OnceValues(func() ([]*Cause, map[string]*Cause) {
 	// A cause stands before its effects, a special case before the general one.
 	table := slices.Concat(setupRows, loginRows, clientRows, requestRows, refusalRows, endRows, symptomRows, themeRows, harmlessRows)

@@ -13,5 +13,16 @@ const MaxZoneOffset = 14 * time.Hour
 // exactStamp is Unix time, or a date and a time with a zone that has one meaning.
 var exactStamp = regexp.MustCompile(`(?:^|%\d\||\b(?:ts|time|timestamp)"?[=:] ?)"?[12]\d{9}|\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z\b| ?(?:UTC|GMT)\b| ?[+-][01]\d:?[0134][05]\b)`)
 
-// HasExactStamp reports whether a line's time is the same in every zone. Any other stamp may be local time.
-func HasExactStamp(line diagnose.LogFinding) bool { return exactStamp.MatchString(line.Sample) }
+var datedStamp = regexp.MustCompile(`\b20\d\d[-/.]\d\d[-/.]\d\d`)
+
+// ReadStamp says how complete a line's stamp is.
+func ReadStamp(line string) diagnose.LogStamp {
+	switch {
+	case exactStamp.MatchString(line):
+		return diagnose.LogStampExact
+	case datedStamp.MatchString(line):
+		return diagnose.LogStampDated
+	}
+
+	return ""
+}

@@ -39,16 +39,17 @@ func (c *Cause) DescribeGuess() string {
 
 // authors are told by their loggers and threads. A framework stands before the client that it wraps.
 var authors = []struct {
+	role  diagnose.LogRole
 	name  string
 	words *regexp.Regexp
 }{
-	{"Kafka Streams", regexp.MustCompile(`StreamThread|stream-(?:thread|client)|kafka\.streams`)},
-	{"Kafka Connect", regexp.MustCompile(`kafka\.connect\.|Worker\w*Task|\|task-\d|debezium`)},
-	{"A controller", regexp.MustCompile(`\[(?:Quorum)?Controller|\[RaftManager|kafka\.(?:controller|raft)\.`)},
-	{"A broker", regexp.MustCompile(`\(kafka\.(?:Kafka\b|(?:server|log|cluster|network|coordinator)\.)|\[(?:Broker(?:Server)? id|KafkaServer|Replica[FM]|GroupCoordinator )`)},
-	{"An admin client", regexp.MustCompile(`(?i)admin-?client`)},
-	{"A producer", regexp.MustCompile(`(?i)[\[#.]producer|kafka[ -]?(?:producer|writer)|producer/`)},
-	{"A consumer", regexp.MustCompile(`(?i)[\[#.]consumer|kafka ?(?:consumer|reader|(?:message)?listener(?:container|endpoint))|consumer/`)},
+	{diagnose.LogByStreams, "Kafka Streams", regexp.MustCompile(`StreamThread|stream-(?:thread|client)|kafka\.streams`)},
+	{diagnose.LogByConnect, "Kafka Connect", regexp.MustCompile(`kafka\.connect\.|Worker\w*Task|\|task-\d|debezium`)},
+	{diagnose.LogByController, "A controller", regexp.MustCompile(`\[(?:Quorum)?Controller|\[RaftManager|kafka\.(?:controller|raft)\.`)},
+	{diagnose.LogByBroker, "A broker", regexp.MustCompile(`\(kafka\.(?:Kafka\b|(?:server|log|cluster|network|coordinator)\.)|\[(?:Broker(?:Server)? id|KafkaServer|Replica[FM]|GroupCoordinator )`)},
+	{diagnose.LogByAdmin, "An admin client", regexp.MustCompile(`(?i)admin-?client`)},
+	{diagnose.LogByProducer, "A producer", regexp.MustCompile(`(?i)[\[#.]producer|kafka[ -]?(?:producer|writer)|producer/`)},
+	{diagnose.LogByConsumer, "A consumer", regexp.MustCompile(`(?i)[\[#.]consumer|kafka ?(?:consumer|reader|(?:message)?listener(?:container|endpoint))|consumer/`)},
 }
 
 // usesKafka keeps a failure to send mail, or to commit to a database, from getting Kafka's steps.
@@ -108,15 +109,32 @@ func (t theme) isDoing(line string) bool {
 // everyday are Kafka's terms that applications use for things of their own.
 var everyday = regexp.MustCompile(`(?i)transaction|controller|leader|replica|coordinator|heartbeat|commit|assign|metadata|segment`)
 
-// isOfKafka reports whether an error's words, its logger or the code that threw it show Kafka.
-func isOfKafka(f diagnose.LogFinding) bool {
-	return usesKafka.MatchString(f.Sample+f.Detail+f.Source) || findAuthor(f.Sample) != ""
+// UnknownError is the text of an error that no pattern knows.
+type UnknownError struct {
+	// Line is its first line, Message what its deepest cause says, and Thrower the code that threw that cause.
+	Line, Message, Thrower string
 }
 
-func findAuthor(line string) string {
+// IsAboutKafka reports whether the error's words, its logger or the code that threw it show Kafka.
+func (e UnknownError) IsAboutKafka() bool {
+	return usesKafka.MatchString(e.Line + e.Message + e.Thrower)
+}
+
+// FindRole returns the part of Kafka that logged the error, if its line shows that.
+func (e UnknownError) FindRole() diagnose.LogRole {
 	for _, a := range authors {
-		if a.words.MatchString(line) {
-			return a.name
+		if a.words.MatchString(e.Line) {
+			return a.role
+		}
+	}
+	return ""
+}
+
+// FindActivity returns the ID of the row for what the process was doing, if the error's line shows that.
+func (e UnknownError) FindActivity() string {
+	for _, t := range themes() {
+		if t.Doing != "" && t.isDoing(e.Line) {
+			return t.ID
 		}
 	}
 	return ""
@@ -124,19 +142,19 @@ func findAuthor(line string) string {
 
 // FindTheme returns the ID of the row for an unknown error: by the words of its deepest cause, else by
 // the code that threw it, else by the words or the logger of its first line.
-func FindTheme(f diagnose.LogFinding) string {
-	detail := withoutNames(f.Detail)
-	sample := withoutNames(f.Sample)
-	if !isOfKafka(f) {
+func FindTheme(e UnknownError) string {
+	detail := withoutNames(e.Message)
+	sample := withoutNames(e.Line)
+	if !e.IsAboutKafka() && e.FindRole() == "" {
 		detail = everyday.ReplaceAllString(detail, "thing")
 		sample = everyday.ReplaceAllString(sample, "thing")
 	}
 
 	clues := []struct{ words, names string }{
 		{words: detail},
-		{names: f.Source},
+		{names: e.Thrower},
 		{words: sample},
-		{names: f.Sample},
+		{names: e.Line},
 	}
 
 	for _, clue := range clues {
@@ -144,7 +162,7 @@ func FindTheme(f diagnose.LogFinding) string {
 
 		for _, t := range themes() {
 			switch {
-			case t.Doing != "" && t.isDoing(f.Sample): // the record names the activity, not its exception
+			case t.Doing != "" && t.isDoing(e.Line): // the record names the activity, not its exception
 				return t.ID
 			case t.Doing == "" && t.About != "" && t.isAbout(clue.words, withoutAsked):
 				return t.ID
@@ -160,20 +178,23 @@ func FindTheme(f diagnose.LogFinding) string {
 // WeighUnknown is higher for an unknown error that has to do with Kafka, and then for one with a stack trace.
 func WeighUnknown(f diagnose.LogFinding) int {
 	weight := min(len(f.Source), 1)
-	if usesKafka.MatchString(f.Sample + f.Detail + f.Source) {
+	if f.Marks.IsAboutKafka {
 		weight += 2
 	}
 	return weight
 }
 
 // DescribeOrigin says who logged a line and what it was doing, as far as the line shows that.
-func DescribeOrigin(line string, fatal bool) string {
-	who := findAuthor(line)
-	doing := ""
-	for _, t := range themes() {
-		if doing == "" && t.Doing != "" && t.isDoing(line) {
-			doing = " while " + t.Doing
+func DescribeOrigin(marks diagnose.LogMarks, fatal bool) string {
+	var who, doing string
+	for _, a := range authors {
+		if a.role == marks.Role {
+			who = a.name
 		}
+	}
+
+	if activity := Find(diagnose.LogFinding{Cause: marks.Doing}); activity != nil {
+		doing = " while " + activity.Doing
 	}
 
 	switch {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
 
@@ -132,7 +133,7 @@ func (r Run) replay(pair Pair, access Access) ([]Verdict, error) {
 	if err != nil {
 		return nil, err
 	}
-	evidence, err := diagnose.Decode(data)
+	evidence, err := evidencefile.Decode(data)
 	if err != nil {
 		return nil, fmt.Errorf("reading %s of %s: %w", access.file(), pair.Name(), err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -41,7 +42,7 @@ func readCase(t *testing.T, name string) diagnose.Evidence {
 	raw, err := casefile.ReadEvidence(corpus, name)
 	check(t, err)
 
-	evidence, err := diagnose.Decode(raw)
+	evidence, err := evidencefile.Decode(raw)
 	check(t, err)
 	return evidence
 }

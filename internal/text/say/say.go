@@ -16,6 +16,10 @@ func Lower(s string) string {
 		return s
 	}
 
+	if className.MatchString(s) {
+		return s
+	}
+
 	r := []rune(s)
 	if len(r) > 1 && unicode.IsUpper(r[0]) && (unicode.IsLower(r[1]) || r[1] == ' ') {
 		r[0] = unicode.ToLower(r[0])
@@ -23,6 +27,9 @@ func Lower(s string) string {
 
 	return string(r)
 }
+
+// className begins a text such as "KeyError, since 02:14".
+var className = regexp.MustCompile(`^[A-Z][a-z]+[A-Z]`)
 
 // Seconds writes a duration as people compare timeouts: in seconds up to ten
 // minutes, with one decimal where it matters.

@@ -29,12 +29,17 @@ type form struct {
 	kept    string
 }
 
-// sharedForms fit no ordinary sentence.
-var sharedForms = []form{
-	// A PEM key or a key file is cut off before the name of its setting.
-	{"invalid value ", regexp.MustCompile(`(?i)(Invalid value ).*( for configuration (?:property )?\S*(?:pass|secret|token|\.key|keyfile|credential|jaas|auth|ur[il]|connection)|…$)`), "$1***$2"},
+// keyForms are keys whose names don't say that they are secret.
+var keyForms = []form{
 	{"key", regexp.MustCompile(`(?i)((?:account|\.)key"?\s*[=:]\s*)[^\s;,]+`), "$1***"},
 	{"user.info", regexp.MustCompile(`(?i)(user\.info"?\s*[=:]\s*)[^\s;,]+`), "$1***"},
+	{"sig=", regexp.MustCompile(`(?i)(\bsig=)[^\s;,&]+`), "$1***"},
+}
+
+// errorForms are how errors that people copy into a note repeat data. They fit no ordinary sentence.
+var errorForms = []form{
+	// A PEM key or a key file is cut off before the name of its setting.
+	{"invalid value ", regexp.MustCompile(`(?i)(Invalid value ).*( for configuration (?:property )?\S*(?:pass|secret|token|\.key|keyfile|credential|jaas|auth|ur[il]|connection)|…$)`), "$1***$2"},
 	// JAAS takes the rest of a badly quoted password for a key.
 	{"not specified for key", regexp.MustCompile(`(?i)(Value not specified for key ').*?(' in JAAS|$)`), "$1***$2"},
 	// Postgres prints the record, whose values may hold parentheses.
@@ -44,7 +49,6 @@ var sharedForms = []form{
 	// Connect prints a record's fields, which may hold braces.
 	{"struct{", regexp.MustCompile(`(Struct\{).*`), "$1***}"},
 	{"for input string", regexp.MustCompile(`(For input string: ").*`), `$1***"`},
-	{"sig=", regexp.MustCompile(`(?i)(\bsig=)[^\s;,&]+`), "$1***"},
 	{")=(", regexp.MustCompile(`(Key \(.*?\)=\().*?(\) already exists|\) is not present|$)`), "$1***$2"},
 	// Jackson quotes the value that doesn't fit its field, and the first word of what isn't JSON.
 	{"from string", regexp.MustCompile(`(from String \\*").*?(\\*": |$)`), "$1***$2"},
@@ -54,22 +58,20 @@ var sharedForms = []form{
 	{"deserialize data [", regexp.MustCompile(`(deserialize data \[)\[[-\d, ]*\]?`), "$1***"},
 }
 
-// logForms hide more than the secret, where its end is uncertain.
-var logForms = []form{
+// settingForms hide more than the secret, where its end is uncertain.
+var settingForms = []form{
 	// Each JDBC driver has its own place for the password, and some allow blanks in it.
 	{"jdbc:", regexp.MustCompile(`(?i)(jdbc:\w+:).*`), "$1***"},
-	// An unescaped password is a common reason for the failure.
+	// A password may be unescaped.
 	{"://", regexp.MustCompile(`(\w://)\S*@`), "$1***@"},
 	// Webhooks and signed URLs carry the secret in the path or the query.
 	{"://", regexp.MustCompile(`(?i)(https?://[^\s/?]+)[/?]\S+`), "$1/***"},
 	// Any scheme, with a token or a list of parameters.
 	{"authorization", regexp.MustCompile(`(?i)(authorization\\?["']?\s*[=:]\s*)(?:\[[^\]]*\]?|[\w-]+ +(?:"[^"]*"|,\s*|\S)+)`), "$1***"},
-	// JDBC drivers print the failed statement with its values, and then the reason.
-	{"values", regexp.MustCompile(`(\bVALUES\s*\(|(?i:\binto\b.*?\bvalues\s*\()).*?(\) was aborted: |$)`), "$1***$2"},
 	{"loginmodule", regexp.MustCompile(`(?i)((?:Plain|Scram|OAuthBearer|Krb5)LoginModule\s+\w+).*`), "$1 ***"},
 }
 
-// typedForms are narrower than logForms, because people write on behind an address, and share links.
+// typedForms are narrower than settingForms, because people write on behind an address, and share links.
 var typedForms = []form{
 	{"jdbc:", regexp.MustCompile(`(?i)(jdbc:\w+:)(?:\{[^}]*\}|\S)*(?: [^\s;]+;\S*)*`), "$1***"},
 	{"://", regexp.MustCompile(`(\w://)(?:[^\s/]*:\S*|[^\s/]*)@`), "$1***@"},

@@ -6,16 +6,15 @@ import (
 	"strings"
 )
 
-// MaskLogLine hides the passwords, tokens and record values in one line that a program wrote. In doubt it hides too
-// much, such as the rest of the line.
-func MaskLogLine(line string) string {
-	line = maskPrivateKeys(line)
-	line = maskRecords(line)
-	line = maskForms(line, sharedForms, logForms)
-	line = bearer.ReplaceAllString(line, "$1 "+mask)
-	line = maskLogins(line)
-	line = MaskTokens(line)
-	return maskValues(line, isLogLabel)
+// MaskSetting hides the passwords and tokens in the value of a broker's or topic's setting. In doubt it hides too
+// much, such as the rest of the value.
+func MaskSetting(value string) string {
+	value = maskPrivateKeys(value)
+	value = maskForms(value, keyForms, settingForms)
+	value = bearer.ReplaceAllString(value, "$1 "+mask)
+	value = maskLogins(value)
+	value = maskTokens(value)
+	return maskValues(value, isLogLabel)
 }
 
 // Mask hides the passwords, tokens and record values in what a person typed or pasted. Sentences and links stay
@@ -30,7 +29,7 @@ func Mask(text string) string {
 var typedLine = regexp.MustCompile("(?:[^`\r\n]|``?[^`\r\n])+")
 
 func maskTypedLine(line string) string {
-	line = maskForms(line, sharedForms, typedForms)
+	line = maskForms(line, keyForms, errorForms, typedForms)
 	line = bearer.ReplaceAllStringFunc(line, func(found string) string {
 		words := strings.Fields(found)
 		if plainWord.MatchString(words[1]) {
@@ -40,7 +39,7 @@ func maskTypedLine(line string) string {
 	})
 
 	line = maskLogins(line)
-	line = MaskTokens(line)
+	line = maskTokens(line)
 
 	return maskValues(line, func(pair keyValue) bool { return isLogLabel(pair) || isSentence(pair) })
 }
@@ -48,8 +47,8 @@ func maskTypedLine(line string) string {
 // IsMasked reports whether something in a text has been hidden.
 func IsMasked(text string) bool { return strings.Contains(text, mask) }
 
-// MaskTokens hides the secrets that show by their own form.
-func MaskTokens(text string) string { return knownTokens.ReplaceAllString(text, mask) }
+// maskTokens hides the secrets that show by their own form.
+func maskTokens(text string) string { return knownTokens.ReplaceAllString(text, mask) }
 
 func maskPrivateKeys(text string) string {
 	if !strings.Contains(text, "-----BEGIN") {

@@ -41,10 +41,9 @@ func wantMasked(t *testing.T, mask func(string) string, text string) {
 func TestRecordValuesAreMasked(t *testing.T) {
 	for _, text := range recordValues {
 		wantMasked(t, Mask, text)
-		wantMasked(t, MaskLogLine, text)
 	}
 
-	if got := MaskLogLine("Can't deserialize data [[123, 34, -3]] from topic [a]"); strings.Contains(got, "123") {
+	if got := Mask("Can't deserialize data [[123, 34, -3]] from topic [a]"); strings.Contains(got, "123") {
 		t.Errorf("the bytes are in %s", got)
 	}
 }

@@ -1,4 +1,4 @@
-// Package secret keeps tokens and passwords from being shown: the bot's own, and those in logs and people's text.
+// Package secret keeps tokens and passwords from being shown: the bot's own, and those in settings and people's text.
 package secret
 
 import (

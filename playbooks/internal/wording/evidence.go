@@ -36,14 +36,7 @@ func citationLines(citations []diagnose.Citation) []Rich {
 }
 
 func citationLine(citation diagnose.Citation) Rich {
-	text := Clean(citation.Value, richtext.MaxLine)
-	line := T(text)
-
-	// A log line is set as code, so that it stays as it was written, times included, and can be searched for.
-	label, logLine, hasLabel := strings.Cut(text, ": ")
-	if hasLabel && strings.HasPrefix(citation.Path, "logs.") {
-		line = Rich{{Text: label + ": "}, {Text: logLine, Style: Code}}
-	}
+	line := T(Clean(citation.Value, richtext.MaxLine))
 
 	return append(line, richtext.LinkTo(citation.Link, " ▸")...)
 }

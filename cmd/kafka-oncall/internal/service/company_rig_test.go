@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -40,6 +41,8 @@ type company struct {
 	office
 	dir   string
 	pager pager
+	// log, if set, takes the bot's log from its next start on.
+	log *slog.Logger
 }
 
 func inCompany(t *testing.T, moreConfig string, do func(t *testing.T, c *company)) {
@@ -96,6 +99,7 @@ func (c *company) start() {
 	client := c.pager.newClient()
 	c.service = newServer(c.t, cfg, c.kafka, func(d *bot.Deps) {
 		c.registry, d.Asker, d.Silencer, d.Pagers = d.Registry, client, client, []bot.Pager{client}
+		d.Log = cmp.Or(c.log, d.Log)
 	})
 	c.service.LoadConfig = c.load
 	c.stop = runServer(c.t, c.service)

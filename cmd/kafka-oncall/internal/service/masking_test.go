@@ -117,7 +117,7 @@ func TestAPageQuotesNoLogLineOrNote(t *testing.T) {
 			"Caused by: com.fasterxml.jackson.core.JsonParseException: "+freeText+
 			` at [Source: (String)"{"mail":"`+pastedSecret+`"}"; line: 1, column: 9]`)
 		time.Sleep(20 * time.Second)
-		c.wantText(c.lastIn(ordersChannel, 1), "Mustermann")
+		c.wantText(c.lastIn(ordersChannel, 1), "JsonParseException")
 		c.wantSecretNeverStored("a poison pill's log")
 
 		page := c.wantPages("shop orders firing").Annotations

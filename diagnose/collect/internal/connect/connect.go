@@ -147,7 +147,7 @@ func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
 	}
 
 	out.Task, out.Worker, out.InConverter = first.ID, first.Worker, failedInConverter(first.Trace)
-	out.Exception, out.Message = findRootCause(first.Trace)
+	out.Exception, out.Pattern = findRootCause(first.Trace), findKnownError(first.Trace)
 
 	return out, first.State == failed
 }

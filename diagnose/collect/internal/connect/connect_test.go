@@ -36,7 +36,7 @@ func serve(t *testing.T, code int, pages map[string]string) *Client {
 func TestReadKeepsTheFirstFailureOfEachConnector(t *testing.T) {
 	got := serve(t, http.StatusOK, map[string]string{
 		list: `{"paused":{"status":{"type":"sink","connector":{"state":"PAUSED"},"tasks":[{"id":0,"state":"PAUSED"}]}},
-			"db":{"status":{"type":"sink","connector":{"state":"FAILED","worker_id":"w1","trace":"a.Bad: password=hunter2"},"tasks":[]}},
+			"db":{"status":{"type":"sink","connector":{"state":"FAILED","worker_id":"w1","trace":"a.Bad: Connection refused for hunter2"},"tasks":[]}},
 			"a->b/c":{"status":{"type":"source","connector":{"state":"RUNNING"},"tasks":[{"id":2,"state":"FAILED"},{"id":0,"state":"RUNNING"},
 				{"id":1,"state":"FAILED","worker_id":"w2","trace":"a.Outer: Tolerance exceeded in error handler\nCaused by: a.Inner"}]}}}`,
 		"/api/connectors/a-%3Eb%2Fc/topics": `{"a->b/c":{"topics":["orders"]}}`,
@@ -44,7 +44,7 @@ func TestReadKeepsTheFirstFailureOfEachConnector(t *testing.T) {
 	}).Read(t.Context(), "orders")
 	want := []diagnose.FailedConnector{
 		{Name: "a->b/c", Type: "source", UsesTopic: true, Tasks: 3, FailedTasks: 2, RunningTasks: 1, Task: 1, Worker: "w2", Exception: "Inner", InConverter: true},
-		{Name: "db", Type: "sink", Worker: "w1", Exception: "Bad", Message: "password=***"},
+		{Name: "db", Type: "sink", Worker: "w1", Exception: "Bad", Pattern: "Connection refused"},
 	}
 	if !got.OK() || got.Connectors != 3 || !slices.Equal(got.Failed, want) {
 		t.Errorf("got %+v", got)
@@ -62,51 +62,28 @@ func TestAnotherAnswerIsNeitherHealthNorRepeated(t *testing.T) {
 
 func TestRootCause(t *testing.T) {
 	for trace, want := range map[string]string{
-		"a.Outer: x\r\n\tat a.b(C.java:1)\r\nCaused by: a.Mid: y\r\nCaused by: a.Root: z\r\n\t... 3 more": "Root|z",
-		"a.Outer: x\n\tat a.b(C.java:1)\n\tSuppressed: a.Close: y\n\tCaused by: a.Other: z":               "Outer|x",
-		"java.sql.SQLException: Exception chain:\nno such table\n\n\tat a.b(C.java:1)":                    "SQLException|Exception chain: no such table",
-		"a.JsonParseException: bad\n at [Source: (byte[])\"the record\"; line: 1]":                        "JsonParseException|bad",
-		"a.ConfigException: Invalid value -1 for configuration batch.size":                                "ConfigException|Invalid value -1 for configuration batch.size",
-		"no trace": "|no trace",
-		`a.B: Batch entry 0 INSERT INTO "users" ("email") VALUES ('alice@example.com') was aborted: ERROR: relation "users" does not exist`: `B|Batch entry 0 INSERT INTO "users" ("***") VALUES (***) was aborted: ERROR: relation "users" does not exist`,
-		"a.B: Table 'shop.users' doesn't exist": "B|Table 'shop.users' doesn't exist",
+		"a.Outer: x\r\n\tat a.b(C.java:1)\r\nCaused by: a.Mid: y\r\nCaused by: a.Root: z\r\n\t... 3 more": "Root",
+		"a.Outer: x\n\tat a.b(C.java:1)\n\tSuppressed: a.Close: y\n\tCaused by: a.Other: z":               "Outer",
+		"java.sql.SQLException: Exception chain:\nno such table\n\n\tat a.b(C.java:1)":                    "SQLException",
+		"java.lang.NullPointerException\n\tat a.b(C.java:1)":                                              "NullPointerException",
+		"no trace": "",
 	} {
-		if exception, message := findRootCause(trace); exception+"|"+message != want {
-			t.Errorf("%q: got %s|%s, want %s", trace, exception, message, want)
+		if got := findRootCause(trace); got != want {
+			t.Errorf("%q: got %q, want %q", trace, got, want)
 		}
 	}
 }
 
-func TestRootCauseHoldsNoSecret(t *testing.T) {
-	for _, text := range []string{
-		"No suitable driver found for jdbc:oracle:thin:app/hunter2@db:1521/XE",
-		"jdbc:sqlserver://db;user=app;password={my hunter2}",
-		"mongodb://app:a/b#hunter2@db/shop is invalid",
-		"POST https://hooks.example/services/hunter2 failed",
-		"https://store.example?sig=hunter2",
-		"Invalid value my hunter2 for configuration connection.password: too short",
-		"AccountName=a;AccountKey=hunter2==;",
-		"{basic.auth.user.info=app:hunter2, snowflake.private.key=hunter2}",
-		`{"database.password": "my hunter2"}`,
-		`PlainLoginModule required username="a" password="hunter2";`,
-		"Value not specified for key 'hunter2' in JAAS config",
-		"Authorization: Splunk hunter2",
-		"Detail: Failing row contains (1, hunter2)",
-		"Authorization: Bearer hunter2hunter2",
-		"insert into users (id, pin) values (7, hunter2)",
-		"Batch entry 0 UPDATE users SET pin = hunter2 WHERE id = 7 was aborted: ERROR: deadlock",
-		"Duplicate entry 'o' hunter2' for key 'PRIMARY'",
-		"The duplicate key value is (hunter2).",
-		"Invalid record Struct{a=Struct{b=1},pin=hunter2}",
-		`For input string: "hunter2"`,
-		"sv=2020&sig=hunter2",
-		`invalid input syntax for type integer: "hunter2"`,
-		"Unrecognized token 'O'hunter2': was expecting a number",
-		"can't parse '" + strings.Repeat("hunter2 ", 50) + "'",
-		"-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----",
+func TestOnlyAKnownErrorOfATraceIsKept(t *testing.T) {
+	const ended = "org.apache.kafka.connect.errors.ConnectException: Tolerance exceeded in error handler\n\tat a.b.C.d(C.java:1)\nCaused by: "
+
+	for cause, want := range map[string]string{
+		"org.apache.kafka.common.errors.SerializationException: Unknown magic byte! in hunter2": "Unknown magic byte",
+		"java.sql.SQLException: No suitable driver found for jdbc:oracle:thin:app/hunter2@db":   "No suitable driver found",
+		"java.lang.IllegalStateException: no tariff for hunter2":                                "",
 	} {
-		if _, message := findRootCause("a.Bad: " + text); strings.Contains(message, "hunter2") || !strings.Contains(message, "***") {
-			t.Errorf("%s became %s", text, message)
+		if got := findKnownError(ended + cause); got != want {
+			t.Errorf("%q: got %q, want %q", cause, got, want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package loki
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // Source names Loki in a reading.
@@ -35,6 +37,7 @@ type Loss struct {
 
 // page is Loki's answer to one query.
 type page struct {
+	query   string
 	entries []entry
 	// isWhole says that the entries are a stretch of their streams without a hole. isCut says that there are more.
 	isWhole, isCut bool
@@ -204,18 +207,20 @@ func (f fetch) readSpan(ctx context.Context, query string, from, to time.Time, o
 		return page{failure: explainError(err)}
 	}
 
-	return page{entries: entries, isWhole: bareSelector.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
+	return page{query: query, entries: entries, isWhole: bareSelector.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
 }
 
 // recognise reads each origin's lines as one log. A line that several queries found counts once.
 func recognise(ctx context.Context, pages []page, options logs.Options) (diagnose.LogText, error) {
 	byOrigin := map[string][]entry{}
 	isWhole := map[entry]bool{}
+	queries := map[entry]string{}
 
 	for _, p := range pages {
 		for _, line := range p.entries {
 			if _, isKnown := isWhole[line]; !isKnown {
 				byOrigin[line.origin] = append(byOrigin[line.origin], line)
+				queries[line] = p.query
 			}
 
 			isWhole[line] = isWhole[line] || p.isWhole
@@ -224,6 +229,9 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 
 	reader := logs.NewReader(options)
 	var wholeLogs []string
+
+	// numbered has the entry of each line that the reader counts. One entry may hold a whole stack trace.
+	var numbered []entry
 
 	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
 		lines := byOrigin[origin]
@@ -236,7 +244,11 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 		// The collector's stamp counts where the line has none of its own.
 		var log strings.Builder
 		for _, line := range lines {
-			log.WriteString(line.at.Format(time.RFC3339Nano) + " " + strings.TrimRight(line.text, "\r\n") + "\n")
+			stamped := line.at.Format(time.RFC3339Nano) + " " + strings.TrimRight(line.text, "\r\n") + "\n"
+			log.WriteString(stamped)
+
+			count := bytes.Count(textfile.Decode([]byte(stamped)), []byte("\n"))
+			numbered = append(numbered, slices.Repeat([]entry{line}, count)...)
 		}
 
 		if err := ctx.Err(); err != nil {
@@ -250,6 +262,11 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 	// A filter's holes would read as silences of the process.
 	text := reader.Text()
 	text.Outline = slices.DeleteFunc(text.Outline, func(e diagnose.LogFinding) bool { return !slices.Contains(wholeLogs, e.Origin) })
+
+	for i, finding := range text.Findings {
+		line := numbered[min(int(finding.Line), len(numbered))-1]
+		text.Findings[i].Place = diagnose.LogPlace{Input: line.origin, Query: queries[line], UnixNano: line.at.UnixNano()}
+	}
 
 	for _, findings := range [][]diagnose.LogFinding{text.Findings, text.Outline} {
 		for i, finding := range findings {

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
 // A snapshot is what the change log compares of one entity. This file makes snapshots of Kafka's answers.
@@ -171,7 +172,9 @@ func maskSetting(setting kmsg.DescribeConfigsResponseResourceConfig) string {
 		return masked
 	}
 
-	return cmp.Or(logs.Excerpt(*setting.Value, maxCompared), `""`)
+	value := secret.MaskSetting(logs.CleanLine(*setting.Value, maxCompared))
+
+	return cmp.Or(value, `""`)
 }
 
 func describeQuotas(quotas kadm.DescribedClientQuotas) map[diagnose.Entity]changelog.Snapshot {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -154,7 +155,7 @@ func LoadMeta(t testing.TB, dir string) CorpusCase {
 func WithEvidence(t testing.TB, c CorpusCase) CorpusCase {
 	t.Helper()
 	raw := ReadEvidence(t, c.Dir)
-	ev, err := diagnose.Decode(raw)
+	ev, err := evidencefile.Decode(raw)
 	if err != nil {
 		t.Fatalf("%s: %v", c.Name, err)
 	}

@@ -20,7 +20,7 @@ func ReadPacked(t *testing.T, path string) diagnose.Evidence {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := diagnose.Decode(data)
+	e, err := evidencefile.Decode(data)
 	if err != nil {
 		t.Fatal(err)
 	}

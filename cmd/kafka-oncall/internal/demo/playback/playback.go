@@ -61,7 +61,7 @@ func load(name, pattern string) ([]diagnose.Evidence, error) {
 
 		var e diagnose.Evidence
 		if err == nil {
-			e, err = diagnose.Decode(data)
+			e, err = evidencefile.Decode(data)
 		}
 
 		if err != nil {
