@@ -133,8 +133,9 @@ alertmanager:
   # Post each incident as the alert KafkaIncident, with its cause, step and links. Slack is then
   # optional. See docs/paging.md.
   post_incidents: false
-  # Also post the trouble that one of your own alerts covers.
-  post_alerted_incidents: false
+  # With post_incidents, also post the trouble for which one of your own alerts fires. Set it to
+  # false only if those alerts reach your pager themselves, to avoid a second ring.
+  post_alerted_incidents: true
 
 clusters:
   # The name that alerts use for this cluster.

@@ -18,6 +18,7 @@ const (
 	PageNone Paging = iota
 	// PageOwn makes the bot page only where no alert of the user's has already paged for the same subject.
 	PageOwn
+	// PageAll makes the bot page for all trouble, whatever alerts of the user's fire for it.
 	PageAll
 )
 

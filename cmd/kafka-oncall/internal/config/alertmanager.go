@@ -28,9 +28,11 @@ type alertmanagerConfig struct {
 	HTTP collect.HTTPClient `yaml:"http_client"`
 	// SigV4 signs requests for Amazon's managed Alertmanager. A workspace's own URL needs none.
 	SigV4 collect.AWSConfig `yaml:"sigv4"`
-	// PostIncidents posts the bot's incidents as alerts. PostAlerted does so also for those that a user's own alert opened.
+	// PostIncidents posts the bot's incidents as alerts.
 	PostIncidents bool `yaml:"post_incidents"`
-	PostAlerted   bool `yaml:"post_alerted_incidents"`
+	// PostAlerted includes the trouble for which a user's own alert fires. It is on by default, because the bot can't
+	// know whether that alert has reached a pager. It has no effect without PostIncidents.
+	PostAlerted bool `yaml:"post_alerted_incidents"`
 }
 
 // ListURLs returns url and urls, each once.
@@ -75,9 +77,6 @@ func (k *checker) checkAlertmanager(c alertmanagerConfig) {
 
 	if c.PostIncidents && len(c.ListURLs()) == 0 {
 		k.add("alertmanager.post_incidents", `needs urls, for example urls: ["http://alertmanager:9093"]`)
-	}
-	if c.PostAlerted && !c.PostIncidents {
-		k.add("alertmanager.post_alerted_incidents", "needs post_incidents: true")
 	}
 
 	k.checkAlertmanagerSigV4(c)

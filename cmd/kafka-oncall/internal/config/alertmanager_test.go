@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 )
@@ -49,6 +50,22 @@ func TestAlertmanagerSigV4IsChecked(t *testing.T) {
 		_, got := loadWithTeams(t, "alertmanager: {url: 'http://localhost:9093', post_incidents: true, "+keys+"}", "teams: []")
 		if !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", keys, got, want)
+		}
+	}
+}
+
+func TestAlertedIncidentsArePostedByDefault(t *testing.T) {
+	for keys, want := range map[string]incident.Paging{
+		"":                             incident.PageNone,
+		"post_alerted_incidents: true": incident.PageNone,
+		"post_incidents: true":         incident.PageAll,
+		"post_incidents: true, post_alerted_incidents: null":  incident.PageAll,
+		"post_incidents: true, post_alerted_incidents: true":  incident.PageAll,
+		"post_incidents: true, post_alerted_incidents: false": incident.PageOwn,
+	} {
+		c, problems := loadWithTeams(t, "alertmanager: {url: 'http://localhost:9093', "+keys+"}", "teams: []")
+		if got := c.Server.Incident.Paging; got != want || strings.Contains(problems, "post_alerted_incidents") {
+			t.Errorf("{%s}: paging is %d, want %d; problems: %q", keys, got, want, problems)
 		}
 	}
 }

@@ -142,7 +142,12 @@ const (
 
 // Default is the configuration before any file is read.
 func Default() Config {
-	return Config{Server: bot.DefaultConfig(), Log: Log{Level: "info", Format: "json"}, Limits: diagnose.DefaultLimits()}
+	return Config{
+		Server:       bot.DefaultConfig(),
+		Log:          Log{Level: "info", Format: "json"},
+		Alertmanager: alertmanagerConfig{PostAlerted: true},
+		Limits:       diagnose.DefaultLimits(),
+	}
 }
 
 // maxConfigFile bounds the configuration file.

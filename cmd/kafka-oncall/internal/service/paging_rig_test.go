@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -92,8 +94,28 @@ type usersAlert struct {
 	EndsAt      time.Time         `json:"endsAt,omitzero"`
 }
 
+// leavePagingToOwnAlerts restarts the bot with post_alerted_incidents: false.
+func (c *company) leavePagingToOwnAlerts() {
+	c.restartWith("post_incidents: true", "post_incidents: true, post_alerted_incidents: false")
+	time.Sleep(5 * time.Minute) // until it has seen the groups work again
+}
+
+// restartWith replaces a part of the configuration, and restarts the bot.
+func (c *company) restartWith(old, replacement string) {
+	config, err := os.ReadFile(filepath.Join(c.dir, "config.yaml"))
+	check(c.t, err)
+
+	c.write("config.yaml", strings.Replace(string(config), old, replacement, 1))
+	c.restartAfter(0)
+}
+
+// fireLagAlert leaves out the label severity if it is "".
 func (c *company) fireLagAlert(severity string) usersAlert {
-	labels := map[string]string{"alertname": "OrdersLag", "severity": severity, "cluster": "prod", "group": "orders"}
+	labels := map[string]string{"alertname": "OrdersLag", "cluster": "prod", "group": "orders"}
+	if severity != "" {
+		labels["severity"] = severity
+	}
+
 	alert := usersAlert{Status: "firing", Labels: labels, StartsAt: time.Now()}
 	c.deliver(alert)
 	return alert

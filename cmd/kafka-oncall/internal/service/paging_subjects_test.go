@@ -4,10 +4,7 @@ package service
 
 import (
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -98,8 +95,47 @@ func TestARestartLosesNoOutage(t *testing.T) {
 	})
 }
 
+// The bot can't know whether the user's alert has reached a pager.
+func TestAnOutagePagesByDefaultBesideTheUsersAlert(t *testing.T) {
+	for name, severity := range map[string]string{"without a severity": "", "critical": "critical"} {
+		t.Run(name, func(t *testing.T) {
+			inCompany(t, withSlack, func(_ *testing.T, c *company) {
+				c.orders.Hang(2)
+				c.orders.Leave(2)
+				c.fireLagAlert(severity)
+				time.Sleep(4 * time.Minute)
+
+				c.wantRinging("orders")
+				c.wantNotIn(c.ask(ben, ordersChannel, "list"), "Outages without a page")
+			})
+		})
+	}
+}
+
+// An earlier release held such pages back by default, and has stored that reason with the incident.
+func TestAStoredOutagePagesOnceItsPageIsNoLongerHeldBack(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
+		c.orders.Hang(2)
+		c.fireLagAlert("critical")
+		time.Sleep(30 * time.Minute)
+		c.wantPages()
+
+		c.restartWith(", post_alerted_incidents: false", "")
+		time.Sleep(time.Minute)
+		c.wantPages("shop orders firing")
+		c.wantRinging("orders")
+
+		c.orders.Leave(2)
+		c.orders.Join(2)
+		time.Sleep(15 * time.Minute)
+		c.wantPages("shop orders resolved")
+	})
+}
+
 func TestAWarningOfTheUsersHoldsNoPageBack(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		c.orders.Hang(2)
 		warning := c.fireLagAlert("warning")
 		time.Sleep(4 * time.Minute)
@@ -113,6 +149,7 @@ func TestAWarningOfTheUsersHoldsNoPageBack(t *testing.T) {
 
 func TestTheUsersOwnAlertHoldsBackOnlyItsSubjectWhileItFires(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		mailer := c.addMailer()
 		c.orders.Hang(2)
 		alert := c.fireLagAlert("critical")
@@ -139,6 +176,7 @@ func TestTheUsersOwnAlertHoldsBackOnlyItsSubjectWhileItFires(t *testing.T) {
 
 func TestAnOutageThatEndsWithTheUsersAlertNeverPages(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		c.orders.Hang(2)
 		alert := c.fireLagAlert("critical")
 		time.Sleep(6 * time.Minute)
@@ -155,6 +193,7 @@ func TestAnOutageThatEndsWithTheUsersAlertNeverPages(t *testing.T) {
 
 func TestALaterAlertEndsNoPage(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		c.pageForOrders()
 
 		c.fireLagAlert("critical")
@@ -166,6 +205,7 @@ func TestALaterAlertEndsNoPage(t *testing.T) {
 // Vmalert and Grafana send no expression.
 func TestAShippedRuleOnTheBotsMetricsIsKnownByItsLabel(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		c.orders.Hang(2)
 		c.deliver(usersAlert{Status: "firing", StartsAt: time.Now(), Labels: map[string]string{
 			"alertname": "KafkaGroupStandsStill", "severity": "critical", "cluster": "prod", "group": "orders",
@@ -333,10 +373,7 @@ func TestThePageOfARenamedClusterResolves(t *testing.T) {
 	inCompany(t, withSlack, func(t *testing.T, c *company) {
 		c.pageForOrders()
 
-		config, err := os.ReadFile(filepath.Join(c.dir, "config.yaml"))
-		check(t, err)
-		c.write("config.yaml", strings.Replace(string(config), "name: prod", "name: live", 1))
-		c.restartAfter(0)
+		c.restartWith("name: prod", "name: live")
 
 		time.Sleep(5 * time.Minute)
 		if page := c.wantPages("shop orders resolved", "shop orders firing"); page.Labels["cluster"] != "live" {
@@ -367,6 +404,7 @@ func TestAnOutageThatAlertmanagerNeverGotIsCounted(t *testing.T) {
 
 func TestAnOutagePagesAlthoughTheEndOfTheUsersAlertIsLost(t *testing.T) {
 	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		c.orders.Hang(2)
 
 		labels := map[string]string{"alertname": "OrdersLag", "severity": "critical", "cluster": "prod", "group": "orders"}
@@ -389,10 +427,7 @@ func TestAnOutagePagesAlthoughTheEndOfTheUsersAlertIsLost(t *testing.T) {
 
 func TestAnOutageThatWaitsForAnAlertIsListed(t *testing.T) {
 	inCompany(t, withSlack, func(t *testing.T, c *company) {
-		config, err := os.ReadFile(filepath.Join(c.dir, "config.yaml"))
-		check(t, err)
-		c.write("config.yaml", strings.Replace(string(config), "open_threads: true", "open_threads: false", 1))
-		c.restartAfter(0)
+		c.restartWith("open_threads: true", "open_threads: false")
 
 		c.orders.Hang(2)
 		c.billing.Hang(2)

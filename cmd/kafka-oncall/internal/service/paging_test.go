@@ -111,6 +111,7 @@ func TestASilenceOnAPageStopsItsMentions(t *testing.T) {
 
 func TestAlertsPageNobodyAgain(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		deliver := func(labels string) {
 			c.request(http.MethodPost, "/webhook/alertmanager", "", fmt.Sprintf(`{"version": "4", "status": "firing", "alerts": [{"status": "firing", "startsAt": %q, "labels": {%s}}]}`, time.Now().Format(time.RFC3339), labels))
 		}
@@ -156,6 +157,7 @@ func TestAnOutageOutlastsARestartAfterCompaction(t *testing.T) {
 
 func TestAnOutageThatBeganWithAShippedWarningPages(t *testing.T) {
 	inCompany(t, "", func(_ *testing.T, c *company) {
+		c.leavePagingToOwnAlerts()
 		c.orders.Hang(2)
 		c.request(http.MethodPost, "/webhook/alertmanager", "", fmt.Sprintf(`{"version": "4", "status": "firing", "alerts": [{"status": "firing", "startsAt": %q,
 			"labels": {"alertname": "KafkaConsumerLag", "severity": "warning", "cluster": "prod", "group": "orders"},

@@ -102,8 +102,9 @@ func serveTrace(t *testing.T, cluster *trace.Cluster, by opener) (*simulatedBot,
 }
 
 // formatTeamsAndPager leaves all teams in the site's channel, where the responders and the judge read.
+// The site's own alerts page, so that the judge also tests when the bot holds its page back for them.
 func formatTeamsAndPager() string {
-	lines := []string{fmt.Sprintf("alertmanager: {urls: [%q], post_incidents: true}", pagerURL), "teams:"}
+	lines := []string{fmt.Sprintf("alertmanager: {urls: [%q], post_incidents: true, post_alerted_incidents: false}", pagerURL), "teams:"}
 	for _, team := range draw.ListTeams() {
 		patterns := strings.Join(team.Services, "*, ") + "*"
 		lines = append(lines, fmt.Sprintf("  - {name: %s, call: [%s], groups: [%s]}", team.Name, team.OnCall, patterns))
