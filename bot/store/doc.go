@@ -29,6 +29,6 @@
 //
 // go test -tags postgres ./bot/store runs the same tests on a real PostgreSQL.
 //
-// Errors: [ErrFull], [ErrCorrupt], [ErrReadOnly], [ErrAway], [ErrQueueFull],
+// Errors: [ErrFull], [ErrIO], [ErrCorrupt], [ErrReadOnly], [ErrAway], [ErrQueueFull],
 // [ErrInUse], [ErrStandby] and [ErrClosed]; all others are unexpected.
 package store

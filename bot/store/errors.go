@@ -15,6 +15,9 @@ import (
 var (
 	// ErrFull: the disk or the file's size limit is reached.
 	ErrFull = errors.New("the storage is full")
+	// ErrIO: the operating system has failed a read or a write, as it does for a broken disk, an exceeded quota or an
+	// immutable file. SQLite doesn't say which.
+	ErrIO = errors.New("the system failed to read or write the database")
 	// ErrCorrupt: the file is damaged or not a database.
 	ErrCorrupt = errors.New("the database is damaged")
 	// ErrReadOnly: the file or its folder cannot be written; PostgreSQL gives no right
@@ -54,9 +57,16 @@ func kindOf(err error) error {
 		return kindOfPostgres(err)
 	}
 
-	switch e.Code() & 0xff {
-	case sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR:
+	return kindOfSQLite(e.Code())
+}
+
+// kindOfSQLite goes by the primary result code, which is the lowest byte of an extended one.
+func kindOfSQLite(code int) error {
+	switch code & 0xff {
+	case sqlite3.SQLITE_FULL:
 		return ErrFull
+	case sqlite3.SQLITE_IOERR:
+		return ErrIO
 	case sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB:
 		return ErrCorrupt
 	case sqlite3.SQLITE_READONLY, sqlite3.SQLITE_CANTOPEN, sqlite3.SQLITE_PERM:
@@ -82,6 +92,8 @@ func kindOfPostgres(err error) error {
 	switch e.Code {
 	case "53100": // disk_full
 		return ErrFull
+	case "58030": // io_error
+		return ErrIO
 	case "25006", "42501": // read_only_sql_transaction, insufficient_privilege
 		return ErrReadOnly
 	case "57P01", "57P02", "57P03": // it is stopping, or starting

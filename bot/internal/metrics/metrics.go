@@ -158,6 +158,8 @@ func StoreReason(err error) string {
 	switch {
 	case errors.Is(err, store.ErrFull):
 		return "full"
+	case errors.Is(err, store.ErrIO):
+		return "io_error"
 	case errors.Is(err, store.ErrCorrupt):
 		return "damaged"
 	case errors.Is(err, store.ErrReadOnly):

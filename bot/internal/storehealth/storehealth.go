@@ -165,6 +165,10 @@ func (m *Monitor) advise(err error) string {
 		return "Give PostgreSQL more disk space."
 	case errors.Is(err, store.ErrFull):
 		return "Free space on the database's disk. If the file has reached max_store_bytes, raise that and restart."
+	case errors.Is(err, store.ErrIO) && m.IsShared:
+		return "Check the disk of PostgreSQL's server. Its log has the error."
+	case errors.Is(err, store.ErrIO):
+		return "Check the database's disk for faults, its quota and free space, and that the files aren't immutable."
 	case errors.Is(err, store.ErrReadOnly) && m.IsShared:
 		return "Check that the bot connects to PostgreSQL's primary, and that its user may write."
 	case errors.Is(err, store.ErrReadOnly):
