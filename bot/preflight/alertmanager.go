@@ -3,7 +3,6 @@ package preflight
 import (
 	"cmp"
 	"context"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // webhookPath is where the bot takes alerts.
@@ -293,7 +293,7 @@ func (s Setup) checkWebhook(w botWebhook, f *findings) bool {
 	}
 
 	// On the same machine the two files can be compared.
-	token, err := os.ReadFile(auth.File)
+	token, err := textfile.ReadRaw(auth.File, textfile.MaxSecret)
 	if err == nil && !slices.Contains(s.Bot.WebhookTokens, slack.Secret(strings.TrimSpace(string(token)))) {
 		f.add(Fault, "Alertmanager sends another token than I want, so I refuse its alerts", caution+"Copy the file of webhook.bearer_token_files to "+auth.File+".")
 	}

@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net/url"
+	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -12,6 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // IsPostgres tells the address of a PostgreSQL database from a file's name.
@@ -32,11 +36,41 @@ func CheckAddress(path string) error {
 	if hasPassword(path) {
 		return errors.New("must not contain the password; name its file in store_password_file, or set PGPASSWORD")
 	}
-	if _, err := pgx.ParseConfig(path); err != nil {
+
+	_, err := parseAddress(path)
+	if err != nil && !errors.Is(err, textfile.ErrTooLarge) {
 		return fmt.Errorf("is not the address of a PostgreSQL database: %w", err) // pgx hides passwords
 	}
 
-	return nil
+	return err
+}
+
+// postgresFiles has the parameters of an address that name a file, each with the variable that stands in for it.
+var postgresFiles = []struct{ parameter, variable string }{
+	{"sslrootcert", "PGSSLROOTCERT"},
+	{"sslcert", "PGSSLCERT"},
+	{"sslkey", "PGSSLKEY"},
+	{"passfile", "PGPASSFILE"},
+	{"servicefile", "PGSERVICEFILE"},
+}
+
+// parseAddress first checks the sizes of the files that an address names, because pgx reads them whole.
+func parseAddress(address string) (*pgx.ConnConfig, error) {
+	_, query, _ := strings.Cut(address, "?")
+	parameters, _ := url.ParseQuery(query) // pgx says what is wrong with it
+
+	for _, file := range postgresFiles {
+		names := parameters[file.parameter]
+		if len(names) == 0 {
+			names = []string{os.Getenv(file.variable)}
+		}
+
+		if err := textfile.CheckSizes(textfile.MaxCertificates, names...); err != nil {
+			return nil, fmt.Errorf("%s: %w", file.parameter, err)
+		}
+	}
+
+	return pgx.ParseConfig(address)
 }
 
 // hasPassword reads the text: an address may name several hosts, which no other URL does.
@@ -86,7 +120,7 @@ func forbidWrites(ctx context.Context, c *pgconn.PgConn) error {
 // connect prepares connections; none is made yet. Each session is set up after its login, because
 // PgBouncer refuses startup parameters that it doesn't know.
 func (s *Store) connect(o Options, most int, setUp pgconn.AfterConnectFunc) (*sql.DB, error) {
-	c, err := pgx.ParseConfig(o.Path)
+	c, err := parseAddress(o.Path)
 	if err != nil {
 		return nil, fmt.Errorf("reading the database's address: %w", err) // pgx hides the password
 	}

@@ -3,12 +3,14 @@ package collect
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"regexp"
 	"strings"
 
 	"github.com/prometheus/common/config"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // PrometheusConfig says where a cluster's metrics are and how to tell its
@@ -78,6 +80,17 @@ type LokiConfig struct {
 type HTTPClient struct {
 	config.HTTPClientConfig
 }
+
+// NewRoundTripper returns a transport with the block's login, TLS settings and headers.
+func (h HTTPClient) NewRoundTripper() (http.RoundTripper, error) {
+	return source.NewRoundTripper(h.HTTPClientConfig)
+}
+
+// CheckFileSizes returns an error if the block names a file beyond its limit.
+func (h HTTPClient) CheckFileSizes() error { return source.CheckFileSizes(h.HTTPClientConfig) }
+
+// ListSecretFiles names the files whose content is sent byte for byte.
+func (h HTTPClient) ListSecretFiles() []string { return source.ListSecretFiles(h.HTTPClientConfig) }
 
 var quotedValue = regexp.MustCompile("`[^`]*`")
 

@@ -5,6 +5,7 @@ package textfile
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -14,8 +15,15 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// MaxSecret is the limit for a file that holds one token or password.
-const MaxSecret = 64 << 10
+const (
+	// MaxSecret is the limit for a file that holds one token or password.
+	MaxSecret = 64 << 10
+	// MaxCertificates is the limit for a file of certificates or keys. It is far above a bundle of all public roots.
+	MaxCertificates = 8 << 20
+)
+
+// ErrTooLarge is the cause of the error for a file beyond its limit.
+var ErrTooLarge = errors.New("the file is larger than the limit")
 
 // NewReader decodes a stream in constant memory. What came before a read error is
 // delivered before that error.
@@ -59,9 +67,46 @@ func ReadRawFS(fsys fs.FS, name string, limit int64) ([]byte, error) {
 	return readAndClose(f, name, limit)
 }
 
-// readAndClose counts what it reads, because a pipe has no size to ask for.
+// CheckSizes returns an error for the first of the files that is larger than limit. It is for the files that a library
+// reads whole by itself, and leaves every other fault to that library. It skips pipes, which can be read only once.
+func CheckSizes(limit int64, names ...string) error {
+	for _, name := range names {
+		info, err := os.Stat(name)
+
+		switch {
+		case err != nil:
+		case exceeds(info, limit):
+			return newTooLargeError(name, limit)
+		case info.Mode()&fs.ModeDevice != 0: // it has no size, and may have no end
+			if _, err := ReadRaw(name, limit); errors.Is(err, ErrTooLarge) {
+				return err
+			}
+		}
+	}
+
+	return nil
+}
+
+func exceeds(info fs.FileInfo, limit int64) bool {
+	return info.Mode().IsRegular() && info.Size() > limit
+}
+
+func newTooLargeError(name string, limit int64) error {
+	size := fmt.Sprintf("%d kB", limit>>10)
+	if limit >= 1<<20 {
+		size = fmt.Sprintf("%d MB", limit>>20)
+	}
+
+	return &fs.PathError{Op: "read", Path: name, Err: fmt.Errorf("%w of %s", ErrTooLarge, size)}
+}
+
+// readAndClose also counts what it reads, because a pipe has no size to ask for.
 func readAndClose(f fs.File, name string, limit int64) ([]byte, error) {
 	defer func() { _ = f.Close() }()
+
+	if info, err := f.Stat(); err == nil && exceeds(info, limit) {
+		return nil, newTooLargeError(name, limit)
+	}
 
 	data, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err != nil {
@@ -69,7 +114,7 @@ func readAndClose(f fs.File, name string, limit int64) ([]byte, error) {
 	}
 
 	if int64(len(data)) > limit {
-		return nil, &fs.PathError{Op: "read", Path: name, Err: fmt.Errorf("the file is larger than %d kB", limit>>10)}
+		return nil, newTooLargeError(name, limit)
 	}
 
 	return data, nil

@@ -36,7 +36,7 @@ func TestRead(t *testing.T) {
 
 func TestReadRefusesALargeFile(t *testing.T) {
 	_, err := Read("textfile.go", 1<<10)
-	if at, ok := errors.AsType[*fs.PathError](err); !ok || at.Error() != "read textfile.go: the file is larger than 1 kB" {
+	if at, ok := errors.AsType[*fs.PathError](err); !ok || at.Error() != "read textfile.go: the file is larger than the limit of 1 kB" {
 		t.Error(err)
 	}
 }
@@ -59,4 +59,19 @@ func FuzzReader(f *testing.F) {
 			t.Fatalf("%q, %v; want %q", got, err, want)
 		}
 	})
+}
+
+func TestCheckSizesRefusesOnlyWhatIsTooLarge(t *testing.T) {
+	if err := CheckSizes(1<<20, "", "missing", ".", os.DevNull, "textfile.go"); err != nil {
+		t.Error(err)
+	}
+
+	if err := CheckSizes(1<<10, "missing", "textfile.go"); !errors.Is(err, ErrTooLarge) {
+		t.Errorf("a large file: %v", err)
+	}
+
+	const endless = "/dev/zero"
+	if _, err := os.Stat(endless); err == nil && !errors.Is(CheckSizes(1<<10, endless), ErrTooLarge) {
+		t.Errorf("%s is accepted", endless)
+	}
 }

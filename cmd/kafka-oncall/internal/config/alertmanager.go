@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	promconfig "github.com/prometheus/common/config"
-
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -77,6 +75,10 @@ func (k *checker) checkAlertmanager(c alertmanagerConfig) {
 
 	if c.PostIncidents && len(c.ListURLs()) == 0 {
 		k.add("alertmanager.post_incidents", `needs urls, for example urls: ["http://alertmanager:9093"]`)
+	}
+
+	if err := c.HTTP.CheckFileSizes(); err != nil {
+		k.add("alertmanager.http_client", "%v", err)
 	}
 
 	k.checkAlertmanagerSigV4(c)
@@ -155,11 +157,13 @@ func (c alertmanagerConfig) NewClient(address string) (*http.Client, error) {
 
 // NewHTTPClient builds a client that follows no redirect.
 func NewHTTPClient(c collect.HTTPClient) (*http.Client, error) {
-	client, err := promconfig.NewClientFromConfig(c.HTTPClientConfig, "kafka-oncall")
+	transport, err := c.NewRoundTripper()
 	if err != nil {
 		return nil, err
 	}
+
 	// Headers with secrets would go along to another host.
-	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return client, nil
+	refuseRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
+	return &http.Client{Transport: transport, CheckRedirect: refuseRedirect}, nil
 }

@@ -1,17 +1,20 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/goccy/go-yaml"
+	promconfig "github.com/prometheus/common/config"
 	"github.com/prometheus/exporter-toolkit/web"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -267,25 +270,9 @@ func (k *checker) webConfig(c Config) bool {
 		return false
 	}
 
-	var content struct {
-		Users map[string]string `yaml:"basic_auth_users"`
-	}
-	data, err := textfile.Read(file, maxConfigFile)
-
-	if _, p := strictyaml.Parse(data); p != nil {
-		p.File = file
-		err = errors.New(p.String())
-	}
-
-	if err == nil {
-		err = web.Validate(file)
-	}
-	if err == nil {
-		err = yaml.Unmarshal(data, &content)
-	}
-
+	content, err := readWebConfig(file)
 	if err != nil {
-		k.add("web_config_file", "%v", say.FileError(err))
+		k.add("web_config_file", "%v", err)
 		return false
 	}
 
@@ -305,6 +292,40 @@ func (k *checker) webConfig(c Config) bool {
 	}
 
 	return true
+}
+
+// webConfigFile is what the checks need of web_config_file. The exporter toolkit reads the rest.
+type webConfigFile struct {
+	Users map[string]string `yaml:"basic_auth_users"`
+	TLS   struct {
+		CertFile     string `yaml:"cert_file"`
+		KeyFile      string `yaml:"key_file"`
+		ClientCAFile string `yaml:"client_ca_file"`
+	} `yaml:"tls_server_config"`
+}
+
+// readWebConfig checks all sizes before the toolkit validates the file, because that reads each file whole.
+func readWebConfig(file string) (content webConfigFile, _ error) {
+	data, err := textfile.Read(file, maxConfigFile)
+	if err != nil {
+		return content, errors.New(say.FileError(err))
+	}
+
+	if _, problem := strictyaml.Parse(data); problem != nil {
+		problem.File = file
+		return content, errors.New(problem.String())
+	}
+
+	// The toolkit has the better words for a value of the wrong type.
+	decodeErr := yaml.Unmarshal(data, &content)
+
+	for _, name := range []string{content.TLS.CertFile, content.TLS.KeyFile, content.TLS.ClientCAFile} {
+		if err := textfile.CheckSizes(textfile.MaxCertificates, promconfig.JoinDir(filepath.Dir(file), name)); err != nil {
+			return content, err
+		}
+	}
+
+	return content, cmp.Or(web.Validate(file), decodeErr)
 }
 
 // tokens checks files that hold one token each.

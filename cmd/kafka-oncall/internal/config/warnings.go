@@ -18,7 +18,7 @@ import (
 func (c Config) Warnings() []playbooks.Problem {
 	k := &checker{doc: c.Doc, teamsDoc: c.teamsDoc, problems: c.ListSlips()}
 	http := func(field string, h collect.HTTPClient) {
-		for _, file := range listSecretFiles(h) {
+		for _, file := range h.ListSecretFiles() {
 			if data, err := textfile.ReadRaw(file, textfile.MaxSecret); err == nil && textfile.HasBOM(data) {
 				k.add(field+".http_client", "%s starts with a byte order mark, which is sent as part of the secret: save it as UTF-8 without one", file)
 			}
@@ -77,23 +77,6 @@ func (c Config) Warnings() []playbooks.Problem {
 // ListSlips returns the mistakes that earlier releases started with. They fail a check, and don't stop the bot.
 func (c Config) ListSlips() []playbooks.Problem {
 	return slices.Concat(c.Doc.ListSlips(), c.teamsDoc.ListSlips())
-}
-
-// listSecretFiles names the files that Prometheus' HTTP client reads by itself, byte for byte.
-func listSecretFiles(h collect.HTTPClient) []string {
-	files := []string{h.BearerTokenFile}
-	if h.BasicAuth != nil {
-		files = append(files, h.BasicAuth.UsernameFile, h.BasicAuth.PasswordFile)
-	}
-
-	if h.Authorization != nil {
-		files = append(files, h.Authorization.CredentialsFile)
-	}
-	if h.OAuth2 != nil {
-		files = append(files, h.OAuth2.ClientSecretFile)
-	}
-
-	return files
 }
 
 // allLoopback says that all addresses are on this machine.

@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
 // CheckAccess tries the bootstrap servers, then each broker, then each permission. It ends at the first step that
@@ -99,7 +99,7 @@ func principal(c readkafka.Config) string {
 
 // readTokenSubject is the name in a token, "" where it is no JWT.
 func readTokenSubject(file string) string {
-	token, err := os.ReadFile(file)
+	token, err := textfile.Read(file, textfile.MaxSecret)
 	if err != nil {
 		return ""
 	}

@@ -15,9 +15,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
-// maxStore is far above a bundle of all public roots.
-const maxStore = 8 << 20
-
 // tlsSettings are loaded from the tls block or from a command config.
 type tlsSettings struct {
 	// roots are the system's if nil.
@@ -65,7 +62,7 @@ func adviseCommandConfig(err error) error {
 type store func() ([]byte, error)
 
 func openStore(file string) store {
-	return func() ([]byte, error) { return textfile.ReadRaw(file, maxStore) }
+	return func() ([]byte, error) { return textfile.ReadRaw(file, textfile.MaxCertificates) }
 }
 
 func (s store) readCertificates(password Secret) ([]*x509.Certificate, error) {

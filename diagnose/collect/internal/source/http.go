@@ -29,7 +29,7 @@ func NewHTTPClient(cfg config.HTTPClientConfig, maxBody int64) (*http.Client, *T
 		cfg = config.DefaultHTTPClientConfig
 	}
 
-	rt, err := config.NewRoundTripperFromConfig(cfg, "kafka-oncall")
+	rt, err := NewRoundTripper(cfg)
 	if err != nil {
 		return nil, nil, fmt.Errorf("http_client: %w", err)
 	}
