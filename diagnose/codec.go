@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 const (
@@ -42,6 +43,10 @@ func encodeWithin(e Evidence, limit int) ([]byte, error) {
 	if len(compact) > limit {
 		return nil, fmt.Errorf("evidence takes more than the limit of %d MB: ask about a shorter time, or about one group", limit>>20)
 	}
+	if err := checkElements(compact, maxDecodedBytes); err != nil {
+		return nil, fmt.Errorf("%w: ask about a shorter time, or about one group", err)
+	}
+
 	if len(compact) > maxIndentedBytes {
 		return compact, nil
 	}
@@ -92,6 +97,9 @@ func isScalar(b []byte) bool {
 func Decode(b []byte) (Evidence, error) {
 	if len(b) > MaxEncodedBytes {
 		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEncodedBytes)
+	}
+	if err := checkElements(b, maxDecodedBytes); err != nil {
+		return Evidence{}, err
 	}
 
 	e, err := parseEvidence(b)
@@ -560,11 +568,30 @@ func parseDuration(s string) (time.Duration, error) {
 	return d, nil
 }
 
-// Validate checks what the rules rely on, and reports everything that is wrong
-// at once.
+// The errors of [Evidence.Validate] are bounded in number, and in length, since they quote the file.
+const (
+	maxValidationErrors = 10
+	maxValidationRunes  = 300
+)
+
+// Validate checks what the rules rely on. It reports the first faults together, and counts the others.
 func (e Evidence) Validate() error {
 	var errs []error
-	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("evidence, "+format, args...)) }
+	leftOut := 0
+
+	bad := func(format string, args ...any) {
+		if len(errs) == maxValidationErrors {
+			leftOut++
+			return
+		}
+
+		text := fmt.Sprintf(format, args...)
+		if utf8.RuneCountInString(text) > maxValidationRunes {
+			text = fmt.Sprintf("%.*s…", maxValidationRunes, text)
+		}
+		errs = append(errs, errors.New("evidence, "+text))
+	}
+
 	if e.At.IsZero() {
 		bad("field at: the moment is missing")
 	}
@@ -605,10 +632,10 @@ func (e Evidence) Validate() error {
 	}
 
 	e.LogText.validate(bad)
-	for _, s := range statuses(e) {
-		if !s.status.valid() {
-			bad("field %s: status %q is not known", s.path, s.status)
-		}
+	e.validateStatuses(bad)
+
+	if leftOut > 0 {
+		errs = append(errs, fmt.Errorf("evidence has %d more faults, which are left out", leftOut))
 	}
 
 	return errors.Join(errs...)
@@ -630,27 +657,37 @@ type placed struct {
 	status Status
 }
 
-// statuses lists the statuses of the sections.
-func statuses(e Evidence) []placed {
-	out := []placed{
-		{"alert", e.Alert.Status}, {"target_reading", e.TargetReading.Status}, {"cluster", e.Cluster.Status}, {"metrics", e.Metrics.Status}, {"groups_reading", e.GroupsReading.Status},
-		{"exported_groups", e.Exported.Status}, {"watcher", e.Watcher.Status}, {"departures", e.Departures.Status}, {"clients_reading", e.ClientsReading.Status},
-		{"pods_reading", e.Pods.Status}, {"logs_reading", e.Logs.Status}, {"connect", e.Connect.Status},
-	}
-
-	for _, b := range e.Brokers {
-		p := fmt.Sprintf("brokers[%d].", b.ID)
-		out = append(out, placed{p + "identity", b.Identity.Status}, placed{p + "slots", b.Slots.Status}, placed{p + "demand", b.Demand.Status})
-		for _, s := range BrokerSignals() {
-			out = append(out, placed{p + string(s), b.Signals[s].Status})
+// validateStatuses checks the statuses of the sections.
+func (e Evidence) validateStatuses(bad func(format string, args ...any)) {
+	check := func(prefix string, statuses []placed) {
+		for _, s := range statuses {
+			if !s.status.valid() {
+				bad("field %s%s: status %q is not known", prefix, s.path, s.status)
+			}
 		}
 	}
 
-	for _, g := range e.Groups {
-		p := "groups[" + g.ID + "]."
-		out = append(out, placed{p + "reading", g.Status}, placed{p + "history", g.History.Status}, placed{p + "lag_reading", g.LagReading.Status},
-			placed{p + "progress", g.Progress.Status}, placed{p + "progress.transactions_reading", g.Progress.TransactionsReading.Status}, placed{p + "progress.quotas_reading", g.Progress.QuotasReading.Status})
+	check("", []placed{
+		{"alert", e.Alert.Status}, {"target_reading", e.TargetReading.Status}, {"cluster", e.Cluster.Status}, {"metrics", e.Metrics.Status}, {"groups_reading", e.GroupsReading.Status},
+		{"exported_groups", e.Exported.Status}, {"watcher", e.Watcher.Status}, {"departures", e.Departures.Status}, {"clients_reading", e.ClientsReading.Status},
+		{"pods_reading", e.Pods.Status}, {"logs_reading", e.Logs.Status}, {"connect", e.Connect.Status},
+	})
+
+	for _, b := range e.Brokers {
+		statuses := []placed{{"identity", b.Identity.Status}, {"slots", b.Slots.Status}, {"demand", b.Demand.Status}}
+		for _, signal := range BrokerSignals() {
+			if metric, isListed := b.Signals[signal]; isListed {
+				statuses = append(statuses, placed{string(signal), metric.Status})
+			}
+		}
+
+		check(fmt.Sprintf("brokers[%d].", b.ID), statuses)
 	}
 
-	return out
+	for _, g := range e.Groups {
+		check("groups["+g.ID+"].", []placed{
+			{"reading", g.Status}, {"history", g.History.Status}, {"lag_reading", g.LagReading.Status}, {"progress", g.Progress.Status},
+			{"progress.transactions_reading", g.Progress.TransactionsReading.Status}, {"progress.quotas_reading", g.Progress.QuotasReading.Status},
+		})
+	}
 }

@@ -665,13 +665,16 @@ func sortedExported(e ExportedGroups) ExportedGroups {
 }
 
 func (e ExportedGroups) validate(bad func(format string, args ...any)) {
-	for i, g := range e.Groups {
+	seen := map[string]bool{}
+	for _, g := range e.Groups {
 		switch {
 		case g.ID == "":
 			bad("field exported_groups: a group has no id")
-		case slices.ContainsFunc(e.Groups[:i], func(x ExportedGroup) bool { return x.ID == g.ID }):
+		case seen[g.ID]:
 			bad("field exported_groups: group %q is there twice", g.ID)
 		}
+
+		seen[g.ID] = true
 	}
 }
 
