@@ -50,6 +50,7 @@ type groupCache struct {
 	runs     lazy[[]timeline.Run]
 	kind     lazy[readers.Kind]
 	outages  lazy[[]diagnose.GroupOutage]
+	logIndex lazy[logIndex]
 
 	answerTimes    lazy[[]time.Time]
 	clientArrivals lazy[map[string][]time.Time]

@@ -128,7 +128,7 @@ func (l *loss) listLinesOfItsClient(matches func(diagnose.LogFinding) bool) []di
 	lossLine, hasLossLine := l.findOwnLossLine()
 
 	var lines []diagnose.LogFinding
-	for i, line := range l.history.facts.Evidence.LogText.Findings {
+	for i, line := range l.candidateLines() {
 		if !matches(line) || line.By == "broker" || line.IsFromOtherProcess(lossLine) {
 			continue
 		}

@@ -65,7 +65,7 @@ func (l *loss) findFramework() string {
 		return ""
 	}
 
-	for i, line := range evidence.LogText.Findings {
+	for i, line := range l.candidateLines() {
 		isOwn := line.By != "broker" && (slices.Contains(l.logLines, i) || l.matchesLogLine(line))
 
 		switch {
@@ -125,7 +125,7 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 		return witnesses
 	}
 
-	for _, line := range evidence.LogText.Findings {
+	for _, line := range l.candidateLines() {
 		library := l.findWriter(line)
 		if library != "" && (l.matchesLogLine(line) || l.isOfSameClient(line)) {
 			return append(witnesses, diagnose.Witness{Library: library, By: "its log"})

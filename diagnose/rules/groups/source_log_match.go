@@ -226,7 +226,7 @@ func (l *loss) findLogLines() []int {
 	}
 
 	var indexes []int
-	for i, line := range evidence.LogText.Findings {
+	for i, line := range l.candidateLines() {
 		if l.matchesLogLine(line) {
 			indexes = append(indexes, i)
 		}

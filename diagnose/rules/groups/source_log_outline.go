@@ -69,17 +69,17 @@ func (l *loss) listOwnLines(kinds ...diagnose.LogKind) []diagnose.LogFinding {
 		return nil
 	}
 
-	lines := evidence.LogText.Findings
+	lines := l.candidateLines()
 	if kinds[0].IsOutline() {
-		lines = evidence.LogText.Outline
+		lines = slices.All(evidence.LogText.Outline)
 	}
 
 	lossLine, hasLossLine := l.findOwnLossLine()
 
 	var own []diagnose.LogFinding
-	for i := range lines {
-		if slices.Contains(kinds, lines[i].Kind) && !lines[i].IsFromOtherProcess(lossLine) && l.mayBeOwnLine(lines[i], hasLossLine) {
-			own = append(own, lines[i])
+	for _, line := range lines {
+		if slices.Contains(kinds, line.Kind) && !line.IsFromOtherProcess(lossLine) && l.mayBeOwnLine(line, hasLossLine) {
+			own = append(own, line)
 		}
 	}
 
