@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
@@ -63,15 +64,39 @@ func hasCall(n ast.Node) (*ast.CallNode, bool) {
 // that go through lists have no bound of time, and one in another stops the bot.
 var arithmetic = []string{"abs", "ceil", "floor", "max", "min", "round"}
 
+// expressionKey identifies a compiled expression.
+type expressionKey struct {
+	source      string
+	isCondition bool
+}
+
+// compiled has every expression that has compiled, by its expressionKey. Each team's playbook repeats those of the
+// playbook that it extends, and a program never changes.
+var compiled sync.Map
+
 // program compiles an expression for running. Names are checked by Lint, which
 // knows the rules' facts.
-func program(src string, opts ...expr.Option) (*vm.Program, error) {
-	if strings.TrimSpace(src) == "" {
+func program(src string) (*vm.Program, error) { return compileOnce(expressionKey{source: src}) }
+
+// compileCondition is [program] for an expression that must be true or false.
+func compileCondition(src string) (*vm.Program, error) {
+	return compileOnce(expressionKey{source: src, isCondition: true})
+}
+
+func compileOnce(key expressionKey) (*vm.Program, error) {
+	if strings.TrimSpace(key.source) == "" {
 		return nil, nil
 	}
+	if known, isKnown := compiled.Load(key); isKnown {
+		return known.(*vm.Program), nil
+	}
 
-	opts = append([]expr.Option{expr.AllowUndefinedVariables(), expr.Patch(hasPatch{}), expr.Patch(factPatch{}), expr.MaxNodes(400)}, opts...)
-	p, err := expr.Compile(src, opts...)
+	opts := []expr.Option{expr.AllowUndefinedVariables(), expr.Patch(hasPatch{}), expr.Patch(factPatch{}), expr.MaxNodes(400)}
+	if key.isCondition {
+		opts = append(opts, expr.AsBool())
+	}
+
+	p, err := expr.Compile(key.source, opts...)
 	if err != nil {
 		return nil, fmt.Errorf("the expression does not compile: %s", firstLine(err))
 	}
@@ -86,6 +111,7 @@ func program(src string, opts ...expr.Option) (*vm.Program, error) {
 		}
 	}
 
+	compiled.Store(key, p)
 	return p, nil
 }
 
@@ -197,9 +223,9 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 		return t
 	}
 
-	s.when, err = program(d.When, expr.AsBool())
+	s.when, err = compileCondition(d.When)
 	try(".when")
-	s.unless, err = program(d.Unless, expr.AsBool())
+	s.unless, err = compileCondition(d.Unless)
 	try(".unless")
 	s.asks = compileQuestion(d.Asks, report)
 	s.does, err = parseRemedies(d.Remedy)
@@ -222,7 +248,7 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 
 	if d.Verify != nil {
 		s.read, s.shows = text(".verify.read", d.Verify.Read), text(".verify.shows", d.Verify.Shows)
-		s.verify, err = program(d.Verify.Condition, expr.AsBool())
+		s.verify, err = compileCondition(d.Verify.Condition)
 		try(".verify.condition")
 	}
 
@@ -333,7 +359,7 @@ func compileCompute(d *Compute, report func(string, error)) computed {
 	if c.round, err = parseRounding(d.Round); err != nil {
 		report(".round", err)
 	}
-	if c.when, err = program(d.When, expr.AsBool()); err != nil {
+	if c.when, err = compileCondition(d.When); err != nil {
 		report(".when", err)
 	}
 	if c.show, err = parseTemplate(d.Show); err != nil {

@@ -26,10 +26,7 @@ func folderOf(files ...string) fstest.MapFS {
 func loadFolder(t *testing.T, folder fs.FS) *Set {
 	t.Helper()
 
-	set, err := Load(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	set := loadUnchecked(t, folder)
 	if problems, _ := Review(set, rules.Rules()); len(problems) > 0 {
 		t.Fatal(Problems(problems))
 	}

@@ -50,8 +50,13 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 		}
 	}
 
+	common := map[diagnose.Class]*linter{}
 	for _, pb := range s.listAllPlaybooks() {
-		l := linter{playbook: pb, facts: map[string]diagnose.FactSpec{}}
+		l := &linter{playbook: pb, facts: map[string]diagnose.FactSpec{}, common: common[pb.Class]}
+		if l.common == nil { // each class's list begins with the common playbook
+			common[pb.Class] = l
+		}
+
 		for _, f := range append(CommonFacts(), provided[pb.Class]...) {
 			l.facts[f.Name] = f
 		}
@@ -75,6 +80,9 @@ type linter struct {
 	warnings []Problem
 	// step is the one being looked at.
 	step step
+	// common has checked the class's playbook for everybody. It is set only for a team's playbook, and only while what
+	// it has found also holds there.
+	common *linter
 }
 
 func (l *linter) add(field, format string, args ...any) {
@@ -104,6 +112,11 @@ func (l *linter) lintPlaybook() {
 
 	l.addTypedFacts()
 	l.lintQuestions()
+
+	if !l.keepsNamesOfCommon() {
+		l.common = nil
+	}
+
 	l.lintBranches()
 	l.lintExample()
 	l.lintConditions()
@@ -122,7 +135,11 @@ func (l *linter) lintPlaybook() {
 
 		seen[st.def.ID] = true
 		l.step = st
-		l.lintStep(at, st)
+		l.lintFormerIDs(st.def)
+
+		if !l.isStepOfCommon(st) {
+			l.lintStep(at, st)
+		}
 	}
 }
 
@@ -148,7 +165,6 @@ func (l *linter) lintStep(at string, st step) {
 	l.lintFacts(at, st)
 	l.lintOwnCommand(at+".command", st)
 	l.lintBranch(at, d)
-	l.lintFormerIDs(d)
 	l.lintDiff(at+".diff", d.Diff)
 	l.lintAdvice(at, textsOf(d))
 

@@ -43,7 +43,9 @@ func (l *linter) lintConditions() {
 			l.warn(at, "no step asks for it")
 		}
 
-		l.expression(at, l.playbook.Conditions[name], questions(l.factTypes()), expr.AsBool())
+		if !l.isConditionOfCommon(name) {
+			l.expression(at, l.playbook.Conditions[name], questions(l.factTypes()), expr.AsBool())
+		}
 	}
 }
 

@@ -16,8 +16,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
 
-// maxFile bounds a playbook file.
-const maxFile = 256 << 10
+// The limits of a user's folder. Parsing takes about a hundred times a file's size in memory, and each team that a file
+// names gets a playbook of its own.
+const (
+	maxFile           = 256 << 10
+	maxFolder         = 4 << 20
+	maxTeamExtensions = 2000
+)
 
 // extension is a file with `extends`.
 type extension struct {
@@ -37,6 +42,8 @@ type loader struct {
 	// derivations make one class's playbook from another's, and extensions change a class's own.
 	derivations, extensions []extension
 	problems                Problems
+	// bytesRead and teamExtensions count what the limits of a folder bound.
+	bytesRead, teamExtensions int
 }
 
 // addOverlay reads every .yaml and .yml file at the top of fsys. Whole playbooks apply first, then the extensions for
@@ -52,6 +59,15 @@ func (s *Set) addOverlay(fsys fs.FS) Problems {
 		if ext := strings.ToLower(path.Ext(entry.Name())); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
 			l.readFile(fsys, entry.Name())
 		}
+
+		if l.bytesRead > maxFolder {
+			return Problems{{Message: fmt.Sprintf("the playbooks are larger than the limit of %d MB in all", maxFolder>>20)}}
+		}
+	}
+
+	if l.teamExtensions > maxTeamExtensions {
+		return Problems{{Message: fmt.Sprintf("the files name teams %d times, which is more than the limit of %d: "+
+			"leave `teams` out of those that hold for all", l.teamExtensions, maxTeamExtensions)}}
 	}
 
 	l.deriveClasses()
@@ -62,8 +78,10 @@ func (s *Set) addOverlay(fsys fs.FS) Problems {
 
 // sortDistinct has each problem once, although its file may serve several playbooks.
 func sortDistinct(problems []Problem) (distinct []Problem) {
+	seen := map[Problem]bool{}
 	for _, problem := range problems {
-		if !slices.Contains(distinct, problem) {
+		if !seen[problem] {
+			seen[problem] = true
 			distinct = append(distinct, problem)
 		}
 	}
@@ -85,6 +103,7 @@ func (l *loader) readFile(fsys fs.FS, name string) {
 		return
 	}
 
+	l.bytesRead += len(data)
 	doc, problems := strictyaml.Open(name, data)
 
 	switch {
@@ -95,7 +114,7 @@ func (l *loader) readFile(fsys fs.FS, name string) {
 	case doc.Has("$.teams"):
 		l.report(doc.At("$.teams", "a whole playbook holds for all teams: begin the file with `extends` in place of `class`"))
 	default:
-		book, problems := readPlaybook(doc, textfile.Decode(data))
+		book, problems := readPlaybook(doc, func() []byte { return textfile.Decode(data) })
 		if !l.report(problems...) {
 			l.putWhole(book)
 		}
@@ -120,6 +139,7 @@ func (l *loader) readExtension(doc *strictyaml.Document) {
 		file.teams = append(file.teams, team.Text())
 	}
 
+	l.teamExtensions += len(file.teams)
 	lacksName := len(file.teams) == 0 || slices.Contains(file.teams, "")
 
 	switch {
@@ -222,14 +242,15 @@ func (l *loader) extend(base *playbook, file extension, writtenFor *playbook) (*
 		return nil, false
 	}
 
-	values, problems := base.doc.Tree()
+	values, problems := base.values()
 	if l.report(problems...) {
 		return nil, false
 	}
 
+	values = values.Clone()
 	merge := merger{book: values, byUser: l.builtIn != nil}
 	if writtenFor != nil {
-		merge.original, _ = writtenFor.doc.Tree() // it has just been extended itself
+		merge.original, _ = writtenFor.values() // it has just been extended itself
 	}
 
 	if base.overlay {
@@ -248,11 +269,6 @@ func (l *loader) extend(base *playbook, file extension, writtenFor *playbook) (*
 		return nil, false
 	}
 
-	source, doc, problems := values.Write()
-	if l.report(problems...) {
-		return nil, false
-	}
-
-	book, problems := readPlaybook(doc, source)
+	book, problems := readPlaybook(values.Document(), values.Marshal)
 	return book, !l.report(problems...)
 }

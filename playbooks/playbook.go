@@ -233,8 +233,11 @@ type Check struct {
 // playbook is a playbook made ready to run.
 type playbook struct {
 	Playbook
-	doc     *strictyaml.Document
-	source  []byte
+	doc *strictyaml.Document
+	// values has the document's values, which must not be changed, and source has them as one file. Both are made on
+	// first use.
+	values  func() (*strictyaml.Node, []Problem)
+	source  func() []byte
 	overlay bool // a user's file
 	// replaces says that a user's whole file has taken the built-in one's place.
 	replaces bool

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -55,7 +54,7 @@ func compileQuestion(def *QuestionDef, report func(field string, err error)) ste
 	}
 
 	compileCondition := func(field, source string) *vm.Program {
-		condition, err := program(source, expr.AsBool())
+		condition, err := compileCondition(source)
 		if err != nil {
 			report(".asks"+field, err)
 		}

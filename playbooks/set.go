@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 
-	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -77,8 +77,8 @@ func Load(overlay fs.FS) (*Set, error) {
 }
 
 // readPlaybook compiles a whole playbook.
-func readPlaybook(doc *strictyaml.Document, source []byte) (*playbook, Problems) {
-	b := &playbook{doc: doc, source: source}
+func readPlaybook(doc *strictyaml.Document, source func() []byte) (*playbook, Problems) {
+	b := &playbook{doc: doc, values: sync.OnceValues(doc.Tree), source: sync.OnceValue(source)}
 	if problems := doc.Decode(&b.Playbook); len(problems) > 0 {
 		return nil, problems
 	}
@@ -90,7 +90,7 @@ func readPlaybook(doc *strictyaml.Document, source []byte) (*playbook, Problems)
 
 	b.conditions = map[string]*vm.Program{}
 	for name, src := range b.Conditions {
-		c, err := program(src, expr.AsBool())
+		c, err := compileCondition(src)
 		if err == nil && c == nil {
 			err = errors.New("says nothing")
 		}
@@ -129,7 +129,7 @@ func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
 // Source returns a class's playbook as one whole file, with its extensions merged.
 func (s *Set) Source(c diagnose.Class) []byte {
 	if b := s.byClass.get(c); b != nil {
-		return slices.Clone(b.source)
+		return slices.Clone(b.source())
 	}
 	return nil
 }

@@ -4,8 +4,10 @@ import (
 	"encoding"
 	"fmt"
 	"reflect"
+	"slices"
 	"sort"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -33,6 +35,10 @@ type aliasUse struct {
 }
 
 func (c *checker) add(p Problem) {
+	if len(c.problems) == maxProblems-1 {
+		p.Message += fmt.Sprintf("; only %d problems are listed, so there may be more", maxProblems)
+	}
+
 	if len(c.problems) < maxProblems {
 		c.problems = append(c.problems, p)
 	}
@@ -100,13 +106,13 @@ func (c *checker) checkStruct(n ast.Node, t reflect.Type, path string) {
 	fields := fieldsOf(t)
 	for _, e := range c.entries(n, t, path) {
 		key := keyText(e)
-		ft, ok := fields[key]
+		field, ok := fields[key]
 		if !ok {
 			c.add(c.doc.at(e.Key, join(path, key), unknownKey(key, fields)))
 			continue
 		}
 
-		c.check(e.Value, ft, join(path, key))
+		c.check(e.Value, field.Type, join(path, key))
 	}
 }
 
@@ -184,12 +190,18 @@ func isLeaf(t reflect.Type) bool {
 	return pointer.Implements(bytesUnmarshaler) || pointer.Implements(ifaceUnmarshaler) || pointer.Implements(textUnmarshaler)
 }
 
-// fieldsOf lists the keys of a struct with their types; inlined structs count
-// as their parent's.
-func fieldsOf(t reflect.Type) map[string]reflect.Type {
-	out := map[string]reflect.Type{}
-	for i := range t.NumField() {
-		f := t.Field(i)
+// knownFields has the results of fieldsOf, by type.
+var knownFields sync.Map
+
+// fieldsOf lists the fields of a struct by their keys; inlined structs count
+// as their parent's. The caller must not change the result.
+func fieldsOf(t reflect.Type) map[string]reflect.StructField {
+	if known, isKnown := knownFields.Load(t); isKnown {
+		return known.(map[string]reflect.StructField)
+	}
+
+	out := map[string]reflect.StructField{}
+	for f := range t.Fields() {
 		name, opts, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 		switch {
 		case !f.IsExported() || name == "-":
@@ -199,20 +211,22 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 				ft = ft.Elem()
 			}
 
-			for k, v := range fieldsOf(ft) {
-				out[k] = v
+			for key, inlined := range fieldsOf(ft) {
+				inlined.Index = slices.Concat(f.Index, inlined.Index)
+				out[key] = inlined
 			}
 		case name == "":
-			out[strings.ToLower(f.Name)] = f.Type
+			out[strings.ToLower(f.Name)] = f
 		default:
-			out[name] = f.Type
+			out[name] = f
 		}
 	}
 
+	knownFields.Store(t, out)
 	return out
 }
 
-func unknownKey(key string, fields map[string]reflect.Type) string {
+func unknownKey(key string, fields map[string]reflect.StructField) string {
 	names := make([]string, 0, len(fields))
 	for k := range fields {
 		names = append(names, k)
@@ -256,8 +270,8 @@ func collectFields(t reflect.Type, path string, out *[]string) {
 
 	switch {
 	case !isLeaf(t) && t.Kind() == reflect.Struct:
-		for name, ft := range fieldsOf(t) {
-			collectFields(ft, join(path, name), out)
+		for name, field := range fieldsOf(t) {
+			collectFields(field.Type, join(path, name), out)
 		}
 	case !isLeaf(t) && t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Struct:
 		collectFields(t.Elem(), path+"[]", out)

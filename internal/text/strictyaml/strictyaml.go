@@ -81,7 +81,7 @@ type Document struct {
 	root  ast.Node
 	lines []string
 	slips []Problem
-	// merged is set where it was written from the values of other files.
+	// merged is set in place of root where it was merged from the values of other files.
 	merged *Node
 }
 
@@ -162,6 +162,10 @@ func (d *Document) runChecker(t reflect.Type) checker {
 
 // Decode fills v as the function [Decode] does.
 func (d *Document) Decode(v any) []Problem {
+	if d.merged != nil {
+		return d.merged.decode(reflect.ValueOf(v).Elem())
+	}
+
 	c := d.runChecker(reflect.TypeOf(v).Elem())
 	if d.root == nil || len(c.problems) > 0 {
 		return c.problems
@@ -223,10 +227,6 @@ func (d *Document) find(path string) ast.Node {
 }
 
 func (d *Document) at(n ast.Node, field, message string) Problem {
-	if d.merged != nil {
-		return d.At(join("$", field), message)
-	}
-
 	p := Problem{File: d.file, Field: field, Message: message}
 	if m, ok := n.(*ast.MappingNode); ok && len(m.Values) > 0 {
 		n = m.Values[0].Key

@@ -142,3 +142,29 @@ func FuzzDecode(f *testing.F) {
 		_, _ = Decode("f", b, &v)
 	})
 }
+
+func TestACutListOfProblemsSaysSo(t *testing.T) {
+	var v outer
+
+	_, ps := Decode("f", []byte("list:\n"+strings.Repeat("  - {unknown: 1}\n", 2*maxProblems)), &v)
+	if len(ps) != maxProblems || !strings.HasSuffix(ps[len(ps)-1].Message, "only 50 problems are listed, so there may be more") {
+		t.Errorf("got %v", ps)
+	}
+}
+
+// An alias is checked where its anchor stands, so merged values may still not fit their fields.
+func TestMergedValuesThatDontFitHaveAPlace(t *testing.T) {
+	doc, _ := Open("f", []byte("port: many\nlist: a\nptr: {ulr: a}\npicky: [a]\nname: 7"))
+	values, _ := doc.Tree()
+
+	var v outer
+	var got []string
+	for _, p := range values.Document().Decode(&v) {
+		got = append(got, p.String())
+	}
+
+	want := "f:1:7: port: wants a whole number\nf:2:7: list: wants a list\nf:3:12: ptr.ulr: unknown key; did you mean \"url\"?"
+	if strings.Join(got, "\n") != want || v.Name != "7" {
+		t.Errorf("got %q and the name %q, want %q", got, v.Name, want)
+	}
+}

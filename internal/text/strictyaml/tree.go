@@ -188,25 +188,84 @@ func (n *Node) locate(field, message string) Problem {
 	return problem
 }
 
-// Write returns the values as YAML, and as a document whose problems name the places that the values came from.
-func (n *Node) Write() ([]byte, *Document, []Problem) {
-	// The library's block style changes some texts, such as those with a tab or a leading space. JSON is YAML too.
-	styles := [][]yaml.EncodeOption{{yaml.IndentSequence(true), yaml.UseLiteralStyleIfMultiline(true)}, {yaml.JSON()}}
+// Document returns the values as a document whose problems name the places that the values came from.
+func (n *Node) Document() *Document { return &Document{file: n.doc.file, merged: n} }
 
-	for _, style := range styles {
-		text, err := yaml.MarshalWithOptions(n.toValue(), style...)
-		if err != nil {
-			continue
+// Marshal returns the values as YAML.
+func (n *Node) Marshal() []byte {
+	text, _ := yaml.MarshalWithOptions(n.toValue(), yaml.IndentSequence(true), yaml.UseLiteralStyleIfMultiline(true))
+
+	// The library's block style changes some texts, such as those with a tab or a leading space.
+	if doc, problems := Open(n.doc.file, text); len(problems) > 0 || !doc.holds(n) {
+		return n.marshalFlow()
+	}
+
+	return text
+}
+
+// marshalFlow returns the values as JSON, which is YAML too.
+func (n *Node) marshalFlow() []byte {
+	text, _ := yaml.MarshalWithOptions(n.toValue(), yaml.JSON()) // the library has made these values itself
+	return text
+}
+
+// decode fills a value of any type. Writing a whole tree as text for the library to parse takes a hundred times as
+// long, so the library gets only what isn't a plain text, list or block of keys.
+func (n *Node) decode(into reflect.Value) (problems []Problem) {
+	t := into.Type()
+	text, isText := n.scalar.(string)
+
+	switch {
+	case n.IsNull():
+	case t.Kind() == reflect.Pointer:
+		into.Set(reflect.New(t.Elem()))
+		return n.decode(into.Elem())
+	case isLeaf(t):
+		return n.decodeAsText(into)
+	case t.Kind() == reflect.String && isText:
+		into.SetString(text)
+	case t.Kind() == reflect.Slice && n.kind == listNode:
+		into.Set(reflect.MakeSlice(t, len(n.Children), len(n.Children)))
+		for i, item := range n.Children {
+			problems = append(problems, item.decode(into.Index(i))...)
 		}
+	case t.Kind() == reflect.Map && t.Key().Kind() == reflect.String && n.IsMap():
+		into.Set(reflect.MakeMap(t))
+		for _, entry := range n.Children {
+			value := reflect.New(t.Elem()).Elem()
+			problems = append(problems, entry.decode(value)...)
+			into.SetMapIndex(reflect.ValueOf(entry.Key).Convert(t.Key()), value)
+		}
+	case t.Kind() == reflect.Struct && n.IsMap():
+		return n.decodeFields(into)
+	default:
+		return n.decodeAsText(into)
+	}
 
-		doc, problems := Open(n.doc.file, text)
-		if len(problems) == 0 && doc.holds(n) {
-			doc.merged = n
-			return text, doc, nil
+	return problems
+}
+
+func (n *Node) decodeFields(into reflect.Value) (problems []Problem) {
+	fields := fieldsOf(into.Type())
+
+	for _, entry := range n.Children {
+		if field, exists := fields[entry.Key]; exists {
+			problems = append(problems, entry.decode(into.FieldByIndex(field.Index))...)
+		} else {
+			problems = append(problems, entry.Problem("%s", unknownKey(entry.Key, fields)))
 		}
 	}
 
-	return nil, nil, []Problem{n.Problem("the merged file cannot be written: put its unusual values in quotes")}
+	return problems
+}
+
+func (n *Node) decodeAsText(into reflect.Value) []Problem {
+	_, problems := Decode(n.doc.file, n.marshalFlow(), into.Addr().Interface())
+	for i, problem := range problems {
+		problems[i] = n.Problem("%s", problem.Message)
+	}
+
+	return problems
 }
 
 func (d *Document) holds(values *Node) bool {
