@@ -73,6 +73,10 @@ paths:
       responses:
         "200":
           description: The incidents.
+          headers:
+            X-Truncated:
+              description: Is `true` if older incidents are left out, and missing otherwise. Narrow the list, or run `kafka-oncall incident list`, which has all.
+              schema: {type: boolean}
           content:
             application/json:
               schema:

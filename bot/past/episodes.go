@@ -34,6 +34,17 @@ func Episodes(ctx context.Context, s *store.Store, q store.EpisodeQuery) ([]ledg
 	return out, nil
 }
 
+// maxNewestEpisodes bounds what is read for an answer that shows only a few lines.
+const maxNewestEpisodes = 1000
+
+// NewestEpisodes is [Episodes] for a short answer. hasOlder says that the query has more episodes than were read.
+func NewestEpisodes(ctx context.Context, s *store.Store, q store.EpisodeQuery) (_ []ledger.Episode, hasOlder bool, _ error) {
+	q.Most = maxNewestEpisodes + 1
+	episodes, err := Episodes(ctx, s, q)
+
+	return episodes[:min(len(episodes), maxNewestEpisodes)], len(episodes) > maxNewestEpisodes, err
+}
+
 // Pack makes a row of an episode.
 func Pack(x ledger.Episode) (store.Episode, error) {
 	body, err := json.Marshal(x.Events)

@@ -1,9 +1,13 @@
 package past
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -39,6 +43,18 @@ func TestCostIsNeverInvented(t *testing.T) {
 		r := Record{Summary: Summary{Class: x.class}, Looks: x.looks}
 		if got := r.Cost(); got != x.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, x.want)
+		}
+	}
+}
+
+func TestAFullTimelineMarksItsGap(t *testing.T) {
+	const kept = store.FirstHappenedKept + store.NewestHappenedKept
+
+	for entries, wantAt := range map[int]int{kept - 1: -1, kept: store.FirstHappenedKept} {
+		lines := Record{Story: slices.Repeat([]incident.Entry{{At: seven, What: incident.AlertBegan}}, entries)}.Lines()
+
+		if at := slices.IndexFunc(lines, func(l Line) bool { return strings.Contains(l.Words, "may be missing") }); at != wantAt {
+			t.Errorf("of %d entries, line %d marks a gap, want %d", entries, at, wantAt)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -86,7 +87,14 @@ func (r Record) Lines() []Line {
 			say.Upper(playbooks.Clean(c.Subject.String(), nameShown)), c.From)})
 	}
 
-	for _, e := range r.Story {
+	mayBeCut := len(r.Story) >= store.FirstHappenedKept+store.NewestHappenedKept
+
+	for i, e := range r.Story {
+		if mayBeCut && i == store.FirstHappenedKept {
+			out = append(out, Line{At: e.At, Words: fmt.Sprintf("Entries before this moment may be missing: only the first %d and the newest %d are kept.",
+				store.FirstHappenedKept, store.NewestHappenedKept)})
+		}
+
 		l := Line{At: e.At, Who: e.By, Words: words(e, before)}
 		if e.Verdict != nil {
 			before = e.Verdict

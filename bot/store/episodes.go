@@ -67,8 +67,8 @@ type SpellQuery struct {
 	Group   string
 	Topic   string
 	Broker  *int32
-	// Since leaves out what had ended before.
-	Since time.Time
+	// Since leaves out what had ended before, and Until what began later.
+	Since, Until time.Time
 	// Most bounds the answer, 0 = all.
 	Most int
 }
@@ -91,6 +91,9 @@ func (s *Store) Episodes(ctx context.Context, q EpisodeQuery) ([]Episode, error)
 		with("cluster || '' = ?", q.Cluster)
 	}
 
+	if !q.Until.IsZero() {
+		with("began <= ?", toMilli(q.Until))
+	}
 	if q.Topic != "" {
 		with("topic <> '' AND topic = ?", q.Topic) // the index has no others
 	}

@@ -15,8 +15,8 @@ type Happened struct {
 // What is kept of an incident: how it began, and the newest. An alert that comes and goes
 // for weeks would fill the file.
 const (
-	firstKept  = 100
-	newestKept = 400
+	FirstHappenedKept  = 100
+	NewestHappenedKept = 400
 )
 
 // AddHappened stores what happened, and drops from the middle what is too much.
@@ -28,7 +28,7 @@ func (t *Tx) AddHappened(ctx context.Context, h Happened) error {
 	_, err := t.exec(ctx, `DELETE FROM happened WHERE incident = ?
 AND seq > (SELECT seq FROM happened WHERE incident = ? ORDER BY seq LIMIT 1 OFFSET ?)
 AND seq <= (SELECT seq FROM happened WHERE incident = ? ORDER BY seq DESC LIMIT 1 OFFSET ?)`,
-		h.Incident, h.Incident, firstKept-1, h.Incident, newestKept)
+		h.Incident, h.Incident, FirstHappenedKept-1, h.Incident, NewestHappenedKept)
 
 	return err
 }

@@ -94,13 +94,9 @@ type history struct {
 	// Habit says that always the same consumer is lost, if that is so.
 	Habit     string         `json:"habit,omitempty"`
 	Incidents []past.Summary `json:"incidents"`
-	// Unsettled are the times in which groups did not settle, the last ended first; of
-	// several groups at most a thousand.
+	// Unsettled are the times in which groups did not settle, the last ended first.
 	Unsettled []ledger.Episode `json:"unsettled"`
 }
-
-// episodesOfMany bounds an answer about several groups.
-const episodesOfMany = 1000
 
 func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, now time.Time) (history, error) {
 	q := past.Query{Since: since, Cluster: t.Cluster}
@@ -124,10 +120,6 @@ func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, 
 	}
 
 	which := store.EpisodeQuery{Cluster: t.Cluster, Group: t.Group, Topic: t.Topic, Broker: t.Broker, Since: since}
-	if t.Group == "" {
-		which.Most = episodesOfMany
-	}
-
 	h.Unsettled, err = past.Episodes(ctx, s, which)
 	if err != nil {
 		return h, err

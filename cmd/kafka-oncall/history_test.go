@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"database/sql"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -107,6 +108,48 @@ func TestAssistantsGetWhatUnsettledGroups(t *testing.T) {
 }
 
 // The new program judges what the old one has kept, and leaves the file as it is.
+func TestALongHistoryIsWholeOrSaysThatItIsCut(t *testing.T) {
+	const losses = 1500
+
+	dir := t.TempDir()
+	db, file := filepath.Join(dir, "bot.db"), filepath.Join(dir, "c.yaml")
+	noError(t, os.WriteFile(file, []byte(fine+"store: bot.db\n"), 0o600))
+
+	s, err := store.Open(t.Context(), store.Options{Path: db})
+	noError(t, err)
+	noError(t, s.Update(t.Context(), "filling", func(tx *store.Tx) error {
+		for i := range losses {
+			at := now.Add(-time.Duration(i) * time.Second)
+			events := ledger.Of([]diagnose.Loss{{Host: "/10.0.0.1", By: at}}, nil)
+
+			row, err := past.Pack(ledger.Episode{Cluster: "kafka-prod", Group: fmt.Sprint("group-", i), From: at, To: at, Events: events})
+			noError(t, err)
+			noError(t, tx.SaveEpisode(t.Context(), row))
+		}
+		return nil
+	}))
+	noError(t, s.Close())
+
+	if text := cli(t, nil, nil, "history", "--db", db).stdout; !strings.HasPrefix(text, "Cluster: 1,500 consumers that left") {
+		t.Errorf("history says %.100s", text)
+	}
+
+	var printed history
+	noError(t, json.Unmarshal([]byte(cli(t, nil, nil, "history", "--db", db, "-o", "json").stdout), &printed))
+	if len(printed.Unsettled) != losses {
+		t.Errorf("its JSON has %d episodes, want %d", len(printed.Unsettled), losses)
+	}
+
+	assistant, err := (&app{now: func() time.Time { return now }}).newAssistant(diagnoseFlags{config: file})
+	noError(t, err)
+	got, err := assistant.incidents(t.Context(), diagnose.Question{})
+	noError(t, err)
+
+	if text := got.fit(); !strings.Contains(text, `"truncated":"Older entries`) {
+		t.Errorf("an assistant gets %s", text)
+	}
+}
+
 func TestReplayStored(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "bot.db")
 	synctest.Test(t, func(t *testing.T) { night(t, db, func() {}) })

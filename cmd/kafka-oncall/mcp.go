@@ -208,7 +208,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 		return nil, errNoErrorFilter
 	}
 
-	ask := past.Query{Cluster: q.Cluster, Most: pastMost}
+	ask := past.Query{Cluster: q.Cluster, Most: pastMost + 1}
 	switch {
 	case q.Group != "":
 		ask.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: q.Group}
@@ -226,7 +226,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 	out := &answer{}
 	return out, s.sources.readStore(ctx, func(db *store.Store) error {
 		all, err := past.List(ctx, db, ask, s.a.now())
-		for _, x := range all {
+		for _, x := range all[:min(len(all), pastMost)] {
 			kind, name, _ := strings.Cut(x.Subject, " ")
 			x.Subject, x.Alert, x.Headline = strings.TrimSpace(kind+" "+quoted(name)), quoted(x.Alert), playbooks.Clean(x.Headline, 300)
 			out.add("incidents", x)
@@ -239,9 +239,13 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 			return err
 		}
 
-		episodes, err := past.Episodes(ctx, db, store.EpisodeQuery{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: q.Broker, Since: ask.Since, Most: episodesOfMany})
+		episodes, hasOlder, err := past.NewestEpisodes(ctx, db, store.EpisodeQuery{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: q.Broker, Since: ask.Since})
 		for _, x := range unsettledLines(episodes) {
 			out.add("unsettled", x)
+		}
+
+		if hasOlder || len(all) > pastMost {
+			out.set("truncated", "Older entries are neither listed nor counted. Ask about one group, or a shorter time.")
 		}
 
 		return err

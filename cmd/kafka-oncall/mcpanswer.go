@@ -42,11 +42,18 @@ func (a *answer) set(name string, v any) {
 
 // add puts a value into a list.
 func (a *answer) add(name string, v any) {
-	if i := slices.IndexFunc(a.parts, func(p part) bool { return p.name == name }); i >= 0 {
-		a.parts[i].list = append(a.parts[i].list, v)
+	if p := a.findPart(name); p != nil {
+		p.list = append(p.list, v)
 		return
 	}
 	a.parts = append(a.parts, part{name: name, list: []any{v}})
+}
+
+func (a *answer) findPart(name string) *part {
+	if i := slices.IndexFunc(a.parts, func(p part) bool { return p.name == name }); i >= 0 {
+		return &a.parts[i]
+	}
+	return nil
 }
 
 func (a *answer) lines(name string, lines []string) {
@@ -178,7 +185,7 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 	}
 
 	a.set("changes", playbooks.Clean(playbooks.ChangeLine(d).String(), 600))
-	a.lines("why", citations(f, 5))
+	a.cite(f, 5)
 	for _, c := range d.Bearing {
 		a.lines("may_matter", []string{c.Value})
 	}
@@ -200,19 +207,25 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 	return a
 }
 
-func citations(f diagnose.Finding, most int) []string {
-	var out []string
-	for _, c := range f.Citations[:min(most, len(f.Citations))] {
-		out = append(out, c.Value)
+// cite lists a finding's first citations, and counts the others.
+func (a *answer) cite(f diagnose.Finding, most int) {
+	const name = "why"
+
+	shown := f.Citations[:min(most, len(f.Citations))]
+	for _, c := range shown {
+		a.lines(name, []string{c.Value})
 	}
-	return out
+
+	if list := a.findPart(name); list != nil {
+		list.left += len(f.Citations) - len(shown)
+	}
 }
 
 // whyAnswer says what a verdict rests on.
 func whyAnswer(d diagnose.Diagnosis) *answer {
 	a := begin(d, 1)
 	f := d.Primary()
-	a.lines("why", citations(f, 20))
+	a.cite(f, 20)
 
 	for _, x := range f.Alternatives {
 		a.lines("could_also_be", []string{string(x.Class) + ": " + x.Because})
@@ -293,12 +306,15 @@ func describeLeader(id *int32) string {
 func blindAnswer(d diagnose.Diagnosis) *answer {
 	a := begin(d, 1)
 	for _, b := range d.BlindSpots {
+		open := b.LeavesOpen[:min(10, len(b.LeavesOpen))]
+
 		a.add("blind_spots", struct {
 			Reading    string           `json:"reading"`
 			Why        string           `json:"why"`
 			Detail     string           `json:"detail,omitempty"`
 			LeavesOpen []diagnose.Class `json:"leaves_open"`
-		}{playbooks.ReadingWords(b), playbooks.BlindWords(b), playbooks.Clean(b.Detail, 400), b.LeavesOpen[:min(10, len(b.LeavesOpen))]})
+			LeftOut    int              `json:"leaves_open_left_out,omitempty"`
+		}{playbooks.ReadingWords(b), playbooks.BlindWords(b), playbooks.Clean(b.Detail, 400), open, len(b.LeavesOpen) - len(open)})
 	}
 
 	if len(d.BlindSpots) == 0 {

@@ -56,7 +56,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 		return b.failHistory(cmd, err)
 	}
 
-	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, search.Since)
+	episodes, hasOlder, err := b.chat.Episodes.ListOfTarget(ctx, target, search.Since, time.Time{})
 	if err != nil {
 		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
@@ -101,7 +101,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 		message.Summary = playbooks.Parted(repeats)
 	}
 
-	message.Details = b.listDetails(ctx, target, found, episodes)
+	message.Details = b.listDetails(ctx, target, found, episodes, hasOlder)
 	b.reply(cmd, b.chat.Cards.AddCluster(message, target.Cluster))
 
 	return "ok"
@@ -127,9 +127,10 @@ func (b *batch) failHistory(cmd slack.Command, err error) string {
 	return "failed"
 }
 
-// listDetails lists a target's incidents, and what its groups went through.
+// listDetails lists a target's incidents, and what its groups went through. hasOlder says that there are more episodes
+// than were read.
 func (b *batch) listDetails(
-	ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode,
+	ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode, hasOlder bool,
 ) (details []playbooks.Detail) {
 	if len(found) > 0 {
 		detail := playbooks.Detail{Title: "Newest first"}
@@ -144,8 +145,13 @@ func (b *batch) listDetails(
 		details = append(details, detail)
 	}
 
-	if len(episodes) > 0 {
-		details = append(details, episodeDetail(past.Moments(episodes), target.Group == ""))
+	if len(episodes) > 0 || hasOlder {
+		detail := episodeDetail(past.Moments(episodes), target.Group == "")
+		if hasOlder {
+			detail.Lines = append(detail.Lines, playbooks.T("Older ones aren't counted here. Ask about one group, or a shorter time."))
+		}
+
+		details = append(details, detail)
 	}
 
 	return details

@@ -11,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -31,13 +30,12 @@ func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) 
 		return b.failHistory(cmd, err)
 	}
 
-	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, reading.Past.From)
+	episodes, hasOlder, err := b.chat.Episodes.ListOfTarget(ctx, target, reading.Past.From, reading.Past.To)
 	if err != nil {
 		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
 
 	episodes = b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID)
-	episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool { return episode.From.After(reading.Past.To) })
 	title := say.Upper(describeTarget(target)) + ": " + playbooks.Count(len(found), "incident")
 	var offers []offer
 
@@ -66,7 +64,7 @@ func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) 
 		Title:   boldText(cleanName(title)),
 		Subject: playbooks.T(reading.Understood()),
 		Summary: b.describeGap(*reading.Past),
-		Details: b.listDetails(ctx, target, found, episodes),
+		Details: b.listDetails(ctx, target, found, episodes, hasOlder),
 	}
 
 	b.reply(cmd, b.addOffers(b.chat.Cards.AddCluster(message, target.Cluster), cmd, offers...))

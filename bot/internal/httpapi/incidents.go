@@ -12,7 +12,7 @@ import (
 )
 
 // listIncidents answers GET /api/v1/incidents, newest first.
-func (a *api) listIncidents(_ http.ResponseWriter, r *http.Request) (any, error) {
+func (a *api) listIncidents(w http.ResponseWriter, r *http.Request) (any, error) {
 	query, err := a.readIncidentQuery(r.URL.Query())
 	if err != nil {
 		return nil, err
@@ -23,6 +23,12 @@ func (a *api) listIncidents(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 
+	// The body is a bare array, so only a header can say that it is cut.
+	if len(incidents) > maxIncidentsListed {
+		w.Header().Set("X-Truncated", "true")
+		incidents = incidents[:maxIncidentsListed]
+	}
+
 	return incidents, nil
 }
 
@@ -30,7 +36,7 @@ func (a *api) listIncidents(_ http.ResponseWriter, r *http.Request) (any, error)
 func (a *api) readIncidentQuery(params url.Values) (past.Query, error) {
 	target, since, err := a.readFilter(params)
 
-	query := past.Query{Cluster: params.Get("cluster"), Since: since, Most: maxIncidentsListed}
+	query := past.Query{Cluster: params.Get("cluster"), Since: since, Most: maxIncidentsListed + 1}
 	if !target.IsCluster() {
 		query.Subject = inspect.SubjectOf(target)
 	}

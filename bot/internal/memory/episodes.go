@@ -37,9 +37,6 @@ const (
 	maxUnwritten = 10_000
 )
 
-// maxEpisodesRead bounds what is read of a whole cluster for a list of ten.
-const maxEpisodesRead = 1000
-
 // episodeBuffer holds what is not written yet.
 type episodeBuffer struct {
 	mu        storeLock
@@ -276,20 +273,23 @@ func (m *Episodes) ListLosses(ctx context.Context, cluster, group string) ([]dia
 	return ledger.ListJudged(episodes), err
 }
 
-// ListOfTarget returns what groups did since a moment, the newest first. By the target, these are one group, the groups
-// that a broker coordinates, those that stood still on a topic, or all.
+// ListOfTarget returns what groups did between two moments, the newest first. By the target, these are one group, the
+// groups that a broker coordinates, those that stood still on a topic, or all. hasOlder says that the list is cut.
 func (m *Episodes) ListOfTarget(
-	ctx context.Context, cluster string, target diagnose.Target, since time.Time,
-) ([]ledger.Episode, error) {
+	ctx context.Context, target diagnose.Target, since, until time.Time,
+) (_ []ledger.Episode, hasOlder bool, _ error) {
 	if target.Group != "" {
-		return m.ListOfGroup(ctx, cluster, target.Group, since)
+		episodes, err := m.ListOfGroup(ctx, target.Cluster, target.Group, since)
+		beganLater := func(episode ledger.Episode) bool { return !until.IsZero() && episode.From.After(until) }
+
+		return slices.DeleteFunc(episodes, beganLater), false, err
 	}
 
-	return past.Episodes(ctx, m.Store, store.EpisodeQuery{
-		Cluster: cluster,
+	return past.NewestEpisodes(ctx, m.Store, store.EpisodeQuery{
+		Cluster: target.Cluster,
 		Topic:   target.Topic,
 		Broker:  target.Broker,
 		Since:   since,
-		Most:    maxEpisodesRead,
+		Until:   until,
 	})
 }
