@@ -15,9 +15,9 @@ import (
 const (
 	// maxDecodedBytes bounds the memory of all elements. A file of [MaxEncodedBytes] that holds only samples fits.
 	maxDecodedBytes = 512 << 20
-	// maxSubjects bounds each list at the top of the evidence, such as that of the groups, since the rules need much
-	// more memory for each entry. It is twice the number of groups that the watcher keeps.
-	maxSubjects = 100_000
+	// listsPerLimit says that one list may take a quarter of that, because a slice that grows leaves several times its
+	// size as garbage.
+	listsPerLimit = 4
 
 	// maxNesting is the depth beyond which package json refuses a file.
 	maxNesting = 10_000
@@ -66,6 +66,10 @@ func findFootprint(t reflect.Type, known map[reflect.Type]*footprint) *footprint
 	case reflect.Slice:
 		f.element = findFootprint(t.Elem(), known)
 		f.elementBytes = int(t.Elem().Size())
+
+		if t.Elem() != reflect.TypeFor[Sample]() {
+			f.elementBytes *= 2 // [Evidence.Sorted] copies most other lists
+		}
 	case reflect.Map:
 		f.element = findFootprint(t.Elem(), known)
 		f.elementBytes = int(t.Key().Size() + t.Elem().Size())
@@ -113,8 +117,8 @@ func (f *footprint) findField(quoted []byte) (_ *footprint, found bool) {
 	return noFootprint, false
 }
 
-// checkElements refuses evidence whose elements would take more than limit bytes once decoded, or that has too many
-// subjects. It leaves invalid JSON to the decoder, which finds that before it allocates.
+// checkElements refuses evidence whose elements would take more than limit bytes once decoded, or of which one list
+// is too long. It leaves invalid JSON to the decoder, which finds that before it allocates.
 func checkElements(b []byte, limit int) error {
 	type container struct {
 		*footprint
@@ -165,8 +169,8 @@ func checkElements(b []byte, limit int) error {
 			next = noFootprint
 		}
 
-		if isTopList := len(open) == 2; isTopList && parent.elements > maxSubjects {
-			return fmt.Errorf("evidence, line %d: a list has more than the limit of %d entries", lineAt(b, int64(i)), maxSubjects)
+		if parent.elements*parent.elementBytes > limit/listsPerLimit {
+			return fmt.Errorf("evidence, line %d: a list has more than the limit of %d entries", lineAt(b, int64(i)), parent.elements-1)
 		}
 		if total > limit {
 			return fmt.Errorf("evidence has too many elements: they would take more than the limit of %d MB of memory", limit>>20)

@@ -13,12 +13,22 @@ func repeatInList(element string, n int) string {
 	return "[" + strings.Repeat(element+",", n-1) + element + "]"
 }
 
-func TestDecodeRefusesTooManySubjects(t *testing.T) {
-	for _, key := range []string{"groups", "brokers", "clients", "pods"} {
-		_, err := Decode(withKeys(`"` + key + `":` + repeatInList("{}", maxSubjects+1)))
-		if want := "evidence, line 1: a list has more than the limit of 100000 entries"; err == nil || err.Error() != want {
-			t.Errorf("%s: got %v, want %q", key, err, want)
+func TestDecodeRefusesTooManyElements(t *testing.T) {
+	group := `{"snapshots":[{"members":` + repeatInList("{}", 100_000) + `}]}`
+
+	for groups, want := range map[string]string{
+		repeatInList("{}", 3_000_000): "evidence, line 1: a list has more than the limit of",
+		repeatInList(group, 100):      "they would take more than the limit of 512 MB of memory",
+	} {
+		if _, err := Decode(withKeys(`"groups":` + groups)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+func TestThirtyThousandGroupsFit(t *testing.T) {
+	if err := checkElements(withKeys(`"groups":`+repeatInList("{}", 30_000)), maxDecodedBytes); err != nil {
+		t.Error(err)
 	}
 }
 
