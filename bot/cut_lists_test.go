@@ -82,7 +82,7 @@ func TestTheAPIsListSaysThatItIsCut(t *testing.T) {
 		for _, c := range []struct {
 			stored int
 			header string
-		}{{200, ""}, {201, "true"}} {
+		}{{200, "false"}, {201, "true"}} {
 			fillStore(t, r, c.stored, func(tx *store.Tx, i int) error {
 				state := incident.State{ID: fmt.Sprint("inc", i), Cluster: "kafka-prod", Phase: incident.Closed}
 				body, err := json.Marshal(state)

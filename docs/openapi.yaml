@@ -75,7 +75,7 @@ paths:
           description: The incidents.
           headers:
             X-Truncated:
-              description: Is `true` if older incidents are left out, and missing otherwise. Narrow the list, or run `kafka-oncall incident list`, which has all.
+              description: Says whether older incidents are left out. If so, narrow the list, or run `kafka-oncall incident list`, which has all.
               schema: {type: boolean}
           content:
             application/json:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
@@ -24,12 +25,9 @@ func (a *api) listIncidents(w http.ResponseWriter, r *http.Request) (any, error)
 	}
 
 	// The body is a bare array, so only a header can say that it is cut.
-	if len(incidents) > maxIncidentsListed {
-		w.Header().Set("X-Truncated", "true")
-		incidents = incidents[:maxIncidentsListed]
-	}
+	w.Header().Set("X-Truncated", strconv.FormatBool(len(incidents) > maxIncidentsListed))
 
-	return incidents, nil
+	return incidents[:min(len(incidents), maxIncidentsListed)], nil
 }
 
 // readIncidentQuery reads the parameters of a list of incidents.
