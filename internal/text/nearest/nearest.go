@@ -5,6 +5,8 @@ package nearest
 import (
 	"fmt"
 	"strings"
+
+	"github.com/hbollon/go-edlib"
 )
 
 // DidYouMean ends a message about a wrong word with the right one; it is empty where
@@ -36,31 +38,4 @@ func Word(word string, candidates []string) string {
 
 // Distance is the number of characters that have to be changed, added, left out or
 // swapped with their neighbour to make one word of the other.
-func Distance(a, b string) int {
-	before := make([]int, len(b)+1)
-	last := make([]int, len(b)+1)
-	row := make([]int, len(b)+1)
-
-	for j := range last {
-		last[j] = j
-	}
-
-	for i := 1; i <= len(a); i++ {
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := last[j-1]
-			if a[i-1] != b[j-1] {
-				cost++
-			}
-
-			row[j] = min(last[j]+1, row[j-1]+1, cost)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
-			}
-		}
-
-		before, last, row = last, row, before
-	}
-
-	return last[len(b)]
-}
+func Distance(a, b string) int { return edlib.OSADamerauLevenshteinDistance(a, b) }
