@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/andybalholm/crlf"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
@@ -121,30 +122,5 @@ func readAndClose(f fs.File, name string, limit int64) ([]byte, error) {
 }
 
 func newDecoder() transform.Transformer {
-	return transform.Chain(unicode.BOMOverride(transform.Nop), &lineEnds{})
-}
-
-// lineEnds turns CR and CR LF into LF.
-type lineEnds struct{ afterCR bool }
-
-func (l *lineEnds) Reset() { l.afterCR = false }
-
-func (l *lineEnds) Transform(dst, src []byte, _ bool) (written, read int, err error) {
-	for i, b := range src {
-		if written == len(dst) {
-			return written, i, transform.ErrShortDst
-		}
-
-		secondHalf := b == '\n' && l.afterCR
-		if l.afterCR = b == '\r'; l.afterCR {
-			b = '\n'
-		}
-
-		if !secondHalf {
-			dst[written] = b
-			written++
-		}
-	}
-
-	return written, len(src), nil
+	return transform.Chain(unicode.BOMOverride(transform.Nop), &crlf.Normalize{})
 }
