@@ -193,12 +193,13 @@ func TestRetryOnce(t *testing.T) {
 		want    diagnose.Status
 		retries uint64
 	}{
-		"503 then ok":                   {503, "", diagnose.StatusOK, 1},
-		"502 then ok":                   {502, "", diagnose.StatusOK, 1},
-		"429 with Retry-After 0":        {429, "0", diagnose.StatusOK, 1},
-		"429 with a long Retry-After":   {429, "60", diagnose.StatusFailed, 0},
-		"500 is not asked again":        {500, "", diagnose.StatusFailed, 0},
-		"429 with an HTTP date as time": {429, "Mon, 30 Nov 2026 02:16:00 GMT", diagnose.StatusOK, 1},
+		"503 then ok":                 {503, "", diagnose.StatusOK, 1},
+		"502 then ok":                 {502, "", diagnose.StatusOK, 1},
+		"429 with Retry-After 0":      {429, "0", diagnose.StatusOK, 1},
+		"429 with a long Retry-After": {429, "60", diagnose.StatusFailed, 0},
+		"500 is not asked again":      {500, "", diagnose.StatusFailed, 0},
+		"429 with a past date":        {429, "Mon, 01 Jan 2001 00:00:00 GMT", diagnose.StatusOK, 1},
+		"429 with a distant date":     {429, "Fri, 01 Jan 2100 00:00:00 GMT", diagnose.StatusFailed, 0},
 	} {
 		p := promAt(t, interposed(1, tc.code, tc.header, srv), Config{})
 		res := p.Brokers(t.Context(), lookAt, lookBack, brokers(2))

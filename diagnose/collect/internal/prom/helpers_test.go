@@ -35,7 +35,6 @@ func promAt(t *testing.T, h http.Handler, cfg Config) *Client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.transport.Pause = time.Millisecond
 	return p
 }
 

@@ -5,20 +5,18 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/hashicorp/go-retryablehttp"
 	"github.com/prometheus/common/config"
 )
 
-// Transport bounds each answer's size, tries once more where that can help, and
-// counts. The client library does none of the three.
+// Transport bounds each answer's size, and counts. Prometheus' client library does neither.
 type Transport struct {
 	next    http.RoundTripper
 	maxBody int64
-	// Pause is the wait before the second attempt where the server names none.
-	Pause time.Duration
 
 	Requests, Retries, Bytes atomic.Uint64
 }
@@ -34,8 +32,8 @@ func NewHTTPClient(cfg config.HTTPClientConfig, maxBody int64) (*http.Client, *T
 		return nil, nil, fmt.Errorf("http_client: %w", err)
 	}
 
-	t := &Transport{next: rt, maxBody: maxBody, Pause: retryPause}
-	return &http.Client{Transport: t, CheckRedirect: func(req *http.Request, via []*http.Request) error {
+	t := &Transport{next: rt, maxBody: maxBody}
+	return &http.Client{Transport: retryOnce(t), CheckRedirect: func(req *http.Request, via []*http.Request) error {
 		// The transport adds headers with secrets to every request. So nothing may
 		// lead it to another host, or away from TLS.
 		from := via[0].URL
@@ -48,13 +46,44 @@ func NewHTTPClient(cfg config.HTTPClientConfig, maxBody int64) (*http.Client, *T
 	}}, t, nil
 }
 
-// retryPause is short: the on-call waits, and a restarting proxy either is back
-// or is not. maxRetryAfter is the longest Retry-After that is honoured; beyond
-// it the first answer counts.
 const (
-	retryPause    = 250 * time.Millisecond
+	// retryPause is short: the on-call waits, and a restarting proxy either is back or is not.
+	retryPause = 250 * time.Millisecond
+	// maxRetryAfter is the longest Retry-After that is honoured. Beyond it, the first answer counts.
 	maxRetryAfter = 2 * time.Second
 )
+
+var retriedStatuses = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable}
+
+// retryOnce repeats a request that a busy or restarting server has turned away.
+func retryOnce(t *Transport) http.RoundTripper {
+	// Redirects are left to the outer client, which knows where the secrets may go.
+	noRedirects := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
+	return &retryablehttp.RoundTripper{Client: &retryablehttp.Client{
+		HTTPClient:   &http.Client{Transport: t, CheckRedirect: noRedirects},
+		RetryMax:     1,
+		RetryWaitMin: retryPause,
+		RetryWaitMax: retryPause,
+		Backoff:      retryablehttp.DefaultBackoff,
+		CheckRetry:   shouldRetry,
+		PrepareRetry: func(*http.Request) error { t.Retries.Add(1); return nil },
+		ErrorHandler: retryablehttp.PassthroughErrorHandler,
+	}}
+}
+
+// shouldRetry refuses a pause that outlasts the deadline, since a timeout would then hide the server's answer.
+func shouldRetry(ctx context.Context, resp *http.Response, err error) (bool, error) {
+	if err != nil || !slices.Contains(retriedStatuses, resp.StatusCode) {
+		return false, err
+	}
+
+	pause := retryablehttp.DefaultBackoff(retryPause, retryPause, 0, resp)
+	deadline, hasDeadline := ctx.Deadline()
+	endsInTime := !hasDeadline || pause < time.Until(deadline)
+
+	return pause <= maxRetryAfter && endsInTime, nil
+}
 
 // Call collects what the client library does not hand out.
 type Call struct {
@@ -72,33 +101,6 @@ func WithCall(ctx context.Context) (context.Context, *Call) {
 
 // RoundTrip implements [http.RoundTripper].
 func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
-	resp, err := t.once(req)
-	if err != nil || !worthRetry(resp.StatusCode) {
-		return resp, err
-	}
-
-	pause, ok := t.retryAfter(resp)
-	again, cloned := cloneRequest(req)
-	if !ok || !cloned {
-		return resp, nil
-	}
-
-	timer := time.NewTimer(pause)
-	defer timer.Stop()
-
-	select {
-	case <-req.Context().Done():
-		return resp, nil
-	case <-timer.C:
-	}
-
-	_ = resp.Body.Close() // the first answer is thrown away
-	t.Retries.Add(1)
-
-	return t.once(again)
-}
-
-func (t *Transport) once(req *http.Request) (*http.Response, error) {
 	t.Requests.Add(1)
 	resp, err := t.next.RoundTrip(req)
 	if err != nil {
@@ -111,44 +113,6 @@ func (t *Transport) once(req *http.Request) (*http.Response, error) {
 
 	resp.Body = &boundedBody{ReadCloser: resp.Body, left: t.maxBody, limit: t.maxBody, total: &t.Bytes}
 	return resp, nil
-}
-
-func worthRetry(status int) bool {
-	return status == http.StatusTooManyRequests || status == http.StatusBadGateway || status == http.StatusServiceUnavailable
-}
-
-func (t *Transport) retryAfter(resp *http.Response) (time.Duration, bool) {
-	h := resp.Header.Get("Retry-After")
-	if h == "" {
-		return t.Pause, true
-	}
-
-	s, err := strconv.Atoi(h)
-	if err != nil || s < 0 {
-		return t.Pause, true // an HTTP date: not worth reading a clock for
-	}
-
-	d := time.Duration(s) * time.Second
-	return d, d <= maxRetryAfter
-}
-
-func cloneRequest(req *http.Request) (*http.Request, bool) {
-	again := req.Clone(req.Context())
-	if req.Body == nil {
-		return again, true
-	}
-
-	if req.GetBody == nil {
-		return nil, false
-	}
-
-	body, err := req.GetBody()
-	if err != nil {
-		return nil, false
-	}
-
-	again.Body = body
-	return again, true
 }
 
 // BodyTooLargeError says that an answer was cut because of its size.
