@@ -1,10 +1,15 @@
 // Package strictyaml decodes one YAML document and reports every mistake in it
 // at once, each with its line, column and field.
 //
-// The YAML library stops at its first error, so a person would mend a file one
-// error a run. Here the parsed document is walked beside the Go type that it is
-// to fill: unknown keys, doubled keys and values of the wrong type are
-// collected, and only a document without problems is decoded.
+// The parsed document is walked beside the Go type that it is to fill: unknown
+// keys, doubled keys and values of the wrong type are collected, and only a
+// document without problems is decoded.
+//
+// A library's strict mode can't replace this, because none names the key of a
+// wrong value. goccy/go-yaml also stops at its first error, gives a wrong
+// duration no line, and runs out of memory on deep nesting. go.yaml.in/yaml, in
+// v3 and v4, quotes the wrong value, which may be a secret, and refuses a file
+// with a Latin-1 letter in a comment without naming the line.
 //
 // The configuration file (cmd/kafka-oncall) and the playbooks use it.
 package strictyaml
