@@ -73,6 +73,10 @@ paths:
       responses:
         "200":
           description: The incidents.
+          headers:
+            X-Truncated:
+              description: Says whether older incidents are left out. If so, narrow the list, or run `kafka-oncall incident list`, which has all.
+              schema: {type: boolean}
           content:
             application/json:
               schema:

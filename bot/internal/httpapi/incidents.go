@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
@@ -12,7 +13,7 @@ import (
 )
 
 // listIncidents answers GET /api/v1/incidents, newest first.
-func (a *api) listIncidents(_ http.ResponseWriter, r *http.Request) (any, error) {
+func (a *api) listIncidents(w http.ResponseWriter, r *http.Request) (any, error) {
 	query, err := a.readIncidentQuery(r.URL.Query())
 	if err != nil {
 		return nil, err
@@ -23,14 +24,17 @@ func (a *api) listIncidents(_ http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 
-	return incidents, nil
+	// The body is a bare array, so only a header can say that it is cut.
+	w.Header().Set("X-Truncated", strconv.FormatBool(len(incidents) > maxIncidentsListed))
+
+	return incidents[:min(len(incidents), maxIncidentsListed)], nil
 }
 
 // readIncidentQuery reads the parameters of a list of incidents.
 func (a *api) readIncidentQuery(params url.Values) (past.Query, error) {
 	target, since, err := a.readFilter(params)
 
-	query := past.Query{Cluster: params.Get("cluster"), Since: since, Most: maxIncidentsListed}
+	query := past.Query{Cluster: params.Get("cluster"), Since: since, Most: maxIncidentsListed + 1}
 	if !target.IsCluster() {
 		query.Subject = inspect.SubjectOf(target)
 	}

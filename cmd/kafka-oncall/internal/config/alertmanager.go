@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	promconfig "github.com/prometheus/common/config"
-
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -28,9 +26,11 @@ type alertmanagerConfig struct {
 	HTTP collect.HTTPClient `yaml:"http_client"`
 	// SigV4 signs requests for Amazon's managed Alertmanager. A workspace's own URL needs none.
 	SigV4 collect.AWSConfig `yaml:"sigv4"`
-	// PostIncidents posts the bot's incidents as alerts. PostAlerted does so also for those that a user's own alert opened.
+	// PostIncidents posts the bot's incidents as alerts.
 	PostIncidents bool `yaml:"post_incidents"`
-	PostAlerted   bool `yaml:"post_alerted_incidents"`
+	// PostAlerted includes the trouble for which a user's own alert fires. It is on by default, because the bot can't
+	// know whether that alert has reached a pager. It has no effect without PostIncidents.
+	PostAlerted bool `yaml:"post_alerted_incidents"`
 }
 
 // ListURLs returns url and urls, each once.
@@ -76,8 +76,9 @@ func (k *checker) checkAlertmanager(c alertmanagerConfig) {
 	if c.PostIncidents && len(c.ListURLs()) == 0 {
 		k.add("alertmanager.post_incidents", `needs urls, for example urls: ["http://alertmanager:9093"]`)
 	}
-	if c.PostAlerted && !c.PostIncidents {
-		k.add("alertmanager.post_alerted_incidents", "needs post_incidents: true")
+
+	if err := c.HTTP.CheckFileSizes(); err != nil {
+		k.add("alertmanager.http_client", "%v", err)
 	}
 
 	k.checkAlertmanagerSigV4(c)
@@ -156,11 +157,13 @@ func (c alertmanagerConfig) NewClient(address string) (*http.Client, error) {
 
 // NewHTTPClient builds a client that follows no redirect.
 func NewHTTPClient(c collect.HTTPClient) (*http.Client, error) {
-	client, err := promconfig.NewClientFromConfig(c.HTTPClientConfig, "kafka-oncall")
+	transport, err := c.NewRoundTripper()
 	if err != nil {
 		return nil, err
 	}
+
 	// Headers with secrets would go along to another host.
-	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return client, nil
+	refuseRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
+	return &http.Client{Transport: transport, CheckRedirect: refuseRedirect}, nil
 }
