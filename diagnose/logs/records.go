@@ -1,7 +1,6 @@
 package logs
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 
