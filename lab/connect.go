@@ -76,18 +76,6 @@ func (w worker) waitTasks(ctx context.Context, connector string, n int, state st
 	})
 }
 
-// taskState waits until a connector has one task, and returns its state.
-func (w worker) taskState(ctx context.Context, connector string) (string, error) {
-	var status struct{ Tasks []struct{ State string } }
-	err := w.repeat(ctx, http.MethodGet, url.PathEscape(connector)+"/status", nil, func(answer []byte) bool {
-		return json.Unmarshal(answer, &status) == nil && len(status.Tasks) == 1
-	})
-	if err != nil {
-		return "", err
-	}
-	return status.Tasks[0].State, nil
-}
-
 // repeat sends a request until its answer is accepted: a worker refuses while it starts or rebalances.
 func (w worker) repeat(ctx context.Context, method, path string, body []byte, accept func([]byte) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)

@@ -23,7 +23,7 @@
 //
 // Params.Record keeps a run's raw material; with Params.Looker the cluster
 // is diagnosed during and after the fault, and evidence and verdicts are kept beside
-// the truth. Soak plays a list of runs, each on a lab of its own.
+// the truth.
 //
 // State is kept in DIR/run/NAME/state.json, so that `kafka-lab run` and
 // `kafka-lab down` find what `kafka-lab up` started. A process is only ever

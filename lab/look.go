@@ -78,10 +78,6 @@ func (r *run) startDiagnosis(ctx context.Context, moment string) {
 		r.looks.mu.Lock()
 		r.looks.done = append(r.looks.done, l)
 		r.looks.mu.Unlock()
-		if r.p.Blind {
-			r.c.progress("look " + moment + " was taken")
-			return
-		}
 		r.c.progress(l.words())
 	})
 }

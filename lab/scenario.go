@@ -71,8 +71,6 @@ type Params struct {
 	Neighbours int
 	// Without names sources that kafka-oncall does not have; see Sources.
 	Without []string
-	// Blind keeps verdicts out of the progress lines: nobody shall know them yet.
-	Blind bool `json:"-"`
 	// How chooses among the forms of a scenario; see Scenario.Hows.
 	How string
 	// OnEvent is called at each moment, on the scenario's goroutine.
@@ -103,8 +101,6 @@ type Scenario struct {
 	NoCache bool
 	// Controllers: it needs three controllers of their own. SmallDisk: a broker with one.
 	Controllers, SmallDisk bool
-	// Set are broker settings that make the fault plainer; a soak applies them.
-	Set []Setting
 	// ClassicOnly: the fault does not exist under the consumer protocol.
 	ClassicOnly bool
 	// Clients that can show the fault; empty: Java only.

@@ -18,7 +18,7 @@ func basicScenarios() []Scenario {
 		{Name: "broker-down", Class: "broker-down", MinBrokers: 3, Hows: []string{"kill", "stop"},
 			Text: "one of three brokers is killed and stays down; some partitions have their only replica there; stop: it is shut down cleanly", play: playBrokerDown},
 		{Name: "kafka-down", Class: "kafka-unreachable", MinBrokers: 1, Text: "all brokers are killed", play: playKafkaDown},
-		{Name: "under-min-isr", Class: "under-replicated", MinBrokers: 3, Hows: []string{"slow-follower", "reassignment"}, Set: []Setting{{Key: "replica.lag.time.max.ms", Value: "3000"}},
+		{Name: "under-min-isr", Class: "under-replicated", MinBrokers: 3, Hows: []string{"slow-follower", "reassignment"},
 			Text: "all brokers run, but a replica of a partition is behind, held back by a throttle that somebody forgot, and acks=all is refused; reassignment: two replicas are new and still empty", play: playUnderMinISR},
 		{Name: "disk-full", Class: "disk-full", MinBrokers: 3, SmallDisk: true, Hows: []string{"full", "nearly"},
 			Text: "a producer fills the disk of one broker until it ends; nearly: it pauses when 5 % are free", play: playDiskFull},

@@ -29,7 +29,7 @@ func fetchScenarios() []Scenario {
 		{Name: "dead-session-turnover", Class: "dead-session-turnover", MinBrokers: 1, Small: true,
 			Text: "three eighths of the slots are in use; short-lived clients leave sessions behind, which make room when they are 120 s old", play: playTurnover},
 		{Name: "leaking-client", Class: "leaking-client", MinBrokers: 1, Small: true, Text: "one client opens a new session with every fetch", play: playLeak},
-		{Name: "follower-churn", Class: "follower-churn", MinBrokers: 3, Small: true, Hows: []string{"restarts", "once", "reconnects"}, Set: []Setting{{Key: "num.replica.fetchers", Value: "4"}},
+		{Name: "follower-churn", Class: "follower-churn", MinBrokers: 3, Small: true, Hows: []string{"restarts", "once", "reconnects"},
 			Text: "a follower is restarted while the leader's cache is full; reconnects: a follower's fetcher that opens sessions over and over", play: playFollowerChurn},
 		{Name: "epoch-mismatch", Class: "epoch-mismatch", MinBrokers: 1, Text: "a library sends some fetches twice on one connection", play: playEpochs},
 		{Name: "misrouted-sessions", Class: "misrouted-sessions", MinBrokers: 2, Hows: []string{"requests", "connections", "cut-connections"},

@@ -28,11 +28,10 @@ const topicSilent = "topic-silent"
 
 // loadScenarios slow a broker down instead of loading the machine.
 func loadScenarios() []Scenario {
-	oneHandler := Setting{Broker: 2, Key: "num.io.threads", Value: "1"}
 	return []Scenario{
-		{Name: "broker-overloaded", Class: "broker-overloaded", MinBrokers: 3, Hows: []string{"queue", "disk", "followers", howBusy}, Set: []Setting{oneHandler},
+		{Name: "broker-overloaded", Class: "broker-overloaded", MinBrokers: 3, Hows: []string{"queue", "disk", "followers", howBusy},
 			Text: "20 producers share one request handler; disk: an fsync takes 120 ms (both need strace); followers: a follower stutters; busy: steady writes, no fault", play: playOverload},
-		{Name: "isr-flapping", Class: "isr-flapping", MinBrokers: 3, Hows: []string{"follower", "leader", howRestart}, Set: []Setting{oneHandler, {Key: "replica.lag.time.max.ms", Value: "3000"}},
+		{Name: "isr-flapping", Class: "isr-flapping", MinBrokers: 3, Hows: []string{"follower", "leader", howRestart},
 			Text: "a follower is frozen four times; leader: bursts of slow writes keep fetches waiting (needs strace); restart: a broker is killed and started, no flapping", play: playFlapping},
 		{Name: "unclean-election", Class: "unclean-election", MinBrokers: 3,
 			Text: "a partition's only in-sync replica stops, and one that lacks records is elected", play: playUncleanElection},

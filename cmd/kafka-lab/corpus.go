@@ -26,7 +26,7 @@ func corpusCommand() *cobra.Command {
 		Use:   "corpus RECORDING...",
 		Short: "File recordings as cases that replay --score judges",
 		Long: `File recordings as cases that replay --score judges. RECORDING is a folder that
-run or soak wrote with --look; each look in it becomes one case,
+run wrote with --look; each look in it becomes one case,
 
   DIR/CLASS/run-RUN-MOMENT/{evidence.json.gz,case.json}
 
@@ -50,15 +50,14 @@ at it, or at another run with the same parameters, to write a rule.`,
 	}
 	cmd.Flags().StringVar(&f.into, "into", "diagnose/testdata/corpus", "folder of the cases")
 	cmd.Flags().StringVar(&f.set, "set", score.Tuned, "tuned or held-out")
-	cmd.Flags().StringVar(&f.soak, "soak", "", "name of the soak that they come from; the score shows each apart")
 	cmd.Flags().StringSliceVar(&f.moments, "moment", nil, "only these looks: during, silent, after, later (default: all)")
 	return cmd
 }
 
 // filing is where cases go and whether rules were tuned on them.
 type filing struct {
-	into, set, soak string
-	moments         []string // none: every look
+	into, set string
+	moments   []string // none: every look
 }
 
 func (f filing) file(out io.Writer, dir string) error {
@@ -127,23 +126,6 @@ func (f filing) caseFile(run string, t lab.Truth, l lab.Look) ([]byte, error) {
 	return append(meta, '\n'), nil
 }
 
-// inPlace makes each look of a recording a case where it lies.
-func (f filing) inPlace(dir string, t lab.Truth) error {
-	for _, l := range t.Looks {
-		if l.Evidence == "" {
-			continue // a look that failed
-		}
-		meta, err := f.caseFile(runName(filepath.Base(dir), t), t, l)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, filepath.Dir(l.Evidence), "case.json"), meta, 0o644)
-		}
-		if err != nil {
-			return fmt.Errorf("look %s: %w", l.Moment, err)
-		}
-	}
-	return nil
-}
-
 // runName replaces the number that a run has in its plan by its time of start:
 // two plans number alike.
 func runName(dir string, t lab.Truth) string {
@@ -164,9 +146,6 @@ func (f filing) meta(run string, t lab.Truth, l lab.Look) score.Meta {
 	}
 	if t.How != "" {
 		m.Parameters["how"] = t.How
-	}
-	if f.soak != "" {
-		m.Parameters["soak"] = f.soak
 	}
 	for k, v := range t.Parameters {
 		m.Parameters[k] = v

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,46 +11,40 @@ import (
 // A mistake in the command line ends with 2, as in kafka-oncall; what fails
 // later with 1.
 func TestExitCodes(t *testing.T) {
-	plan := filepath.Join(t.TempDir(), "plan")
-	if err := os.WriteFile(plan, []byte("quiet --nonsense\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	missing := filepath.Join(t.TempDir(), "nowhere")
 	for line, want := range map[string]int{
 		"": 0, "--help": 0, "run --help": 0,
-		"frobnicate":                      exitUsage,
-		"--frobnicate":                    exitUsage,
-		"run":                             exitUsage,
-		"run restart-burst another":       exitUsage,
-		"record --help":                   0,
-		"record":                          exitUsage,
-		"record rec":                      exitUsage,
-		"record rec no-such-scenario":     exitUsage,
-		"record rec quiet --record other": exitUsage,
-		"record rec quiet --dir " + plan + "/nowhere": exitFailed,
-		"run no-such-scenario":                        exitUsage,
-		"up --brokers many":                           exitUsage,
-		"up --set nonsense":                           exitUsage,
-		"up extra":                                    exitUsage,
-		"corpus":                                      exitUsage,
-		"corpus --set seen x":                         exitUsage,
-		"soak --plan " + plan:                         exitUsage,
-		"run quiet --dir " + plan + "/nowhere":        exitFailed,
-		"broker":                                      exitUsage,
-		"broker kill":                                 exitUsage,
-		"broker freeze 1":                             exitUsage,
-		"broker kill one":                             exitUsage,
-		"play --groups nobody":                        exitUsage,
-		"play --lead-in 46m":                          exitUsage,
-		"play --length 90500ms":                       exitUsage,
-		"play --by pager":                             exitUsage,
-		"play --deploy " + plan:                       exitUsage,
-		"play --by watcher --record " + filepath.Dir(plan): exitUsage,
-		"play score":                               exitUsage,
-		"play score " + filepath.Dir(plan):         exitFailed,
-		"readers spark":                            exitUsage,
-		"readers --faults all":                     exitUsage,
-		"readers flink --dir " + plan + "/nowhere": exitFailed,
-		"broker kill 1 --dir " + plan + "/nowhere": exitFailed,
+		"frobnicate":                        exitUsage,
+		"--frobnicate":                      exitUsage,
+		"run":                               exitUsage,
+		"run restart-burst another":         exitUsage,
+		"record --help":                     0,
+		"record":                            exitUsage,
+		"record rec":                        exitUsage,
+		"record rec no-such-scenario":       exitUsage,
+		"record rec quiet --record other":   exitUsage,
+		"record rec quiet --dir " + missing: exitFailed,
+		"run no-such-scenario":              exitUsage,
+		"up --brokers many":                 exitUsage,
+		"up --set nonsense":                 exitUsage,
+		"up extra":                          exitUsage,
+		"corpus":                            exitUsage,
+		"corpus --set seen x":               exitUsage,
+		"run quiet --dir " + missing:        exitFailed,
+		"broker":                            exitUsage,
+		"broker kill":                       exitUsage,
+		"broker freeze 1":                   exitUsage,
+		"matrix --list":                     0,
+		"matrix --list --cure --pairs java-slow-batch": 0,
+		"matrix --pairs nobody":                        exitUsage,
+		"matrix --paste-log":                           exitUsage,
+		"matrix --warm-up 30s":                         exitUsage,
+		"matrix --length 3m":                           exitUsage,
+		"matrix score":                                 exitUsage,
+		"matrix score --paste-log " + missing:          exitUsage,
+		"matrix score " + missing:                      exitFailed,
+		"broker kill one":                              exitUsage,
+		"broker kill 1 --dir " + missing:               exitFailed,
 	} {
 		cmd := root()
 		cmd.SetArgs(strings.Fields(line))

@@ -110,9 +110,6 @@ func read(root fs.FS, dir string) (Case, error) {
 	if c.Meta, err = decodeMeta(raw); err != nil {
 		return c, fmt.Errorf("case.json: %w", err)
 	}
-	if opened(root, dir) {
-		c.Set = Tuned
-	}
 	raw, err = casefile.ReadEvidence(root, dir)
 	if err != nil {
 		return c, err

@@ -543,44 +543,6 @@ func TestTablesLineUp(t *testing.T) {
 	}
 }
 
-// A batch counts by the last look at each run. Once it bears the mark of having been
-// looked into, its cases are tuned ones for good.
-func TestScoreDraw(t *testing.T) {
-	file := func(s string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(s)} }
-	look := func(at string) *fstest.MapFile {
-		return file(`{"schema":1,"at":"` + at + `","window_seconds":600,"target":{"cluster":"c","broker":null,"group":null,"topic":null}}`)
-	}
-	truth := func(class string) *fstest.MapFile {
-		return file(`{"provenance":"recorded","class":"` + class + `","set":"held-out"}`)
-	}
-	root := fstest.MapFS{
-		"a/1/after/case.json": truth("undecided"), "a/1/after/evidence.json": look("2026-11-30T02:31:00Z"),
-		"a/1/during/case.json": truth("process-gone"), "a/1/during/evidence.json": look("2026-11-30T02:30:00Z"),
-		"b/2/after/case.json": truth("process-gone"), "b/2/after/evidence.json": look("2026-11-30T02:30:00Z"),
-	}
-	d, err := ScoreDraw(root, diagnose.DefaultLimits())
-	if err != nil || d.Runs != 2 || d.Accuracy != 0.5 || d.EveryLook.Scored != 3 || d.Opened {
-		t.Errorf("%+v, %v", d, err)
-	}
-	root["c/3/after/case.json"] = file(`{"provenance":"recorded","class":"quiet","set":"held-out","telemetry":"partial"}`)
-	root["c/3/after/evidence.json"] = look("2026-11-30T02:30:00Z")
-	if d, err := ScoreDraw(root, diagnose.DefaultLimits()); err != nil || d.Runs != 2 || d.Partial != 1 || d.PartialNamed != 0 {
-		t.Errorf("a run without a deciding source is counted apart: %+v, %v", d, err)
-	}
-	if rows := d.Table().Rows; len(rows) != 2 || rows[0][0] != "process-gone" || rows[0][2] != "0.00" {
-		t.Errorf("the worst class comes first: %v", rows)
-	}
-	root["opened"] = file("")
-	if d, err := ScoreDraw(root, diagnose.DefaultLimits()); err != nil || !d.Opened {
-		t.Errorf("%+v, %v", d, err)
-	}
-	for c := range Load(root) {
-		if c.Set != Tuned {
-			t.Errorf("%s is still %s", c.Name, c.Set)
-		}
-	}
-}
-
 // A noise puts something in, and leaves the case itself alone.
 func TestNoise(t *testing.T) {
 	read := diagnose.Reading{Status: diagnose.StatusOK, AsOf: t0}

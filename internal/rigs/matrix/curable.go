@@ -53,7 +53,7 @@ func (p *Plan) planCures() error {
 	for i := range p.Pairs {
 		pair := &p.Pairs[i]
 		if pair.hasNoCureToTry() {
-			return fmt.Errorf("%s has no eviction that a client causes: pick other pairs to cure with --forms", pair.Name())
+			return fmt.Errorf("%s has no eviction that a client causes: pick other pairs to cure with --pairs", pair.Name())
 		}
 		pair.Mechanism = pair.findMechanism()
 

@@ -110,7 +110,7 @@ func (c *curePlay) tryDiff(ctx context.Context, trial DiffTrial) error {
 	g.startMembers()
 
 	for begin := c.Now(); g.readAllReports() == "" && g.ctx.Err() == nil; g.sleep(1) {
-		g.check("writing a record", c.bursts.ProduceSync(ctx, stage.NewRecord(stage.TopicPartition{Topic: g.topic(), Partition: 0}, "")).FirstErr())
+		g.check("writing a record", c.bursts.ProduceSync(ctx, stage.NewRecord(stage.TopicPartition{Topic: g.topic(), Partition: 0})).FirstErr())
 		if c.Now() > begin+patience {
 			return errors.New("it has joined, and processes no record")
 		}

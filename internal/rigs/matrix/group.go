@@ -240,7 +240,7 @@ func (g *pairGroup) slowDownBatch() {
 	var burst []*kgo.Record
 	for partition := range int32(g.Partitions) {
 		for range int(g.Lasts)*1000/g.RecordMS + 10 {
-			burst = append(burst, stage.NewRecord(stage.TopicPartition{Topic: g.topic(), Partition: partition}, ""))
+			burst = append(burst, stage.NewRecord(stage.TopicPartition{Topic: g.topic(), Partition: partition}))
 		}
 	}
 	g.check("writing a burst", g.play.bursts.ProduceSync(g.ctx, burst...).FirstErr())

@@ -84,7 +84,7 @@ type PairKind struct {
 	Alike string `json:"alike,omitempty"`
 }
 
-// Name is that of the pair's folder, and what --forms takes.
+// Name is that of the pair's folder, and what --pairs takes.
 func (k PairKind) Name() string {
 	words := []string{string(k.Library), string(k.Membership), string(k.Behaviour)}
 	if k.Style == idleBroker || (k.Behaviour == slowBatch && k.Style != usualLoop) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
 )
@@ -62,15 +63,14 @@ const (
 	freezePhase stage.Seconds = 200
 )
 
-// PairNames lists all pairs that can be drawn.
-func PairNames() []string { return listPairNames(listAllPairs()) }
-
-// CountDefaultPairs is the size of a plan that names no pairs and tries no cures.
-func CountDefaultPairs() int { return len(listPairs()) }
-
 // Draw adds the wanted pairs, with timings from the seed. Without names it adds the usual ones.
 func (p *Plan) Draw(wanted []string) error {
-	r := rand.New(rand.NewPCG(p.Seed, 0))
+	known := listPairNames(listAllPairs())
+	for _, name := range wanted {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("there is no pair %q; there are: %s", name, strings.Join(known, ", "))
+		}
+	}
 
 	switch {
 	case len(wanted) > 0:
@@ -80,6 +80,7 @@ func (p *Plan) Draw(wanted []string) error {
 		wanted = listPairNames(listPairs())
 	}
 
+	r := rand.New(rand.NewPCG(p.Seed, 0))
 	if err := p.drawPairs(r, listPairs(), 1, wanted); err != nil {
 		return err
 	}
@@ -125,7 +126,7 @@ func (p *Plan) drawPairs(r *rand.Rand, kinds []PairKind, firstNumber int, wanted
 			continue
 		}
 		if !fits {
-			return fmt.Errorf("length %s is too short for %s: allow more time, or pick other pairs with --forms",
+			return fmt.Errorf("length %s is too short for %s: allow more time, or pick other pairs with --pairs",
 				p.Length.Duration(), kind.Name())
 		}
 		p.Pairs = append(p.Pairs, pair)

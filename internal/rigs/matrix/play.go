@@ -142,7 +142,7 @@ func (m *matrixPlay) prepareGroups(ctx context.Context) error {
 			return err
 		}
 		for partition := range int32(g.Partitions) {
-			m.Producer.SetRate(g.topic(), []int32{partition}, trickle, "")
+			m.Producer.SetRate(g.topic(), []int32{partition}, trickle)
 		}
 	}
 	return nil

@@ -35,12 +35,6 @@ type Run struct {
 // pairLogs end at the look. The client's begins with the first episode, and the coordinator's with the group.
 type pairLogs struct{ client, coordinator string }
 
-// IsRecordedIn reports whether Play has recorded in dir.
-func IsRecordedIn(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, matrixFile))
-	return err == nil
-}
-
 // Load reads what Play has recorded so far.
 func Load(dir string) (Run, error) {
 	run := Run{dir: dir}

@@ -1,6 +1,4 @@
-// Package stage has what the rigs mixed, matrix and fetchcache share. It knows none of their plans.
+// Package stage runs the cluster on which the matrix is played. It knows nothing of the matrix's plans.
 //
-// [Up] starts a cluster with a [Producer] and a clock. A [Server] is a kafka-oncall binary that runs beside it, a
-// [Thread] is what its Slack showed, and a [Bar] is a demand on that. libraries/ pins the client libraries that more
-// than one rig builds.
+// [Up] starts a cluster with a [Producer] and a clock. libraries/ pins the client libraries.
 package stage

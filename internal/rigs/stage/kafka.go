@@ -15,12 +15,3 @@ const (
 
 // DefaultSession is session.timeout.ms of all libraries but kafkajs (30 s), and of KIP-848 groups.
 const DefaultSession Seconds = 45
-
-const (
-	// SlotsSetting sizes a broker's fetch session cache.
-	SlotsSetting = "max.incremental.fetch.session.cache.slots"
-	// Wave is the age from which a fetch session can be evicted.
-	Wave Seconds = 120
-	// RolledBrokers is the size of a cluster whose brokers are restarted in turn.
-	RolledBrokers = 3
-)

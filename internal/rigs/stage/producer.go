@@ -11,21 +11,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
-// Timestamps says how the records of a topic are dated; empty is the time of writing.
-type Timestamps string
-
-// The odd ways to date a record.
-const (
-	OldTimestamps    Timestamps = "old"
-	AbsentTimestamps Timestamps = "absent"
-	FutureTimestamps Timestamps = "future"
-)
-
 // ProduceEvery is long because each write costs the broker one fetch for every consumer.
 const ProduceEvery = 2 * time.Second
 
-// Payload is the value of every record.
-var Payload = []byte(`{"text":"` + strings.Repeat("x", 89) + `"}`)
+var payload = []byte(`{"text":"` + strings.Repeat("x", 89) + `"}`)
 
 // TopicPartition is one partition of a topic.
 type TopicPartition struct {
@@ -42,7 +31,6 @@ type Producer struct {
 
 type feed struct {
 	rate, owed float64
-	timestamps Timestamps
 }
 
 // NewProducerClient returns a client that writes each record to the partition that it names.
@@ -53,25 +41,16 @@ func NewProducerClient(i lab.Info, opts ...kgo.Opt) (*kgo.Client, error) {
 }
 
 // NewRecord returns a record of 100 bytes.
-func NewRecord(tp TopicPartition, t Timestamps) *kgo.Record {
-	r := &kgo.Record{Topic: tp.Topic, Partition: tp.Partition, Value: Payload}
-	switch t {
-	case OldTimestamps:
-		r.Timestamp = time.Now().Add(-30 * time.Hour)
-	case AbsentTimestamps:
-		r.Timestamp = time.UnixMilli(-1)
-	case FutureTimestamps:
-		r.Timestamp = time.Now().Add(50 * time.Minute) // Kafka 4 rejects more than an hour
-	}
-	return r
+func NewRecord(tp TopicPartition) *kgo.Record {
+	return &kgo.Record{Topic: tp.Topic, Partition: tp.Partition, Value: payload}
 }
 
 // SetRate sets the records a second of each of the partitions.
-func (p *Producer) SetRate(topic string, partitions []int32, rate float64, t Timestamps) {
+func (p *Producer) SetRate(topic string, partitions []int32, rate float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, partition := range partitions {
-		p.feeds[TopicPartition{topic, partition}] = &feed{rate: rate, owed: 1, timestamps: t}
+		p.feeds[TopicPartition{topic, partition}] = &feed{rate: rate, owed: 1}
 	}
 }
 
@@ -91,7 +70,7 @@ func (p *Producer) takeOwed(elapsed time.Duration) (records []*kgo.Record) {
 	defer p.mu.Unlock()
 	for tp, f := range p.feeds {
 		for f.owed += f.rate * elapsed.Seconds(); f.owed >= 1; f.owed-- {
-			records = append(records, NewRecord(tp, f.timestamps))
+			records = append(records, NewRecord(tp))
 		}
 	}
 	return records

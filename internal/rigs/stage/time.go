@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Seconds is a span, or a moment counted from the start of the draw.
+// Seconds is a span, or a moment counted from the start of the play.
 type Seconds int
 
 // Duration converts s.

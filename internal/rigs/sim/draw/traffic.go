@@ -19,7 +19,7 @@ const (
 )
 
 const (
-	// mostRate is the most records a second of a healthy topic, so that a small real broker can play 40 of them.
+	// mostRate is the most records a second of a healthy topic.
 	mostRate = 200
 	// waveHeight is how far a wave strays from its mean.
 	waveHeight = 0.7

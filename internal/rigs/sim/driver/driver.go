@@ -1,5 +1,4 @@
-// Package driver does a group's drawn events to its processes. The model and the real clients share it, so that
-// they can differ only in what consumers and Kafka make of an event.
+// Package driver does a group's drawn events to its processes.
 package driver
 
 import (

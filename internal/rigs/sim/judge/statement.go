@@ -70,13 +70,13 @@ func (s statement) duration(i int) time.Duration {
 	return d
 }
 
-func (s statement) time(i int) time.Duration { return s.parseClock(s.parts[i]) }
+func (s statement) time(i int) time.Duration { return parseClock(s.parts[i]) }
 
-// parseClock returns a card's time of day as a time of the run, which is shorter than half a day.
-func (h *hearing) parseClock(clock string) time.Duration {
+// parseClock returns a card's time of day as a time of the run, which begins at midnight and lasts under half a day.
+func parseClock(clock string) time.Duration {
 	const day = 24 * time.Hour
 	d, _ := time.ParseDuration(strings.Replace(strings.Replace(clock+":00", ":", "h", 1), ":", "m", 1)[:8] + "s")
-	return (d-h.StartOfDay+day+day/2)%day - day/2
+	return (d+day/2)%day - day/2
 }
 
 // holdsOnce reports whether something is so at any second of a span.

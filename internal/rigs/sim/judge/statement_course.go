@@ -55,8 +55,8 @@ var postmortemSpan = newPattern(`(?s)\| Began \| \S+ (\d\d:\d\d) UTC \|.*?\| End
 func (s statement) findOwnSpan() truth.Span {
 	own, found := truth.Span{To: s.At}, postmortemSpan.FindStringSubmatch(strings.Join(s.Lines, "\n"))
 	if found != nil {
-		if own.From = s.parseClock(found[1]); found[2] != "" {
-			own.To = s.parseClock(found[2]) + rounding
+		if own.From = parseClock(found[1]); found[2] != "" {
+			own.To = parseClock(found[2]) + rounding
 		}
 	}
 	return own

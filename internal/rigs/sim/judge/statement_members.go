@@ -50,7 +50,7 @@ func (s statement) around(i int) truth.Span {
 
 func (s statement) hasMembersNow() bool { return s.hasMembers(int(s.number(1)), s.now) }
 
-// hasMembers is true where the truth has no count, as in a run on real brokers.
+// hasMembers is true where the truth has no count.
 func (s statement) hasMembers(said int, when truth.Span) bool {
 	when.To += time.Second // members are counted once a second, and the bot may read between two counts
 

@@ -1,5 +1,5 @@
-// Package truth is what the producers and consumers of a run really did, as plain data. The model fills it in,
-// and so could the logs of real clients. All times count from the run's start.
+// Package truth is what the producers and consumers of a run really did, as plain data. The model fills it in.
+// All times count from the run's start.
 package truth
 
 import (
@@ -13,9 +13,7 @@ import (
 
 // Run is the truth of a scenario.
 type Run struct {
-	Seed uint64
-	// StartOfDay is the time of day, in UTC, at which it began. The model begins at midnight.
-	StartOfDay   time.Duration
+	Seed         uint64
 	BrokerEvents []draw.Event
 	Mishaps      []draw.Mishap
 	Groups       []Group
