@@ -34,12 +34,12 @@ func matrixCommand() *cobra.Command {
 		Use:   "matrix",
 		Short: "Evict the consumers of each client library, and record the evidence",
 		Long: `Start a cluster with one group for each pair of a client library and a behaviour, such
-as java-slow-batch. Evict the groups' consumers, and record the evidence and the logs for
+as spring-slow-batch. Evict the groups' consumers, and record the evidence and the logs for
 'kafka-lab matrix score'. With --cure, also apply each card's advice and repeat the fault.
 
 The cluster ends with the command. The exit code is 0 whatever the result.`,
 		Example: `  kafka-lab matrix --seed 3 --record /tmp/matrix
-  kafka-lab matrix --cure --pairs java-slow-batch,java-out-of-memory`,
+  kafka-lab matrix --cure --pairs spring-slow-batch,java-out-of-memory`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return flags.run(cmd) },
 	}
