@@ -177,7 +177,7 @@ func TestNoImportIsBanned(t *testing.T) {
 
 func TestTheProgramImportsNoRig(t *testing.T) {
 	imports := readImports(t)
-	rigs := patterns{"internal/rigs/...", "lab/..."}
+	rigs := patterns{"internal/rigs/...", "lab/...", "internal/corpus/synthetic", "internal/corpus/cachemodel"}
 
 	linked := []string{"cmd/kafka-oncall"}
 	for i := 0; i < len(linked); i++ {

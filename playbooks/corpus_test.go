@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
 )
@@ -96,7 +97,7 @@ var classified = sync.OnceValues(func() (judgedCases, error) {
 
 // readEvidence reads the evidence of the case that a file belongs to.
 func readEvidence(file string) (diagnose.Evidence, error) {
-	data, err := casefile.ReadEvidence(os.DirFS(filepath.Dir(file)), ".")
+	data, err := casefile.ReadEvidence(synthetic.DirFS(filepath.Dir(file)), ".")
 	if err != nil {
 		return diagnose.Evidence{}, err
 	}

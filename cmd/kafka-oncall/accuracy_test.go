@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -56,7 +56,7 @@ var scored = sync.OnceValues(func() (score.Report, error) {
 	if told, err = newAnswers(set); err != nil {
 		return score.Report{}, err
 	}
-	for c, err := range score.Load(os.DirFS(corpus)) {
+	for c, err := range score.Load(synthetic.DirFS(corpus)) {
 		if err != nil {
 			return score.Report{}, fmt.Errorf("%s: %w", c.Name, err)
 		}
@@ -376,7 +376,8 @@ more than the third column says, a wrong first finding is wrong.
 
     kafka-oncall replay --score [DIR] [-o json]
 
-This also prints the confusion matrix and the held-out recordings by class; the JSON adds lab runs by Kafka version and soak.
+The program scores only the cases with an evidence file, so it leaves out those that the tests generate.
+It also prints the confusion matrix and the held-out recordings by class; the JSON adds lab runs by Kafka version and soak.
 Every folder below DIR with evidence and a case.json is a case; the keys of case.json are in
 [the corpus](../../../diagnose/testdata/corpus/README.md). The exit code is 0 when every case was scored.
 `

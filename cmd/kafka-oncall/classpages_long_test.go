@@ -3,10 +3,10 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/classpages"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -14,7 +14,7 @@ import (
 // The pages say what the rules and the playbooks say.
 func TestClassPages(t *testing.T) {
 	sample.NeedsAll(t)
-	examples, err := classpages.LoadExamples(os.DirFS(corpus))
+	examples, err := classpages.LoadExamples(synthetic.DirFS(corpus))
 	if err != nil {
 		t.Fatal(err)
 	}

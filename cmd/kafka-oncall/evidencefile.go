@@ -26,11 +26,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 		}
 
 		if found == "" {
-			data, err := casefile.ReadEvidence(os.DirFS(name), ".") // a synthetic case
-			if err != nil {
-				return diagnose.Evidence{}, err
-			}
-			return diagnose.Decode(data)
+			return diagnose.Evidence{}, casefile.ErrNoEvidence
 		}
 
 		name = found

@@ -15,6 +15,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -60,9 +62,17 @@ func cli(t *testing.T, src *recorded, env []string, args ...string) result {
 	return result{out.String(), errs.String(), code}
 }
 
+// readEvidenceOfCase generates the evidence of a synthetic case, which the program doesn't.
+func readEvidenceOfCase(t *testing.T, name string) []byte {
+	t.Helper()
+	raw, err := casefile.ReadEvidence(synthetic.DirFS(corpus), name)
+	noError(t, err)
+	return raw
+}
+
 func evidence(t *testing.T, name string) diagnose.Evidence {
 	t.Helper()
-	e, err := loadEvidence(filepath.Join(corpus, name))
+	e, err := diagnose.Decode(readEvidenceOfCase(t, name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +266,8 @@ func TestRecordReplaysToTheSameVerdict(t *testing.T) {
 
 func TestReplayTakesTheWorstFile(t *testing.T) {
 	sample.SkipLong(t)
-	path := func(name string) string { return filepath.Join(corpus, name) }
+	dir := someCases(t, "quiet/broker", "restart-burst/over", "undecided/no-baseline")
+	path := func(name string) string { return filepath.Join(dir, name) }
 	bad := filepath.Join(t.TempDir(), "bad.json")
 	if err := os.WriteFile(bad, []byte(`{"schema": 1, "at": 7}`), 0o600); err != nil {
 		t.Fatal(err)
@@ -282,8 +293,9 @@ func TestReplayTakesTheWorstFile(t *testing.T) {
 
 func TestCards(t *testing.T) {
 	for _, name := range []string{"restart-burst/during", "cache-thrash/waves", "quiet/near-blind"} {
+		dir := someCases(t, name)
 		for _, form := range []string{"text", "markdown"} {
-			r := cli(t, nil, []string{"NO_COLOR=1"}, "replay", "-o", form, filepath.Join(corpus, name))
+			r := cli(t, nil, []string{"NO_COLOR=1"}, "replay", "-o", form, filepath.Join(dir, name))
 			if strings.ContainsRune(r.stdout, '\x1b') {
 				t.Errorf("%s %s: escape codes on a pipe", name, form)
 			}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -55,8 +57,15 @@ func (a *app) score(dir, output, configFile string) error {
 // scoreAll names every case that cannot be read and scores the others.
 func (a *app) scoreAll(dir string, l diagnose.Limits) (score.Report, int) {
 	s := score.NewScorer(l)
-	unread := 0
+	unread, generated := 0, 0
+
 	for c, err := range score.Load(os.DirFS(dir)) {
+		// The corpus stores only the case.json of a synthetic case, and the tests generate its evidence.
+		if c.Generated != "" && errors.Is(err, casefile.ErrNoEvidence) {
+			generated++
+			continue
+		}
+
 		if err != nil {
 			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", playbooks.Clean(c.Name, 500), playbooks.Clean(err.Error(), 500))
 			unread++
@@ -64,6 +73,10 @@ func (a *app) scoreAll(dir string, l diagnose.Limits) (score.Report, int) {
 		}
 
 		s.Add(c)
+	}
+
+	if generated > 0 {
+		_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: left out %s without an evidence file\n", playbooks.Count(generated, "synthetic case"))
 	}
 
 	return s.Report(), unread

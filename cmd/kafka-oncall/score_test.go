@@ -10,16 +10,36 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
-// someCases copies cases of the corpus into a folder.
+// someCases copies cases of the corpus into a folder, each with an evidence file.
 func someCases(t *testing.T, names ...string) string {
 	t.Helper()
 	dir := t.TempDir()
+
 	for _, name := range names {
-		if err := os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(corpus, name))); err != nil {
-			t.Fatal(err)
-		}
+		to := filepath.Join(dir, name)
+		noError(t, os.CopyFS(to, os.DirFS(filepath.Join(corpus, name))))
+		noError(t, os.WriteFile(filepath.Join(to, "evidence.json"), readEvidenceOfCase(t, name), 0o600))
 	}
+
 	return dir
+}
+
+func TestReplayScoreLeavesOutGeneratedCases(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"cache-thrash/waves", "cache-thrash/recorded-later"} {
+		noError(t, os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(corpus, name))))
+	}
+
+	r := cli(t, nil, nil, "replay", "--score", dir, "-o", "json")
+	if r.code != exitQuiet || !strings.Contains(r.stdout, `"synthetic_runs": 0`) || !strings.Contains(r.stderr, "left out 1 synthetic case ") {
+		t.Errorf("%+v", r)
+	}
+
+	// A recorded case that has lost its evidence is a mistake.
+	noError(t, os.Remove(filepath.Join(dir, "cache-thrash/recorded-later/evidence.json.gz")))
+	if r := cli(t, nil, nil, "replay", "--score", dir); r.code != exitFailed || !strings.Contains(r.stderr, "recorded-later: the folder holds no") {
+		t.Errorf("%+v", r)
+	}
 }
 
 func TestReplayScore(t *testing.T) {
@@ -70,8 +90,8 @@ func TestReplayScoreNamesTheWrongOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("seen", `{"provenance":"synthetic","generated":"cache-thrash/waves","class":"misrouted-sessions"}`)
-	write("held-31", `{"provenance":"synthetic","generated":"cache-thrash/waves","class":"misrouted-sessions","set":"held-out"}`)
+	write("seen", `{"provenance":"synthetic","class":"misrouted-sessions"}`)
+	write("held-31", `{"provenance":"synthetic","class":"misrouted-sessions","set":"held-out"}`)
 	r := cli(t, nil, []string{"NO_COLOR=1"}, "replay", "--score", dir)
 	if r.code != exitQuiet || !strings.Contains(r.stdout, "seen: misrouted-sessions, found cache-thrash (confirmed)") || strings.Contains(r.stdout, "held-31") {
 		t.Errorf("code %d\n%s%s", r.code, r.stdout, r.stderr)

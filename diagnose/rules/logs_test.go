@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 
 	"bytes"
@@ -200,7 +201,7 @@ var writeCorpus = flag.Bool("write-corpus", false, "write the corpus' cases with
 func TestLogCases(t *testing.T) {
 	wanted := map[string]score.Case{}
 	for _, c := range logCases() {
-		for base, err := range score.Load(os.DirFS(evidencetest.Path("corpus", c.base))) {
+		for base, err := range score.Load(synthetic.DirFS(evidencetest.Path("corpus", c.base))) {
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -273,7 +274,7 @@ func readLogCase(t *testing.T, dir string) (evidence, meta []byte) {
 }
 
 func TestUnnamedLossStandsBehindAHealthyGroup(t *testing.T) {
-	for c, err := range score.Load(os.DirFS(evidencetest.Path("corpus", "quiet", "group"))) {
+	for c, err := range score.Load(synthetic.DirFS(evidencetest.Path("corpus", "quiet", "group"))) {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,7 +3,6 @@ package servertest_test
 import (
 	"context"
 	"encoding/json"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
@@ -21,7 +21,7 @@ import (
 // diagnoseCase classifies a case of the corpus.
 func diagnoseCase(t *testing.T, name string) diagnose.Diagnosis {
 	t.Helper()
-	root := os.DirFS(evidencetest.Path("corpus"))
+	root := synthetic.DirFS(evidencetest.Path("corpus"))
 	var meta struct{ Set string }
 	if data, err := casefile.ReadMeta(root, name); err != nil || json.Unmarshal(data, &meta) != nil || meta.Set == "held-out" {
 		t.Fatalf("%s is no case, or is held out: %v", name, err)

@@ -1,15 +1,13 @@
-// Package casefile reads the folder of a case: case.json, and evidence that is stored or generated.
+// Package casefile reads the folder of a case: case.json and the evidence.
 package casefile
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
 )
@@ -17,13 +15,16 @@ import (
 // maxCaseBytes bounds case.json, which is a few lines.
 const maxCaseBytes = 1 << 20
 
+// ErrNoEvidence says that a folder has no evidence file.
+var ErrNoEvidence = errors.New("the folder holds no evidence.json and no evidence.json.gz")
+
 // ReadMeta reads case.json.
 func ReadMeta(root fs.FS, dir string) ([]byte, error) {
 	raw, err := textfile.ReadRawFS(root, path.Join(dir, "case.json"), maxCaseBytes)
 	return textfile.Decode(raw), err
 }
 
-// ReadEvidence reads evidence.json or the same gzipped. Without either, case.json may name a synthetic case.
+// ReadEvidence reads evidence.json or the same gzipped.
 func ReadEvidence(root fs.FS, dir string) ([]byte, error) {
 	raw, err := textfile.ReadRawFS(root, path.Join(dir, "evidence.json"), diagnose.MaxEncodedBytes)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {
@@ -31,7 +32,7 @@ func ReadEvidence(root fs.FS, dir string) ([]byte, error) {
 	}
 	raw, err = textfile.ReadRawFS(root, path.Join(dir, "evidence.json.gz"), diagnose.MaxEncodedBytes)
 	if errors.Is(err, fs.ErrNotExist) {
-		return generateEvidence(root, dir)
+		return nil, ErrNoEvidence
 	}
 	if err != nil {
 		return nil, err
@@ -40,14 +41,4 @@ func ReadEvidence(root fs.FS, dir string) ([]byte, error) {
 		return nil, fmt.Errorf("evidence.json.gz: %w", err)
 	}
 	return raw, nil
-}
-
-func generateEvidence(root fs.FS, dir string) ([]byte, error) {
-	var meta struct {
-		Generated string `json:"generated"`
-	}
-	if raw, err := ReadMeta(root, dir); err != nil || json.Unmarshal(raw, &meta) != nil || meta.Generated == "" {
-		return nil, errors.New("the folder holds no evidence.json and no evidence.json.gz")
-	}
-	return synthetic.Generate(meta.Generated)
 }

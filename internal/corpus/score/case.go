@@ -51,7 +51,7 @@ type Meta struct {
 	Produced []string `json:"produced,omitempty"`
 	// Fault is what the lab did; it goes before the marks of the class.
 	Fault *Fault `json:"fault,omitempty"`
-	// Generated names the synthetic case whose evidence is made on demand.
+	// Generated names the synthetic case whose evidence the tests make on demand.
 	Generated string `json:"generated,omitempty"`
 	// Seed and Parameters made a synthetic case, or a recorded run.
 	Seed       uint64         `json:"seed,omitempty"`

@@ -1,6 +1,7 @@
 // Package synthetic generates the evidence of the corpus' synthetic cases: brokers with counters,
 // histories of consumer groups, and runs of the fetch session cache's model. Only their
-// case.json is stored. Tests build their own evidence from the same parts.
+// case.json is stored, and [DirFS] adds their evidence. Tests build their own evidence from the same parts.
+// The program doesn't link this package.
 package synthetic
 
 import (
@@ -28,7 +29,7 @@ var generators = sync.OnceValue(func() map[string]func() diagnose.Evidence {
 func Generate(name string) ([]byte, error) {
 	generate, ok := generators()[name]
 	if !ok {
-		return nil, fmt.Errorf("this version has no synthetic case %.100q; use the program built from the corpus' source tree", name)
+		return nil, fmt.Errorf("there is no synthetic case %.100q", name)
 	}
 	return diagnose.Encode(generate())
 }

@@ -4,17 +4,17 @@ package same
 
 import (
 	"io/fs"
-	"os"
 	"path"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-var corpus = os.DirFS("../../../diagnose/testdata/corpus")
+var corpus = synthetic.DirFS("../../../diagnose/testdata/corpus")
 
 // TestCorpus writes the diagnosis and the messages of each case.
 func TestCorpus(t *testing.T) {

@@ -4,7 +4,6 @@ package service
 
 import (
 	"io/fs"
-	"os"
 	"path"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -40,7 +40,7 @@ func writeCorpusCards(t *testing.T) (cards []judge.Message) {
 	set, err := playbooks.Default()
 	check(t, err)
 
-	corpus := os.DirFS("../../../../diagnose/testdata/corpus")
+	corpus := synthetic.DirFS("../../../../diagnose/testdata/corpus")
 	cases, err := fs.Glob(corpus, "*/*/case.json")
 	check(t, err)
 

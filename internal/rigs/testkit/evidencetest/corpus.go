@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -164,7 +165,7 @@ func WithEvidence(t testing.TB, c CorpusCase) CorpusCase {
 
 func ReadEvidence(t testing.TB, dir string) []byte {
 	t.Helper()
-	raw, err := casefile.ReadEvidence(os.DirFS(dir), ".")
+	raw, err := casefile.ReadEvidence(synthetic.DirFS(dir), ".")
 	if err != nil {
 		t.Fatalf("%s: %v", dir, err)
 	}
