@@ -3,7 +3,6 @@
 package main
 
 import (
-	"archive/zip"
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
@@ -20,18 +19,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 var releaseDir = flag.String("release", "", "folder with a release's source and its binary kafka-oncall, named like the release")
 
 func inRelease(path string) string { return filepath.Join(*releaseDir, path) }
-
-// releaseKnows says whether the release has a configuration key.
-func releaseKnows(t *testing.T, key string) bool {
-	return regexp.MustCompile(`(?m)^ *` + key + ":").Match(readFixture(t, inRelease("docs/config.reference.yaml")))
-}
 
 func releaseProgram(t *testing.T, env []string) program {
 	return func(stdin io.Reader, stdout, stderr io.Writer, args ...string) int {
@@ -92,9 +85,7 @@ func TestRecordReleaseDatabases(t *testing.T) {
 		t.Fatal("the release left a part of its database in the write-ahead log")
 	}
 	writeFixture(t, "sqlite.db.gz", readFixture(t, site.sqlite()))
-	if !releaseKnows(t, "store_password_file") {
-		return
-	}
+
 	site = newCompatSite(t, time.Now().UTC())
 	url := site.configurePostgres()
 	site.recordThread("postgres.thread.json")
@@ -104,102 +95,29 @@ func TestRecordReleaseDatabases(t *testing.T) {
 	writeFixture(t, "postgres.sql.gz", regexp.MustCompile(`(?m)^\\(un)?restrict .*$`).ReplaceAll(dump, nil))
 }
 
-func TestRecordReleaseFiles(t *testing.T) {
-	config, overlay := inRelease("docs/config.reference.yaml"), inRelease("playbooks/data")
-	env := append(slices.Clone(referenceEnv), "KAFKA_ONCALL_PLAYBOOKS_DIR="+overlay)
-	if r := releaseProgram(t, env).run("check", "config", config); r.code != 0 {
-		t.Fatalf("the release refuses its own files: %+v", r)
-	}
-	writeFixture(t, "config.yaml", regexp.MustCompile(`(?m)^ *(#.*)?\n`).ReplaceAll(readFixture(t, config), nil))
-	var packed bytes.Buffer
-	archive := zip.NewWriter(&packed)
-	noError(t, archive.AddFS(os.DirFS(overlay)))
-	noError(t, archive.Close())
-	writeFixture(t, "playbooks.zip", packed.Bytes())
-}
-
-func TestRecordReleaseSurface(t *testing.T) {
-	s, site := surface{}, newCompatSite(t, time.Now())
-	switch {
-	case releaseKnows(t, "reload"):
-		site.configure(site.sqlite(), apiSection+"\n"+reloadSection, signedEnv)
-	case releaseKnows(t, "api"):
-		site.configure(site.sqlite(), apiSection, signedEnv)
-	default:
-		site.configure(site.sqlite(), "", socketEnv)
-	}
-	// Some metrics have a series only after trouble with Slack.
-	site.double.Inject(slackdouble.Fault{Method: "chat.postMessage", RetryAfter: time.Second})
-	stop := site.serveRelease()
-	defer stop()
-	p := releaseProgram(t, site.env)
-	s.probe(site, p)
-	s.probeCorpus(t, p)
-
-	_, page := site.request("GET /metrics", "")
-	for _, m := range regexp.MustCompile(`(?m)^# TYPE (kafka_oncall_\w+) .*\n\w+(?:\{(.*)\})?`).FindAllStringSubmatch(page, -1) {
-		s.addMetric(m[1], m[2])
-	}
-	// Metrics without a series yet are on the page that the release's tests keep true. Not every table there has labels.
-	row := regexp.MustCompile("(?m)^\\| `(kafka_oncall_\\w+)` \\|(?: \\w+ \\|)?(?: ((?:`\\w+`(?:, )?)+) \\|)?")
-	for _, m := range row.FindAllStringSubmatch(string(readFixture(t, inRelease("docs/metrics.md"))), -1) {
-		s.addMetric(m[1], m[2])
-	}
-	writeFixture(t, "surface.txt", []byte(s.join("\n")+"\n"))
+func TestRecordReleaseEvidence(t *testing.T) {
+	site := newCompatSite(t, time.Now())
+	site.configure(site.sqlite(), "", socketEnv)
+	site.joinGroup()
 
 	file := filepath.Join(site.dir, "evidence.json")
-	site.joinGroup()
-	p.run("diagnose", "--config", site.config, "--group", "orders", "--record", file)
+	releaseProgram(t, site.env).run("diagnose", "--config", site.config, "--group", "orders", "--record", file)
 	writeFixture(t, "evidence.json.gz", readFixture(t, file))
 }
 
-// probeCorpus has the release judge its own corpus, for the keys, values, exit codes and
-// facts of all its verdicts. Which case gets which verdict is not kept.
-func (s surface) probeCorpus(t *testing.T, p program) {
-	files, err := filepath.Glob(inRelease("diagnose/testdata/corpus/*/*/case.json"))
+func TestRecordReleaseStepIDs(t *testing.T) {
+	released, err := playbooks.Load(os.DirFS(inRelease("playbooks/data")))
 	noError(t, err)
-	for i := range files {
-		files[i] = filepath.Dir(files[i])
+
+	steps := surface{}
+	for _, step := range readFixtureLines(t, stepIDsFile) {
+		steps.add("%s", step)
 	}
-	r := p.run(append([]string{"replay", "-o", "json"}, files...)...)
-	answers := slices.Collect(strings.Lines(r.stdout))
-	if len(files) == 0 || len(answers) != len(files) {
-		t.Fatalf("%d answers for %d files: %s", len(answers), len(files), r.stderr)
-	}
-	facts, examples := map[string]surface{}, map[string]string{}
-	for i, answer := range answers {
-		s.addJSON(t, "diagnose", answer)
-		var report struct {
-			Findings []struct {
-				Class, Family, Urgency, Confidence string
-				Facts                              []struct{ Name string }
-			}
-		}
-		noError(t, json.Unmarshal([]byte(answer), &report))
-		examples[report.Findings[0].Class] = files[i]
-		for _, f := range report.Findings {
-			for key, value := range map[string]string{"class": f.Class, "family": f.Family, "urgency": f.Urgency, "confidence": f.Confidence} {
-				if value != "" {
-					s.add("value %s %s", key, value)
-				}
-			}
-			for _, fact := range f.Facts {
-				if fact.Name == logcause.FactName {
-					continue // a marker, which no release lets playbooks name
-				}
-				if facts[f.Class] == nil {
-					facts[f.Class] = surface{}
-				}
-				facts[f.Class][fact.Name] = true
-			}
+	for _, book := range released.List() {
+		for _, step := range book.Steps {
+			steps.add("%s/%s", book.Class, step.ID)
 		}
 	}
-	for class, file := range examples {
-		s.add("exit %d verdict %s", p.run("replay", file).code, class)
-	}
-	lines := surface{}
-	for class, names := range facts {
-		lines.add("%s %s", class, names.join(" "))
-	}
-	writeFixture(t, "facts.txt", []byte(lines.join("\n")+"\n"))
+
+	noError(t, os.WriteFile(stepIDsFile, []byte(steps.join("\n")+"\n"), 0o644))
 }

@@ -35,10 +35,9 @@ type compatSite struct {
 }
 
 const (
-	siteAlert  = "KafkaFetchSessionErrors"
-	siteSecret = "0123456789abcdef0123456789abcdef"
-	apiSection = "api: {bearer_token_files: [token]}"
-	// reloadSection is for the releases that know the key.
+	siteAlert     = "KafkaFetchSessionErrors"
+	siteSecret    = "0123456789abcdef0123456789abcdef"
+	apiSection    = "api: {bearer_token_files: [token]}"
 	reloadSection = "reload: {http: true}"
 	socketEnv     = "SLACK_APP_TOKEN=" + slackdouble.DefaultAppToken
 	signedEnv     = "SLACK_SIGNING_SECRET=" + siteSecret

@@ -3,9 +3,11 @@ package main
 import (
 	"encoding/pem"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,29 +71,40 @@ func (w *world) writeNamedFiles() {
 	}
 }
 
-func TestDocConfigurationsLoad(t *testing.T) {
-	awstest.Isolate(t)
-	w, checked := newWorld(t), 0
-	w.writeNamedFiles()
-	for page, text := range pages(t) {
+// findConfigExamples returns the examples of the bot's configuration in pages, in the order of the pages' names.
+func findConfigExamples(pages map[string]string) (examples []string) {
+	for _, page := range slices.Sorted(maps.Keys(pages)) {
 		// TestSetupConfigIsFine has the quick start's stages, and .ci/chart the chart's values. CONTRIBUTING's YAML is test data.
 		if page == "quick-start.md" || page == "kubernetes.md" || filepath.Base(page) == "CONTRIBUTING.md" {
 			continue
 		}
-		for _, example := range findYAMLExamples(text) {
+
+		for _, example := range findYAMLExamples(pages[page]) {
 			isAlertmanagers := hasTopKey(example, "route") || hasTopKey(example, "receivers") || hasTopKey(example, "inhibit_rules")
-			if hasTopKey(example, "extends") || isAlertmanagers {
-				continue // a playbook or Alertmanager's routes: see below
-			}
-			checked++
-			r := cli(t, nil, nil, "check", "config", w.write("config.yaml", completeConfig(example)))
-			if r.code != 0 || strings.Contains(r.stdout+r.stderr, "warning") {
-				t.Errorf("%s:\n%s%+v", page, example, r)
+			if !hasTopKey(example, "extends") && !isAlertmanagers {
+				examples = append(examples, example)
 			}
 		}
 	}
-	if checked < 15 {
-		t.Errorf("only %d examples found", checked)
+
+	return examples
+}
+
+func TestDocConfigurationsLoad(t *testing.T) {
+	awstest.Isolate(t)
+	w := newWorld(t)
+	w.writeNamedFiles()
+
+	examples := findConfigExamples(pages(t))
+	if len(examples) < 15 {
+		t.Errorf("only %d examples found", len(examples))
+	}
+
+	for _, example := range examples {
+		r := cli(t, nil, nil, "check", "config", w.write("config.yaml", completeConfig(example)))
+		if r.code != 0 || strings.Contains(r.stdout+r.stderr, "warning") {
+			t.Errorf("%s%+v", example, r)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -17,19 +18,25 @@ func followPlaybookPage(t *testing.T, replacements ...string) string {
 	return w.write("config.yaml", strings.NewReplacer(replacements...).Replace(example))
 }
 
+func findPlaybookExamples(page string) []string {
+	return slices.DeleteFunc(findYAMLExamples(page), func(example string) bool { return !hasTopKey(example, "extends") })
+}
+
+func wantPlaybookPassesLint(t *testing.T, playbook string) {
+	t.Helper()
+
+	w := newWorld(t)
+	w.write("own.yaml", playbook)
+
+	if result := cli(t, nil, nil, "playbooks", "lint", "--dir", w.dir); result.stdout != "playbooks: fine\n" {
+		t.Errorf("%s%+v", playbook, result)
+	}
+}
+
 func TestDocPlaybookExamplesPassLint(t *testing.T) {
 	t.Parallel()
-	for _, example := range findYAMLExamples(pages(t)["custom-playbooks.md"]) {
-		if !hasTopKey(example, "extends") {
-			continue
-		}
-
-		w := newWorld(t)
-		w.write("own.yaml", example)
-
-		if result := cli(t, nil, nil, "playbooks", "lint", "--dir", w.dir); result.stdout != "playbooks: fine\n" {
-			t.Errorf("%s%+v", example, result)
-		}
+	for _, example := range findPlaybookExamples(pages(t)["custom-playbooks.md"]) {
+		wantPlaybookPassesLint(t, example)
 	}
 }
 
@@ -71,22 +78,39 @@ func TestLintOfPlaybooksChecksTheConfiguration(t *testing.T) {
 	}
 }
 
-func TestDocPlaybookFactsExist(t *testing.T) {
-	_, table, _ := strings.Cut(pages(t)["custom-playbooks.md"], "| facts | causes | meaning |\n|---|---|---|\n")
+// findDocumentedFacts reads the page's table of facts. Each line of the result has a cause, and then names of facts.
+func findDocumentedFacts(page string) (lines []string) {
+	_, table, _ := strings.Cut(page, "| facts | causes | meaning |\n|---|---|---|\n")
 	name := regexp.MustCompile(`[\w-]+`)
 
 	for row := range strings.SplitSeq(strings.TrimSpace(table), "\n") {
 		cells := strings.Split(row, "|")
+		facts := strings.Join(name.FindAllString(cells[1], -1), " ")
 
 		// A cause with few facts of its own stands for all.
 		for _, class := range name.FindAllString(strings.Replace(cells[2], " all ", "quiet", 1), -1) {
-			listed := "\n" + cli(t, nil, nil, "playbooks", "show", class, "--facts").stdout
+			lines = append(lines, class+" "+facts)
+		}
+	}
 
-			for _, fact := range name.FindAllString(cells[1], -1) {
-				if !strings.Contains(listed, "\n"+fact+" (") {
-					t.Errorf("%s has no fact %s", class, fact)
-				}
+	return lines
+}
+
+func wantFactsExist(t *testing.T, lines []string) {
+	t.Helper()
+
+	for _, line := range lines {
+		class, facts, _ := strings.Cut(line, " ")
+		listed := "\n" + cli(t, nil, nil, "playbooks", "show", class, "--facts").stdout
+
+		for fact := range strings.FieldsSeq(facts) {
+			if !strings.Contains(listed, "\n"+fact+" (") {
+				t.Errorf("%s has no fact %s", class, fact)
 			}
 		}
 	}
+}
+
+func TestDocPlaybookFactsExist(t *testing.T) {
+	wantFactsExist(t, findDocumentedFacts(pages(t)["custom-playbooks.md"]))
 }

@@ -1,9 +1,6 @@
 package main
 
 import (
-	"archive/zip"
-	"bytes"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -168,41 +165,6 @@ func TestLinksOfPlaybooksLeadToTheManual(t *testing.T) {
 	if links == 0 {
 		t.Error("no link was found")
 	}
-}
-
-// Copies of the playbooks of 8b889a59 and earlier have no conditions in words.
-func TestCompatOldPlaybooksReadAsRunbooks(t *testing.T) {
-	forEachOverlay(t, func(t *testing.T, file string) {
-		archive, err := zip.OpenReader(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer archive.Close()
-		set, err := playbooks.Load(archive)
-		if err != nil {
-			t.Fatal(err)
-		}
-		own := 0
-		for _, p := range set.List() {
-			source, err := fs.ReadFile(archive, string(p.Class)+".yaml")
-			isExtension := regexp.MustCompile(`(?m)^extends:`).Match(source) // its source has the other class merged in
-			if err == nil && (isExtension || bytes.Equal(set.Source(p.Class), source)) {
-				own++
-			}
-
-			runbook, _ := set.Runbook(p.Class)
-			for _, s := range runbook.Sections {
-				for _, item := range s.Items {
-					if found := templateSyntax.FindString(s.Heading.String() + item.Line().String() + item.Command + item.Avoid.String()); found != "" {
-						t.Errorf("%s: %q in step %s", p.Class, found, item.ID)
-					}
-				}
-			}
-		}
-		if own < len(archive.File) {
-			t.Errorf("only %d of %d files were loaded", own, len(archive.File))
-		}
-	})
 }
 
 func TestASpringLogGetsSpringsProperty(t *testing.T) {

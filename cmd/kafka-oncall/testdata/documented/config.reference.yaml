@@ -5,8 +5,22 @@ store: kafka-oncall.db
 store_password_file: ""
 channel: C0123ABCD
 fallback_channel: ""
+teams:
+  - name: shop
+    channel: C0123SHOP               # empty = the channel above
+    call: [S0123SHOP]                # in place of call.who; [] = nobody
+    groups: ["orders", "orders-*"]   # patterns with * and ?
+    topics: ["orders-*"]
+    clusters: []                     # empty = all
+    links:
+      runbook: https://wiki.example.com/kafka/{group}
+    private: false
+    commands:
+      restart-consumer: shopctl restart {group}
+  - name: platform
+teams_file: ""
 routes:
-  - match: {cluster: kafka-test}
+  - match: {env: test}
     channel: C0123TEST
   - match_re: {group: "payments-.*"}   # has to match the whole value
     channel: C0123PAYS
@@ -15,6 +29,10 @@ card: ""
 workspace_url: ""
 links: {}
 link_hosts: []
+runbook_url: ""
+reload:
+  watch: false      # when this file, the teams, a playbook or a token's file has changed
+  http: false       # on POST /-/reload, which wants a token of the API if there is one
 log:
   level: info       # debug, info, warn, error
   format: json      # json, text
@@ -34,7 +52,11 @@ slack:
   timeout: 10s
 alertmanager:
   url: ""
+  urls: []
   http_client: {}
+  sigv4: {profile: "", role_arn: "", external_id: "", session_name: "", region: ""}
+  post_incidents: false
+  post_alerted_incidents: false
 clusters:
   - name: kafka-prod
     window: 10m
@@ -44,6 +66,7 @@ clusters:
       - {match: "console-consumer-*", ignore: true}
       - {match: "connect-s3-*", max_lag: 2h}
       - {match: "fraud-*", kind: job}
+      - {match: "billing-*", session_timeout: 30s, max_poll_interval: 2m}
     topics:
       - {match: "*-retry", ignore: true}
     watch:
@@ -107,7 +130,7 @@ clusters:
       http_client: {}
       queries:
         - '{app="kafka"} |= "{{group}}"'
-        - '{app=~".+"} |= "groupId={{group}}"'
+        - '{namespace="{{member_namespace}}", pod="{{member_pod}}"}'
       max_lines: 0
       max_body_bytes: 0
 limits:
@@ -144,10 +167,10 @@ call:
   who: []
   again: 15m
 rights:
-  acknowledge: []   # and Release
-  done: []
-  look: []
-  silence: []
+  acknowledge: []   # and Unacknowledge
+  done: []          # and Skip
+  look: []          # and Paste log
+  silence: []       # and Expected, maintenance, ignore and resolve
   wrong_verdict: []
 incident:
   looks: [1m, 3m, 5m, 15m]
@@ -179,3 +202,4 @@ max_store_bytes: 4294967296
 late_after: 30s
 stop_timeout: 10s
 playbooks_dir: ""
+commands: {}
