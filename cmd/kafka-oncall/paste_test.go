@@ -105,7 +105,7 @@ func TestPastedCommandsCarryTheNameUnchanged(t *testing.T) {
 // renderSurfaces returns what a reader can copy from each surface about a group of that name.
 func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]string {
 	t.Helper()
-	e := evidence(t, "offset-out-of-range/live-below-start/evidence.json.gz")
+	e := evidence(t, "offset-out-of-range/live-below-start")
 	recordedName := e.Target.Group
 	evidencefile.Rename(&e, func(s string) string {
 		if s == recordedName {
