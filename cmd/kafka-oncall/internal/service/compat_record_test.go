@@ -60,17 +60,18 @@ func TestRecordReleaseOutages(t *testing.T) {
 func recordOutage(t *testing.T, kind outageKind, store database, name string) recordedOutage {
 	// A group that closed before the bot's first start may be a job, and mentions nobody. So that start comes first, and sees no Kafka.
 	silent := listenOnLoopback(t).Addr().(*net.TCPAddr).Port
-	_, stop := beginOutage(t, kind, silent, startSlackOnLoopback).startRelease(store, silent)
+	_, stop := beginOutage(t, kind, 0, silent, startSlackOnLoopback).startRelease(store, silent)
 	stop()
 
+	worksFor := chooseTimeAtWork(kind)
 	broker := listenOnLoopback(t)
 	kafkaPort := broker.Addr().(*net.TCPAddr).Port
-	s := beginOutage(t, kind, kafkaPort, startSlackOnLoopback)
+	s := beginOutage(t, kind, worksFor, kafkaPort, startSlackOnLoopback)
 	go s.kafka.Serve(broker)
 	addr, stop := s.startRelease(store, kafkaPort)
 	s.await("readiness", func() bool { _, ok := fetchPage("http://" + addr + "/-/ready"); return ok })
 
-	recorded := recordedOutage{Began: s.began}
+	recorded := recordedOutage{Began: s.began, WorksFor: worksFor}
 	server := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
 	switch kind {
 	case acknowledgedOutage:
@@ -105,6 +106,15 @@ func recordOutage(t *testing.T, kind outageKind, store database, name string) re
 	return recorded
 }
 
+// chooseTimeAtWork lets billing work first where no alert fires on it, because the watcher mentions nobody for a group
+// that it hasn't seen work.
+func chooseTimeAtWork(kind outageKind) time.Duration {
+	if kind == watcherOutage || kind == overriddenOutage || kind == pagedOutage {
+		return 200 * time.Second
+	}
+	return 0
+}
+
 func (s *outageSite) awaitMention() {
 	s.await("a mention", func() bool { return s.countMentions() > 0 })
 }
@@ -127,7 +137,7 @@ func (s *outageSite) playOverridden(server http.Handler) (changes []json.RawMess
 
 	s.changeTopics()
 	s.await("both changes", func() bool {
-		changes = s.listChanges(server)
+		changes = s.listTopicChanges(server)
 		return len(changes) == 2
 	})
 	return changes
@@ -186,7 +196,7 @@ func fetchPage(url string) (page string, ok bool) {
 
 func (s *outageSite) await(what string, done func() bool) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), 8*time.Minute)
+	ctx, cancel := context.WithTimeout(s.t.Context(), 12*time.Minute)
 	defer cancel()
 	for tick := time.Tick(250 * time.Millisecond); !done(); <-tick {
 		if ctx.Err() != nil {

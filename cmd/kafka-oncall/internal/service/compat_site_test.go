@@ -54,7 +54,9 @@ type recordedOutage struct {
 	// Began is when the script began, Stopped when the release had exited.
 	Began, Stopped time.Time
 	Messages       []*slackdouble.Message
-	// Changes is the release's own list of its change log, for overriddenOutage.
+	// WorksFor is how long the group billing works before its consumers leave. With zero, they leave as the script begins.
+	WorksFor time.Duration `json:",omitzero"`
+	// Changes is the release's own list of the topics' changes, for overriddenOutage.
 	Changes []json.RawMessage `json:",omitempty"`
 	// Worsened is when the group of escalatedOutage stopped altogether.
 	Worsened time.Time `json:",omitzero"`
@@ -75,8 +77,10 @@ type outageSite struct {
 	shop *shopTeam
 }
 
-// beginOutage starts the trouble now. Recorded databases hold its offsets, so the script never changes.
-func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(slackdouble.Options) (*slackdouble.Server, error)) *outageSite {
+type slackStarter func(slackdouble.Options) (*slackdouble.Server, error)
+
+// beginOutage starts the script now. Recorded databases hold its offsets, so the script never changes.
+func beginOutage(t *testing.T, kind outageKind, worksFor time.Duration, kafkaPort int, startSlack slackStarter) *outageSite {
 	s := &outageSite{t: t, kind: kind, began: time.Now().UTC(), kafka: scriptedkafka.New("127.0.0.1", kafkaPort, 4)}
 	s.kafka.CreateTopic("orders", 2, 50)
 	if kind == overriddenOutage {
@@ -95,7 +99,7 @@ func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(s
 		workspace = slackdouble.NewCompany()
 	}
 
-	s.startFault()
+	s.startFault(worksFor)
 	runUntilCleanup(t, s.kafka)
 
 	limits := slackdouble.DefaultLimits()
@@ -111,7 +115,7 @@ func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(s
 	return s
 }
 
-func (s *outageSite) startFault() {
+func (s *outageSite) startFault(worksFor time.Duration) {
 	s.group.Hang(0) // its first commit must not wait for the interval
 
 	switch s.kind {
@@ -121,9 +125,17 @@ func (s *outageSite) startFault() {
 		s.shop.checkout.Hang(0)
 		time.AfterFunc(hangAfter, func() { s.shop.checkout.Hang(1) })
 	default:
-		s.group.Hang(2)
-		s.group.Leave(2)
+		if worksFor > 0 {
+			time.AfterFunc(worksFor, s.stopConsumers)
+		} else {
+			s.stopConsumers()
+		}
 	}
+}
+
+func (s *outageSite) stopConsumers() {
+	s.group.Hang(2)
+	s.group.Leave(2)
 }
 
 // changeTopics makes the changes that the change log of overriddenOutage holds.
@@ -197,11 +209,17 @@ func (s *outageSite) askAPI(server http.Handler, path string) []byte {
 	return answer.Body.Bytes()
 }
 
-// listChanges asks a server for all changes in its change log.
-func (s *outageSite) listChanges(server http.Handler) []json.RawMessage {
+// listTopicChanges asks a server for the changes of topics in its change log. Its changes of the group billing come at
+// times that the script doesn't control.
+func (s *outageSite) listTopicChanges(server http.Handler) []json.RawMessage {
 	var report struct{ List []json.RawMessage }
 	check(s.t, json.Unmarshal(s.askAPI(server, "/api/v1/changes"), &report))
-	return report.List
+
+	return slices.DeleteFunc(report.List, func(raw json.RawMessage) bool {
+		var change struct{ Aspect string }
+		check(s.t, json.Unmarshal(raw, &change))
+		return change.Aspect != "topics"
+	})
 }
 
 func (s *outageSite) typeCommand(text string) {

@@ -84,7 +84,7 @@ type upgrade struct {
 func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store database) *upgrade {
 	const kafkaPort = 9092
 	time.Sleep(time.Until(recorded.Began))
-	u := &upgrade{outageSite: beginOutage(t, kind, kafkaPort, slackdouble.StartInMemory), recorded: recorded}
+	u := &upgrade{outageSite: beginOutage(t, kind, recorded.WorksFor, kafkaPort, slackdouble.StartInMemory), recorded: recorded}
 	u.restoreMessages(recorded.Messages)
 	u.mentions = u.countMentions()
 
@@ -219,7 +219,7 @@ func (u *upgrade) continueOverridden() {
 // expectChangeLog wants the release's changes as it listed them, each once, and then that of the downtime.
 func (u *upgrade) expectChangeLog() {
 	u.t.Helper()
-	old, listed := u.recorded.Changes, u.listChanges(u.service.Server.Handler())
+	old, listed := u.recorded.Changes, u.listTopicChanges(u.service.Server.Handler())
 	u.expect(len(old) > 0 && len(listed) == len(old)+1, fmt.Sprintf("one change more than %s, not %s", old, listed))
 	for i := range old {
 		var was, is map[string]json.RawMessage
