@@ -53,7 +53,7 @@ type Config struct {
 	// APIURL replaces https://slack.com/api/ in tests and in the demo.
 	APIURL string `yaml:"api_url"`
 	// Connections is how many sockets are held at once, 1 to 4, 2 if zero: when
-	// one breaks without warning, the other still takes commands.
+	// one reconnects, the other still takes commands.
 	Connections int `yaml:"connections"`
 	// Replicas: others are meant to be connected with the same app.
 	Replicas bool `yaml:"-"`

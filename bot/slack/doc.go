@@ -1,10 +1,9 @@
 // Package slack is the only package that knows Slack.
 //
 // In: commands, mentions and clicks over Socket Mode ([Socket]) are acknowledged
-// at once, on the connection they came on, and then handed to a [Handler], once
-// each. When Slack announces the end of a connection the next one is open before
-// the old is left, so no command falls between. [ParseCommand] reads what was
-// typed.
+// at once and then handed to a [Handler], once each. Two of slack-go's socketmode
+// clients run, so that one is connected while the other reconnects. [ParseCommand]
+// reads what was typed.
 //
 // Render (render.go): a neutral playbooks.Message becomes Block Kit inside every
 // limit, with all outside text inert. It is pure; the goldens in testdata show
@@ -27,6 +26,5 @@
 // a moment says "looking" first and replaces that later.
 //
 // Unverified against the real Slack, and safe either way: what counts towards the
-// limit of all blocks, whether lengths are code points or UTF-16 units, whether
-// Slack still delivers on a connection that it asked to leave.
+// limit of all blocks, whether lengths are code points or UTF-16 units.
 package slack

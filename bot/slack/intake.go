@@ -2,12 +2,14 @@ package slack
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	slackapi "github.com/slack-go/slack"
+	"github.com/slack-go/slack/socketmode"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
 )
@@ -22,6 +24,22 @@ const (
 
 // stopGrace is what handlers get to finish after the end of Run's context.
 const stopGrace = 5 * time.Second
+
+// maxEnvelope bounds the bytes of a delivery. Slack's payloads hold whole messages with their blocks.
+const maxEnvelope = 4 << 20
+
+// envelope is one delivery. Over HTTP it has no ID.
+type envelope struct {
+	ID, Type string
+	Payload  json.RawMessage
+}
+
+// The types of envelopes that the bot handles.
+const (
+	typeCommand     = socketmode.RequestTypeSlashCommands
+	typeInteractive = socketmode.RequestTypeInteractive
+	typeEvent       = socketmode.RequestTypeEventsAPI
+)
 
 // intake takes what Slack delivers, whichever way it comes: everything is acknowledged
 // first and then handed to the handler, once.
@@ -72,6 +90,9 @@ func (s *intake) learnHome(ctx context.Context) error {
 	if s.own.Load() != nil {
 		return nil
 	}
+
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
 
 	a, err := s.api.get().AuthTestContext(ctx)
 	err = classify("asking Slack which workspace the bot belongs to", err)

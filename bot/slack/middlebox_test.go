@@ -37,7 +37,7 @@ func TestMiddleboxAnswersAreRetried(t *testing.T) {
 				_, errs["edit"] = s.Send(ctx, edit)
 				_, errs["check"] = s.Check(ctx)
 				_, _, errs["find"] = s.Find(ctx, root(1), time.Now())
-				_, errs["socket"] = NewSocket(cfg, nil, log, nil).open(ctx)
+				_, errs["socket"] = TrySocket(ctx, cfg)
 				if status != http.StatusOK || body != "" { // a response URL may answer so
 					errs["respond"] = NewResponder(cfg, log, nil).Respond(ctx, proxy.URL+"/response/1", card(), ResponseOptions{})
 				}
@@ -56,12 +56,18 @@ func TestASocketThatDoesNotOpenSaysWhy(t *testing.T) {
 	forbid := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
 
 	for want, proxy := range map[string]*httptest.Server{
-		"HTTP 403":      httptest.NewServer(forbid),
-		"SSL_CERT_FILE": httptest.NewTLSServer(forbid),
+		"WebSocket was refused": httptest.NewServer(forbid),
+		"SSL_CERT_FILE":         httptest.NewTLSServer(forbid),
 	} {
 		t.Cleanup(proxy.Close)
 
-		_, err := dial(t.Context(), Config{}, strings.Replace(proxy.URL, "http", "ws", 1)+"/?ticket=secret")
+		api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			_, _ = fmt.Fprintf(w, `{"ok":true,"url":%q}`, strings.Replace(proxy.URL, "http", "ws", 1)+"/?ticket=secret")
+		}))
+		t.Cleanup(api.Close)
+
+		_, err := TrySocket(t.Context(), Config{APIURL: api.URL})
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
 			t.Errorf("got %v, want %q without the ticket", err, want)
 		}

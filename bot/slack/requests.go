@@ -53,10 +53,7 @@ func (r *Requests) Run(ctx context.Context) error {
 	defer finish(r.intake)
 
 	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
-		call, cancel := context.WithTimeout(ctx, helloTimeout)
-		err := r.learnHome(call)
-		cancel()
-
+		err := r.learnHome(ctx)
 		if err == nil {
 			break
 		}
@@ -125,7 +122,7 @@ func (r *Requests) read(w http.ResponseWriter, req *http.Request) (e envelope, c
 		return e, http.StatusUnauthorized, err
 	}
 
-	body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxFrame))
+	body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxEnvelope))
 	if err != nil {
 		return e, http.StatusRequestEntityTooLarge, errors.New("its body is too large, or ended early")
 	}

@@ -104,7 +104,7 @@ func TestRequestsOfOthersAreRefused(t *testing.T) {
 			{"a payload in the address", "POST", "interactivity?payload=%7B%7D", "", signing, 0, 400, ""},
 			{"a GET", "GET", "commands", "", signing, 0, 405, ""},
 			{"an address that isn't there", "POST", "other", form, signing, 0, 404, ""},
-			{"too large", "POST", "events", strings.Repeat("x", maxFrame+1), signing, 0, 413, ""},
+			{"too large", "POST", "events", strings.Repeat("x", maxEnvelope+1), signing, 0, 413, ""},
 			{"the first request of all", "POST", "events", `{"type":"url_verification","challenge":"3eZb"}`, signing, 0, 200, "3eZb"},
 			{"the same by somebody else", "POST", "events", `{"type":"url_verification","challenge":"3eZb"}`, "guess", 0, 401, ""},
 			{"an event without an event", "POST", "events", `{"type":"app_rate_limited"}`, signing, 0, 200, ""},

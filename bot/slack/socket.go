@@ -1,38 +1,42 @@
 package slack
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"sync"
+	"net/http"
 	"sync/atomic"
 	"time"
 
+	"github.com/gorilla/websocket"
+	slackapi "github.com/slack-go/slack"
+	"github.com/slack-go/slack/socketmode"
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
-
-	slackapi "github.com/slack-go/slack"
 )
 
-// ErrSocketOff says that Socket Mode is turned off for the app: opening a socket
-// again would not help until somebody turns it on.
+// ErrSocketOff says that Socket Mode is turned off for the app.
 var ErrSocketOff = errors.New("slack: Socket Mode is turned off for this app; turn it on under Socket Mode in the app's settings")
 
-// Times of the socket.
+var errNoHello = errors.New("the socket ended before Slack's hello; if other bots use this app token, the app may have too many connections")
+
+// RetryAfterRefusal is the wait after Slack has refused a token or Socket Mode. Some refusals
+// pass by themselves, such as org_login_required while a workspace is migrated.
+const RetryAfterRefusal = 3 * time.Minute
+
 const (
-	// pingTimeout is how long a connection may be silent. Slack pings about
-	// every 10 s; a connection that looks alive and is not is noticed by this.
-	pingTimeout = 30 * time.Second
-	// helloTimeout bounds dialing and waiting for the first frame.
-	helloTimeout = 15 * time.Second
-	// drainTime is how long an old connection is read after its successor said
-	// hello. Slack announces an end 10 s ahead and brings it about itself; only
-	// if it does not, we do, when surely nothing is delivered there any more.
-	drainTime = time.Minute
-	// closeTime is how long we read on after our goodbye.
-	closeTime = 5 * time.Second
+	// connectionStagger separates the first connections. Slack ends a connection at a certain
+	// age, so two that were opened together would reconnect together.
+	connectionStagger = 10 * time.Second
+	connectTimeout    = 15 * time.Second
+	// ackTimeout bounds the wait for room in socketmode's queue, which stands still while it reconnects.
+	ackTimeout = time.Second
+	// ackBuffer makes every acknowledgement one WebSocket frame. Slack ignores one that comes in parts.
+	ackBuffer = 32 << 10
 
 	minBackoff = time.Second
 	maxBackoff = time.Minute
@@ -41,178 +45,233 @@ const (
 	openEvery = 20 * time.Second
 )
 
-// Socket receives commands and clicks over Socket Mode. It holds several
-// connections, and when Slack announces the end of one it opens the next before
-// it leaves the old, so that there is always one to deliver to. Everything is
-// acknowledged first, on the connection it came on, and then handed to the
-// handler, once per command or click.
+// Socket receives commands and clicks over Socket Mode. A socketmode client closes its connection
+// before it opens the next, so Socket runs several, and Slack delivers to one that is up.
 type Socket struct {
 	*intake
-	opens *rate.Limiter
-	alive atomic.Int64
-	// dialed counts connections from before they are opened until they have ended.
-	dialed atomic.Int64
-	conns  sync.WaitGroup
+	opens     *rate.Limiter
+	connected atomic.Int64
 }
 
 // NewSocket makes a socket; it connects in Run. metrics may be nil.
 func NewSocket(cfg Config, handler Handler, log *slog.Logger, metrics *Metrics) *Socket {
-	if cfg.Connections == 0 {
-		cfg.Connections = defaultConnections
-	}
+	cfg.Connections = cmp.Or(cfg.Connections, defaultConnections)
 	return &Socket{intake: newIntake(cfg, handler, log, metrics), opens: rate.NewLimiter(rate.Every(openEvery), openBurst+cfg.Connections)}
 }
 
-// Ready says whether a connection is up that said hello and has not gone silent.
-func (s *Socket) Ready() bool { return s.alive.Load() > 0 }
+// Ready says whether a connection is up on which Slack has said hello.
+func (s *Socket) Ready() bool { return s.connected.Load() > 0 }
 
-// Run connects and stays connected until ctx ends (then it returns nil after
-// handlers had a few seconds to finish), until Slack refuses the app token
-// (ErrAuth) or until Socket Mode is turned off (ErrSocketOff).
+// Run stays connected until ctx ends, gives handlers a few seconds to finish, and returns nil.
+// It returns ErrAuth or ErrSocketOff if Slack refuses a connection and no other is up. It may then be called again.
 func (s *Socket) Run(ctx context.Context) error {
-	handling, finish := handling(ctx)
+	handlers, finish := handling(ctx)
+	defer finish(s.intake)
+
 	g, gctx := errgroup.WithContext(ctx)
-	for range s.cfg.Connections {
-		g.Go(func() error { return s.lane(gctx, handling) })
+	for i := range s.cfg.Connections {
+		g.Go(func() error { return s.keepConnected(gctx, handlers, time.Duration(i)*connectionStagger) })
 	}
 
-	err := g.Wait()
-	s.conns.Wait()
-	finish(s.intake)
-
-	if ctx.Err() != nil {
-		return nil
-	}
-
-	return err
+	return g.Wait()
 }
 
-// lane keeps one connection up, overlapping each with the next.
-func (s *Socket) lane(ctx, handling context.Context) error {
-	var old *conn
+// keepConnected holds one connection, from the end of the first wait on.
+func (s *Socket) keepConnected(ctx, handlers context.Context, wait time.Duration) error {
 	backoff := minBackoff
-	for ctx.Err() == nil {
-		c, err := s.connect(ctx, handling)
-		if err == nil {
-			if old != nil {
-				old.drain(drainTime)
-			}
-
-			old = c
-			backoff = minBackoff
-			since := time.Now()
-			err = c.awaitEnd(ctx)
-
-			if err == nil || (time.Since(since) > steady && !permanent(err)) {
-				continue
-			}
-
-			c.drain(drainTime)
+	for sleepUntil(ctx, time.Now().Add(wait)) == nil {
+		wasConnected, err := s.receive(ctx, handlers)
+		if ctx.Err() != nil {
+			break
 		}
 
-		if permanent(err) {
+		isRefused := errors.Is(err, ErrAuth) || errors.Is(err, ErrSocketOff)
+		if isRefused && !s.Ready() {
 			return fmt.Errorf("receiving from Slack: %w", err)
 		}
-		if ctx.Err() == nil {
-			backoff = s.pause(ctx, err, backoff)
+
+		if wasConnected {
+			backoff = minBackoff
 		}
+
+		retryAfter, _ := Limited(err)
+		if isRefused {
+			retryAfter = RetryAfterRefusal
+		}
+
+		wait = max(retryAfter, backoff/2+rand.N(backoff/2))
+		backoff = min(2*backoff, maxBackoff)
+		s.log.WarnContext(ctx, "slack socket is down, connecting again", "error", err, "wait_seconds", wait.Seconds(), "ready", s.Ready())
 	}
 
 	return nil
 }
 
-// steady is how long a connection must have lived for the next to be opened
-// without a pause after it broke.
-const steady = 20 * time.Second
+// receive takes the deliveries of one client, for as long as that runs.
+func (s *Socket) receive(ctx, handlers context.Context) (wasConnected bool, err error) {
+	var isUp bool
+	setUp := func(up bool) {
+		change := int64(-1)
+		if up {
+			change = 1
+		}
 
-// connect opens a connection, begins to read it and waits for its hello.
-func (s *Socket) connect(ctx, handling context.Context) (*conn, error) {
-	c, err := s.open(ctx)
-	if err != nil {
-		return nil, err
+		if up != isUp {
+			isUp = up
+			s.connected.Add(change)
+			s.metrics.connections.Add(float64(change))
+		}
 	}
-	s.serve(ctx, handling, c)
-	return c, c.awaitHello(ctx)
+	defer setUp(false)
+
+	err = s.runClient(ctx, func(client *socketmode.Client, event socketmode.Event) {
+		switch event.Type {
+		case socketmode.EventTypeConnecting:
+			setUp(false)
+		case socketmode.EventTypeHello:
+			// After a reconnect, Slack's count may still include the connection that has just ended.
+			if !wasConnected {
+				s.warnOfOtherBots(ctx, event.Request.NumConnections)
+			}
+
+			wasConnected = true
+			setUp(true)
+		case socketmode.EventTypeErrorWriteFailed:
+			s.log.WarnContext(ctx, "a delivery of Slack could not be acknowledged", "error", "the connection broke")
+		default:
+			s.takeEvent(handlers, client, event)
+		}
+	})
+
+	return wasConnected, err
 }
 
-// pause waits before the next try: as long as Slack asks for, else a random part
-// of a time that doubles. It returns the next time.
-func (s *Socket) pause(ctx context.Context, err error, backoff time.Duration) time.Duration {
-	wait := backoff/2 + rand.N(backoff/2)
-	var retry *RetryError
-	if errors.As(err, &retry) && isLimited(err) {
-		wait = max(wait, retry.After)
+// takeEvent acknowledges and handles the envelope in an event, if it has one.
+func (s *Socket) takeEvent(ctx context.Context, client *socketmode.Client, event socketmode.Event) {
+	// slack-go's types refuse some payloads that Slack sends, such as a shortcut on another app's
+	// message. The bot decodes payloads itself, so it takes those like any other.
+	request := event.Request
+	if bad, isBad := event.Data.(*socketmode.ErrorBadMessage); isBad && json.Unmarshal(bad.Message, &request) != nil {
+		return
 	}
 
-	s.log.WarnContext(ctx, "slack socket is down, connecting again", "error", err, "wait_seconds", wait.Seconds(), "ready", s.Ready())
-	_ = sleepUntil(ctx, time.Now().Add(wait))
-
-	return min(2*backoff, maxBackoff)
-}
-
-// permanent says whether opening again would not help.
-func permanent(err error) bool {
-	return errors.Is(err, ErrSocketOff) || errors.Is(err, ErrAuth)
-}
-
-// open asks for a URL and dials it.
-func (s *Socket) open(ctx context.Context) (*conn, error) {
-	if err := s.opens.Wait(ctx); err != nil {
-		return nil, notSent("waiting to open a socket", err)
+	if request == nil || request.EnvelopeID == "" {
+		return
 	}
 
-	callCtx, cancel := context.WithTimeout(ctx, helloTimeout)
-	defer cancel()
+	e := envelope{ID: request.EnvelopeID, Type: request.Type, Payload: request.Payload}
+	s.take(ctx, e, func(formErrors *slackapi.ViewSubmissionResponse) error {
+		response := socketmode.Response{EnvelopeID: e.ID}
+		if formErrors != nil {
+			response.Payload = formErrors
+		}
 
-	if err := s.learnHome(callCtx); err != nil {
-		return nil, err
-	}
+		ctx, cancel := context.WithTimeout(ctx, ackTimeout)
+		defer cancel()
 
-	_, url, err := s.api.get().StartSocketModeContext(callCtx)
-	err = classify("asking Slack for a socket", err)
-	s.metrics.call(methodOpen, err)
-
-	if isLimited(err) {
-		s.metrics.rateLimited.WithLabelValues(methodOpen).Inc()
-	}
-	if ErrorCode(err) == "socket_mode_not_enabled" || ErrorCode(err) == "forbidden_team" {
-		return nil, ErrSocketOff
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	s.dialed.Add(1)
-	c, err := dial(callCtx, s.cfg, url)
-	if err != nil {
-		s.dialed.Add(-1)
-	}
-
-	return c, err
-}
-
-// serve reads a connection until it ends.
-func (s *Socket) serve(ctx, handling context.Context, c *conn) {
-	s.conns.Go(func() {
-		stop := context.AfterFunc(ctx, func() { c.close() })
-		defer stop()
-		defer s.dialed.Add(-1)
-
-		c.read(frames{
-			hello: func(connections int64) { s.count(1); s.greet(ctx, connections) },
-			gone:  func() { s.count(-1) },
-			deliver: func(e envelope) bool {
-				return s.take(handling, e, func(answer *slackapi.ViewSubmissionResponse) error { return c.ack(e.ID, answer) })
-			},
-		})
+		return client.SendCtx(ctx, response)
 	})
 }
 
-// greet compares Slack's count with ours: each delivery goes to one connection only.
-func (s *Socket) greet(ctx context.Context, connections int64) {
-	if others := connections - s.dialed.Load(); others > 0 && !s.cfg.Replicas {
+// warnOfOtherBots compares Slack's count of connections with ours, since each delivery goes to only one.
+func (s *Socket) warnOfOtherBots(ctx context.Context, connections int) {
+	if others := connections - s.cfg.Connections; others > 0 && !s.cfg.Replicas {
 		s.log.WarnContext(ctx, "somebody else is connected with this app token and gets a part of the commands and clicks; give each bot its own Slack app", "connections", others)
 	}
 }
 
-func (s *Socket) count(n int64) { s.metrics.connections.Set(float64(s.alive.Add(n))) }
+// runClient passes a socketmode client's events to handle. The client replaces a connection that
+// ends. It is stopped at its first failure to connect, because its own retries are up to five
+// minutes apart, and the bot would stay unready that long after an outage.
+func (s *Socket) runClient(ctx context.Context, handle func(*socketmode.Client, socketmode.Event)) error {
+	if err := s.learnHome(ctx); err != nil {
+		return err
+	}
+
+	running, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+
+	client := s.newClient()
+	go func() {
+		defer close(client.Events)
+		stop(client.RunContext(running))
+	}()
+
+	var awaitsHello bool
+	for event := range client.Events {
+		failure, hasFailed := event.Data.(*slackapi.ConnectionErrorEvent)
+		switch {
+		case running.Err() != nil:
+			continue // nothing can be acknowledged any more
+		case hasFailed:
+			stop(failure.ErrorObj)
+		case event.Type == socketmode.EventTypeConnected:
+			s.metrics.call(methodOpen, nil)
+			awaitsHello = true
+		case event.Type == socketmode.EventTypeHello:
+			awaitsHello = false
+		case event.Type == socketmode.EventTypeConnecting && awaitsHello:
+			stop(errNoHello)
+		}
+
+		handle(client, event)
+	}
+
+	err := context.Cause(running)
+	switch {
+	case errors.Is(err, context.Canceled):
+		return err
+	case errors.Is(err, errNoHello):
+		return &RetryError{After: passingRetryAfter, Err: err}
+	}
+
+	return s.reportOpenError(err)
+}
+
+// reportOpenError counts a failure to connect, and words it without the socket's URL, which holds a ticket.
+func (s *Socket) reportOpenError(cause error) error {
+	const doing = "opening a socket to Slack"
+	err := classify(doing, cause)
+	if errors.Is(cause, websocket.ErrBadHandshake) {
+		err = &RetryError{After: passingRetryAfter, Err: errors.New(doing + ": the WebSocket was refused")}
+	}
+
+	s.metrics.call(methodOpen, err)
+	if isLimited(err) {
+		s.metrics.rateLimited.WithLabelValues(methodOpen).Inc()
+	}
+
+	if code := ErrorCode(err); code == "socket_mode_not_enabled" || code == "forbidden_team" {
+		return ErrSocketOff
+	}
+
+	return err
+}
+
+func (s *Socket) newClient() *socketmode.Client {
+	dialer := &websocket.Dialer{Proxy: http.ProxyFromEnvironment, HandshakeTimeout: connectTimeout, WriteBufferSize: ackBuffer}
+	if s.cfg.Dial != nil {
+		dialer.NetDialContext = s.cfg.Dial
+		dialer.Proxy = nil
+	}
+
+	api := slackapi.New("", slackapi.OptionHTTPClient(openClient{s.api, s.opens}), slackapi.OptionAPIURL(s.api.connections.base))
+	return socketmode.New(api, socketmode.OptionDialer(dialer), socketmode.OptionReadLimit(maxEnvelope))
+}
+
+// openClient is the HTTP client for socketmode's only call, apps.connections.open. socketmode
+// reconnects without a pause, and would keep its first token through a reload.
+type openClient struct {
+	api   *clientSource
+	opens *rate.Limiter
+}
+
+// Do sends the request when the rate limit allows, with the current app token.
+func (c openClient) Do(req *http.Request) (*http.Response, error) {
+	if err := c.opens.Wait(req.Context()); err != nil {
+		return nil, err
+	}
+
+	req.Header.Set("Authorization", "Bearer "+c.api.secrets().AppToken.Reveal())
+	return c.api.connections.Do(req)
+}

@@ -1,8 +1,9 @@
 package slack
 
 import (
-	"context"
 	"errors"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,40 +11,72 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
-func TestRunEndsWhenSlackSaysNo(t *testing.T) {
+func TestRunEndsWhenSlackRefusesTheLastConnection(t *testing.T) {
+	for word, want := range map[string]error{
+		"invalid_auth":            ErrAuth, // socketmode gives up
+		"org_login_required":      ErrAuth, // socketmode would try again
+		"socket_mode_not_enabled": ErrSocketOff,
+	} {
+		t.Run(word, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newRig(t, slackdouble.Options{})
+				r.cfg.Connections = 2
+				s := NewSocket(r.cfg, &inbox{}, r.log, nil)
+				time.AfterFunc(time.Minute, func() {
+					r.Inject(slackdouble.Fault{Method: methodOpen, Word: word, Times: slackdouble.Always})
+					r.Disconnect("link_disabled")
+				})
+
+				if err := s.Run(t.Context()); !errors.Is(err, want) {
+					t.Errorf("Run: %v, want %v", err, want)
+				}
+				r.wantConnections(t, s, 0)
+				r.clean(t)
+			})
+		})
+	}
+}
+
+func TestAReconnectUsesTheCurrentToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
-		s, _ := r.listen(t, &inbox{})
-		_ = s
-		r.Disconnect("link_disabled")
+		var isReplaced atomic.Bool
+		r.cfg.CurrentSecrets = func() Secrets {
+			if isReplaced.Load() {
+				return Secrets{BotToken: slackdouble.DefaultBotToken, AppToken: "xapp-unknown"}
+			}
+			return Secrets{BotToken: slackdouble.DefaultBotToken, AppToken: slackdouble.DefaultAppToken}
+		}
+		_, stop := r.listen(t, &inbox{})
+
+		isReplaced.Store(true)
+		r.Disconnect("refresh_requested")
 		synctest.Wait()
-		if s.Ready() {
-			t.Error("ready although Socket Mode is off")
+
+		if err := stop(); !errors.Is(err, ErrAuth) || strings.Contains(err.Error(), "xapp") {
+			t.Errorf("Run: %v, want ErrAuth without the token", err)
 		}
-		r.cfg.AppToken = "xapp-wrong"
-		if err := NewSocket(r.cfg, &inbox{}, r.log, nil).Run(context.Background()); !errors.Is(err, ErrAuth) {
-			t.Errorf("wrong app token: %v, want ErrAuth", err)
-		}
-		r.Inject(slackdouble.Fault{Method: "apps.connections.open", Word: "socket_mode_not_enabled"})
-		if err := NewSocket(r.cfg, &inbox{}, r.log, nil).Run(context.Background()); !errors.Is(err, ErrSocketOff) {
-			t.Errorf("Socket Mode off: %v, want ErrSocketOff", err)
-		}
-		r.clean(t)
 	})
 }
 
-func TestLinkDisabledEndsRun(t *testing.T) {
+func TestTrySocketCountsOtherConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, slackdouble.Options{})
-		r.cfg.Connections = 2
-		s := NewSocket(r.cfg, &inbox{}, r.log, nil)
-		ended := make(chan error, 1)
-		go func() { ended <- s.Run(context.Background()) }()
-		synctest.Wait()
-		r.Disconnect("link_disabled")
-		if err := <-ended; !errors.Is(err, ErrSocketOff) {
-			t.Errorf("Run: %v, want ErrSocketOff", err)
+		limits := slackdouble.DefaultLimits()
+		limits.Connections = 2
+		r := newRig(t, slackdouble.Options{Limits: &limits})
+
+		_, stopFirst := r.listen(t, &inbox{})
+		if others, err := TrySocket(t.Context(), r.cfg); others != 1 || err != nil {
+			t.Errorf("beside one connection: %d, %v", others, err)
 		}
+
+		synctest.Wait()
+		_, stopSecond := r.listen(t, &inbox{})
+		if _, err := TrySocket(t.Context(), r.cfg); !errors.Is(err, errNoHello) {
+			t.Errorf("beyond the app's limit: %v", err)
+		}
+
+		_, _ = stopFirst(), stopSecond()
 	})
 }
 

@@ -5,13 +5,17 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -192,48 +196,77 @@ func TestPeopleOfOtherWorkspaces(t *testing.T) {
 	}
 }
 
-// While Slack replaces the only connection, in every way it may, a command is
-// typed every 50 ms. None is lost, none is handled twice.
-func TestRefreshLosesNoCommand(t *testing.T) {
-	sample.SkipLong(t)
-	ways := map[string]func(r *rig){
-		"warning, then the end": func(r *rig) { r.Refresh(10 * time.Second) },
-		"warning, end at once":  func(r *rig) { r.Refresh(200 * time.Millisecond) },
-		"refresh_requested":     func(r *rig) { r.Disconnect("refresh_requested") },
-		"warning twice":         func(r *rig) { r.Disconnect("warning", "warning") },
+// wantConnections compares the double's count, the gauge and readiness.
+func (r *rig) wantConnections(t *testing.T, s *Socket, want int) {
+	t.Helper()
+	synctest.Wait()
+
+	gauge := int(testutil.ToFloat64(s.metrics.connections))
+	if r.Connections() != want || gauge != want || s.Ready() != (want > 0) {
+		t.Errorf("%d connections, gauge %d, ready %v; want %d connections", r.Connections(), gauge, s.Ready(), want)
 	}
-	for name, refresh := range ways {
+}
+
+func TestCommandsFindOneConnectionWhileTheOtherIsAway(t *testing.T) {
+	for name, tc := range map[string]struct {
+		fault slackdouble.Fault
+		away  time.Duration
+	}{
+		"rate limit": {slackdouble.Fault{RetryAfter: 5 * time.Second}, 5 * time.Second},
+		"refusal":    {slackdouble.Fault{Word: "org_login_required"}, RetryAfterRefusal},
+	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t, slackdouble.Options{})
+				r.cfg.Connections = 2
 				b := &inbox{}
-				_, stop := r.listen(t, b)
-				var sent []*slackdouble.Delivery
-				for i := range 600 { // 30 s
-					if i == 20 {
-						refresh(r)
-					}
-					sent = append(sent, r.command(t, fmt.Sprintf("/kafka-diagnose group g%d", i)))
-					time.Sleep(50 * time.Millisecond)
+				s, stop := r.listen(t, b)
+				r.wantConnections(t, s, 1)
+				time.Sleep(connectionStagger)
+				r.wantConnections(t, s, 2)
+
+				tc.fault.Method = methodOpen
+				r.Inject(tc.fault)
+				r.DisconnectOldest("warning")
+
+				const commands = 10
+				for range commands {
+					r.wantConnections(t, s, 1)
+					acked(t, r.command(t, "/kafka-diagnose list"))
+					time.Sleep(tc.away / commands)
 				}
-				for _, v := range sent {
-					acked(t, v)
+				r.wantConnections(t, s, 2)
+
+				if err := stop(); err != nil || len(b.got()) != commands {
+					t.Errorf("Run: %v, with %d commands handled of %d", err, len(b.got()), commands)
 				}
-				time.Sleep(drainTime + closeTime)
-				if n := r.Connections(); n != 1 {
-					t.Errorf("%d connections are left, want 1", n)
-				}
-				if n := r.Calls("apps.connections.open", "ok"); n != 2 {
-					t.Errorf("%d connections were opened, want 2", n)
-				}
-				_ = stop()
-				if n := len(b.got()); n != len(sent) {
-					t.Errorf("%d commands handled of %d", n, len(sent))
-				}
+				r.wantConnections(t, s, 0)
 				r.clean(t)
 			})
 		})
 	}
+}
+
+// socketmode would open sockets as fast as Slack ends them.
+func TestReconnectsKeepToTheRateLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, slackdouble.Options{})
+		s, stop := r.listen(t, &inbox{})
+		for range 30 {
+			r.Disconnect("refresh_requested")
+			time.Sleep(time.Second)
+		}
+
+		time.Sleep(openEvery)
+		r.wantConnections(t, s, 1)
+		counted := int(testutil.ToFloat64(s.metrics.calls.WithLabelValues(methodOpen, "ok")))
+		if calls, want := r.Calls(methodOpen, ""), openBurst+3; calls != want || counted != want {
+			t.Errorf("%d sockets were asked for and %d counted, want %d", calls, counted, want)
+		}
+
+		_ = stop()
+		r.clean(t)
+	})
 }
 
 func TestOneEffectPerDelivery(t *testing.T) {
@@ -278,15 +311,11 @@ func TestHalfOpenConnectionIsNoticed(t *testing.T) {
 			t.Fatalf("%d connections opened in a quiet time, ready %v", n, s.Ready())
 		}
 		r.Freeze()
-		r.Inject(slackdouble.Fault{Method: "apps.connections.open", Status: 503})
-		time.Sleep(pingTimeout + 100*time.Millisecond)
-		if s.Ready() {
-			t.Error("still ready without a living connection")
-		}
-		time.Sleep(5 * time.Second)
-		if !s.Ready() {
-			t.Error("not ready again")
-		}
+		r.Inject(slackdouble.Fault{Method: "apps.connections.open", RetryAfter: time.Minute})
+		time.Sleep(time.Minute + time.Second)
+		r.wantConnections(t, s, 0)
+		time.Sleep(time.Minute)
+		r.wantConnections(t, s, 1)
 		acked(t, r.command(t, "/kafka-diagnose list"))
 		_ = stop()
 		r.clean(t)
@@ -302,6 +331,7 @@ func TestASecondBotIsNamed(t *testing.T) {
 		var said bytes.Buffer
 		r.log = slog.New(slog.NewTextHandler(&said, nil))
 		_, stop := r.listen(t, &inbox{})
+		time.Sleep(time.Minute)
 		r.Refresh(10 * time.Second)
 		time.Sleep(2 * time.Minute)
 		if strings.Contains(said.String(), "somebody else") {
@@ -390,6 +420,26 @@ func TestUnknownDeliveriesAreAcknowledged(t *testing.T) {
 	})
 }
 
+// slack-go's types want a string as a message's text.
+func TestAShortcutThatSlackGoCannotDecodeIsHandled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, slackdouble.Options{})
+		b := &inbox{}
+		_, stop := r.listen(t, b)
+		acked(t, r.Envelope("interactive", map[string]any{
+			"type": "message_action", "callback_id": ShortcutLogs, "trigger_id": "1.2",
+			"user": map[string]any{"id": anna}, "channel": map[string]any{"id": channel},
+			"message": map[string]any{"ts": "1.1", "text": []int{1}},
+		}))
+
+		_ = stop()
+		if len(b.shortcuts) != 1 {
+			t.Errorf("%d shortcuts handled, want 1", len(b.shortcuts))
+		}
+		r.clean(t)
+	})
+}
+
 func TestBrokenConnectionsAreReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
@@ -404,9 +454,7 @@ func TestBrokenConnectionsAreReplaced(t *testing.T) {
 		}
 		time.Sleep(2 * time.Second)
 		acked(t, mention)
-		if n := r.Connections(); n != 2 || !s.Ready() {
-			t.Errorf("%d connections, ready %v", n, s.Ready())
-		}
+		r.wantConnections(t, s, 2)
 		_ = stop()
 		r.clean(t)
 	})
@@ -439,6 +487,32 @@ func TestOpeningBacksOff(t *testing.T) {
 		if err := <-ended; err != nil {
 			t.Errorf("Run: %v", err)
 		}
+		r.clean(t)
+	})
+}
+
+func TestTheSocketIsBackWithinAMinuteOfALongOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, slackdouble.Options{})
+		var isDown atomic.Bool
+		r.cfg.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
+			if isDown.Load() {
+				return nil, syscall.ECONNREFUSED
+			}
+			return r.Dial()(ctx, network, addr)
+		}
+		s, stop := r.listen(t, &inbox{})
+
+		isDown.Store(true)
+		r.Drop()
+		time.Sleep(time.Hour)
+		r.wantConnections(t, s, 0)
+
+		isDown.Store(false)
+		time.Sleep(time.Minute)
+		r.wantConnections(t, s, 1)
+
+		_ = stop()
 		r.clean(t)
 	})
 }

@@ -14,28 +14,32 @@ import (
 	"strings"
 	"time"
 
+	"github.com/slack-go/slack/socketmode"
+
 	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
 )
 
 // TrySocket opens a connection, waits for Slack's hello and leaves. It returns how many other
 // connections the app has: those of a bot that runs. What is delivered meanwhile isn't
 // acknowledged, so that Slack brings it to another one.
-func TrySocket(ctx context.Context, cfg Config) (others int64, err error) {
+func TrySocket(ctx context.Context, cfg Config) (others int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*connectTimeout)
+	defer cancel()
+
+	var hello *socketmode.Request
 	s := NewSocket(cfg, nil, slog.New(slog.DiscardHandler), nil)
-	c, err := s.open(ctx)
-	if err != nil {
+	err = s.runClient(ctx, func(_ *socketmode.Client, event socketmode.Event) {
+		if event.Type == socketmode.EventTypeHello {
+			hello = event.Request
+			cancel()
+		}
+	})
+
+	if hello == nil {
 		return 0, err
 	}
 
-	all := make(chan int64, 1)
-	go c.read(frames{hello: func(n int64) { all <- n }, gone: func() {}, deliver: func(envelope) bool { return false }})
-	defer c.close()
-
-	if err := c.awaitHello(ctx); err != nil {
-		return 0, err
-	}
-
-	return max(0, <-all-1), nil
+	return max(0, hello.NumConnections-1), nil
 }
 
 // TryRequests asks the server behind a URL what Slack asks first, signed as Slack signs it. An

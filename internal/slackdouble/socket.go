@@ -202,6 +202,12 @@ func (d *Double) Disconnect(reasons ...string) {
 	tell(d.currentLinks(), reasons...)
 }
 
+// DisconnectOldest tells only the oldest connection that it will end, as Slack does at a certain age.
+func (d *Double) DisconnectOldest(reason string) {
+	links := d.currentLinks()
+	tell(links[:min(1, len(links))], reason)
+}
+
 func tell(links []*link, reasons ...string) {
 	for _, reason := range reasons {
 		for _, l := range links {

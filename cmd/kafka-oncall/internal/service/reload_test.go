@@ -113,3 +113,16 @@ func TestAReloadReadsSlacksTokensAgain(t *testing.T) {
 		c.wantText(c.ask(ben, ordersChannel, "ack"), "acknowledged")
 	})
 }
+
+func TestARefusedSocketIsTriedAgainWithoutAReload(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		c.slack.Inject(slackdouble.Fault{Method: "apps.connections.open", Word: "org_login_required"})
+		c.restartAfter(0)
+		if c.service.Receiver.Ready() {
+			t.Error("ready although Slack refused the socket")
+		}
+
+		time.Sleep(3 * time.Minute)
+		c.wantText(c.ask(ben, ordersChannel, "help"), "/kafka-diagnose")
+	})
+}

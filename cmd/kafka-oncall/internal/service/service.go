@@ -202,6 +202,7 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 // receive takes commands and clicks. Where Slack refuses that, incidents still go out, and readiness says so.
+// It tries again every few minutes, and at once after a reload.
 func (s *Service) receive(ctx context.Context) {
 	if s.reloader.started.Server.WithoutSlack {
 		s.log.Info("no Slack: incidents go only to Alertmanager")
@@ -215,12 +216,14 @@ func (s *Service) receive(ctx context.Context) {
 
 	for ctx.Err() == nil {
 		if err := s.Receiver.Run(ctx); err != nil {
-			s.log.Error("commands and buttons do not work any more", "fix", "correct the app or its tokens' files, and reload with SIGHUP", "error", err)
+			s.log.Error("commands and buttons do not work any more", "fix", "correct the app or its tokens' files, and reload with SIGHUP",
+				"error", err, "wait_seconds", slack.RetryAfterRefusal.Seconds())
 		}
 
 		select {
 		case <-ctx.Done():
 		case <-s.reloader.done:
+		case <-time.After(slack.RetryAfterRefusal):
 		}
 	}
 }
