@@ -116,7 +116,7 @@ slack:
   allow_teams: []
   # Only for tests: another address than https://slack.com/api/.
   api_url: ""
-  # Sockets held at once, 1 to 4.
+  # Sockets held at once, 1 to 4. With 1, commands and clicks fail while it reconnects.
   connections: 2
   # Time for one call.
   timeout: 10s
