@@ -76,7 +76,7 @@ func (s *Socket) Run(ctx context.Context) error {
 	return g.Wait()
 }
 
-// keepConnected holds one connection, from the end of the first wait on.
+// keepConnected opens a connection after wait, and again whenever its client has failed.
 func (s *Socket) keepConnected(ctx, handlers context.Context, wait time.Duration) error {
 	backoff := minBackoff
 	for sleepUntil(ctx, time.Now().Add(wait)) == nil {
