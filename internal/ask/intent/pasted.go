@@ -14,7 +14,7 @@ var (
 	// a stack trace.
 	logShape = regexp.MustCompile(`\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d|\d\d:\d\d:\d\d[.,]\d{3}|\b(WARN|ERROR|INFO|FATAL|DEBUG)\b[\]:]? +\S+ \S+ \S|\blevel"?[=:]|%\d\||` +
 		`\[(Consumer|Producer|GroupCoordinator|ReplicaFetcher)\b|\w(Exception|Error): (\w+ \w|['"{\[])|` +
-		`Traceback \(most recent call last\)|\bat [\w.$]+\(\w+\.\w+:\d+\)|(?m:^panic: )`)
+		`Traceback \(most recent call last\)|\bat [\w.$]+\(\w+\.\w+:\d+\)|(?m:^panic: )|Exception in thread "|\wError\{|\[(warn|error|info)\]`)
 	sinceStamp  = regexp.MustCompile(`\b(since|from)[ =]\d{4}-\d\d-\d\d`)
 	groupInLine = regexp.MustCompile(`(?i)\b(?:group[._ ]?id|consumer_?group|group)["']?(?:[=:] ?| )["']?([^\s,;:"'\])]+)`)
 	// question is how a sentence of a person begins or ends.

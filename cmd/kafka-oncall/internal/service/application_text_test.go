@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/markedlogs"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -76,35 +77,37 @@ func withMarkedSources(t *testing.T, play func(*company, *markedSources)) {
 	inCompany(t, config, func(_ *testing.T, c *company) { play(c, sources) })
 }
 
-// giveLog hands a log to the bot in one of the ways that Slack has, chosen by a number.
-func (c *company) giveLog(card *slackdouble.Message, log string, way int) {
+// giveLog hands a log to the bot in one of the ways that Slack has. Each turn has another.
+func (c *company) giveLog(card *slackdouble.Message, log string, turn int) {
 	c.t.Helper()
 
 	const maxPasted = 2900
 	pasted := strings.ToValidUTF8(log[:min(len(log), maxPasted)], "")
+	line, _, _ := strings.Cut(pasted, "\n")
 	file := slackdouble.File{Name: "app.log", Content: []byte(log)}
 
-	switch way % logWays {
-	case 0:
-		c.ask(ben, ordersChannel, pasted)
-	case 1:
-		c.sayAsBen(card, "```"+pasted+"```")
-	case 2:
-		c.settle(c.slack.Mention(ben, ordersChannel, "", pasted))
-	case 3:
-		c.shareAsBen(card, pasted)
-	case 4:
-		c.settle(c.slack.MentionWithFiles(ben, ordersChannel, card.TS, pasted, file))
-	case 5:
-		line, _, _ := strings.Cut(pasted, "\n")
-		c.ask(ben, ordersChannel, "playbook "+line)
-	default:
-		c.openLogForm(card)
-		c.settle(c.slack.Submit(ben, map[string]string{"Log lines of group orders": pasted}))
+	ways := []func(){
+		func() { c.shareAsBen(card, pasted) },
+		func() { c.settle(c.slack.MentionWithFiles(ben, ordersChannel, card.TS, "", file)) },
+		func() {
+			c.openLogForm(card)
+			c.settle(c.slack.Submit(ben, map[string]string{"Log lines of group orders": pasted}))
+		},
 	}
-}
 
-const logWays = 7
+	// A typed sentence without a stamp, level or known word counts as a person's own.
+	if intent.Read(line, intent.Known{}).Pasted {
+		ways = append(ways,
+			func() { c.ask(ben, ordersChannel, pasted) },
+			func() { c.ask(ben, ordersChannel, "playbook "+line) },
+			func() { c.sayAsBen(card, "```"+pasted+"```") },
+			func() { c.settle(c.slack.Mention(ben, ordersChannel, "", pasted)) },
+			func() { c.settle(c.slack.MentionWithFiles(ben, ordersChannel, card.TS, pasted, file)) },
+		)
+	}
+
+	ways[turn%len(ways)]()
+}
 
 func (c *company) openLogForm(card *slackdouble.Message) {
 	c.t.Helper()
@@ -228,7 +231,10 @@ func TestAnApplicationsTextGoesNowhere(t *testing.T) {
 		c.log = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelDebug}))
 		c.restartAfter(0)
 
-		card := c.pageForOrders()
+		c.orders.Hang(2)
+		time.Sleep(4 * time.Minute)
+
+		card := c.lastIn(ordersChannel, 1)
 		connectorCard := c.fireAlert("KafkaConnectTaskFailed", "connector", "s3")
 
 		for i, log := range logs {
