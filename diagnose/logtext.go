@@ -169,6 +169,8 @@ type LogRecord struct {
 	Offset    int64  `json:"offset"`
 	// Count is how many of the finding's lines name this very record.
 	Count int `json:"count"`
+	// Malformed is how many of those lines blame the record's content, as a deserializer's error does.
+	Malformed int `json:"malformed,omitempty"`
 }
 
 // LogRequest is a request of Kafka's protocol, by its name there.

@@ -30,6 +30,9 @@ type trace struct {
 	level string
 	// thrower is the function in which root was thrown, the runtime's own left out.
 	thrower string
+	// records are the Kafka records that its errors name, and inDeserializer says that one error is a deserializer's.
+	records        []diagnose.LogRecord
+	inDeserializer bool
 }
 
 var (
@@ -109,6 +112,8 @@ func (r *Reader) noteFrame(line []byte) {
 
 // add takes in a line of the record.
 func (t *trace) add(c *candidate) {
+	t.noteRecords(c)
+
 	switch {
 	case c.pattern == nil:
 		t.unknown = cmp.Or(t.unknown, c)
@@ -158,6 +163,7 @@ func (r *Reader) closeTrace() {
 	t := r.trace
 	r.trace = trace{}
 	t.followRoot()
+	t.assignRecords()
 
 	for _, e := range t.events {
 		if (t.reason == nil || !e.yieldsTo(t.reason.pattern)) && !e.yieldsTo(t.events[len(t.events)-1].pattern) {
@@ -205,10 +211,6 @@ func (r *Reader) keep(c *candidate, root string) {
 		f.Detail = messageOf(root, 0)
 	} else if quoted {
 		f.Detail = messageOf(c.text, c.end)
-	}
-
-	if quoted {
-		f.Records = findRecords(c.text, root)
 	}
 
 	if c.pattern != nil {
