@@ -2,7 +2,6 @@ package health
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
@@ -28,7 +27,7 @@ func (g *group) findJumps() []diagnose.Sign {
 
 		sign := &rewound
 		if jump.To > jump.From {
-			if g.wasJoining(jump.At) {
+			if history.MayHaveCommittedLate(g.Group, jump.At) {
 				continue
 			}
 
@@ -74,14 +73,4 @@ func (g *group) doesJumpMatter(p timeline.Partition, jump diagnose.OffsetJump, r
 	isOver := jump.At.Before(g.f.From()) && p.Committed >= jump.From
 
 	return !isOver
-}
-
-// wasJoining says that the empty group's next rebalance was about to end. An evicted aiokafka consumer
-// commits what it has read as it rejoins, and Kafka accepts that as it does an operator's reset.
-func (g *group) wasJoining(at time.Time) bool {
-	const within = 4 * time.Second // group.initial.rebalance.delay.ms, and a second
-
-	next := history.FindNextMembership(g.Group, at)
-
-	return !next.IsZero() && next.Sub(at) <= within
 }

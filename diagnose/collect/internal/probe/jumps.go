@@ -1,13 +1,13 @@
 package probe
 
 import (
-	"slices"
 	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // findJump returns the largest commit that went back, or went ahead while the group was
@@ -28,22 +28,12 @@ func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.T
 
 		// Readers that assign their partitions commit to an empty group all the time; a reset does once.
 		isAlone := whileEmpty(i) && !whileEmpty(i-1) && (i+1 == len(steps) || !whileEmpty(i+1))
-		if j.To < j.From || (isAlone && !joinsRightAfter(records, j.At)) {
+		if j.To < j.From || (isAlone && !history.MayBeLateCommit(records, j.At)) {
 			largest = j
 		}
 	}
 
 	return largest
-}
-
-// joinsRightAfter reports whether a member joined sooner after a commit than a process starts. An evicted aiokafka
-// consumer commits its finished batch to the empty group, and then rejoins.
-func joinsRightAfter(records []diagnose.GroupRecord, commit time.Time) bool {
-	const initialRebalanceDelay = 3 * time.Second
-
-	return slices.ContainsFunc(records, func(r diagnose.GroupRecord) bool {
-		return len(r.Members) > 0 && r.At.After(commit) && r.At.Sub(commit) <= initialRebalanceDelay+time.Second
-	})
 }
 
 // findLoop returns when the highest offset was first committed, if the group has kept going

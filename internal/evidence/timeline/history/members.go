@@ -78,14 +78,48 @@ func HadMembersAfter(group *diagnose.Group, at time.Time) bool {
 	})
 }
 
-// FindNextMembership returns the time of the first record with members after a moment, zero without one.
-func FindNextMembership(group *diagnose.Group, after time.Time) time.Time {
-	for _, record := range group.History.Records {
-		if record.At.After(after) && len(record.Members) > 0 {
-			return record.At
+// MayBeLateCommit reports whether a commit to the empty group may be that of an evicted aiokafka consumer, and not an
+// operator's reset. Such a consumer commits its finished batch without a member id, which Kafka accepts as it does a
+// reset, and rejoins at once.
+func MayBeLateCommit(records []diagnose.GroupRecord, commit time.Time) bool {
+	const rejoinsWithin = 4 * time.Second // group.initial.rebalance.delay.ms, and a second
+
+	var before []diagnose.RecordMember
+
+	for _, record := range records {
+		switch {
+		case len(record.Members) == 0:
+		case !record.At.After(commit):
+			before = record.Members
+		default:
+			hasRejoined := func(member diagnose.RecordMember) bool { return mayBeAiokafka(member) && hasClient(before, member) }
+
+			return record.At.Sub(commit) <= rejoinsWithin && slices.ContainsFunc(record.Members, hasRejoined)
 		}
 	}
-	return time.Time{}
+
+	return false
+}
+
+// MayHaveCommittedLate is [MayBeLateCommit] for the records of a group's evidence.
+func MayHaveCommittedLate(group *diagnose.Group, commit time.Time) bool {
+	return MayBeLateCommit(group.History.Records, commit)
+}
+
+// mayBeAiokafka goes by the client id, or else by the subscription, which aiokafka writes in version 0. It doesn't speak
+// KIP-848, whose members have no session timeout of their own.
+func mayBeAiokafka(member diagnose.RecordMember) bool {
+	if library := diagnose.ClientIDLibrary(member.ClientID, ""); library != "" {
+		return library == diagnose.LibraryAiokafka
+	}
+
+	return member.SessionTimeoutMS > 0 && member.Subscription.Version == 0
+}
+
+func hasClient(members []diagnose.RecordMember, wanted diagnose.RecordMember) bool {
+	return slices.ContainsFunc(members, func(member diagnose.RecordMember) bool {
+		return member.ClientID == wanted.ClientID && member.Host == wanted.Host
+	})
 }
 
 // HasLed reports whether any record names a member as the group's leader.
