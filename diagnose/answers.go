@@ -252,6 +252,8 @@ type PartitionLine struct {
 	// Waiting are the unread records, BehindSeconds the age of the oldest of them.
 	Waiting       int64 `json:"waiting"`
 	BehindSeconds int   `json:"behind_seconds"`
+	// LagUnknown says that the partition's end couldn't be read, so that Waiting is 0 for want of a number.
+	LagUnknown bool `json:"lag_unknown,omitempty"`
 	// Gains is by how many a minute they grow; negative while the group catches up, and
 	// nil when unknown.
 	Gains *float64 `json:"gains_per_minute,omitempty"`

@@ -105,6 +105,9 @@ type Health struct {
 	Urgency Urgency     `json:"urgency"`
 	// Signs has the worst first. It is empty where nothing stands out or nothing was read.
 	Signs []Sign `json:"signs,omitempty"`
+	// LacksOffsets says that a group has no committed offsets at all, or none in the log for a partition with lag. A
+	// consumer that starts there goes by auto.offset.reset.
+	LacksOffsets bool `json:"lacks_offsets,omitempty"`
 }
 
 // Sign returns the worst sign of a kind.
@@ -114,6 +117,11 @@ func (h Health) Sign(kind SignKind) (Sign, bool) {
 		return Sign{}, false
 	}
 	return h.Signs[i], true
+}
+
+// LacksOffsets reports whether a subject is a group that was measured to lack committed offsets.
+func (d Diagnosis) LacksOffsets(subject string) bool {
+	return slices.ContainsFunc(d.Health, func(h Health) bool { return h.Subject == subject && h.LacksOffsets })
 }
 
 // Healthy says that the subject was measured and needs nobody.

@@ -267,6 +267,7 @@ components:
               subject: {type: string}
               state: {enum: [well, recovering, unwell, unknown]}
               urgency: {enum: [act-now, today, can-wait, nothing-to-do, unknown]}
+              lacks_offsets: {type: boolean, description: The group lacks committed offsets. A consumer that starts goes by auto.offset.reset.}
               signs:
                 type: array
                 items:
@@ -434,6 +435,7 @@ components:
               memberless: {type: boolean, description: "Its kind of reader never joins the group, so no consumer is missing."}
               stands_out: {type: boolean, description: "It is stuck, lags more and more, or is unassigned."}
               waiting: {type: integer, description: Unread records.}
+              lag_unknown: {type: boolean, description: The end of the partition couldn't be read. The value of waiting is then no measurement.}
               behind_seconds: {type: integer, description: Age of the oldest unread record.}
               gains_per_minute: {type: number, description: By how many records a minute it falls behind; negative while it catches up.}
               still_since: {type: string, format: date-time}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -54,9 +53,7 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 
 		filled++
 		word := x.Raw()
-		if at, err := time.Parse(time.RFC3339Nano, x.Original); err == nil && strings.HasSuffix(command, "--to-datetime ") {
-			word = at.UTC().Format("2006-01-02T15:04:05.000Z") // the tool wants milliseconds
-		} else if x.Unit.IsText() {
+		if x.Unit.IsText() {
 			if word, ok = quoteAfter(strings.Join(literals[:filled], hole), x.Original); !ok {
 				withheld = "No command is shown: a name in it isn't safe to paste into a shell."
 			}
@@ -115,7 +112,6 @@ var introduced = []struct {
 	{"kafka-metadata-quorum", 3, 3},               // KIP-836
 	{"kafka-transactions", 3, 0},                  // KIP-664
 	{"--list --state", 2, 6},                      // KIP-518
-	{"--delete-offsets", 2, 4},                    // KIP-496
 }
 
 // retracted is the end of a command that earlier releases shipped, and that lives on in overlays.

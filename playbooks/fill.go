@@ -34,7 +34,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 	}
 
 	risk := findHazard(book.Class, st.command.skeleton())
-	if risk.justified == nil && st.replacedRisk.justified != nil {
+	if risk.justified == nil && !risk.dropsRecords && st.replacedRisk.justified != nil {
 		risk = st.replacedRisk.forOtherCommand()
 	}
 
@@ -107,6 +107,10 @@ func (st step) fillCommand(view *StepView, facts values, conn diagnose.Connectio
 	command, withheld, err := st.command.fillCommand(facts, conn)
 	if err != nil && !st.outlivesCommand {
 		return err
+	}
+
+	if risk.dropsRecords {
+		command, withheld = "", withheldDrop
 	}
 
 	if risk.undo == restoreSetting && withheld == "" {

@@ -20,7 +20,9 @@ type hazard struct {
 	classes []diagnose.Class
 	// justified says that the evidence excludes the harmless look-alikes; nil means always.
 	justified func(values) bool
-	// figures are templates of the present value and the effect. Each is left out where a number is unknown.
+	// dropsRecords says that the command can drop unread records, and that no evidence justifies it. No card prints it.
+	dropsRecords bool
+	// figures are templates of what comes first, the present value and the effect. Each is left out where a number is unknown.
 	figures []string
 	// undo is a template that says how to go back.
 	undo string
@@ -32,12 +34,19 @@ const (
 	restoreOffsets = "To go back, note the offsets first (`--describe`); `--reset-offsets --to-offset` restores each."
 	restoreTopic   = "This rewinds every partition of the topic. " + restoreOffsets
 	restoreSetting = "To go back, set the value that `--describe` shows now."
+	withheldDrop   = "No command is shown: it can drop records that the group hasn't read."
 	noteSetting    = "Note the present value first, so that you can go back."
 )
 
 var (
 	wholeTopicRewind = regexp.MustCompile(`(?s)--(?:input-)?topic [^:]*--to-earliest`)
 	aclGrant         = regexp.MustCompile(`(?s)kafka-acls.*--add`)
+	// droppingCommand finds what moves offsets to a position that may lie ahead, deletes offsets, topics or records, aborts
+	// a transaction or elects a leader that lacks records.
+	droppingCommand = regexp.MustCompile(`(?s)--reset-offsets.*--(?:to-(?:latest|datetime|offset)|by-duration|shift-by[ =][^-])|` +
+		`--(?:to-(?:latest|datetime|offset)|by-duration|shift-by[ =][^-]).*--reset-offsets|` +
+		`--delete-(?:offsets|(?:all-)?internal-topic)|kafka-(?:topics|[a-z]+-groups)\b.*\s--delete(?:\s|$)|` +
+		`kafka-(?:delete-records|streams-application-reset)|kafka-transactions.*\sabort\s|--election-type[ =](?i:unclean)`)
 )
 
 // isLogUnread says that the group has read none of the records that are there now.
@@ -46,44 +55,22 @@ func isLogUnread(v values) bool {
 	return deleted || v["recreated"].Text == "yes"
 }
 
+// isSkippable says that a log repeatedly blames the content of the record at the committed offset. In a diagnosis that an
+// earlier release has stored, skippable rests on the brokers alone, and the count is missing.
+func isSkippable(v values) bool { return v["skippable"].Text == "yes" && v.has("malformed_count") }
+
 // hazards are tried in order; the first that matches counts.
 var hazards = []hazard{
 	{
-		command:   regexp.MustCompile(`--to-offset|--shift-by|--to-latest`),
+		command:   regexp.MustCompile(`--to-offset|--shift-by[ =]1\b`),
 		classes:   []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop},
-		justified: func(v values) bool { return v["skippable"].Text == "yes" },
+		justified: isSkippable,
+		figures:   []string{"First keep a copy of the record, and stop all consumers of {group} until the reset is done."},
 		undo:      "To go back, reset {partition} again with `--to-offset {offset}`.",
 
 		undoInGeneral: "To go back, reset the partition to its former offset.",
 	},
-	{
-		command: regexp.MustCompile(`--delete-offsets`),
-		classes: []diagnose.Class{diagnose.UnownedPartition},
-		justified: func(v values) bool {
-			subscribers, known := v["subscribers"]
-			_, mayReturn := v["expected_by"]
-			return known && subscribers.Number == 0 && !mayReturn
-		},
-		figures: []string{"The group gives up {unread} unread records.", "Its offsets are {offsets}."},
-		undo:    restoreOffsets,
-	},
-	{
-		command:   regexp.MustCompile(`(?s)kafka-transactions.*\sabort\s`),
-		classes:   []diagnose.Class{diagnose.OpenTransaction},
-		justified: func(v values) bool { return v["hangs"].Text == "yes" },
-		figures:   []string{"It releases up to {held} records."},
-		undo:      "An abort can't be undone: the producer has to send these records again.",
-	},
-	{command: regexp.MustCompile(`--delete-(all-)?internal-topic`), undo: "That can't be undone."},
-	{
-		// --execute alone deletes no topic, and the tool refuses the other option in a dry run.
-		command: regexp.MustCompile(`(?s)kafka-streams-groups.*--reset-offsets.*--dry-run`),
-		classes: []diagnose.Class{diagnose.StreamsNotReady},
-		figures: []string{"The application then reads {to_read} records from the start."},
-		undo:    "The deletion can't be undone. To apply it, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
-
-		undoInGeneral: "The deletion can't be undone.",
-	},
+	{command: droppingCommand, dropsRecords: true},
 	{command: aclGrant, undo: "Where `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out. To go back, use `--remove`."},
 	{command: wholeTopicRewind, classes: []diagnose.Class{diagnose.OffsetOutOfRange}, justified: isLogUnread, undo: restoreTopic},
 	{command: wholeTopicRewind, undo: restoreTopic},
@@ -92,12 +79,8 @@ var hazards = []hazard{
 		command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.OffsetOutOfRange}, justified: isLogUnread,
 		undo: "The group then reads {to_read} records. That can't be undone.", undoInGeneral: "The group then reads all records that are left. That can't be undone.",
 	},
-	{
-		command: regexp.MustCompile(`--to-datetime (?:\x00|\{resume_at)`), classes: []diagnose.Class{diagnose.OffsetOutOfRange},
-		undo: "Up to {to_read} records are read again. That can't be undone.", undoInGeneral: "Some records are read again. That can't be undone.",
-	},
 	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop}, undoInGeneral: "That can't be undone."},
-	{command: regexp.MustCompile(`--reset-offsets|--delete-offsets`), undo: restoreOffsets},
+	{command: regexp.MustCompile(`--reset-offsets`), undo: restoreOffsets},
 	{command: regexp.MustCompile(`--add-config errors\.deadletterqueue\.topic\.name=`), undo: "To go back, use `--delete-config errors.deadletterqueue.topic.name`."},
 	{
 		// On any other entity than the one that has it, a quota is a new limit.
@@ -161,7 +144,7 @@ func (st step) checkSetting(command string, v values, overlay bool) (undo, withh
 func findHazard(class diagnose.Class, command string) hazard {
 	for _, h := range hazards {
 		if (h.classes == nil || slices.Contains(h.classes, class)) && h.command.MatchString(command) {
-			if offsetReset.MatchString(command) && strings.Contains(command, "--dry-run") {
+			if !h.dropsRecords && offsetReset.MatchString(command) && strings.Contains(command, "--dry-run") {
 				h.undo, h.undoInGeneral = strings.TrimSpace("This is a dry run; to apply it, use `--execute` instead. "+h.undo), cmp.Or(h.undoInGeneral, h.undo)
 			}
 			return h

@@ -16,8 +16,9 @@ import (
 )
 
 func TestDestructiveStepsNeedEvidence(t *testing.T) {
-	const stuck, crash, open = "stuck-partition/live-poison", "crash-loop/live-one-record", "open-transaction/live-forgotten"
-	const hanging, skip = "open-transaction/stray-write-hangs", "skip-the-record"
+	const stuck, crash = "stuck-partition/live-poison", "crash-loop/live-one-record"
+	const open, hanging = "open-transaction/live-forgotten", "open-transaction/stray-write-hangs"
+	const skip = "skip-the-record"
 	type progress = diagnose.Progress
 	asRecorded := func(*progress) {}
 	deleteOffset := func(p *progress) { p.Partitions[0].Start = p.Partitions[0].Committed + 59 }
@@ -28,16 +29,10 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 		// says is a part of the step's text; empty if the step must not be offered.
 		says string
 	}{
-		{"poison record", stuck, asRecorded, skip, "--to-offset 8313"},
-		{"its leader may wait for fetch.min.bytes", stuck, func(p *progress) { p.Partitions[0].Leader = 2 }, skip, ""},
-		{"its commits go back, so the record isn't known", stuck, func(p *progress) { p.Partitions[0].Jump = diagnose.OffsetJump{At: p.AsOf, From: 8320, To: 8310} }, skip, ""},
-		{"unknown log start", stuck, func(p *progress) { p.Partitions[0].Start = -1 }, skip, ""},
-		{"stuck out of range", stuck, deleteOffset, skip, ""},
+		{"a poison record without a log", stuck, asRecorded, skip, ""},
 		{"stuck out of range, the fix", stuck, deleteOffset, "resume-at-log-start", "below 8,372"},
-		{"crashes on one partition", crash, asRecorded, skip, "--to-offset 1203"},
-		{"may not start at all", "crash-loop/live-alone", asRecorded, skip, ""},
-		{"crashes out of range", crash, deleteOffset, skip, ""},
-		{"internal topics", "streams-not-ready/lab-4.4.0-partitions-added", asRecorded, "reset-the-internal-topics", "--execute --delete-all-internal-topics"},
+		{"crashes without a log", crash, asRecorded, skip, ""},
+		{"internal topics", "streams-not-ready/lab-4.4.0-partitions-added", asRecorded, "reset-the-internal-topics", "deletes its internal topics for good"},
 		{"transaction past its timeout", open, func(p *progress) { p.Transactions[0].Started = p.AsOf.Add(-time.Hour) }, "abort-it", "can't be undone"},
 		{"transaction that its coordinator doesn't list", open, func(p *progress) { p.Transactions[0].Listed = new(false) }, "abort-it", "can't be undone"},
 		{"late, but listed", open, func(p *progress) {
@@ -62,16 +57,49 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 			if got := d.Primary().Class; got != want {
 				t.Fatalf("the class is %s", got)
 			}
-			expectStep(t, d, c.step, c.says)
+
+			// A step without a command has no guard but its own condition.
+			if c.step == "abort-it" {
+				expectStepIn(t, "built-in", defaultSet(t), d, c.step, c.says)
+			} else {
+				expectStep(t, d, c.step, c.says)
+			}
 		})
 	}
 }
 
-func TestOffsetsAreKeptForAConsumerThatMayReturn(t *testing.T) {
-	facts := []diagnose.Fact{txt("topic", "t"), txt("partition", "t-0"), diagnose.FactCount("subscribers", 0)}
-	expectStep(t, diag(diagnose.UnownedPartition, diagnose.Likely, "group g", facts...), "delete-its-offsets", "To go back")
-	facts = append(facts, diagnose.FactTime("expected_by", at))
-	expectStep(t, diag(diagnose.UnownedPartition, diagnose.Likely, "group g", facts...), "delete-its-offsets", "")
+func TestNoPlaybookPrintsACommandThatDropsRecords(t *testing.T) {
+	const groups = "kafka-consumer-groups.sh --group {group} "
+
+	for command, isWithheld := range map[string]bool{
+		groups + "--topic t --delete-offsets":                                      true,
+		groups + "--delete":                                                        true,
+		groups + "--reset-offsets --to-latest --dry-run":                           true,
+		groups + "--to-latest --reset-offsets --dry-run":                           true,
+		groups + "--reset-offsets --to-offset 7 --dry-run":                         true,
+		groups + "--reset-offsets --shift-by 5 --dry-run":                          true,
+		groups + "--reset-offsets --by-duration PT1H --dry-run":                    true,
+		groups + "--reset-offsets --to-datetime 2031-03-01T10:00:00.000 --dry-run": true,
+		"kafka-streams-groups.sh --delete-all-internal-topics":                     true,
+		"kafka-streams-application-reset.sh --application-id {group}":              true,
+		"kafka-topics.sh --delete --topic t":                                       true,
+		"kafka-delete-records.sh --offset-json-file f":                             true,
+		"kafka-transactions.sh abort --topic t":                                    true,
+		"kafka-leader-election.sh --election-type UNCLEAN":                         true,
+
+		groups + "--describe":                              false,
+		groups + "--reset-offsets --to-earliest --dry-run": false,
+		groups + "--reset-offsets --shift-by -5 --dry-run": false,
+		"kafka-configs.sh --alter --delete-config a":       false,
+	} {
+		set := loadFolder(t, folderOf("extends: quiet\nsteps: [{id: own, title: Do it, text: Now., safety: restart, command: '"+command+"'}]"))
+		steps := set.Steps(diag(diagnose.Quiet, diagnose.Likely, "group g"))
+		step := steps[slices.IndexFunc(steps, func(s Step) bool { return s.ID == "own" })]
+
+		if (step.View.Command == "") != isWithheld || strings.Contains(step.Text, withheldDrop) != isWithheld {
+			t.Errorf("%s: the step has the command %q, and says %q", command, step.View.Command, step.Text)
+		}
+	}
 }
 
 func TestChangingStepsShowTheirFigures(t *testing.T) {
@@ -82,9 +110,7 @@ func TestChangingStepsShowTheirFigures(t *testing.T) {
 		facts      []diagnose.Fact
 		step, says string
 	}{
-		{diagnose.UnownedPartition, []diagnose.Fact{count("subscribers", 0), count("unread", 1200), txt("offsets", "0=5, 1=7")}, "delete-its-offsets", "gives up 1,200 unread records. Its offsets are 0=5, 1=7. To go back"},
 		{diagnose.OpenTransaction, []diagnose.Fact{txt("hangs", "yes"), count("first", 10), count("held", 300)}, "abort-it", "releases up to 300 records"},
-		{diagnose.StreamsNotReady, []diagnose.Fact{txt("internal", "g-log"), count("partitions", 2), count("to_read", 90)}, "reset-the-internal-topics", "reads 90 records"},
 		{diagnose.StreamsNotReady, []diagnose.Fact{txt("absent", "t")}, "create-the-topic", "To go back, delete the topic"},
 		{diagnose.ShareLockShort, []diagnose.Fact{count("records", 10), count("late_records", 20)}, "smaller-batches", ""},
 	} {
@@ -111,16 +137,21 @@ func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, set := range map[string]*Set{"built-in": builtIn, "overlay": overlay} {
-		steps := set.Steps(d)
-		i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == id })
-		if offered := i >= 0; offered != (says != "") {
-			t.Errorf("%s: %s offered = %t", name, id, offered)
-		} else if offered {
-			card, _ := wording.DescribeStep(steps[i].View)
-			if !strings.Contains(steps[i].Text, says) || !strings.Contains(card.String(), steps[i].View.Note.String()) {
-				t.Errorf("%s: want %q; the step says %q, the card %q", name, says, steps[i].Text, card)
-			}
+
+	expectStepIn(t, "built-in", builtIn, d, id, says)
+	expectStepIn(t, "overlay", overlay, d, id, says)
+}
+
+func expectStepIn(t *testing.T, name string, set *Set, d diagnose.Diagnosis, id, says string) {
+	t.Helper()
+	steps := set.Steps(d)
+	i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == id })
+	if offered := i >= 0; offered != (says != "") {
+		t.Errorf("%s: %s offered = %t", name, id, offered)
+	} else if offered {
+		card, _ := wording.DescribeStep(steps[i].View)
+		if !strings.Contains(steps[i].Text, says) || !strings.Contains(card.String(), steps[i].View.Note.String()) {
+			t.Errorf("%s: want %q; the step says %q, the card %q", name, says, steps[i].Text, card)
 		}
 	}
 }
@@ -217,16 +248,17 @@ func TestQuotaIsRaisedOnlyWhereItIsSet(t *testing.T) {
 }
 
 func TestOffsetPastTheEndIsRewoundOnlyOnANewTopic(t *testing.T) {
+	const findsTheCut = "Kafka doesn't show where the log was cut"
 	type partition = diagnose.PartitionProgress
 	for name, c := range map[string]struct {
 		change func(*partition)
 		// These are parts of the steps' texts; empty if the step must not be offered.
 		earliest, datetime string
 	}{
-		"first record unknown": {func(*partition) {}, "", "Up to 100,000 records are read again"},
-		"truncated":            {func(p *partition) { p.FirstAt, p.Ends[0].V = p.Still.Add(-time.Hour), 99_000 }, "", "Up to 1,000 records are read again"},
+		"first record unknown": {func(*partition) {}, "", findsTheCut},
+		"truncated":            {func(p *partition) { p.FirstAt, p.Ends[0].V = p.Still.Add(-time.Hour), 99_000 }, "", findsTheCut},
 		"recreated":            {func(p *partition) { p.FirstAt = p.Still.Add(time.Second) }, "reads 100,000 records", ""},
-		"timestamps are wrong": {func(p *partition) { p.FirstAt, p.Misdated = p.Still.Add(time.Hour), true }, "", "dry run"},
+		"timestamps are wrong": {func(p *partition) { p.FirstAt, p.Misdated = p.Still.Add(time.Hour), true }, "", findsTheCut},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e, err := readEvidence(path.Join(corpusDir, "offset-out-of-range/past-end/evidence.json.gz"))
@@ -238,7 +270,7 @@ func TestOffsetPastTheEndIsRewoundOnlyOnANewTopic(t *testing.T) {
 			expectStep(t, d, "start-at-the-beginning", c.earliest)
 			expectStep(t, d, "resume-where-it-stopped", c.datetime)
 			step, _ := defaultSet(t).Next(d, []string{"see-whether-it-reads"})
-			if c.datetime != "" && !strings.HasSuffix(step.View.Command, "--to-datetime 2026-12-25T21:36:54.000Z --dry-run") {
+			if c.datetime != "" && step.View.Command != "" {
 				t.Errorf("command: %s", step.View.Command)
 			}
 		})

@@ -239,6 +239,9 @@ func (l *linter) lintChange(at string, t adviceTexts) {
 		}
 	}
 
+	if findHazard(l.playbook.Class, command).dropsRecords {
+		l.warn(at, "can drop unread records, so no card prints it: describe the procedure in the text, or link to it")
+	}
 	if aclGrant.MatchString(command) {
 		l.warn(at, "no fact tells the principal or its present ACLs: print --list, and describe the grant in the text")
 	}

@@ -55,7 +55,7 @@ func TestLintFindsFaults(t *testing.T) {
 		{"number in the command", "command: max.poll.records={records}", "command: max.poll.records=200", "steps[0].command: a number for max.poll.records"},
 		{"reset without a dry run", "command: max.poll.records={records}", "command: kafka-consumer-groups.sh --reset-offsets --to-latest --execute", "steps[0].command: a reset is a dry run first"},
 		{"change without a way back", "command: max.poll.records={records}", "command: kafka-topics.sh --alter --partitions {records}", `how to "go back"`},
-		{"deletion without a warning", "command: max.poll.records={records}", "command: kafka-delete-records.sh --offset-json-file f", `how to "go back"`},
+		{"deletion", "command: max.poll.records={records}", "command: kafka-delete-records.sh --offset-json-file f", "no card prints it"},
 		{"grant to an unknown principal", "command: max.poll.records={records}", "command: kafka-acls.sh --add --allow-principal User:NAME", "no fact tells the principal"},
 		{"change that passes for a look", "steps:\n", "steps:\n  - {id: drop, title: Drop it, safety: look, command: kafka-topics.sh --delete --topic t}\n", "its safety can't be look"},
 		{"change of an unread setting", "command: max.poll.records={records}", "command: kafka-configs.sh --alter --add-config retention.ms={records}", "no fact tells the present value of retention.ms"},

@@ -87,13 +87,13 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 			says := func(k question.Kind, start string) bool { return strings.HasPrefix(answers[k], start) }
 			unseen := phase == "pending" || phase == "failed" || phase == "blind" || phase == "no news"
 			for fault, holds := range map[string]bool{
-				"red, and no need to get up":   urgency == diagnose.ActNow != says(question.Sleep, "No, this needs"),
-				"sleep without knowing":        says(question.Sleep, "Yes") && (unseen || phase == "better" || urgency == diagnose.UrgencyUnknown),
-				"over without a measurement":   (says(question.Fixed, "Yes") || says(question.Fixed, "Partly")) != (phase == "over" || phase == "fixed"),
-				"fixed without a fix":          says(question.Fixed, "Yes, it is fixed") != (phase == "fixed"),
-				"no loss, without a doubt":     says(question.Lost, "No,") || says(question.Twice, "No,"),
-				"no loss, and nothing is seen": unseen && says(question.Lost, "I see no sign"),
-				"silence what is urgent":       says(question.Silence, "Yes") && (unseen || urgency == diagnose.ActNow),
+				"red, and no need to get up":  urgency == diagnose.ActNow != says(question.Sleep, "No, this needs"),
+				"sleep without knowing":       says(question.Sleep, "Yes") && (unseen || phase == "better" || urgency == diagnose.UrgencyUnknown),
+				"over without a measurement":  (says(question.Fixed, "Yes") || says(question.Fixed, "Partly")) != (phase == "over" || phase == "fixed"),
+				"fixed without a fix":         says(question.Fixed, "Yes, it is fixed") != (phase == "fixed"),
+				"no loss, without a doubt":    says(question.Lost, "No,") || says(question.Twice, "No,"),
+				"no loss, and no measurement": says(question.Lost, "I see no sign"),
+				"silence what is urgent":      says(question.Silence, "Yes") && (unseen || urgency == diagnose.ActNow),
 			} {
 				if holds {
 					t.Errorf("%s, %s: %s:\n%s\n%q", name, phase, fault, card.Text, []string{answers[question.Sleep], answers[question.Fixed], answers[question.Lost]})
@@ -110,11 +110,11 @@ func TestAnswers(t *testing.T) {
 		{stuck, "ailing", "is it urgent?", "Yes, this needs somebody now", ""},
 		{stuck, "ailing", "still broken?", "Yes, it is still going on", "isn't over"},
 		{stuck, "ailing", "anything different before it broke?", "what changed", "Yes"},
-		{stuck, "ailing", "reset to latest?", "No. Don't use", "dry run"},
+		{stuck, "ailing", "reset to latest?", "No. Don't skip records", "dry run"},
 		{stuck, "ailing", "what does max.poll.records do", "one poll returns", "Next"},
 		{stuck, "ailing", "should I scale up?", "No. Don't add consumers", ""},
-		{stuck, "ailing", "can I skip it?", "--dry-run", "Yes"},
-		{stuck, "ailing", "reset to latest?", "No. Don't use", "--dry-run"},
+		{stuck, "ailing", "can I skip it?", "No. Don't skip records on a guess", "--dry-run"},
+		{stuck, "ailing", "is data lost?", "I can't tell", "no sign"},
 		{stuck, "ailing", "should I restart payouts?", "not payouts", "Next"},
 		{stuck, "over", "can I skip it?", "isn't needed now", "--dry-run"},
 		{stuck, "better", "should I restart it?", "I'm checking", "Yes"},

@@ -90,6 +90,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 		return []Step{step}
 	}
 	if step, ok := findLogStep(finding); ok {
+		noteMissingOffsets(&step, diagnosis)
 		return []Step{step}
 	}
 
@@ -120,6 +121,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 
 	for i := range steps {
 		s.addSiteCommand(&steps[i], diagnosis, situation)
+		noteMissingOffsets(&steps[i], diagnosis)
 		steps[i].View.Number = i + 1
 		steps[i].View.Of = len(steps)
 	}

@@ -27,7 +27,7 @@ func TestOldOffsetsOfAMovedServiceOnlyNeedACleanUp(t *testing.T) {
 		t.Errorf("with a new group, it is %s: %s", finding.Urgency, finding.Headline)
 	}
 
-	want := []string{"save-its-offsets", "delete-its-offsets"}
+	want := []string{"save-its-offsets", "ask-who-needs-the-topic"}
 	if got := collectIDs(defaultSet(t).Steps(after)); !slices.Equal(got, want) {
 		t.Errorf("steps: %v, want %v", got, want)
 	}

@@ -36,7 +36,7 @@ var exampleTexts = map[string]string{
 	"who": "orders-1", "client": "orders-1", "client_id": "orders-1", "consumer": "orders-1", "member": "orders-1",
 
 	// These let the steps with a hazard pass their guards.
-	"skippable": "yes", "hangs": "yes", "own_quota": "yes",
+	"skippable": "yes", "own_quota": "yes",
 }
 
 // Preview returns cards of a rule's class with example values. The first is the one that an incident begins with. Each
@@ -76,7 +76,7 @@ func (s *Set) Preview(rule diagnose.Rule, now time.Time) []View {
 		}
 
 		s.addSiteCommand(&filled, diagnosis, situation)
-		configured, _ := s.findSiteCommand(candidate.does)
+		configured, _ := s.findSiteCommand(candidate.does, candidate.warnsOf)
 		card := first
 		card.Step = &filled
 

@@ -41,7 +41,7 @@ func withRates(writesRose, readsFell, committing string) diagnose.Diagnosis {
 func crashing(skippable string) diagnose.Diagnosis {
 	return diag(diagnose.CrashLoop, diagnose.Confirmed, "group mail",
 		txt("client", "mail-0"), when("last", at), txt("partition", "mail-3"), txt("topic", "mail"),
-		countFact("number", 3), countFact("offset", 17), txt("skippable", skippable))
+		countFact("number", 3), countFact("offset", 17), txt("skippable", skippable), countFact("malformed_count", 3))
 }
 
 func evicted(class diagnose.Class, confidence diagnose.Confidence, facts ...diagnose.Fact) diagnose.Diagnosis {
@@ -347,7 +347,7 @@ func TestAPastedCrashNamesItsRecord(t *testing.T) {
 		last        string
 	}{
 		"the committed offset": {nameRecord(partition, committed), "read-the-record", "handle-the-record"},
-		"a later one":          {nameRecord(partition, committed+1), "read-the-logged-record", "handle-the-record"},
+		"a later one":          {nameRecord(partition, committed+1), "read-the-logged-record", "handle-the-later-record"},
 		"another partition":    {nameRecord("other-"+partition, committed), logQuestionID, "unblock-the-heartbeats"},
 		"no offset":            {exception + "\n", "read-the-record", afterLastQuestionID},
 	} {

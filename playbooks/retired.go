@@ -47,6 +47,8 @@ var retiredFacts = []struct {
 	{[]diagnose.Class{diagnose.StrayCommits}, []string{"per_minute", "groups_there"}, nil},
 	{[]diagnose.Class{diagnose.DuplicateStaticID}, nil, []string{"victim"}},
 	{[]diagnose.Class{diagnose.LagStableGroup}, []string{"shortfall_percent"}, nil},
+	{[]diagnose.Class{diagnose.UnownedPartition}, nil, []string{"offsets"}},
+	{[]diagnose.Class{diagnose.StreamsNotReady}, []string{"to_read"}, nil},
 	{[]diagnose.Class{diagnose.Undecided}, []string{"window_seconds"}, []string{"down", "candidates"}},
 }
 

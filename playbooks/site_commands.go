@@ -23,6 +23,8 @@ var configurableRemedies = []string{
 var (
 	sureCommandFacts   = []string{"cluster", "group", "team"}
 	unsureCommandFacts = []string{"client_id", "host", "pod", "topic", "connector_path", "connector_task"}
+	// consumerFacts single out one consumer of a group.
+	consumerFacts = []string{"client_id", "host", "pod"}
 )
 
 // ReviewCommand checks one of [Site.Commands]. No step shows a command that has an error.
@@ -73,14 +75,15 @@ func parseSiteCommand(remedyName, command string) (template, error) {
 	return parsed, nil
 }
 
-// findSiteCommand returns the command for the first of a step's remedies that has one.
-func (s *Set) findSiteCommand(does []remedy.Remedy) (template, remedy.Action) {
+// findSiteCommand returns the command for the first of a step's remedies that has one which its Don't allows.
+func (s *Set) findSiteCommand(does, warnsOf []remedy.Remedy) (template, remedy.Action) {
 	if s.site == nil {
 		return nil, ""
 	}
 
 	for _, done := range does {
-		if parsed, _ := parseSiteCommand(string(done.Action), s.lookUpCommand(done.Action)); len(parsed) > 0 {
+		parsed, _ := parseSiteCommand(string(done.Action), s.lookUpCommand(done.Action))
+		if len(parsed) > 0 && !isForbiddenRestart(parsed, done, warnsOf) {
 			return parsed, done.Action
 		}
 	}
@@ -88,9 +91,19 @@ func (s *Set) findSiteCommand(does []remedy.Remedy) (template, remedy.Action) {
 	return nil, ""
 }
 
+// isForbiddenRestart reports whether a command for one consumer restarts all of them, as `kubectl rollout restart
+// deployment {group}` does, in a step that warns of just that. A Don't that also names the step's own remedy only says
+// what must come first.
+func isForbiddenRestart(command template, done remedy.Remedy, warnsOf []remedy.Remedy) bool {
+	namesOneConsumer := slices.ContainsFunc(command.names(), func(name string) bool { return slices.Contains(consumerFacts, name) })
+	sparesOthers := slices.Contains(warnsOf, remedy.Remedy{Action: remedy.RestartGroup}) && !slices.Contains(warnsOf, done)
+
+	return done.Action == remedy.RestartConsumer && sparesOthers && !namesOneConsumer
+}
+
 // addSiteCommand gives a step the configured command of its remedy. A missing fact costs the command, and not the step.
 func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situation Situation) {
-	configured, action := s.findSiteCommand(richtext.TraitsOf(filled).Does)
+	configured, action := s.findSiteCommand(richtext.TraitsOf(filled).Does, richtext.TraitsOf(filled).WarnsOf)
 	if configured == nil || richtext.TraitsOf(filled).HasOwnCommand {
 		return
 	}
@@ -139,7 +152,7 @@ func (s *Set) findForRunbook(class diagnose.Class) (*playbook, bool) {
 	fitted.steps = slices.Clone(book.steps)
 
 	for i, st := range book.steps {
-		configured, action := s.findSiteCommand(st.does)
+		configured, action := s.findSiteCommand(st.does, st.warnsOf)
 		isReplaceable := len(st.command) == 0 || (action == remedy.RestartTask && !st.hasOwnCommand)
 		if configured == nil || !isReplaceable || st.safety == Look {
 			continue

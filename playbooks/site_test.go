@@ -70,7 +70,10 @@ func TestOneCommandServesEveryRestartAndCostsNoStep(t *testing.T) {
 		}
 
 		for _, step := range byCluster.Steps(diagnosis) {
-			restarts := slices.Contains(richtext.TraitsOf(&step).Does, remedy.Remedy{Action: remedy.RestartConsumer})
+			// This command restarts all consumers, so a step that warns of that must not show it.
+			traits, restartsOne := richtext.TraitsOf(&step), remedy.Remedy{Action: remedy.RestartConsumer}
+			sparesOthers := slices.Equal(traits.WarnsOf, []remedy.Remedy{{Action: remedy.RestartGroup}})
+			restarts := slices.Contains(traits.Does, restartsOne) && !sparesOthers
 			if restarts != strings.Contains(step.View.Command+step.Text, "shopctl restart") {
 				t.Errorf("%s: %s has the command %q", name, step.ID, step.View.Command)
 			}
@@ -82,6 +85,16 @@ func TestOneCommandServesEveryRestartAndCostsNoStep(t *testing.T) {
 
 	if served == 0 {
 		t.Error("no step restarts a consumer")
+	}
+}
+
+func TestACommandForOneConsumerStandsBesideAWarningOfRestartingAll(t *testing.T) {
+	set := defaultSet(t).WithSite(Site{Commands: restartingWith("shopctl restart {client_id}")})
+	steps := set.Steps(diagnosisOf(t, "stuck-partition/live-paused"))
+
+	i := slices.IndexFunc(steps, func(step Step) bool { return step.ID == "restart-one-client" })
+	if i < 0 || steps[i].View.Command != "shopctl restart billing-14-2-0" {
+		t.Errorf("no step restarts the one consumer: %v", steps)
 	}
 }
 

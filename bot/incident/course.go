@@ -105,6 +105,8 @@ type Figures struct {
 	At      time.Time `json:"at"`
 	Members int       `json:"members"`
 	Lag     int64     `json:"lag"`
+	// LagUnknown is that of [Traits].
+	LagUnknown bool `json:"lag_unknown,omitempty"`
 }
 
 // recordStanding stores what a check has measured of the health of a group, broker or topic, in place of the previous
@@ -209,7 +211,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	}
 
 	if s.Traits.Measured {
-		course.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag}
+		course.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag, LagUnknown: s.Traits.LagUnknown}
 	} else if course.Ailed && before.Traits.Measured && before.State != diagnose.Well {
 		course.HasGap = true
 	}

@@ -56,6 +56,8 @@ type Traits struct {
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
 	// Measured says that the check could read the group's members and lag.
 	Measured bool `json:"measured,omitempty"`
+	// LagUnknown says that Lag is 0 only for want of a number, as in a group that has committed nothing.
+	LagUnknown bool `json:"lag_unknown,omitempty"`
 	// Partial says that some of the group's partitions couldn't be read, as while they have no leader.
 	Partial bool `json:"partial,omitempty"`
 	// Overdue says that a record has waited for 5 minutes, and that the group isn't catching up with it.
@@ -267,6 +269,7 @@ func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
 	t.LostAddedMember = past.Membership.HasLostAddedMember()
 	t.Excused = group.MaxLagSeconds > 0
 	t.Lag, _ = past.CountLag()
+	t.LagUnknown = t.Lag == 0 && !past.ShowsNoLag()
 	t.Markers = t.Lag - past.CountUnread()
 	t.Joins = listLatestJoins(&group)
 

@@ -491,7 +491,7 @@ func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast
 		}
 
 		b.Topics = append(b.Topics, listAssignedTopics(g)...)
-		if last, read := history.LastLag(g); read {
+		if last, read := history.LastLag(g); read && (last.Total > 0 || isSumComplete(g, last)) {
 			b.LagRecords = max(0, b.LagRecords) + last.Total
 		}
 	}
@@ -501,6 +501,12 @@ func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast
 	b.OtherGroups = describeOtherGroups(f, primary)
 
 	return b
+}
+
+// isSumComplete reports whether a sample of a group's lag covers its partitions. The sum has only those with a committed
+// offset and a known end.
+func isSumComplete(g *diagnose.Group, sample diagnose.LagPoint) bool {
+	return sample.Hidden == 0 && g.LagReading.Status != diagnose.StatusEmpty
 }
 
 // listAffectedGroups returns the finding's own group, the groups that brokers hold up or whose members one evicted, or the

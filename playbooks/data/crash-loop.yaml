@@ -9,9 +9,9 @@ conditions:
   cause_unproven: skippable == "no"
   other_record_or_none: fails_on_record == "no" or (has(logged_offset) and logged_offset != offset)
   log_names_later_record: logged_offset != offset
-  one_record_to_handle: >-
-    same_record == "yes" and fails_on_record != "no" and (skippable == "no" or (has(logged_offset) and logged_offset != offset))
-  skip_would_miss: fails_on_record == "no" or same_record == "no" or (has(logged_offset) and logged_offset != offset)
+  one_record_to_handle: same_record == "yes" and fails_on_record != "no" and skippable == "no"
+  later_record_to_handle: same_record == "yes" and fails_on_record != "no" and logged_offset != offset
+  skip_would_miss: fails_on_record == "no" or same_record == "no"
 steps:
   - id: read-its-last-lines
     was: [see-where-it-blocks]
@@ -51,7 +51,7 @@ steps:
     safety: look
     if: the log names a later offset than the committed one
     when: log_names_later_record
-    text: The log names that offset of {partition}.
+    text: The records before it in {partition} may be unprocessed.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {logged_offset}
       --max-messages 1
@@ -98,28 +98,42 @@ steps:
       no: the crashes don't name the same record
       yes_when: has(logged_offset)
     text: >-
-      The brokers don't show whether a record is bad or the program can't start. If the log names the same record each
-      time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
+      The brokers don't show whether a record is bad or the program can't start. Give me that log for exact steps.
     avoid:
-      remedy: skip-record
-      text: Don't skip a record that the log doesn't name.
-      why: It may be a good one.
+      remedy: skip-record, reset-to-latest
+      text: Don't skip records on a guess.
+      why: They may be good ones.
     general:
-      text: >-
-        The brokers don't show whether a record is bad or the program can't start. If the log names the same record each
-        time, fix the consumer, or [skip the
-        record](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#skip-a-record).
+      text: The brokers don't show whether a record is bad or the program can't start.
+    verify: *moves
+  - id: handle-the-later-record
+    title: Have the consumer catch the error at offset {logged_offset}, and send that record to a dead-letter topic
+    safety: change-client
+    if: every crash names the same record, behind the committed offset
+    when: later_record_to_handle
+    text: The records before it, from offset {offset} on, may be unprocessed.
+    avoid:
+      remedy: skip-record, reset-to-latest
+      text: Don't skip past it.
+      why: That drops the records before it too.
+    general:
+      title: Have the consumer catch that error, and send the record to a dead-letter topic
+      text: The records before it may be unprocessed.
     verify: *moves
   - id: handle-the-record
     title: Have the consumer catch that error, and send the record to a dead-letter topic
+    tells: If a service that it calls is down, fix that instead.
     safety: change-client
     if: every crash names the same record
     when: one_record_to_handle
-    text: >-
-      If that takes too long, [skip the
-      record](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#skip-a-record). That also skips
-      the uncommitted records before it.
-    avoid: *alone
+    unless: log_names_later_record
+    text: If the log names a later offset than {offset}, the records before that one may be unprocessed.
+    avoid:
+      remedy: skip-record, reset-to-latest
+      text: Don't skip records on a guess.
+      why: They may be good ones.
+    general:
+      text: If a service that it calls is down, fix that instead.
     verify: *moves
   - id: fix-the-common-error
     title: Fix the error that the crashes share, in the consumer or in what it calls
@@ -131,10 +145,10 @@ steps:
     verify: *moves
   - id: skip-the-record
     remedy: skip-record
-    title: Skip the record if the log shows that it fails
-    tells: The group never gets that one record.
+    title: Skip the record at offset {offset}
+    tells: Its deserializer has rejected it {malformed_count} times. The group never gets that one record.
     safety: restart
-    if: the log names the same record at each crash, other partitions move on, and no offset is out of range
+    if: the log repeatedly shows that the record at the committed offset can't be deserialized
     when: skippable == "yes"
     unless: skip_would_miss
     compute:
@@ -142,9 +156,7 @@ steps:
         expr: offset + 1
         unit: count
         show: "{offset} + 1 = {after}"
-    text: >-
-      Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the log names
-      another offset, reset to the offset after that one.
+    text: A reset needs an empty group. Start the consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run
@@ -155,8 +167,8 @@ steps:
     general:
       title: As a last resort, skip the record
       text: >-
-        The group never gets that one record. Stop all consumers first, because a reset needs an empty group. Then [reset
-        its offset past the
+        The group never gets that one record. Keep a copy of it, and stop all consumers first, because a reset needs an
+        empty group. Then [reset its offset past the
         record](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#skip-a-record), and start them
         again.
     verify: *moves

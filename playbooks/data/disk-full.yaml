@@ -45,7 +45,7 @@ steps:
     safety: change-broker
     if: the disk is still filling up
     when: state == "filling"
-    tells: That deletes unread records too.
+    tells: Lower it only if every group has read the records that would go.
     text: The retention is {retention} now, and the topic takes {stored} on this disk. What is deleted can't be restored.
     avoid: *files
     general:
@@ -58,6 +58,7 @@ steps:
     safety: change-broker
     if: the disk is still filling up
     when: state == "filling"
+    tells: Lower it only if every group has read the records that would go.
     text: The command lists partition sizes.
     command: kafka-log-dirs.sh --bootstrap-server "$BOOTSTRAP" --describe --broker-list {broker}
     avoid: *files

@@ -46,6 +46,7 @@ steps:
   - id: restart-consumers
     remedy: restart-group
     title: Restart the consumers of this KIP-848 group
+    tells: Without committed offsets, `auto.offset.reset=latest` will skip the waiting records.
     safety: restart
     if: it is a KIP-848 group, and has fewer members than before
     when: members_gave_up
@@ -57,7 +58,7 @@ steps:
       title: Restart its consumers
       text: >-
         Java consumers of the new protocol stop for good when the coordinator doesn't know their group
-        (`GroupIdNotFoundException`).
+        (`GroupIdNotFoundException`). Without committed offsets, `auto.offset.reset=latest` will skip the waiting records.
     verify: *known
   - id: find-the-loss
     title: Find out why the coordinator lost it

@@ -66,29 +66,30 @@ steps:
     if: the committed offset is past the log's end, and the log may have been truncated
     when: has(resume_at)
     text: With its defaults, librdkafka moves to the log's end by itself, and skips what was written until then.
-    avoid: &earliest
+    avoid:
       remedy: reset-to-earliest
       text: Don't reset to earliest.
       why: After a truncation, that replays the whole partition.
     verify: *reads
   - id: resume-where-it-stopped
     remedy: reset-offsets
-    title: If they have stopped, shut them down and reset their offsets on `{topic}` to {resume_at}
-    safety: restart
+    title: If they have stopped, find the last record of `{topic}` that they processed
+    tells: Then [resume from its time](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#resume-from-a-time). A reset skips all older records.
+    safety: change-client
     if: the committed offset is past the log's end, and the log may have been truncated
     when: has(resume_at)
     text: >-
-      That time is a minute before the offsets were seen to stop moving. Older records are skipped, so if a consumer logged
-      `OFFSET_OUT_OF_RANGE` earlier, use the time of that log line. Start the consumers again afterwards.
-    command: >-
-      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
-      --to-datetime {resume_at} --dry-run
-    avoid: *earliest
+      Kafka doesn't show where the log was cut. Look in the consumers' log for the first `OFFSET_OUT_OF_RANGE`, probably
+      soon after {resume_at}.
+    avoid:
+      remedy: reset-to-latest
+      text: Don't use `--to-latest`.
+      why: It skips all that was written since.
     general:
-      title: If they have stopped, shut them down and reset their offsets to a minute before they stopped
+      title: If they have stopped, find the last record that they processed
       text: >-
-        Older records are skipped, so if a consumer logged `OFFSET_OUT_OF_RANGE` earlier, use the time of that log line.
-        Start the consumers again afterwards.
+        Kafka doesn't show where the log was cut, so look in the consumers' log. Then [resume from that record's
+        time](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#resume-from-a-time). A reset skips all older records.
     verify: *reads
   - id: let-it-reset-itself
     remedy: change auto.offset.reset

@@ -77,12 +77,10 @@ steps:
     safety: change-broker
     if: Kafka lists the transaction as hanging
     when: hangs == "yes"
+    tells: Follow [the procedure](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#abort-a-transaction) for start offset {first}. An abort can't be undone.
     text: >-
-      Consumers then skip the transaction's records in this partition, and read on. If the transaction wasn't listed, leave
-      it alone, because its coordinator will still end it.
-    command: >-
-      kafka-transactions.sh --bootstrap-server "$BOOTSTRAP" abort --topic {topic} --partition {number}
-      --start-offset {first}
+      Consumers then skip the transaction's records in this partition, which its producer has to send again, and read on. That
+      releases up to {held} records. If the transaction wasn't listed, leave it alone, because its coordinator will still end it.
     avoid:
       remedy: change isolation.level
       text: Don't switch the consumers to `read_uncommitted`.
@@ -91,5 +89,5 @@ steps:
       title: Abort the transaction
       text: >-
         [Abort it](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#abort-a-transaction) by its
-        start offset. Consumers then skip the transaction's records in this partition, and read on.
+        start offset. Consumers then skip the transaction's records in this partition, and read on. An abort can't be undone.
     verify: *goeson

@@ -54,6 +54,7 @@ steps:
   - id: own-group-id
     remedy: change group.id
     title: Give that client its own `group.id`
+    tells: Set the new group's offsets first, or `auto.offset.reset=latest` will skip the waiting records.
     safety: change-client
     text: >-
       A consumer that calls assign() needs a group id that no subscribing consumer uses. A tool that moves offsets works

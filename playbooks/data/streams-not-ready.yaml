@@ -30,26 +30,24 @@ steps:
       wait: 2m
   - id: reset-the-internal-topics
     remedy: delete-topic
-    title: Stop `{group}`, and delete its internal topics
+    title: Ask the owners of `{group}` whether its state can be rebuilt
+    tells: If so, they can [reset the application](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#reset-a-streams-application). That deletes its internal topics for good.
     safety: change-client
     if: an internal topic of a streams group (KIP-1071) has the wrong number of partitions
     when: has(internal)
     text: >-
-      `{internal}` needs {partitions} partitions. Kafka creates the internal topics again when the application starts. The
-      application rebuilds its state from its source topics, but only from the records that they still hold. `--to-earliest`
-      makes the application read those topics from the start, so it writes its results a second time.
-    command: >-
-      kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --reset-offsets --group {group} --all-input-topics
-      --to-earliest --dry-run
+      `{internal}` needs {partitions} partitions. After a reset, the application reads its source topics from the start, and
+      writes its results a second time.
     avoid:
       remedy: add-partitions
       text: Don't just add partitions to the internal topics.
       why: State would be mispartitioned, silently corrupting results.
     general:
-      title: Stop the application, delete its internal topics, and reset it to the start of its input
+      title: Ask the application's owners whether its state can be rebuilt
       text: >-
-        Kafka creates the internal topics again when the application starts. The application rebuilds its state from its
-        source topics, but only from the records that they still hold. It also writes its results a second time.
+        If so, they can [reset the application](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#reset-a-streams-application).
+        That deletes its internal topics for good. The application rebuilds its state from its source topics, but only from
+        the records that they still hold. It also writes its results a second time.
     verify: *starts
   - id: confirm-invalid-partitions
     title: Search its log for `invalid partitions`
@@ -71,13 +69,14 @@ steps:
       wait: 2m
   - id: reset-the-application
     remedy: reset-offsets
-    title: If the log confirms it, stop all instances and reset the application
+    title: If the log confirms it, and its state can be rebuilt, stop all instances and reset the application
+    tells: That deletes its internal topics for good.
     safety: change-client
     if: an internal topic of a classic group has the wrong number of partitions
     when: has(outgrown)
     text: >-
-      Use Kafka's application reset tool, with `--dry-run` first. It deletes the internal topics, which can't be
-      undone. State is rebuilt from the input that is still retained, and results are written again.
+      Use Kafka's application reset tool, with `--dry-run` first.
+      State is rebuilt from the input that is still retained, and results are written again.
     avoid:
       remedy: add-partitions
       text: Don't just add partitions to the internal topics.

@@ -8,11 +8,13 @@ symptoms:
   logs: ["Seek to current after exception"]
   alerts: [KafkaGroupStandsStill]
 runbook:
-  order: [read-the-log, restart-one-client, read-the-record, skip-the-record]
+  order: [read-the-log, restart-one-client, read-the-record, handle-the-record, skip-the-record]
 conditions:
   set_apart: shared == "leader" or shared == "host" or shared == "client"
   record_exists: offset >= 0 and not has(log_start)
-  may_wait_for_bytes: skippable == "no" and not has(log_start)
+  may_wait_for_bytes: gets_other_records == "no" and not has(log_start) and not has(logged_offset)
+  log_names_later_record: logged_offset != offset
+  may_fail_on_record: offset >= 0 and not has(log_start) and skippable == "no"
 steps:
   - id: resume-at-log-start
     remedy: reset-to-earliest
@@ -74,8 +76,10 @@ steps:
   - id: read-the-log
     was: [read-the-log-there]
     title: Search the log of `{consumer}` for errors from {since} on
-    tells: If you find any, call its team. Otherwise restart that consumer.
+    tells: If you find any, give me that log. Otherwise restart that consumer.
     safety: look
+    if: always
+    when: not has(logged_offset)
     text: >-
       Start at the consumer's first error{on_host}. Java retries a record that it can't deserialize. With
       librdkafka, the application may log the error only once, and read on without committing.
@@ -85,6 +89,9 @@ steps:
       why: They can't share a partition.
     general:
       title: Search the consumer's log for errors from the time that the partition stopped
+      text: >-
+        If you find any, call its team. Otherwise restart that consumer. Java retries a record that it can't deserialize.
+        With librdkafka, the application may log the error only once, and read on without committing.
     verify: &moves
       read: The group's committed offset in {partition}.
       shows: It moves again.
@@ -94,21 +101,32 @@ steps:
     safety: look
     if: the consumer gets no other records from that broker either
     when: may_wait_for_bytes
-    text: >-
-      If both are large, the broker delays its response until enough data has arrived, and nothing is wrong. If the log
-      names a failing record instead, follow "Skip a record" in kafka-oncall's page on commands.
+    text: If both are large, the broker delays its response until enough data has arrived, and nothing is wrong.
     avoid:
       remedy: skip-record
       text: Don't skip a record that the log doesn't name.
       why: The consumer may not have received it yet.
+    verify: *moves
+  - id: handle-the-later-record
+    title: Have `{consumer}` catch the error at offset {logged_offset}, and send that record to a dead-letter topic
+    safety: change-client
+    if: the log names a later offset than the committed one
+    when: log_names_later_record
+    text: The records before it, from offset {offset} on, may be unprocessed.
+    avoid:
+      remedy: skip-record, reset-to-latest
+      text: Don't skip past it.
+      why: That drops the records before it too.
     general:
-      text: If both are large, the broker delays its response until enough data has arrived, and nothing is wrong.
+      title: Have the consumer catch that error, and send the record to a dead-letter topic
+      text: The records before it may be unprocessed.
     verify: *moves
   - id: read-the-record
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     if: a record may fail, and Kafka still has it
     when: record_exists
+    unless: log_names_later_record
     text: >-
       If the consumer's log names another offset, read that one. It can be an earlier one, because librdkafka may have
       committed past the failing record.
@@ -124,6 +142,7 @@ steps:
     title: Restart `{consumer}` if its log shows no error
     safety: restart
     if: the consumer's log shows no error
+    when: not has(logged_offset)
     text: >-
       The application has probably called pause() and never resume(). The consumer restarts from offset {offset}, so
       whatever it read without committing is processed twice.
@@ -137,22 +156,35 @@ steps:
         The application has probably called pause() and never resume(). The consumer restarts from the committed offset,
         so whatever it read without committing is processed twice.
     verify: *moves
+  - id: handle-the-record
+    title: If a record keeps failing, have the consumer catch that error, and send the record to a dead-letter topic
+    tells: If a service that it calls is down, fix that instead.
+    safety: change-client
+    if: the log shows that a record keeps failing
+    when: may_fail_on_record
+    unless: log_names_later_record
+    text: If the log names a later offset than {offset}, the records before that one may be unprocessed.
+    avoid:
+      remedy: skip-record, reset-to-latest
+      text: Don't skip records on a guess.
+      why: They may be good ones.
+    general:
+      title: Have the consumer catch that error, and send the record to a dead-letter topic
+      text: If a service that it calls is down, fix that instead.
+    verify: *moves
   - id: skip-the-record
     remedy: skip-record
-    title: Skip the record if the log shows that offset {offset} fails
-    tells: The group never gets that one record.
+    title: Skip the record at offset {offset}
+    tells: Its deserializer has rejected it {malformed_count} times. The group never gets that one record.
     safety: restart
-    if: the log shows that this very record fails, and the consumer gets other records from the same broker
+    if: the log repeatedly shows that the record at the committed offset can't be deserialized
     when: skippable == "yes"
     compute:
       - name: after
         expr: offset + 1
         unit: count
         show: "{offset} + 1 = {after}"
-    text: >-
-      Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the consumer's
-      log names an earlier offset, don't reset: a restart alone skips that record. If the log names a later offset, reset to
-      the offset after that one.
+    text: A reset needs an empty group. Start the consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run
@@ -163,8 +195,8 @@ steps:
     general:
       title: As a last resort, skip the record
       text: >-
-        The group never gets that one record. Stop all consumers first, because a reset needs an empty group. Then [reset
-        its offset past the
+        The group never gets that one record. Keep a copy of it, and stop all consumers first, because a reset needs an
+        empty group. Then [reset its offset past the
         record](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#skip-a-record), and start them
-        again. If the log names an earlier offset than the committed one, don't reset: a restart alone skips that record.
+        again.
     verify: *moves

@@ -25,11 +25,11 @@ steps:
       wait: 5m
   - id: check-the-deleted-topic
     title: Check whether topic `{deleted_topic}` exists, and who deleted it
-    tells: If it is still needed, create it again and restart the consumers.
+    tells: If it is still needed, recreate it, and restart the consumers with `auto.offset.reset=earliest`.
     safety: look
     if: a topic that the group read has gone
     when: has(deleted_topic)
-    text: Its records and the group's offsets don't come back.
+    text: Its records and the group's offsets don't come back. With `latest`, the consumers will skip what is written before they start.
     avoid: *dont
     general:
       title: Check whether it exists, and who deleted it

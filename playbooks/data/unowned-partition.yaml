@@ -6,11 +6,12 @@ symptoms:
 runbook:
   first: See which partitions have no consumer, and whether any member of the group reads their topic.
   command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
-  order: [wait-for-a-consumer, restart-one-by-one, find-the-service, own-group-id, save-its-offsets, delete-its-offsets]
+  order: [restart-the-evicted, wait-for-a-consumer, restart-one-by-one, find-the-service, own-group-id, save-its-offsets, ask-who-needs-the-topic]
 conditions:
-  service_is_missing: subscribers == 0 and not has(moved_to)
+  service_is_missing: subscribers == 0 and not has(moved_to) and not has(lost_consumer)
   somebody_may_subscribe: not has(moved_to) and (not has(subscribers) or subscribers >= members)
-  abandoned: subscribers == 0 and not has(expected_by)
+  may_share_the_id: not has(moved_to) and not has(lost_consumer)
+  abandoned: subscribers == 0 and not has(expected_by) and not has(lost_consumer)
 steps:
   - id: find-the-early-member
     title: Find out who started consumers of `{group}` on this cluster
@@ -24,6 +25,23 @@ steps:
     verify:
       read: The group's committed offsets.
       shows: They move again.
+      wait: 5m
+  - id: restart-the-evicted
+    remedy: dump-threads, restart-consumer
+    title: Take a thread dump of `{lost_consumer}`{on_host} if it still runs, then restart it
+    safety: restart
+    if: the topic's last consumer was evicted
+    when: has(lost_consumer)
+    text: If it has exited, the end of its log says why.
+    avoid:
+      remedy: reset-offsets, delete-group
+      text: Don't delete or reset the group's offsets.
+      why: It resumes from them.
+    general:
+      title: Take a thread dump of that consumer if it still runs, then restart it
+    verify: &owned
+      read: The partitions of the group's consumers.
+      shows: One of them has {partition}.
       wait: 5m
   - id: wait-for-a-consumer
     title: If it is still unassigned at {expected_by}, check the service that reads `{topic}`
@@ -42,15 +60,12 @@ steps:
     safety: look
     if: no consumer of the group subscribes to the topic
     when: service_is_missing
-    text: It may have been stopped, or moved to another group.
+    text: It may hang, have been stopped, or have another group now.
     avoid:
       remedy: restart-group
       text: Don't restart the other consumers.
       why: They don't subscribe to {topic}.
-    verify: &owned
-      read: The partitions of the group's consumers.
-      shows: One of them has {partition}.
-      wait: 5m
+    verify: *owned
   - id: restart-one-by-one
     remedy: restart-consumer
     title: Restart the consumers of `{group}` one by one
@@ -68,7 +83,7 @@ steps:
     title: If two services share the group id `{group}`, give one of them its own
     safety: change-client
     if: two services share the group id
-    when: not has(moved_to)
+    when: may_share_the_id
     text: >-
       A member of one service may assign the partitions without knowing the other service's topics. Note the group's offsets
       first, and set the new group to the same offsets. Otherwise the new group begins where `auto.offset.reset` says.
@@ -80,28 +95,30 @@ steps:
       title: Give one of them its own
     verify: *owned
   - id: save-its-offsets
-    title: Save the group's offsets for {topic} before you delete them
+    title: Keep a copy of the group's offsets for {topic}
     safety: look
-    if: no consumer subscribes to the topic, and nobody wants its records any more
+    if: no consumer subscribes to the topic, and none is expected back
     when: abandoned
-    text: Keep the output of this command. It is the only way back.
+    text: Without a subscriber they expire, by default after 7 days.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     general:
-      title: Save the group's offsets on that topic
+      title: Keep a copy of the group's offsets on that topic
     verify:
       read: What you saved.
       shows: It has an offset for each partition of {topic}.
       wait: 1m
-  - id: delete-its-offsets
-    title: If nobody in the group reads {topic} any more, delete its offsets there
-    safety: change-client
-    if: no consumer subscribes to the topic, and nobody wants its records any more
+  - id: ask-who-needs-the-topic
+    was: [delete-its-offsets]
+    title: Ask the group's owners whether it will read {topic} again
+    tells: If so, start its consumer. If not, they can [remove the topic](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#remove-a-topic-from-a-group).
+    safety: look
+    if: no consumer subscribes to the topic, and none is expected back
     when: abandoned
-    text: Do this only once you have saved them. The group's lag on that topic then no longer counts.
-    command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --delete-offsets
+    text: The group has {unread} unread records there.
     avoid:
-      text: Don't do it while somebody may still want these records.
-      why: The committed offsets are lost.
+      text: Don't delete its offsets on a guess.
+      why: A consumer that returns may skip all that waits.
     general:
-      title: Delete the group's offsets on that topic
+      title: Ask the group's owners whether it will read that topic again
+      text: If so, start its consumer. If not, they can [remove the topic from the group](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#remove-a-topic-from-a-group).
     verify: *owned

@@ -156,6 +156,7 @@ func fillPresent(course *playbooks.Course, state incident.State, lead incident.S
 	course.Sign = findPresentSign(lead)
 
 	course.Lag = lead.Traits.Lag
+	course.LagUnknown = lead.Traits.LagUnknown
 	course.Wait = lead.Traits.Wait
 	course.Members = lead.Traits.Members
 	course.Measured = lead.Traits.Measured

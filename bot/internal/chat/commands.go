@@ -74,7 +74,7 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 			b.keepNote(here, author, cmd.Plain())
 		}
 
-	case inThread && (cmd.LogText.Recognised > 0 || len(cmd.LogText.Outline) > 0) && takesLogs(here, cmd.LogText):
+	case inThread && mayBearOnCause(cmd.LogText) && takesLogs(here, cmd.LogText):
 		result = b.takeLog(here, cmd.LogText, author, addressee{cmd.ID, envelopeFor(cmd.Command)})
 		if cmd.Intent.ErrorName.IsAboutFetchSessions() { // a group's check doesn't read the fetch session cache
 			b.diagnoseErrorInThread(ctx, cmd, here)

@@ -121,11 +121,7 @@ func (b *batch) takeOverrideForm(to addressee, expected expectation) {
 		return
 	}
 
-	message, result := b.carryOutOverride(wanted, by)
-	if wanted.Retired && result == "ok" {
-		offerDeletion(&message, state, wanted.Group)
-	}
-
+	message, _ := b.carryOutOverride(wanted, by)
 	b.send(to, message)
 }
 
@@ -156,14 +152,4 @@ func (e expectation) asOverride() (wanted resolvedCommand, problem string) {
 	}
 
 	return wanted, ""
-}
-
-// offerDeletion adds the command that deletes a retired group, if its card has measured it without members.
-func offerDeletion(message *playbooks.Message, state incident.State, group routing.Ref) {
-	standing := state.LeadStanding()
-	isEmpty := standing.Traits.Measured && standing.Traits.Members == 0
-
-	if standing.Subject == group.Subject() && isEmpty && state.Diagnosis != nil {
-		message.Next, message.Command = playbooks.OfferDeletion(group.Group, state.Diagnosis.Connection)
-	}
 }

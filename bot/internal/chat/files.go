@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -187,9 +188,14 @@ func formatLists(message playbooks.Message, partitions []diagnose.PartitionLine)
 	_, _ = fmt.Fprintln(table, "partition\twaiting\tbehind\tconsumer") // a strings.Builder takes everything
 
 	for _, partition := range partitions {
-		_, _ = fmt.Fprintf(table, "%s\t%d\t%s\t%s\n",
+		waiting := strconv.FormatInt(partition.Waiting, 10)
+		if partition.LagUnknown {
+			waiting = "unknown"
+		}
+
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\n",
 			playbooks.Clean(partition.Partition, 300),
-			partition.Waiting,
+			waiting,
 			time.Duration(partition.BehindSeconds)*time.Second,
 			playbooks.Clean(partition.Consumer, 300),
 		)

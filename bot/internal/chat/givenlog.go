@@ -55,6 +55,14 @@ func (b *batch) takeLogForm(state incident.State, submission slack.Submission, m
 	b.takeLog(state, text, person{submission.UserName, submission.UserID}, privately(submission.ID, metadata.URL))
 }
 
+// mayBearOnCause reports whether a log has anything that the rules weigh. An error in the application's own words counts
+// if it names a record.
+func mayBearOnCause(text diagnose.LogText) bool {
+	namesRecord := func(line diagnose.LogFinding) bool { return len(line.Records) > 0 }
+
+	return text.Recognised > 0 || len(text.Outline) > 0 || slices.ContainsFunc(text.Findings, namesRecord)
+}
+
 // takesLogs reports whether lines in an incident's thread are taken to be about it. Others get a diagnosis of their own.
 func takesLogs(state incident.State, text diagnose.LogText) bool {
 	target, _ := state.Target()

@@ -118,7 +118,7 @@ func (b *batch) answerQuestions(ctx context.Context, state incident.State, asked
 func (b *batch) readBackground(ctx context.Context, state incident.State) playbooks.Background {
 	known := playbooks.Background{
 		Timeline: b.readTimeline(ctx, state), Latest: state.LeadStanding().Sign, Others: map[string]playbooks.OpenIncident{},
-		Mentions: len(b.chat.Config().ListCalled(state)) > 0, CanSilence: b.chat.Cards.CanSilence(state),
+		Mentions: len(b.chat.Config().ListCalled(state)) > 0, CanSilence: b.chat.Cards.CanSilence(state), Team: state.Owner().Team,
 	}
 
 	for _, subject := range slices.Concat(state.Subjects, state.Joined) {

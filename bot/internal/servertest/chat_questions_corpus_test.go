@@ -94,7 +94,7 @@ func TestAConversationInAThread(t *testing.T) {
 		}{
 			{"can i go back to slep", []string{"I'm not sure what you mean.", "How urgent is it?"}},
 			{"can i go back to sleep", []string{"No, this needs somebody now.", "Next: "}},
-			{"are we losing data, and should I add pods?", []string{"Data loss: I see no sign of loss", "Adding consumers: No. Don't add consumers."}},
+			{"are we losing data, and should I add pods?", []string{"Data loss: I can't tell", "Adding consumers: No. Don't add consumers."}},
 			{"thanks :pray:", nil},
 			{"has this happened before?", []string{"I know of no other incident"}},
 			{"restarted it", []string{"Act now", "If you did the card's step"}},

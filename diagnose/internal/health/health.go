@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 )
 
 // Measure measures what was asked about, worst first.
@@ -17,7 +18,9 @@ func Measure(f *facts.Facts) []diagnose.Health {
 	measured := Cluster(f)
 	for _, g := range f.GroupsAsked() {
 		if !f.OutOfScope(facts.OfGroup(g.ID)) {
-			measured = append(measured, Group(f, g))
+			groupHealth := Group(f, g)
+			groupHealth.LacksOffsets = timeline.Of(f, g).LacksOffsets()
+			measured = append(measured, groupHealth)
 		}
 	}
 

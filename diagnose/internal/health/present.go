@@ -58,7 +58,8 @@ func FindStallAcross(f *facts.Facts, group *diagnose.Group, at time.Time) (_ pre
 
 // MeasureLag returns a group's lag as records and as time.
 func MeasureLag(t *timeline.Timeline) present.Lag {
-	records, isKnown := t.CountLag()
+	records, _ := t.CountLag()
+	isKnown := records > 0 || t.ShowsNoLag()
 	lacksSomeEnd := slices.ContainsFunc(t.Partitions, func(p timeline.Partition) bool { return p.End < 0 })
 
 	return present.Lag{IsKnown: isKnown, Records: records, AtLeast: records > 0 && lacksSomeEnd, Behind: t.MeasureWait()}

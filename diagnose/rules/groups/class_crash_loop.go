@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 )
@@ -48,7 +49,7 @@ func crashLoopRule() diagnose.Rule {
 // crashSiteSpecs declares the facts that tell a playbook about a partition whose consumers keep crashing, such as its
 // name and the offset at which it is stuck.
 func crashSiteSpecs() []diagnose.FactSpec {
-	return []diagnose.FactSpec{
+	return append([]diagnose.FactSpec{
 		{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition whose consumers were lost most often, as topic-number"},
 		{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
 		{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
@@ -56,9 +57,7 @@ func crashSiteSpecs() []diagnose.FactSpec {
 		{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the last one that was lost on that partition"},
 		{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
 		{Name: "record_logged", Unit: diagnose.UnitText, Meaning: "yes where a log shows that a consumer fails on a record", Optional: true},
-		{Name: "logged_offset", Unit: diagnose.UnitCount, Meaning: "the first unread offset of that partition that an error in a log names", Optional: true},
-		{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, they held no other stuck partition, and no offset of the group is out of range"},
-	}
+	}, facts.FailingRecordSpecs()...)
 }
 
 // judgeCrashLoops answers for each group whether its consumers keep crashing on one partition. It skips groups whose
@@ -88,7 +87,7 @@ func (c crashSite) lastCrash() *loss { return c.lost[len(c.lost)-1] }
 // two processes were seen to end. One isn't enough, since somebody may have restarted it as a fix. Without such
 // evidence only expired sessions are known, and a handler that blocks causes those too.
 func (c crashSite) showsCrashes() bool {
-	if failsOnRecord := len(c.listCrashLogFacts(c.lastCrash().history.facts.Evidence)) > 0; failsOnRecord {
+	if c.isLoggedAsFailing() {
 		return true
 	}
 

@@ -55,8 +55,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 		}}
 	}
 
-	isSkippable := died && othersMoved && s.isOnlySuspectRecord(sites)
-	outcome.Facts = s.listCrashLoopFacts(sites, lost, isSkippable)
+	outcome.Facts = s.listCrashLoopFacts(sites, lost)
 
 	return outcome
 }
@@ -77,7 +76,7 @@ func (s *groupHistory) listCrashedMembers(sites []crashSite) lossScope {
 	return lost
 }
 
-func (s *groupHistory) listCrashLoopFacts(sites []crashSite, lost lossScope, isSkippable bool) []diagnose.Fact {
+func (s *groupHistory) listCrashLoopFacts(sites []crashSite, lost lossScope) []diagnose.Fact {
 	worst := sites[0]
 
 	var values facts.Values
@@ -92,13 +91,12 @@ func (s *groupHistory) listCrashLoopFacts(sites []crashSite, lost lossScope, isS
 	values.Text("host", hostOf(worst.lastCrash().member))
 	values.Time("first_at", worst.began)
 
-	return slices.Concat(values, worst.listFacts(isSkippable))
+	return slices.Concat(values, worst.listFacts())
 }
 
 // listFacts returns what the playbook needs to know about a partition whose consumers keep crashing, such as its name
-// and the offset at which it is stuck. isSkippable says that skipping the record at that offset may be advised.
-// [crashSiteSpecs] declares these facts.
-func (c crashSite) listFacts(isSkippable bool) []diagnose.Fact {
+// and the offset at which it is stuck. [crashSiteSpecs] declares these facts.
+func (c crashSite) listFacts() []diagnose.Fact {
 	last := c.lastCrash()
 
 	var values facts.Values
@@ -109,10 +107,9 @@ func (c crashSite) listFacts(isSkippable bool) []diagnose.Fact {
 	values = append(values,
 		diagnose.FactCount("offset", float64(c.offset())),
 		diagnose.FactText("client", last.member.ClientID),
-		diagnose.FactYes("skippable", isSkippable),
 	)
 
-	return slices.Concat(values, c.listCrashLogFacts(last.history.facts.Evidence))
+	return slices.Concat(values, c.listCrashLogFacts())
 }
 
 // listSuspectedCrashFacts returns the name, the offset and other facts of a stuck partition whose consumers keep being
@@ -124,7 +121,7 @@ func listSuspectedCrashFacts(l *loss) []diagnose.Fact {
 		return nil
 	}
 
-	return site.listFacts(false)
+	return site.listFacts()
 }
 
 // findSuspectedCrashSite returns the stuck partition of the member's group that has lost its consumer most often, as
@@ -140,25 +137,6 @@ func (l *loss) findSuspectedCrashSite() (_ crashSite, found bool) {
 	}
 
 	return sites[0], true
-}
-
-// isOnlySuspectRecord reports whether the record at the worst partition's offset is the only possible reason for the
-// crashes, so that skipping it may be advised. It isn't if an offset is out of range or was rewound, or if the crashed
-// consumers shared another stuck partition.
-func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
-	worst := sites[0]
-
-	// With auto.offset.reset=none, one offset out of range ends a consumer of many partitions.
-	anyOutOfRange := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		return p.OffsetDeleted() || p.Committed > p.End
-	})
-	wasRewound := worst.Jump.To < worst.Jump.From
-
-	if !worst.OffsetInLog() || anyOutOfRange || wasRewound {
-		return false
-	}
-
-	return !slices.ContainsFunc(sites[1:], worst.sharesCrashesWith)
 }
 
 // writeCrashCard sets the headline and summary of a finding about consumers that keep crashing. othersMoved says that

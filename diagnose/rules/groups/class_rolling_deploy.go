@@ -171,11 +171,10 @@ func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 // in, or is a job whose consumers leave after each run.
 func (s *groupHistory) writeDeployCard(outcome *diagnose.Outcome, kind deployKind, closed []*loss) {
 	allBack := ""
-	outcome.SoFar = "No member was evicted, and no record is lost."
 
 	mayBePollTimeout := func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }
-	if slices.ContainsFunc(closed, mayBePollTimeout) || !s.findRecentEviction().IsZero() {
-		outcome.SoFar = "No record is lost."
+	if !slices.ContainsFunc(closed, mayBePollTimeout) && s.findRecentEviction().IsZero() {
+		outcome.SoFar = "No member was evicted."
 	}
 
 	switch kind {
@@ -191,7 +190,7 @@ func (s *groupHistory) writeDeployCard(outcome *diagnose.Outcome, kind deployKin
 		outcome.SoFar = ""
 	case runsOfJob:
 		outcome.Past = s.title() + " is a job whose consumers leave after each run"
-		outcome.SoFar = "No record is lost."
+		outcome.SoFar = ""
 	case scaledAndBack:
 		outcome.Past = s.title() + " was scaled out and back in"
 	case deployOrRemoval, likelyRemoval:
@@ -214,7 +213,7 @@ func describePossibleRemoval(kind deployKind) (why, cost string) {
 			"After a removal, their last records were processed twice."
 	}
 
-	return "A deploy or a restart. A removal by an admin looks the same.", "No record is lost."
+	return "A deploy or a restart. A removal by an admin looks the same.", ""
 }
 
 // usualRestart is for how long a group whose consumers have all closed is taken to be in a deploy.
@@ -349,7 +348,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 		Answer:    diagnose.Yes,
 		Headline:  headline,
 		Past:      headline,
-		SoFar:     "No record is lost or late.",
+		SoFar:     "No partition changed its owner.",
 		Scope:     restarted.toScope(),
 		Facts:     restarted.listFacts(),
 		Citations: []diagnose.Citation{restarted.citeMembers()},

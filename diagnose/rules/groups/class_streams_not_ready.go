@@ -30,7 +30,6 @@ func streamsNotReadyRule() diagnose.Rule {
 			{Name: "internal", Unit: diagnose.UnitText, Meaning: "an internal topic with the wrong number of partitions", Optional: true},
 			{Name: "outgrown", Unit: diagnose.UnitText, Meaning: "the same under the classic group protocol", Optional: true},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many that one must have", Optional: true},
-			{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records in its source topics, which it reads after a reset", Optional: true},
 			{Name: "uncreated", Unit: diagnose.UnitText, Meaning: "an internal topic that the brokers did not create", Optional: true},
 			{Name: "copies", Unit: diagnose.UnitCount, Meaning: "the replicas that it asks for, where the cluster has fewer brokers", Optional: true},
 			{Name: "brokers", Unit: diagnose.UnitCount, Meaning: "the brokers of the cluster"},
@@ -140,7 +139,6 @@ func describeMissizedTopics(group *diagnose.Group, missized streamsTopics, outco
 		outcome.Missing = []string{"the application's topology: under the classic protocol only topic names tell"}
 	}
 
-	outcome.Facts = append(outcome.Facts, countSourceRecords(group)...)
 	outcome.Facts = append(outcome.Facts,
 		diagnose.FactText(factName, topic.Topic),
 		diagnose.FactCount("partitions", float64(topic.Needs)),
@@ -158,33 +156,6 @@ func describeUnevenSources(group *diagnose.Group, uneven streamsTopics, outcome 
 	outcome.Facts = append(outcome.Facts, diagnose.FactText("joined", counts))
 	outcome.Citations = append(outcome.Citations, uneven.cite(group, partitions))
 	outcome.Missing = []string{"whether the application joins them"}
-}
-
-// countSourceRecords counts the records in a Kafka Streams application's source topics, which the application would
-// have to read after a reset. It returns the count as the playbook value "to_read". It returns nil unless the size of
-// every source partition is known.
-func countSourceRecords(group *diagnose.Group) []diagnose.Fact {
-	var records int64
-
-	for _, topic := range group.Streams {
-		if topic.Role != diagnose.StreamsSource {
-			continue
-		}
-
-		measured := 0
-		for _, partition := range group.Progress.Partitions {
-			if partition.Topic == topic.Topic && partition.Start >= 0 && partition.End >= partition.Start {
-				measured++
-				records += partition.End - partition.Start
-			}
-		}
-
-		if measured < topic.Partitions {
-			return nil
-		}
-	}
-
-	return []diagnose.Fact{diagnose.FactCount("to_read", float64(records))}
 }
 
 // describeUncreatedTopics writes the headline and summary for a Kafka Streams application that can't start because the

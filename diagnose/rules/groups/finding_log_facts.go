@@ -1,9 +1,7 @@
 package groups
 
 import (
-	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -130,79 +128,40 @@ func (l *loss) hasSessionTimeoutLine() bool {
 	return !expected.OwnTimer && l.anyLogLine(isRejection)
 }
 
-// listCrashLogFacts returns facts on whether a log shows consumers failing on a record of this stuck partition, and
-// that record's offset if the log names it.
-func (c crashSite) listCrashLogFacts(evidence *diagnose.Evidence) []diagnose.Fact {
-	if !evidence.Logs.Usable() {
-		return nil
-	}
+// listCrashLogFacts returns facts on whether a log shows consumers failing on a record of this stuck partition, that
+// record's offset if the log names it, and whether it may be skipped.
+func (c crashSite) listCrashLogFacts() []diagnose.Fact {
+	values := facts.Values(c.findFailingRecord().ListFacts())
 
-	var values facts.Values
-
-	if offset, isNamed := c.findLoggedOffset(evidence.LogText.Findings); isNamed {
-		values.Text("record_logged", "yes")
-
-		return append(values, diagnose.FactCount("logged_offset", float64(offset)))
-	}
-
-	// A line that names an offset is about another record, such as one that was skipped earlier.
-	isAboutUnnamedRecord := func(line diagnose.LogFinding) bool {
-		isOwn := slices.ContainsFunc(c.lost, func(l *loss) bool { return l.isOfSameClient(line) })
-
-		return isOwn && line.Kind == diagnose.LogBadRecord && len(listNamedRecords(line)) == 0
-	}
-
-	if slices.ContainsFunc(evidence.LogText.Findings, isAboutUnnamedRecord) {
+	if c.isLoggedAsFailing() {
 		values.Text("record_logged", "yes")
 	}
 
 	return values
 }
 
-// findLoggedOffset looks for errors in the log that name a record of this stuck partition which the group hasn't
-// committed yet. It returns the lowest such offset, which is probably that of the bad record.
-func (c crashSite) findLoggedOffset(lines []diagnose.LogFinding) (offset int64, isNamed bool) {
-	var offsets []int64
+func (c crashSite) findFailingRecord() facts.FailingRecord {
+	past := c.lastCrash().history
+	record, _ := past.facts.FindFailingRecord(past.group.ID, c.PartitionProgress)
 
-	for _, line := range lines {
-		if line.Kind != diagnose.LogBadRecord && line.Kind != diagnose.LogRecordFailed {
-			continue
-		}
-
-		for _, record := range listNamedRecords(line) {
-			if record.partition == c.Name() && record.offset >= c.offset() && record.offset < c.End {
-				offsets = append(offsets, record.offset)
-			}
-		}
-	}
-
-	if len(offsets) == 0 {
-		return 0, false
-	}
-
-	return slices.Min(offsets), true
+	return record
 }
 
-// namedRecord is a record that a log line names by partition and offset. The partition is written like "orders-3".
-type namedRecord struct {
-	partition string
-	offset    int64
-}
-
-// recordName matches Java's "orders-3 at offset 17" and Spring's "orders-3@17". It doesn't match an offset that "…"
-// follows, since the line may have been cut in the middle of the number.
-var recordName = regexp.MustCompile(`([\w.-]+-\d+)(?: at offset |@)(\d+)(?:[^\d…]|$)`)
-
-func listNamedRecords(line diagnose.LogFinding) []namedRecord {
-	var records []namedRecord
-
-	for _, text := range []string{line.Detail, line.Sample} {
-		for _, match := range recordName.FindAllStringSubmatch(text, -1) {
-			if offset, err := strconv.ParseInt(match[2], 10, 64); err == nil {
-				records = append(records, namedRecord{partition: match[1], offset: offset})
-			}
-		}
+// isLoggedAsFailing reports whether a log shows that consumers fail on a record of this stuck partition.
+func (c crashSite) isLoggedAsFailing() bool {
+	record := c.findFailingRecord()
+	if record.Malformed > 0 || record.Kind == diagnose.LogBadRecord || record.Kind == diagnose.LogRecordFailed {
+		return true
 	}
 
-	return records
+	// A line that names an offset is about another record, such as one that was skipped earlier.
+	isAboutUnnamedRecord := func(line diagnose.LogFinding) bool {
+		isOwn := slices.ContainsFunc(c.lost, func(l *loss) bool { return l.isOfSameClient(line) })
+
+		return isOwn && line.Kind == diagnose.LogBadRecord && len(line.Records) == 0
+	}
+
+	evidence := c.lastCrash().history.facts.Evidence
+
+	return evidence.Logs.Usable() && slices.ContainsFunc(evidence.LogText.Findings, isAboutUnnamedRecord)
 }

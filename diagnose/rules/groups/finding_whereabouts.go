@@ -73,9 +73,21 @@ func (s *groupHistory) describeRemainingMembers(lost lossScope, opening string) 
 		return opening + "; the rebalance isn't complete yet."
 	case !hasSurvivors:
 		return opening + "; the group has " + say.Plural(members, "consumer", "consumers") + " now."
+	case s.hasUnassignedPartition(lost):
+		return opening + "; nobody has " + say.Fitting(len(lost), "its", "their") + " partitions."
 	default:
 		return opening + "; the others have " + say.Fitting(len(lost), "its", "their") + " partitions."
 	}
+}
+
+// hasUnassignedPartition reports whether a partition of the lost members has no consumer now, as happens when no other
+// member subscribes to its topic.
+func (s *groupHistory) hasUnassignedPartition(lost lossScope) bool {
+	held := lost.toScope().Partitions
+
+	return slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
+		return p.Owner == "" && slices.Contains(held, p.TopicPartition)
+	})
 }
 
 // describeReturn returns the card's words on whether the lost members have rejoined their group, such as "neither

@@ -32,7 +32,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
-			Partition: r.Name(), Leader: new(r.Leader), Waiting: r.Waiting(), StillSince: r.stands, Memberless: memberless,
+			Partition: r.Name(), Leader: new(r.Leader), Waiting: r.Waiting(), LagUnknown: r.End < 0, StillSince: r.stands, Memberless: memberless,
 			StandsOut: !r.stands.IsZero() || (r.measured.Lag > 0 && t.settled && r.Owner == "") || r.isFallingBehind(t.lagThreshold()),
 		}
 

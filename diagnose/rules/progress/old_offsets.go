@@ -27,8 +27,8 @@ func (t *table) findOldOffsets() (_ diagnose.Outcome, found bool) {
 	o.Summary = fmt.Sprintf("The new group %s reads that topic now. Other tools count the old offsets as lag.", successor)
 	o.Missing = []string{"whether group " + successor + " is the same service"}
 
-	o.Facts = append(o.Facts, t.describeTopicOffsets(topic)...)
 	o.Facts = append(o.Facts,
+		t.countUnread(topic),
 		diagnose.FactText("moved_to", successor),
 		diagnose.FactCount("members", float64(len(t.st.Members))))
 

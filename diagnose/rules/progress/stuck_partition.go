@@ -21,14 +21,14 @@ func stuckPartitionRule(all *tables) facts.Rule {
 		Corroboration: []string{"the consumer's other partitions move"},
 		Source:        "a consumer that fails on a record seeks back to it for ever; a paused partition stays paused until resume(), also over a rebalance (spring-kafka#4708)",
 		Explains:      []diagnose.Class{diagnose.LagStableGroup},
-		Provides: withScopeFacts(
+		Provides: append(withScopeFacts(
 			ownedFact,
 			diagnose.FactSpec{Name: "since", Unit: diagnose.UnitTime, Meaning: "since when"},
 			diagnose.FactSpec{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
-			diagnose.FactSpec{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the offset is in the log and the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
+			diagnose.FactSpec{Name: "gets_other_records", Unit: diagnose.UnitText, Meaning: "yes when the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
 			diagnose.FactSpec{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records from the log start offset on, if the committed offset is below it", Optional: true},
 			diagnose.FactSpec{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
-		),
+		), facts.FailingRecordSpecs()...),
 	}}
 }
 
@@ -48,12 +48,13 @@ func judgeStuck(t *table) diagnose.Outcome {
 	rows := listStuck(stuck)
 	r := rows[0]
 	c := stuck[0]
+	record, isLogged := t.f.FindFailingRecord(t.g.ID, r.PartitionProgress)
 
 	o := t.newOutcome(rows, t.describeStall)
 	o.Headline = fmt.Sprintf("Group %s is stuck on %s", t.g.ID, namePartitions(rows))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, namePartitions(rows))
-	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s%s. Either that record blocks it, or the partition is paused.",
-		t.describeMember(c.Member), say.Count(r.Committed), say.Fitting(len(rows), "", " of "+r.Name()))
+	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s%s. %s",
+		t.describeMember(c.Member), say.Count(r.Committed), say.Fitting(len(rows), "", " of "+r.Name()), describeBlocker(record))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", r.stands))
 
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
@@ -67,12 +68,19 @@ func judgeStuck(t *table) diagnose.Outcome {
 	}
 
 	t.capUrgency(&o)
-	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesFromSameLeader(r)))
+	o.Facts = append(o.Facts, diagnose.FactYes("gets_other_records", c.fetchesFromSameLeader(r)))
 	if r.OffsetDeleted() {
 		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)), diagnose.FactCount("to_read", float64(r.Waiting())))
 	}
 
-	o.Citations = append(o.Citations, t.citeRepeatedError(r)...)
+	o.Facts = append(o.Facts, record.ListFacts()...)
+
+	if isLogged {
+		o.Citations = append(o.Citations, record.Citation)
+	} else {
+		o.Citations = append(o.Citations, t.citeRepeatedError(r)...)
+	}
+
 	if len(c.moves) > 0 {
 		o.Citations = append(o.Citations, t.citeRow(c.moves[0], t.nameMember(c.Member)+" committed a new offset at "+say.Clock(c.moves[0].Still)))
 	} else {
@@ -82,7 +90,19 @@ func judgeStuck(t *table) diagnose.Outcome {
 	return o
 }
 
-// citeRepeatedError quotes an error of the user's log that began with the stall and repeats.
+// describeBlocker says what holds a partition back, as far as a log tells.
+func describeBlocker(record facts.FailingRecord) string {
+	switch {
+	case record.IsSkippable():
+		return "The log shows that this record can't be deserialized."
+	case record.Count > 0:
+		return "The log has an error at offset " + say.Count(record.Offset) + "."
+	default:
+		return "Either a record blocks it, or the partition is paused."
+	}
+}
+
+// citeRepeatedError points to an error of the user's log that began with the stall and repeats.
 // Nothing proves that it is this consumer's, so it changes no verdict.
 func (t *table) citeRepeatedError(r row) []diagnose.Citation {
 	e := t.f.Evidence
@@ -95,7 +115,9 @@ func (t *table) citeRepeatedError(r row) []diagnose.Citation {
 	}
 
 	line := e.LogText.Findings[i]
-	return []diagnose.Citation{facts.Cite(fmt.Sprintf("logs.findings[%d]", i), "logged "+say.Count(line.Count)+" times: "+line.Sample, e.Logs)}
+	text := fmt.Sprintf("the log has the same error %s times, from line %d on", say.Count(line.Count), line.Line)
+
+	return []diagnose.Citation{facts.Cite(fmt.Sprintf("logs.findings[%d]", i), text, e.Logs)}
 }
 
 // fetchesFromSameLeader reports whether the leader of a stuck partition still answers this consumer.

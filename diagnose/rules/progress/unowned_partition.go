@@ -3,7 +3,6 @@ package progress
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -18,7 +17,7 @@ import (
 const noticed = 5 * time.Minute
 
 func unownedPartitionRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judgeEachGroup(judgeUnowned), Signs: []diagnose.SignKind{diagnose.SignUnread}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeUnowned), Settle: nameLostOwners, Signs: []diagnose.SignKind{diagnose.SignUnread}, Rule: diagnose.Rule{
 		Class: diagnose.UnownedPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedAdmin},
 		Conditions: []string{
@@ -33,10 +32,11 @@ func unownedPartitionRule(all *tables) facts.Rule {
 		Provides: withScopeFacts(
 			diagnose.FactSpec{Name: "subscribers", Unit: diagnose.UnitCount, Meaning: "consumers that subscribe to the topic", Optional: true},
 			diagnose.FactSpec{Name: "unread", Unit: diagnose.UnitCount, Meaning: "the group's lag in all partitions of the topic"},
-			diagnose.FactSpec{Name: "offsets", Unit: diagnose.UnitText, Meaning: "its committed offsets there, as 0=120, 1=98, of up to 8 partitions", Optional: true},
 			diagnose.FactSpec{Name: "members", Unit: diagnose.UnitCount, Meaning: "consumers of the group"},
 			diagnose.FactSpec{Name: "moved_to", Unit: diagnose.UnitText, Meaning: "the new group that reads the topic", Optional: true},
 			diagnose.FactSpec{Name: "sync_blocked", Unit: diagnose.UnitText, Meaning: "yes when a mirror synced these offsets until the group got members", Optional: true},
+			diagnose.FactSpec{Name: "lost_consumer", Unit: diagnose.UnitText, Meaning: "the topic's last consumer, if it was evicted and isn't back", Optional: true},
+			diagnose.FactSpec{Name: "host", Unit: diagnose.UnitText, Meaning: "where that consumer ran", Optional: true},
 			diagnose.FactSpec{Name: "expected_by", Unit: diagnose.UnitTime, Meaning: "until when a consumer may still come by itself", Optional: true},
 		),
 	}}
@@ -66,7 +66,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	o.Past = fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, namePartitions(rows))
 	o.Summary = fmt.Sprintf("It has %s; none is assigned %s.",
 		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"))
-	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
+	o.Facts = append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members))), t.countUnread(r.Topic))
 
 	if !slices.ContainsFunc(rows, func(r row) bool { return !r.measured.SyncBlocked }) {
 		o.Headline = "Group " + t.g.ID + " gets no new offsets for " + r.Topic
@@ -83,9 +83,9 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		o.Missing = append(o.Missing, "which topics its consumers subscribe to")
 	case n == 0:
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", 0))
-		o.Headline, o.Past = fmt.Sprintf("Group %s no longer subscribes to topic %s", t.g.ID, r.Topic), fmt.Sprintf("Group %s no longer subscribed to topic %s", t.g.ID, r.Topic)
+		o.Headline, o.Past = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, r.Topic), fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, r.Topic)
 		o.Summary = fmt.Sprintf("Its %s other topics.", say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
-		o.Missing = append(o.Missing, "whether "+r.Topic+" was dropped on purpose")
+		o.Missing = append(o.Missing, "why nobody subscribes to "+r.Topic)
 
 		if !r.measured.Held {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.StrayCommits, Because: "a reader that uses assign() can't commit while the group has members"}}
@@ -104,27 +104,14 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	return o
 }
 
-// describeTopicOffsets gives what deleting a topic's offsets would drop.
-func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
-	const listed = 8
-	var offsets []string
+// countUnread gives the group's lag in all partitions of a topic.
+func (t *table) countUnread(topic string) diagnose.Fact {
 	var unread int64
-
 	for _, r := range t.filterRows(func(r row) bool { return r.Topic == topic }) {
 		unread += r.Waiting() + r.Alike.Waiting
-		if r.Committed >= 0 {
-			offsets = append(offsets, fmt.Sprintf("%d=%d", r.Partition, r.Committed))
-		}
 	}
 
-	out := []diagnose.Fact{diagnose.FactCount("unread", float64(unread))}
-
-	// Partitions that the evidence left out would be missing from the way back.
-	if n := len(offsets); n > 0 && n <= listed && t.g.Progress.Rest.Partitions == 0 {
-		out = append(out, diagnose.FactText("offsets", strings.Join(offsets, ", ")))
-	}
-
-	return out
+	return diagnose.FactCount("unread", float64(unread))
 }
 
 // isUnowned reports whether a partition that the group should read has lag and is assigned to no member.

@@ -177,7 +177,7 @@ type Effect string
 
 // The effects.
 const (
-	// Decides: they change its cause, or make that surer.
+	// Decides: they change its cause, make that surer, or name the record that fails.
 	Decides Effect = "decides"
 	// Calms: they would make it less urgent, which only a measurement may do.
 	Calms Effect = "calms"
@@ -190,6 +190,8 @@ func Compare(without, with diagnose.Finding) Effect {
 	switch {
 	case without.Urgency.Exceeds(with.Urgency):
 		return Calms
+	case addsFailingRecord(without, with):
+		return Decides
 	case !with.Class.Decides(), !slices.ContainsFunc(with.Citations, citesLog): // they may only have changed the findings' order
 		return None
 	case with.Class != without.Class, len(with.Alternatives) < len(without.Alternatives),
@@ -198,6 +200,17 @@ func Compare(without, with diagnose.Finding) Effect {
 	}
 
 	return None
+}
+
+// addsFailingRecord reports whether the lines name the record at which a partition is stuck, or first show that its
+// content is to blame. The class stays the same, but other steps apply.
+func addsFailingRecord(without, with diagnose.Finding) bool {
+	return slices.ContainsFunc([]string{"logged_offset", "malformed_count"}, func(name string) bool {
+		_, wasKnown := without.Fact(name)
+		_, isKnown := with.Fact(name)
+
+		return isKnown && !wasKnown
+	})
 }
 
 func citesLog(c diagnose.Citation) bool { return strings.HasPrefix(c.Path, "logs.") }

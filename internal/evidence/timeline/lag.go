@@ -23,6 +23,34 @@ func (t *Timeline) CountLag() (lag int64, known bool) {
 	return lag, isSampled || len(t.Partitions) > 0
 }
 
+// ShowsNoLag reports whether a lag of 0 was measured. It wasn't if the group has committed nothing, or if the end of a
+// partition couldn't be read.
+func (t *Timeline) ShowsNoLag() bool {
+	lag, isKnown := t.CountLag()
+	sample, _ := history.LastLag(t.group)
+	lacksEnd := sample.Hidden > 0 || slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.End < 0 })
+
+	return isKnown && lag == 0 && !lacksEnd && !t.hasCommittedNothing()
+}
+
+// LacksOffsets reports whether a consumer that starts now would go by auto.offset.reset where records may wait: the
+// group has committed nothing, or a partition with lag has no committed offset in its log.
+func (t *Timeline) LacksOffsets() bool {
+	// Connect's workers and Schema Registry use a group only to share work, and never commit.
+	readsTopics := slices.Contains([]string{"", "consumer", "streams"}, t.group.ProtocolType)
+	if !readsTopics {
+		return false
+	}
+
+	return t.hasCommittedNothing() || slices.ContainsFunc(t.Partitions, func(p Partition) bool {
+		return p.Lag > 0 && (p.Committed < 0 || p.OffsetDeleted())
+	})
+}
+
+func (t *Timeline) hasCommittedNothing() bool {
+	return t.group.LagReading.Status == diagnose.StatusEmpty
+}
+
 // CountUnread returns the lag by which a group is judged. It leaves out what may be only transaction markers.
 func (t *Timeline) CountUnread() (records int64) {
 	if len(t.Partitions) == 0 {

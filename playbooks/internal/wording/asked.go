@@ -35,6 +35,8 @@ type Background struct {
 	Latest diagnose.Sign
 	// Others are the other open incidents of the cluster, by subject.
 	Others map[string]OpenIncident
+	// Team is the configured team that owns the incident. It is empty without one.
+	Team string
 	// Mentions says that people are mentioned when the incident becomes urgent, CanSilence that More offers a silence.
 	Mentions, CanSilence bool
 }

@@ -118,15 +118,24 @@ func (a answerer) answerLost() reply {
 		return replyWith(
 			"Not from this cause: a client without its fetch session sends a full fetch request, and loses no record.",
 			a.describeDoubt())
+	case a.lackedOffsets():
+		return replyWith("I can't tell: the group lacked committed offsets. "+
+			"A consumer that starts without them skips the waiting records if it has auto.offset.reset=latest.", a.describeLeadOnly())
 	case a.hasMeasuredGroup():
-		return replyWith("I see no sign of loss: unread records stay in Kafka until retention deletes them. "+
-			"I can't see what the application itself drops.", a.describeLeadOnly())
+		return replyWith("I can't tell: Kafka shows what a group has committed, and not what it has processed. "+
+			"Unread records stay until retention deletes them.", a.describeLag(), a.describeLeadOnly())
 	case mayHitProducers:
-		return replyWith("I don't know: I can't see whether producers' sends failed. " +
+		return replyWith("I can't tell: I don't see whether producers' sends failed. " +
 			"Records acknowledged with acks=all are kept while one in-sync replica is intact.")
 	}
 
-	return replyWith("I don't know: nothing that I could measure shows whether records were lost.")
+	return replyWith("I can't tell: nothing that I could measure shows whether records were lost.")
+}
+
+// lackedOffsets reports whether the group lacked committed offsets when the cause was named, or lacks them now.
+func (a answerer) lackedOffsets() bool {
+	subject := a.finding.Subject
+	return a.view.Diagnosis.LacksOffsets(subject) || a.view.latest().LacksOffsets(subject)
 }
 
 // findMeasuredLoss returns the answer on records that were seen to be lost or are about to be, if there are any.

@@ -361,10 +361,21 @@ func (a answerer) answerStatus() reply {
 }
 
 func (a answerer) answerOwner() reply {
-	if a.view.AckedBy != "" {
-		return reply{lead: Rich{Somebody(a.view.AckedBy, a.view.AckedID), {Text: " has acknowledged it."}}}
+	owner := a.describeOwner()
+	if a.Team != "" {
+		owner = "It belongs to team " + Clean(a.Team, richtext.MaxName) + "."
 	}
-	return replyWith("Nobody has acknowledged it, and I don't know names or teams.", a.describeOwner())
+
+	switch {
+	case a.view.AckedBy != "" && a.Team != "":
+		return reply{lead: Rich{Somebody(a.view.AckedBy, a.view.AckedID), {Text: " has acknowledged it. " + owner}}}
+	case a.view.AckedBy != "":
+		return reply{lead: Rich{Somebody(a.view.AckedBy, a.view.AckedID), {Text: " has acknowledged it."}}}
+	case a.Team != "":
+		return replyWith(owner, "Nobody has acknowledged it.")
+	}
+
+	return replyWith("Nobody has acknowledged it, and no team is configured for it.", owner)
 }
 
 // answerSilence answers "can I silence it?".

@@ -46,7 +46,11 @@ func describeBlind(view View) string {
 		return "I can't see how it is doing now, so this is what I saw at " + say.Clock(view.latest().At) + "."
 	}
 
-	figures := Count(last.Members, "consumer") + ", and lag was " + say.Count(last.Lag)
+	figures := Count(last.Members, "consumer")
+	if !last.LagUnknown {
+		figures += ", and lag was " + say.Count(last.Lag)
+	}
+
 	return unseenNow + " At " + say.Clock(last.At) + " it had " + figures + "."
 }
 
@@ -167,7 +171,7 @@ func describeImprovement(course Course) string {
 // measurePresent returns the leading group's commits and lag by the latest check.
 func (c Course) measurePresent() present.Group {
 	records := max(c.Lag, c.Sign.Lag())
-	lag := present.Lag{IsKnown: c.Measured || records > 0, Records: records, AtLeast: c.Partial, Behind: c.Wait}
+	lag := present.Lag{IsKnown: (c.Measured && !c.LagUnknown) || records > 0, Records: records, AtLeast: c.Partial, Behind: c.Wait}
 
 	return present.Group{Stall: present.StallOf(c.Sign), Lag: lag}
 }

@@ -31,6 +31,8 @@ type Course struct {
 	StillHangs bool
 	// Lag is the group's at the latest check; 0 may mean that it wasn't read.
 	Lag int64
+	// LagUnknown says that the check found no lag to read, as in a group that has committed nothing.
+	LagUnknown bool
 	// Wait is the age of the group's oldest unread record, and Members counts its consumers. Measured says that all of
 	// this was read.
 	Wait     time.Duration
@@ -114,6 +116,8 @@ type Figures struct {
 	At      time.Time
 	Members int
 	Lag     int64
+	// LagUnknown is that of [Course].
+	LagUnknown bool
 }
 
 // StoppedGroup is one group of a common outage.

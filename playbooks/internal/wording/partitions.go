@@ -67,9 +67,14 @@ func partitionRow(partition diagnose.PartitionLine) []Cell {
 
 	numberCell := func(text string, n float64) Cell { return Cell{Text: text, Number: &n} }
 
+	lag := say.Count(partition.Waiting)
+	if partition.LagUnknown {
+		lag = "–"
+	}
+
 	return []Cell{
 		{Text: Clean(partition.Partition, richtext.MaxName)},
-		numberCell(say.Count(partition.Waiting), float64(partition.Waiting)),
+		numberCell(lag, float64(partition.Waiting)),
 		numberCell(behind, float64(partition.BehindSeconds)),
 		numberCell(growth, perMinute),
 		{Text: cmp.Or(nameConsumer(partition), "unassigned")},
@@ -104,6 +109,10 @@ func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 
 // describePartitionLag gives a partition's lag, with its age and growth once it is a minute old.
 func describePartitionLag(partition diagnose.PartitionLine) string {
+	if partition.LagUnknown {
+		return "lag unknown"
+	}
+
 	words := "lag " + say.Count(partition.Waiting)
 	if partition.Waiting <= 0 || partition.BehindSeconds < 60 {
 		return words

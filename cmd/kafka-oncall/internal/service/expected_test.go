@@ -110,7 +110,7 @@ func TestRetiredGroupIsWatchedOnceItReadsAgain(t *testing.T) {
 		time.Sleep(7 * time.Minute)
 		o.wantMentions("before", 1)
 		o.press(o.card("orders"), "Expected…")
-		o.wantText(o.submit(map[string]string{whatIsIt: "It is retired or renamed"}), "--delete --group orders", "drops its offsets")
+		o.wantText(o.submit(map[string]string{whatIsIt: "It is retired or renamed"}), "orders")
 		o.wantText(o.card("orders"), "is retired")
 		time.Sleep(30 * time.Minute)
 		o.wantMentions("while it is retired", 0)

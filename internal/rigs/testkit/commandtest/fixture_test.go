@@ -59,7 +59,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 	if !p.plainGroup {
 		f.group += ` it's $(false)`
 	}
-	facts := []diagnose.Fact{diagnose.FactTime("resume_at", resumeAt)}
+	facts := []diagnose.Fact{diagnose.FactText("resume_at", resumeAt.UTC().Format("2006-01-02T15:04:05.000Z"))}
 	for name, text := range map[string]string{
 		"group": f.group, "biggest_group": f.group, "client": f.group, "topic": f.topic, "numbers": "0,1",
 		"absent": p.name + "-new", "uncreated": p.name + "-new", "dead_letters": "dlq." + p.name,
@@ -71,6 +71,10 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 		"session_needed_ms": 55000, "lock_ms": 60000, "longer": 1209600000, "more": 20e9, "doubled": 2097152, "more_threads": 8,
 	} {
 		facts = append(facts, diagnose.FactCount(name, n))
+	}
+	if p.byHand {
+		f.command = fillByHand(p.command, facts)
+		return f
 	}
 	book := fmt.Sprintf("class: quiet\nsteps:\n  - {id: run, title: Run it, safety: look, command: %q}\n", p.command)
 	set, err := playbooks.Load(fstest.MapFS{"quiet.yaml": {Data: []byte(book)}})
@@ -84,6 +88,19 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 	}
 	f.command = step.View.Command
 	return f
+}
+
+// fillByHand does what the manual asks of its reader: it replaces the values in braces, and names a login.
+func fillByHand(command string, facts []diagnose.Fact) string {
+	edits := []string{`"$BOOTSTRAP"`, `"$BOOTSTRAP" --command-config admin.properties`}
+	for _, fact := range facts {
+		word := playbooks.ShellQuote(fact.Text)
+		if fact.Unit == diagnose.UnitCount {
+			word = fmt.Sprintf("%.0f", fact.Number)
+		}
+		edits = append(edits, "{"+fact.Name+"}", word)
+	}
+	return strings.NewReplacer(edits...).Replace(command)
 }
 
 func (f fixture) try(line string) (string, error) {

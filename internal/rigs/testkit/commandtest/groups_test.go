@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -27,18 +28,17 @@ func TestStepsHelpGroups(t *testing.T) {
 }
 
 var groupTrials = []trial{
-	{step: "stuck-partition/skip-the-record", fault: playPoison, alike: playDeletedOffset(true), carryOut: resetOffsets, gauge: lag},
+	{step: "stuck-partition/skip-the-record", fault: logBadRecord(playPoison), alike: playPoison, carryOut: resetOffsets, gauge: lag},
 	{step: "stuck-partition/restart-one-client", fault: playPaused, alike: playOpenTransaction, carryOut: removeTrouble, gauge: lag},
-	{step: "crash-loop/skip-the-record", fault: playCrashes(true), alike: playCrashes(false), carryOut: resetOffsets, gauge: lag},
+	{step: "crash-loop/skip-the-record", fault: logBadRecord(playCrashes(true)), alike: playCrashes(true), carryOut: resetOffsets, gauge: lag},
 	{step: "crash-loop/go-back-a-version", fault: playCrashes(false), alike: playDeploys, carryOut: removeTrouble, gauge: lag},
 	{step: "offset-out-of-range/resume-at-log-start", fault: playDeletedOffset(true), alike: playDeletedOffset(false), carryOut: resetOffsets, gauge: pace},
 	{step: "offset-out-of-range/start-at-the-beginning", fault: playPastTheEnd(0), alike: playPastTheEnd(time.Hour), carryOut: resetOffsets, gauge: pace},
-	{step: "offset-out-of-range/resume-where-it-stopped", fault: playPastTheEnd(time.Hour), alike: playPastTheEnd(0), carryOut: resumeAtTime, gauge: pace},
 	{step: "offset-out-of-range/let-it-reset-itself", fault: playPastTheEnd(0), alike: playPastTheEnd(time.Hour), gauge: pace, carryOut: func(s *stage) {
 		s.redeploy(func(a *app) { a.opts = []kgo.Opt{kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())} })
 	}},
 	{step: "offset-rewound/stop-if-duplicates-hurt", fault: playRewind, alike: playSlow(1, 3, 3), carryOut: (*stage).stop, gauge: gauge{"records read again a second", pace.read, falls}, stays: true},
-	{step: "open-transaction/abort-it", fault: playHangingTransaction, alike: playOpenTransaction, carryOut: pasteCommand, gauge: lag},
+	{step: "open-transaction/abort-it", fault: playHangingTransaction, alike: playOpenTransaction, carryOut: abortByTheManual, gauge: lag},
 	{step: "open-transaction/find-the-producer", fault: playOpenTransaction, alike: playHangingTransaction, gauge: lag, carryOut: func(s *stage) {
 		_, _, err := s.connect(kgo.TransactionalID(s.group)).ProducerID(s.Context())
 		check(s.T, err)
@@ -47,7 +47,6 @@ var groupTrials = []trial{
 	{step: "records-expiring/keep-them-longer", fault: playExpiry(byAge, slowly), alike: playExpiry(byAge, briskly), carryOut: pasteCommand, gauge: byAge.margin()},
 	{step: "records-expiring/keep-more-of-them", fault: playExpiry(bySize, slowly), alike: playExpiry(byAge, slowly), carryOut: pasteCommand, gauge: bySize.margin()},
 	{step: "records-expiring/put-it-back", fault: playExpiry(byAge, slowly), alike: playSlow(1, 10, 10), carryOut: restoreRetention, gauge: byAge.margin()},
-	{step: "unowned-partition/delete-its-offsets", fault: playServiceGone(time.Hour), alike: playServiceGone(110 * time.Second), carryOut: pasteCommand, gauge: lag},
 	{step: "unowned-partition/restart-one-by-one", fault: playNewPartition, alike: playServiceGone(time.Hour), carryOut: removeTrouble, gauge: lag},
 	{step: "unowned-partition/own-group-id", fault: playSharedID(true), alike: playSharedID(false), carryOut: moveSecondService, gauge: secondServiceLag},
 	{step: "hot-partition/handle-it-faster", fault: playSlow(4, 20, 2, 2, 2), alike: playSlow(2, 16, 16), carryOut: speedUp, gauge: lag},
@@ -86,13 +85,18 @@ func resetOffsets(s *stage) {
 	})
 }
 
-// resumeAtTime holds the step to its figure, plus what has arrived since it was printed.
-func resumeAtTime(s *stage) {
-	promised := s.findNumber(`Up to ([\d,]+) records`)
-	resetOffsets(s)
-	time.Sleep(10 * time.Second)
-	if read := s.handled.Load(); read > int64(promised)+4*int64(time.Since(s.printed).Seconds()+1) {
-		s.Errorf("%d records were read, and the step said up to %d", read, promised)
+// abortByTheManual runs the manual's command, with the start offset that the step names.
+func abortByTheManual(s *stage) {
+	s.command = fmt.Sprintf("%sabort --topic %s --partition 1 --start-offset %d", transactions, s.topic, s.findNumber(`start offset ([\d,]+)`))
+	s.paste()
+}
+
+// logBadRecord gives the diagnoses a log in which a deserializer keeps rejecting the bad record.
+func logBadRecord(play func(*stage)) func(*stage) {
+	return func(s *stage) {
+		line := fmt.Sprintf("ERROR Error deserializing VALUE for partition %s-0 at offset %d.\n", s.topic, badOffset)
+		s.givenLog = strings.Repeat(line, 3)
+		play(s)
 	}
 }
 

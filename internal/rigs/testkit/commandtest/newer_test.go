@@ -31,6 +31,7 @@ var newerTrials = []trial{
 	{
 		step: "streams-not-ready/reset-the-internal-topics", fault: playStreams(topology{inputs: []int32{2}, changelog: 1}),
 		alike: playStreams(topology{inputs: []int32{2}, changelog: 2}), gauge: activeTasks, carryOut: func(s *stage) {
+			s.command = streams + `--reset-offsets --group "$GROUP" --all-input-topics --to-earliest --dry-run` // the manual's
 			s.stop()
 			s.paste()
 			s.expectPartitions(s.changelog(), 1)

@@ -28,7 +28,9 @@ type proof struct {
 	needs4 bool
 	// plainGroup is set where the group's name is part of topic names. Other groups need quoting.
 	plainGroup bool
-	prove      func(f fixture)
+	// byHand is set for a procedure of the manual that can drop records, which a playbook doesn't fill in without proof.
+	byHand bool
+	prove  func(f fixture)
 }
 
 const (
@@ -53,7 +55,7 @@ var proofs = []proof{
 	{name: "all-members", command: groups + "--describe --all-groups --members", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "state", command: groups + "--describe --state --group {biggest_group}", prove: listsGroup(` +\S+ +\(1\) .* Stable +1`)},
 	{name: "states", command: groups + "--list --state", prove: listsGroup(` +Stable`)},
-	{name: "skip", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --dry-run", prove: func(f fixture) {
+	{name: "skip", byHand: true, command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		f.run()
 		f.expectOffsets(4, 4)
@@ -77,7 +79,7 @@ var proofs = []proof{
 		f.run("--dry-run", "--execute")
 		f.expectOffsets(0, 0)
 	}},
-	{name: "resume", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-datetime {resume_at} --dry-run", prove: func(f fixture) {
+	{name: "resume", byHand: true, command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-datetime {resume_at} --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		f.commit(900)
 		check(f.T, f.client.ProduceSync(f.Context(), &kgo.Record{Topic: f.topic, Partition: 1, Timestamp: resumeAt}).FirstErr())
@@ -86,7 +88,7 @@ var proofs = []proof{
 		f.run("--dry-run", "--execute")
 		f.expectOffsets(10, 10)
 	}},
-	{name: "delete-offsets", command: groups + "--group {group} --topic {topic} --delete-offsets", prove: func(f fixture) {
+	{name: "delete-offsets", byHand: true, command: groups + "--group {group} --topic {topic} --delete-offsets", prove: func(f fixture) {
 		f.fillTopic()
 		f.createTopic("still-read", 1)
 		member := f.joinGroup("still-read")
@@ -224,7 +226,7 @@ var proofs = []proof{
 		f.hangTransaction()
 		f.expectOutput(`StartOffset.*\nhanging-in\s+1\s+424242\s+0\s+-1\s+10\s`)
 	}},
-	{name: "abort", command: transactions + "abort --topic {topic} --partition {number} --start-offset {first}", prove: func(f fixture) {
+	{name: "abort", byHand: true, command: transactions + "abort --topic {topic} --partition {number} --start-offset {first}", prove: func(f fixture) {
 		f.hangTransaction()
 		f.run()
 		f.expectStableOffset(12)

@@ -33,6 +33,8 @@ type stage struct {
 	asking, pasting chan struct{}
 
 	target diagnose.Target
+	// givenLog is added to the evidence from the brokers, as a log that is pasted into a thread.
+	givenLog string
 	// readLog, if set, is all that a diagnosis gets, as with `diagnose --logs`.
 	readLog func() []byte
 	// unmetered keeps the metrics of clients out of the evidence.
@@ -40,8 +42,6 @@ type stage struct {
 	// worker is the address of Kafka Connect.
 	worker string
 	step   *playbooks.Step
-	// printed is when the evidence of the step was read.
-	printed time.Time
 
 	recordBytes int
 	// rates are the records a second of each partition.

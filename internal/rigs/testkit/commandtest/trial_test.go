@@ -21,6 +21,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -225,6 +226,11 @@ func (s *stage) diagnose() verdict {
 	s.asking <- struct{}{}
 	defer func() { <-s.asking }()
 	e := s.collect()
+	if s.givenLog != "" {
+		text, err := logs.Read(strings.NewReader(s.givenLog), logs.Options{Now: e.At})
+		check(s.T, err)
+		e = givenlog.Attach(e, text.Findings)
+	}
 	if s.unmetered {
 		e.Clients = nil
 	}
@@ -244,7 +250,7 @@ func (s *stage) diagnose() verdict {
 func (s *stage) awaitStep(id string) {
 	s.poll("the step "+id, askEvery, func() bool {
 		v := s.diagnose()
-		s.step, s.printed = v.find(id), v.At
+		s.step = v.find(id)
 		return s.step != nil
 	})
 	s.command = s.step.View.Command
