@@ -142,7 +142,7 @@ func TestAnEvictionIsNamedAsWhyATopicHasNoConsumer(t *testing.T) {
 	diagnosis := rules.Classify(readLoss(t, "evicted-topic-reader"), diagnose.DefaultLimits())
 
 	expectWords(t, showCards(t, diagnosis),
-		[]string{"Group billing has no consumer for refunds, probably after an eviction", "likely cause: poll timeout", "then restart it"},
+		[]string{"Group billing has no consumer for refunds, probably after an eviction (poll timeout)", "then restart it"},
 		[]string{"no longer subscribes", "--delete-offsets", "remove the topic", "the others have its partitions"})
 }
 

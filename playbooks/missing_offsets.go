@@ -10,9 +10,9 @@ import (
 )
 
 var missingOffsetsNote = Rich{
-	{Text: "The group lacks committed offsets, so a restart with "},
+	{Text: "Without committed offsets, "},
 	{Text: "auto.offset.reset=latest", Style: Code},
-	{Text: " will skip the waiting records. To keep them, set "},
+	{Text: " will skip the waiting records; set "},
 	{Text: "earliest", Style: Code},
 	{Text: " first."},
 }
@@ -22,14 +22,19 @@ var missingOffsetsNote = Rich{
 func noteMissingOffsets(step *Step, diagnosis diagnose.Diagnosis) {
 	finding := diagnosis.Primary()
 
-	// A job starts from its own checkpoint, and the playbook for offsets out of range has its own words on this setting.
+	// A job starts from its own checkpoint, and these two playbooks are about that very setting.
 	ignoresOffsets := readers.Of(finding.Reader.Kind).NeverJoins
-	if !diagnosis.LacksOffsets(finding.Subject) || ignoresOffsets || finding.Class == diagnose.OffsetOutOfRange {
+	hasOwnWords := finding.Class == diagnose.OffsetOutOfRange || finding.Class == diagnose.GroupMetadataLost
+	if !diagnosis.LacksOffsets(finding.Subject) || ignoresOffsets || hasOwnWords {
 		return
 	}
 
-	setsOffsets := slices.ContainsFunc(richtext.TraitsOf(step).Does, remedy.Remedy{Action: remedy.ResetOffsets}.Includes)
-	if step.Safety != ChangeBroker && !setsOffsets {
+	if step.Safety != ChangeBroker && !slices.ContainsFunc(richtext.TraitsOf(step).Does, setsOffsets) {
 		appendNote(step, slices.Clone(missingOffsetsNote))
 	}
+}
+
+// setsOffsets reports whether a remedy gives the group offsets. The steps for a new group.id have people copy them.
+func setsOffsets(done remedy.Remedy) bool {
+	return remedy.Remedy{Action: remedy.ResetOffsets}.Includes(done) || done.Setting == "group.id"
 }

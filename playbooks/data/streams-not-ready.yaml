@@ -31,7 +31,7 @@ steps:
   - id: reset-the-internal-topics
     remedy: delete-topic
     title: Ask the owners of `{group}` whether its state can be rebuilt
-    tells: If so, they can [reset the application](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#reset-a-streams-application). That deletes its internal topics for good.
+    tells: If so, [reset it](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#reset-a-streams-application). That deletes its internal topics for good.
     safety: change-client
     if: an internal topic of a streams group (KIP-1071) has the wrong number of partitions
     when: has(internal)

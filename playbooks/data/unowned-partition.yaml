@@ -90,7 +90,7 @@ steps:
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
       text: Don't start under the new id without offsets.
-      why: Records would be skipped, or all of them read again.
+      why: "`auto.offset.reset=latest` will skip the waiting records."
     general:
       title: Give one of them its own
     verify: *owned

@@ -49,21 +49,21 @@ func withEviction(unowned, loss diagnose.Finding) diagnose.Finding {
 	}
 
 	// Without the brokers' metrics or a log, a consumer that was stopped can look like one that was evicted.
-	after, cause := ", probably after an eviction", "likely cause"
+	cause := ", probably after an eviction"
 	if loss.Confidence == diagnose.Confirmed {
-		after, cause = " after an eviction", "cause"
+		cause = " after an eviction"
+	}
+	if entry, _ := diagnose.Lookup(loss.Class); loss.Class.Decides() {
+		cause += " (" + say.Lower(entry.Headline) + ")"
 	}
 
-	unowned.Headline += after
-	unowned.Past += after
+	unowned.Headline += cause
+	unowned.Past += cause
 	unowned.Missing = nil
 
 	unowned.Summary = "Consumer " + who + " dropped out"
 	if at := loss.Dropout().At; !at.IsZero() {
 		unowned.Summary += " at " + say.Clock(at)
-	}
-	if entry, _ := diagnose.Lookup(loss.Class); loss.Class.Decides() {
-		unowned.Summary += " (" + cause + ": " + say.Lower(entry.Headline) + ")"
 	}
 
 	unowned.Summary += ", and no other member subscribes to that topic."
