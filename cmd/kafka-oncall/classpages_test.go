@@ -61,10 +61,10 @@ func TestClassPagesGuardData(t *testing.T) {
 	touchesData := regexp.MustCompile(`kafka-.* (--reset-offsets|--delete-offsets|--alter|--create|abort)\b`)
 	warnings := map[diagnose.Class][]string{
 		diagnose.CrashLoop:        {"The group never gets that one record", "To go back, reset the partition"},
-		diagnose.OffsetOutOfRange: {"Older records are skipped", "That can't be undone"},
+		diagnose.OffsetOutOfRange: {"A reset skips all older records", "That can't be undone"},
 		diagnose.OpenTransaction:  {"An abort can't be undone"},
-		diagnose.UnownedPartition: {"The committed offsets are lost", "To go back, note the offsets"},
-		diagnose.StreamsNotReady:  {"The deletion can't be undone"},
+		diagnose.UnownedPartition: {"Don't delete its offsets on a guess"},
+		diagnose.StreamsNotReady:  {"That deletes its internal topics for good"},
 	}
 	for _, class := range rules.JudgedClasses() {
 		runbook, _, _ := strings.Cut(readClassPage(t, class), "\n## An example\n")

@@ -8,7 +8,7 @@ symptoms:
   logs: ["Seek to current after exception"]
   alerts: [KafkaGroupStandsStill]
 runbook:
-  order: [read-the-log, restart-one-client, read-the-record, handle-the-record, skip-the-record]
+  order: [read-the-log, restart-one-client, read-the-record, handle-the-later-record, handle-the-record, skip-the-record]
 conditions:
   set_apart: shared == "leader" or shared == "host" or shared == "client"
   record_exists: offset >= 0 and not has(log_start)
