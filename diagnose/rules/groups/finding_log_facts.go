@@ -128,70 +128,40 @@ func (l *loss) hasSessionTimeoutLine() bool {
 	return !expected.OwnTimer && l.anyLogLine(isRejection)
 }
 
-// listCrashLogFacts returns facts on whether a log shows consumers failing on a record of this stuck partition, and
-// that record's offset if the log names it.
-func (c crashSite) listCrashLogFacts(evidence *diagnose.Evidence) []diagnose.Fact {
-	if !evidence.Logs.Usable() {
-		return nil
-	}
+// listCrashLogFacts returns facts on whether a log shows consumers failing on a record of this stuck partition, that
+// record's offset if the log names it, and whether it may be skipped.
+func (c crashSite) listCrashLogFacts() []diagnose.Fact {
+	values := facts.Values(c.findFailingRecord().ListFacts())
 
-	var values facts.Values
-
-	if offset, isNamed := c.findLoggedOffset(evidence.LogText.Findings); isNamed {
-		values.Text("record_logged", "yes")
-
-		return append(values, diagnose.FactCount("logged_offset", float64(offset)))
-	}
-
-	// A line that names an offset is about another record, such as one that was skipped earlier.
-	isAboutUnnamedRecord := func(line diagnose.LogFinding) bool {
-		isOwn := slices.ContainsFunc(c.lost, func(l *loss) bool { return l.isOfSameClient(line) })
-
-		return isOwn && line.Kind == diagnose.LogBadRecord && len(listNamedRecords(line)) == 0
-	}
-
-	if slices.ContainsFunc(evidence.LogText.Findings, isAboutUnnamedRecord) {
+	if c.isLoggedAsFailing() {
 		values.Text("record_logged", "yes")
 	}
 
 	return values
 }
 
-// findLoggedOffset looks for errors in the log that name a record of this stuck partition which the group hasn't
-// committed yet. It returns the lowest such offset, which is probably that of the bad record.
-func (c crashSite) findLoggedOffset(lines []diagnose.LogFinding) (offset int64, isNamed bool) {
-	var offsets []int64
+func (c crashSite) findFailingRecord() facts.FailingRecord {
+	past := c.lastCrash().history
+	record, _ := past.facts.FindFailingRecord(past.group.ID, c.PartitionProgress)
 
-	for _, line := range lines {
-		if line.Kind != diagnose.LogBadRecord && line.Kind != diagnose.LogRecordFailed {
-			continue
-		}
-
-		for _, record := range listNamedRecords(line) {
-			if record.partition == c.Name() && record.offset >= c.offset() && record.offset < c.End {
-				offsets = append(offsets, record.offset)
-			}
-		}
-	}
-
-	if len(offsets) == 0 {
-		return 0, false
-	}
-
-	return slices.Min(offsets), true
+	return record
 }
 
-// namedRecord is a record that a log line names by partition and offset. The partition is written like "orders-3".
-type namedRecord struct {
-	partition string
-	offset    int64
-}
-
-func listNamedRecords(line diagnose.LogFinding) []namedRecord {
-	var records []namedRecord
-	for _, record := range line.Records {
-		records = append(records, namedRecord{partition: record.Partition, offset: record.Offset})
+// isLoggedAsFailing reports whether a log shows that consumers fail on a record of this stuck partition.
+func (c crashSite) isLoggedAsFailing() bool {
+	record := c.findFailingRecord()
+	if record.Malformed > 0 || record.Kind == diagnose.LogBadRecord || record.Kind == diagnose.LogRecordFailed {
+		return true
 	}
 
-	return records
+	// A line that names an offset is about another record, such as one that was skipped earlier.
+	isAboutUnnamedRecord := func(line diagnose.LogFinding) bool {
+		isOwn := slices.ContainsFunc(c.lost, func(l *loss) bool { return l.isOfSameClient(line) })
+
+		return isOwn && line.Kind == diagnose.LogBadRecord && len(line.Records) == 0
+	}
+
+	evidence := c.lastCrash().history.facts.Evidence
+
+	return evidence.Logs.Usable() && slices.ContainsFunc(evidence.LogText.Findings, isAboutUnnamedRecord)
 }

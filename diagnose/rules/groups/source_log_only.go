@@ -393,7 +393,7 @@ func (l *loss) describeLoggedLoss() string {
 		case isLeave && line.Reason == diagnose.LogReasonNormalLeave:
 			return who + " left its group with a LeaveGroup request, by its own will."
 		case isLeave && line.Reason == diagnose.LogReasonUnknown:
-			return who + " left its group with a LeaveGroup request. Read its reason in " + text.NamePlace(line) + "."
+			return who + " left its group with a LeaveGroup request. Read its reason in " + facts.NamePlace(line) + "."
 		}
 	}
 

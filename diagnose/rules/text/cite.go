@@ -12,8 +12,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
-// The evidence has none of a line's own words. So a finding names what was recognised, and says where to read the rest.
-
 // maxLogCites bounds the lines that a finding shows.
 const maxLogCites = 6
 
@@ -46,12 +44,7 @@ func Cite(e *diagnose.Evidence, i int) diagnose.Citation {
 		words += " (" + strings.Join(recognised, ", ") + ")"
 	}
 
-	citation := facts.Cite("logs.findings["+strconv.Itoa(i)+"]", words+", in "+NamePlace(line), e.Logs)
-	if line.Place.Query != "" {
-		citation.Source = writeLokiCommand(line.Place)
-	}
-
-	return citation
+	return facts.CiteLog(e, i, words)
 }
 
 // listRecognised returns the known words of a line, and the names of Kafka's and of classes in it.
@@ -106,34 +99,4 @@ func describeError(line diagnose.LogFinding, headline string) string {
 	}
 
 	return name
-}
-
-// NamePlace says where to read a finding's earliest line: "line 12", "line 12 of app.log" or "Loki's log of mail-0".
-func NamePlace(line diagnose.LogFinding) string {
-	place := line.Place
-	number := "line " + strconv.FormatInt(cmp.Or(place.Line, line.Line), 10) // older evidence has no place
-
-	switch {
-	case place.Query != "" && place.Input != "":
-		return "Loki's log of " + place.Input
-	case place.Query != "":
-		return "Loki's log"
-	case place.Line == 0 && line.Line == 0:
-		return "the log"
-	case place.Input != "":
-		return number + " of " + place.Input
-	case !line.GivenAt.IsZero():
-		return number + " of the log given at " + say.Clock(line.GivenAt)
-	}
-
-	return number
-}
-
-// writeLokiCommand returns a command that prints a line, and the stack trace below it.
-func writeLokiCommand(place diagnose.LogPlace) string {
-	from := time.Unix(0, place.UnixNano).UTC()
-	query := "'" + strings.ReplaceAll(place.Query, "'", `'\''`) + "'"
-
-	return "logcli query --forward --limit=200 --from=" + from.Format(time.RFC3339Nano) +
-		" --to=" + from.Add(time.Second).Format(time.RFC3339Nano) + " " + query
 }

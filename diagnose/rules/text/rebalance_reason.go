@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
 // statingKinds are the lines whose Reason is that of a rebalance, as the coordinator or the client gives it.
@@ -72,7 +73,7 @@ func (c Scope) findRebalanceReason() rebalanceReason {
 
 	mostFrequent := slices.MaxFunc(unknown, func(a, b int) int { return c.S.All[a].Count - c.S.All[b].Count })
 
-	return rebalanceReason{because: "one that I don't know, in " + NamePlace(c.S.All[mostFrequent])}
+	return rebalanceReason{because: "one that I don't know, in " + facts.NamePlace(c.S.All[mostFrequent])}
 }
 
 func (c Scope) statesReason(reasons ...diagnose.LogReason) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/moment"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
@@ -301,7 +302,7 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 	why := all[i]
 	if !why.fatal {
 		earlier := s.All[why.at[0]]
-		end.preceded = "Before it came " + nameError(earlier) + ", in " + NamePlace(earlier) + "."
+		end.preceded = "Before it came " + nameError(earlier) + ", in " + facts.NamePlace(earlier) + "."
 
 		if end.Headline == "" {
 			end.Check = "that earlier error first, then whether the process runs again"
@@ -373,13 +374,13 @@ func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 
 	if l.Headline == "" {
 		o.Headline = say.Upper(s.addCountAndTime(l, nameError(line)))
-		o.Summary = joinSentences(o.Summary, describeThrower(line), "The message is in "+NamePlace(line)+".", l.preceded)
+		o.Summary = joinSentences(o.Summary, describeThrower(line), "The message is in "+facts.NamePlace(line)+".", l.preceded)
 	} else {
 		brokers := cmp.Or(Scope{S: s, at: l.at}.nameBrokers(l.Kind), "a broker")
 		o.Headline = nameTopic(strings.Replace(l.Headline, "{broker}", brokers, 1), line.Topic)
 
 		logged := s.addCountAndTime(l, describeError(line, o.Headline))
-		o.Summary = joinSentences(o.Summary, "See "+NamePlace(line)+": "+logged+".", l.preceded)
+		o.Summary = joinSentences(o.Summary, "See "+facts.NamePlace(line)+": "+logged+".", l.preceded)
 	}
 
 	if l.IsTheme() {
