@@ -1,5 +1,7 @@
 package diagnose
 
+import "time"
+
 // An application may write anything into its log, such as a password or a customer's record. So a [LogFinding] holds
 // none of a line's own words. These types hold what the rules need to know of those words.
 
@@ -8,9 +10,9 @@ type LogPlace struct {
 	// Input is the file or pod, if there are several. Line counts from its beginning.
 	Input string `json:"input,omitempty"`
 	Line  int64  `json:"line,omitempty"`
-	// Query is the LogQL query that fetched the line, and UnixNano the line's time in Loki. Such a line has no number.
-	Query    string `json:"query,omitempty"`
-	UnixNano int64  `json:"unix_nano,omitempty"`
+	// Query is the LogQL query that fetched the line, and At the line's time in Loki. Such a line has no number.
+	Query string    `json:"query,omitempty"`
+	At    time.Time `json:"at,omitzero"`
 }
 
 // LogReason is the reason or state that a line about a group or a fetch session gives.

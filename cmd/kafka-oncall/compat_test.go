@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,9 @@ func readFixtureLines(t *testing.T, file string) []string {
 	return strings.Split(strings.TrimSpace(string(readFixture(t, file))), "\n")
 }
 
+// storedText matches the keys with a log's own words, of which only the derived fields are written again.
+var storedText = regexp.MustCompile(`\.logs\.findings\[\]\.(?:sample|detail) `)
+
 // Evidence gets a verdict, whichever, and no key of it goes unread.
 func TestCompatEvidence(t *testing.T) {
 	t.Parallel()
@@ -64,7 +68,7 @@ func TestCompatEvidence(t *testing.T) {
 		written.addJSON(t, "evidence", string(readFixture(t, file)))
 		read.addJSON(t, "evidence", string(again))
 		for key := range written {
-			if !read[key] {
+			if !read[key] && !storedText.MatchString(key) {
 				t.Errorf("no longer read: %s", key)
 			}
 		}

@@ -256,10 +256,3 @@ func TestGuessFromALogIsNoNamedCause(t *testing.T) {
 		t.Errorf("exit code %d: %s", r.code, r.stdout)
 	}
 }
-
-func TestCitedLogLineKeepsItsTime(t *testing.T) {
-	r := cliStdin(t, `time="2031-03-01T10:00:41Z" level=error msg="Too many open files"`, "diagnose", "--logs", "-")
-	if !strings.Contains(r.stdout, `time="2031-03-01T10:00:41Z"`) {
-		t.Error(r.stdout)
-	}
-}

@@ -45,7 +45,7 @@ func NamePlace(line diagnose.LogFinding) string {
 
 // writeLokiCommand returns a command that prints a line, and the stack trace below it.
 func writeLokiCommand(place diagnose.LogPlace) string {
-	from := time.Unix(0, place.UnixNano).UTC()
+	from := place.At.UTC()
 	query := "'" + strings.ReplaceAll(place.Query, "'", `'\''`) + "'"
 
 	return "logcli query --forward --limit=200 --from=" + from.Format(time.RFC3339Nano) +

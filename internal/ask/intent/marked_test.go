@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/markedlogs"
 )
 
@@ -24,6 +25,16 @@ func TestEverySampleLogIsTakenForOne(t *testing.T) {
 
 		if !reading.Pasted || markedlogs.Find(string(encoded)) != "" {
 			t.Errorf("%s is read as %s:\n%.200s", log.Name, encoded, log.Text)
+		}
+	}
+}
+
+func TestACodeFenceCountsAsNoLine(t *testing.T) {
+	const log = "INFO started\nERROR write failed: No space left on device"
+
+	for _, pasted := range []string{log, "```" + log + "```", " ```\n" + log + "\n```"} {
+		if got := ReadLog(pasted, logs.Options{}).Findings[0].Place.Line; got != 2 {
+			t.Errorf("the error of %q is in line %d", pasted, got)
 		}
 	}
 }

@@ -15,6 +15,7 @@ var (
 	logShape = regexp.MustCompile(`\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d|\d\d:\d\d:\d\d[.,]\d{3}|\b(WARN|ERROR|INFO|FATAL|DEBUG)\b[\]:]? +\S+ \S+ \S|\blevel"?[=:]|%\d\||` +
 		`\[(Consumer|Producer|GroupCoordinator|ReplicaFetcher)\b|\w(Exception|Error): (\w+ \w|['"{\[])|` +
 		`Traceback \(most recent call last\)|\bat [\w.$]+\(\w+\.\w+:\d+\)|(?m:^panic: )|Exception in thread "|\wError\{|\[(warn|error|info)\]`)
+	codeFence   = regexp.MustCompile("\n?```\n?")
 	sinceStamp  = regexp.MustCompile(`\b(since|from)[ =]\d{4}-\d\d-\d\d`)
 	groupInLine = regexp.MustCompile(`(?i)\b(?:group[._ ]?id|consumer_?group|group)["']?(?:[=:] ?| )["']?([^\s,;:"'\])]+)`)
 	// question is how a sentence of a person begins or ends.
@@ -23,7 +24,10 @@ var (
 
 // ReadLog recognises pasted log lines.
 func ReadLog(text string, o logs.Options) diagnose.LogText {
-	found, _ := logs.Read(strings.NewReader(strings.ReplaceAll(text, "```", "\n")), o) // a string can't fail to be read
+	// A code block's fence is no line for the person who counts them.
+	lines := strings.TrimLeft(codeFence.ReplaceAllString(text, "\n"), " \n")
+	found, _ := logs.Read(strings.NewReader(lines), o) // a string can't fail to be read
+
 	return found
 }
 

@@ -49,7 +49,9 @@ func shift(v reflect.Value, by time.Duration) {
 		}
 
 		for i := range v.NumField() {
-			shift(v.Field(i), by)
+			if v.Type().Field(i).IsExported() {
+				shift(v.Field(i), by)
+			}
 		}
 	case reflect.Map:
 		for _, k := range v.MapKeys() {

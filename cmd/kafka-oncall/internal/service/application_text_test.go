@@ -168,9 +168,9 @@ func (c *company) wantNoMarkerShown() string {
 	list := c.request(http.MethodGet, "/api/v1/incidents", "api-token", "").Body.String()
 	c.wantNoMarkerIn("the API's list", list)
 
-	var listed struct{ Incidents []struct{ ID string } }
+	var listed []struct{ ID string }
 	check(c.t, json.Unmarshal([]byte(list), &listed))
-	if len(listed.Incidents) == 0 {
+	if len(listed) == 0 {
 		c.t.Errorf("the API lists no incident: %s", list)
 	}
 
@@ -178,7 +178,7 @@ func (c *company) wantNoMarkerShown() string {
 	check(c.t, err)
 	defer db.Close()
 
-	for _, incident := range listed.Incidents {
+	for _, incident := range listed {
 		c.wantNoMarkerIn("the API's incident", c.request(http.MethodGet, "/api/v1/incidents/"+incident.ID, "api-token", "").Body.String())
 
 		record, _, err := past.Read(c.t.Context(), db, incident.ID, time.Now())

@@ -265,7 +265,7 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 
 	for i, finding := range text.Findings {
 		line := numbered[min(int(finding.Line), len(numbered))-1]
-		text.Findings[i].Place = diagnose.LogPlace{Input: line.origin, Query: queries[line], UnixNano: line.at.UnixNano()}
+		text.Findings[i].Place = diagnose.LogPlace{Input: line.origin, Query: queries[line], At: line.at}
 	}
 
 	for _, findings := range [][]diagnose.LogFinding{text.Findings, text.Outline} {

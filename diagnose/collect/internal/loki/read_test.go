@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 )
 
 const (
@@ -214,5 +216,21 @@ func TestAPlaceholderMayHaveSpaces(t *testing.T) {
 
 	if got := store.read(t, Config{Queries: []string{query}}, Loss{minutesAgo(5), "a-0", "shop"}); len(got.Text.Findings) != 1 {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestALineFromLokiComesWithACommandThatPrintsIt(t *testing.T) {
+	body := streams(
+		[2]string{"1930125660000000000", "ERROR odd\njava.lang.IllegalStateException: a\r\n\tat a.b.C.d(C.java:1)"},
+		[2]string{"1930125661500000000", "ERROR write failed: No space left on device"},
+	)
+	serve := func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }
+
+	evidence := logs.Evidence(readLoki(t, serve, Config{Queries: []string{`{app="{{group}}"}`}}, lokiQuestion("it's")).Text, lokiAt)
+	citation := facts.CiteLog(&evidence, 1, "no space")
+
+	const want = `logcli query --forward --limit=200 --from=2031-03-01T10:01:01.5Z --to=2031-03-01T10:01:02.5Z '{app="it'\''s"}'`
+	if citation.Source != want || citation.Value != "no space, in Loki's log" {
+		t.Errorf("got %+v", citation)
 	}
 }

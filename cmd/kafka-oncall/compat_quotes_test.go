@@ -1,0 +1,117 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/markedlogs"
+)
+
+// The fixture's incidents quote a pasted log, a line from Loki and the error of a Connect task.
+func TestCompatQuotesAreNeverShownAgain(t *testing.T) {
+	t.Parallel()
+	forEachFixture(t, "quoted.sqlite.db.gz", func(t *testing.T, file string) {
+		dir := t.TempDir()
+		path := filepath.Join(dir, "bot.db")
+		stored := readFixture(t, file)
+		noError(t, os.WriteFile(path, stored, 0o600))
+
+		if !strings.Contains(string(stored), "Anna Zqx") {
+			t.Fatal("the fixture has no quote")
+		}
+
+		db, err := store.OpenToRead(t.Context(), store.Options{Path: path})
+		noError(t, err)
+		defer db.Close()
+
+		summaries, err := past.List(t.Context(), db, past.Query{}, now)
+		noError(t, err)
+
+		var classes []diagnose.Class
+		for _, summary := range summaries {
+			record, _, err := past.Read(t.Context(), db, summary.ID, now)
+			noError(t, err)
+
+			classes = append(classes, record.Incident.Cause().Class)
+			wantNoQuote(t, "the incident", encodeJSON(t, []any{summary, record.Incident, record.Story}))
+
+			for _, look := range record.Looks {
+				wantSameDiagnosisWithoutQuotes(t, look)
+			}
+
+			wantNoQuoteInExport(t, path, summary.ID)
+		}
+
+		slices.Sort(classes)
+		if want := []diagnose.Class{diagnose.ApplicationError, diagnose.ConnectTaskFailed, diagnose.StuckPartition}; !slices.Equal(classes, want) {
+			t.Errorf("the causes are %v, want %v", classes, want)
+		}
+	})
+}
+
+func encodeJSON(t *testing.T, value any) string {
+	t.Helper()
+	encoded, err := json.Marshal(value)
+	noError(t, err)
+	return string(encoded)
+}
+
+func wantNoQuote(t *testing.T, what, text string) {
+	t.Helper()
+	if leak := markedlogs.Find(text); leak != "" {
+		t.Errorf("%s has %q", what, leak)
+	}
+}
+
+func wantSameDiagnosisWithoutQuotes(t *testing.T, look past.Look) {
+	t.Helper()
+
+	evidence, err := evidencefile.Decode(look.Evidence)
+	noError(t, err)
+
+	again := rules.Classify(evidence, diagnose.DefaultLimits())
+	wantNoQuote(t, "a check", encodeJSON(t, []any{look.Diagnosis, evidence, again}))
+
+	if was, is := look.Diagnosis.Primary(), again.Primary(); was.Class != is.Class || was.Urgency != is.Urgency {
+		t.Errorf("the check of %s was %s (%s), and is %s (%s)", look.At.Format(time.TimeOnly), was.Class, was.Urgency, is.Class, is.Urgency)
+	}
+
+	assistant, err := talk(&recorded{evidence: evidence}, oneCluster)
+	noError(t, err)
+	defer assistant.Close()
+
+	answer, err := tell(assistant, "diagnose", map[string]string{})
+	noError(t, err)
+	wantNoQuote(t, "an assistant's answer", answer)
+}
+
+func wantNoQuoteInExport(t *testing.T, db, id string) {
+	t.Helper()
+
+	folder := filepath.Join(t.TempDir(), "export")
+	for _, args := range [][]string{{"show", id}, {"show", id, "-o", "json"}, {"export", id, folder}} {
+		r := cli(t, nil, nil, slices.Concat([]string{"incident", "--db", db}, args)...)
+		if r.code != 0 {
+			t.Fatalf("%v: %+v", args, r)
+		}
+
+		wantNoQuote(t, strings.Join(args, " "), r.stdout)
+	}
+
+	files, err := filepath.Glob(filepath.Join(folder, "*.*"))
+	noError(t, err)
+
+	for _, file := range files {
+		wantNoQuote(t, filepath.Base(file), string(readFixture(t, file)))
+	}
+}
