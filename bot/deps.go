@@ -95,14 +95,6 @@ type Deps struct {
 	// Real returns how long d on the clock of Now really takes; nil = as long. The
 	// demo plays faster than the clock on the wall.
 	Real func(d time.Duration) time.Duration
-	// Diagnoser, if set, does the work of Collector and Classify.
-	//
-	// Deprecated: use Collector.
-	Diagnoser Diagnoser
-	// After calls f once d has passed on the clock of Now.
-	//
-	// Deprecated: use Real.
-	After func(d time.Duration, f func())
 }
 
 func (d Deps) validate(cfg Config) error {
@@ -111,9 +103,8 @@ func (d Deps) validate(cfg Config) error {
 		return errors.New("without Slack, incidents must be posted to Alertmanager")
 	}
 
-	canDiagnose := d.Collector != nil || d.Diagnoser != nil
 	canPost := cfg.WithoutSlack || (d.Poster != nil && d.Responder != nil)
-	if !canDiagnose || !canPost || d.Playbooks == nil {
+	if d.Collector == nil || !canPost || d.Playbooks == nil {
 		return errors.New("a collector, a poster, a responder and playbooks are needed")
 	}
 

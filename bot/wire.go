@@ -114,7 +114,6 @@ func (s *Server) wire(deps Deps) {
 		Overrides: s.overrides,
 		Sampler:   sampler,
 		Real:      deps.Real,
-		After:     deps.After,
 	})
 
 	s.api = httpapi.New(httpapi.Deps{
@@ -183,7 +182,6 @@ func (s *Server) wireDiagnosis(deps Deps) {
 		Collector: deps.Collector,
 		Classify:  deps.Classify,
 		Limits:    deps.Limits,
-		Diagnoser: deps.Diagnoser,
 		Asker:     deps.Asker,
 		Silencer:  deps.Silencer,
 		Files:     deps.Files,

@@ -157,12 +157,21 @@ type Finding struct {
 	At time.Time `json:"-"`
 	// Losses has an entry for each member that it is about, oldest first. A rule may leave it empty.
 	Losses []EarlierLoss `json:"-"`
-	// Advice, if set, replaces the steps of the playbook.
-	//
-	// Deprecated: no rule sets it; use playbooks.Set.Next.
+	// Advice is set only in findings that an earlier release stored. It replaces the steps of the playbook.
 	Advice *Advice `json:"advice,omitempty"`
 	// Reader is the software behind its group or connector.
 	Reader Reader `json:"reader,omitzero"`
+}
+
+// Advice is a next step that an earlier release stored with a finding.
+type Advice struct {
+	// Safety is the most that the text asks to touch, as in a playbook; empty when it only looks.
+	Safety string `json:"safety,omitempty"`
+	Title  string `json:"title"`
+	Text   string `json:"text"`
+	// Avoid says what not to do, Why the reason.
+	Avoid string `json:"avoid,omitempty"`
+	Why   string `json:"why,omitempty"`
 }
 
 // Fact looks a fact up by name.
@@ -436,10 +445,6 @@ type Outcome struct {
 	Inferred []string
 	// NamesOpen says that the summary names the other causes that are left by itself.
 	NamesOpen bool
-	// Hedged has no effect.
-	//
-	// Deprecated: set Inferred. The less likely causes always go to [Finding.Rivals].
-	Hedged bool
 	// Possible says that the cause fits, but that too little is known to call it likely.
 	Possible bool
 	// Urgency replaces the catalogue's where the evidence knows better.

@@ -51,11 +51,6 @@ type Shared = wording.Shared
 // Fix is an advised setting that was read to have changed, or the end of a loop of evictions.
 type Fix = wording.Fix
 
-// Previous is the verdict before the present one.
-//
-// Deprecated: [ChangeReply] tells of a changed verdict.
-type Previous = wording.Previous
-
 // Harm is what a cause did to records, each in a sentence that holds when all is over, ""
 // where its finding says nothing of it. Late are also those that nobody could read or write
 // for a while.
@@ -211,11 +206,6 @@ func FixedReply(v View) Message { return wording.FixedReply(v) }
 // EndReply is the one short reply when an incident ends, or when nobody can
 // tell whether it has.
 func EndReply(v View) Message { return wording.EndReply(v) }
-
-// StillReply says that a check after the end has found the cause again.
-//
-// Deprecated: an incident stays open while its trouble lasts.
-func StillReply(v View) Message { return wording.StillReply(v) }
 
 // Note is a short reply about an incident.
 func Note(v View, title, sentence string) Message { return wording.Note(v, title, sentence) }

@@ -93,7 +93,7 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 		"root-upgraded": Root(upgraded), "thread-upgraded": Thread(upgraded), "root-resolved": Root(resolved),
 		"root-resolved-open-step": Root(open), "root-unknown": Root(unknown), "looking": Looking(looking), "trouble": Root(trouble),
 		"root-ended-unexplained": Root(unexplained), "root-silenced": Root(silenced), "root-partly": Root(partly), "root-gone": Root(vanished),
-		"answer": Answer(answer), "end-harmless": EndReply(resolved), "end-open-step": StillReply(open), "end-unknown": EndReply(unknown),
+		"answer": Answer(answer), "end-harmless": EndReply(resolved), "end-unknown": EndReply(unknown),
 		"change-upgraded":  changed(on("broker 5", restartBurst(diagnose.Provisional, "no")), thrash()),
 		"change-apart":     changed(restartBurst(diagnose.Provisional, "no"), thrash()),
 		"change-confirmed": changed(restartBurst(diagnose.Provisional, "no"), restartBurst(diagnose.Confirmed, "yes")),

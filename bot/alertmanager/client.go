@@ -36,10 +36,6 @@ type Active struct {
 	// SilencedBy are the ids of silences. Inhibited says that another alert keeps it quiet.
 	SilencedBy []string
 	Inhibited  bool
-	// Silenced says that SilencedBy is not empty.
-	//
-	// Deprecated: use SilencedBy.
-	Silenced bool
 	// tellsIntervals says that this Alertmanager knows mutedBy: 0.28 and later.
 	tellsIntervals bool
 }
@@ -69,7 +65,6 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 			Fingerprint:    alert.Fingerprint,
 			SilencedBy:     alert.Status.SilencedBy,
 			Inhibited:      len(alert.Status.InhibitedBy) > 0,
-			Silenced:       len(alert.Status.SilencedBy) > 0,
 			tellsIntervals: alert.Status.MutedBy != nil,
 		})
 	}

@@ -24,9 +24,7 @@ type Course struct {
 	// OutageAt is when a check last found the subject to be Act now because brokers were offline or couldn't be
 	// reached.
 	OutageAt time.Time `json:"outage_at,omitzero"`
-	// UrgentFor is no longer set.
-	//
-	// Deprecated: see [State.Known].
+	// UrgentFor is set only in what an earlier release stored; see [State.Known].
 	UrgentFor []string `json:"urgent_for,omitempty"`
 	// Began is when the subject's trouble began. For a group that has stopped consuming more than once, it is the start
 	// of the latest stop.

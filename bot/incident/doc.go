@@ -58,7 +58,6 @@
 //	episode.go      the recovery, and the relapse; flaps.go tells one more flap from another outage
 //	look.go         when the next check is made; target.go says what it diagnoses, and pace.go when both slow down
 //	happened.go     the timeline's entries; span.go dates an occurrence
-//	deprecated.go   former names
 //
 // Alerts:
 //

@@ -53,9 +53,7 @@ type Standing struct {
 	Lost time.Time `json:"lost,omitzero"`
 	// Evictions is the diagnosis's summary of the members that the group has lost, with their number and their cause.
 	Evictions diagnose.Evictions `json:"evictions,omitzero"`
-	// LostInDeploy is no longer set.
-	//
-	// Deprecated: see Evictions.Restart.
+	// LostInDeploy is set only in what an earlier release stored; see Evictions.Restart.
 	LostInDeploy bool `json:"lost_in_deploy,omitempty"`
 	// BrokersDown says that the diagnosis found an outage of brokers, whether or not that touches the group.
 	BrokersDown bool `json:"brokers_down,omitempty"`
@@ -68,9 +66,7 @@ type Standing struct {
 	Period time.Duration `json:"period,omitempty"`
 	// Repeats says that the leading finding is about consumer processes that die again and again.
 	Repeats bool `json:"repeats,omitempty"`
-	// ExceedsRestart is no longer set.
-	//
-	// Deprecated: see Evictions.Restart.
+	// ExceedsRestart is set only in what an earlier release stored; see Evictions.Restart.
 	ExceedsRestart bool `json:"exceeds_restart,omitempty"`
 	// Backlog says whether the member that exceeded max.poll.interval.ms was working through full batches. Small
 	// batches point to a blocked call instead.

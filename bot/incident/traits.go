@@ -40,9 +40,7 @@ type Traits struct {
 	LostAddedMember bool `json:"lost_added_member,omitempty"`
 	// Left are the ids of the members that went last.
 	Left []string `json:"left,omitempty"`
-	// LeaverJoined is no longer set.
-	//
-	// Deprecated: see [Standing.Evictions].
+	// LeaverJoined is set only in what an earlier release stored; see [Standing.Evictions].
 	LeaverJoined time.Time `json:"leaver_joined,omitzero"`
 	// Members is the group's size, Lag its total lag, and Offsets its position in each partition.
 	Members int      `json:"members,omitempty"`

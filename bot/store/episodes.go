@@ -8,12 +8,7 @@ import (
 )
 
 // Episode is a time in which a consumer group was unsettled. Body is JSON.
-type Episode = Spell
-
-// Spell remains the defined type, under its released name.
-//
-// Deprecated: use [Episode].
-type Spell struct {
+type Episode struct {
 	Cluster string
 	Group   string
 	From    time.Time
@@ -57,12 +52,7 @@ func (t *Tx) DropEpisodes(ctx context.Context, cluster, group string, from, to t
 }
 
 // EpisodeQuery says which episodes are wanted. What isn't said doesn't matter.
-type EpisodeQuery = SpellQuery
-
-// SpellQuery remains the defined type, under its released name.
-//
-// Deprecated: use [EpisodeQuery].
-type SpellQuery struct {
+type EpisodeQuery struct {
 	Cluster string
 	Group   string
 	Topic   string

@@ -64,8 +64,6 @@ type Store struct {
 	stop     chan struct{}
 	stopOnce sync.Once
 	arrived  chan struct{}
-
-	timerLoop atomic.Pointer[timerLoop]
 }
 
 // Open opens the database, brings its schema up to date and starts the writer of

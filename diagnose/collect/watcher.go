@@ -44,10 +44,6 @@ type WatcherConfig struct {
 	Registerer prometheus.Registerer
 	// Now is the clock; default time.Now.
 	Now func() time.Time
-	// Tick is the real time of an interval where Now runs fast; default Interval.
-	//
-	// Deprecated: use Interval, and testing/synctest for a fast clock.
-	Tick time.Duration
 }
 
 func (c WatcherConfig) convert() watch.Config {
@@ -64,7 +60,6 @@ func (c WatcherConfig) convert() watch.Config {
 		Topics:       c.Topics.convert(),
 		Registerer:   c.Registerer,
 		Now:          c.Now,
-		Tick:         c.Tick,
 	}
 
 	if c.Connect != nil {

@@ -24,12 +24,7 @@ const (
 )
 
 // Episode is a time in which a group was unsettled.
-type Episode = Spell
-
-// Spell remains the defined type, under its released name.
-//
-// Deprecated: use [Episode].
-type Spell struct {
+type Episode struct {
 	Cluster string `json:"cluster"`
 	Group   string `json:"group"`
 	// Broker coordinated the group.

@@ -85,3 +85,20 @@ type Wait struct {
 	Outage   time.Duration `json:"outage,omitempty"`
 	OutageAt time.Time     `json:"outage_at,omitzero"`
 }
+
+// Life is the span in which a group was seen to have members. Only earlier releases have stored it.
+type Life struct {
+	From time.Time `json:"from"`
+	// To is zero while it has members.
+	To time.Time `json:"to,omitzero"`
+	// Partial says that the span isn't one whole run: its beginning or its end wasn't seen, or the group came back.
+	Partial bool `json:"partial,omitempty"`
+}
+
+// Rhythm is a pause that was learned from its repetition. Only earlier releases have stored it; see [Wait].
+type Rhythm struct {
+	Usual time.Duration `json:"usual,omitempty"`
+	// Last is the latest pause. Repeats counts how many in a row were like it.
+	Last    time.Duration `json:"last,omitempty"`
+	Repeats int           `json:"repeats,omitempty"`
+}

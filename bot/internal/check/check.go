@@ -19,7 +19,6 @@ type Deps struct {
 	Collector collectorapi.Collector
 	Classify  func(diagnose.Evidence, diagnose.Limits) diagnose.Diagnosis
 	Limits    diagnose.Limits
-	Diagnoser Diagnoser
 
 	Asker    Asker
 	Silencer Silencer

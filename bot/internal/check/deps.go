@@ -8,7 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // Asker tells which alerts still fire, and which of them send nothing.
@@ -36,9 +35,4 @@ type SilenceExpirer interface {
 // SilenceLister is an optional interface of an Asker. It knows the silences in force.
 type SilenceLister interface {
 	Silences(ctx context.Context) (alertmanager.Silences, error)
-}
-
-// Diagnoser collects evidence and judges it, for programs that still set bot.Deps.Diagnoser.
-type Diagnoser interface {
-	Diagnose(ctx context.Context, r diagnose.Request) (diagnose.Evidence, diagnose.Diagnosis, error)
 }

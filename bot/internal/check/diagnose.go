@@ -116,12 +116,9 @@ func (s *Scheduler) Diagnose(
 		}
 	}()
 
-	switch {
-	case job.Logs != nil:
+	if job.Logs != nil {
 		evidence, err = s.readLogs(ctx, *job.Logs, job.Pasted)
-	case s.Diagnoser != nil:
-		return s.askDiagnoser(ctx, job.Request)
-	default:
+	} else {
 		evidence, err = s.collect(ctx, job)
 		evidence = givenlog.Attach(evidence, job.Lines)
 		evidence.Earlier = s.recallEarlier(ctx, job, evidence)
@@ -215,14 +212,6 @@ func findBrokerStart(evidence diagnose.Evidence, limits diagnose.Limits) time.Ti
 	}
 
 	return broker.Start
-}
-
-func (s *Scheduler) askDiagnoser(ctx context.Context, r diagnose.Request) (diagnose.Evidence, diagnose.Diagnosis, error) {
-	evidence, diagnosis, err := s.Diagnoser.Diagnose(ctx, r)
-	if err == nil && len(diagnosis.Findings) == 0 {
-		err = errors.New("the diagnosis has no finding")
-	}
-	return evidence, diagnosis, err
 }
 
 // areAllDeleted reports whether none of the topics that a diagnosis was asked about exists any more.

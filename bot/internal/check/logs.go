@@ -135,10 +135,6 @@ func (s *Scheduler) readFile(ctx context.Context, reader *logs.Reader, file slac
 func (s *Scheduler) weighLog(
 	evidence diagnose.Evidence, without diagnose.Diagnosis, log OfferedLog,
 ) (diagnose.Evidence, diagnose.Diagnosis, givenlog.Effect) {
-	if s.Diagnoser != nil {
-		return evidence, without, givenlog.None
-	}
-
 	withLog := givenlog.Attach(evidence, log.Lines)
 	diagnosis := s.Classify(withLog, s.Limits)
 	effect := givenlog.Compare(without.Primary(), diagnosis.Primary())

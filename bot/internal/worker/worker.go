@@ -53,9 +53,8 @@ type Deps struct {
 	// Sampler is nil without a watcher.
 	Sampler Sampler
 
-	// Real and After mean what they do in bot.Deps.
-	Real  func(time.Duration) time.Duration
-	After func(time.Duration, func())
+	// Real means what it does in bot.Deps.
+	Real func(time.Duration) time.Duration
 }
 
 // Worker owns the incidents. Only the goroutine of Run reads or changes its fields, so they have no lock.
@@ -214,18 +213,10 @@ func (w *Worker) untilNextTimer(ctx context.Context) time.Duration {
 	return min(max(wait, time.Millisecond), heartbeatEvery)
 }
 
-// awaitWork waits for an event or the next timer. Deps.After may end the wait sooner.
+// awaitWork waits for an event or the next timer.
 func (w *Worker) awaitWork(ctx context.Context) {
-	wait := w.untilNextTimer(ctx)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	if w.After != nil {
-		w.After(wait, cancel)
-	}
-
 	select {
-	case <-time.After(wait):
+	case <-time.After(w.untilNextTimer(ctx)):
 	case <-w.Store.Arrived():
 	case <-w.wake:
 	case <-w.Loops.Quit():

@@ -22,14 +22,3 @@ func judgeWritesRejected(f *facts.Facts) []diagnose.Outcome {
 func isRejectedWrite(request, code string) bool {
 	return request == "Produce" && !isDenied(request, code)
 }
-
-// RefusedWrites are the brokers that rejected records.
-//
-// Deprecated: [Rules] reports them as [diagnose.WritesRejected] and [diagnose.AccessDenied].
-func RefusedWrites(f *facts.Facts) []facts.Symptom {
-	var out []facts.Symptom
-	for _, o := range judgeFailingRequests(f, "Their producers lose records or are stuck", func(request, _ string) bool { return request == "Produce" }) {
-		out = append(out, facts.Symptom{Subject: o.Subject, Headline: o.Headline, Urgency: o.Urgency, Text: o.Summary, Citations: o.Citations, Decides: o.Decides})
-	}
-	return out
-}

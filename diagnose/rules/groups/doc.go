@@ -42,7 +42,7 @@
 //	class     one class each: what it needs, its own checks, and its words
 //	finding   how weighed losses become a finding: its scope, its facts for the playbooks, and its sentences
 //
-// symptoms.go has the observations that are reported even if no class explains them. deprecated.go has former names.
+// symptoms.go has the observations that are reported even if no class explains them.
 //
 // # Where a change goes
 //

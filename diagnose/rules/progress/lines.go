@@ -95,31 +95,3 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 
 	return out
 }
-
-// Resting is the partition of the group that was asked about whose offset rests for longer
-// than usual, though not yet long enough to be news. left is until it is.
-//
-// Deprecated: read the stalled sign in [diagnose.Diagnosis.Health].
-func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
-	g := f.Group(f.Evidence.Target.Group)
-	if g == nil || !g.Progress.Usable() {
-		return "", 0, 0
-	}
-
-	t := newTable(f, g)
-	if t == nil {
-		return "", 0, 0
-	}
-
-	for _, r := range t.rows {
-		span := f.At().Sub(r.measured.RestingSince)
-		usual := max(30*time.Second, pauses*time.Duration(r.PauseSeconds)*time.Second)
-		if !r.measured.RestingSince.IsZero() && span > usual && span > rests {
-			partition = r.Name()
-			rests = span
-			left = max(standsAfter-span, 0)
-		}
-	}
-
-	return partition, rests, left
-}

@@ -248,8 +248,6 @@ func buildFooter(view View, finding diagnose.Finding) []Rich {
 		})
 	}
 
-	line.addDeprecated(view, finding)
-
 	if len(line.spans) == 0 {
 		return nil
 	}

@@ -183,16 +183,6 @@ func describeAlertEnd(view View, finding diagnose.Finding) string {
 	return ended
 }
 
-// StillReply says that a check after the end has found the cause again.
-func StillReply(v View) Message {
-	words := "The alert has ended, and I still see it: " + headlineInSentence(primary(v)) + "."
-	if step := shownStep(v); step != nil {
-		words += " Next: " + richtext.AsSentence(say.Lower(step.Title))
-	}
-
-	return Note(v, "Its cause is still there", words)
-}
-
 // Note is a short reply about an incident.
 func Note(v View, title, sentence string) Message {
 	return finishReply(Message{Title: richtext.InBold(title), Subject: describeReplySubject(v), Summary: T(sentence)}, v)

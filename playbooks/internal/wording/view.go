@@ -117,19 +117,6 @@ type View struct {
 	// left out.
 	AnswerID string
 
-	// Was is the verdict before this one.
-	//
-	// Deprecated: use [ChangeReply].
-	Was *Previous
-	// NextLook is when it is diagnosed again.
-	//
-	// Deprecated: use Watched; a time on the card costs an edit a minute.
-	NextLook time.Time
-	// Took is the time from the webhook to the verdict.
-	//
-	// Deprecated: see the metric kafka_oncall_verdict_seconds.
-	Took time.Duration
-
 	// prevent is how the playbook says to keep the trouble away. spring is what it says of Spring Boot, for a client
 	// that is known to be Spring.
 	prevent, spring []Rich

@@ -12,7 +12,7 @@ const pollsPerRound = 10
 
 // followBrokers polls the list of brokers for as long as a broker is in doubt.
 func (w *Watcher) followBrokers(ctx context.Context) {
-	tick := time.NewTicker(max(w.cfg.Tick/pollsPerRound, time.Millisecond))
+	tick := time.NewTicker(max(w.cfg.Interval/pollsPerRound, time.Millisecond))
 	defer tick.Stop()
 
 	for w.pollBrokers(ctx) {

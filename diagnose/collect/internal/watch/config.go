@@ -48,8 +48,6 @@ type Config struct {
 	Registerer prometheus.Registerer
 	// Now is the clock; default time.Now.
 	Now func() time.Time
-	// Tick is the real time of an interval where Now runs fast; default Interval.
-	Tick time.Duration
 }
 
 func (c Config) withDefaults() Config {
@@ -60,7 +58,6 @@ func (c Config) withDefaults() Config {
 	}
 
 	setDefault(&c.Interval, 10*time.Second)
-	setDefault(&c.Tick, c.Interval)
 	setDefault(&c.FullInterval, time.Minute)
 	setDefault(&c.LagInterval, time.Minute)
 	setDefault(&c.Keep, time.Hour)

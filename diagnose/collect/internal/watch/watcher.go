@@ -81,7 +81,7 @@ func New(cfg Config, kafka Readers, log *slog.Logger) (*Watcher, error) {
 
 // Run watches until the context ends. It returns nil then; nothing else ends it.
 func (w *Watcher) Run(ctx context.Context) error {
-	tick := time.NewTicker(w.cfg.Tick)
+	tick := time.NewTicker(w.cfg.Interval)
 	defer tick.Stop()
 
 	var background source.Group
@@ -108,7 +108,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 	})
 
 	if w.cfg.Connect != nil {
-		background.Go(func() { repeatEvery(ctx, connectRounds*w.cfg.Tick, w.readConnectors) })
+		background.Go(func() { repeatEvery(ctx, connectRounds*w.cfg.Interval, w.readConnectors) })
 	}
 
 	background.Go(func() { repeatEvery(ctx, DiversionSpan/2, w.readDiversions) })
