@@ -94,22 +94,6 @@ type Config struct {
 	StopTimeout time.Duration `yaml:"stop_timeout"`
 }
 
-// Call says who is notified of what can't wait, and how soon again if nobody has pressed Acknowledge, 0 = only once.
-// Less urgent incidents are posted without notifying anybody.
-type Call struct {
-	Who   []string      `yaml:"who"`
-	Again time.Duration `yaml:"again"`
-}
-
-// Cluster is a cluster that commands may name. With channels given, commands
-// about it are taken there only, and a command there means this cluster.
-type Cluster struct {
-	Name     string   `yaml:"name"`
-	Channels []string `yaml:"channels"`
-	// OpenThreads says that trouble which the watcher finds gets a thread without an alert.
-	OpenThreads bool `yaml:"-"`
-}
-
 // DefaultConfig returns the documented defaults.
 func DefaultConfig() Config {
 	return Config{
@@ -162,12 +146,12 @@ func (c Config) Validate() error {
 	}
 
 	for i, route := range c.Routes {
-		errs = append(errs, route.validate(fmt.Sprintf("routes[%d]", i))...)
+		errs = append(errs, validateRoute(fmt.Sprintf("routes[%d]", i), route)...)
 	}
 
 	errs = append(errs, validateCall("call.who", c.Call.Who)...)
 	errs = append(errs, c.validateTeams()...)
-	errs = append(errs, c.Rights.validate()...)
+	errs = append(errs, validateRights(c.Rights)...)
 
 	for i, host := range c.LinkHosts {
 		if host == "" || strings.ContainsAny(host, "/:* ") {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 )
 
 // fill gives each exported field a value that isn't zero.
@@ -52,19 +51,5 @@ func TestEverySettingComesFromTheConfiguration(t *testing.T) {
 	builtLater := []string{"Playbooks", "Layout", "Mapping"}
 	if empty := append(listEmptyFields(*got), listEmptyFields(got.Config)...); !slices.Equal(empty, builtLater) {
 		t.Errorf("%v stay empty, want only %v", empty, builtLater)
-	}
-}
-
-func TestAReportReachesTheRelayWhole(t *testing.T) {
-	var report bot.Report
-	fill(reflect.ValueOf(&report).Elem())
-	watcher := &bottest.Oracle{Watcher: func() []bot.Report { return []bot.Report{report} }}
-
-	got := bot.ToRelay(watcher).Reports()[0]
-	if empty := listEmptyFields(got); len(empty) > 0 {
-		t.Errorf("%v stay empty", empty)
-	}
-	if have, want := reflect.TypeOf(got).NumField(), reflect.TypeOf(report).NumField(); have != want {
-		t.Errorf("the relay's report has %d fields, and the API's %d", have, want)
 	}
 }

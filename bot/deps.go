@@ -1,7 +1,6 @@
 package bot
 
 import (
-	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -10,48 +9,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Collector reads the evidence for a diagnosis from a cluster. If its error has a method Safe() string, that text may
-// be shown to people; all other errors are only logged.
-type Collector interface {
-	Collect(ctx context.Context, r diagnose.Request) (diagnose.Evidence, error)
-}
-
-// Poster posts, edits and finds messages. Errors are those of package slack.
-type Poster interface {
-	Send(ctx context.Context, p slack.Post) (slack.Posted, error)
-	Find(ctx context.Context, p slack.Post, since time.Time) (slack.Posted, bool, error)
-}
-
-// Deleter is an optional interface of a Poster. It removes a message of the bot.
-type Deleter interface {
-	Delete(ctx context.Context, channel, ts string) error
-}
-
-// Responder answers commands and clicks.
-type Responder interface {
-	Respond(ctx context.Context, responseURL string, m playbooks.Message, o slack.ResponseOptions) error
-}
-
-// Asker tells which alerts still fire, and which of them send nothing.
-type Asker interface {
-	StillFiring(ctx context.Context, fingerprints []string) (incident.Asked, error)
-}
-
 // askEvery is how often an Asker is asked about the alerts of an incident.
 const askEvery = 10 * time.Minute
-
-// Check is one more condition of readiness; the error is shown on /-/ready and
-// must be safe.
-type Check struct {
-	Name string
-	Do   func(ctx context.Context) error
-}
 
 // Deps are the server's neighbours. Collector, Poster, Responder and Playbooks
 // must be there. With Config.WithoutSlack, Pagers replace Poster and Responder.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 )
 
@@ -14,8 +13,6 @@ import (
 const AskEvery = askEvery
 
 func ToSettings(c Config) *settings.Settings { return c.toSettings() }
-
-func ToRelay(r Reporter) relay.Reporter { return reportConverter{r} }
 
 func EnvOf(s *Server) env.Env { return s.env }
 

@@ -6,17 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
-// Rights name the user groups that may press a button, by their ids. A button without
-// a group is everybody's.
-type Rights struct {
-	Acknowledge  []string `yaml:"acknowledge"`
-	Done         []string `yaml:"done"`
-	Look         []string `yaml:"look"`
-	Silence      []string `yaml:"silence"`
-	WrongVerdict []string `yaml:"wrong_verdict"`
-}
-
-func (r Rights) validate() []error {
+func validateRights(r Rights) []error {
 	rights := []struct {
 		key    string
 		groups []string

@@ -10,18 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
-// Route sends alerts with these labels to a channel. "cluster", "group" and "topic" are
-// what the mapping found, since that is what gets diagnosed.
-type Route struct {
-	Match   map[string]string `yaml:"match"`
-	Channel string            `yaml:"channel"`
-	// MatchRE holds regular expressions that have to match a whole value.
-	MatchRE map[string]string `yaml:"match_re"`
-	// Call replaces Call.Who, unless it is nil.
-	Call []string `yaml:"call"`
-}
-
-func (r Route) validate(key string) []error {
+func validateRoute(key string, r Route) []error {
 	errs := validateCall(key+".call", r.Call)
 	if r.Channel == "" || len(r.Match)+len(r.MatchRE) == 0 {
 		errs = append(errs, fmt.Errorf("%s: needs match and channel; match_re may replace match", key))

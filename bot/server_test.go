@@ -137,7 +137,7 @@ func TestReadinessIsKeptForASecond(t *testing.T) {
 		r := bottest.NewRig(t)
 		asked := 0
 		r.Open(func(d *bot.Deps) {
-			d.Ready = []bot.Check{{"count", func(context.Context) error { asked++; return nil }}}
+			d.Ready = []bot.Check{{Name: "count", Do: func(context.Context) error { asked++; return nil }}}
 		})
 		r.Begin()
 		defer r.Stop()

@@ -131,7 +131,7 @@ func (s *Server) wire(deps Deps) {
 		MCP:        deps.MCP,
 		Reload:     deps.Reload,
 		Connected:  deps.Connected,
-		Ready:      convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
+		Ready:      deps.Ready,
 	})
 
 	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace, OnStandby: s.pages.Forget}
@@ -165,8 +165,7 @@ func (s *Server) wireDelivery(deps Deps, cards *card.Writer) {
 		Responder: deps.Responder,
 	})
 
-	pagers := convertEach(deps.Pagers, func(p Pager) paging.Pager { return p })
-	s.pages = paging.New(paging.Deps{Env: s.env, Cards: cards, Workspace: s.workspace, Pagers: pagers})
+	s.pages = paging.New(paging.Deps{Env: s.env, Cards: cards, Workspace: s.workspace, Pagers: deps.Pagers})
 }
 
 // wireDiagnosis builds the parts that talk to the collector.
@@ -188,10 +187,8 @@ func (s *Server) wireDiagnosis(deps Deps) {
 	})
 
 	silences, _ := deps.Asker.(SilenceLister)
-	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Overrides: s.overrides, Silences: silences}
-	if reporter, ok := deps.Collector.(Reporter); ok {
-		s.relay.Reporter = reportConverter{reporter}
-	}
+	reporter, _ := deps.Collector.(Reporter)
+	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Overrides: s.overrides, Silences: silences, Reporter: reporter}
 }
 
 func (s *Server) wireChat(deps Deps, cards *card.Writer, access *gate.Gate) {

@@ -107,7 +107,7 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 		log:       log.With("component", "collect"),
 		watcher:   cfg.Watcher.unwrap(),
 		logMemory: probe.NewLogMemory(),
-		policies:  cfg.Groups.convert(),
+		policies:  cfg.Groups,
 
 		brokerMetrics: newSharedMetrics(cfg.Now, cfg.Budget),
 	}
@@ -305,7 +305,7 @@ func (r *Runner) inner(ctx context.Context) (context.Context, context.CancelFunc
 func (r *Runner) SetPolicies(groups GroupPolicies) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.policies = groups.convert()
+	r.policies = groups
 }
 
 func (r *Runner) getPolicies() watch.GroupPolicies {

@@ -13,6 +13,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
 )
 
+// What the operator says about some groups and topics.
+//
+//nolint:revive // Each is documented in watch.
+type (
+	GroupPolicies = watch.GroupPolicies
+	GroupPolicy   = watch.GroupPolicy
+	TopicPolicies = watch.TopicPolicies
+	TopicPolicy   = watch.TopicPolicy
+)
+
 // WatcherConfig sets up a [Watcher].
 type WatcherConfig struct {
 	// Cluster is the label value of its metrics.
@@ -55,9 +65,9 @@ func (c WatcherConfig) convert() watch.Config {
 		Keep:         c.Keep,
 		MaxGroups:    c.MaxGroups,
 		FollowRate:   c.FollowRate,
-		Groups:       c.Groups.convert(),
+		Groups:       c.Groups,
 		WatchTopics:  c.WatchTopics,
-		Topics:       c.Topics.convert(),
+		Topics:       c.Topics,
 		Registerer:   c.Registerer,
 		Now:          c.Now,
 	}
@@ -120,7 +130,7 @@ func (w *Watcher) RunChangeLog(ctx context.Context) {
 // SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes
 // something. Samples and schedules stay.
 func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
-	return w.inner.SetPolicies(groups.convert(), topics.convert())
+	return w.inner.SetPolicies(groups, topics)
 }
 
 // NoteLostMember takes what a diagnosis has found: a member was evicted, or only fell silent before it was dropped.

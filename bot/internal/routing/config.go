@@ -23,20 +23,20 @@ type Config struct {
 	Labels   alertmanager.Mapping
 }
 
-// Call says who is mentioned for what can't wait. All else is there to be read, and wakes nobody.
+// Call says who is notified of what can't wait, and how soon again if nobody has pressed Acknowledge, 0 = only once.
+// Less urgent incidents are posted without notifying anybody.
 type Call struct {
-	Who []string
-	// Again is how soon the mention is repeated if nobody has pressed Acknowledge. With 0 it isn't.
-	Again time.Duration
+	Who   []string      `yaml:"who"`
+	Again time.Duration `yaml:"again"`
 }
 
 // Cluster is a cluster that commands may name. With channels given, commands
 // about it are taken there only, and a command there means this cluster.
 type Cluster struct {
-	Name     string
-	Channels []string
+	Name     string   `yaml:"name"`
+	Channels []string `yaml:"channels"`
 	// OpenThreads says that trouble which the watcher finds gets a thread without an alert.
-	OpenThreads bool
+	OpenThreads bool `yaml:"-"`
 }
 
 // SpokenOf reports whether a channel may hear of a cluster.

@@ -14,12 +14,12 @@ import (
 // Route sends alerts with these labels to a channel. "cluster", "group" and "topic" are
 // what the mapping found, since that is what gets diagnosed.
 type Route struct {
-	Match   map[string]string
-	Channel string
+	Match   map[string]string `yaml:"match"`
+	Channel string            `yaml:"channel"`
 	// MatchRE holds regular expressions that have to match a whole value.
-	MatchRE map[string]string
+	MatchRE map[string]string `yaml:"match_re"`
 	// Call replaces Call.Who, unless it is nil.
-	Call []string
+	Call []string `yaml:"call"`
 }
 
 func (r Route) matches(labels map[string]string) bool {

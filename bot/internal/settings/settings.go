@@ -58,11 +58,11 @@ type Current = atomic.Pointer[Settings]
 // Rights name the user groups that may press a button, by their ids. A button without
 // a group is everybody's.
 type Rights struct {
-	Acknowledge  []string
-	Done         []string
-	Look         []string
-	Silence      []string
-	WrongVerdict []string
+	Acknowledge  []string `yaml:"acknowledge"`
+	Done         []string `yaml:"done"`
+	Look         []string `yaml:"look"`
+	Silence      []string `yaml:"silence"`
+	WrongVerdict []string `yaml:"wrong_verdict"`
 }
 
 // LinksTo reports whether a link in an alert may lead to a host: that of one of Links, or one in a domain of LinkHosts.

@@ -33,8 +33,11 @@ type Chat interface {
 	AnswerVerdict(ctx context.Context, b *Batch, v check.Verdict)
 }
 
-// Sampler is bot.Sampler.
+// Sampler is an optional interface of a Collector. It samples groups all the time, so that an incident needs fewer
+// diagnoses while nothing changes.
 type Sampler interface {
+	// ReadSteadyHealth returns Well for a group that is in view and doesn't stand out, Unwell for one that has stood
+	// still since a moment, and otherwise HealthUnknown.
 	ReadSteadyHealth(cluster, group string, since time.Time) diagnose.HealthState
 }
 
