@@ -16,19 +16,8 @@ type Background = wording.Background
 // ClosedAs is how somebody closed a card.
 type ClosedAs = wording.ClosedAs
 
-// The ways to close a card.
-const (
-	ClosedResolved     = wording.ClosedResolved
-	ClosedNothingWrong = wording.ClosedNothingWrong
-	ClosedJob          = wording.ClosedJob
-	ClosedIgnored      = wording.ClosedIgnored
-)
-
 // Closure is the command that closed a card; zero for a card that nobody has closed.
 type Closure = wording.Closure
-
-// Company is what else happened at the time of a card's trouble.
-type Company = wording.Company
 
 // Losses are what was measured of a group's members, whichever cause leads its card.
 type Losses = wording.Losses
@@ -58,9 +47,6 @@ type Harm = wording.Harm
 
 // OpenIncident is an incident as its card shows it.
 type OpenIncident = wording.OpenIncident
-
-// TitlePartitions heads the partitions of a group.
-const TitlePartitions = wording.TitlePartitions
 
 // Situation is what an incident knows beyond the diagnosis whose steps its card shows. It is zero for a diagnosis that
 // stands alone.
@@ -102,31 +88,10 @@ func Replies(v View, b Background, questions []question.Question) Message {
 	return wording.Replies(v, b, questions, readFacts)
 }
 
-// Reasons answers "why?": what carries the verdict, what speaks against the others, and the step.
-func Reasons(v View) Message { return wording.Reasons(v, readFacts) }
-
-// Affected answers "who else?". explained are subjects that the incident took in besides,
-// such as "group orders".
-func Affected(v View, explained []string) Message {
-	return wording.Affected(v, explained, readFacts)
-}
-
-// Now answers "what now?": the next step with what to copy for it.
-func Now(v View) Message { return wording.Now(v, readFacts) }
-
-// Standing answers "status": the card without its step.
-func Standing(v View) Message { return wording.Standing(v) }
-
-// Happened answers "what happened?": the newest lines of what has happened, oldest first.
-func Happened(v View, lines []Rich) Message { return wording.Happened(v, lines, readFacts) }
-
 // Root builds the card of an incident for somebody who was just woken up: what is
 // true, whether to get up, what it means, and the one thing to do. The reasons are in the
 // thread. Without a diagnosis it says that the bot is looking, or why it can't.
 func Root(v View) Message { return wording.Root(v) }
-
-// Looking is the card before the first verdict, or when there can be none.
-func Looking(v View) Message { return wording.Looking(v) }
 
 // JustBefore lists the changes that belong to a diagnosis's trouble. began is when its incident did, or zero.
 func JustBefore(d diagnose.Diagnosis, began time.Time) []diagnose.Change {
@@ -154,9 +119,6 @@ func DescribeComparisons(r diagnose.ChangeReport) (compared, unread Rich) {
 
 // ReadingWords names the section of a blind spot for people.
 func ReadingWords(b diagnose.BlindSpot) string { return wording.ReadingWords(b) }
-
-// OpenWords lists the classes that a blind spot leaves open.
-func OpenWords(b diagnose.BlindSpot) string { return wording.OpenWords(b) }
 
 // BlindWords says how its reading ended. One that was read is a blind spot because
 // it does not tell.
@@ -216,11 +178,6 @@ func Remark(v View, sentence string) Message { return wording.Remark(v, sentence
 // StepReply reports a step and what was measured after it, and what is next if the trouble goes on. It never says that
 // the step caused the result: something else may have.
 func StepReply(v View, r StepResult) Message { return wording.StepReply(v, r) }
-
-// VerifiedReply is [StepReply] for a step that has worked or changed nothing.
-func VerifiedReply(v View, title string, worked bool, before, now string) Message {
-	return wording.VerifiedReply(v, title, worked, before, now)
-}
 
 // Thread builds the first reply under a card: why the verdict is what it is, why it
 // isn't what looks most like it, and what couldn't be seen. [Full] has the rest.

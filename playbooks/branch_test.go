@@ -207,8 +207,4 @@ func TestTheCardNamesASettingOnlyInItsDiff(t *testing.T) {
 			t.Error(text)
 		}
 	}
-
-	if snippets := Standing(view).Snippets(); len(snippets) > 0 {
-		t.Errorf("a message without a step has %v", snippets)
-	}
 }

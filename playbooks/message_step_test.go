@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 )
 
 func TestAStepsReplyClaimsNoCredit(t *testing.T) {
@@ -42,7 +43,7 @@ func TestStepWithAConditionFollowsAnotherInOneClause(t *testing.T) {
 		d := diag(diagnose.BrokerDown, diagnose.Confirmed, "broker 3")
 		v := defaultSet(t).Fill(View{Diagnosis: &d, Phase: PhaseFiring, Checking: true}, nil)
 		v.Step = &Step{View: StepView{Title: title}}
-		if got := Now(v).Next.String(); got != want {
+		if got := answerKind(v, Background{}, question.Next).Next.String(); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

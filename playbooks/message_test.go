@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
 )
 
@@ -91,7 +92,7 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 	answer.IncidentID, answer.AnswerID, answer.Since = "", "a1", time.Time{}
 	for name, m := range map[string]Message{
 		"root-upgraded": Root(upgraded), "thread-upgraded": Thread(upgraded), "root-resolved": Root(resolved),
-		"root-resolved-open-step": Root(open), "root-unknown": Root(unknown), "looking": Looking(looking), "trouble": Root(trouble),
+		"root-resolved-open-step": Root(open), "root-unknown": Root(unknown), "looking": Root(looking), "trouble": Root(trouble),
 		"root-ended-unexplained": Root(unexplained), "root-silenced": Root(silenced), "root-partly": Root(partly), "root-gone": Root(vanished),
 		"answer": Answer(answer), "end-harmless": EndReply(resolved), "end-unknown": EndReply(unknown),
 		"change-upgraded":  changed(on("broker 5", restartBurst(diagnose.Provisional, "no")), thrash()),
@@ -99,13 +100,12 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 		"change-confirmed": changed(restartBurst(diagnose.Provisional, "no"), restartBurst(diagnose.Confirmed, "yes")),
 		"change-cleared":   changed(thrash(), quietDiag()),
 		"change-decided":   changed(undecided(), thrash()),
-		"asked-why":        Reasons(view(t, sessionDoubt())),
-		"asked-else":       Affected(view(t, thrash()), []string{"broker 5", "group orders"}),
-		"asked-now":        Now(view(t, pollBreach())),
-		"asked-status":     Standing(view(t, pollBreach())),
-		"asked-changed":    Happened(view(t, pollBreach()), []Rich{{{Time: at.Add(-time.Hour)}, {Text: " KafkaGroupMemberLost began to fire."}}, {{Time: at}, {Text: " ana: Took it."}}}),
-		"verified":         VerifiedReply(view(t, thrash()), view(t, thrash()).Step.Title, true, "1,310 evictions in 10 min", ""),
-		"not-verified":     VerifiedReply(view(t, thrash()), view(t, thrash()).Step.Title, false, "1,310 evictions in 10 min", "1,295 evictions in 10 min"),
+		"asked-why":        answerKind(view(t, sessionDoubt()), Background{}, question.Why),
+		"asked-else":       answerKind(view(t, thrash()), Background{Explained: []string{"broker 5", "group orders"}}, question.Else),
+		"asked-now":        answerKind(view(t, pollBreach()), Background{}, question.Next),
+		"asked-changed":    answerKind(view(t, pollBreach()), Background{Timeline: []Rich{{{Time: at.Add(-time.Hour)}, {Text: " KafkaGroupMemberLost began to fire."}}, {{Time: at}, {Text: " ana: Took it."}}}}, question.Happened),
+		"verified":         StepReply(view(t, thrash()), StepResult{Title: view(t, thrash()).Step.Title, Worked: true, Before: "1,310 evictions in 10 min"}),
+		"not-verified":     StepReply(view(t, thrash()), StepResult{Title: view(t, thrash()).Step.Title, Before: "1,310 evictions in 10 min", After: "1,295 evictions in 10 min"}),
 	} {
 		t.Run(name, func(t *testing.T) { golden(t, "life/"+name+".txt", show(m)) })
 	}
@@ -125,7 +125,7 @@ func on(subject string, d diagnose.Diagnosis) diagnose.Diagnosis {
 func TestEveryMessageHasOneLineOfText(t *testing.T) {
 	for _, d := range []diagnose.Diagnosis{hostile(), thrash(), {}} {
 		v := view(t, d)
-		for _, m := range []Message{Root(v), Thread(v), Answer(v), Looking(v), EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
+		for _, m := range []Message{Root(v), Thread(v), Answer(v), EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
 			if m.Text == "" && !reflect.DeepEqual(m, Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > richtext.MaxOneLine {
 				t.Errorf("text is not one short line: %q", m.Text)
 			}
@@ -184,4 +184,9 @@ func TestOutsideTextStaysInSpans(t *testing.T) {
 			}
 		}
 	}
+}
+
+// answerKind answers one question in an incident's thread.
+func answerKind(v View, b Background, kind question.Kind) Message {
+	return Replies(v, b, []question.Question{{Kind: kind}})
 }

@@ -362,38 +362,3 @@ func (a answerer) subject() string {
 
 // headline returns the card's headline as a sentence.
 func (a answerer) headline() string { return richtext.AsSentence(a.card.Headline) }
-
-// Reasons answers "why?": what carries the verdict, what speaks against the others, and the step.
-func Reasons(v View, readFacts FactReader) Message {
-	return Replies(v, Background{}, []question.Question{{Kind: question.Why}}, readFacts)
-}
-
-// Affected answers "who else?". explained are subjects that the incident took in besides,
-// such as "group orders".
-func Affected(v View, explained []string, readFacts FactReader) Message {
-	return Replies(v, Background{Explained: explained}, []question.Question{{Kind: question.Else}}, readFacts)
-}
-
-// Now answers "what now?": the next step with what to copy for it.
-func Now(v View, readFacts FactReader) Message {
-	return Replies(v, Background{}, []question.Question{{Kind: question.Next}}, readFacts)
-}
-
-// Standing answers "status": the card without its step.
-func Standing(v View) Message {
-	card := Root(v)
-	card.Next = nil
-	card.Command = ""
-	card.Diff = ""
-	card.Avoid = nil
-	card.Outcomes = nil
-	card.Buttons = nil
-
-	card.Text = buildNotification(v, card)
-	return card
-}
-
-// Happened answers "what happened?": the newest lines of what has happened, oldest first.
-func Happened(v View, lines []Rich, readFacts FactReader) Message {
-	return Replies(v, Background{Timeline: lines}, []question.Question{{Kind: question.Happened}}, readFacts)
-}

@@ -79,9 +79,6 @@ func BuildCard(view View) Message {
 	return card
 }
 
-// Looking is the card before the first verdict, or when there can be none.
-func Looking(v View) Message { return richtext.WithTimes(buildLookingCard(v), v.now()) }
-
 func buildLookingCard(view View) Message {
 	what := "this question"
 	if len(view.Alerts) > 0 {

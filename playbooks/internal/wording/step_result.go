@@ -77,8 +77,3 @@ func describeStepResult(result StepResult) string {
 
 	return words
 }
-
-// VerifiedReply is [StepReply] for a step that has worked or changed nothing.
-func VerifiedReply(v View, title string, worked bool, before, now string) Message {
-	return StepReply(v, StepResult{Title: title, Worked: worked, Before: before, After: now})
-}
