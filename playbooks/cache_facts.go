@@ -190,3 +190,9 @@ func describeCacheHeap(facts values, slots float64) string {
 func countCachedPartitions(facts values) int {
 	return int(math.Ceil(cmp.Or(facts["partitions_per_session"].Number, sizing.PartitionsAssumed)))
 }
+
+// deriveDemand returns how many consumers and followers need a session.
+func deriveDemand(v values) (value, bool) {
+	consumers, ok := v["demand_consumers"]
+	return number(diagnose.UnitCount, consumers.Number+v["demand_followers"].Number), ok
+}

@@ -114,19 +114,12 @@ var introduced = []struct {
 	{"--list --state", 2, 6},                      // KIP-518
 }
 
-// retracted is the end of a command that earlier releases shipped, and that lives on in overlays.
-const retracted = `--add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"`
-
 // explainUnusable says why a command can't work on a cluster, or nothing.
 func explainUnusable(skeleton string, release diagnose.Release) string {
 	for _, since := range introduced {
 		if strings.Contains(skeleton, since.part) && release.Before(diagnose.Release{Major: since.major, Minor: since.minor}) {
 			return fmt.Sprintf("No command is shown: it needs Kafka %d.%d or newer.", since.major, since.minor)
 		}
-	}
-
-	if strings.HasSuffix(skeleton, retracted) {
-		return "No command is shown: Kafka refuses it. Edit server.properties and restart the broker."
 	}
 
 	return ""

@@ -66,10 +66,3 @@ func TestOnlyPlainNamesGoWhereQuotesDoNotProtect(t *testing.T) {
 		}
 	}
 }
-
-func TestRetractedCommandOfOverlaysIsWithheld(t *testing.T) {
-	source := `kafka-configs.sh --alter --add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"`
-	if got := fillForGroup(t, source, "g", diagnose.Cluster{}); got != "" {
-		t.Errorf("shown: %s", got)
-	}
-}

@@ -16,8 +16,8 @@
 // # The files
 //
 //   - playbook.go, set.go, load.go, built_in.go, shared.go, compile.go: reading playbooks.
-//   - extend.go, site*.go, preview.go: users' changes to them.
-//   - borrow.go, own_steps.go, renamed.go, retired.go: keeping users' older copies working.
+//   - extend.go, own_steps.go, site*.go, preview.go: users' changes to them.
+//   - renamed.go: the earlier ids of steps, which incidents have stored.
 //   - lint*.go, settings.go: their mistakes.
 //   - next.go, branch.go, question.go, outcomes.go: choosing a step. worked.go and effect.go judge it afterwards.
 //   - shared_steps.go, poll_check.go, readerstep.go, changestep.go: the steps that no playbook holds.

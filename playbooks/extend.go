@@ -94,11 +94,17 @@ func (m *merger) mergeFile(changes *strictyaml.Node) {
 	}
 }
 
-// findHomeOfNewSteps returns where a file's new steps go if they name no place: the top level, or the end of a playbook
-// that a release had without branches.
+// lastBranchOfPaths has the playbooks in which a user's new step comes last, with the branch in which all their paths end.
+var lastBranchOfPaths = map[diagnose.Class]string{
+	diagnose.LagStableGroup: "capacity",
+	diagnose.EpochMismatch:  "recurring",
+}
+
+// findHomeOfNewSteps returns where a file's new steps go if they name no place: the top level, or the playbook's branch in
+// lastBranchOfPaths.
 func (m *merger) findHomeOfNewSteps(changes *strictyaml.Node) *strictyaml.Node {
-	lastID, wasFlat := lastBranchOfFlat[diagnose.Class(changes.Get("extends").Text())]
-	if last, exists := branchItems.findIn(m.book, lastID); wasFlat && exists {
+	lastID, isListed := lastBranchOfPaths[diagnose.Class(changes.Get("extends").Text())]
+	if last, exists := branchItems.findIn(m.book, lastID); isListed && exists {
 		return last.node
 	}
 

@@ -40,7 +40,7 @@ func Lint(s *Set, rules []diagnose.Rule) []Problem {
 }
 
 // Review divides what [Lint] reports into problems that keep a playbook from working,
-// and warnings about the style and the retired facts of an overlay's files.
+// and warnings about the style of an overlay's files.
 func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 	provided := map[diagnose.Class][]diagnose.FactSpec{}
 	for _, r := range rules {

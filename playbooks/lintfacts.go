@@ -130,18 +130,8 @@ func (l *linter) lintValueName(at, name string, earlier []computed) {
 	}
 }
 
-// warnOfLost reports the retired facts among names that have no value any more.
-func (l *linter) warnOfLost(at string, names []string) {
-	for _, name := range names {
-		if l.playbook.isLost(l.step, name) {
-			l.warn(at, "the fact %s is no longer collected: texts say (unknown), and a step that needs its value is left out", name)
-		}
-	}
-}
-
 // names checks the facts that a text names.
 func (l *linter) names(at string, t template, env map[string]any) {
-	l.warnOfLost(at, t.names())
 	for _, name := range t.names() {
 		switch env[name].(type) {
 		case nil:
@@ -191,7 +181,6 @@ func (v variant) texts() []field {
 func (l *linter) factTypes() map[string]any {
 	env := sizing.Functions()
 	env["has"] = func(string) bool { return true }
-	maps.Copy(env, l.playbook.retiredTypes())
 
 	for name, f := range l.facts {
 		if unit(f.Unit).IsText() {
@@ -255,7 +244,6 @@ func (l *linter) expression(field, src string, env map[string]any, result expr.O
 		return // reported by Compile
 	}
 
-	l.warnOfLost(field, identifiers(src))
 	l.lintComparedAnswers(field, src)
 	l.lintPatterns(field, tree)
 	var a arguments

@@ -49,7 +49,7 @@ func (l *linter) lintRunbook() {
 
 // lintBranch checks the words by which a runbook shows a step.
 func (l *linter) lintBranch(at string, def *StepDef) {
-	if def.Branch() == unworded && !l.playbook.predatesIf {
+	if def.Branch() == unworded && !l.playbook.omitsIf {
 		l.warn(at+".when", "has no words, so the runbook can't say when the step applies: add them as `if`")
 	}
 	l.lintGeneral(at+".if", def.If)

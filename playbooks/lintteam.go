@@ -8,7 +8,7 @@ import "reflect"
 // keepsNamesOfCommon reports whether each fact, answer and condition of the common playbook means the same in the
 // team's, and the team has added only names that were free.
 func (l *linter) keepsNamesOfCommon() bool {
-	if l.common == nil || l.playbook.predatesIf != l.common.playbook.predatesIf {
+	if l.common == nil || l.playbook.omitsIf != l.common.playbook.omitsIf {
 		return false
 	}
 
@@ -41,7 +41,7 @@ func (l *linter) keepsNamesOfCommon() bool {
 
 func (l *linter) knowsName(name string) bool {
 	_, isFact := l.facts[name]
-	return isFact || l.playbook.definesName(name) || l.playbook.retiredTypes()[name] != nil
+	return isFact || l.playbook.definesName(name)
 }
 
 // isConditionOfCommon reports whether a condition has been checked with the common playbook.

@@ -169,7 +169,7 @@ func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situatio
 func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Diagnosis) (Step, bool) {
 	finding := diagnosis.Primary()
 
-	worded := b.markLost(candidate.in(libraryOf(facts), facts.protocol()))
+	worded := candidate.in(libraryOf(facts), facts.protocol())
 	worded, stepFacts := worded.completeLongerTimeout(facts)
 	if caveat := candidate.describeProtocolCaveat(facts); caveat != "" {
 		worded.tells = putFirst(caveat, worded.tells) // a long line is cut at its end
@@ -196,7 +196,6 @@ func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Dia
 // missing fact is missing as well: neither it nor its opposite holds.
 func (b *playbook) withConditions(facts values) values {
 	facts = maps.Clone(facts)
-	b.deriveRetired(facts)
 	env := facts.env()
 
 	for name, condition := range b.conditions {

@@ -22,10 +22,12 @@ type authorship struct {
 // compareWith makes a playbook a user's, and marks the steps in which it differs from the built-in one.
 func (b *playbook) compareWith(builtIn *playbook) {
 	b.overlay = true
-	b.borrowWords(builtIn)
+	b.omitsIf = len(b.Branches) == 0 && !slices.ContainsFunc(b.Steps, func(def StepDef) bool { return def.If != "" })
 
 	if builtIn == nil {
 		builtIn = &playbook{}
+	} else {
+		b.borrowSymptoms(builtIn)
 	}
 
 	for i, st := range b.steps {
@@ -66,6 +68,15 @@ func (b *playbook) markAddedCommands(base *playbook) {
 		if !existed || before.outlivesCommand || before.def.Command != st.def.Command {
 			b.steps[i].outlivesCommand = true
 		}
+	}
+}
+
+// borrowSymptoms gives a user's playbook the symptoms that it lacks, so that people still find it.
+func (b *playbook) borrowSymptoms(builtIn *playbook) {
+	if own := b.Symptoms; len(own.Errors)+len(own.Logs)+len(own.Alerts)+len(own.Names) == 0 {
+		b.Symptoms = builtIn.Symptoms
+	} else if len(own.Names) == 0 {
+		b.Symptoms.Names = builtIn.Symptoms.Names
 	}
 }
 

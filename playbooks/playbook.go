@@ -241,8 +241,8 @@ type playbook struct {
 	overlay bool // a user's file
 	// replaces says that a user's whole file has taken the built-in one's place.
 	replaces bool
-	// predatesIf says that it is a user's file in which no step has its condition in words.
-	predatesIf bool
+	// omitsIf says that it is a user's file in which no step has its condition in words.
+	omitsIf    bool
 	conditions map[string]*vm.Program
 	steps      []step
 }

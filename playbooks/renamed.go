@@ -26,3 +26,7 @@ func (b *playbook) findStep(id string) (step, bool) {
 func (b *playbook) listFormerIDs(def *StepDef) []string {
 	return richtext.Without(def.Was, func(id string) bool { return !b.lacksStep(id) })
 }
+
+func (b *playbook) lacksStep(id string) bool {
+	return !slices.ContainsFunc(b.Steps, func(def StepDef) bool { return def.ID == id })
+}

@@ -184,7 +184,7 @@ steps:
 		t.Errorf("problems %v, warnings %v", problems, warnings)
 	}
 	begun := strings.Replace(string(set.Source(diagnose.PollInterval)), "    when: members < 2", "    if: few are left\n    when: members < 2", 1)
-	if ps := lintOne(t, begun); len(ps) != 1 || !strings.Contains(ps[0].Message, "add them as `if`") {
+	if ps := lintOne(t, begun); len(ps) != 2 || !strings.Contains(ps[0].Message, "add them as `if`") {
 		t.Errorf("a file that words some of its conditions: %v", ps)
 	}
 	if p, _ := set.Show(diagnose.PollInterval); !slices.Contains(p.Symptoms.Names, "eviction trigger") {

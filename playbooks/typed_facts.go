@@ -71,3 +71,10 @@ func (v values) describeCalculations(command template) Rich {
 
 	return line
 }
+
+func chooseText(holds bool, yes, no string) value {
+	if holds {
+		return value{Unit: unit(diagnose.UnitText), Text: yes, Original: yes}
+	}
+	return value{Unit: unit(diagnose.UnitText), Text: no, Original: no}
+}
