@@ -49,8 +49,8 @@ func thrash() diagnose.Diagnosis {
 	d := diag(diagnose.CacheThrash, diagnose.Confirmed, "broker 5",
 		num("slots", diagnose.UnitCount, 1000), num("capacity", diagnose.UnitCount, 1000), num("sessions", diagnose.UnitCount, 1000),
 		num("demand_consumers", diagnose.UnitCount, 1284), num("demand_followers", diagnose.UnitCount, 26),
-		num("partitions_per_session", diagnose.UnitCount, 50), txt("top_clients", "clickstream-* (640)"), txt("biggest_group", "clickstream"),
-		num("biggest_group_members", diagnose.UnitCount, 640), num("errors", diagnose.UnitCount, 3012),
+		num("partitions_per_session", diagnose.UnitCount, 50), txt("top_clients", "clickstream-* (640)"),
+		num("errors", diagnose.UnitCount, 3012),
 		num("evictions", diagnose.UnitCount, 3020), num("waves", diagnose.UnitCount, 3),
 		num("window_seconds", diagnose.UnitSeconds, 600))
 	f := &d.Findings[0]
@@ -78,17 +78,17 @@ func saturated() diagnose.Diagnosis {
 func nearLimit() diagnose.Diagnosis {
 	d := diag(diagnose.CacheNearLimit, diagnose.Provisional, "broker 2",
 		num("slots", diagnose.UnitCount, 1000), num("capacity", diagnose.UnitCount, 1000), num("sessions", diagnose.UnitCount, 1000),
-		num("used_percent", diagnose.UnitPercent, 100), txt("overflow_visible", "no"))
+		txt("overflow_visible", "no"))
 	d.Findings[0].Summary = "The cache is at its capacity; whether clients are turned away cannot be seen."
 	return d
 }
 
 func pollBreach() diagnose.Diagnosis {
 	d := diag(diagnose.PollInterval, diagnose.Confirmed, "group orders",
-		txt("group", "orders"), txt("member", "consumer-orders-1-9a3f"), txt("who", "consumer-orders-1-9a3f"), txt("library", "java"), txt("library_by", "its client id"), txt("client_id", "consumer-orders-1"), txt("host", "10.2.7.31"),
+		txt("group", "orders"), txt("member", "consumer-orders-1-9a3f"), txt("who", "consumer-orders-1-9a3f"), txt("library", "java"), txt("client_id", "consumer-orders-1"), txt("host", "10.2.7.31"),
 		when("dropped_at", at), num("delta_seconds", diagnose.UnitSeconds, 302.6), num("delta_low_seconds", diagnose.UnitSeconds, 300.1),
 		num("session_timeout_seconds", diagnose.UnitSeconds, 45), num("rebalance_timeout_seconds", diagnose.UnitSeconds, 300),
-		num("return_seconds", diagnose.UnitSeconds, 20), num("per_record_seconds", diagnose.UnitSeconds, 0.64), txt("per_record_by", "its commits while the group had a backlog"),
+		num("return_seconds", diagnose.UnitSeconds, 20), num("per_record_seconds", diagnose.UnitSeconds, 0.64),
 		num("lost_members", diagnose.UnitCount, 1), num("members", diagnose.UnitCount, 3), num("baseline_members", diagnose.UnitCount, 3))
 	f := &d.Findings[0]
 	f.Summary = "Member consumer-orders-1 on 10.2.7.31 left by itself at 2026-11-30T11:40:12Z because it did not call poll() for 300 s; it came back 20 s later. Up to one batch is processed twice."
@@ -104,7 +104,6 @@ func sessionDoubt() diagnose.Diagnosis {
 		txt("group", "payments"), txt("member", "payments-7-1b"), txt("who", "payments-7-1b"), txt("host", "10.2.9.4"), when("dropped_at", at),
 		num("session_timeout_seconds", diagnose.UnitSeconds, 45), num("rebalance_timeout_seconds", diagnose.UnitSeconds, 300),
 		num("heartbeat_interval_seconds", diagnose.UnitSeconds, 15),
-		txt("heartbeat_interval_by", "assumed: at most a third of the session, and 3 s by default"),
 		num("return_seconds", diagnose.UnitSeconds, 15), num("lost_members", diagnose.UnitCount, 1),
 		num("members", diagnose.UnitCount, 4), num("baseline_members", diagnose.UnitCount, 4))
 	f := &d.Findings[0]
@@ -142,7 +141,7 @@ func gone() diagnose.Diagnosis {
 func joinSync() diagnose.Diagnosis {
 	d := diag(diagnose.JoinSyncRace, diagnose.Confirmed, "group slow",
 		txt("group", "slow"), txt("member", "slow-1"), txt("who", "slow-1"), txt("host", "10.1.1.1"), when("dropped_at", at), when("joined_at", at.Add(-300*time.Second)),
-		num("pending_seconds", diagnose.UnitSeconds, 300), num("lost_members", diagnose.UnitCount, 1),
+		num("lost_members", diagnose.UnitCount, 1),
 		num("members", diagnose.UnitCount, 2), num("baseline_members", diagnose.UnitCount, 2))
 	d.Findings[0].Summary = "A member joined at 2026-11-30T02:11:03Z and was removed 300 s later: it never fetched its assignment."
 	return d

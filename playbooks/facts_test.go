@@ -10,31 +10,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
-const oldOverlays = "users' playbooks of earlier releases"
-
 // readElsewhere are the facts that neither a playbook nor this package's code reads.
 var readElsewhere = map[string]string{
-	"held":                      "the abort step",
-	"unread":                    "the step that deletes offsets",
-	"offsets":                   "its way back",
-	"first_joined_at":           "the trouble's onset",
-	"sync_due_at":               "the incident, whose recovery waits for it",
-	"certain":                   "the order of findings",
-	"after_recovery":            "the same",
-	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])",
-	"consume_before_per_second": "the same",
-
-	"biggest_group":         oldOverlays,
-	"biggest_group_members": oldOverlays,
-	"connections":           oldOverlays,
-	"delta_seconds":         oldOverlays,
-	"heartbeat_interval_by": oldOverlays,
-	"hurt_groups":           oldOverlays,
-	"library_by":            oldOverlays,
-	"pending_seconds":       oldOverlays,
-	"per_record_by":         oldOverlays,
-	"per_record_missing":    oldOverlays,
-	"used_percent":          oldOverlays,
+	"held":                       "the abort step",
+	"unread":                     "the step that deletes offsets",
+	"offsets":                    "its way back",
+	"first_joined_at":            "the trouble's onset",
+	"sync_due_at":                "the incident, whose recovery waits for it",
+	"certain":                    "the order of findings",
+	"after_recovery":             "the same",
+	"produce_before_per_second":  "the next check (see [diagnose.Finding.EarlierRates])",
+	"consume_before_per_second":  "the same",
+	"connections":                "the sums of shared/slots.yaml",
+	"new_connections_per_second": "the same",
 }
 
 // readOwnCode returns the package's source, in which typed facts and cards name the facts that they read.

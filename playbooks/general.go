@@ -132,7 +132,7 @@ func readProse(text string) Rich {
 
 // variables name the shell variables that stand for facts, where that isn't the fact's name in capitals.
 var variables = map[string]string{
-	"biggest_group": "GROUP", "uncreated": "TOPIC", "number": "PARTITION", "broker": "BROKER_ID", "connector_path": "CONNECTOR",
+	"uncreated": "TOPIC", "number": "PARTITION", "broker": "BROKER_ID", "connector_path": "CONNECTOR",
 }
 
 func nameVariable(fact string) string { return cmp.Or(variables[fact], strings.ToUpper(fact)) }

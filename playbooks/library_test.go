@@ -63,7 +63,7 @@ func withLibrary(d diagnose.Diagnosis, lib diagnose.Library) diagnose.Diagnosis 
 	f := &d.Findings[0]
 	f.Facts = slices.DeleteFunc(slices.Clone(f.Facts), func(x diagnose.Fact) bool { return strings.HasPrefix(x.Name, "library") })
 	if lib != "" {
-		f.Facts = append(f.Facts, txt("library", string(lib)), txt("library_by", "its client id"))
+		f.Facts = append(f.Facts, txt("library", string(lib)))
 	}
 	return d
 }

@@ -115,7 +115,7 @@ func TestShortSessionIsNamed(t *testing.T) {
 		d := livedThroughPause()
 		set(&d, "session_timeout_seconds", diagnose.UnitSeconds, session)
 		set(&d, "longest_silence_seconds", diagnose.UnitSeconds, session+4)
-		heartbeat(&d, 3, "as set")
+		set(&d, "heartbeat_interval_seconds", diagnose.UnitSeconds, 3)
 		got := ""
 		for _, s := range defaultSet(t).Steps(d) {
 			if s.ID == "longer-session" {
@@ -133,17 +133,16 @@ func TestShortSessionIsNamed(t *testing.T) {
 func TestPauseIsHeldAgainstTheHeartbeat(t *testing.T) {
 	for _, c := range []struct {
 		stall, beat float64
-		by          string
 		step        string
 	}{
-		{38, 5, "the setting of the group or its broker", "look-at-the-network"},
-		{41, 5, "the setting of the group or its broker", "find-the-pause"},
-		{29, 15, "a third", "look-at-the-network"},
-		{31, 15, "a third", "find-the-pause"},
+		{38, 5, "look-at-the-network"},
+		{41, 5, "find-the-pause"},
+		{29, 15, "look-at-the-network"},
+		{31, 15, "find-the-pause"},
 	} {
 		d := sessionDoubt()
 		set(&d, "stall_seconds", diagnose.UnitSeconds, c.stall)
-		heartbeat(&d, c.beat, c.by)
+		set(&d, "heartbeat_interval_seconds", diagnose.UnitSeconds, c.beat)
 		if slices.ContainsFunc(defaultSet(t).Steps(d), func(s Step) bool { return s.ID == "look-at-the-network" }) {
 			t.Errorf("%+v: the network is blamed, and nothing covers the drop", c)
 		}
@@ -153,13 +152,6 @@ func TestPauseIsHeldAgainstTheHeartbeat(t *testing.T) {
 			t.Errorf("%+v: %v", c, ids)
 		}
 	}
-}
-
-func heartbeat(d *diagnose.Diagnosis, beat float64, by string) {
-	f := &d.Findings[0]
-	f.Facts = slices.DeleteFunc(f.Facts, func(x diagnose.Fact) bool { return x.Name == "heartbeat_interval_by" })
-	f.Facts = append(f.Facts, txt("heartbeat_interval_by", by))
-	set(d, "heartbeat_interval_seconds", diagnose.UnitSeconds, beat)
 }
 
 // A step that needs what is not known is left out, and never shows a blank.

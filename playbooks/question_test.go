@@ -46,8 +46,8 @@ func crashing(skippable string) diagnose.Diagnosis {
 
 func evicted(class diagnose.Class, confidence diagnose.Confidence, facts ...diagnose.Fact) diagnose.Diagnosis {
 	d := diag(class, confidence, "group mail",
-		txt("who", "mail-0"), txt("member", "mail-0-1"), txt("host", "10.0.0.7"), txt("per_record_missing", "no commits"),
-		when("dropped_at", at), when("polled_at", at), when("joined_at", at), secondsFact("pending_seconds", 45),
+		txt("who", "mail-0"), txt("member", "mail-0-1"), txt("host", "10.0.0.7"),
+		when("dropped_at", at), when("polled_at", at), when("joined_at", at),
 		secondsFact("rebalance_timeout_seconds", 300), countFact("members", 1))
 	d.Findings[0].Alternatives = []diagnose.Alternative{{Class: diagnose.ProcessGone}}
 

@@ -33,9 +33,3 @@ func (v *Values) Seconds(name string, d time.Duration) {
 func (v *Values) Count(name string, n int) {
 	*v = append(*v, diagnose.FactCount(name, float64(n)))
 }
-
-// Library names a client library and what shows it.
-func (v *Values) Library(lib diagnose.Library, by string) {
-	v.Text("library", string(lib))
-	v.Text("library_by", by)
-}

@@ -26,7 +26,6 @@ var coordinatorTrouble = lossCause{
 		Provides: []diagnose.FactSpec{
 			{Name: "kind", Unit: diagnose.UnitText, Meaning: "frozen, started, away, overloaded or several groups"},
 			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "members that it dropped, in the groups that were looked at"},
-			{Name: "hurt_groups", Unit: diagnose.UnitCount, Meaning: "groups that this check saw lose members with it; there may be more"},
 			{Name: "groups", Unit: diagnose.UnitText, Meaning: "those groups, at most six by name"},
 			{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when, at the latest"},
 			{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "the members' session timeout", Optional: true},
@@ -183,7 +182,6 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	var values facts.Values
 	values.Text("kind", l.coordinator.kind)
 	values.Count("lost_members", len(lost))
-	values.Count("hurt_groups", len(groups))
 	values.Text("groups", joinFirstNames(groups))
 	values.Time("dropped_at", l.droppedBy)
 

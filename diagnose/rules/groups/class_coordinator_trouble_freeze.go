@@ -179,7 +179,6 @@ func (s *groupHistory) buildFreezeOutcome(gap scrapeGap, evictions freezeEvictio
 	var values facts.Values
 	values.Text("kind", coordFrozen)
 	values.Count("lost_members", evictions.relisted)
-	values.Count("hurt_groups", max(1, len(evictions.groups)))
 	values.Text("groups", groupNames)
 	values.Time("dropped_at", gap.to)
 	values.Count("returned_members", evictions.relisted)

@@ -19,7 +19,6 @@ var joinSyncRace = lossCause{
 		Source:        "KAFKA-12890 pending sync expiry (2.8.1, 3.0.0); measured: dropped 12.02 s after joining for 12 s, while every API called the group Stable",
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "joined_at", Unit: diagnose.UnitTime, Meaning: "when it joined"},
-			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
 			syncDueSpec(),
 		),
 	},
@@ -79,7 +78,6 @@ func listUnfinishedJoinFacts(l *loss) []diagnose.Fact {
 
 	var values facts.Values
 	values.Time("joined_at", l.joined)
-	values.Seconds("pending_seconds", l.timeAsMember())
 
 	if due, isPending := l.findNextSyncDeadline(); isPending {
 		values.Time("sync_due_at", due)

@@ -31,7 +31,6 @@ func nearEvictionRule() diagnose.Rule {
 			{Name: "who", Unit: diagnose.UnitText, Meaning: "the client id of the consumer that came closest"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "the host at which its process is scraped", Optional: true},
 			{Name: "library", Unit: diagnose.UnitText, Meaning: "its client library"},
-			{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library"},
 			{Name: "stall", Unit: diagnose.UnitText, Meaning: "what held it up: long-poll, running-poll or gc-pause"},
 			{Name: "longest_poll_seconds", Unit: diagnose.UnitSeconds, Meaning: "how long the poll took, once it has finished", Optional: true},
 			{Name: "poll_limit_seconds", Unit: diagnose.UnitSeconds, Meaning: "its max.poll.interval.ms, where that is known", Optional: true},
@@ -248,7 +247,7 @@ func (s *groupHistory) listWarningFacts(miss nearMiss) []diagnose.Fact {
 	values.Text("protocol", s.group.Protocol)
 	values.Text("who", miss.process.client.ClientID)
 	values.Text("host", miss.process.host)
-	values.Library(diagnose.LibraryJava, "its metrics")
+	values.Text("library", string(diagnose.LibraryJava))
 	values.Text("stall", string(miss.stall.kind))
 
 	if miss.stall.kind == stallGCPause {

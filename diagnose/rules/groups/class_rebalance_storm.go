@@ -39,7 +39,6 @@ func rebalanceStormRule() diagnose.Rule {
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "its host", Optional: true},
 			{Name: "members", Unit: diagnose.UnitCount, Meaning: "members now"},
 			{Name: "library", Unit: diagnose.UnitText, Meaning: "the client library of all its members", Optional: true},
-			{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
 			possibleLibrariesSpec(),
 			{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor", Optional: true},
 			hiddenBrokersSpec(),
@@ -268,7 +267,7 @@ func (s *groupHistory) buildOutcomeOfChanges(rebalances storm, changed stormChan
 	values.Text("what", changed.words)
 	values.Count("joined_members", changed.joined)
 	values.Count("members", max(0, s.countMembers()))
-	values.Library(s.findLibrary())
+	values.Text("library", string(s.findLibrary()))
 	values.Text("possible_libraries", s.describePossibleLibraries())
 	values.Text("assignor", s.lastAssignor())
 	s.addHiddenBrokers(&values)

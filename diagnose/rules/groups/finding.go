@@ -439,7 +439,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	values.Text("who", l.shortName())
 	values.Text("client_id", l.member.ClientID)
 	values.Text("instance_id", l.member.InstanceID)
-	values.Library(l.findLibraryForSteps())
+	values.Text("library", string(l.findLibraryForSteps()))
 	values.Text("possible_libraries", l.describePossibleLibraries())
 	values.Text("framework", l.findFramework())
 	values.Time("dropped_at", l.droppedBy)

@@ -109,7 +109,7 @@ func PollCheckSpecs() []diagnose.FactSpec {
 // listPollCheckFacts returns the facts that a playbook needs to have people search the member's log for a poll timeout.
 // They say whose log to search, and which library wrote it. [PollCheckSpecs] declares them.
 func (l *loss) listPollCheckFacts() []diagnose.Fact {
-	library, _ := l.findLibraryForSteps()
+	library := l.findLibraryForSteps()
 
 	var values facts.Values
 	if includesPollTimeout(l.listAlternatives()) {

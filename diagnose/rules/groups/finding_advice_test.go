@@ -65,29 +65,29 @@ func TestSilenceSureToExpire(t *testing.T) {
 }
 
 // The interval that bounds the pause is the set one where a source shows it, else the
-// longest that is likely; both say where they are from.
+// longest that is likely.
 func TestLongestHeartbeat(t *testing.T) {
 	for _, tc := range []struct {
 		protocol, beat string
 		session        time.Duration
-		want, by       string
+		want           string
 	}{
-		{"classic", "", 45 * time.Second, "15 s", "a third"},
-		{"classic", "", 10 * time.Second, "3.3 s", "a third"},
-		{"classic", "", 6 * time.Second, "3 s", "the clients' default"}, // the session shortened, heartbeat.interval.ms left alone
-		{"classic", "", 3 * time.Second, "1 s", "a third"},
-		{"classic", "9000", 45 * time.Second, "15 s", "a third"}, // a setting of other protocols
-		{"consumer", "", 45 * time.Second, "15 s", "5 s by default"},
-		{"consumer", "5000", 45 * time.Second, "5 s", "the setting of the group"},
-		{"consumer", "60000", 45 * time.Second, "15 s", "a third"}, // cannot be: longer than the session
+		{"classic", "", 45 * time.Second, "15 s"},
+		{"classic", "", 10 * time.Second, "3.3 s"},
+		{"classic", "", 6 * time.Second, "3 s"}, // the session shortened, heartbeat.interval.ms left alone
+		{"classic", "", 3 * time.Second, "1 s"},
+		{"classic", "9000", 45 * time.Second, "15 s"}, // a setting of other protocols
+		{"consumer", "", 45 * time.Second, "15 s"},
+		{"consumer", "5000", 45 * time.Second, "5 s"},
+		{"consumer", "60000", 45 * time.Second, "15 s"}, // cannot be: longer than the session
 	} {
 		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.history.group.Protocol, l.member.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
 			l.history.group.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
 		}
-		if got, by := l.longestHeartbeat(); say.Seconds(got) != tc.want || !strings.Contains(by, tc.by) {
-			t.Errorf("%+v: %s (%s)", tc, say.Seconds(got), by)
+		if got := l.longestHeartbeat(); say.Seconds(got) != tc.want {
+			t.Errorf("%+v: %s", tc, say.Seconds(got))
 		}
 	}
 }

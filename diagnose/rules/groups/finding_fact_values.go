@@ -21,7 +21,7 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	values.Text("client_id", l.member.ClientID)
 	values.Text("host", hostOf(l.member))
 	values.Text("instance_id", l.member.InstanceID)
-	values.Library(l.findLibraryForSteps())
+	values.Text("library", string(l.findLibraryForSteps()))
 	values.Text("possible_libraries", l.describePossibleLibraries())
 	values.Text("framework", l.findFramework())
 	values.Time("dropped_at", l.droppedBy)
@@ -59,9 +59,7 @@ func (l *loss) addTimingFacts(values *facts.Values) {
 
 	values.Seconds("session_max_seconds", l.longestSession())
 	if l.sessionTimeout() > 0 {
-		interval, source := l.longestHeartbeat()
-		values.Seconds("heartbeat_interval_seconds", interval)
-		values.Text("heartbeat_interval_by", source)
+		values.Seconds("heartbeat_interval_seconds", l.longestHeartbeat())
 	}
 
 	limit := l.rebalanceTimeout()
@@ -83,14 +81,12 @@ func (l *loss) addTimingFacts(values *facts.Values) {
 	speed := l.measureTimePerRecord()
 	if speed.perRecord > 0 {
 		values.Seconds("per_record_seconds", speed.perRecord)
-		values.Text("per_record_by", "its commits while the group had a backlog")
 	}
 
 	if speed.atMost > 0 {
 		values.Seconds("per_record_at_most_seconds", speed.atMost)
 	}
 
-	values.Text("per_record_missing", speed.missing)
 }
 
 // longestSession is the longest session timeout that both the broker and the client accept. A classic member of a

@@ -19,7 +19,6 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "host", Unit: diagnose.UnitText, Meaning: "its host as the broker saw it", Optional: true},
 		{Name: "instance_id", Unit: diagnose.UnitText, Meaning: "its group.instance.id, for a static member", Optional: true},
 		{Name: "library", Unit: diagnose.UnitText, Meaning: "its client library: java, librdkafka, franz-go, sarama, kafka-go, kafka-python, aiokafka or kafkajs", Optional: true},
-		{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
 		possibleLibrariesSpec(),
 		{Name: "framework", Unit: diagnose.UnitText, Meaning: "spring or connect-worker, where its log shows that", Optional: true},
 		{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when it was evicted, at the latest"},
@@ -28,7 +27,6 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "delta_seconds", Unit: diagnose.UnitSeconds, Meaning: "last commit to drop, at most", Optional: true},
 		{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its session timeout: session.timeout.ms from the group's own record; of a KIP-848 group consumer.session.timeout.ms of the group, else group.consumer.session.timeout.ms of the broker", Optional: true},
 		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},
-		{Name: "heartbeat_interval_by", Unit: diagnose.UnitText, Meaning: "where that is from, as in: the setting of the group or its broker", Optional: true},
 		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
 		{Name: "raised_session_seconds", Unit: diagnose.UnitSeconds, Meaning: "the present members' session timeout, where that has been raised since", Optional: true},
 		pollLimitSpec(),
@@ -56,9 +54,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "members", Unit: diagnose.UnitCount, Meaning: "members of the group now"},
 		{Name: "baseline_members", Unit: diagnose.UnitCount, Meaning: "members before the first loss"},
 		{Name: "per_record_seconds", Unit: diagnose.UnitSeconds, Meaning: "its processing time a record, from its commits while the group had a backlog", Optional: true},
-		{Name: "per_record_by", Unit: diagnose.UnitText, Meaning: "where that is from", Optional: true},
 		{Name: "per_record_at_most_seconds", Unit: diagnose.UnitSeconds, Meaning: "the time a record by its commits where it may have waited for records: an upper bound", Optional: true},
-		{Name: "per_record_missing", Unit: diagnose.UnitText, Meaning: "why the processing time a record is not known; missing where it is", Optional: true},
 	}
 
 	return slices.Concat(specs, lossLogSpecs(), lateWorkSpecs())

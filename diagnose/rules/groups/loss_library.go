@@ -187,31 +187,29 @@ func (l *loss) listLoggedLibraries() []diagnose.Witness {
 	return witnesses
 }
 
-// findLibrary returns the library that all present members use, and what shows it. The library is empty if they differ,
-// or that of one member isn't known.
-func (s *groupHistory) findLibrary() (diagnose.Library, string) {
+// findLibrary returns the library that all present members use. It is empty if they differ, or the library of one
+// member isn't known.
+func (s *groupHistory) findLibrary() diagnose.Library {
 	if len(s.listings) == 0 {
-		return "", ""
+		return ""
 	}
 
 	present := s.listings[len(s.listings)-1]
 
 	var common diagnose.Library
-	var shownBy string
 
 	for _, id := range present.IDs {
 		witnesses := s.facts.LibraryShown(s.group, id, present.Member(id).ClientID)
 
-		library, by := diagnose.Agreed(witnesses)
+		library, _ := diagnose.Agreed(witnesses)
 		if library == "" || (common != "" && library != common) {
-			return "", ""
+			return ""
 		}
 
 		common = library
-		shownBy = by
 	}
 
-	return common, shownBy
+	return common
 }
 
 // mayCommitByTimer reports whether the client may be librdkafka, which commits in the background even while the

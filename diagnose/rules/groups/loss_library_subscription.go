@@ -9,27 +9,28 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
-// findLibraryForSteps returns the client library for which the playbook's steps are worded, and the evidence for it. If
+// findLibraryForSteps returns the client library for which the playbook's steps are worded. If
 // no other source names a library, the format of the member's subscription may. An unknown library could use the same
 // format, so that guess only chooses the wording and never decides a cause.
-func (l *loss) findLibraryForSteps() (diagnose.Library, string) {
+func (l *loss) findLibraryForSteps() diagnose.Library {
 	if len(l.listAllLibraryWitnesses()) > 0 {
-		return l.findLibrary()
+		library, _ := l.findLibrary()
+		return library
 	}
 
 	possible := l.listPossibleLibraries()
 	if len(possible) != 1 {
-		return "", ""
+		return ""
 	}
 
-	return possible[0], "the format of its subscription"
+	return possible[0]
 }
 
 // describePossibleLibraries returns the Kafka client libraries that the lost member may use, separated by spaces, when
 // the evidence narrows them down without naming one. Playbooks get the list as the value possible_libraries. It is
 // empty if the library is known, or could be any.
 func (l *loss) describePossibleLibraries() string {
-	if library, _ := l.findLibraryForSteps(); library != "" {
+	if l.findLibraryForSteps() != "" {
 		return ""
 	}
 

@@ -32,8 +32,8 @@ func TestSubscriptionOnlyWordsTheSteps(t *testing.T) {
 
 			lost := historyOf(evidence).losses[0]
 
-			if got, by := lost.findLibraryForSteps(); got != tc.forSteps {
-				t.Errorf("the steps are for %q by %q, want %q", got, by, tc.forSteps)
+			if got := lost.findLibraryForSteps(); got != tc.forSteps {
+				t.Errorf("the steps are for %q, want %q", got, tc.forSteps)
 			}
 
 			if got := lost.profile().Library; got != tc.forRules {

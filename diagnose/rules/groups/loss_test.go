@@ -366,11 +366,10 @@ func TestTimePerRecord(t *testing.T) {
 		name   string
 		change func(x *synthetic.Tale)
 		each   time.Duration
-		says   string
 		atMost time.Duration
 	}{
-		{"a backlog before the stall", func(x *synthetic.Tale) { lagged(x, func(int) int64 { return 5000 }) }, each, "", 0},
-		{"no lag", func(*synthetic.Tale) {}, 0, "lag at that time was not read, so its commits may show the producers' pace", each},
+		{"a backlog before the stall", func(x *synthetic.Tale) { lagged(x, func(int) int64 { return 5000 }) }, each, 0},
+		{"no lag", func(*synthetic.Tale) {}, 0, each},
 		{"the backlog was empty once", func(x *synthetic.Tale) {
 			lagged(x, func(i int) int64 {
 				if i == 5 {
@@ -380,14 +379,14 @@ func TestTimePerRecord(t *testing.T) {
 			})
 			x.Silent[synthetic.AliceAgain.Id] = []synthetic.Span2{{From: synthetic.Ago(synthetic.Lasting(600)), To: synthetic.T0}}
 			x.Silent[synthetic.Bob.Id] = x.Silent[synthetic.AliceAgain.Id]
-		}, 0, "no backlog was seen", each},
+		}, 0, each},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			x := synthetic.Overslept()
 			c.change(&x)
 			p := historyOf(x.Evidence()).losses[0].measureTimePerRecord()
-			if p.perRecord != c.each || p.atMost != c.atMost || !strings.Contains(p.missing, c.says) {
-				t.Errorf("%+v, want %v, at most %v, %q", p, c.each, c.atMost, c.says)
+			if p.perRecord != c.each || p.atMost != c.atMost {
+				t.Errorf("%+v, want %v, at most %v", p, c.each, c.atMost)
 			}
 		})
 	}

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
@@ -14,8 +13,6 @@ type pace struct {
 	perRecord time.Duration
 	// atMost is an upper bound from the member's commits, where perRecord is unknown.
 	atMost time.Duration
-	// missing says why perRecord is unknown.
-	missing string
 }
 
 // measureTimePerRecord estimates how long the member took to process one record, from how fast its last commits
@@ -23,32 +20,22 @@ type pace struct {
 // only an upper bound.
 func (l *loss) measureTimePerRecord() pace {
 	if !l.silence.known {
-		return pace{missing: "its commits are not known"}
+		return pace{}
 	}
 
 	work := l.history.commits.MeasureLastWork(l.member.ID, l.droppedBy)
 	if work.Requests < rhythm.MinRequests || work.Records == 0 {
-		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", rhythm.MinRequests)}
+		return pace{}
 	}
 
 	perRecord := work.Length() / time.Duration(work.Records)
 
-	switch {
-	case l.mayHaveCommittedInBatch():
-		return pace{perRecord: perRecord}
-	case !l.history.group.LagReading.Usable():
-		return pace{
-			atMost:  perRecord,
-			missing: "the group's lag at that time was not read, so its commits may show the producers' pace",
-		}
-	case !l.history.hadBacklogIn(work):
-		return pace{
-			atMost:  perRecord,
-			missing: "no backlog was seen for long enough, so its commits may only show how fast records arrive",
-		}
-	default:
-		return pace{perRecord: perRecord}
+	showsOwnPace := l.mayHaveCommittedInBatch() || (l.history.group.LagReading.Usable() && l.history.hadBacklogIn(work))
+	if !showsOwnPace {
+		return pace{atMost: perRecord}
 	}
+
+	return pace{perRecord: perRecord}
 }
 
 // hadBacklogIn reports whether the group had a backlog during the given span of a member's last commits. Only then do

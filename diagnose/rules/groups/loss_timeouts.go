@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // defaultSession is session.timeout.ms of a classic client since Kafka 3.0 (KIP-735),
@@ -105,21 +104,20 @@ func (l *loss) defaultHeartbeatInterval() time.Duration {
 	return defaultKIP848Heartbeat
 }
 
-// longestHeartbeat returns the longest heartbeat interval that the member may have had, and words for where that value
-// is from. It is the configured interval if that is known. Otherwise it is a third of the session timeout (KIP-62), but
-// for a classic client at least the default of 3 s.
-func (l *loss) longestHeartbeat() (interval time.Duration, source string) {
+// longestHeartbeat returns the longest heartbeat interval that the member may have had. It is the configured interval if
+// that is known. Otherwise it is a third of the session timeout (KIP-62), but for a classic client at least the default
+// of 3 s.
+func (l *loss) longestHeartbeat() time.Duration {
 	configured := l.configuredHeartbeat()
 	third := l.sessionTimeout() / 3
 
 	switch {
 	case configured > 0:
-		return configured, "the setting of the group or its broker"
+		return configured
 	case l.history.isClassic() && third < defaultHeartbeat && l.sessionTimeout() > defaultHeartbeat:
-		return defaultHeartbeat, "assumed: the clients' default"
+		return defaultHeartbeat
 	default:
-		byDefault := say.Seconds(l.defaultHeartbeatInterval())
-		return third, "assumed: at most a third of the session, and " + byDefault + " by default"
+		return third
 	}
 }
 

@@ -24,7 +24,6 @@ func cacheNearLimitRule() facts.Rule {
 			Corroboration: []string{"demand counted by topology"},
 			Source:        "measured: first refusal at 86–91 % of 1,000 slots and at 66–80 % of 200, by shard skew",
 			Provides: append(cacheFacts(),
-				diagnose.FactSpec{Name: "used_percent", Unit: diagnose.UnitPercent, Meaning: "demand (or, unknown, sessions) ÷ capacity"},
 				diagnose.FactSpec{Name: "overflow_visible", Unit: diagnose.UnitText, Meaning: "no when the cache is full and the demand unknown, else yes"},
 				diagnose.FactSpec{Name: "groups_counted", Unit: diagnose.UnitText, Meaning: "yes, where no group was hidden from the count", Optional: true},
 			),
@@ -43,7 +42,7 @@ func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 		Answer:    diagnose.Yes,
 		Past:      fmt.Sprintf("Broker %d had few fetch session slots left", broker.ID),
 		Citations: citeCache(broker, cache),
-		Facts:     append(cacheFactValues(broker, cache), fillFactValues(cache, demandExplainsFill)...),
+		Facts:     append(cacheFactValues(broker, cache), overflowFact(cache, demandExplainsFill)),
 	}
 
 	if len(listMissingCounters(broker, diagnose.SignalEvictions, diagnose.SignalErrors70)) > 0 {
@@ -109,17 +108,9 @@ func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 	return outcome
 }
 
-// fillFactValues says how full the cache is: by the counted clients if they explain its fill, and else by its sessions.
-func fillFactValues(cache cacheState, demandExplainsFill bool) []diagnose.Fact {
-	used := cache.sessions
-	if demandExplainsFill {
-		used = float64(cache.demand.low)
-	}
-
-	return []diagnose.Fact{
-		diagnose.FactPercent("used_percent", used/cache.capacity),
-		diagnose.FactYes("overflow_visible", demandExplainsFill && !cache.isDemandAbove(1)),
-	}
+// overflowFact says whether the counted clients explain the cache's fill, and still fit into it.
+func overflowFact(cache cacheState, demandExplainsFill bool) diagnose.Fact {
+	return diagnose.FactYes("overflow_visible", demandExplainsFill && !cache.isDemandAbove(1))
 }
 
 // mayMissMovingGroups reports whether every slot is taken by fewer clients than fit, just after a broker's restart.

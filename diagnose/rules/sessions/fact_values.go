@@ -23,8 +23,6 @@ func cacheFacts() []diagnose.FactSpec {
 		{Name: "new_connections_per_second", Unit: diagnose.UnitCount, Meaning: "client connections opened here in a second: at most so many short-lived clients arrive", Optional: true},
 		{Name: "counted_only", Unit: diagnose.UnitText, Meaning: "yes, where the cluster has no broker metrics, so that only the clients were counted", Optional: true},
 		{Name: "top_clients", Unit: diagnose.UnitText, Meaning: "the client ids with most consumers here, and their numbers", Optional: true},
-		{Name: "biggest_group", Unit: diagnose.UnitText, Meaning: "the group with most members here", Optional: true},
-		{Name: "biggest_group_members", Unit: diagnose.UnitCount, Meaning: "its members", Optional: true},
 	}
 }
 
@@ -68,14 +66,6 @@ func cacheFactValues(broker *facts.Broker, cache cacheState) []diagnose.Fact {
 	// Where groups need few of the slots, their size is not the problem.
 	if takers := listSlotTakers(broker); len(takers) > 0 {
 		values = append(values, diagnose.FactText("top_clients", nameTopClients(takers)))
-	}
-
-	groups := broker.Demand.ByGroup
-	if len(groups) > 0 && cache.isDemandNearCapacity(broker.Facts.Limits) {
-		values = append(values,
-			diagnose.FactText("biggest_group", groups[0].Group),
-			diagnose.FactCount("biggest_group_members", float64(groups[0].Members)),
-		)
 	}
 
 	return append(values, measureConnectionRate(broker)...)

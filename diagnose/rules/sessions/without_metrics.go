@@ -99,7 +99,7 @@ func describeCount(broker *facts.Broker, class diagnose.Class) diagnose.Outcome 
 		}
 	}
 	if class == nearLimit {
-		outcome.Facts = append(outcome.Facts, fillFactValues(cache, true)...)
+		outcome.Facts = append(outcome.Facts, overflowFact(cache, true))
 	}
 
 	return outcome

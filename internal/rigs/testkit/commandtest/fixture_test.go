@@ -61,7 +61,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 	}
 	facts := []diagnose.Fact{diagnose.FactText("resume_at", resumeAt.UTC().Format("2006-01-02T15:04:05.000Z"))}
 	for name, text := range map[string]string{
-		"group": f.group, "biggest_group": f.group, "client": f.group, "topic": f.topic, "numbers": "0,1",
+		"group": f.group, "client": f.group, "topic": f.topic, "numbers": "0,1",
 		"absent": p.name + "-new", "uncreated": p.name + "-new", "dead_letters": "dlq." + p.name,
 	} {
 		facts = append(facts, diagnose.FactText(name, text))

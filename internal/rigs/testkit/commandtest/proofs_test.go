@@ -51,9 +51,9 @@ var proofs = []proof{
 		f.fillTopic()
 		f.expectOutput(f.topic + ` +1 +4 +10 +6 `)
 	}},
-	{name: "members", command: groups + "--describe --members --group {biggest_group}", prove: listsGroup(` +reader-.* reader +2`)},
+	{name: "members", command: groups + "--describe --members --group {group}", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "all-members", command: groups + "--describe --all-groups --members", prove: listsGroup(` +reader-.* reader +2`)},
-	{name: "state", command: groups + "--describe --state --group {biggest_group}", prove: listsGroup(` +\S+ +\(1\) .* Stable +1`)},
+	{name: "state", command: groups + "--describe --state --group {group}", prove: listsGroup(` +\S+ +\(1\) .* Stable +1`)},
 	{name: "states", command: groups + "--list --state", prove: listsGroup(` +Stable`)},
 	{name: "skip", byHand: true, command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --dry-run", prove: func(f fixture) {
 		f.fillTopic()
