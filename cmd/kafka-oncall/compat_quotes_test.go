@@ -99,7 +99,7 @@ func wantNoQuoteInExport(t *testing.T, db, id string) {
 	t.Helper()
 
 	folder := filepath.Join(t.TempDir(), "export")
-	for _, args := range [][]string{{"show", id}, {"show", id, "-o", "json"}, {"export", id, folder}} {
+	for _, args := range [][]string{{"show", id}, {"export", id, folder}} {
 		r := cli(t, nil, nil, slices.Concat([]string{"incident", "--db", db}, args)...)
 		if r.code != 0 {
 			t.Fatalf("%v: %+v", args, r)

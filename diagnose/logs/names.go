@@ -27,6 +27,8 @@ var ownForms = nameForms{
 		`Group "`, `\[thrd:[^\]]*\]: Group "([^"]+)"`, // librdkafka
 		"heartbeat-thread | ", `heartbeat-thread \| ([^\])\s"]+)`,
 		"access group: ", `authorized to access group: ([\w.-]+)`,
+		"; group: ", `; group: ([\w.-]+)(?:,|$)`, // franz-go's own logger
+		"roup", `(?i)\b(?:consumer|kafka)[._-]?group(?:[._-]?id)?=["']?([\w.-]+)`, // a field that can mean nothing else
 		"coordinator for group ", `coordinator for group ([\w.-]+)`,
 	),
 	client: forms(
@@ -139,14 +141,13 @@ func (r *Reader) findNames(p *pattern, by, text string) names {
 		found = found.or(said)
 	}
 
+	// Only franz-go's messages name everything in fields. Elsewhere a field counts if Kafka's words agree with it.
 	fields := fieldForms.find(text)
-	if isLibrarysSentence && by == franz { // its messages name everything in fields
+	if isLibrarysSentence && by == franz {
 		found = found.or(fields)
 	}
 
-	// The Java and Python clients name their group themselves. With the others that is left to the application.
-	needsField := isLibrarysSentence && by != java && by != python
-	if group := cmp.Or(fields.group, said.group); r.knowsGroup(group) || (needsField && plainName.MatchString(group)) {
+	if group := cmp.Or(fields.group, said.group); r.knowsGroup(group) {
 		found.group = cmp.Or(found.group, group)
 	}
 	if r.groups.of["client "+fields.client] != "" {

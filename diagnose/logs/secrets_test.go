@@ -77,10 +77,11 @@ func TestAnApplicationsFieldsAreNoKafkaNames(t *testing.T) {
 	const rejected = "Offset commit failed on partition a-0 at offset 4: The coordinator is not aware of this member."
 
 	for log, wantGroup := range map[string]string{
-		"WARN [clientId=zqx groupId=zqx memberId=zqx-1] [Consumer clientId=c, groupId=mail] " + rejected:                                 "mail",
-		"ERROR no tariff for Order(groupId=zqx, clientId=zqx): Connection refused":                                                       "",
-		"ERROR member_id=zqx-1 group_id=zqx CommitFailedError: Commit cannot be completed since the group has already rebalanced":        "",
-		`level=zqx msg="failed" client_id=zqx group=mail err="kafka server: The provided member is not known in the current generation"`: "mail",
+		"WARN [clientId=zqx groupId=zqx memberId=zqx-1] [Consumer clientId=c, groupId=mail] " + rejected:                                "mail",
+		"ERROR no tariff for Order(groupId=zqx, clientId=zqx): Connection refused":                                                      "",
+		"ERROR member_id=zqx-1 group_id=zqx CommitFailedError: Commit cannot be completed since the group has already rebalanced":       "",
+		`level=zqx msg="failed" client_id=zqx group=zqx err="kafka server: The provided member is not known in the current generation"`: "",
+		`level=error msg="failed" consumer_group=mail err="kafka server: The provided member is not known in the current generation"`:   "mail",
 	} {
 		finding := read(t, log+"\n").Findings[0]
 		encoded, _ := json.Marshal(finding)
