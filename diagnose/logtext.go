@@ -2,6 +2,8 @@ package diagnose
 
 import (
 	"cmp"
+	"hash/crc32"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -180,13 +182,29 @@ func (f LogFinding) MayBeWithin(from, to time.Time) bool {
 
 // LogRecord is a record that log lines name by its place.
 type LogRecord struct {
-	// Partition is written like "orders-3".
-	Partition string `json:"partition"`
+	// Partition is written like "orders-3". An application's own words may only look like one, as a password can. Those
+	// leave just their Checksum, by which the rules know a real partition again.
+	Partition string `json:"partition,omitempty"`
+	Checksum  uint16 `json:"checksum,omitempty"`
 	Offset    int64  `json:"offset"`
 	// Count is how many of the finding's lines name this very record.
 	Count int `json:"count"`
 	// Malformed is how many of those lines blame the record's content, as a deserializer's error does.
 	Malformed int `json:"malformed,omitempty"`
+}
+
+// SumPartition returns the checksum of a partition's name. It is too short to give the name away.
+func SumPartition(name string) uint16 {
+	return uint16(crc32.ChecksumIEEE([]byte(name)) & math.MaxUint16)
+}
+
+// IsIn reports whether the record is in a partition, which is written like "orders-3".
+func (r LogRecord) IsIn(partition string) bool {
+	if r.Partition != "" {
+		return r.Partition == partition
+	}
+
+	return r.Checksum == SumPartition(partition)
 }
 
 // LogRequest is a request of Kafka's protocol, by its name there.

@@ -89,12 +89,19 @@ func (f *Finding) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
+// storedException begins a headline such as "2 × KeyError: 'anna', since 02:14".
+var storedException = regexp.MustCompile(`^((?:\S+ × )?[A-Z]\w*(?:Exception|Error)): `)
+
 // RewordStoredHeadline returns the headline for a finding that an earlier release made of a log's lines. Errors of some
-// classes had their own words as the headline, and get their class's.
+// classes had their own words as the headline, and keep only their exception, or get their class's headline.
 func RewordStoredHeadline(headline string, class Class, subject string) string {
 	mayBeQuote := subject == LogSubject && (class == Undecided || class == ApplicationError || class == BrokerError)
 	if !mayBeQuote {
 		return headline
+	}
+
+	if match := storedException.FindStringSubmatch(headline); match != nil {
+		return match[1]
 	}
 
 	entry, _ := Lookup(class)

@@ -65,7 +65,7 @@ var hazards = []hazard{
 		command:   regexp.MustCompile(`--to-offset|--shift-by[ =]1\b`),
 		classes:   []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop},
 		justified: isSkippable,
-		figures:   []string{"First keep a copy of the record, and stop all consumers of {group} until the reset is done."},
+		figures:   []string{"First keep a copy of the record, and stop all consumers of {group} until the reset is done. Then start them again."},
 		undo:      "To go back, reset {partition} again with `--to-offset {offset}`.",
 
 		undoInGeneral: "To go back, reset the partition to its former offset.",

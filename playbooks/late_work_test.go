@@ -85,7 +85,7 @@ func TestALoggedDatabaseOutageLeads(t *testing.T) {
 		t.Errorf("%s: %s", step.ID, step.Text)
 	}
 
-	isOfPool := func(c diagnose.Citation) bool { return strings.Contains(c.Value, "HikariPool-1") }
+	isOfPool := func(c diagnose.Citation) bool { return strings.Contains(c.Value, "Connection is not available") }
 	if !slices.ContainsFunc(d.Primary().Citations, isOfPool) {
 		t.Errorf("it cites %v", d.Primary().Citations)
 	}

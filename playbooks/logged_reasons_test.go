@@ -48,7 +48,7 @@ func TestALineThatBothPythonLibrariesWriteLeavesItAiokafkas(t *testing.T) {
 func TestAPollTimeoutCitesTheDatabaseThatFailedBefore(t *testing.T) {
 	citesDatabase := func(d diagnose.Diagnosis) bool {
 		return slices.ContainsFunc(d.Primary().Citations, func(c diagnose.Citation) bool {
-			return strings.Contains(c.Value, "9 lines") && strings.Contains(c.Value, "HikariPool-1")
+			return strings.Contains(c.Value, "9 lines") && strings.Contains(c.Value, "Connection is not available")
 		})
 	}
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
@@ -103,6 +104,7 @@ func TestARecordIsSkippedOnlyIfALogKeepsBlamingItsContent(t *testing.T) {
 			"a database":                    {repeat(database, committed), nil},
 			"a database, further on":        {repeat(database, committed+42), catches},
 			"an outage of Schema Registry":  {repeat(registry, committed), nil},
+			"weeks ago":                     {repeat(evidence.At.AddDate(0, 0, -35).Format(time.RFC3339)+" ERROR "+deserializer, committed), nil},
 			"another group":                 {repeat(otherGroup, committed), nil},
 		} {
 			t.Run(recording+"/"+name, func(t *testing.T) {
@@ -163,7 +165,7 @@ func TestAGroupWithoutOffsetsIsWarnedOfARestart(t *testing.T) {
 
 	diagnosis := rules.Classify(readLoss(t, "never-committed"), diagnose.DefaultLimits())
 	cards := showCards(t, diagnosis)
-	expectWords(t, cards, []string{"its lag is unknown"}, []string{"Lag is 0"})
+	expectWords(t, cards+fmt.Sprint(diagnosis.RuledOut), []string{"its lag is unknown"}, []string{"Lag is 0", "lag is 0", "has no lag"})
 
 	if got, want := strings.Count(cards, warning), len(defaultSet(t).Steps(diagnosis)); got != want {
 		t.Errorf("%d of %d cards warn:\n%s", got, want, cards)

@@ -39,6 +39,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	d.Topic = &diagnose.TopicSummary{Name: "pay", Errors: []string{"MESSAGE_TOO_LARGE"}, Readers: []string{"billing"}}
 	d.Topic.Partitions = []diagnose.WrittenPartition{{Leader: 1, PauseSeconds: 2}}
 	d.Findings[0].Unrelated = true
+	d.Partitions = append(d.Partitions, diagnose.PartitionLine{Partition: "pay-9", LagUnknown: true})
 	d.Findings[0].Reader = diagnose.Reader{Kind: diagnose.ReaderStreams, Name: "pay", Sure: true, OwnProtocol: true}
 	changes := []diagnose.Change{{
 		Aspect: diagnose.AspectACLs, Of: diagnose.Entity{Kind: diagnose.EntityTopic, Name: "pay", Prefixed: true, User: "u"}, Kind: diagnose.ChangeAllow,

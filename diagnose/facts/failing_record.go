@@ -3,14 +3,20 @@ package facts
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
 )
 
 // minMalformed is how often a log must blame a record's content before a step may skip it. A consumer that has logged
 // the error once may have gone on, and stopped for another reason.
 const minMalformed = 2
+
+// maxErrorAge is how far from now an error may be stamped: a day, and the offset of a zone. An older one may be about
+// another cluster, or about a topic that was created anew.
+const maxErrorAge = 24*time.Hour + logcause.MaxZoneOffset
 
 // FailingRecord is a record that a group hasn't committed yet, and that an error in a log names. Its zero value stands
 // for none.
@@ -30,16 +36,18 @@ func (f *Facts) FindFailingRecord(group string, partition diagnose.PartitionProg
 	}
 
 	for i, line := range f.Evidence.LogText.Findings {
-		if line.Group != "" && line.Group != group {
+		isOthers := line.Group != "" && line.Group != group
+		if isOthers || !line.MayBeWithin(f.Evidence.At.Add(-maxErrorAge), f.Evidence.At.Add(maxErrorAge)) {
 			continue
 		}
 
 		for _, record := range line.Records {
 			isUncommitted := record.Offset >= max(partition.Committed, partition.Start) && record.Offset < partition.End
-			if record.Partition != partition.Name() || !isUncommitted {
+			if !record.IsIn(partition.Name()) || !isUncommitted {
 				continue
 			}
 
+			record.Partition = partition.Name()
 			if !found || compareFailing(record, first.LogRecord) < 0 {
 				first = FailingRecord{LogRecord: record, Kind: line.Kind, Citation: f.citeFailure(i, record)}
 				found = true

@@ -28,9 +28,9 @@ func NamePlace(line diagnose.LogFinding) string {
 	number := "line " + strconv.FormatInt(cmp.Or(place.Line, line.Line), 10) // older evidence has no place
 
 	switch {
-	case place.Query != "" && place.Input != "":
+	case !place.At.IsZero() && place.Input != "":
 		return "Loki's log of " + place.Input
-	case place.Query != "":
+	case !place.At.IsZero():
 		return "Loki's log"
 	case place.Line == 0 && line.Line == 0:
 		return "the log"

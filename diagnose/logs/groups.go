@@ -108,7 +108,8 @@ func needsGroup(f diagnose.LogFinding) bool {
 
 	switch f.Kind {
 	case diagnose.LogCommitFailed, diagnose.LogCommitNotSent, diagnose.LogAutoCommitFailed, diagnose.LogFenced,
-		diagnose.LogMemberUnknown, diagnose.LogGroupGone, diagnose.LogHeartbeatRebal, diagnose.LogRejoin, diagnose.LogEnded:
+		diagnose.LogMemberUnknown, diagnose.LogGroupGone, diagnose.LogHeartbeatRebal, diagnose.LogRejoin, diagnose.LogEnded,
+		diagnose.LogBadRecord, diagnose.LogRecordFailed:
 		return true
 	default:
 		return false

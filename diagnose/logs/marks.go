@@ -83,9 +83,11 @@ var settingForms = forms(
 	"onfiguration ", `.*(?:for|required|such) configuration (?:property:? )?["']?([a-z][a-z0-9]*(?:\.[a-z0-9]+)+)(?:["':\s]|$)`,
 )
 
-// exceptionClass is a class where a runtime prints what was thrown: before the message, or at the end of the line. In
-// Java and Python it has a package, and then any name is a class's.
-var exceptionClass = regexp.MustCompile(`(?:^|[\s(:])(?:[\w$]+\.)*([A-Z][A-Za-z0-9]{0,80}(?:Exception|Error)(?:\$[A-Z]\w{0,40})?)(?:[:;({]| \(|$)|` +
+const throwableName = `([A-Z][A-Za-z0-9]{0,80}(?:Exception|Error)(?:\$[A-Z]\w{0,40})?)`
+
+// exceptionClass is a class where a runtime prints what was thrown. That is before a message, or with its package at
+// the end of a line. At the start of a line, any name with a package is a class's.
+var exceptionClass = regexp.MustCompile(`(?:^|[\s(:])(?:[\w$]+\.)*` + throwableName + `(?:[:;({]| \()|(?:^|\w\.)` + throwableName + `$|` +
 	`^(?:Caused by: )?(?:[a-z]\w*\.){2,}([A-Z][\w$]{0,80})(?:: |$)|\bCrash: (KafkaJS[A-Za-z]{1,60})`)
 
 // FindException returns the class of the exception that a line reports, without its package. Of several that wrap one

@@ -382,6 +382,7 @@ func (r *Reader) record(rec record, shown string) {
 
 	if isException {
 		r.trace.root = rec.text
+		r.trace.rootLine = r.number
 		r.trace.thrower = r.pythonThrower
 		r.pythonThrower = ""
 		level = cmp.Or(r.trace.level, level, r.findLevelAbove())

@@ -38,9 +38,8 @@ func findRecords(lines ...string) []diagnose.LogRecord {
 
 		for _, f := range recordForms {
 			for _, match := range f.findAll(line, maxRecords) {
-				offset, err := strconv.ParseInt(match[3], 10, 64)
-				record := diagnose.LogRecord{Partition: match[1] + "-" + match[2], Offset: offset, Count: 1}
-				if err == nil && len(match[1]) <= maxName && !slices.Contains(records, record) {
+				record, isValid := readRecord(line, match)
+				if isValid && findRecord(records, record) < 0 {
 					records = append(records, record)
 				}
 			}
@@ -50,12 +49,33 @@ func findRecords(lines ...string) []diagnose.LogRecord {
 	return records[:min(len(records), maxRecords)]
 }
 
+// readRecord takes a match of recordForms. It keeps the partition's name only where Kafka's words say that it is one.
+func readRecord(line string, match []string) (_ diagnose.LogRecord, isValid bool) {
+	offset, err := strconv.ParseInt(match[3], 10, 64)
+	partition := match[1] + "-" + match[2]
+	record := diagnose.LogRecord{Checksum: diagnose.SumPartition(partition), Offset: offset, Count: 1}
+
+	before, _, _ := strings.Cut(line, match[0])
+	hasKeys := strings.HasPrefix(match[0], "topic") && strings.Contains(match[0], " partition")
+
+	if hasKeys || strings.HasSuffix(before, "partition ") || strings.HasSuffix(before, "exhausted for ") {
+		record.Partition = partition
+	}
+
+	return record, err == nil && len(match[1]) <= maxName
+}
+
+// findRecord returns the index of the record at the same place, or -1.
+func findRecord(records []diagnose.LogRecord, wanted diagnose.LogRecord) int {
+	return slices.IndexFunc(records, func(known diagnose.LogRecord) bool {
+		return known.Offset == wanted.Offset && known.Checksum == wanted.Checksum
+	})
+}
+
 // addRecords counts the records of one more line.
 func addRecords(counted, named []diagnose.LogRecord) []diagnose.LogRecord {
 	for _, record := range named {
-		i := slices.IndexFunc(counted, func(known diagnose.LogRecord) bool {
-			return known.Partition == record.Partition && known.Offset == record.Offset
-		})
+		i := findRecord(counted, record)
 
 		if i >= 0 {
 			counted[i].Count += record.Count
@@ -69,9 +89,12 @@ func addRecords(counted, named []diagnose.LogRecord) []diagnose.LogRecord {
 }
 
 var (
-	// decodingError finds the exceptions with which parsers and deserializers reject their input.
-	decodingError = regexp.MustCompile(`(?i)(?:serializ|pars|json|proto(?:col)?buf|avro|decod|unmarshal|format|malformed|` +
-		`mismatchedinput|unrecognizedproperty|illegalargument|bufferunderflow|syntax)\w*(?:exception|error)\b`)
+	// decodingError finds the exceptions and words with which parsers and deserializers reject the bytes themselves.
+	decodingError = regexp.MustCompile(`\b(?:JsonParse|JsonEOF|JsonSyntax|MalformedJson|JsonReader|MismatchedInput|InvalidFormat|` +
+		`InvalidProtocolBuffer|BufferUnderflow|MalformedInput)Exception\b|\b(?:JSONDecode|UnicodeDecode|Decode|Syntax)Error\b|` +
+		`(?i:magic byte|size of data received by|malformed data)`)
+	// bareWrapper is a client's own exception for any failure in a deserializer, where the log has nothing below it.
+	bareWrapper = regexp.MustCompile(`(?i)error deserializing .*for partition|can't deserialize data`)
 	// otherFailure finds the words of a deserializer that couldn't reach a service, or isn't set up for any record.
 	otherFailure = regexp.MustCompile(`(?i)connection|timed out|timeout|unreachable|unavailable|unauthorized|forbidden|` +
 		`schema.?registry|https?:|error retrieving|(?:schema|class|subject) ?not ?found|trusted packages|no type information`)
@@ -87,7 +110,7 @@ func (t *trace) noteRecords(c *candidate) {
 	t.inDeserializer = t.inDeserializer || (c.pattern != nil && c.kind == diagnose.LogBadRecord)
 
 	for _, record := range findRecords(c.text) {
-		if !slices.Contains(t.records, record) && len(t.records) < maxRecords {
+		if findRecord(t.records, record) < 0 && len(t.records) < maxRecords {
 			t.records = append(t.records, record)
 		}
 	}
@@ -114,7 +137,7 @@ func (t *trace) blamesContent() bool {
 		return false
 	}
 
-	isRootDecoder := t.root == "" || decodingError.MatchString(t.root)
+	isRootDecoder := t.root == "" || decodingError.MatchString(t.root) || bareWrapper.MatchString(t.root)
 
 	return isRootDecoder && !otherFailure.MatchString(t.reason.text) && !otherFailure.MatchString(t.root)
 }

@@ -10,8 +10,6 @@ import (
 )
 
 func TestFindRecords(t *testing.T) {
-	want := []diagnose.LogRecord{{Partition: "orders.v1-3", Offset: 17, Count: 1}}
-
 	for _, line := range []string{
 		"Error deserializing VALUE for partition orders.v1-3 at offset 17. If needed, please seek past the record",
 		"Backoff FixedBackOff{interval=0, currentAttempts=10, maxAttempts=9} exhausted for orders.v1-3@17",
@@ -23,7 +21,10 @@ func TestFindRecords(t *testing.T) {
 		"Exception caught during Deserialization, taskId: 0_3, topic: orders.v1, partition: 3, offset: 17",
 		"Error converting message value in topic 'orders.v1' partition 3 at offset 17 and timestamp 1",
 	} {
-		if got := findRecords(line); !slices.Equal(got, want) {
+		got := findRecords(line)
+		isKafkasWord := !strings.HasPrefix(line, "failed on")
+
+		if len(got) != 1 || !got[0].IsIn("orders.v1-3") || got[0].Offset != 17 || (got[0].Partition != "") != isKafkasWord {
 			t.Errorf("%q names %v", line, got)
 		}
 	}
@@ -63,12 +64,15 @@ func TestOnlyADeserializerThatRejectsTheBytesBlamesARecord(t *testing.T) {
 		"Schema Registry is slow": {
 			wrapper + serialization + "Error deserializing Avro message for id 7\nCaused by: java.net.SocketTimeoutException: Read timed out\n", 0,
 		},
-		"its name is unknown":     {wrapper + "Caused by: java.net.UnknownHostException: registry\n", 0},
-		"a trace that was cut":    {wrapper + serialization + "Error retrieving Avro value schema for id 7\n", 0},
-		"a class is missing":      {wrapper + "Caused by: java.lang.ClassNotFoundException: shop.Order\n", 0},
-		"the deserializer's bug":  {wrapper + "Caused by: java.lang.NullPointerException\n", 0},
-		"a database rejects it":   {head + "java.sql.SQLException: insert failed for orders-3 at offset 17\n", 0},
-		"the listener has failed": {"2031-03-01 10:00:13.120 ERROR o.s.k.l.DefaultErrorHandler - Backoff none exhausted for orders-3@17\n", 0},
+		"a table is missing":       {wrapper + "Caused by: java.sql.SQLSyntaxErrorException: Table 'schemas' doesn't exist\n", 0},
+		"a setting is missing":     {wrapper + "Caused by: java.lang.IllegalArgumentException: Could not resolve placeholder 'kms.key'\n", 0},
+		"its class isn't deployed": {wrapper + serialization + "Could not find class shop.Order specified in writer's schema\n", 0},
+		"its name is unknown":      {wrapper + "Caused by: java.net.UnknownHostException: registry\n", 0},
+		"a trace that was cut":     {wrapper + serialization + "Error retrieving Avro value schema for id 7\n", 0},
+		"a class is missing":       {wrapper + "Caused by: java.lang.ClassNotFoundException: shop.Order\n", 0},
+		"the deserializer's bug":   {wrapper + "Caused by: java.lang.NullPointerException\n", 0},
+		"a database rejects it":    {head + "java.sql.SQLException: insert failed for orders-3 at offset 17\n", 0},
+		"the listener has failed":  {"2031-03-01 10:00:13.120 ERROR o.s.k.l.DefaultErrorHandler - Backoff none exhausted for orders-3@17\n", 0},
 	} {
 		text, err := Read(strings.NewReader(strings.Repeat(c.trace, 3)), Options{Now: time.Date(2031, 3, 1, 11, 0, 0, 0, time.UTC)})
 		if err != nil {
@@ -83,8 +87,8 @@ func TestOnlyADeserializerThatRejectsTheBytesBlamesARecord(t *testing.T) {
 			}
 		}
 
-		if want := (diagnose.LogRecord{Partition: "orders-3", Offset: 17, Count: 3, Malformed: c.malformed}); most != want {
-			t.Errorf("%s: %+v, want %+v", name, most, want)
+		if !most.IsIn("orders-3") || most.Offset != 17 || most.Count != 3 || most.Malformed != c.malformed {
+			t.Errorf("%s: %+v, want %d malformed", name, most, c.malformed)
 		}
 	}
 }
@@ -101,10 +105,20 @@ func TestEachRecordIsCountedByItself(t *testing.T) {
 	}
 
 	want := []diagnose.LogRecord{
-		{Partition: "orders-3", Offset: 17, Count: 1, Malformed: 1},
-		{Partition: "orders-3", Offset: 18, Count: 2, Malformed: 2},
+		{Partition: "orders-3", Checksum: diagnose.SumPartition("orders-3"), Offset: 17, Count: 1, Malformed: 1},
+		{Partition: "orders-3", Checksum: diagnose.SumPartition("orders-3"), Offset: 18, Count: 2, Malformed: 2},
 	}
 	if got := text.Findings[0].Records; !slices.Equal(got, want) {
 		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
+func TestARecordInAStackTraceIsOfTheGroupAboveIt(t *testing.T) {
+	const log = "2031-03-01 10:00:13.120 ERROR [Consumer clientId=a, groupId=audit] poll failed\n" +
+		"org.apache.kafka.common.errors.RecordDeserializationException: Error deserializing VALUE for partition orders-3 at offset 17.\n"
+
+	text, err := Read(strings.NewReader(log), Options{})
+	if err != nil || text.Findings[0].Group != "audit" {
+		t.Errorf("%+v: %v", text.Findings, err)
 	}
 }

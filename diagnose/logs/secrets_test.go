@@ -39,7 +39,7 @@ func TestAnErrorIsNamedByWhatWasRecognised(t *testing.T) {
 	const head = "2031-03-01 10:00:05,120 ERROR "
 
 	for log, want := range map[string]string{
-		"INFO started\n" + head + "could not handle it\nTraceback (most recent call last):\n  File \"/app/worker.py\", line 52, in run\nKeyError: 'a'": "KeyError, since 10:00 | Thrown in app/worker.py:52. The message is in line 2.",
+		"INFO started\n" + head + "could not handle it\nTraceback (most recent call last):\n  File \"/app/worker.py\", line 52, in run\nKeyError: 'a'": "KeyError, since 10:00 | Thrown in app/worker.py:52. The message is in line 5.",
 		head + "the till is stuck":                     "An unknown error, since 10:00 | The message is in line 1.",
 		head + "write failed: No space left on device": "A disk is full | See line 1: “No space left on device”, since 10:00.",
 		head + "org.apache.kafka.common.config.ConfigException: Invalid value x for configuration fetch.min.bytes: Not a number": " about fetch.min.bytes",
@@ -78,6 +78,9 @@ func TestAnApplicationsFieldsAreNoKafkaNames(t *testing.T) {
 
 	for log, wantGroup := range map[string]string{
 		"WARN [clientId=zqx groupId=zqx memberId=zqx-1] [Consumer clientId=c, groupId=mail] " + rejected:                                "mail",
+		"ERROR login failed, password zqxSummer-2024@1":                                                                                 "",
+		"ERROR could not refund booking ZQX-4471 at offset 88":                                                                          "",
+		"ERROR login failed for password ZqxSummerError":                                                                                "",
 		"ERROR no tariff for Order(groupId=zqx, clientId=zqx): Connection refused":                                                      "",
 		"ERROR member_id=zqx-1 group_id=zqx CommitFailedError: Commit cannot be completed since the group has already rebalanced":       "",
 		`level=zqx msg="failed" client_id=zqx group=zqx err="kafka server: The provided member is not known in the current generation"`: "",

@@ -8,6 +8,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+// UpgradeEvidence is [Upgrade] for evidence. The line numbers of what an earlier release fetched from Loki mean nothing to
+// a person, so those findings get their time as their place.
+func UpgradeEvidence(e *diagnose.Evidence) {
+	Upgrade(e.LogText.Findings)
+
+	for i, f := range e.LogText.Findings {
+		if e.LogText.Fetched && f.GivenAt.IsZero() && f.Place == (diagnose.LogPlace{}) {
+			e.LogText.Findings[i].Place = diagnose.LogPlace{Input: f.Origin, At: f.First}
+		}
+	}
+}
+
 // Upgrade gives findings that an earlier release stored with their text the fields that the rules read instead. It
 // leaves other findings as they are.
 func Upgrade(findings []diagnose.LogFinding) {

@@ -26,9 +26,10 @@ type trace struct {
 	events []*candidate
 	// reason is the deepest known error, ended says that it stopped something, unknown is an error without a pattern.
 	reason, ended, unknown *candidate
-	// root is the last exception: the first that happened.
-	root  string
-	level string
+	// root is the last exception: the first that happened. rootLine is its number.
+	root     string
+	rootLine int64
+	level    string
 	// thrower is the function in which root was thrown, the runtime's own left out.
 	thrower string
 	// records are the Kafka records that its errors name, and inDeserializer says that one error is a deserializer's.
@@ -159,6 +160,14 @@ func (t *trace) followRoot() {
 	}
 }
 
+// pointToRoot moves an error's place to the exception by which the finding is named.
+func (t *trace) pointToRoot(c *candidate) *candidate {
+	if t.root != "" {
+		c.finding.Place.Line += t.rootLine - c.finding.Line
+	}
+	return c
+}
+
 // closeTrace counts the record that has just ended.
 func (r *Reader) closeTrace() {
 	t := r.trace
@@ -176,7 +185,7 @@ func (r *Reader) closeTrace() {
 	}
 
 	if t.ended != nil {
-		r.keep(t.ended, t.root)
+		r.keep(t.pointToRoot(t.ended), t.root)
 
 		// The lines of a stack trace have only a collector's stamp, which may be in another zone.
 		if cause := cmp.Or(t.reason, t.unknown); cause != nil && !t.ended.finding.First.IsZero() {
@@ -191,11 +200,11 @@ func (r *Reader) closeTrace() {
 		if !strings.Contains(t.root, ": ") || (t.reason.cause.Headline != "" && !t.reason.cause.Weak && !t.reason.cause.Symptom && t.reason.cause.Class != diagnose.ApplicationError) {
 			t.root = "" // the line that was recognised says more
 		}
-		r.keep(t.reason, t.root)
+		r.keep(t.pointToRoot(t.reason), t.root)
 	case t.unknown != nil && (t.ended == nil || t.root != "") && len(t.events) == 0:
 		t.unknown.finding.Fatal = t.ended != nil || t.unknown.finding.Level == levelFatal || crash.MatchString(cut(t.unknown.text, maxHead))
 		t.unknown.finding.Source = bounded(t.thrower)
-		r.keep(t.unknown, t.root)
+		r.keep(t.pointToRoot(t.unknown), t.root)
 	}
 }
 

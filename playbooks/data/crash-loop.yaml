@@ -156,7 +156,7 @@ steps:
         expr: offset + 1
         unit: count
         show: "{offset} + 1 = {after}"
-    text: A reset needs an empty group. Start the consumers again afterwards.
+    text: A reset needs an empty group.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run

@@ -103,6 +103,9 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	}
 
 	waiting := lag.Total
+	if waiting == 0 && !timeline.Of(f, g).ShowsNoLag() {
+		return diagnose.Excluded("the group is empty, and no record is known to wait, since its lag is unknown")
+	}
 	if waiting == 0 {
 		return diagnose.Excluded("the group is empty and has no lag")
 	}

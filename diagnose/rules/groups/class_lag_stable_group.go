@@ -151,6 +151,8 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	switch {
 	case stalled.State == diagnose.Unwell && trend.Last.Total < minGrowth:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")
+	case group.LagReading.Status == diagnose.StatusEmpty:
+		return diagnose.Excluded("the group has committed nothing, so there is no lag to measure")
 	case f.isLagHarmless(group):
 		return diagnose.Excluded("lag is %s, which the group works off", lag)
 	case trend.Last.Total < minGrowth && trend.Growth < minGrowth && trend.Hidden == 0:

@@ -57,7 +57,7 @@ func listRecognised(line diagnose.LogFinding) []string {
 	if line.Topic != "" {
 		parts = append(parts, "topic "+line.Topic)
 	}
-	if len(line.Records) > 0 {
+	if len(line.Records) > 0 && line.Records[0].Partition != "" {
 		parts = append(parts, line.Records[0].Partition+" at offset "+strconv.FormatInt(line.Records[0].Offset, 10))
 	}
 
@@ -66,8 +66,10 @@ func listRecognised(line diagnose.LogFinding) []string {
 
 // quotePattern returns "" for a pattern that only repeats the exception's class.
 func quotePattern(line diagnose.LogFinding) string {
-	pattern := strings.Trim(line.Pattern, " :([|")
-	if pattern == "" || (line.Exception != "" && strings.HasSuffix(pattern, line.Exception)) {
+	pattern := strings.TrimRight(line.Pattern, " :([|'")
+	isClass := line.Exception != "" && (strings.HasSuffix(pattern, line.Exception) || strings.HasSuffix(line.Exception, pattern))
+
+	if pattern == "" || isClass {
 		return ""
 	}
 

@@ -16,7 +16,7 @@ import (
 // Decode reads the JSON of evidence that this release or an earlier one has written.
 func Decode(data []byte) (diagnose.Evidence, error) {
 	evidence, err := diagnose.Decode(data)
-	logs.Upgrade(evidence.LogText.Findings)
+	logs.UpgradeEvidence(&evidence)
 
 	return evidence, err
 }

@@ -48,6 +48,8 @@ func NewNames() *Names {
 // Rename writes into e what as makes of each name, and then what within makes of each
 // sentence, query and link.
 func Rename(e *diagnose.Evidence, as, within func(string) string) {
+	nameLoggedPartitions(e)
+
 	n := &Names{as: as, within: within}
 	for _, of := range []treatment{name, text} {
 		n.walk(reflect.ValueOf(e).Elem(), of)
@@ -65,12 +67,32 @@ func (n *Names) Hide(e diagnose.Evidence) (diagnose.Evidence, error) {
 		return e, err
 	}
 
+	nameLoggedPartitions(&e)
+
 	// Names first: a sentence may hold one that comes later.
 	for _, of := range []treatment{name, text} {
 		n.walk(reflect.ValueOf(&e).Elem(), of)
 	}
 
 	return e, nil
+}
+
+// nameLoggedPartitions replaces the checksums in a log's records by the names that they stand for, since a checksum
+// fits no other name.
+func nameLoggedPartitions(e *diagnose.Evidence) {
+	names := map[uint16]string{}
+	for _, group := range e.Groups {
+		for _, partition := range group.Progress.Partitions {
+			names[diagnose.SumPartition(partition.Name())] = partition.Name()
+		}
+	}
+
+	for _, finding := range e.LogText.Findings {
+		for i, record := range finding.Records {
+			finding.Records[i].Partition = cmp.Or(record.Partition, names[record.Checksum])
+			finding.Records[i].Checksum = 0
+		}
+	}
 }
 
 // treatment is what becomes of a field. A field that isn't listed is a name: whoever adds

@@ -54,7 +54,7 @@ func markCode(text string) string {
 var legends = map[diagnose.Class]string{
 	"access-denied":         "`payments` is a consumer group, and `pay` is the topic that it reads.",
 	"anomaly":               "`orders` is the name of the topic.",
-	"application-error":     "the headline quotes the exception, cut short. `counts-totals-changelog` is an internal topic of a Kafka Streams application.",
+	"application-error":     "the headline is the class of the exception, whose message stays in the log.",
 	"broker-down":           "`sessions`, `ledger` and `orders` are topics, so `sessions-0` is partition 0 of `sessions`. `billing` is a consumer group.",
 	"broker-overloaded":     "`clicks` is the broker's busiest topic.",
 	"client-misconfigured":  "`transfers` is the name of a consumer group.",
