@@ -51,7 +51,7 @@ What ` + "`diagnose --logs`" + ` makes of the lines that Kafka's brokers and cli
 sessions and connections, with one example for each meaning; … stands for what the program fills in.
 
 [The full table](../../tools/loglines/lines.tsv) has each line from the programs' sources, with its versions, level and meaning. %d of %d are known.
-The others are quoted as [unknown errors](../command-line.md#what-is-recognised) where nothing else explains a log.
+The others count as [unknown errors](../command-line.md#what-is-recognised) where nothing else explains a log.
 ` + "`tools/loglines` finds new ones; `go test ./tools/loglines -update` writes the meanings and this page.\n\n"
 
 func findMeaning(t *testing.T, kind string) string {
