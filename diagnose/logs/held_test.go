@@ -66,6 +66,7 @@ var pasted = map[string]func(line string, width int) (whole, wrapped string){
 // told is what a finding says, without how it was written.
 func told(f diagnose.LogFinding) diagnose.LogFinding {
 	f.Source, f.Line, f.LastLine, f.Place = "", 0, 0, diagnose.LogPlace{}
+	f.Pattern, f.Marks = strings.ToLower(f.Pattern), diagnose.LogMarks{}
 	return f
 }
 
