@@ -127,7 +127,8 @@ func (l *loss) listLinesOfItsClient(matches func(diagnose.LogFinding) bool) []di
 	lossLine, hasLossLine := l.findOwnLossLine()
 
 	var lines []diagnose.LogFinding
-	for i, line := range l.candidateLines() {
+	for _, i := range l.listCandidateLines() {
+		line := l.history.facts.Evidence.LogText.Findings[i]
 		if !matches(line) || line.By == "broker" || line.IsFromOtherProcess(lossLine) {
 			continue
 		}

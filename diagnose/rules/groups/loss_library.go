@@ -58,7 +58,8 @@ func (l *loss) findFramework() string {
 		return ""
 	}
 
-	for i, line := range l.candidateLines() {
+	for _, i := range l.listCandidateLines() {
+		line := l.history.facts.Evidence.LogText.Findings[i]
 		isOwn := line.By != "broker" && (slices.Contains(l.logLines, i) || l.matchesLogLine(line))
 
 		if isOwn && line.Marks.Framework != "" {
@@ -114,7 +115,8 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 		return witnesses
 	}
 
-	for _, line := range l.candidateLines() {
+	for _, i := range l.listCandidateLines() {
+		line := l.history.facts.Evidence.LogText.Findings[i]
 		library := l.findWriter(line)
 		if library != "" && (l.matchesLogLine(line) || l.isOfSameClient(line)) {
 			return append(witnesses, diagnose.Witness{Library: library, By: "its log"})

@@ -226,7 +226,8 @@ func (l *loss) findLogLines() []int {
 	}
 
 	var indexes []int
-	for i, line := range l.candidateLines() {
+	for _, i := range l.listCandidateLines() {
+		line := l.history.facts.Evidence.LogText.Findings[i]
 		if l.matchesLogLine(line) {
 			indexes = append(indexes, i)
 		}

@@ -69,18 +69,25 @@ func (l *loss) listOwnLines(kinds ...diagnose.LogKind) []diagnose.LogFinding {
 		return nil
 	}
 
-	lines := l.candidateLines()
-	if kinds[0].IsOutline() {
-		lines = slices.All(evidence.LogText.Outline)
-	}
-
 	lossLine, hasLossLine := l.findOwnLossLine()
 
 	var own []diagnose.LogFinding
-	for _, line := range lines {
+	keepIfOwn := func(line diagnose.LogFinding) {
 		if slices.Contains(kinds, line.Kind) && !line.IsFromOtherProcess(lossLine) && l.mayBeOwnLine(line, hasLossLine) {
 			own = append(own, line)
 		}
+	}
+
+	if kinds[0].IsOutline() {
+		for _, entry := range evidence.LogText.Outline {
+			keepIfOwn(entry)
+		}
+
+		return own
+	}
+
+	for _, i := range l.listCandidateLines() {
+		keepIfOwn(evidence.LogText.Findings[i])
 	}
 
 	return own
