@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
 )
 
-// What people type or paste is masked as it comes in, before anything reads or stores it.
+// What people type is masked as it comes in, before anything reads or stores it. The text of a log isn't stored at all.
 
 var (
 	slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")

@@ -6,7 +6,7 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 const producing = `(?i)produc|\bsend|deliver|publish|transaction|sequence|msgid`
 
 // endRows say that something stopped for good, and leave the reason to the stack trace or an earlier line. Without a
-// headline, the last "Caused by" is the headline.
+// headline, the class of the last "Caused by" is the headline.
 var endRows = []*Cause{
 	{
 		ID: "metadata-replay", Class: diagnose.ControllerTrouble, Urgency: diagnose.ActNow, Ends: true,

@@ -32,7 +32,7 @@ type Cause struct {
 	AtStart bool
 	// Ends marks lines that say that something stopped, and leave the reason to the stack trace.
 	Ends bool
-	// Symptom marks lines that show an effect. The deepest exception below them is quoted, since only it can say why.
+	// Symptom marks lines that show an effect. They are named by the deepest exception below them, since only it can say why.
 	Symptom bool
 	// Guess marks rows whose Class is only the usual cause of their lines. Their findings stay open.
 	Guess bool
@@ -40,7 +40,7 @@ type Cause struct {
 	Root *regexp.Regexp
 	// Aftermath says in what state an Ends row leaves its client. It is added to the error that caused the end.
 	Aftermath string
-	// Headline may hold {topic} or {broker}. Without one, the error's own words are the headline.
+	// Headline may hold {topic} or {broker}. Without one, the headline is the exception's class or the known words.
 	Headline string
 	Means    string
 	// Check completes "Check …". It is the first step, unless Playbook says that the class has one for this row.

@@ -4,7 +4,7 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
 // symptomRows are lines that leave their cause open.
 var symptomRows = []*Cause{
-	// What failed, where no line says why. Without a headline, the last "Caused by" is the headline.
+	// What failed, where no line says why. Without a headline, the class of the last "Caused by" is the headline.
 	{
 		Kind: diagnose.LogRecordFailed, Class: diagnose.ApplicationError, Urgency: diagnose.Today, Playbook: true, Stalls: true,
 		Means: "The application's own code throws this error at a record. Spring retries it, by default nine times, and then skips the record; kafkajs keeps retrying.",
