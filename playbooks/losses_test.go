@@ -10,9 +10,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
 	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
 )
 
@@ -204,5 +206,20 @@ func TestWhoOwnsItNamesTheConfiguredTeam(t *testing.T) {
 	for team, want := range map[string]string{"shop": "It belongs to team shop.", "": "no team is configured"} {
 		answer := Replies(view, Background{Team: team}, []question.Question{{Kind: question.Owner}})
 		expectWords(t, answer.Text, []string{want}, nil)
+	}
+}
+
+func TestALoggedRecordIsStillFoundUnderHiddenNames(t *testing.T) {
+	evidence := readLoss(t, "bad-record-in-a-batch")
+	text, _ := logs.Read(strings.NewReader("ERROR Error when calling eachBatch: importer-in-0 at offset 392"), logs.Options{})
+	logs.Attach(&evidence, text, "a test")
+
+	hidden, err := evidencefile.NewNames().Hide(evidence)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got := factsOf(rules.Classify(hidden, diagnose.DefaultLimits()))["logged_offset"].Number; got != 392 {
+		t.Errorf("the logged offset is %v", got)
 	}
 }

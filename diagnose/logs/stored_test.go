@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 )
 
@@ -55,6 +56,28 @@ func TestOnlyAQuoteIsDroppedFromAnObservation(t *testing.T) {
 		"no space (“IOException: No space”), in line 3": "no space (“IOException: No space”), in line 3",
 	} {
 		if got, _ := logs.DropStoredQuote(stored); got != want {
+			t.Errorf("%q becomes %q, want %q", stored, got, want)
+		}
+	}
+}
+
+func TestAStoredLineFromLokiHasNoLineNumber(t *testing.T) {
+	evidence := logs.Evidence(diagnose.LogText{Fetched: true}, testNow)
+	evidence.LogText.Findings = []diagnose.LogFinding{{Kind: diagnose.LogJoined, Line: 2, First: testNow, Origin: "mail-0"}}
+
+	logs.UpgradeEvidence(&evidence)
+
+	if got := facts.NamePlace(evidence.LogText.Findings[0]); got != "Loki's log of mail-0" {
+		t.Errorf("its place is %q", got)
+	}
+}
+
+func TestAStoredHeadlineKeepsOnlyItsException(t *testing.T) {
+	for stored, want := range map[string]string{
+		"2 × KeyError: 'anna', since 02:14": "2 × KeyError",
+		"no tariff for Anna, since 02:14":   "An error in the application",
+	} {
+		if got := diagnose.RewordStoredHeadline(stored, diagnose.ApplicationError, diagnose.LogSubject); got != want {
 			t.Errorf("%q becomes %q, want %q", stored, got, want)
 		}
 	}
