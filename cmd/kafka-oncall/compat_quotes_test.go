@@ -14,7 +14,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/markedlogs"
 )
 
 // The fixture's incidents quote a pasted log, a line from Loki and the error of a Connect task.
@@ -68,8 +67,8 @@ func encodeJSON(t *testing.T, value any) string {
 
 func wantNoQuote(t *testing.T, what, text string) {
 	t.Helper()
-	if leak := markedlogs.Find(text); leak != "" {
-		t.Errorf("%s has %q", what, leak)
+	if i := strings.Index(strings.ToLower(text), "zqx"); i >= 0 {
+		t.Errorf("%s has %.120q", what, text[max(0, i-80):])
 	}
 }
 

@@ -89,7 +89,7 @@ func TestAnApplicationsFieldsAreNoKafkaNames(t *testing.T) {
 		finding := read(t, log+"\n").Findings[0]
 		encoded, _ := json.Marshal(finding)
 
-		if finding.Group != wantGroup || markedlogs.Find(string(encoded)) != "" {
+		if finding.Group != wantGroup || strings.Contains(strings.ToLower(string(encoded)), "zqx") {
 			t.Errorf("%s\nis kept as %s", log, encoded)
 		}
 	}

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -137,12 +136,8 @@ func (c *company) wantNoMarkerStored(after string) {
 		file, err := os.ReadFile(filepath.Join(c.dir, name))
 		check(c.t, err)
 
-		// Three letters come up by chance in compressed evidence, but not between others.
-		for _, text := range bytes.FieldsFunc(file, func(r rune) bool { return r < ' ' || r > '~' }) {
-			const shortestText = 40
-			if len(text) >= shortestText && markedlogs.Find(string(text)) != "" {
-				c.t.Fatalf("after %s, %s has %q", after, name, markedlogs.Find(string(text)))
-			}
+		if leak := markedlogs.Find(string(file)); leak != "" {
+			c.t.Fatalf("after %s, %s has %q", after, name, leak)
 		}
 	}
 }

@@ -14,13 +14,17 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// Marker stands for a password or a customer's data.
-const Marker = "zqx"
+// Marker stands for a password or a customer's data. It is too long to come up by chance in a random id.
+const Marker = "zqxjvkwq"
 
 // planted looks like each kind of thing that the reader keeps: a name, a field and a sentence.
-const planted = "zqx-4711 anna@zqx.example key=ZQX81"
+const planted = Marker + "-4711 anna@" + Marker + ".example key=" + Marker
 
-var marker = regexp.MustCompile(`(?is).{0,80}` + Marker + `.{0,40}`)
+var (
+	marker = regexp.MustCompile(`(?is).{0,80}` + Marker + `.{0,40}`)
+	// stem is the beginning of the marker, which the logs with secrets have.
+	stem = regexp.MustCompile(`(?i)zqx`)
+)
 
 // Find returns the first marker in a text with its surroundings, or "".
 func Find(text string) string {
@@ -103,10 +107,10 @@ var (
 )
 
 // plant marks a log's lines where applications add their own text: in a logging context behind the level, at the
-// start of an exception's message, and at the end. A log that has the marker already stays as it is.
+// start of an exception's message, and at the end. A log with secrets gets the marker in just those.
 func plant(log string) string {
-	if Find(log) != "" {
-		return log
+	if stem.MatchString(log) {
+		return stem.ReplaceAllString(log, "${0}"+Marker[len("zqx"):])
 	}
 
 	var marked strings.Builder
