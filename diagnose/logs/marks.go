@@ -90,9 +90,9 @@ const throwableName = `([A-Z][A-Za-z0-9]{0,80}(?:Exception|Error)(?:\$[A-Z]\w{0,
 var exceptionClass = regexp.MustCompile(`(?:^|[\s(:])(?:[\w$]+\.)*` + throwableName + `(?:[:;({]| \()|(?:^|\w\.)` + throwableName + `$|` +
 	`^(?:Caused by: )?(?:[a-z]\w*\.){2,}([A-Z][\w$]{0,80})(?:: |$)|\bCrash: (KafkaJS[A-Za-z]{1,60})`)
 
-// FindException returns the class of the exception that a line reports, without its package. Of several that wrap one
+// findException returns the class of the exception that a line reports, without its package. Of several that wrap one
 // another it is the deepest.
-func FindException(line string) string {
+func findException(line string) string {
 	line = line[:min(len(line), maxWrapped)]
 	deepest := max(0, strings.LastIndex(line, "Caused by: "), strings.LastIndex(line, "nested exception is "))
 

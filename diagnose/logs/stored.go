@@ -34,7 +34,7 @@ func Upgrade(findings []diagnose.LogFinding) {
 
 		f.Level = normalizeLevel(f.Level)
 		f.Pattern = findStoredPattern(*f, stored.Sample)
-		f.Exception = cmp.Or(FindException(stored.Detail), FindException(stored.Sample))
+		f.Exception = cmp.Or(findException(stored.Detail), findException(stored.Sample))
 		setMarks(f, stored.Sample, stored.Detail)
 
 		if f.Request == "" && f.HeldBackBy == "" && f.Kind == diagnose.LogNoAnswer {

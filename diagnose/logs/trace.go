@@ -244,7 +244,7 @@ func (c *candidate) complete(f *diagnose.LogFinding, wording, root string) {
 	line := cut(c.shown, maxMarked)
 
 	f.Pattern = c.spell(c.text)
-	f.Exception = cmp.Or(FindException(root), FindException(c.text))
+	f.Exception = cmp.Or(findException(root), findException(c.text))
 	setMarks(f, line, wording)
 
 	switch {
