@@ -86,20 +86,20 @@ linters:
       - path: _test\.go
         linters: [forbidigo, noctx, errcheck]
       # Tables of cases and their builders; what they hold is named for reading tests.
-      - path: internal/(rigs/testkit/evidencetest|corpus/synthetic)/
+      - path: test/(testkit/evidencetest|corpus/synthetic)/
         linters: [forbidigo, noctx, errcheck, revive]
       # The rig of bot's tests is test code in a package of its own.
-      - path: bot/internal/bottest/
+      - path: test/testkit/bottest/
         linters: [errcheck]
       # diagnose/collect, diagnose/offsets are shells and decoders, not the core.
       - path: diagnose/(collect|offsets)/
         linters: [forbidigo]
       # A wrong key is the point of these lines.
-      - path: internal/text/strictyaml/
+      - path: internal/strictyaml/
         linters: [misspell]
       # The lab and the end-to-end tests start processes that outlive the call,
       # on loopback.
-      - path: (^|/)(lab|e2e)/
+      - path: test/(lab|e2e)/
         linters: [noctx]
 
 formatters:

@@ -40,17 +40,17 @@ fmt: ## format the code
 	$(LINT) fmt ./...
 
 update: ## rewrite golden files; read the diff by eye
-	$(GO) test -tags long ./internal/corpus/synthetic -update
-	$(GO) test -tags long -timeout 1h ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/corpus/score ./lab -update
+	$(GO) test -tags long ./test/corpus/synthetic -update
+	$(GO) test -tags long -timeout 1h ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./diagnose/score ./test/lab -update
 
 demo: ## the main job, with no Kafka, Prometheus or Slack
 	$(GO) run ./cmd/kafka-oncall demo
 
 simulate: ## score the bot on drawn consumer groups in fake time: SEEDS=1-10, or SEEDS=7 GROUP=search09; on fetch session caches: STORIES=1-200
 ifdef STORIES
-	cd cmd/kafka-oncall/internal/service && $(GO) test -tags long -run '^TestSimulatorStories$$' -timeout 0 -stories '$(STORIES)' -evidence '$(abspath $(EVIDENCE))' $(if $(TRANSCRIPT),-transcript)
+	cd cmd/kafka-oncall/service && $(GO) test -tags long -run '^TestSimulatorStories$$' -timeout 0 -stories '$(STORIES)' -evidence '$(abspath $(EVIDENCE))' $(if $(TRANSCRIPT),-transcript)
 else
-	cd cmd/kafka-oncall/internal/service && $(GO) test -tags long -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) $(if $(TRANSCRIPT),-transcript)
+	cd cmd/kafka-oncall/service && $(GO) test -tags long -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) $(if $(TRANSCRIPT),-transcript)
 endif
 
 rules: ## check and test the Prometheus rules and Alertmanager's routes (needs promtool and amtool)
@@ -60,15 +60,15 @@ rules: ## check and test the Prometheus rules and Alertmanager's routes (needs p
 	amtool config routes test --config.file=deploy/alertmanager/receiver.yaml --verify.receivers=kafka-oncall,default alertname=KafkaBrokerDown
 
 e2e: ## real brokers, Prometheus, Alertmanager and PostgreSQL on loopback (Java 17, Maven, Debian's packages)
-	$(GO) test -tags e2e -count=1 -parallel 4 -timeout 50m -v ./e2e/...
+	$(GO) test -tags e2e -count=1 -parallel 4 -timeout 50m -v ./test/e2e/...
 
 soak: ## every scenario on 4.4.0 and 3.9.2, three times each, 200 kills, 120 failing replicas, and 100,000 messages
 	KAFKA_ONCALL_MESSAGES=100000 $(GO) test -count=1 -timeout 1h -run TestAnyMessage ./bot/slack
-	KAFKA_ONCALL_SOAK=3 $(GO) test -tags e2e -count=1 -parallel 4 -timeout 4h -v ./e2e/...
+	KAFKA_ONCALL_SOAK=3 $(GO) test -tags e2e -count=1 -parallel 4 -timeout 4h -v ./test/e2e/...
 
 bench: ## figures as ratios against a peer in the same run (needs what e2e needs)
 	$(GO) test -run '^$$' -bench . -benchmem ./diagnose/rules
-	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 3h ./bench
+	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 3h ./test/bench
 
 bench-smoke: ## each benchmark once at its smallest size, to show that it runs
 	$(GO) test -short -vet=off -run '^$$' -bench . -benchtime 1x $(BENCHED)
@@ -90,7 +90,7 @@ manifests: ## the chart's copies of the alert rules, and deploy/kubernetes from 
 
 chart-e2e: ## install, upgrade and roll back the chart on kube-apiserver and etcd, on loopback (see docs/kubernetes.md)
 	test -d $(K8S)/bin || micromamba create -y -q -p $(K8S) -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd kubernetes-helm=4
-	PATH="$(K8S)/bin:$$PATH" $(GO) test -tags kubernetes -count=1 -timeout 30m -v -run 'TestChart/$(RUN)' ./e2e/chart
+	PATH="$(K8S)/bin:$$PATH" $(GO) test -tags kubernetes -count=1 -timeout 30m -v -run 'TestChart/$(RUN)' ./test/e2e/chart
 
 clean: ## remove build output
 	rm -rf bin dist

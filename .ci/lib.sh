@@ -49,7 +49,7 @@ run_tests() {
 }
 
 # run_e2e PATTERN [FLAG…]
-run_e2e() { run_tests -tags e2e -timeout 25m -run "$@" ./e2e; }
+run_e2e() { run_tests -tags e2e -timeout 25m -run "$@" ./test/e2e; }
 
 # in_memory COMMAND…: runs it with its temporary files in memory, if there is room. Each commit of SQLite syncs the disk.
 in_memory() {

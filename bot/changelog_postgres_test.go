@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 func awaitOpenChangeLog(t *testing.T, c bottest.Chronicler) {

@@ -11,9 +11,10 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/bot/paging"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 // Config is the server's part of the configuration file.
@@ -26,19 +27,19 @@ type Config struct {
 	// Store is the database file, or the address of a PostgreSQL database.
 	Store string `yaml:"store"`
 	// StorePassword is the password for PostgreSQL.
-	StorePassword slack.Secret `yaml:"-"`
+	StorePassword secret.Text `yaml:"-"`
 	// Channel gets what no route names; Fallback gets what its channel refuses.
 	Channel  string `yaml:"channel"`
 	Fallback string `yaml:"fallback_channel"`
 	// WithoutSlack says that incidents go only to Alertmanager.
 	WithoutSlack bool `yaml:"-"`
 	// Teams are tried in order, before Routes.
-	Teams []Team `yaml:"teams"`
+	Teams []routing.Team `yaml:"teams"`
 	// Routes are tried in order.
-	Routes []Route `yaml:"routes"`
+	Routes []routing.Route `yaml:"routes"`
 	// Clusters are the configured clusters, for commands; the caller sets them
 	// from its own list of clusters.
-	Clusters []Cluster `yaml:"-"`
+	Clusters []routing.Cluster `yaml:"-"`
 	// WorkspaceURL makes links to messages, for example https://acme.slack.com. "" asks Slack.
 	WorkspaceURL string `yaml:"workspace_url"`
 	// Card is the user's own layout of an incident's card; see playbooks.ParseLayout.
@@ -55,16 +56,16 @@ type Config struct {
 	// Commands are shown in every step with their remedy, such as "restart-consumer". [playbooks.ReviewCommand] checks one.
 	Commands map[string]string `yaml:"commands"`
 	// WebhookTokens are the bearer tokens that may post alerts; none = open.
-	WebhookTokens []slack.Secret `yaml:"-"`
+	WebhookTokens []secret.Text `yaml:"-"`
 	// APITokens are the bearer tokens that may ask over HTTP; none = nobody may.
-	APITokens []slack.Secret      `yaml:"-"`
+	APITokens []secret.Text       `yaml:"-"`
 	Bounds    alertmanager.Bounds `yaml:"bounds"`
 	// Labels is the mapping from alert labels to subjects.
 	Labels alertmanager.Mapping `yaml:"labels"`
 	// Call names who is notified where somebody has to act now.
-	Call Call `yaml:"call"`
+	Call routing.Call `yaml:"call"`
 	// Rights say who may press which button.
-	Rights Rights `yaml:"rights"`
+	Rights routing.Rights `yaml:"rights"`
 	// Incident holds the times of an incident's life.
 	Incident incident.Policy `yaml:"incident"`
 	// FirstVerdict is how long a new card waits for the first verdict before it is posted.
@@ -103,7 +104,7 @@ func DefaultConfig() Config {
 		Labels:           alertmanager.DefaultMapping(),
 		Incident:         incident.DefaultPolicy(),
 		FirstVerdict:     5 * time.Second,
-		Call:             Call{Again: 15 * time.Minute},
+		Call:             routing.Call{Again: 15 * time.Minute},
 		LookTimeout:      15 * time.Second,
 		Parallel:         4,
 		JoinCommands:     15 * time.Second,

@@ -1,9 +1,8 @@
 package bot
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
+	"github.com/kafka-oncall/kafka-oncall/bot/paging"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
@@ -21,8 +20,8 @@ func (c Config) toRouting() routing.Config {
 }
 
 // toSettings leaves out what is built from the configuration: the playbooks, the layout and the mapping.
-func (c Config) toSettings() *settings.Settings {
-	return &settings.Settings{
+func (c Config) toSettings() *routing.Settings {
+	return &routing.Settings{
 		Config:           c.toRouting(),
 		Rights:           c.Rights,
 		WorkspaceURL:     c.WorkspaceURL,

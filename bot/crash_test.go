@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // story is one incident with a root, edits, replies and details: fire, acknowledge,
@@ -160,7 +161,7 @@ func TestBlindResendIsCounted(t *testing.T) {
 func TestRateLimitHoldsOneChannelOnly(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
-		r.Config.Routes = []bot.Route{{Match: map[string]string{"broker_id": "9"}, Channel: "#slow"}}
+		r.Config.Routes = []routing.Route{{Match: map[string]string{"broker_id": "9"}, Channel: "#slow"}}
 		limited := 0
 		r.Slack.Before = func(p slack.Post) error {
 			if p.Channel == "#slow" && limited < 1 {

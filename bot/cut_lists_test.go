@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 // fillStore writes n rows into a running server's database.
@@ -45,7 +45,7 @@ func TestSlacksHistorySaysThatItIsCut(t *testing.T) {
 				episode := ledger.Episode{Cluster: "kafka-prod", Group: fmt.Sprint(group, i), From: at, To: at}
 				episode.Rebalances = 1
 
-				row, err := past.Pack(episode)
+				row, err := history.Pack(episode)
 				if err != nil {
 					return err
 				}

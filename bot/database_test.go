@@ -11,18 +11,19 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/chat"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/chat"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // These tests write behind the server's back, to reach states that would take long to play.
@@ -37,7 +38,7 @@ func TestEveryOverrideCanBeReachedAndUndone(t *testing.T) {
 	bottest.AtDesk(t, nil, stopped, func(t *testing.T, d *bottest.Desk) {
 		n := sample.Size(300, 30)
 		d.Down()
-		d.Config.Clusters = append(d.Config.Clusters, bot.Cluster{Name: "secret", Channels: []string{"C9"}})
+		d.Config.Clusters = append(d.Config.Clusters, routing.Cluster{Name: "secret", Channels: []string{"C9"}})
 		d.Up()
 		bottest.Pass(time.Second)
 		var rows []store.Override
@@ -139,7 +140,7 @@ func TestARestlessGroupIsSummedUp(t *testing.T) {
 			}
 			time.Sleep(20 * time.Minute)
 		}
-		got, err := past.Episodes(t.Context(), bot.EnvOf(r.Server).Store, store.EpisodeQuery{Cluster: "kafka-prod"})
+		got, err := history.Episodes(t.Context(), bot.EnvOf(r.Server).Store, store.EpisodeQuery{Cluster: "kafka-prod"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -170,14 +171,14 @@ func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 			if _, err := s.Apply(late); err != nil {
 				t.Error(err)
 			}
-			late.Channel, late.UpdateTS, late.Message = root.Channel, root.TS, playbooks.Message{Text: "of an hour ago"}
+			late.Channel, late.UpdateTS, late.Message = root.Channel, root.TS, richtext.Message{Text: "of an hour ago"}
 			if _, err := s.Apply(late); err != nil {
 				t.Error(err)
 			}
 		})
 		for _, kind := range []string{store.KindRoot, store.KindEdit} {
 			event := outbox.Overtaken{Thread: root.Post.IncidentID, Search: outbox.DuplicateSearch{Channel: root.Channel, Seq: seq, Kind: kind, Since: time.Now().Add(-time.Hour)}}
-			if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), inbox.Overtaken, event); err != nil {
+			if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), env.EventOvertaken, event); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -210,7 +211,7 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 		if n := len(r.Slack.Roots()); n != 1 {
 			t.Fatalf("%d roots after the start", n)
 		}
-		if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), inbox.Repost, outbox.RepostEvent{Incident: "inc1"}); err != nil {
+		if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), env.EventRepost, outbox.RepostEvent{Incident: "inc1"}); err != nil {
 			t.Fatal(err)
 		}
 		bottest.Pass(time.Second)

@@ -8,7 +8,16 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/chat"
+	"github.com/kafka-oncall/kafka-oncall/bot/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/httpapi"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/paging"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -20,26 +29,26 @@ const askEvery = 10 * time.Minute
 // Deps are the server's neighbours. Collector, Poster, Responder and Playbooks
 // must be there. With Config.WithoutSlack, Pagers replace Poster and Responder.
 type Deps struct {
-	Collector Collector
+	Collector env.Collector
 	// Limits are the thresholds by which evidence is judged.
 	Limits    diagnose.Limits
-	Poster    Poster
-	Responder Responder
+	Poster    outbox.Poster
+	Responder outbox.Responder
 	Playbooks *playbooks.Set
 	// Asker may be nil: then an incident whose alerts are no longer heard of ends as "unknown".
-	Asker Asker
+	Asker check.Asker
 	// Silencer, Forms and People may be nil: then nothing is silenced, no form opened, and
 	// nobody known to be in a user group.
-	Silencer Silencer
-	Forms    Forms
-	People   People
+	Silencer check.Silencer
+	Forms    chat.Forms
+	People   routing.People
 	// Pagers get the incidents that Config.Incident.Paging names.
-	Pagers []Pager
+	Pagers []paging.Pager
 	// MCP is served at /mcp to those who have a token of the API, and Reload at /-/reload; nil = not.
 	MCP    http.Handler
 	Reload func() error
 	// Files may be nil: then only the text of messages is read.
-	Files Files
+	Files check.Files
 	// BrokerOf resolves a scrape instance to a broker id; may be nil.
 	BrokerOf func(cluster, instance string) (int32, bool)
 	// Inventory tells by which names alerts may refer to a cluster; may be nil.
@@ -48,7 +57,7 @@ type Deps struct {
 	Requests http.Handler
 	// Connected reports whether commands and clicks arrive; nil = yes.
 	Connected func() bool
-	Ready     []Check
+	Ready     []httpapi.Check
 	Log       *slog.Logger
 	// Registry gets the metrics and is served on /metrics; nil = a new one.
 	Registry *prometheus.Registry
@@ -100,3 +109,13 @@ func (d Deps) withDefaults() Deps {
 
 	return d
 }
+
+// The server finds these by type assertions, so a changed signature would switch a feature off silently.
+var (
+	_ outbox.Identified      = (*slack.Sender)(nil)
+	_ outbox.DuplicateFinder = (*slack.Sender)(nil)
+	_ chat.Uploader          = (*slack.Sender)(nil)
+	_ chat.Zoned             = (*slack.People)(nil)
+	_ check.SilenceLister    = alertmanager.Instances(nil)
+	_ check.SilenceExpirer   = alertmanager.Instances(nil)
+)

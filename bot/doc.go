@@ -6,6 +6,6 @@
 // Nothing is remembered in memory only: a process that is killed at any point
 // goes on where the store says.
 //
-// The server sees its neighbours through small interfaces ([Collector],
-// [Poster], [Responder], [Asker]); cmd brings the concrete ones.
+// The server sees its neighbours through small interfaces ([env.Collector],
+// [outbox.Poster], [outbox.Responder], [check.Asker]); cmd brings the concrete ones.
 package bot

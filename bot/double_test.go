@@ -13,10 +13,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func wantShown(r *bottest.Real, want string) {

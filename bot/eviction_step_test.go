@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 func pressOnCard(t *testing.T, r *bottest.Rig, label string) {

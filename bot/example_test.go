@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // stoppedGroupCollector stands in for a cluster in which the group has had no members for ten minutes, while its lag
@@ -41,7 +43,7 @@ func (stoppedGroupCollector) Collect(_ context.Context, request diagnose.Request
 }
 
 // cardCatcher stands in for Slack, as both Poster and Responder. It passes each new card on.
-type cardCatcher chan playbooks.Message
+type cardCatcher chan richtext.Message
 
 func (cards cardCatcher) Send(_ context.Context, post slack.Post) (slack.Posted, error) {
 	if post.ThreadTS == "" && post.UpdateTS == "" { // neither a reply nor an edit
@@ -54,7 +56,7 @@ func (cardCatcher) Find(context.Context, slack.Post, time.Time) (slack.Posted, b
 	return slack.Posted{}, false, nil
 }
 
-func (cardCatcher) Respond(context.Context, string, playbooks.Message, slack.ResponseOptions) error {
+func (cardCatcher) Respond(context.Context, string, richtext.Message, slack.ResponseOptions) error {
 	return nil
 }
 
@@ -75,7 +77,7 @@ func Example() {
 	config.Listen = "" // requests come only through Handler
 	config.Store = filepath.Join(dir, "bot.db")
 	config.Channel = "#kafka"
-	config.Clusters = []bot.Cluster{{Name: "prod"}}
+	config.Clusters = []routing.Cluster{{Name: "prod"}}
 	config.FirstVerdict = time.Minute // how long a card may wait for its diagnosis
 
 	advice, err := playbooks.Default()

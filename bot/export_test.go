@@ -3,16 +3,16 @@ package bot
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 )
 
 // These are for tests that kill a server, or reach behind its API.
 
 const AskEvery = askEvery
 
-func ToSettings(c Config) *settings.Settings { return c.toSettings() }
+func ToSettings(c Config) *routing.Settings { return c.toSettings() }
 
 func EnvOf(s *Server) env.Env { return s.env }
 

@@ -6,14 +6,14 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
 // gauges returns the metrics whose values are read when they are scraped.
 func (s *Server) gauges() []prometheus.Collector {
 	gauge := func(name, help string, measure func() float64) prometheus.Collector {
-		options := prometheus.GaugeOpts{Namespace: metrics.Namespace, Name: name, Help: help}
+		options := prometheus.GaugeOpts{Namespace: env.MetricsNamespace, Name: name, Help: help}
 		return prometheus.NewGaugeFunc(options, measure)
 	}
 

@@ -8,10 +8,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 func TestAJobThatPanicsIsSetAside(t *testing.T) {
@@ -61,7 +64,7 @@ func TestAReloadKeepsTheWebhooksLastToken(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
 		unguarded := r.Config
-		r.Config.WebhookTokens = []slack.Secret{"s3cret"}
+		r.Config.WebhookTokens = []secret.Text{"s3cret"}
 		r.Start()
 		defer r.Stop()
 
@@ -84,12 +87,12 @@ func TestAPlanMutesOnlyItsOwnCluster(t *testing.T) {
 		t.Run(cluster, func(t *testing.T) {
 			bottest.InFakeTime(t, func(t *testing.T) {
 				r, ward := bottest.NewWatched(t)
-				r.Config.Clusters = append(r.Config.Clusters, bot.Cluster{Name: "kafka-staging"})
+				r.Config.Clusters = append(r.Config.Clusters, routing.Cluster{Name: "kafka-staging"})
 				r.Start()
 				defer r.Stop()
 
 				proposal := r.AnswerTo("maintenance cluster for 2h in " + cluster)
-				r.Click("confirm", playbooks.ActionCommand, bottest.FindButton(proposal, playbooks.ActionCommand).Value)
+				r.Click("confirm", richtext.ActionCommand, bottest.FindButton(proposal, richtext.ActionCommand).Value)
 				bottest.Pass(5 * time.Minute)
 
 				ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)

@@ -8,14 +8,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // kill ends the server without letting anything finish: what it was doing is
@@ -166,7 +165,7 @@ func TestCardOfLostGroupsLastsUntilTheyAreSeen(t *testing.T) {
 		t.Log(bottest.ReadMessage(r.Slack.Roots()[0].Post.Message), r.Slack.Thread())
 
 		kill(r)
-		r.LoseGroups(coverage.Gap{Name: "orders", Reason: coverage.Timeout})
+		r.LoseGroups(diagnose.CoverageGap{Name: "orders", Reason: diagnose.GapTimeout})
 		r.Start()
 		defer r.Stop()
 		bottest.Pass(10 * time.Minute)

@@ -3,7 +3,7 @@ package bot_test
 import (
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 func TestMain(m *testing.M) { bottest.Main(m) }

@@ -7,24 +7,25 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realpostgres"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/realpostgres"
 )
 
 // replica is a server that tells what it answers, and how many overrides it holds.
 type replica struct {
 	*bottest.OverrideOracle
 	server  *bot.Server
-	answers chan playbooks.Message
+	answers chan richtext.Message
 	holds   chan int
 }
 
 func (r *replica) SetLessons(all []ledger.Override) { r.holds <- len(all) }
 
-func (r *replica) Respond(_ ctxT, _ string, m playbooks.Message, _ slack.ResponseOptions) error {
+func (r *replica) Respond(_ ctxT, _ string, m richtext.Message, _ slack.ResponseOptions) error {
 	r.answers <- m
 	return nil
 }
@@ -47,7 +48,7 @@ func awaitValue[T any](t *testing.T, c <-chan T, wanted func(T) bool) T {
 func (r *replica) confirmCommand(t *testing.T, text string) {
 	t.Helper()
 	r.server.OnCommand(t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
-	b := awaitValue(t, r.answers, func(m playbooks.Message) bool { return len(m.Buttons) > 0 }).Buttons[0]
+	b := awaitValue(t, r.answers, func(m richtext.Message) bool { return len(m.Buttons) > 0 }).Buttons[0]
 	r.server.OnClick(t.Context(), slack.Click{ID: text, Action: b.Action, Value: b.Value, UserName: "anna", ResponseURL: "url"})
 }
 
@@ -74,7 +75,7 @@ func newPostgresRig(t *testing.T) (*bottest.Rig, *playbooks.Set) {
 func TestOverridesHoldOnBothReplicas(t *testing.T) {
 	rig, words := newPostgresRig(t)
 	start := func() *replica {
-		r := &replica{OverrideOracle: &bottest.OverrideOracle{Oracle: rig.Oracle, Groups: []string{"orders"}}, answers: make(chan playbooks.Message, 100), holds: make(chan int, 100)}
+		r := &replica{OverrideOracle: &bottest.OverrideOracle{Oracle: rig.Oracle, Groups: []string{"orders"}}, answers: make(chan richtext.Message, 100), holds: make(chan int, 100)}
 		var err error
 		if r.server, err = bot.New(rig.Config, bot.Deps{Collector: r, Poster: rig.Slack, Responder: r, Playbooks: words}); err == nil {
 			err = r.server.Start(t.Context())
@@ -86,7 +87,7 @@ func TestOverridesHoldOnBothReplicas(t *testing.T) {
 	}
 	first := start()
 	first.server.OnCommand(t.Context(), slack.Command{ID: "leads", Text: "status", ResponseURL: "url"})
-	awaitValue(t, first.answers, func(playbooks.Message) bool { return true })
+	awaitValue(t, first.answers, func(richtext.Message) bool { return true })
 	second := start()
 	defer second.server.Stop(t.Context())
 	if a, b := bot.EnvOf(first.server).Config().Incident.FirstStart, bot.EnvOf(second.server).Config().Incident.FirstStart; a.IsZero() || !a.Equal(b) {

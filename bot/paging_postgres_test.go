@@ -11,9 +11,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/paging"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realpostgres"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/realpostgres"
 )
 
 // postedPages passes on each post to Alertmanager.
@@ -43,7 +44,7 @@ func TestTheLastLeaderRenewsItsPagesWithoutTheDatabase(t *testing.T) {
 
 	posts := make(postedPages, 100)
 	ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)
-	rig.Open(func(d *bot.Deps) { d.Pagers = []bot.Pager{posts} })
+	rig.Open(func(d *bot.Deps) { d.Pagers = []paging.Pager{posts} })
 	rig.Begin()
 	defer rig.Server.Stop(t.Context())
 	rig.Deliver(bottest.Webhook(bottest.Lagging("orders")))

@@ -2,9 +2,7 @@ package bot
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -25,14 +23,14 @@ func (c Config) PlaybookSite() playbooks.Site {
 
 // findAdvisedSubject returns the group or topic that a diagnosis's steps are about, or else what was asked about.
 func findAdvisedSubject(diagnosis diagnose.Diagnosis) incident.Subject {
-	switch subject := subjects.Parse(diagnosis.Primary().Subject); subject.Kind {
-	case subjects.Group:
+	switch subject := diagnose.ParseSubject(diagnosis.Primary().Subject); subject.Kind {
+	case diagnose.SubjectGroup:
 		return incident.Subject{Kind: incident.SubjectGroup, Name: subject.Name}
-	case subjects.Topic:
+	case diagnose.SubjectTopic:
 		return incident.Subject{Kind: incident.SubjectTopic, Name: subject.Name}
-	case subjects.Connector:
+	case diagnose.SubjectConnector:
 		return incident.Subject{Kind: incident.SubjectConnector, Name: subject.Name}
 	default:
-		return inspect.SubjectOf(diagnosis.Target)
+		return incident.SubjectOf(diagnosis.Target)
 	}
 }

@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 func loadShopsFirstStep(t *testing.T) *playbooks.Set {
@@ -42,7 +43,7 @@ func TestATeamsStepReachesOnlyItsCardsAndAnswers(t *testing.T) {
 		bottest.InFakeTime(t, func(t *testing.T) {
 			rig, ward := bottest.NewWatched(t)
 			rig.Config.Commands = map[string]string{"restart-consumer": "shopctl restart {group}"}
-			rig.Config.Teams = []bot.Team{{Name: "shop", Channel: "C0123SHOP", Groups: []string{"orders*"}}}
+			rig.Config.Teams = []routing.Team{{Name: "shop", Channel: "C0123SHOP", Groups: []string{"orders*"}}}
 
 			rig.Open(func(deps *bot.Deps) { deps.Playbooks = set })
 			rig.Begin()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -57,7 +58,7 @@ func (c Config) Reloaded(from Config) Config {
 	// Of a cluster only the channels can change.
 	c.Clusters = slices.Clone(c.Clusters)
 	for i, cluster := range c.Clusters {
-		j := slices.IndexFunc(from.Clusters, func(other Cluster) bool { return other.Name == cluster.Name })
+		j := slices.IndexFunc(from.Clusters, func(other routing.Cluster) bool { return other.Name == cluster.Name })
 		if j >= 0 {
 			c.Clusters[i].Channels = from.Clusters[j].Channels
 		}

@@ -10,12 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // No news is not green, and a restart in between loses nothing.
@@ -156,7 +157,7 @@ func TestFullFile(t *testing.T) {
 func TestSecretsStaySecret(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
-		r.Config.WebhookTokens = []slack.Secret{"tok-s3cret"}
+		r.Config.WebhookTokens = []secret.Text{"tok-s3cret"}
 		r.Start()
 		defer r.Stop()
 		if code := r.Post(bottest.Webhook(bottest.Burst("3"))); code != http.StatusUnauthorized {
@@ -174,7 +175,7 @@ func TestSecretsStaySecret(t *testing.T) {
 func TestRoutes(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
-		r.Config.Routes = []bot.Route{
+		r.Config.Routes = []routing.Route{
 			{Match: map[string]string{"severity": "critical"}, Channel: "#page"},
 			{Match: map[string]string{"cluster": "kafka-prod", "group": "orders"}, Channel: "#orders"},
 		}

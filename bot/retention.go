@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
 )
 
 // enforceRetention removes old data every hour, until the server stops.
@@ -29,18 +29,18 @@ func (s *Server) removeOldData(ctx context.Context) {
 	if err := s.env.Store.Clean(ctx, string(incident.Closed), keepSince); err != nil {
 		s.env.Metrics.CountStoreError(err)
 		s.env.Log.Error("what is old was not removed, trying again in an hour",
-			"reason", metrics.StoreReason(err), "error", err)
+			"reason", env.StoreReason(err), "error", err)
 	}
 
 	if err := s.overrides.Tidy(ctx); err != nil {
 		s.env.Metrics.CountStoreError(err)
 		s.env.Log.Error("overrides for groups were not renewed or removed, trying again in an hour",
-			"reason", metrics.StoreReason(err), "error", err)
+			"reason", env.StoreReason(err), "error", err)
 	}
 
 	if err := s.episodes.Condense(ctx); err != nil {
 		s.env.Metrics.CountStoreError(err)
 		s.env.Log.Error("what restless groups did was not summed up, trying again in an hour",
-			"reason", metrics.StoreReason(err), "error", err)
+			"reason", env.StoreReason(err), "error", err)
 	}
 }

@@ -3,10 +3,11 @@ package bot
 import (
 	"fmt"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
-func validateRights(r Rights) []error {
+func validateRights(r routing.Rights) []error {
 	rights := []struct {
 		key    string
 		groups []string

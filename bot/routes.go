@@ -7,10 +7,11 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
-func validateRoute(key string, r Route) []error {
+func validateRoute(key string, r routing.Route) []error {
 	errs := validateCall(key+".call", r.Call)
 	if r.Channel == "" || len(r.Match)+len(r.MatchRE) == 0 {
 		errs = append(errs, fmt.Errorf("%s: needs match and channel; match_re may replace match", key))

@@ -10,35 +10,31 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/chat"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/clusterlog"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/httpapi"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/leader"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/loop"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
+	"github.com/kafka-oncall/kafka-oncall/bot/chat"
+	"github.com/kafka-oncall/kafka-oncall/bot/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/httpapi"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/paging"
+	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 )
 
 // Server takes alerts, commands and clicks, and keeps one thread per incident.
 type Server struct {
 	env      env.Env
-	clusters *clusterlog.Clusters
+	clusters *env.ClusterLog
 	// config is what the settings in env were made of.
 	config atomic.Pointer[Config]
 	// reloading keeps two reloads from mixing their settings and routes.
 	reloading sync.Mutex
 
 	// The parts; see wire.
-	workspace  *workspace.Monitor
+	workspace  *outbox.Workspace
 	outbox     *outbox.Sender
 	episodes   *memory.Episodes
 	changeLogs *memory.ChangeLogs
@@ -49,7 +45,7 @@ type Server struct {
 	chat       *chat.Chat
 	worker     *worker.Worker
 	api        *httpapi.Server
-	elector    *leader.Elector
+	elector    *Elector
 
 	addr     atomic.Pointer[net.TCPAddr]
 	cleanups *cleanups
@@ -85,14 +81,14 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	clusterNames := cfg.toRouting().ListClusterNames()
 	mapping = mapping.WithClusters(clusterNames, deps.Inventory)
 
-	log, clusters := clusterlog.New(deps.Log)
+	log, clusters := env.NewClusterLog(deps.Log)
 	s := &Server{
 		env: env.Env{
 			Log:      log,
 			Started:  deps.Now(),
 			NewID:    deps.NewID,
-			Settings: &settings.Current{},
-			Loops:    loop.NewGroup(),
+			Settings: &routing.CurrentSettings{},
+			Loops:    env.NewLoops(),
 		},
 		clusters: clusters,
 		cleanups: &cleanups{log: log},

@@ -12,11 +12,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/httpapi"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 // Over a real socket: it listens, answers, and stops with a diagnosis and a
@@ -117,8 +119,8 @@ func TestTwoServersOverOneFile(t *testing.T) {
 func TestConfigProblemsAreNamed(t *testing.T) {
 	c := bot.DefaultConfig()
 	c.Parallel, c.LookTimeout, c.Store = 0, 0, ""
-	c.Routes = []bot.Route{{Channel: "#x"}}
-	c.Clusters, c.LinkHosts, c.MaxNewThreads, c.MaxOpenIncidents = []bot.Cluster{{}}, []string{"https://wiki"}, 0, 0
+	c.Routes = []routing.Route{{Channel: "#x"}}
+	c.Clusters, c.LinkHosts, c.MaxNewThreads, c.MaxOpenIncidents = []routing.Cluster{{}}, []string{"https://wiki"}, 0, 0
 	c.Incident.Looks = []time.Duration{time.Minute, time.Second}
 	err := c.Validate()
 	for _, want := range []string{"channel:", "store:", "parallel:", "look_timeout:", "routes[0]:", "clusters[0]:", "link_hosts[0]:", "max_new_threads:", "max_open_incidents:", "incident.looks:"} {
@@ -137,7 +139,7 @@ func TestReadinessIsKeptForASecond(t *testing.T) {
 		r := bottest.NewRig(t)
 		asked := 0
 		r.Open(func(d *bot.Deps) {
-			d.Ready = []bot.Check{{Name: "count", Do: func(context.Context) error { asked++; return nil }}}
+			d.Ready = []httpapi.Check{{Name: "count", Do: func(context.Context) error { asked++; return nil }}}
 		})
 		r.Begin()
 		defer r.Stop()
@@ -243,7 +245,7 @@ func TestUnreadableEventsAreDropped(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
 		r.Open()
-		for _, it := range []store.Item{{Kind: "nonsense", Body: []byte("{}")}, {Kind: inbox.Alerts, Body: []byte("no JSON")}} {
+		for _, it := range []store.Item{{Kind: "nonsense", Body: []byte("{}")}, {Kind: env.EventAlerts, Body: []byte("no JSON")}} {
 			it.Received = time.Now()
 			if err := bot.EnvOf(r.Server).Store.Append(t.Context(), it); err != nil {
 				t.Fatal(err)

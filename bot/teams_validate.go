@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 var (
@@ -35,10 +35,10 @@ func (c Config) validateTeams() (errs []error) {
 }
 
 // validateTeam checks one team. Each error begins with key, and earlier are the teams that are listed before it.
-func (c Config) validateTeam(key string, team Team, earlier []Team) (errs []error) {
+func (c Config) validateTeam(key string, team routing.Team, earlier []routing.Team) (errs []error) {
 	fail := func(field, problem string) { errs = append(errs, errors.New(key+field+": "+problem)) }
 
-	hasSameName := func(other Team) bool { return other.Name == team.Name }
+	hasSameName := func(other routing.Team) bool { return other.Name == team.Name }
 	switch {
 	case !teamName().MatchString(team.Name):
 		fail(".name", "wants 1 to 60 letters, digits, spaces and . _ -, for example payments")
@@ -52,7 +52,7 @@ func (c Config) validateTeam(key string, team Team, earlier []Team) (errs []erro
 
 	for field, patterns := range map[string][]string{"groups": team.Groups, "topics": team.Topics} {
 		for i, pattern := range patterns {
-			if !glob.IsValid(pattern) {
+			if !diagnose.IsValidGlob(pattern) {
 				fail(fmt.Sprintf(".%s[%d]", field, i), strconv.Quote(pattern)+" is not a name or a pattern such as payments-*")
 			}
 		}
@@ -65,7 +65,7 @@ func (c Config) validateTeam(key string, team Team, earlier []Team) (errs []erro
 	for i, name := range team.Clusters {
 		known := c.toRouting().ListClusterNames()
 		if !slices.Contains(known, name) {
-			hint := nearest.DidYouMean(name, known)
+			hint := say.DidYouMean(name, known)
 			problem := fmt.Sprintf("there is no cluster %q%s; there are: %s", name, hint, strings.Join(known, ", "))
 			fail(fmt.Sprintf(".clusters[%d]", i), problem)
 		}

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // One root for the whole life; it is edited, also at the end, of which nobody
@@ -361,7 +361,7 @@ func TestPeopleAreCalledForWhatCannotWait(t *testing.T) {
 	}
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
-		r.Config.Call = bot.Call{Who: []string{"S0123ABCD"}, Again: 10 * time.Minute}
+		r.Config.Call = routing.Call{Who: []string{"S0123ABCD"}, Again: 10 * time.Minute}
 		urgent := bottest.NewDiagnosis(diagnose.BrokerDown, diagnose.Confirmed)
 		urgent.Findings[0].Urgency = diagnose.ActNow
 		r.Oracle.Say = func(context.Context, diagnose.Request) (diagnose.Diagnosis, error) { return urgent, nil }
@@ -376,7 +376,7 @@ func TestPeopleAreCalledForWhatCannotWait(t *testing.T) {
 		if n := called(r); n != 2 {
 			t.Fatalf("called %d times after 11 minutes, want 2", n)
 		}
-		r.Click("k1", playbooks.ActionAcknowledge, r.Slack.Roots()[0].Post.Message.Buttons[0].Value)
+		r.Click("k1", richtext.ActionAcknowledge, r.Slack.Roots()[0].Post.Message.Buttons[0].Value)
 		bottest.Pass(time.Hour)
 		if n := called(r); n != 2 {
 			t.Errorf("called again although ana is on it: %d", n)
@@ -384,7 +384,7 @@ func TestPeopleAreCalledForWhatCannotWait(t *testing.T) {
 	})
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
-		r.Config.Call = bot.Call{Who: []string{"S0123ABCD"}}
+		r.Config.Call = routing.Call{Who: []string{"S0123ABCD"}}
 		r.Oracle.Set(diagnose.SessionTimeout, diagnose.Likely)
 		r.Start()
 		defer r.Stop()
@@ -398,7 +398,7 @@ func TestPeopleAreCalledForWhatCannotWait(t *testing.T) {
 
 // acknowledge takes the first incident on, so that its end is a reply.
 func acknowledge(r *bottest.Rig) {
-	r.Click("ack", playbooks.ActionAcknowledge, "inc1.0")
+	r.Click("ack", richtext.ActionAcknowledge, "inc1.0")
 	bottest.Pass(time.Second)
 }
 

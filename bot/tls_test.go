@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
 // certificate writes a certificate for 127.0.0.1 and its key, and returns who trusts it.

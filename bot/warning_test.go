@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 const nearMisses = "../diagnose/testdata/corpus/near-eviction/"
@@ -66,7 +66,7 @@ func TestAWarningHasItsFixAndMentionsNobody(t *testing.T) {
 	} {
 		bottest.InFakeTime(t, func(t *testing.T) {
 			r := bottest.NewRig(t)
-			r.Config.Call = bot.Call{Who: []string{"S0123ABCD"}}
+			r.Config.Call = routing.Call{Who: []string{"S0123ABCD"}}
 			r.Start()
 			defer r.Stop()
 

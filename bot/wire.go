@@ -4,21 +4,17 @@ import (
 	"context"
 	"sync"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/chat"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/httpapi"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/leader"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/storehealth"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/chat"
+	"github.com/kafka-oncall/kafka-oncall/bot/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/httpapi"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/paging"
+	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 )
 
 // lead runs what only one replica may do, until ctx ends or the server stops.
@@ -95,13 +91,13 @@ func (s *Server) wire(deps Deps) {
 		HasForms:    deps.Forms != nil,
 		HasSilencer: deps.Silencer != nil,
 	}
-	access := &gate.Gate{Settings: s.env.Settings, Log: s.env.Log, People: deps.People}
+	access := &routing.Gate{Settings: s.env.Settings, Log: s.env.Log, People: deps.People}
 
 	s.wireDelivery(deps, cards)
 	s.wireDiagnosis(deps)
 	s.wireChat(deps, cards, access)
 
-	sampler, _ := deps.Collector.(Sampler)
+	sampler, _ := deps.Collector.(worker.Sampler)
 	s.worker = worker.New(worker.Deps{
 		Env:       s.env,
 		Clusters:  s.clusters,
@@ -134,28 +130,28 @@ func (s *Server) wire(deps Deps) {
 		Ready:      deps.Ready,
 	})
 
-	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace, OnStandby: s.pages.Forget}
+	s.elector = &Elector{Env: s.env, Workspace: s.workspace, OnStandby: s.pages.Forget}
 	deps.Registry.MustRegister(s.gauges()...)
 }
 
 // completeEnv adds what needs the open store. The parts copy the environment, so it comes first.
 func (s *Server) completeEnv(deps Deps) {
-	s.env.Metrics = metrics.New(deps.Registry, len(deps.Pagers) > 0)
-	s.env.StoreHealth = storehealth.New(storehealth.Deps{
+	s.env.Metrics = env.NewMetrics(deps.Registry, len(deps.Pagers) > 0)
+	s.env.StoreHealth = env.NewStoreHealth(env.StoreHealthDeps{
 		Log:      s.env.Log,
 		Metrics:  s.env.Metrics,
 		Loops:    s.env.Loops,
 		Store:    s.env.Store,
 		IsShared: s.env.IsShared(),
 	})
-	s.env.Inbox = inbox.New(s.env.Store, s.env.StoreHealth, s.env.Now)
+	s.env.Inbox = env.NewInbox(s.env.Store, s.env.StoreHealth, s.env.Now)
 }
 
 // wireDelivery builds the parts that talk to Slack and to the pagers.
 func (s *Server) wireDelivery(deps Deps, cards *card.Writer) {
-	identified, _ := deps.Poster.(Identified)
-	audiences, _ := deps.Poster.(workspace.AudienceChecker)
-	s.workspace = workspace.New(workspace.Deps{Env: s.env, Slack: identified, Audiences: audiences})
+	identified, _ := deps.Poster.(outbox.Identified)
+	audiences, _ := deps.Poster.(outbox.AudienceChecker)
+	s.workspace = outbox.NewWorkspace(outbox.WorkspaceDeps{Env: s.env, Slack: identified, Audiences: audiences})
 
 	s.outbox = outbox.New(outbox.Deps{
 		Env:       s.env,
@@ -186,13 +182,13 @@ func (s *Server) wireDiagnosis(deps Deps) {
 		Files:     deps.Files,
 	})
 
-	silences, _ := deps.Asker.(SilenceLister)
-	reporter, _ := deps.Collector.(Reporter)
+	silences, _ := deps.Asker.(check.SilenceLister)
+	reporter, _ := deps.Collector.(relay.Reporter)
 	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Overrides: s.overrides, Silences: silences, Reporter: reporter}
 }
 
-func (s *Server) wireChat(deps Deps, cards *card.Writer, access *gate.Gate) {
-	uploader, _ := deps.Poster.(Uploader)
+func (s *Server) wireChat(deps Deps, cards *card.Writer, access *routing.Gate) {
+	uploader, _ := deps.Poster.(chat.Uploader)
 
 	s.chat = &chat.Chat{
 		Env:        s.env,

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realalertmanager"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/realalertmanager"
 )
 
 // TestStormReachesPagerDuty posts five pages of one incident to a real Alertmanager with the paging page's routes.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 type alertRule struct {
@@ -49,13 +49,13 @@ func TestEveryShippedAlertSaysWhatItReads(t *testing.T) {
 			path := folder + "/rules-" + name + ".yaml"
 
 			for _, rule := range readAlertRules(t, path) {
-				want := shippedrule.ReadsKafka
+				want := alertrule.ReadsKafka
 				if strings.Contains(rule.Expr, "kafka_oncall_") {
-					want = shippedrule.ReadsBot
+					want = alertrule.ReadsBot
 				}
 
-				if got := rule.Labels[shippedrule.Label]; got != want {
-					t.Errorf("%s: %s has %s=%q, want %q", path, rule.Alert, shippedrule.Label, got, want)
+				if got := rule.Labels[alertrule.ShippedLabel]; got != want {
+					t.Errorf("%s: %s has %s=%q, want %q", path, rule.Alert, alertrule.ShippedLabel, got, want)
 				}
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // SchemaVersion is the version that [Encode] writes. [Decode] reads it and all
@@ -911,14 +911,14 @@ func (a Alert) FiresLow() bool {
 }
 
 // AlertMeasure is what the firing alert measures; zero if that is unknown or none fires.
-func (e *Evidence) AlertMeasure() Measure {
+func (e *Evidence) AlertMeasure() alertrule.Measure {
 	if !e.Trigger.Fires() {
-		return measure.Unknown
+		return alertrule.Unknown
 	}
 	if name := e.Trigger.ErrorName; name != "" {
-		return measure.OfError(string(name))
+		return alertrule.MeasureError(string(name))
 	}
-	return measure.Of(cmp.Or(e.Alert.Expression, e.Trigger.Expression), e.Trigger.Labels, e.Trigger.AlertName)
+	return alertrule.MeasureAlert(cmp.Or(e.Alert.Expression, e.Trigger.Expression), e.Trigger.Labels, e.Trigger.AlertName)
 }
 
 // AlertMetric is one of the series that an alert's expression reads.

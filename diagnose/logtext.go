@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // LogText is what a recogniser (package diagnose/logs) found in log text. Log

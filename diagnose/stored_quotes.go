@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Databases and evidence files of earlier releases quote applications' logs and the errors of Kafka Connect. The quotes

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // leavesRecordsUnfinished is advice after which a consumer polls or commits while it holds unprocessed records.

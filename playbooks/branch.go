@@ -6,8 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // BranchDef is one case of a playbook with its steps, as its file says it.
@@ -61,7 +60,7 @@ func (a Avoid) forbids(def StepDef) bool {
 	forbidden, _ := parseRemedies(a.Remedy)
 	advised, _ := parseRemedies(def.Remedy)
 
-	return slices.ContainsFunc(advised, func(r remedy.Remedy) bool { return slices.Contains(forbidden, r) })
+	return slices.ContainsFunc(advised, func(r diagnose.Remedy) bool { return slices.Contains(forbidden, r) })
 }
 
 func (p Playbook) findBranch(id string) (BranchDef, bool) {

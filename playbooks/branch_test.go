@@ -8,7 +8,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 const branchedPlaybook = `
@@ -102,7 +104,7 @@ func TestStepsFollowThePathThatWasTaken(t *testing.T) {
 		{"no goes on", diagnose.Likely, answers{"find-a-gap": diagnose.No}, "find-a-gap check-the-network"},
 		{"an earlier id", diagnose.Likely, answers{"read-the-log": diagnose.Yes}, "find-a-gap end-the-pause longer"},
 	} {
-		view := set.Fill(View{Diagnosis: diagnoseLostSession(test.confidence), Situation: Situation{Answers: test.answers}}, nil)
+		view := set.Fill(wording.View{Diagnosis: diagnoseLostSession(test.confidence), Situation: wording.Situation{Answers: test.answers}}, nil)
 		if got := strings.Join(collectIDs(view.Steps), " "); got != test.want {
 			t.Errorf("%s: got %s, want %s", test.name, got, test.want)
 		}
@@ -189,7 +191,9 @@ func TestLintOfBranchesAndDiffs(t *testing.T) {
 		{"host: app-1", "hots: app-1", "runbook.example.hots", "no fact hots"},
 	} {
 		problems := Lint(loadBranched(t, test.right, test.wrong), rules.Rules())
-		isWanted := func(p Problem) bool { return p.Field == test.field && strings.Contains(p.Message, test.want) }
+		isWanted := func(p strictyaml.Problem) bool {
+			return p.Field == test.field && strings.Contains(p.Message, test.want)
+		}
 
 		if !slices.ContainsFunc(problems, isWanted) {
 			t.Errorf("%s: got %v", test.wrong, problems)
@@ -198,10 +202,10 @@ func TestLintOfBranchesAndDiffs(t *testing.T) {
 }
 
 func TestTheCardNamesASettingOnlyInItsDiff(t *testing.T) {
-	view := View{Diagnosis: diagnoseLostSession(diagnose.Confirmed, txt("library", "java"), txt("protocol", "classic")), Phase: PhaseFiring}
+	view := wording.View{Diagnosis: diagnoseLostSession(diagnose.Confirmed, txt("library", "java"), txt("protocol", "classic")), Phase: wording.PhaseFiring}
 	view = loadBranched(t).Fill(view, []string{"end-the-pause"})
 
-	for _, message := range []Message{Root(view), StepReply(view, StepResult{Title: "End the pause"})} {
+	for _, message := range []richtext.Message{wording.Root(view), wording.StepReply(view, wording.StepResult{Title: "End the pause"})} {
 		text := show(message)
 		if strings.Count(text, "session.timeout.ms") != 1 || !strings.Contains(text, "+ session.timeout.ms=60000") {
 			t.Error(text)

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // What a phone shows at once, in lines of this width.
@@ -20,7 +21,7 @@ const (
 	logWords = 110
 )
 
-func checkShort(t *testing.T, m Message) {
+func checkShort(t *testing.T, m richtext.Message) {
 	t.Helper()
 	if richtext.ChangingCommand.MatchString(m.Command) { // its preconditions matter more than the card's length
 		m.Next = m.Next[:1]
@@ -39,7 +40,7 @@ func checkShort(t *testing.T, m Message) {
 			context += len(strings.Fields(label))
 		}
 	}
-	for _, r := range []Rich{m.Subject, m.Summary, m.Also, m.Next, m.Avoid, T(m.Command)} {
+	for _, r := range []richtext.Rich{m.Subject, m.Summary, m.Also, m.Next, m.Avoid, richtext.T(m.Command)} {
 		if len(r) > 0 && r.String() != "" {
 			under = append(under, r.String())
 		}
@@ -71,17 +72,17 @@ func wrapped(text string, width int) int {
 // replyWords bounds the first reply below a root.
 const replyWords = 120
 
-func checkReply(t *testing.T, m Message) {
+func checkReply(t *testing.T, m richtext.Message) {
 	t.Helper()
 	n := 0
 	for _, d := range m.Details {
 		if rows := tableLines(d.Table); len(rows) > 0 { // instead of the lines, a page at a time
 			d.Lines = nil
 			for _, r := range rows[:min(len(rows), 1+5)] {
-				d.Lines = append(d.Lines, T(strings.ReplaceAll(r, " | ", " ")))
+				d.Lines = append(d.Lines, richtext.T(strings.ReplaceAll(r, " | ", " ")))
 			}
 		}
-		for _, r := range append(d.Lines, T(d.Title), d.Text) {
+		for _, r := range append(d.Lines, richtext.T(d.Title), d.Text) {
 			n += len(strings.Fields(strings.ReplaceAll(r.String(), " · ", " ")))
 		}
 	}
@@ -96,20 +97,20 @@ func TestCardsAreShort(t *testing.T) {
 
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(View{
-			IncidentID: "i", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: d.At, LastLook: d.At, Watched: true,
-			Firing: 1, Alerts: []AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Summary: "17 partitions of broker 3 have a copy less than they should", Firing: true}},
+		v := set.Fill(wording.View{
+			IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: d.At, LastLook: d.At, Watched: true,
+			Firing: 1, Alerts: []wording.AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Summary: "17 partitions of broker 3 have a copy less than they should", Firing: true}},
 		}, nil)
 		t.Run(name, func(t *testing.T) {
-			checkReply(t, Thread(v))
-			checkShort(t, Root(v))
+			checkReply(t, wording.Thread(v))
+			checkShort(t, wording.Root(v))
 		})
 	}
 }
 
 // sentences is a finding with a headline of its own, as the rules of the short
 // classes write it.
-func sentences(c diagnose.Class, subject, headline, summary string, step StepView, also ...string) View {
+func sentences(c diagnose.Class, subject, headline, summary string, step richtext.StepView, also ...string) wording.View {
 	d := diag(c, diagnose.Confirmed, subject)
 	f := &d.Findings[0]
 	f.Headline, f.Summary = headline, summary
@@ -120,38 +121,38 @@ func sentences(c diagnose.Class, subject, headline, summary string, step StepVie
 	}
 	step.Number, step.Of, step.Title = 1, 2, step.Do.String()
 	since := time.Date(2026, 11, 30, 2, 1, 0, 0, time.UTC)
-	return View{
-		IncidentID: "i1", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: since, LastLook: at, Watched: true, Firing: 1,
-		Step: &Step{View: step, Title: step.Title, Safety: Restart}, Alerts: []AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Firing: true}},
+	return wording.View{
+		IncidentID: "i1", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: since, LastLook: at, Watched: true, Firing: 1,
+		Step: &richtext.Step{View: step, Title: step.Title, Safety: richtext.Restart}, Alerts: []wording.AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Firing: true}},
 	}
 }
 
 func TestACardIsReadInFiveSeconds(t *testing.T) {
 	down := sentences(diagnose.BrokerDown, "broker 3", "Broker 3 is down; 4 partitions have no leader",
 		"Nobody can read or write payments-2, payments-5 and 2 more. 13 other partitions have one copy less.",
-		StepView{
-			Do: T("Start Kafka on kafka-3"), Text: T("If it stops again, its log says why."),
-			Avoid: T("Don't restart other brokers now."), Why: T("9 partitions would lose their last copy."),
+		richtext.StepView{
+			Do: richtext.T("Start Kafka on kafka-3"), Text: richtext.T("If it stops again, its log says why."),
+			Avoid: richtext.T("Don't restart other brokers now."), Why: richtext.T("9 partitions would lose their last copy."),
 		})
 	down.Diagnosis.Findings[0].Past = "Broker 3 was down"
 	over := down
-	over.Phase, over.EndedAt = PhaseResolved, at.Add(time.Minute)
+	over.Phase, over.EndedAt = wording.PhaseResolved, at.Add(time.Minute)
 	unread := sentences(diagnose.GroupWithoutMembers, "group billing", "Nobody reads billing; 5,411 records wait",
 		"Its last consumer, on 10.2.7.31, left by itself at 2026-11-29T06:57:03Z.",
-		StepView{Do: Rich{{Text: "See whether the service behind "}, {Text: "billing", Style: Code}, {Text: " was stopped, scaled to 0, or is crashing"}}},
+		richtext.StepView{Do: richtext.Rich{{Text: "See whether the service behind "}, {Text: "billing", Style: richtext.Code}, {Text: " was stopped, scaled to 0, or is crashing"}}},
 		"Broker 3 is down; 4 partitions have no leader", "Kafka can't be reached")
 	gone := sentences(diagnose.KafkaUnreachable, "", "I can't reach Kafka at kafka-1:9092",
 		"The connection is refused, so I can't see brokers or groups.",
-		StepView{Do: T("Try it from another machine"), Command: "nc -vz kafka-1 9092"})
+		richtext.StepView{Do: richtext.T("Try it from another machine"), Command: "nc -vz kafka-1 9092"})
 	unknown := sentences(diagnose.UnexplainedAlert, "", "I can't explain this alert: KafkaMirrorMakerLag",
 		"Brokers, partitions, disks and groups look normal. I don't look at MirrorMaker.",
-		StepView{Do: T("Open the alert's own runbook"), Text: Rich{{Text: "It was written for this alert: "}, {Text: "runbooks.example/mm", URL: "https://runbooks.example/mm"}}})
-	unknown.Alerts = []AlertLine{{Name: "KafkaMirrorMakerLag", Severity: "critical", RunbookURL: "https://runbooks.example/mm"}}
-	for name, v := range map[string]View{
+		richtext.StepView{Do: richtext.T("Open the alert's own runbook"), Text: richtext.Rich{{Text: "It was written for this alert: "}, {Text: "runbooks.example/mm", URL: "https://runbooks.example/mm"}}})
+	unknown.Alerts = []wording.AlertLine{{Name: "KafkaMirrorMakerLag", Severity: "critical", RunbookURL: "https://runbooks.example/mm"}}
+	for name, v := range map[string]wording.View{
 		"broker-down": down, "broker-down-over": over, "group-without-members": unread, "kafka-unreachable": gone, "unexplained-alert": unknown,
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := Root(v)
+			m := wording.Root(v)
 			checkShort(t, m)
 			golden(t, "brief/"+name+".txt", show(m))
 		})

@@ -6,10 +6,9 @@ import (
 	"math"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // The typed facts of the playbooks on the fetch session cache.
@@ -121,26 +120,26 @@ func deriveCacheState(facts values, diagnosis diagnose.Diagnosis) (value, bool) 
 func deriveSlotsNeeded(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
 	clients := countLeastClients(diagnosis.Primary())
 	for _, finding := range diagnosis.Findings {
-		if cacheslots.AreTooFew(finding) {
+		if diagnose.NeedsMoreCacheSlots(finding) {
 			clients = max(clients, countLeastClients(finding))
 		}
 	}
 
 	slots := cmp.Or(facts["slots"].Number, facts["capacity"].Number)
-	needed := number(diagnose.UnitCount, sizing.AdviseSlots(clients))
+	needed := number(diagnose.UnitCount, kafkaconfig.AdviseSlots(clients))
 
 	reason := "room for clients outside groups, which can't be counted"
-	if needed.Number > sizing.AdvisedSlots {
-		reason = "2 × at least " + Count(int(clients), "client") + ", rounded up to a thousand"
+	if needed.Number > kafkaconfig.AdvisedSlots {
+		reason = "2 × at least " + richtext.Count(int(clients), "client") + ", rounded up to a thousand"
 	}
 
 	needed.Calculation = fmt.Sprintf("%s → %s; about %s of heap per broker at %s a session", reason,
-		richtext.FormatNumber(needed.Number), describeCacheHeap(facts, needed.Number), Count(countCachedPartitions(facts), "partition"))
+		richtext.FormatNumber(needed.Number), describeCacheHeap(facts, needed.Number), richtext.Count(countCachedPartitions(facts), "partition"))
 
-	isLargeEnough := slots >= sizing.AdvisedSlots && clients < explainedShare*slots
+	isLargeEnough := slots >= kafkaconfig.AdvisedSlots && clients < explainedShare*slots
 	if diagnosis.Primary().Class == diagnose.FollowerChurn {
 		// Followers that keep reconnecting fill a cache of any size, so only the count can call for more.
-		isLargeEnough = slots >= max(sizing.DefaultSlots, 2*clients)
+		isLargeEnough = slots >= max(kafkaconfig.DefaultSlots, 2*clients)
 	}
 
 	return needed, !isLargeEnough && needed.Number > slots
@@ -159,9 +158,9 @@ func countLeastClients(finding diagnose.Finding) float64 {
 	}
 
 	refused, _ := finding.Fact("refused")
-	overflows := cacheslots.AreTooFew(finding) || refused.Text == "yes"
+	overflows := diagnose.NeedsMoreCacheSlots(finding) || refused.Text == "yes"
 
-	if overflows && slots.Number >= sizing.AdvisedSlots {
+	if overflows && slots.Number >= kafkaconfig.AdvisedSlots {
 		return max(counted, slots.Number)
 	}
 
@@ -183,12 +182,12 @@ func deriveSlotsCost(facts values, _ diagnose.Diagnosis) (value, bool) {
 func describeCacheHeap(facts values, slots float64) string {
 	const megabyte = 1e6
 
-	heap := sizing.CacheBytes(slots, float64(countCachedPartitions(facts)))
+	heap := kafkaconfig.CacheBytes(slots, float64(countCachedPartitions(facts)))
 	return say.Bytes(math.Round(heap/megabyte) * megabyte)
 }
 
 func countCachedPartitions(facts values) int {
-	return int(math.Ceil(cmp.Or(facts["partitions_per_session"].Number, sizing.PartitionsAssumed)))
+	return int(math.Ceil(cmp.Or(facts["partitions_per_session"].Number, kafkaconfig.PartitionsAssumed)))
 }
 
 // deriveDemand returns how many consumers and followers need a session.

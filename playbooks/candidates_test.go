@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // requireInOrder fails unless a text has all parts, each after the one before.
@@ -21,9 +23,9 @@ func requireInOrder(t *testing.T, text string, parts ...string) {
 }
 
 func showCandidates(set *Set, d diagnose.Diagnosis, answers map[string]diagnose.Answer) string {
-	filled := set.Fill(View{Diagnosis: &d, Situation: Situation{Answers: answers}}, nil)
+	filled := set.Fill(wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: answers}}, nil)
 
-	return show(Message{Details: []Detail{set.summariseCandidates(filled)}})
+	return show(richtext.Message{Details: []richtext.Detail{set.summariseCandidates(filled)}})
 }
 
 func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
@@ -44,9 +46,9 @@ func TestAnUndecidedAnswerHasTheFixesOfItsLikeliestCauses(t *testing.T) {
 				title = "If nothing above fits"
 			}
 
-			requireInOrder(t, show(Answer(view(t, d))), parts...)
-			requireInOrder(t, show(Thread(view(t, d))), "Press More for each cause's fix")
-			requireInOrder(t, show(Full(view(t, d))), title, parts[len(parts)-1])
+			requireInOrder(t, show(wording.Answer(view(t, d))), parts...)
+			requireInOrder(t, show(wording.Thread(view(t, d))), "Press More for each cause's fix")
+			requireInOrder(t, show(wording.Full(view(t, d))), title, parts[len(parts)-1])
 		})
 	}
 }
@@ -112,7 +114,7 @@ func TestASessionTimeoutsSummaryBeginsWithTheHandlerThatBlocksHeartbeats(t *test
 		diagnose.LibraryAiokafka: {"Sign: A handler", "enable_auto_commit=False", "asyncio.to_thread()", "CPU"},
 	} {
 		summary, _ := defaultSet(t).Summarise(diagnose.SessionTimeout, library)
-		requireInOrder(t, show(Message{Details: []Detail{summary}}), fix...)
+		requireInOrder(t, show(richtext.Message{Details: []richtext.Detail{summary}}), fix...)
 	}
 }
 
@@ -120,5 +122,5 @@ func TestAUsersFixHoldsForEveryLibrary(t *testing.T) {
 	set := loadFolder(t, folderOf("extends: session-timeout\nrunbook: {fix: Call the platform team.}\n"))
 	summary, _ := set.Summarise(diagnose.SessionTimeout, diagnose.LibraryKafkaJS)
 
-	requireInOrder(t, show(Message{Details: []Detail{summary}}), "Sign: A handler", "Fix: Call the platform team.")
+	requireInOrder(t, show(richtext.Message{Details: []richtext.Detail{summary}}), "Sign: A handler", "Fix: Call the platform team.")
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/cardtest"
+	"github.com/kafka-oncall/kafka-oncall/test/cardtest"
 )
 
 // Short names for what most tests use.

@@ -8,12 +8,13 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // After poll timeouts, two Java consumers were restarted with max.poll.records=10. Six minutes later, each still works
 // off one partition while its other one waits. The bot may only describe.
-func viewCatchUp(t *testing.T, change func(*diagnose.Group)) View {
+func viewCatchUp(t *testing.T, change func(*diagnose.Group)) wording.View {
 	t.Helper()
 
 	evidence := readEvidenceFile(t, "../diagnose/rules/testdata/catching-up.json.gz")
@@ -22,16 +23,16 @@ func viewCatchUp(t *testing.T, change func(*diagnose.Group)) View {
 	diagnosis := rules.Classify(evidence, diagnose.DefaultLimits())
 	step, _ := defaultSet(t).Next(diagnosis, nil)
 
-	return View{Diagnosis: &diagnosis, Step: step, Phase: PhaseFiring}
+	return wording.View{Diagnosis: &diagnosis, Step: step, Phase: wording.PhaseFiring}
 }
 
-func askForLag(view View) string {
-	return show(Replies(view, Background{}, []question.Question{{Kind: question.Lag}}))
+func askForLag(view wording.View) string {
+	return show(Replies(view, wording.Background{}, []question.Question{{Kind: question.Lag}}))
 }
 
 func TestPartitionsThatWaitInACatchUpAreNoOutage(t *testing.T) {
 	view := viewCatchUp(t, func(*diagnose.Group) {})
-	card := show(Root(view))
+	card := show(wording.Root(view))
 	answer := askForLag(view)
 
 	if !strings.Contains(card, "🟠") {
@@ -67,7 +68,7 @@ func TestAWaitingPartitionIsAnOutageUnlessTheGroupCatchesUp(t *testing.T) {
 		"the owners have had over 15 minutes": keepPresentOwners,
 	} {
 		t.Run(name, func(t *testing.T) {
-			card := show(Root(viewCatchUp(t, change)))
+			card := show(wording.Root(viewCatchUp(t, change)))
 
 			if !strings.Contains(card, "🔴") || strings.Contains(card, "catching up") {
 				t.Errorf("want an outage:\n%s", card)
@@ -85,7 +86,7 @@ func keepPresentOwners(group *diagnose.Group) {
 func TestAFallingLagIsNotCalledGrowingBesideAStall(t *testing.T) {
 	view := viewCatchUp(t, keepPresentOwners)
 
-	for _, message := range []string{show(Root(view)), askForLag(view)} {
+	for _, message := range []string{show(wording.Root(view)), askForLag(view)} {
 		if !strings.Contains(message, "1,443") || strings.Contains(message, "growing") {
 			t.Errorf("want the group's lag, which doesn't grow:\n%s", message)
 		}

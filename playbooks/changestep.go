@@ -8,18 +8,17 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // undoWait is how long an undone change gets to show its effect.
 const undoWait = 5 * time.Minute
 
 // addChangeStep puts the step about the one change that may explain a trouble among a playbook's steps.
-func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []Step {
+func addChangeStep(steps []richtext.Step, d diagnose.Diagnosis, hadPollTimeout bool) []richtext.Step {
 	suspect, found := changelog.FindSuspect(d)
 	if !found {
 		return steps
@@ -30,8 +29,8 @@ func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []St
 		return slices.Insert(steps, 0, step)
 	}
 
-	steps = slices.DeleteFunc(steps, func(own Step) bool {
-		return own.Safety != Look && slices.Equal(richtext.TraitsOf(&own).Does, richtext.TraitsOf(&step).Does)
+	steps = slices.DeleteFunc(steps, func(own richtext.Step) bool {
+		return own.Safety != richtext.Look && slices.Equal(richtext.TraitsOf(&own).Does, richtext.TraitsOf(&step).Does)
 	})
 
 	if shortenedExpiredTimer(suspect, d.Primary()) {
@@ -43,8 +42,8 @@ func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []St
 
 // placeRollback returns where a rollback stands among the steps. It leads, unless a trigger's fix or a reader's own
 // error is more specific. It never parts a question from the step that the answer picks.
-func placeRollback(steps []Step, finding diagnose.Finding, hadPollTimeout bool) int {
-	after := func(leads func(Step) bool) int {
+func placeRollback(steps []richtext.Step, finding diagnose.Finding, hadPollTimeout bool) int {
+	after := func(leads func(richtext.Step) bool) int {
 		for i, step := range steps {
 			if step.Question == nil && leads(step) {
 				return i + 1
@@ -58,9 +57,9 @@ func placeRollback(steps []Step, finding diagnose.Finding, hadPollTimeout bool) 
 
 	switch {
 	case hadPollTimeout || namesExpiredTimer(finding):
-		return after(Step.MayFix)
+		return after(richtext.Step.MayFix)
 	case beginsWithSharedStep || finding.Family == diagnose.FamilyEvictionTrigger:
-		return after(func(Step) bool { return true })
+		return after(func(richtext.Step) bool { return true })
 	default:
 		return 0
 	}
@@ -83,29 +82,29 @@ func shortenedExpiredTimer(release diagnose.Change, finding diagnose.Finding) bo
 }
 
 // newChangeStep returns the step about a change that came just before a diagnosis's trouble.
-func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
+func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) richtext.Step {
 	words := loadInsertedSteps().byChange[chooseChangeWords(c)]
 	phrases := listChangePhrases(c)
 
-	view := StepView{Safety: Look, Do: words.title.fillPhrases(phrases), Tells: words.tells.fillPhrases(phrases)}
+	view := richtext.StepView{Safety: richtext.Look, Do: words.title.fillPhrases(phrases), Tells: words.tells.fillPhrases(phrases)}
 	richtext.SetTellsAll(&view)
-	st := Step{Playbook: d.Primary().Class, ID: wording.ChangeStepID}
+	st := richtext.Step{Playbook: d.Primary().Class, ID: wording.ChangeStepID}
 
 	if changelog.IsDeploy(c) {
 		st.ID = wording.ReleaseStepID
-		richtext.TraitsOf(&st).Does = []remedy.Remedy{{Action: remedy.RollBack}}
+		richtext.TraitsOf(&st).Does = []diagnose.Remedy{{Action: diagnose.RemedyRollBack}}
 		st.Wait = undoWait
-		view.Safety = Restart
+		view.Safety = richtext.Restart
 	}
 
 	if command := writeUndo(c, d.Connection); command != "" && changelog.IsCurrent(*d.Changes, c.Aspect) {
 		view.Command = command
-		view.Safety = ChangeBroker
+		view.Safety = richtext.ChangeBroker
 		st.Wait = undoWait
 		view.Tells, view.Note = describeUndo(c)
 	}
 
-	facts := richtext.WithPeriod(TellChange(c))
+	facts := richtext.WithPeriod(wording.TellChange(c))
 	facts[0].Text = say.Upper(facts[0].Text)
 	facts = richtext.JoinSentences(facts, words.text.fillPhrases(phrases))
 
@@ -150,19 +149,19 @@ func chooseChangeWords(c diagnose.Change) string {
 	}
 }
 
-func listChangePhrases(c diagnose.Change) map[string]Rich {
-	return map[string]Rich{
+func listChangePhrases(c diagnose.Change) map[string]richtext.Rich {
+	return map[string]richtext.Rich{
 		"entity": wording.NameEntity(c.Of),
 		"item":   wording.FormatWithCode("%s", c.Item),
 		"key":    wording.FormatWithCode("%s", c.Key),
 		"before": wording.FormatWithCode("%s", c.Before),
-		"time":   T(say.Clock(c.To)),
+		"time":   richtext.T(say.Clock(c.To)),
 	}
 }
 
 // describeUndo words the effect of the command that undoes a setting, and the way back from that.
-func describeUndo(c diagnose.Change) (effect, back Rich) {
-	effect = T("If not, remove it.")
+func describeUndo(c diagnose.Change) (effect, back richtext.Rich) {
+	effect = richtext.T("If not, remove it.")
 	back = wording.FormatWithCode("To undo that, set %s again.", c.Key+"="+c.After)
 	if c.Before != "" {
 		effect = wording.FormatWithCode("If not, set it back to %s.", c.Before)
@@ -172,7 +171,7 @@ func describeUndo(c diagnose.Change) (effect, back Rich) {
 		back = wording.FormatWithCode("To undo that, use %s.", "--delete-config "+c.Key)
 	}
 	if c.Of.Kind == diagnose.EntityTopic || c.Of.User != "" { // Strimzi's operators set back what differs from a KafkaTopic or KafkaUser
-		back = richtext.JoinSentences(back, T("If an operator manages it, change it there."))
+		back = richtext.JoinSentences(back, richtext.T("If an operator manages it, change it there."))
 	}
 
 	return effect, back

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // hole stands for a placeholder while a command is examined, so that no name is taken for
@@ -132,13 +133,13 @@ var commandLike = regexp.MustCompile(`(?:^|\s)--?[a-zA-Z]|\.sh\s|^(?:\./\S+|kube
 func (t template) inCommand(i int) bool {
 	from := i
 	to := i
-	for from > 0 && t[from-1].style == Code {
+	for from > 0 && t[from-1].style == richtext.Code {
 		from--
 	}
 
-	for to < len(t) && t[to].style == Code {
+	for to < len(t) && t[to].style == richtext.Code {
 		to++
 	}
 
-	return t[i].style == Code && commandLike.MatchString(t[from:to].skeleton())
+	return t[i].style == richtext.Code && commandLike.MatchString(t[from:to].skeleton())
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 )
 
 // hasPatch lets has(x) name a fact without quotes.
@@ -40,7 +40,7 @@ func (factPatch) Visit(n *ast.Node) {
 // functions are what expressions may call beside the language's own.
 var functions = func() map[string]bool {
 	names := map[string]bool{"has": true, "holds": true, "ruled_out": true, "can_tell": true}
-	for name := range sizing.Functions() {
+	for name := range kafkaconfig.SizingFunctions() {
 		names[name] = true
 	}
 	return names

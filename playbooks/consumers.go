@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // idShown is how much of a member id's random part tells consumers apart.
@@ -19,8 +19,8 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 	host := v["host"].Text
 	where := ""
 	if len(members) > 0 {
-		consumer = cmp.Or(Clean(members[0].Name, richtext.MaxLine), consumer)
-		host = cmp.Or(host, Clean(members[0].Host, richtext.MaxName))
+		consumer = cmp.Or(richtext.Clean(members[0].Name, richtext.MaxLine), consumer)
+		host = cmp.Or(host, richtext.Clean(members[0].Host, richtext.MaxName))
 	}
 
 	if consumer != "" {
@@ -50,14 +50,14 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 
 // nameConsumer is the client id. Outside Java a default one is the same in every process, so the start of the member id is added.
 func (v values) nameConsumer(client, memberID string) string {
-	name := Clean(client, richtext.MaxLine)
+	name := richtext.Clean(client, richtext.MaxLine)
 	lib := diagnose.ClientIDLibrary(client, v["group"].Original)
 	if lib == "" || lib == diagnose.LibraryJava || memberID == "" || memberID == client {
 		return name
 	}
 
 	own, prefixed := strings.CutPrefix(memberID, client+"-")
-	if own = Clean(string(richtext.First(idShown, []rune(own))), richtext.MaxName); prefixed {
+	if own = richtext.Clean(string(richtext.First(idShown, []rune(own))), richtext.MaxName); prefixed {
 		return name + "-" + own
 	}
 
@@ -72,12 +72,12 @@ func (v values) extendToOthers(members []diagnose.ScopeMember) string {
 
 	var names []string
 	for _, m := range members[1:] {
-		name := Clean(m.Name, richtext.MaxName)
+		name := richtext.Clean(m.Name, richtext.MaxName)
 		switch {
 		case m.Host != "" && m.Host != members[0].Host:
-			name += " on " + Clean(m.Host, richtext.MaxName)
+			name += " on " + richtext.Clean(m.Host, richtext.MaxName)
 		case m.Name == members[0].Name:
-			name = Clean(v.nameConsumer(m.Name, m.ID), richtext.MaxName)
+			name = richtext.Clean(v.nameConsumer(m.Name, m.ID), richtext.MaxName)
 		}
 
 		names = append(names, name)

@@ -9,10 +9,9 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // causesAskedAbout has the cause that a Yes would show, by the name of the question or the id of a choice.
@@ -22,19 +21,19 @@ var causesAskedAbout = map[string]diagnose.Class{
 }
 
 // postponedBy has what a step's Don't forbids only until that step is done, by the step's id.
-var postponedBy = map[string][]remedy.Remedy{
-	logQuestionID:          {{Action: remedy.Raise, Setting: diagnose.SettingSessionTimeout}},
-	"find-the-slow-call":   {{Action: remedy.AddConsumers}},
-	"stuck-consumers":      {{Action: remedy.RestartGroup}},
-	"look-at-the-reader":   {{Action: remedy.RestartGroup}},
-	"raise-the-size-limit": {{Action: remedy.RestartTask}},
+var postponedBy = map[string][]diagnose.Remedy{
+	logQuestionID:          {{Action: diagnose.RemedyRaise, Setting: diagnose.SettingSessionTimeout}},
+	"find-the-slow-call":   {{Action: diagnose.RemedyAddConsumers}},
+	"stuck-consumers":      {{Action: diagnose.RemedyRestartGroup}},
+	"look-at-the-reader":   {{Action: diagnose.RemedyRestartGroup}},
+	"raise-the-size-limit": {{Action: diagnose.RemedyRestartTask}},
 }
 
 // qualifiedIn has the remedies of which a playbook's Don't forbids only one way.
-var qualifiedIn = map[diagnose.Class][]remedy.Remedy{
-	diagnose.AccessDenied:    {{Action: remedy.AddACL}},          // with a wildcard
-	diagnose.SlowBatch:       {{Action: remedy.RestartConsumer}}, // before the thread dump
-	diagnose.UncleanElection: {{Action: remedy.RestartBroker}},   // before its log is saved
+var qualifiedIn = map[diagnose.Class][]diagnose.Remedy{
+	diagnose.AccessDenied:    {{Action: diagnose.RemedyAddACL}},          // with a wildcard
+	diagnose.SlowBatch:       {{Action: diagnose.RemedyRestartConsumer}}, // before the thread dump
+	diagnose.UncleanElection: {{Action: diagnose.RemedyRestartBroker}},   // before its log is saved
 }
 
 func TestNoAnswerContradictsItself(t *testing.T) {
@@ -48,7 +47,7 @@ func TestNoAnswerContradictsItself(t *testing.T) {
 	cards := 0
 
 	for name, d := range diagnoses {
-		walkAnswers(set, View{Diagnosis: &d}, nil, func(v View, done []string) {
+		walkAnswers(set, wording.View{Diagnosis: &d}, nil, func(v wording.View, done []string) {
 			cards++
 
 			for _, found := range slices.Concat(listExcludedQuestions(set, v), listForbiddenAdvice(set, v, done)) {
@@ -91,7 +90,7 @@ func diagnoseStoredMatrix(t *testing.T) map[string]diagnose.Diagnosis {
 }
 
 // walkAnswers visits each card that some series of Done, answers and Can't tell leads to.
-func walkAnswers(set *Set, v View, done []string, visit func(v View, done []string)) {
+func walkAnswers(set *Set, v wording.View, done []string, visit func(v wording.View, done []string)) {
 	v = set.Fill(v, done)
 	if v.Step == nil {
 		return
@@ -116,7 +115,7 @@ func walkAnswers(set *Set, v View, done []string, visit func(v View, done []stri
 }
 
 // listExcludedQuestions names the causes that an answer rules out, although it asks about them or calls them possible.
-func listExcludedQuestions(set *Set, v View) []string {
+func listExcludedQuestions(set *Set, v wording.View) []string {
 	finding := v.Diagnosis.Primary()
 
 	var open []diagnose.Class
@@ -144,12 +143,12 @@ func listExcludedQuestions(set *Set, v View) []string {
 
 // listForbiddenAdvice names what the Don't of an answer forbids, and the same answer advises: as its step, after a Yes or
 // a No, or further down in its list of steps.
-func listForbiddenAdvice(set *Set, v View, done []string) []string {
+func listForbiddenAdvice(set *Set, v wording.View, done []string) []string {
 	var found []string
-	check := func(where string, steps []Step, allowed []remedy.Remedy) {
+	check := func(where string, steps []richtext.Step, allowed []diagnose.Remedy) {
 		for _, step := range steps {
 			for _, advised := range listAdvisedRemedies(step) {
-				includes := func(r remedy.Remedy) bool { return r.Includes(advised) }
+				includes := func(r diagnose.Remedy) bool { return r.Includes(advised) }
 
 				if slices.ContainsFunc(richtext.TraitsOf(v.Step).WarnsOf, includes) && !slices.ContainsFunc(allowed, includes) {
 					found = append(found, fmt.Sprintf("says %q, and %s advises %s %s", v.Step.View.Avoid, step.ID, advised.Words(), where))
@@ -159,13 +158,13 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 	}
 
 	qualified := slices.Clone(qualifiedIn[v.Step.Playbook])
-	if slices.Contains(richtext.TraitsOf(v.Step).Does, remedy.Remedy{Action: remedy.DumpThreads}) { // "Don't restart before the dump"
-		qualified = append(qualified, remedy.Remedy{Action: remedy.RestartConsumer})
+	if slices.Contains(richtext.TraitsOf(v.Step).Does, diagnose.Remedy{Action: diagnose.RemedyDumpThreads}) { // "Don't restart before the dump"
+		qualified = append(qualified, diagnose.Remedy{Action: diagnose.RemedyRestartConsumer})
 	}
 
-	check("on the card", []Step{*v.Step}, qualified)
+	check("on the card", []richtext.Step{*v.Step}, qualified)
 
-	isLifted := len(postponedBy[v.Step.ID]) > 0 && len(Answer(v).Avoid) == 0
+	isLifted := len(postponedBy[v.Step.ID]) > 0 && len(wording.Answer(v).Avoid) == 0
 	if v.Step.Question != nil && !isLifted {
 		for i, picked := range set.pickStepsOfAnswers(*v.Step, v, done) {
 			check("after "+listAnswers(*v.Step)[i].label, picked, qualified)
@@ -179,7 +178,7 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 }
 
 // listAdvisedRemedies returns a step's remedies, and a change of each other setting that it prints.
-func listAdvisedRemedies(step Step) []remedy.Remedy {
+func listAdvisedRemedies(step richtext.Step) []diagnose.Remedy {
 	remedies := slices.Clone(richtext.TraitsOf(&step).Does)
 
 	for line := range strings.SplitSeq(step.View.Command, "\n") {
@@ -188,7 +187,7 @@ func listAdvisedRemedies(step Step) []remedy.Remedy {
 			continue
 		}
 
-		if change := (remedy.Remedy{Action: remedy.Change, Setting: match[1]}); !slices.ContainsFunc(richtext.TraitsOf(&step).Does, change.Includes) {
+		if change := (diagnose.Remedy{Action: diagnose.RemedyChange, Setting: match[1]}); !slices.ContainsFunc(richtext.TraitsOf(&step).Does, change.Includes) {
 			remedies = append(remedies, change)
 		}
 	}

@@ -13,12 +13,12 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.
@@ -98,7 +98,7 @@ var classified = sync.OnceValues(func() (judgedCases, error) {
 
 // readEvidence reads the evidence of the case that a file belongs to.
 func readEvidence(file string) (diagnose.Evidence, error) {
-	data, err := casefile.ReadEvidence(synthetic.DirFS(filepath.Dir(file)), ".")
+	data, err := evidencefile.ReadCaseEvidence(synthetic.DirFS(filepath.Dir(file)), ".")
 	if err != nil {
 		return diagnose.Evidence{}, err
 	}
@@ -113,15 +113,15 @@ var unfilled = regexp.MustCompile(`\{[a-z_]+\}`)
 func TestEveryCorpusCaseHasItsWords(t *testing.T) {
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(View{IncidentID: "i", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		v := set.Fill(wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 		if v.Step == nil {
 			t.Errorf("%s (%s): no next step", name, d.Primary().Class)
 		}
-		m := Root(v)
+		m := wording.Root(v)
 		if m.Text == "" || len(m.Title) == 0 || len(m.Summary) == 0 {
 			t.Errorf("%s: the root lacks text, title or summary: %+v", name, m)
 		}
-		if unfilled.MatchString(show(m) + show(Thread(v))) {
+		if unfilled.MatchString(show(m) + show(wording.Thread(v))) {
 			t.Errorf("%s: a placeholder is left:\n%s", name, show(m))
 		}
 	}
@@ -146,12 +146,12 @@ func TestCorpusCards(t *testing.T) {
 	}
 	for class, name := range chosen {
 		d := diagnosisOf(t, name)
-		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
-		more := Full(v).Details
+		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		more := wording.Full(v).Details
 		if entry, _ := diagnose.Lookup(diagnose.Class(class)); findFirstOfFamily(entry.Family) != entry.Class {
-			more = slices.DeleteFunc(more, func(d Detail) bool { return d.Title == wording.TitleWhyNot })
+			more = slices.DeleteFunc(more, func(d richtext.Detail) bool { return d.Title == wording.TitleWhyNot })
 		}
-		golden(t, "corpus/"+class+".txt", name+"\n\n"+show(Answer(v))+"\n===== more\n\n"+show(Message{Text: "-", Details: more}))
+		golden(t, "corpus/"+class+".txt", name+"\n\n"+show(wording.Answer(v))+"\n===== more\n\n"+show(richtext.Message{Text: "-", Details: more}))
 	}
 }
 

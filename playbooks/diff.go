@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // diff is the change that a step makes to a configuration or to code.
@@ -83,7 +83,7 @@ func parseCode(source string) (template, error) {
 			}
 		}
 
-		next.style = Code
+		next.style = richtext.Code
 		parsed = append(parsed, next)
 		source = source[length:]
 	}
@@ -164,7 +164,7 @@ func (d diff) fill(facts values) (string, error) {
 
 // fillDiff sets a step's diff. It also adds the new settings to the plain titles, which stand alone in replies, in
 // the history and in JSON.
-func (st step) fillDiff(filled *Step, facts values) (err error) {
+func (st step) fillDiff(filled *richtext.Step, facts values) (err error) {
 	filled.View.Diff, err = st.diff.fill(facts)
 	if err != nil {
 		return err

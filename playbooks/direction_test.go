@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // advisedSettings are those whose present value the evidence shows, with the fact and its factor.
@@ -51,7 +52,7 @@ func TestAdvisedSettingsMoveTheRightWay(t *testing.T) {
 				d := withScaled(whole, f, times)
 				for _, st := range set.Steps(d) {
 					for _, m := range advisedValue.FindAllStringSubmatch(st.Title+" "+st.Text, -1) {
-						if st.Safety == Look || strings.Contains(st.View.Note.String(), m[0]) {
+						if st.Safety == richtext.Look || strings.Contains(st.View.Note.String(), m[0]) {
 							continue
 						}
 						seen[m[1]]++
@@ -69,7 +70,7 @@ func TestAdvisedSettingsMoveTheRightWay(t *testing.T) {
 	}
 }
 
-func checkAdvised(st Step, setting string, advised float64, v values) (fault string) {
+func checkAdvised(st richtext.Step, setting string, advised float64, v values) (fault string) {
 	if setting == "max.poll.records" { // no broker knows it
 		if present := cmp.Or(v["logged_batch_records"].Number, v["batch_default"].Number); advised >= present {
 			return "doesn't lower " + formatWhole(present)

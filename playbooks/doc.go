@@ -6,11 +6,11 @@
 //	set, err := playbooks.Default()            // the embedded ones
 //	step, ok := set.Next(diagnosis, done)      // the next step, values filled in
 //	runbook, ok := set.Runbook(class)          // all branches, without an incident
-//	msg := playbooks.Root(view)                // what to say about an incident
+//	msg := wording.Root(view)                  // what to say about an incident
 //
 // [Set.Next] picks the first step that applies to the facts of the primary finding
-// and that is not done yet, and computes its values with the arithmetic shown. [Root], [Thread], [Answer] and their siblings build neutral
-// [Message]s that Slack and the terminal render. Nothing here knows Slack, reads
+// and that is not done yet, and computes its values with the arithmetic shown. Package wording builds the
+// messages that Slack and the terminal render. Nothing here knows Slack, reads
 // a clock or does I/O besides loading files.
 //
 // # The files
@@ -26,8 +26,6 @@
 //   - fill.go, template.go, unnamed.go, command.go, shell.go, diff.go, hazard.go, library.go, spring.go: putting values into a step.
 //   - runbook*.go: the runbooks.
 //   - report.go, layout.go: the JSON report, and a user's own layout of a card.
-//   - api_*.go: the public names of internal/wording, which words cards, replies and answers, and of
-//     internal/richtext, which has what a message is made of.
 //
 // # Writing a playbook
 //
@@ -119,7 +117,7 @@
 // `unless` is written like `when`, and leaves a step out where it is known to hold.
 //
 // A check asks where the next step depends on what it finds. Later steps go by the answer's name, which is "yes", "no",
-// or "unknown" before an answer and after "can't tell" (see [Situation]):
+// or "unknown" before an answer and after "can't tell" (see [wording.Situation]):
 //
 //	asks:
 //	  name: slow_database        # steps that share a name are asked once
@@ -141,7 +139,7 @@
 // followers), skew_for(sessions), slots_for(sessions), arrival_slots(per_second),
 // slots_wanted(sessions, arrivals_per_second), cache_bytes(sessions,
 // partitions), fit_records(limit, per_record), max_heartbeat(session),
-// pause_needed(session, heartbeat); package sizing has the reasons.
+// pause_needed(session, heartbeat); package kafkaconfig has the reasons.
 //
 // The sums for slots are shared: `uses: slots-for-demand` (facts demand_consumers,
 // demand_followers) or `uses: slots-for-connections` (fact connections) stands in
@@ -185,7 +183,7 @@
 //
 // While the fact poll_timeout_open is yes, any step that raises the session begins with "If". Then,
 // and while a session timeout's reason is open, a built-in playbook begins with a question about
-// the consumer's log, which has up to five [Choice]s. After a poll timeout, the steps are those of
+// the consumer's log, which has up to five [richtext.Choice]s. After a poll timeout, the steps are those of
 // poll-interval, and after a rejected SyncGroup those of join-sync-race. After a restart, failed
 // requests or a gap they are those of session-timeout, where
 // the fact log_shows has the answer, unless the playbook's own steps fit it. The answer also settles

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // effectShows is how long after Done a step's effect may begin, as when a pipeline deploys it.
@@ -33,7 +33,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 		st, _ = s.findStepAfterAnswer(id)
 	}
 
-	changesSetting := id == wording.ChangeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))
+	changesSetting := id == wording.ChangeStepID || (st.safety == richtext.ChangeBroker && slices.ContainsFunc(st.does, func(r diagnose.Remedy) bool { return r.Setting != "" }))
 	if !mayPassByItself(c) && !changesSetting {
 		return true // a broker that was down runs, a topic that was missing exists: the recovery is the effect
 	}
@@ -50,23 +50,23 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 			return isRestart(x, c)
 		}
 
-		return slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return isEffectOf(r, x, c, st.safety) })
+		return slices.ContainsFunc(st.does, func(r diagnose.Remedy) bool { return isEffectOf(r, x, c, st.safety) })
 	})
 }
 
-func isEffectOf(r remedy.Remedy, x diagnose.Change, c diagnose.Class, safety Safety) bool {
+func isEffectOf(r diagnose.Remedy, x diagnose.Change, c diagnose.Class, safety richtext.Safety) bool {
 	before, _ := strconv.Atoi(x.Before)
 	after, _ := strconv.Atoi(x.After)
 	switch {
-	case r.Setting != "" && (safety == ChangeBroker || r.Setting == diagnose.SettingSessionTimeout || r.Setting == diagnose.SettingPollInterval):
+	case r.Setting != "" && (safety == richtext.ChangeBroker || r.Setting == diagnose.SettingSessionTimeout || r.Setting == diagnose.SettingPollInterval):
 		return x.Kind == diagnose.ChangeSetting && strings.HasSuffix(x.Key, r.Setting) // KIP-848 puts "consumer." before it
-	case r.Action == remedy.AddConsumers:
+	case r.Action == diagnose.RemedyAddConsumers:
 		return x.Kind == diagnose.ChangeMembers && after > before
-	case r.Action == remedy.RemoveConsumers, r.Action == remedy.StopConsumers:
+	case r.Action == diagnose.RemedyRemoveConsumers, r.Action == diagnose.RemedyStopConsumers:
 		return x.Kind == diagnose.ChangeMembers && after < before
-	case r.Action == remedy.AddPartitions:
+	case r.Action == diagnose.RemedyAddPartitions:
 		return x.Kind == diagnose.ChangePartitions
-	case r.Action == remedy.RestartBroker, r.Action == remedy.Upgrade && safety == ChangeBroker:
+	case r.Action == diagnose.RemedyRestartBroker, r.Action == diagnose.RemedyUpgrade && safety == richtext.ChangeBroker:
 		return x.Of.Kind == diagnose.EntityBroker && x.Kind != diagnose.ChangeSetting
 	}
 

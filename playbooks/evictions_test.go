@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func withFacts(d diagnose.Diagnosis, facts ...diagnose.Fact) diagnose.Diagnosis {
@@ -22,7 +23,7 @@ func withFacts(d diagnose.Diagnosis, facts ...diagnose.Fact) diagnose.Diagnosis 
 
 func secondsFact(name string, n float64) diagnose.Fact { return num(name, diagnose.UnitSeconds, n) }
 
-func requireStep(t *testing.T, d diagnose.Diagnosis, id string) Step {
+func requireStep(t *testing.T, d diagnose.Diagnosis, id string) richtext.Step {
 	t.Helper()
 
 	for _, step := range defaultSet(t).Steps(d) {
@@ -33,7 +34,7 @@ func requireStep(t *testing.T, d diagnose.Diagnosis, id string) Step {
 
 	t.Fatalf("%s has no step %s", d.Primary().Class, id)
 
-	return Step{}
+	return richtext.Step{}
 }
 
 func listStepIDs(t *testing.T, d diagnose.Diagnosis) []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // stoppedGroup is a diagnosis as package rules returns it, cut down to what the example needs.
@@ -32,8 +33,8 @@ func Example() {
 		log.Fatal(err)
 	}
 
-	view := playbooks.View{Target: stoppedGroup.Target, Diagnosis: &stoppedGroup}
-	card := playbooks.Root(set.Fill(view, nil))
+	view := wording.View{Target: stoppedGroup.Target, Diagnosis: &stoppedGroup}
+	card := wording.Root(set.Fill(view, nil))
 
 	fmt.Println(card.Title)
 	fmt.Println(card.Subject)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 // A file with `extends` holds changes to a playbook. They are merged as YAML, so the result is an ordinary whole file.
@@ -358,7 +358,7 @@ func (m *merger) reportUnknown(id *strictyaml.Node, kind itemKind, purpose strin
 		known = append(known, item.id)
 	}
 
-	hint := nearest.DidYouMean(id.Text(), known)
+	hint := say.DidYouMean(id.Text(), known)
 	if hint == "" {
 		hint = "; `playbooks show " + m.book.Get("class").Text() + " -o yaml` has the ids"
 	}

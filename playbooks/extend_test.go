@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // folderOf names its files a.yaml, b.yaml and so on.
@@ -115,7 +116,7 @@ func TestAnUnchangedCopyChangesNoCard(t *testing.T) {
 		}
 
 		for name, diagnosis := range corpus(t) {
-			view := View{Diagnosis: &diagnosis}
+			view := wording.View{Diagnosis: &diagnosis}
 			if !reflect.DeepEqual(set.Fill(view, nil), builtIn.Fill(view, nil)) {
 				t.Errorf("%s: the card of %s differs", how, name)
 			}

@@ -30,7 +30,7 @@ func readOwnCode(t *testing.T) string {
 	t.Helper()
 
 	var paths []string
-	for _, pattern := range []string{"*.go", "internal/wording/*.go", "internal/richtext/*.go"} {
+	for _, pattern := range []string{"*.go", "wording/*.go", "richtext/*.go"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no source matches %s: %v", pattern, err)

@@ -6,15 +6,15 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // How one step of a playbook gets its values.
 
 // fill computes the step's values, and puts them and the facts into its texts. It reports whether the step applies.
-func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Step, bool) {
+func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (richtext.Step, bool) {
 	facts = maps.Clone(facts) // computed values belong to this step alone
 	st = st.withoutMissingNames(facts)
 
@@ -22,7 +22,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 	for _, calculation := range st.compute {
 		shown, err := calculation.evaluate(facts)
 		if err != nil {
-			return Step{}, false
+			return richtext.Step{}, false
 		}
 
 		arithmetic = append(arithmetic, arithmeticSeparator(arithmetic, shown)...)
@@ -30,7 +30,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 	}
 
 	if isMet(st.unless, facts) || !holds(st.when, facts.env()) {
-		return Step{}, false
+		return richtext.Step{}, false
 	}
 
 	risk := findHazard(book.Class, st.command.skeleton())
@@ -39,14 +39,14 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 	}
 
 	if risk.justified != nil && !risk.justified(facts) {
-		return Step{}, false
+		return richtext.Step{}, false
 	}
 
-	filled := Step{
+	filled := richtext.Step{
 		Playbook: book.Class,
 		ID:       st.def.ID,
 		Safety:   st.safety,
-		View:     StepView{Safety: st.safety, Arithmetic: arithmetic},
+		View:     richtext.StepView{Safety: st.safety, Arithmetic: arithmetic},
 	}
 	*richtext.TraitsOf(&filled) = richtext.Traits{
 		Was:     book.listFormerIDs(st.def),
@@ -73,7 +73,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 
 // evaluate adds the computed value to the facts, and returns its arithmetic in words. Where its condition doesn't
 // hold there is no value, and the words say what is missing.
-func (c computed) evaluate(facts values) (Rich, error) {
+func (c computed) evaluate(facts values) (richtext.Rich, error) {
 	env := facts.env()
 	if !holds(c.when, env) {
 		delete(facts, c.def.Name) // a fact of the same name must not stand in for the value
@@ -91,19 +91,19 @@ func (c computed) evaluate(facts values) (Rich, error) {
 
 // arithmeticSeparator returns what stands between two pieces of arithmetic. A piece that starts with an arrow
 // continues the one before.
-func arithmeticSeparator(before, next Rich) Rich {
+func arithmeticSeparator(before, next richtext.Rich) richtext.Rich {
 	switch {
 	case len(before) == 0 || len(next) == 0:
 		return nil
 	case strings.HasPrefix(next[0].Text, "→"):
-		return T(" ")
+		return richtext.T(" ")
 	default:
-		return T("; ")
+		return richtext.T("; ")
 	}
 }
 
 // fillCommand sets the command, and the note that says how to undo it or why it is withheld.
-func (st step) fillCommand(view *StepView, facts values, conn diagnose.Connection, risk hazard, overlay bool) error {
+func (st step) fillCommand(view *richtext.StepView, facts values, conn diagnose.Connection, risk hazard, overlay bool) error {
 	command, withheld, err := st.command.fillCommand(facts, conn)
 	if err != nil && !st.outlivesCommand {
 		return err
@@ -125,14 +125,14 @@ func (st step) fillCommand(view *StepView, facts values, conn diagnose.Connectio
 	view.Command = command
 	view.Note, err = risk.fillNote(facts)
 	if withheld != "" {
-		view.Note = richtext.JoinSentences(T(withheld), view.Note)
+		view.Note = richtext.JoinSentences(richtext.T(withheld), view.Note)
 	}
 
 	return err
 }
 
 // fillTexts sets all texts but the command and its note, which must be set already.
-func (st step) fillTexts(filled *Step, facts values) error {
+func (st step) fillTexts(filled *richtext.Step, facts values) error {
 	view := &filled.View
 
 	title, err := st.title.fill(facts)
@@ -178,7 +178,7 @@ func (st step) fillTexts(filled *Step, facts values) error {
 }
 
 // fillVerify words how one sees that the step worked, as "what to read: what it shows. Give it 5 min.".
-func (st step) fillVerify(facts values) (Rich, error) {
+func (st step) fillVerify(facts values) (richtext.Rich, error) {
 	if st.def.Verify == nil {
 		return nil, nil
 	}
@@ -201,9 +201,9 @@ func (st step) fillVerify(facts values) (Rich, error) {
 		shows[0].Text = say.Lower(shows[0].Text)
 	}
 
-	line := slices.Concat(read, T(": "), shows)
+	line := slices.Concat(read, richtext.T(": "), shows)
 	if wait := st.def.Verify.Wait; wait > 0 {
-		line = append(line, Span{Text: " Give it " + richtext.Seconds(wait.Seconds()) + "."})
+		line = append(line, richtext.Span{Text: " Give it " + richtext.Seconds(wait.Seconds()) + "."})
 	}
 
 	return line, nil
@@ -211,7 +211,7 @@ func (st step) fillVerify(facts values) (Rich, error) {
 
 // fillAvoid words what not to do, and the reason. A reason that tells what happened depends on the cause, so it begins
 // with [wording.IfThisCause] while other causes are possible.
-func (st step) fillAvoid(facts values) (warning, reason Rich, err error) {
+func (st step) fillAvoid(facts values) (warning, reason richtext.Rich, err error) {
 	warning, err = st.avoid.fill(facts)
 	if err != nil || len(warning) == 0 {
 		return nil, nil, err
@@ -225,7 +225,7 @@ func (st step) fillAvoid(facts values) (warning, reason Rich, err error) {
 	_, hasAlternatives := facts["alternatives"]
 	if st.happened && hasAlternatives && facts["confidence"].Text != string(diagnose.Open) {
 		reason[0].Text = say.Lower(reason[0].Text)
-		reason = append(T(wording.IfThisCause), reason...)
+		reason = append(richtext.T(wording.IfThisCause), reason...)
 	}
 
 	return warning, reason, nil

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // nouns stand in any sentence for a value that only an incident has.
@@ -91,14 +91,14 @@ func generaliseText(text string) string {
 
 // InGeneral says a step as it holds without an incident: in its general words, or else with
 // nouns for its values and without the sentences that need them.
-func (s StepDef) InGeneral() (title, text Rich) {
+func (s StepDef) InGeneral() (title, text richtext.Rich) {
 	return readProse(s.titleInGeneral()), readProse(generaliseText(cmp.Or(s.General.Text, s.Words())))
 }
 
 func (s StepDef) titleInGeneral() string { return generaliseTitle(cmp.Or(s.General.Title, s.Title)) }
 
 // AvoidInGeneral is what not to do, as far as it holds without an incident.
-func (s StepDef) AvoidInGeneral() Rich {
+func (s StepDef) AvoidInGeneral() richtext.Rich {
 	if s.Avoid == nil {
 		return nil
 	}
@@ -106,21 +106,21 @@ func (s StepDef) AvoidInGeneral() Rich {
 }
 
 // readProse reads the markup of a text that has no values, and sets Kafka's terms in it as code.
-func readProse(text string) Rich {
+func readProse(text string) richtext.Rich {
 	text = strings.Join(strings.Fields(text), " ")
 	t, err := parseProse(text)
 	if err != nil {
-		return T(text)
+		return richtext.T(text)
 	}
 
 	marked, err := t.fill(nil)
 	if err != nil {
-		return T(text)
+		return richtext.T(text)
 	}
 
-	var r Rich
+	var r richtext.Rich
 	for _, s := range marked {
-		if s.Style == Plain && s.URL == "" {
+		if s.Style == richtext.Plain && s.URL == "" {
 			r = slices.Concat(r, richtext.MarkTerms(s.Text))
 		} else {
 			r = append(r, s)

@@ -5,18 +5,20 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // progress is how far people have come through a playbook.
 type progress struct {
-	situation Situation
+	situation wording.Situation
 	// done are the ids of the steps that were done or answered.
 	done []string
 }
 
 // findProgress adds to the done steps what people have answered, be it in the situation or in the diagnosis.
-func (s *Set) findProgress(diagnosis diagnose.Diagnosis, situation Situation, done []string) progress {
+func (s *Set) findProgress(diagnosis diagnose.Diagnosis, situation wording.Situation, done []string) progress {
 	finding := diagnosis.Primary()
 	situation.Recovered = situation.Recovered || eviction.HasRecovered(finding)
 
@@ -36,7 +38,7 @@ func (s *Set) findProgress(diagnosis diagnose.Diagnosis, situation Situation, do
 	next, hasNext := findFirstOpen(s.listSteps(diagnosis, carried.situation), carried.done)
 
 	// What somebody saw last time is no reason to restart anything, or to change a broker.
-	isHarmless := hasNext && (next.Safety == Look || next.Safety == ChangeClient)
+	isHarmless := hasNext && (next.Safety == richtext.Look || next.Safety == richtext.ChangeClient)
 	if !isHarmless || (without != nil && without.ID == next.ID) {
 		return own
 	}

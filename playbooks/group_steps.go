@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 //go:embed shared/group_steps.yaml

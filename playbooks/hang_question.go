@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // A consumer that doesn't hang needn't be slow: its application may have stopped calling poll(), and a longer limit then
@@ -53,13 +53,13 @@ func (v values) findHangAnswer() diagnose.Answer {
 	}
 }
 
-func isHangQuestion(st Step) bool {
+func isHangQuestion(st richtext.Step) bool {
 	return st.Question != nil && slices.Contains(eviction.ListHangSteps(), st.ID)
 }
 
 // addHangChoices gives the question about a hang its three answers. Streams and Connect call poll() themselves, and a user's
 // older copy of the playbook has no steps for the third.
-func (b *playbook) addHangChoices(filled *Step, facts values) {
+func (b *playbook) addHangChoices(filled *richtext.Step, facts values) {
 	if !isHangQuestion(*filled) {
 		return
 	}

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestEachAnswerAboutAHangLeadsToItsStep(t *testing.T) {
@@ -24,14 +26,14 @@ func TestEachAnswerAboutAHangLeadsToItsStep(t *testing.T) {
 		{withBacklog, "rule-out-a-hang/not-polling", "keep-polling"},
 	} {
 		t.Run(c.choice, func(t *testing.T) {
-			chosen := Situation{Answers: answers{c.choice: diagnose.Yes}}
-			view := defaultSet(t).Fill(View{Diagnosis: &c.diagnosis, Situation: chosen}, []string{"cap-the-batch", c.choice})
+			chosen := wording.Situation{Answers: answers{c.choice: diagnose.Yes}}
+			view := defaultSet(t).Fill(wording.View{Diagnosis: &c.diagnosis, Situation: chosen}, []string{"cap-the-batch", c.choice})
 
 			if view.Step.ID != c.want || strings.HasPrefix(view.Step.Title, "If ") {
 				t.Errorf("the next step is %s (%s), want %s without a condition", view.Step.ID, view.Step.Title, c.want)
 			}
 
-			raisesLimit := func(step Step) bool { return strings.Contains(step.View.Command, "max.poll.interval.ms=") }
+			raisesLimit := func(step richtext.Step) bool { return strings.Contains(step.View.Command, "max.poll.interval.ms=") }
 			if got, want := slices.ContainsFunc(view.Steps, raisesLimit), strings.HasSuffix(c.choice, "/slow"); got != want {
 				t.Errorf("a longer limit is advised: %t, want %t", got, want)
 			}
@@ -53,12 +55,12 @@ func TestMoreTimeHasItsConditionUntilSomebodyAnswers(t *testing.T) {
 func TestConsumersThatStopTogetherAreAskedAboutTheirService(t *testing.T) {
 	for _, name := range []string{"paused-with-backlog", "sampled-stops-polling"} {
 		d := recordedEviction{evidence: recordings + name}.diagnose(t)
-		situation := Situation{Answers: answers{}}
+		situation := wording.Situation{Answers: answers{}}
 		var done []string
 
 		for _, press := range []string{"check-what-they-share", "fix-the-dependency", "find-the-blocked-call/not-polling", "keep-polling"} {
 			want, _, _ := strings.Cut(press, "/")
-			if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, done).Step; step.ID != want {
+			if step := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: situation}, done).Step; step.ID != want {
 				t.Fatalf("%s: after %v comes %s, want %s", name, done, step.ID, want)
 			}
 
@@ -78,10 +80,10 @@ func TestAHealthyServiceLeadsToTheQuestionAboutPolling(t *testing.T) {
 		"find-the-blocked-call/not-polling": "keep-polling",
 		"find-the-blocked-call":             "try-smaller-batches", // Can't tell
 	} {
-		situation := Situation{Answers: answers{"check-what-they-share": diagnose.No}}
+		situation := wording.Situation{Answers: answers{"check-what-they-share": diagnose.No}}
 		done := []string{"check-what-they-share"}
 
-		if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, done).Step; step.ID != "find-the-blocked-call" {
+		if step := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: situation}, done).Step; step.ID != "find-the-blocked-call" {
 			t.Fatalf("after No comes %s", step.ID)
 		}
 
@@ -89,21 +91,21 @@ func TestAHealthyServiceLeadsToTheQuestionAboutPolling(t *testing.T) {
 			situation.Answers[press] = diagnose.Yes
 		}
 
-		if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, append(done, press)).Step; step.ID != want {
+		if step := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: situation}, append(done, press)).Step; step.ID != want {
 			t.Errorf("after %s comes %s, want %s", press, step.ID, want)
 		}
 	}
 
-	withoutButtons := show(Answer(defaultSet(t).Fill(View{Diagnosis: &d}, nil)))
+	withoutButtons := show(wording.Answer(defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil)))
 	requireInOrder(t, withoutButtons, "If no:", "If the work is only slow:", "max.poll.records=10", "If it isn't calling poll():", "keep polling")
 }
 
 // All three tasks of a sink connector took a backlog at 7 s a record. Connect never stops calling poll() by itself.
 func TestAHealthyServiceLeadsASinkWithABacklogToFewerRecords(t *testing.T) {
 	d := recordedEviction{evidence: recordings + "sink-with-backlog"}.diagnose(t)
-	situation := Situation{Answers: answers{"check-what-they-share": diagnose.No}}
+	situation := wording.Situation{Answers: answers{"check-what-they-share": diagnose.No}}
 
-	if step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: situation}, []string{"check-what-they-share"}).Step; step.ID != "cap-the-batch" {
+	if step := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: situation}, []string{"check-what-they-share"}).Step; step.ID != "cap-the-batch" {
 		t.Errorf("after No comes %s", step.ID)
 	}
 }

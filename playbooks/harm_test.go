@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Whoever was woken does the first step. So what runs is restarted only where somebody has to
@@ -13,7 +15,7 @@ func TestFirstStepsDoNoHarm(t *testing.T) {
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
 		step, ok := set.Next(d, nil)
-		if !ok || d.Primary().Urgency == diagnose.ActNow || d.Primary().Family == diagnose.FamilyBasics || step.Safety != Restart && step.Safety != ChangeBroker {
+		if !ok || d.Primary().Urgency == diagnose.ActNow || d.Primary().Family == diagnose.FamilyBasics || step.Safety != richtext.Restart && step.Safety != richtext.ChangeBroker {
 			continue
 		}
 		if title := step.Title; !strings.Contains(title+step.Text, "planned restart") && !strings.Contains(step.Text, "without a restart") {
@@ -32,7 +34,7 @@ func TestAnEndedCardTellsTheHarm(t *testing.T) {
 		f := d.Primary()
 		f.Headline, f.Summary = "", ""
 		d.Findings = []diagnose.Finding{f}
-		m := Root(View{IncidentID: "i1", Target: d.Target, Phase: PhaseResolved, Diagnosis: &d, Since: d.At, EndedAt: d.At})
+		m := wording.Root(wording.View{IncidentID: "i1", Target: d.Target, Phase: wording.PhaseResolved, Diagnosis: &d, Since: d.At, EndedAt: d.At})
 		if f.Past != "" && !strings.Contains(m.Summary.String(), want[f.Class]) {
 			t.Errorf("%s: %q, want %q", name, m.Summary, want[f.Class])
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // hazard is a kind of command that changes a setting, or skips, replays or deletes data.
@@ -159,8 +159,8 @@ func findHazard(class diagnose.Class, command string) hazard {
 func (p Playbook) Undo(s StepDef) string { return findHazard(p.Class, s.Command).undo }
 
 // fillNote words the effect and the way back.
-func (h hazard) fillNote(v values) (Rich, error) {
-	var note Rich
+func (h hazard) fillNote(v values) (richtext.Rich, error) {
+	var note richtext.Rich
 	for _, text := range h.figures {
 		if figure, err := fillText(text, v); err == nil {
 			note = richtext.JoinSentences(note, figure)
@@ -171,7 +171,7 @@ func (h hazard) fillNote(v values) (Rich, error) {
 	return richtext.JoinSentences(note, undo), err
 }
 
-func fillText(text string, v values) (Rich, error) {
+func fillText(text string, v values) (richtext.Rich, error) {
 	t, err := parseTemplate(text)
 	if err != nil {
 		return nil, err

@@ -12,7 +12,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestDestructiveStepsNeedEvidence(t *testing.T) {
@@ -94,7 +95,7 @@ func TestNoPlaybookPrintsACommandThatDropsRecords(t *testing.T) {
 	} {
 		set := loadFolder(t, folderOf("extends: quiet\nsteps: [{id: own, title: Do it, text: Now., safety: restart, command: '"+command+"'}]"))
 		steps := set.Steps(diag(diagnose.Quiet, diagnose.Likely, "group g"))
-		step := steps[slices.IndexFunc(steps, func(s Step) bool { return s.ID == "own" })]
+		step := steps[slices.IndexFunc(steps, func(s richtext.Step) bool { return s.ID == "own" })]
 
 		if (step.View.Command == "") != isWithheld || strings.Contains(step.Text, withheldDrop) != isWithheld {
 			t.Errorf("%s: the step has the command %q, and says %q", command, step.View.Command, step.Text)
@@ -145,7 +146,7 @@ func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
 func expectStepIn(t *testing.T, name string, set *Set, d diagnose.Diagnosis, id, says string) {
 	t.Helper()
 	steps := set.Steps(d)
-	i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == id })
+	i := slices.IndexFunc(steps, func(s richtext.Step) bool { return s.ID == id })
 	if offered := i >= 0; offered != (says != "") {
 		t.Errorf("%s: %s offered = %t", name, id, offered)
 	} else if offered {

@@ -7,12 +7,13 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestNoCardAsksConfluentCloudForWhatItsBrokersKnow(t *testing.T) {
 	t.Parallel()
 
-	files, _ := filepath.Glob("../internal/rigs/matrix/testdata/seed-1/*/restricted.json.gz")
+	files, _ := filepath.Glob("../test/matrix/testdata/seed-1/*/restricted.json.gz")
 	if len(files) == 0 {
 		t.Fatal("no recordings")
 	}
@@ -26,7 +27,7 @@ func TestNoCardAsksConfluentCloudForWhatItsBrokersKnow(t *testing.T) {
 		}
 
 		filled := view(t, rules.Classify(evidence, diagnose.DefaultLimits()))
-		if card := Answer(filled); asksBroker.MatchString(card.Next.String()) {
+		if card := wording.Answer(filled); asksBroker.MatchString(card.Next.String()) {
 			t.Errorf("%s:\n%s", file, show(card))
 		}
 	}

@@ -7,10 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 )
 
 // A poll is late because it brought too many records, because a few records took too long, or because a call never
@@ -60,7 +59,7 @@ type latePoll struct {
 	measured float64
 	away     float64
 
-	profile clientlib.Profile
+	profile clients.Profile
 	// finished says that the work of the late poll has ended. hung says that a person saw the opposite, or that a
 	// database or service is down.
 	finished, hung bool
@@ -97,7 +96,7 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		perRecordAtMost: facts["per_record_at_most_seconds"].Number,
 		measured:        facts["longest_poll_seconds"].Number,
 		away:            facts["away_seconds"].Number,
-		profile:         clientlib.Lookup(libraryOf(facts)),
+		profile:         clients.ProfileOf(libraryOf(facts)),
 		exited:          process == "ended",
 		hung:            facts["call_blocked"].Text == "yes" || isDependencyDown,
 		stoppedPolling:  facts.has(notPollingFact),
@@ -107,7 +106,7 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		isAway:          facts.has("away_seconds") || facts["came_back"].Text == "no",
 		isSinkTask:      facts.has("connector_task"),
 		isWorker:        facts["framework"].Text == "connect-worker",
-		mayRestart:      !slices.Contains(facts.readerKind().Never, remedy.RestartConsumer),
+		mayRestart:      !slices.Contains(facts.readerKind().Never, diagnose.RemedyRestartConsumer),
 		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers") || facts.has("keeps_returning"),
 		happenedBefore:  facts.has(eviction.FactTimes),
 		finishedBefore:  facts.has(eviction.FactLivedBefore),
@@ -279,7 +278,7 @@ func (p latePoll) countRecordsThatFit() float64 {
 		return 0
 	}
 
-	return sizing.FitRecords(p.limit, pace)
+	return kafkaconfig.FitRecords(p.limit, pace)
 }
 
 func (p latePoll) isOneRecordTooSlow() bool {

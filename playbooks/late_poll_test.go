@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 const (
@@ -208,9 +209,9 @@ func TestALatePollsFactsChooseItsFirstStep(t *testing.T) {
 func TestAHangThatSomebodySawGetsNoLongerLimit(t *testing.T) {
 	d := evicted(diagnose.PollInterval, diagnose.Likely,
 		txt("batches", "small"), secondsFact("return_seconds", 30), secondsFact("loop_seconds", 400))
-	sawIt := Situation{Answers: answers{"find-the-blocked-call": diagnose.Yes}}
+	sawIt := wording.Situation{Answers: answers{"find-the-blocked-call": diagnose.Yes}}
 
-	view := defaultSet(t).Fill(View{Diagnosis: &d, Situation: sawIt}, []string{"find-the-blocked-call"})
+	view := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: sawIt}, []string{"find-the-blocked-call"})
 	if view.Step.ID != "limit-the-call" {
 		t.Errorf("the steps are %v", collectIDs(view.Steps))
 	}
@@ -275,9 +276,9 @@ func TestAnUndecidedLossGoesOnFromItsLog(t *testing.T) {
 
 func TestTheBacklogOfAHangGetsSmallerBatches(t *testing.T) {
 	d := recordedEviction{evidence: recordings + "backlog-after-hang"}.diagnose(t)
-	sawIt := Situation{Answers: answers{"find-the-blocked-call": diagnose.Yes}}
+	sawIt := wording.Situation{Answers: answers{"find-the-blocked-call": diagnose.Yes}}
 
-	view := defaultSet(t).Fill(View{Diagnosis: &d, Situation: sawIt}, []string{"find-the-blocked-call", "limit-the-call"})
+	view := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: sawIt}, []string{"find-the-blocked-call", "limit-the-call"})
 	if view.Step.View.Command != "max.poll.records=1" {
 		t.Errorf("the steps are %v", collectIDs(view.Steps))
 	}
@@ -288,9 +289,9 @@ func TestAnUndecidedLossThatRepeatsGetsMoreTimeUnlessItHung(t *testing.T) {
 	evidence.Watcher = diagnose.Watcher{} // a slow survivor may then have delayed the record of each drop
 
 	d := rules.Classify(evidence, diagnose.DefaultLimits())
-	wasSlow := Situation{Answers: answers{signPollTimeout.toChoice().ID: diagnose.Yes, "find-the-blocked-call": diagnose.No}}
+	wasSlow := wording.Situation{Answers: answers{signPollTimeout.toChoice().ID: diagnose.Yes, "find-the-blocked-call": diagnose.No}}
 
-	step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: wasSlow}, []string{logQuestionID, "find-the-blocked-call"}).Step
+	step := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: wasSlow}, []string{logQuestionID, "find-the-blocked-call"}).Step
 	if !strings.HasPrefix(step.View.Command, "max.poll.interval.ms=110000") {
 		t.Errorf("got %q", step.Title)
 	}

@@ -6,7 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestOnlyALineOfThePollingThreadShowsThatTheWorkEnded(t *testing.T) {
@@ -45,7 +46,7 @@ func TestTheAnswerThatItDidNotHangLeadsToMoreTime(t *testing.T) {
 	checked := 0
 
 	for name, d := range listQuestionedDiagnoses(t) {
-		walkAnswers(set, View{Diagnosis: &d}, nil, func(view View, done []string) {
+		walkAnswers(set, wording.View{Diagnosis: &d}, nil, func(view wording.View, done []string) {
 			if view.Step.ID != "find-the-blocked-call" && view.Step.ID != "rule-out-a-hang" {
 				return
 			}

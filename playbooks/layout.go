@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Layout is a user's own order and words for an incident's card, with a template for each line. Nil is
@@ -49,7 +50,7 @@ func ParseLayout(text string) (*Layout, error) {
 }
 
 // Lay puts a card into the layout. A line is left out when all the parts that it names are empty.
-func (l *Layout) Lay(m Message, v View) Message {
+func (l *Layout) Lay(m richtext.Message, v wording.View) richtext.Message {
 	if l == nil {
 		return m
 	}
@@ -65,7 +66,7 @@ func (l *Layout) Lay(m Message, v View) Message {
 	}
 
 	// The usual card is better than a blank one.
-	isVisible := func(line Rich) bool { return strings.TrimSpace(line.String()) != "" }
+	isVisible := func(line richtext.Rich) bool { return strings.TrimSpace(line.String()) != "" }
 	if !slices.ContainsFunc(m.Own, isVisible) {
 		m.Own = nil
 	}
@@ -75,7 +76,7 @@ func (l *Layout) Lay(m Message, v View) Message {
 
 // fillLayoutLine puts the card's parts into one line of a layout. Only an address that begins in the layout's own
 // text becomes a link, because what is filled in may come from anybody.
-func (t template) fillLayoutLine(parts map[string]Rich) Rich {
+func (t template) fillLayoutLine(parts map[string]richtext.Rich) richtext.Rich {
 	var line layoutLine
 	for _, segment := range t {
 		if segment.name != "" {
@@ -93,20 +94,20 @@ var webAddress = regexp.MustCompile(`https?://\S*`)
 
 // layoutLine is a line of a layout while it is being filled.
 type layoutLine struct {
-	spans Rich
+	spans richtext.Rich
 	// link is the address that is being written. It may go on over several parts and texts, up to the next space.
 	link string
 }
 
 // addPart adds a part of the card. Inside an address it is escaped; elsewhere its plain spans take the layout's style.
-func (l *layoutLine) addPart(part Rich, style Style) {
+func (l *layoutLine) addPart(part richtext.Rich, style richtext.Style) {
 	if l.link != "" {
 		l.link += url.PathEscape(part.String())
 		return
 	}
 
 	for _, span := range part {
-		if span.Style == Plain {
+		if span.Style == richtext.Plain {
 			span.Style = style
 		}
 		l.spans = append(l.spans, span)
@@ -114,7 +115,7 @@ func (l *layoutLine) addPart(part Rich, style Style) {
 }
 
 // addText adds the layout's own text, in which addresses may begin, go on and end.
-func (l *layoutLine) addText(text string, style Style) {
+func (l *layoutLine) addText(text string, style richtext.Style) {
 	if l.link != "" {
 		addressEnd := strings.Index(text+" ", " ")
 		l.link += text[:addressEnd]
@@ -126,13 +127,13 @@ func (l *layoutLine) addText(text string, style Style) {
 
 		match := webAddress.FindStringIndex(text)
 		if match == nil {
-			l.spans = append(l.spans, Span{Text: text, Style: style})
+			l.spans = append(l.spans, richtext.Span{Text: text, Style: style})
 			return
 		}
 
 		start, end := match[0], match[1]
 		if start > 0 {
-			l.spans = append(l.spans, Span{Text: text[:start], Style: style})
+			l.spans = append(l.spans, richtext.Span{Text: text[:start], Style: style})
 		}
 
 		l.link = text[start:end]
@@ -142,7 +143,7 @@ func (l *layoutLine) addText(text string, style Style) {
 
 func (l *layoutLine) endLink() {
 	if l.link != "" {
-		l.spans = append(l.spans, Span{Text: l.link, URL: l.link})
+		l.spans = append(l.spans, richtext.Span{Text: l.link, URL: l.link})
 		l.link = ""
 	}
 }

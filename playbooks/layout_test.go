@@ -5,17 +5,19 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestLayout(t *testing.T) {
 	d := diagnosisOf(t, "removed-by-admin/all")
-	v := View{Diagnosis: &d, Target: diagnose.Target{Cluster: "prod"}, Alerts: []AlertLine{{Name: "https://evil.example", Severity: "warning"}}}
-	lay := func(text string) []Rich {
+	v := wording.View{Diagnosis: &d, Target: diagnose.Target{Cluster: "prod"}, Alerts: []wording.AlertLine{{Name: "https://evil.example", Severity: "warning"}}}
+	lay := func(text string) []richtext.Rich {
 		l, err := ParseLayout(text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return l.Lay(Root(v), v).Own
+		return l.Lay(wording.Root(v), v).Own
 	}
 	got := lay("{urgency} **{headline}**\n\n{cluster}: {alert}\nNext: {next}\nOurs: https://wiki.example/{class}/{alert} or ask\nAlways there")
 	var text []string
@@ -27,7 +29,7 @@ func TestLayout(t *testing.T) {
 	if s := strings.Join(text, "\n"); s != want {
 		t.Errorf("got\n%s\nwant\n%s", s, want)
 	}
-	if s := got[0][2]; s.Style != Bold {
+	if s := got[0][2]; s.Style != richtext.Bold {
 		t.Errorf("the headline isn't bold: %+v", got[0])
 	}
 	for _, line := range got {

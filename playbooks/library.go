@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // Playbooks name client settings and callbacks as Java's client does. Where the
 // library of the client is known, the texts say them in its own words: a wording
 // replaces the names, and a step may have texts of its own for a library in which
-// the thing is different (see [Variant]). The names come from package clientlib.
+// the thing is different (see [Variant]). The names come from package clients.
 
 // libraryWording is what one library calls things.
 type libraryWording struct {
@@ -32,7 +32,7 @@ const ownRebalanceTimeout = "rebalance.timeout.ms"
 
 // wordingOf returns how to say Java's names for a library.
 func wordingOf(lib diagnose.Library) libraryWording {
-	profile := clientlib.Lookup(lib)
+	profile := clients.ProfileOf(lib)
 	words := libraryWording{terms: map[string]string{}, before: profile.Words.Before, after: profile.Words.After}
 
 	for term, own := range profile.Words.Terms {
@@ -40,7 +40,7 @@ func wordingOf(lib diagnose.Library) libraryWording {
 	}
 
 	// A playbook may mean a producer's request timeout, which is another setting in some libraries.
-	delete(words.terms, string(clientlib.RequestTimeout))
+	delete(words.terms, string(clients.RequestTimeout))
 
 	if !profile.MaySendPollLimit() {
 		words.terms[ownRebalanceTimeout] = profile.Words.RebalanceTimeout

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // in words a template for a library, with 45000 and 45 s as values.
@@ -86,7 +86,7 @@ func TestStepsSpeakTheLibrarysWords(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(diagnoses)) {
 		d := diagnoses[name]
 		c := d.Primary().Class
-		if reader := findReader(d.Primary()); reader.Sure && readers.Of(reader.Kind).Library != "" {
+		if reader := findReader(d.Primary()); reader.Sure && clients.ReaderProfileOf(reader.Kind).Library != "" {
 			continue // Connect and its like have only one library
 		}
 		if !providesLibrary(c) || seen[string(c)+factNames(d)] {

@@ -7,8 +7,9 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
@@ -26,7 +27,7 @@ func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
 			continue
 		}
 
-		card := Root(set.Fill(View{IncidentID: "i", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
+		card := wording.Root(set.Fill(wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
 		headline := card.Headline().String()
 		summary := card.Summary.String()
 
@@ -55,7 +56,7 @@ func TestAFindingOfAnEarlierReleaseKeepsItsSummary(t *testing.T) {
 	stored.Why, stored.Now, stored.SoFar = "", "", ""
 	stored.Summary = "Recovered: it returned; lag is 4."
 
-	card := Root(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d})
+	card := wording.Root(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d})
 	if got := card.Summary.String(); !strings.HasPrefix(got, stored.Summary) {
 		t.Errorf("the summary is %q", got)
 	}
@@ -64,7 +65,7 @@ func TestAFindingOfAnEarlierReleaseKeepsItsSummary(t *testing.T) {
 func TestANotificationHasOnlyTheLineNow(t *testing.T) {
 	d := diagnosisOf(t, "poll-interval/loop-5-third-round")
 
-	card := Root(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d})
+	card := wording.Root(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d})
 	if !strings.Contains(card.Summary.String(), "evictions since") || strings.Contains(card.Text, "evictions since") || !strings.Contains(card.Text, "Lag is") {
 		t.Errorf("the notification is %q", card.Text)
 	}
@@ -72,18 +73,18 @@ func TestANotificationHasOnlyTheLineNow(t *testing.T) {
 
 func TestAnAnswerAboutTheLogReplacesTheReasonsThatItDecides(t *testing.T) {
 	d := diagnosisOf(t, "process-gone/away")
-	view := defaultSet(t).Fill(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d}, nil)
+	view := defaultSet(t).Fill(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d}, nil)
 
-	if why := richtext.FindLine(Root(view).Summary, richtext.LabelWhy).String(); !strings.HasPrefix(why, "Either ") {
+	if why := richtext.FindLine(wording.Root(view).Summary, richtext.LabelWhy).String(); !strings.HasPrefix(why, "Either ") {
 		t.Fatalf("before the answer: %q", why)
 	}
 
 	choice := eviction.StepLogQuestion + richtext.ChoiceMark + string(eviction.SignGap)
 	view.Situation.Answers = map[string]diagnose.Answer{choice: diagnose.Yes}
-	view.LastAnswer = T("somebody pressed “Gap in the log”")
+	view.LastAnswer = richtext.T("somebody pressed “Gap in the log”")
 
 	const want = "Somebody pressed “Gap in the log”. That points to a freeze or a crash."
-	if why := richtext.FindLine(Root(view).Summary, richtext.LabelWhy).String(); why != want {
+	if why := richtext.FindLine(wording.Root(view).Summary, richtext.LabelWhy).String(); why != want {
 		t.Errorf("after the answer: %q", why)
 	}
 }

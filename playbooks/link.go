@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 const addressPattern = "https?://[^\\s<>|`*\"]+"
@@ -64,7 +66,7 @@ func trimPunctuation(address string) string {
 }
 
 // fillLink puts values into a link's address, each as one inert part of a path or query.
-func (s segment) fillLink(v values) (Span, error) {
+func (s segment) fillLink(v values) (richtext.Span, error) {
 	var b strings.Builder
 	for _, part := range s.address {
 		if part.name == "" {
@@ -74,13 +76,13 @@ func (s segment) fillLink(v values) (Span, error) {
 
 		x, ok := v[part.name]
 		if !ok {
-			return Span{}, fmt.Errorf("the fact %s is missing", part.name)
+			return richtext.Span{}, fmt.Errorf("the fact %s is missing", part.name)
 		}
 
 		b.WriteString(strings.ReplaceAll(url.QueryEscape(cmp.Or(x.Original, x.Raw())), "+", "%20"))
 	}
 
-	return Span{Text: cmp.Or(s.text, b.String()), URL: b.String(), Style: s.style}, nil
+	return richtext.Span{Text: cmp.Or(s.text, b.String()), URL: b.String(), Style: s.style}, nil
 }
 
 // stripLinks takes the addresses out of a text: their dots are no settings, and their length takes no room.

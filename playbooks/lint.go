@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Limits of length, in characters before values are put in. A root card has to
@@ -32,7 +32,7 @@ var stepID = regexp.MustCompile(`^[a-z][a-z0-9-]{1,39}$`)
 // class without a playbook, unknown facts, settings that do not exist, steps
 // without verify, numbers without arithmetic, and texts that are too long. An
 // empty answer means that every step can be shown for every finding.
-func Lint(s *Set, rules []diagnose.Rule) []Problem {
+func Lint(s *Set, rules []diagnose.Rule) []strictyaml.Problem {
 	ps, warnings := Review(s, rules)
 	ps = append(ps, warnings...)
 	strictyaml.Sort(ps)
@@ -41,12 +41,12 @@ func Lint(s *Set, rules []diagnose.Rule) []Problem {
 
 // Review divides what [Lint] reports into problems that keep a playbook from working,
 // and warnings about the style of an overlay's files.
-func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
+func Review(s *Set, rules []diagnose.Rule) (ps, warnings []strictyaml.Problem) {
 	provided := map[diagnose.Class][]diagnose.FactSpec{}
 	for _, r := range rules {
 		provided[r.Class] = r.Provides
 		if _, ok := s.byClass[r.Class]; !ok {
-			ps = append(ps, Problem{File: string(r.Class) + ".yaml", Message: fmt.Sprintf("the class %s has no playbook", r.Class)})
+			ps = append(ps, strictyaml.Problem{File: string(r.Class) + ".yaml", Message: fmt.Sprintf("the class %s has no playbook", r.Class)})
 		}
 	}
 
@@ -76,8 +76,8 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 type linter struct {
 	playbook *playbook
 	facts    map[string]diagnose.FactSpec
-	problems []Problem
-	warnings []Problem
+	problems []strictyaml.Problem
+	warnings []strictyaml.Problem
 	// step is the one being looked at.
 	step step
 	// common has checked the class's playbook for everybody. It is set only for a team's playbook, and only while what
@@ -184,8 +184,8 @@ func (l *linter) lintTells(at, tells string) {
 	}
 }
 
-func (l *linter) safety(at string, s Safety) {
-	if !slices.Contains([]Safety{Look, ChangeClient, ChangeBroker, Restart}, s) {
+func (l *linter) safety(at string, s richtext.Safety) {
+	if !slices.Contains([]richtext.Safety{richtext.Look, richtext.ChangeClient, richtext.ChangeBroker, richtext.Restart}, s) {
 		l.add(at+".safety", "%q is not a safety level: look, change-client, change-broker or restart", s)
 	}
 }
@@ -247,7 +247,7 @@ var wayBack = regexp.MustCompile(`(?i)go back|\bundo`)
 func (l *linter) lintChange(at string, t adviceTexts) {
 	command := t.command
 	if richtext.ChangingCommand.MatchString(command) {
-		if t.safety == Look {
+		if t.safety == richtext.Look {
 			l.warn(at, "changes something, so its safety can't be look")
 		}
 		if findHazard(l.playbook.Class, command).command == nil && !wayBack.MatchString(t.text) {
@@ -302,7 +302,7 @@ func (l *linter) lintAdvice(at string, t adviceTexts) {
 type adviceTexts struct {
 	title, text, command string
 	avoid                *Avoid
-	safety               Safety
+	safety               richtext.Safety
 }
 
 func textsOf(d *StepDef) adviceTexts {

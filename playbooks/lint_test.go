@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 func TestBuiltInPlaybooksPassLint(t *testing.T) {
@@ -109,7 +110,7 @@ func TestLintFindsFaults(t *testing.T) {
 }
 
 // lintOne loads one playbook over the built-in ones and lists its problems.
-func lintOne(t *testing.T, text string) []Problem {
+func lintOne(t *testing.T, text string) []strictyaml.Problem {
 	t.Helper()
 	set, err := Load(fstest.MapFS{"p.yaml": {Data: []byte(text)}})
 	var ps Problems

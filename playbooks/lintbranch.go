@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // exit is a way out of a branch, with its place in the file.
@@ -71,7 +71,7 @@ func (l *linter) lintBranches() {
 		for _, way := range l.playbook.listExits(id) {
 			switch {
 			case !slices.Contains(ids, way.target):
-				l.add(way.place, "there is no branch %q%s", way.target, nearest.DidYouMean(way.target, ids))
+				l.add(way.place, "there is no branch %q%s", way.target, say.DidYouMean(way.target, ids))
 			case slices.Contains(l.playbook.listReachable(way.target), id):
 				l.add(way.place, "the branch %q leads back to %q: remove one link of that cycle", way.target, id)
 			}

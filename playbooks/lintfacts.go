@@ -11,7 +11,7 @@ import (
 	"github.com/expr-lang/expr/parser"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 )
 
 // lintConditions checks what the steps ask by name.
@@ -179,7 +179,7 @@ func (v variant) texts() []field {
 
 // factTypes has a value of the right type for each fact.
 func (l *linter) factTypes() map[string]any {
-	env := sizing.Functions()
+	env := kafkaconfig.SizingFunctions()
 	env["has"] = func(string) bool { return true }
 
 	for name, f := range l.facts {

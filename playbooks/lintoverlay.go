@@ -8,7 +8,8 @@ import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 // These checks find what is valid in a user's file, and still doesn't do what its author meant.
@@ -30,7 +31,7 @@ func (s *Set) listAllPlaybooks() (books []*playbook) {
 }
 
 // listUnknownTeams warns of the teams that a file names and the configuration lacks.
-func (s *Set) listUnknownTeams() (warnings []Problem) {
+func (s *Set) listUnknownTeams() (warnings []strictyaml.Problem) {
 	if s.site == nil {
 		return nil
 	}
@@ -38,7 +39,7 @@ func (s *Set) listUnknownTeams() (warnings []Problem) {
 	known := slices.Sorted(maps.Keys(s.site.Teams))
 	for name, team := range s.byTeam {
 		if !slices.Contains(known, name) {
-			hint := nearest.DidYouMean(name, known)
+			hint := say.DidYouMean(name, known)
 			warnings = append(warnings, team.namedAt.Problem("the configuration has no team %q, so no card gets this%s", name, hint))
 		}
 	}
@@ -47,7 +48,7 @@ func (s *Set) listUnknownTeams() (warnings []Problem) {
 }
 
 // isAboutInherited reports whether a problem lies in what an extension takes from a built-in playbook.
-func isAboutInherited(problem Problem) bool { return problem.Field == "extends" }
+func isAboutInherited(problem strictyaml.Problem) bool { return problem.Field == "extends" }
 
 // subjectFacts are optional only because causes have different subjects, and not all have a team.
 var subjectFacts = []string{"team", "group", "broker", "topic"}

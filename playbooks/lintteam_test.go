@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 // A file for all teams is checked whole, so it shows what the shorter check of a team's file must find.
@@ -39,7 +39,7 @@ steps:
 		"an answer hides a number":     `steps: [{id: ask, asks: {name: members}}]`,
 		"a change to every step's end": `verify: {read: "{nothing}"}`,
 	} {
-		review := func(secondLine string) []Problem {
+		review := func(secondLine string) []strictyaml.Problem {
 			problems, _ := Review(loadUnchecked(t, folderOf(base, "extends: poll-interval\n"+secondLine+"\n"+changes)), rules.Rules())
 			return problems
 		}

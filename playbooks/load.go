@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
 
 // The limits of a user's folder. Parsing takes about a hundred times a file's size in memory, and each team that a file
@@ -77,8 +77,8 @@ func (s *Set) addOverlay(fsys fs.FS) Problems {
 }
 
 // sortDistinct has each problem once, although its file may serve several playbooks.
-func sortDistinct(problems []Problem) (distinct []Problem) {
-	seen := map[Problem]bool{}
+func sortDistinct(problems []strictyaml.Problem) (distinct []strictyaml.Problem) {
+	seen := map[strictyaml.Problem]bool{}
 	for _, problem := range problems {
 		if !seen[problem] {
 			seen[problem] = true
@@ -91,7 +91,7 @@ func sortDistinct(problems []Problem) (distinct []Problem) {
 }
 
 // report notes problems, and says whether there were any.
-func (l *loader) report(problems ...Problem) bool {
+func (l *loader) report(problems ...strictyaml.Problem) bool {
 	l.problems = append(l.problems, problems...)
 	return len(problems) > 0
 }
@@ -99,7 +99,7 @@ func (l *loader) report(problems ...Problem) bool {
 func (l *loader) readFile(fsys fs.FS, name string) {
 	data, err := textfile.ReadRawFS(fsys, name, maxFile)
 	if err != nil {
-		l.report(Problem{File: name, Message: "the file cannot be read: " + say.FileError(err)})
+		l.report(strictyaml.Problem{File: name, Message: "the file cannot be read: " + say.FileError(err)})
 		return
 	}
 

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // logSign is what a lost consumer's log shows, by an answer or by the evidence.
@@ -25,17 +25,17 @@ const (
 // logSigns has the signs in the order in which they count: a crash leaves a gap too.
 var logSigns = []logSign{signPollTimeout, signSyncRejected, signRestart, signFailedRequests, signGap}
 
-func (sign logSign) toChoice() Choice {
+func (sign logSign) toChoice() richtext.Choice {
 	choice, _ := LookupChoice(logQuestionID + richtext.ChoiceMark + string(sign))
 
 	return choice
 }
 
 // LookupChoice returns the choice with an id, whether or not a step offers it now.
-func LookupChoice(id string) (_ Choice, found bool) { return wording.LookupChoice(id) }
+func LookupChoice(id string) (_ richtext.Choice, found bool) { return wording.LookupChoice(id) }
 
 // QuoteAnswer words the answer that is stored under a step's id, to follow the name of who gave it: "said that" and what
-// was found, or for a [Choice] about the log the label that was pressed.
+// was found, or for a [richtext.Choice] about the log the label that was pressed.
 func QuoteAnswer(stepID, found string) string { return wording.QuoteAnswer(stepID, found) }
 
 // isOfSession reports whether the sign is one of the reasons for which a session runs out.
@@ -205,12 +205,12 @@ func mayHaveLostSession(finding diagnose.Finding, facts values) bool {
 
 // isPollTimeoutOpen reports whether the lost member may have had a poll timeout, although another class leads.
 func (v values) isPollTimeoutOpen() bool {
-	return v["poll_timeout_open"].Text == "yes" && clientlib.Lookup(libraryOf(v)).MayHavePollTimer()
+	return v["poll_timeout_open"].Text == "yes" && clients.ProfileOf(libraryOf(v)).MayHavePollTimer()
 }
 
 // takeLogAnswer turns the answer into facts. A log without a poll timeout closes that only if the library is sure to
 // log one.
-func (v values) takeLogAnswer(diagnosis diagnose.Diagnosis, situation Situation) {
+func (v values) takeLogAnswer(diagnosis diagnose.Diagnosis, situation wording.Situation) {
 	finding := diagnosis.Primary()
 	answer := readLogAnswer(v, finding, situation.Answers)
 	v[logSignFact] = literal(string(answer.sign))
@@ -223,7 +223,7 @@ func (v values) takeLogAnswer(diagnosis diagnose.Diagnosis, situation Situation)
 	case showsOtherSign && !v.has("poll_timeout_logged"), answer.deniesPollTimeout && v.isPollTimeoutOpen():
 		v["poll_timeout_not_logged"] = literal("yes")
 
-		if clientlib.Lookup(libraryOf(v)).Log.PollTimeout.OwnTimer {
+		if clients.ProfileOf(libraryOf(v)).Log.PollTimeout.OwnTimer {
 			delete(v, "poll_timeout_open")
 		}
 	}

@@ -6,9 +6,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // A poll timeout, a late SyncGroup, a crash, a network failure and a pause look alike to Kafka, and each has another fix.
@@ -32,11 +33,11 @@ func isLogQuestionStep(id string) bool {
 }
 
 // addLogQuestion puts the question among a class's steps while it is needed, and the steps for its answer after it.
-func (s *Set) addLogQuestion(steps []Step, book *playbook, diagnosis diagnose.Diagnosis, situation Situation) (_ []Step, hadPollTimeout bool) {
+func (s *Set) addLogQuestion(steps []richtext.Step, book *playbook, diagnosis diagnose.Diagnosis, situation wording.Situation) (_ []richtext.Step, hadPollTimeout bool) {
 	finding := diagnosis.Primary()
 	facts := factsOf(diagnosis)
 
-	isHarmless := Urgency(finding) == diagnose.NothingToDo && !eviction.HasRecovered(finding)
+	isHarmless := wording.Urgency(finding) == diagnose.NothingToDo && !eviction.HasRecovered(finding)
 	if isHarmless || !book.takesSharedStep(logQuestionID) || !book.takesSharedStep(formerPollCheckID) {
 		return steps, false
 	}
@@ -48,7 +49,7 @@ func (s *Set) addLogQuestion(steps []Step, book *playbook, diagnosis diagnose.Di
 
 	isOwnPollTimeout := finding.Class.Trigger() == diagnose.PollInterval
 
-	var before []Step
+	var before []richtext.Step
 	if isOwnPollTimeout {
 		place := slices.IndexFunc(steps, book.givesWayToLogQuestion)
 		if place < 0 && !answer.isChosen {
@@ -77,15 +78,15 @@ func (s *Set) addLogQuestion(steps []Step, book *playbook, diagnosis diagnose.Di
 }
 
 // givesWayToLogQuestion reports whether a step asks what the question does. One that a user has reworded stays.
-func (b *playbook) givesWayToLogQuestion(filled Step) bool {
+func (b *playbook) givesWayToLogQuestion(filled richtext.Step) bool {
 	written, _ := b.findStep(filled.ID)
 
 	return (filled.ID == confirmPollID || filled.ID == anotherReasonID) && !written.isOwn
 }
 
 // keepUsersSteps returns the steps that a user has added or reworded.
-func (b *playbook) keepUsersSteps(steps []Step) []Step {
-	return richtext.Without(steps, func(filled Step) bool {
+func (b *playbook) keepUsersSteps(steps []richtext.Step) []richtext.Step {
+	return richtext.Without(steps, func(filled richtext.Step) bool {
 		written, _ := b.findStep(filled.ID)
 
 		return !written.isOwn
@@ -93,7 +94,7 @@ func (b *playbook) keepUsersSteps(steps []Step) []Step {
 }
 
 // askAboutLog puts the question before the steps. Without an answer, the next step is one that only looks.
-func (b *playbook) askAboutLog(answer logAnswer, facts values, diagnosis diagnose.Diagnosis, steps []Step) []Step {
+func (b *playbook) askAboutLog(answer logAnswer, facts values, diagnosis diagnose.Diagnosis, steps []richtext.Step) []richtext.Step {
 	question, applies := b.fillLogQuestion(answer, facts, diagnosis.Connection)
 	if !applies {
 		return steps
@@ -110,18 +111,18 @@ func (b *playbook) askAboutLog(answer logAnswer, facts values, diagnosis diagnos
 	return slices.Insert(steps, 0, question, look)
 }
 
-func (b *playbook) fillLogQuestion(answer logAnswer, facts values, conn diagnose.Connection) (Step, bool) {
+func (b *playbook) fillLogQuestion(answer logAnswer, facts values, conn diagnose.Connection) (richtext.Step, bool) {
 	question := loadInsertedSteps().logQuestion.in(libraryOf(facts), facts.protocol()).withTimeOfLoss(facts)
 	question.tells = joinLogHints(answer.possible)
 	question.command = completeLogCommand(question.command, facts)
 	question.outlivesCommand = true // the pod is often unknown
 
-	var pollLineLimits Rich
+	var pollLineLimits richtext.Rich
 	if slices.Contains(answer.possible, signPollTimeout) {
 		pollLineLimits = facts.describePollLineLimits()
 	}
 
-	question.text = question.text.insert(map[string]Rich{"line_limits": pollLineLimits})
+	question.text = question.text.insert(map[string]richtext.Rich{"line_limits": pollLineLimits})
 
 	filled, applies := question.fill(facts, b, conn)
 
@@ -174,35 +175,35 @@ func completeLogCommand(command template, facts values) template {
 		options += " --previous --ignore-errors" // a sidecar that never restarted has no previous log
 	}
 
-	return command.insert(map[string]Rich{"log_options": T(options)})
+	return command.insert(map[string]richtext.Rich{"log_options": richtext.T(options)})
 }
 
 // withTimeOfLoss returns a step that does without the time where it is unknown, as it may be in a log.
 func (st step) withTimeOfLoss(facts values) step {
 	if !facts.has("dropped_at") {
-		st.title = st.title.insert(map[string]Rich{"dropped_at": T("its eviction")})
+		st.title = st.title.insert(map[string]richtext.Rich{"dropped_at": richtext.T("its eviction")})
 	}
 
 	return st
 }
 
 // describePollLineLimits says when a poll timeout's line, or its absence, proves nothing.
-func (v values) describePollLineLimits() Rich {
-	text := T("A frozen process logs that line as it wakes, which counts as a gap. A failed commit's stock text proves nothing. ")
+func (v values) describePollLineLimits() richtext.Rich {
+	text := richtext.T("A frozen process logs that line as it wakes, which counts as a gap. A failed commit's stock text proves nothing. ")
 
-	for _, other := range v.listPossibleProfiles(clientlib.Profile.MayHavePollTimer) {
+	for _, other := range v.listPossibleProfiles(clients.Profile.MayHavePollTimer) {
 		if line := other.Log.PollTimeout; !line.OwnTimer {
 			text = append(text,
-				Span{Text: other.Name + " logs only "},
-				Span{Text: line.Words, Style: Code},
-				Span{Text: ", as it does at a shutdown, and nothing for a static member. "})
+				richtext.Span{Text: other.Name + " logs only "},
+				richtext.Span{Text: line.Words, Style: richtext.Code},
+				richtext.Span{Text: ", as it does at a shutdown, and nothing for a static member. "})
 		}
 	}
 
 	return text
 }
 
-func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
+func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation wording.Situation) []richtext.Step {
 	finding := diagnosis.Primary()
 	isStatic := func(other diagnose.Alternative) bool { return other.Class == diagnose.PollIntervalStatic }
 
@@ -220,7 +221,7 @@ func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situa
 
 // borrowSteps fills a class's playbook from another class's finding. The steps count as the finding's, since they have
 // worked when it is gone.
-func (s *Set) borrowSteps(class diagnose.Class, diagnosis diagnose.Diagnosis, situation Situation) []Step {
+func (s *Set) borrowSteps(class diagnose.Class, diagnosis diagnose.Diagnosis, situation wording.Situation) []richtext.Step {
 	book := s.byClass.get(class)
 	if book == nil {
 		return nil

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // chooseSign returns the view after a choice, with the steps before the question done.
-func chooseSign(t *testing.T, set *Set, d diagnose.Diagnosis, sign logSign) View {
+func chooseSign(t *testing.T, set *Set, d diagnose.Diagnosis, sign logSign) wording.View {
 	t.Helper()
 
 	steps := set.Steps(d)
@@ -22,9 +24,9 @@ func chooseSign(t *testing.T, set *Set, d diagnose.Diagnosis, sign logSign) View
 		t.Fatalf("%s isn't offered among %v", sign, collectIDs(steps))
 	}
 
-	situation := Situation{Answers: answers{choice.ID: diagnose.Yes}}
+	situation := wording.Situation{Answers: answers{choice.ID: diagnose.Yes}}
 
-	return set.Fill(View{Diagnosis: &d, Situation: situation}, append(collectIDs(steps[:i]), choice.ID))
+	return set.Fill(wording.View{Diagnosis: &d, Situation: situation}, append(collectIDs(steps[:i]), choice.ID))
 }
 
 // lostUnseen is a loss as Describe rights alone show it, without timers.
@@ -261,7 +263,7 @@ func TestEveryChoiceOfTheCorpusLeadsToAStep(t *testing.T) {
 			checked++
 			following := chooseSign(t, set, diagnosis, sign).Steps[1:]
 
-			hasFix := slices.ContainsFunc(following[:min(2, len(following))], Step.MayFix)
+			hasFix := slices.ContainsFunc(following[:min(2, len(following))], richtext.Step.MayFix)
 			if following[0].ID == afterLastQuestionID || (sign == signPollTimeout && !hasFix) {
 				t.Errorf("%s: %s leads to %v", name, sign, collectIDs(following))
 			}
@@ -295,7 +297,7 @@ func TestAnswersThatShareALookLeadOnToItsFix(t *testing.T) {
 	d := evicted(diagnose.JoinSyncRace, diagnose.Likely, txt("poll_timeout_open", "yes"))
 	d.Findings[0].Facts = slices.DeleteFunc(d.Findings[0].Facts, func(fact diagnose.Fact) bool { return fact.Name == "joined_at" })
 
-	answer := show(Answer(defaultSet(t).Fill(View{Diagnosis: &d}, nil)))
+	answer := show(wording.Answer(defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil)))
 
 	requireInOrder(t, answer, "If poll timeout:", "Otherwise:", "after its JoinGroup", "If yes:", "startup work before subscribe()", "If no:")
 }

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
-const secondPlay = "../internal/rigs/matrix/testdata/seed-2/"
+const secondPlay = "../test/matrix/testdata/seed-2/"
 
 // diagnoseLogsAlone reads some logs of a pair of the matrix, without any evidence from Kafka.
 func diagnoseLogsAlone(t *testing.T, pair string, names ...string) diagnose.Diagnosis {

@@ -7,6 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 const mailExpired = "[2031-03-04 09:05:00,000] INFO [GroupCoordinator 2]: Member consumer-mail-4-7d0c2a51-93be-4c1f-8a6e-52f1b7c9e0d3 " +
@@ -18,7 +19,7 @@ func answerLog(t *testing.T, log string) string {
 
 	d := diagnoseLogText(t, log)
 
-	return show(Answer(defaultSet(t).Fill(View{Diagnosis: &d}, nil)))
+	return show(wording.Answer(defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil)))
 }
 
 func TestABrokersPodIsNotTheEvictedConsumer(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func readLogFile(t *testing.T, name string) string {
@@ -29,7 +30,7 @@ func TestTheStepFollowsTheReasonInTheLog(t *testing.T) {
 	} {
 		d := diagnoseLogFile(t, name)
 		filled := view(t, d)
-		answer := show(Answer(filled))
+		answer := show(wording.Answer(filled))
 
 		if d.Primary().Class != diagnose.SessionTimeout || filled.Step.ID != want.step || !strings.Contains(answer, want.words) {
 			t.Errorf("%s: want a session timeout, and the step %s with %q:\n%s", name, want.step, want.words, answer)
@@ -78,7 +79,7 @@ func TestAnApplicationsTimeZoneChangesNoAnswer(t *testing.T) {
 
 		hasSameWords := local.Primary().Headline == inUTC.Primary().Headline && local.Primary().Summary == inUTC.Primary().Summary
 		if !hasSameWords || !slices.Equal(listStepIDs(t, local), listStepIDs(t, inUTC)) {
-			t.Errorf("at %s:\n%s", localTime, show(Answer(view(t, local))))
+			t.Errorf("at %s:\n%s", localTime, show(wording.Answer(view(t, local))))
 		}
 	}
 
@@ -106,6 +107,6 @@ func TestJavasKIP848StatesTellTheTimersApart(t *testing.T) {
 
 	slowLink := diagnoseLogsAlone(t, "java-848-slow-link", "client")
 	if slowLink.Primary().Class != diagnose.SessionTimeout || slices.Contains(listStepIDs(t, slowLink), logQuestionID) {
-		t.Errorf("a slow link:\n%s", show(Answer(view(t, slowLink))))
+		t.Errorf("a slow link:\n%s", show(wording.Answer(view(t, slowLink))))
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // A consumer's timeouts limit each other, so a step that raises one takes the others along. The step is recognised by
@@ -25,7 +25,7 @@ const joinMarginMS = 5000
 type longerTimeout struct {
 	step    step
 	facts   values
-	profile clientlib.Profile
+	profile clients.Profile
 	// setting is the library's name of the timeout, and ms its new value.
 	setting string
 	ms      float64
@@ -34,10 +34,10 @@ type longerTimeout struct {
 // completeLongerTimeout adds to a step that raises a timeout what the client and the bot need with it. The step is in
 // the library's words already. It returns the facts with the values that the additions name.
 func (st step) completeLongerTimeout(facts values) (step, values) {
-	profile := clientlib.Lookup(libraryOf(facts))
+	profile := clients.ProfileOf(libraryOf(facts))
 	words := profile.Words
 
-	if t, raises := st.findLongerTimeout(words.Name(clientlib.SessionTimeout), "session_timeout_seconds", facts); raises {
+	if t, raises := st.findLongerTimeout(words.Name(clients.SessionTimeout), "session_timeout_seconds", facts); raises {
 		if !facts.kip848() { // there the session is the group's setting, and no request waits for it
 			t.addPollLimit()
 			t.addRebalanceTimeout()
@@ -50,7 +50,7 @@ func (st step) completeLongerTimeout(facts values) (step, values) {
 		return t.step, t.facts
 	}
 
-	for _, setting := range []string{words.RebalanceTimeout, words.Name(clientlib.PollLimit)} {
+	for _, setting := range []string{words.RebalanceTimeout, words.Name(clients.PollLimit)} {
 		t, raises := st.findLongerTimeout(setting, "rebalance_timeout_seconds", facts)
 		if !raises {
 			continue
@@ -71,9 +71,9 @@ func (st step) completeLongerTimeout(facts values) (step, values) {
 
 // findLongerTimeout reports whether a step gives a setting a value above the one in a fact.
 func (st step) findLongerTimeout(setting, presentFact string, facts values) (*longerTimeout, bool) {
-	t := &longerTimeout{step: st, facts: maps.Clone(facts), profile: clientlib.Lookup(libraryOf(facts)), setting: setting}
+	t := &longerTimeout{step: st, facts: maps.Clone(facts), profile: clients.ProfileOf(libraryOf(facts)), setting: setting}
 	if facts.kip848() && presentFact == "session_timeout_seconds" {
-		t.setting = facts.protocol().nameSetting(clientlib.SessionTimeout)
+		t.setting = facts.protocol().nameSetting(clients.SessionTimeout)
 		t.profile = anyLibrary // a group's setting is written in no library's syntax
 	}
 
@@ -132,7 +132,7 @@ func (t *longerTimeout) isOnCard() bool { return t.isInTitle() || t.isInDiff() }
 // mayPrefixTitle reports whether a condition can be put before the step's title. The step must advise the longer timeout
 // itself, and its title must begin with plain words, since their first letter is lowered.
 func (t *longerTimeout) mayPrefixTitle() bool {
-	return t.isOnCard() && t.step.title[0].name == "" && t.step.title[0].style == Plain
+	return t.isOnCard() && t.step.title[0].name == "" && t.step.title[0].style == richtext.Plain
 }
 
 // priorTimeout is what a setting is before the step.
@@ -153,7 +153,7 @@ func (p priorTimeout) String() string {
 func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
 	words := t.profile.Words
 	assign := func(sign richtext.DiffSign, amount segment) diffLine {
-		amount.style = Code
+		amount.style = richtext.Code
 		code := template{{text: words.BeginAssignment(setting)}, amount, {text: words.After}}
 
 		return diffLine{sign: sign, code: code, isSetting: true}
@@ -165,7 +165,7 @@ func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
 	}
 
 	added := assign(richtext.LineAdded, segment{name: fact})
-	if !t.profile.IsKnown() && setting == string(clientlib.PollLimit) {
+	if !t.profile.IsKnown() && setting == string(clients.PollLimit) {
 		added.comment = template{{text: richtext.CommentMark + t.describeOtherPollLimits()}}
 	}
 
@@ -174,7 +174,7 @@ func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
 
 // describeOtherPollLimits says what stands for max.poll.interval.ms in the libraries that the client may be.
 func (t *longerTimeout) describeOtherPollLimits() string {
-	names := t.facts.listOtherNames(func(words clientlib.Words) string { return words.Name(clientlib.PollLimit) })
+	names := t.facts.listOtherNames(func(words clients.Words) string { return words.Name(clients.PollLimit) })
 	if names == "" {
 		return "or the rebalance timeout"
 	}
@@ -208,12 +208,12 @@ func (t *longerTimeout) explain(sentence string) { t.step.text = extend(t.step.t
 // addPollLimit keeps the poll limit above a longer session. librdkafka doesn't start otherwise, and other libraries
 // leave their group after a pause beyond that limit.
 func (t *longerTimeout) addPollLimit() {
-	setting := t.profile.Words.Name(clientlib.PollLimit)
+	setting := t.profile.Words.Name(clients.PollLimit)
 	if !t.profile.MaySendPollLimit() || t.sets(setting) {
 		return
 	}
 
-	mayRefuse := t.facts.mayBeLibrary(func(p clientlib.Profile) bool { return p.Constraints.SessionWithinPollLimit })
+	mayRefuse := t.facts.mayBeLibrary(func(p clients.Profile) bool { return p.Constraints.SessionWithinPollLimit })
 	limit, isKnown := t.facts["poll_limit_seconds"]
 
 	if !isKnown && mayRefuse {
@@ -254,7 +254,7 @@ func (t *longerTimeout) addRebalanceTimeout() {
 	}
 
 	present, isKnown := t.facts["rebalance_timeout_seconds"]
-	followsSession := t.profile.RebalanceTimeout == clientlib.RebalanceTimeoutSession &&
+	followsSession := t.profile.RebalanceTimeout == clients.RebalanceTimeoutSession &&
 		present.Number == t.facts["session_timeout_seconds"].Number
 
 	if isKnown && present.Number*1000 < t.ms && !followsSession {
@@ -266,7 +266,7 @@ func (t *longerTimeout) addRebalanceTimeout() {
 // addRequestTimeout lets the other members wait for a JoinGroup, which the coordinator holds for up to the new timeout.
 func (t *longerTimeout) addRequestTimeout() {
 	limits := t.profile.Constraints
-	setting := t.profile.Words.Name(clientlib.RequestTimeout)
+	setting := t.profile.Words.Name(clients.RequestTimeout)
 	neededMS := t.ms + joinMarginMS
 
 	switch {
@@ -283,14 +283,14 @@ func (t *longerTimeout) addRequestTimeout() {
 
 // explainRequestTimeoutOfAll names the libraries whose default request timeout is too short.
 func (t *longerTimeout) explainRequestTimeoutOfAll(neededMS float64) {
-	givesUp := func(p clientlib.Profile) bool {
+	givesUp := func(p clients.Profile) bool {
 		return p.Constraints.JoinWithinRequestTimeout && p.Constraints.OldVersions == "" && exceeds(neededMS, p.Defaults.Request)
 	}
 
 	var names []string
 	for _, other := range t.facts.listPossibleProfiles(givesUp) {
 		names = append(names, other.Name)
-		assignment := other.Words.Assign(other.Words.Name(clientlib.RequestTimeout), formatWhole(neededMS))
+		assignment := other.Words.Assign(other.Words.Name(clients.RequestTimeout), formatWhole(neededMS))
 		t.explain("If it is " + other.Name + ", also set `" + assignment + "` or more, or healthy members fail to join.")
 	}
 
@@ -304,7 +304,7 @@ func (t *longerTimeout) explainRequestTimeoutOfAll(neededMS float64) {
 func (t *longerTimeout) explainOldRequestTimeout(neededMS float64) {
 	limits := t.profile.Constraints
 	words := t.profile.Words
-	needs := "`" + words.Assign(words.Name(clientlib.RequestTimeout), formatWhole(neededMS)) + "` or more"
+	needs := "`" + words.Assign(words.Name(clients.RequestTimeout), formatWhole(neededMS)) + "` or more"
 
 	switch {
 	case !exceeds(neededMS, limits.OldRequestTimeout):

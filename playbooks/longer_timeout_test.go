@@ -7,8 +7,9 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 var (
@@ -30,7 +31,7 @@ func findAdvisedSeconds(setting *regexp.Regexp, text string, present float64) fl
 
 // explainRefusal says why a client or its broker would refuse the timeouts that a text sets. A session that isn't
 // lowered stays above the heartbeat interval and the broker's minimum.
-func explainRefusal(text string, step Step, facts values) string {
+func explainRefusal(text string, step richtext.Step, facts values) string {
 	const librdkafkaMaxSession, librdkafkaMaxPollLimit = 3600, 86400
 
 	sessionNow := facts["session_timeout_seconds"].Number
@@ -71,7 +72,7 @@ func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
 
 			for _, d := range []diagnose.Diagnosis{withLibrary(alone, ""), withLibrary(alone, diagnose.LibraryLibrdkafka)} {
 				for _, step := range set.Steps(d) {
-					if step.Safety == Look || wording.IsAboutChange(step.ID) {
+					if step.Safety == richtext.Look || wording.IsAboutChange(step.ID) {
 						continue
 					}
 

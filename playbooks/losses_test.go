@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/givenlog"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/givenlogtest"
 )
 
 // The recordings in testdata/losses are of incidents on a real broker in which a guess costs records.
@@ -44,8 +44,8 @@ func showCards(t *testing.T, diagnosis diagnose.Diagnosis) string {
 	var done []string
 
 	for _, step := range defaultSet(t).Steps(diagnosis) {
-		view := defaultSet(t).Fill(View{Target: diagnosis.Target, Phase: PhaseFiring, Diagnosis: &diagnosis}, done)
-		cards.WriteString(show(Root(view)))
+		view := defaultSet(t).Fill(wording.View{Target: diagnosis.Target, Phase: wording.PhaseFiring, Diagnosis: &diagnosis}, done)
+		cards.WriteString(show(wording.Root(view)))
 		done = append(done, step.ID)
 	}
 
@@ -125,11 +125,11 @@ func TestALogThatNamesTheRecordChangesTheCard(t *testing.T) {
 	evidence := readLoss(t, "bad-record-in-a-batch")
 	without := rules.Classify(evidence, diagnose.DefaultLimits()).Primary()
 
-	for log, want := range map[string]givenlog.Effect{
-		"ERROR bulk insert failed for importer-in-0 at offset 392\n": givenlog.Decides,
-		"ERROR bulk insert failed for exporter-in-0 at offset 392\n": givenlog.None,
+	for log, want := range map[string]logs.Effect{
+		"ERROR bulk insert failed for importer-in-0 at offset 392\n": logs.Decides,
+		"ERROR bulk insert failed for exporter-in-0 at offset 392\n": logs.NoEffect,
 	} {
-		if got := givenlog.Compare(without, classifyWithLog(t, evidence, log).Primary()); got != want {
+		if got := logs.CompareFindings(without, classifyWithLog(t, evidence, log).Primary()); got != want {
 			t.Errorf("%q: %s, want %s", log, got, want)
 		}
 	}
@@ -204,7 +204,7 @@ func TestWhoOwnsItNamesTheConfiguredTeam(t *testing.T) {
 	view := viewIn(defaultSet(t), diagnosisOf(t, "stuck-partition/live-poison"), "ailing")
 
 	for team, want := range map[string]string{"shop": "It belongs to team shop.", "": "no team is configured"} {
-		answer := Replies(view, Background{Team: team}, []question.Question{{Kind: question.Owner}})
+		answer := Replies(view, wording.Background{Team: team}, []question.Question{{Kind: question.Owner}})
 		expectWords(t, answer.Text, []string{want}, nil)
 	}
 }

@@ -9,46 +9,48 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-func askAbout(v View, text string) Message {
+func askAbout(v wording.View, text string) richtext.Message {
 	subject := ""
 	if v.Diagnosis != nil {
 		subject = v.Diagnosis.Primary().Subject
 	}
 
-	about := subjects.Parse(subject)
-	return Replies(v, Background{}, question.Read(text, question.Thread{About: about, Names: []subjects.Subject{about, subjects.Parse("group payouts")}}).Sure)
+	about := diagnose.ParseSubject(subject)
+	return Replies(v, wording.Background{}, question.Read(text, question.Thread{About: about, Names: []diagnose.Subject{about, diagnose.ParseSubject("group payouts")}}).Sure)
 }
 
 // inPhases changes a firing view into each of the others.
-var inPhases = map[string]func(*View){
-	"firing":  func(*View) {},
-	"ailing":  func(v *View) { v.Course.Ailed = true },
-	"pending": func(v *View) { v.Phase, v.Diagnosis = PhaseLooking, nil },
-	"failed":  func(v *View) { v.Phase, v.Diagnosis, v.Trouble = PhaseLooking, nil, "Prometheus didn't answer." },
-	"blind":   func(v *View) { v.Course = Course{Ailed: true, Blind: true} },
-	"no news": func(v *View) { v.Phase = PhaseUnknown },
-	"better":  func(v *View) { v.Course = Course{Ailed: true, Well: true, Kept: true} },
-	"loop":    func(v *View) { v.Course, v.Occurrence = Course{Ailed: true, Flapping: true}, 3 },
-	"common": func(v *View) {
-		v.Course = Course{Ailed: true, Groups: []StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
+var inPhases = map[string]func(*wording.View){
+	"firing":  func(*wording.View) {},
+	"ailing":  func(v *wording.View) { v.Course.Ailed = true },
+	"pending": func(v *wording.View) { v.Phase, v.Diagnosis = wording.PhaseLooking, nil },
+	"failed": func(v *wording.View) {
+		v.Phase, v.Diagnosis, v.Trouble = wording.PhaseLooking, nil, "Prometheus didn't answer."
 	},
-	"ended": func(v *View) { v.Phase, v.EndedAt = PhaseResolved, v.LastLook },
-	"over": func(v *View) {
-		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.LastLook}
+	"blind":   func(v *wording.View) { v.Course = wording.Course{Ailed: true, Blind: true} },
+	"no news": func(v *wording.View) { v.Phase = wording.PhaseUnknown },
+	"better":  func(v *wording.View) { v.Course = wording.Course{Ailed: true, Well: true, Kept: true} },
+	"loop":    func(v *wording.View) { v.Course, v.Occurrence = wording.Course{Ailed: true, Flapping: true}, 3 },
+	"common": func(v *wording.View) {
+		v.Course = wording.Course{Ailed: true, Groups: []wording.StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
 	},
-	"fixed": func(v *View) {
-		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.LastLook, Fix: Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
+	"ended": func(v *wording.View) { v.Phase, v.EndedAt = wording.PhaseResolved, v.LastLook },
+	"over": func(v *wording.View) {
+		v.Phase, v.Gone, v.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: v.LastLook}
+	},
+	"fixed": func(v *wording.View) {
+		v.Phase, v.Gone, v.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: v.LastLook, Fix: wording.Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
 	},
 }
 
-func viewIn(set *Set, d diagnose.Diagnosis, phase string) View {
-	v := View{IncidentID: "i", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: d.At.Add(-time.Minute), LastLook: d.At}
+func viewIn(set *Set, d diagnose.Diagnosis, phase string) wording.View {
+	v := wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: d.At.Add(-time.Minute), LastLook: d.At}
 	inPhases[phase](&v)
 	return set.Fill(v, nil)
 }
@@ -72,14 +74,14 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 				continue
 			}
 			v := viewIn(set, d, phase)
-			card, urgency := Root(v), NewOpenIncident(v).Urgency
+			card, urgency := wording.Root(v), wording.NewOpenIncident(v).Urgency
 			answers := map[question.Kind]string{}
 			kinds := []question.Kind{question.Sleep, question.Fixed, question.Lost, question.Twice, question.Silence}
 			if everyKind || phase == "ailing" {
 				kinds = wording.ListAnsweredKinds()
 			}
 			for _, kind := range kinds {
-				m := Replies(v, Background{}, []question.Question{{Kind: kind, Form: question.Direct}})
+				m := Replies(v, wording.Background{}, []question.Question{{Kind: kind, Form: question.Direct}})
 				if answers[kind] = m.Text; m.Text == "" || len(m.Next) > 0 && (m.Next.String() != card.Next.String() || m.Command != card.Command) {
 					t.Errorf("%s, %s: %s is answered with %q, and the card's step is %q", name, phase, kind, m.Text, card.Next)
 				}

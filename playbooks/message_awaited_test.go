@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestDoneAfterASeenFixKeepsWaiting(t *testing.T) {
@@ -28,11 +29,11 @@ func TestDoneAfterASeenFixKeepsWaiting(t *testing.T) {
 			done = append(done, offered.ID)
 		}
 
-		view := set.Fill(View{IncidentID: "a", Phase: PhaseFiring, Diagnosis: &diagnosis}, done)
-		if got := Root(view).Next.String(); !strings.HasPrefix(got, want) {
+		view := set.Fill(wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis}, done)
+		if got := wording.Root(view).Next.String(); !strings.HasPrefix(got, want) {
 			t.Errorf("after %v, Next is %q, want %q", done, got, want)
 		}
-		if title := Root(view).Title.String(); strings.HasSuffix(title, waitingWords) != (want == "wait.") {
+		if title := wording.Root(view).Title.String(); strings.HasSuffix(title, waitingWords) != (want == "wait.") {
 			t.Errorf("above %q stands %q", want, title)
 		}
 	}
@@ -42,11 +43,11 @@ const waitingWords = "Waiting for your change to work"
 
 func TestOnlyARedCardThatWaitsSaysSo(t *testing.T) {
 	raised := secondsFact("raised_session_seconds", 90)
-	viewWith := func(urgency diagnose.Urgency, facts ...diagnose.Fact) View {
+	viewWith := func(urgency diagnose.Urgency, facts ...diagnose.Fact) wording.View {
 		diagnosis := evicted(diagnose.SessionTimeout, diagnose.Likely, facts...)
 		diagnosis.Findings[0].Urgency = urgency
 
-		view := View{IncidentID: "a", Phase: PhaseFiring, Diagnosis: &diagnosis, Course: Course{Ailed: true}}
+		view := wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis, Course: wording.Course{Ailed: true}}
 		return defaultSet(t).Fill(view, nil)
 	}
 
@@ -54,26 +55,26 @@ func TestOnlyARedCardThatWaitsSaysSo(t *testing.T) {
 	silenced := waiting
 	silenced.SilencedUntil = at.Add(time.Hour)
 	shared := waiting
-	shared.Course.Groups = []StoppedGroup{{Name: "mail", Since: at, Urgent: true}, {Name: "refunds", Since: at, Urgent: true}}
+	shared.Course.Groups = []wording.StoppedGroup{{Name: "mail", Since: at, Urgent: true}, {Name: "refunds", Since: at, Urgent: true}}
 
 	for name, c := range map[string]struct {
-		message      Message
+		message      richtext.Message
 		begins, ends string
 	}{
-		"a raised timeout":      {Root(waiting), "🔴", "— " + waitingWords},
-		"silenced":              {Root(silenced), "🔴", "— Silenced (" + waitingWords + ")"},
-		"no change":             {Root(viewWith(diagnose.ActNow)), "🔴", "— Act now"},
-		"other groups stand":    {Root(shared), "🔴", "— Act now"},
-		"orange":                {Root(viewWith(diagnose.Today, raised)), "🟠", "— Fix in working hours"},
-		"a mention":             {CallReply(waiting), "Act now: ", ""},
-		"a mention after plans": {OverrunReply(waiting), "The planned work is over", "— Act now"},
+		"a raised timeout":      {wording.Root(waiting), "🔴", "— " + waitingWords},
+		"silenced":              {wording.Root(silenced), "🔴", "— Silenced (" + waitingWords + ")"},
+		"no change":             {wording.Root(viewWith(diagnose.ActNow)), "🔴", "— Act now"},
+		"other groups stand":    {wording.Root(shared), "🔴", "— Act now"},
+		"orange":                {wording.Root(viewWith(diagnose.Today, raised)), "🟠", "— Fix in working hours"},
+		"a mention":             {wording.CallReply(waiting), "Act now: ", ""},
+		"a mention after plans": {wording.OverrunReply(waiting), "The planned work is over", "— Act now"},
 	} {
 		if title := c.message.Title.String(); !strings.HasPrefix(title, c.begins) || !strings.HasSuffix(title, c.ends) {
 			t.Errorf("%s: the title is %q", name, title)
 		}
 	}
 
-	if urgency := NewOpenIncident(waiting).Urgency; urgency != diagnose.ActNow {
+	if urgency := wording.NewOpenIncident(waiting).Urgency; urgency != diagnose.ActNow {
 		t.Errorf("the urgency has become %s", urgency)
 	}
 }

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestChangesOnTheCardAndInTheThread(t *testing.T) {
 	set, stuck := defaultSet(t), diagnosisOf(t, "stuck-partition/live-poison")
-	group, onset := subjects.Parse(stuck.Primary().Subject).Name, changelog.FindOnset(stuck)
+	group, onset := diagnose.ParseSubject(stuck.Primary().Subject).Name, changelog.FindOnset(stuck)
 	quota := func(after time.Duration) []diagnose.Change {
 		return []diagnose.Change{{
 			Aspect: diagnose.AspectQuotas, Of: diagnose.Entity{Kind: diagnose.EntityClient, Name: "*"}, Kind: diagnose.ChangeSetting,
@@ -41,7 +42,7 @@ func TestChangesOnTheCardAndInTheThread(t *testing.T) {
 		d := stuck
 		d.Changes = changelog.Report(&diagnose.Evidence{At: d.At, Target: diagnose.Target{Group: group}, Changes: c.changes}, d)
 		v := viewIn(set, d, "ailing")
-		for _, line := range []Rich{Root(v).Before, Answer(v).Before} {
+		for _, line := range []richtext.Rich{wording.Root(v).Before, wording.Answer(v).Before} {
 			if got := line.String(); (got == "") != (c.card == "") || !strings.HasSuffix(got, c.card) {
 				t.Errorf("%s: the card has %q, want %q", name, got, c.card)
 			}

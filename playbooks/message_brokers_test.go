@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestAnAnswerCountsTheBrokersThatNeedSlots(t *testing.T) {
@@ -18,7 +19,7 @@ func TestAnAnswerCountsTheBrokersThatNeedSlots(t *testing.T) {
 		})
 	}
 
-	answer := Answer(View{Diagnosis: &diagnosis})
+	answer := wording.Answer(wording.View{Diagnosis: &diagnosis})
 
 	if got := answer.Title.String(); !strings.Contains(got, "is thrashing, and 29 other brokers need more slots too") {
 		t.Error(got)

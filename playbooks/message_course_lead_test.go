@@ -6,22 +6,23 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/cardtest"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/cardtest"
 )
 
 func TestAStallIsTheGroupsWhateverBeganIt(t *testing.T) {
 	d := diagnosisOf(t, "broker-down/lab-2.8.2-zookeeper")
 	stall := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unwell, Since: d.At}
-	v := View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d, Course: Course{Ailed: true, Kept: true, Sign: stall, Lead: "orders"}}
-	if got := Root(v).Title.String(); !strings.Contains(got, "Group orders has stopped committing") {
+	v := wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d, Course: wording.Course{Ailed: true, Kept: true, Sign: stall, Lead: "orders"}}
+	if got := wording.Root(v).Title.String(); !strings.Contains(got, "Group orders has stopped committing") {
 		t.Error(got)
 	}
 }
 
-func viewOfHang(t *testing.T, consumers ...string) View {
+func viewOfHang(t *testing.T, consumers ...string) wording.View {
 	t.Helper()
 	d := cardtest.DiagnoseHang(consumers...)
-	return defaultSet(t).Fill(View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &d}, nil)
+	return defaultSet(t).Fill(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d}, nil)
 }
 
 func TestTheStepForAHangNamesEveryConsumerThatHangs(t *testing.T) {
@@ -30,7 +31,7 @@ func TestTheStepForAHangNamesEveryConsumerThatHangs(t *testing.T) {
 		"and restart it. Repeat for b.":            {"a", "b"},
 		"and restart it. Repeat for b and 2 more.": {"a", "b", "c", "d"},
 	} {
-		if got := Root(viewOfHang(t, consumers...)).Next.String(); !strings.HasSuffix(got, want) {
+		if got := wording.Root(viewOfHang(t, consumers...)).Next.String(); !strings.HasSuffix(got, want) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
@@ -39,8 +40,8 @@ func TestTheStepForAHangNamesEveryConsumerThatHangs(t *testing.T) {
 func TestACardWarnsOfAStepFromBeforeARestart(t *testing.T) {
 	v := viewOfHang(t, "a")
 	for _, restarted := range []bool{false, true} {
-		v.Course = Course{Ailed: true, Kept: true, Restarted: restarted}
-		if got := Root(v).Next.String(); strings.Contains(got, "The members have changed since") != restarted {
+		v.Course = wording.Course{Ailed: true, Kept: true, Restarted: restarted}
+		if got := wording.Root(v).Next.String(); strings.Contains(got, "The members have changed since") != restarted {
 			t.Errorf("restarted: %t. %s", restarted, got)
 		}
 	}
@@ -50,13 +51,13 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 	v := viewOfHang(t, "a")
 	f := &v.Diagnosis.Findings[0]
 	f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
-	v.Course = Course{Ailed: true, Kept: true, Lag: 900, PeakLag: 900, Sign: diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900, PerMinute: 100}}
+	v.Course = wording.Course{Ailed: true, Kept: true, Lag: 900, PeakLag: 900, Sign: diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900, PerMinute: 100}}
 	for by, want := range map[time.Time]struct{ card, answer string }{
 		v.Diagnosis.At.Add(time.Minute): {"it may catch up", "Too early to tell"},
 		{}:                              {"Act within 40 minutes", "40 minutes at most"},
 	} {
 		v.Course.CatchUpBy = by
-		card, answer := show(Root(v)), show(askAbout(v, "can I sleep?"))
+		card, answer := show(wording.Root(v)), show(askAbout(v, "can I sleep?"))
 		if !strings.Contains(card, want.card) || !strings.Contains(card, "Lag is 900.") || !strings.Contains(answer, want.answer) {
 			t.Errorf("want %+v:\n%s\n%s", want, card, answer)
 		}
@@ -66,8 +67,8 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 func TestARecoveryWithoutTheHungConsumerLeavesWork(t *testing.T) {
 	v := viewOfHang(t, "a")
 	for missing, want := range map[int]string{0: "Nothing to do now.", 1: "It has 1 consumer fewer than before"} {
-		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.Diagnosis.At, Missing: missing}
-		if m := Root(v); !strings.Contains(m.Summary.String(), want) || strings.Contains(m.Title.String(), "Follow up") != (missing > 0) {
+		v.Phase, v.Gone, v.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: v.Diagnosis.At, Missing: missing}
+		if m := wording.Root(v); !strings.Contains(m.Summary.String(), want) || strings.Contains(m.Title.String(), "Follow up") != (missing > 0) {
 			t.Errorf("%d missing:\n%s", missing, show(m))
 		}
 	}

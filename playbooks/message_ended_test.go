@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestAnswersFitAnIncidentThatHasEnded(t *testing.T) {
@@ -12,9 +14,9 @@ func TestAnswersFitAnIncidentThatHasEnded(t *testing.T) {
 	offline := diag(diagnose.BrokerDown, diagnose.Confirmed, "broker 3")
 	offline.Findings[0].Impact = &diagnose.Impact{Offline: 2}
 	helped := viewIn(set, offline, "over")
-	helped.StepsDone = []Rich{T("anna did it")}
+	helped.StepsDone = []richtext.Rich{richtext.T("anna did it")}
 	for _, c := range []struct {
-		view        View
+		view        wording.View
 		asked, want string
 	}{
 		{viewIn(set, diagnosisOf(t, "restart-burst/over"), "ended"), "is it fixed?", "nothing needed fixing"},
@@ -36,7 +38,7 @@ func TestMoreMarksAStepAsNextOnlyWhereTheCardShowsOne(t *testing.T) {
 	for _, name := range []string{"cache-thrash/waves", "restart-burst/over", "poll-interval/aiokafka"} {
 		for _, phase := range []string{"firing", "ailing", "better", "ended", "over", "fixed"} {
 			v := viewIn(set, diagnosisOf(t, name), phase)
-			if marked, shown := strings.Contains(show(More(v)), "(next)"), len(Root(v).Next) > 0; marked != shown {
+			if marked, shown := strings.Contains(show(wording.More(v)), "(next)"), len(wording.Root(v).Next) > 0; marked != shown {
 				t.Errorf("%s, %s: More marks a step: %t, the card shows one: %t", name, phase, marked, shown)
 			}
 		}
@@ -45,15 +47,15 @@ func TestMoreMarksAStepAsNextOnlyWhereTheCardShowsOne(t *testing.T) {
 
 func TestEvictionsThatEndedWithARestartKeepTheirStepUntilFixed(t *testing.T) {
 	view := viewIn(defaultSet(t), evicted(diagnose.JoinSyncRace, diagnose.Likely), "over")
-	view.Course.Fix = Fix{Mended: at}
+	view.Course.Fix = wording.Fix{Mended: at}
 
-	if got := Root(view).Next.String(); !strings.HasPrefix(got, "if its last restart brought no fix, ") {
+	if got := wording.Root(view).Next.String(); !strings.HasPrefix(got, "if its last restart brought no fix, ") {
 		t.Errorf("the step is %q", got)
 	}
 
 	view.Course.Fix.Confirmed = true
 
-	if got := Root(view).Next.String(); got != "" {
+	if got := wording.Root(view).Next.String(); got != "" {
 		t.Errorf("once it is fixed, the step is %q", got)
 	}
 }
@@ -62,9 +64,9 @@ func TestACardCountsItsLostConsumersToTheEnd(t *testing.T) {
 	view := viewOfHang(t, "a")
 	lostAt := view.Diagnosis.At
 
-	view.Phase, view.Gone = PhaseResolved, true
-	view.Course = Course{Ailed: true, Recovered: lostAt, Losses: Losses{AwayAtEnd: 4}}
-	if got := Root(view).Summary.String(); !strings.Contains(got, "It recovered with 4 consumers fewer than before.") {
+	view.Phase, view.Gone = wording.PhaseResolved, true
+	view.Course = wording.Course{Ailed: true, Recovered: lostAt, Losses: wording.Losses{AwayAtEnd: 4}}
+	if got := wording.Root(view).Summary.String(); !strings.Contains(got, "It recovered with 4 consumers fewer than before.") {
 		t.Errorf("at the end: %q", got)
 	}
 }

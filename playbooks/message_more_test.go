@@ -3,6 +3,8 @@ package playbooks
 import (
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // moreWords bounds what the button More shows.
@@ -13,7 +15,7 @@ func TestMoreIsShort(t *testing.T) {
 
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		m := More(set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
+		m := wording.More(set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
 		m.Text = ""
 		if n := len(strings.Fields(show(m))); n > moreWords && d.Survey.Groups == 0 {
 			t.Errorf("%s: %d words, want at most %d", name, n, moreWords)

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
@@ -16,12 +17,12 @@ func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
 	v.CheckBy = v.LastLook.Add(time.Minute)
 	v.AwaitedStep = "raise-slots"
 
-	card := Root(v)
+	card := wording.Root(v)
 	if !strings.HasPrefix(card.Next.String(), "wait for your last step to take effect. Expected: no eviction") {
 		t.Errorf("the card doesn't say what it waits for:\n%s", show(card))
 	}
 
-	hasDone := slices.ContainsFunc(card.Buttons, func(b Button) bool { return b.Action == ActionDone })
+	hasDone := slices.ContainsFunc(card.Buttons, func(b richtext.Button) bool { return b.Action == richtext.ActionDone })
 	if hasDone || card.Command != "" || len(card.Avoid) > 0 {
 		t.Errorf("the card has a part of the next step:\n%s", show(card))
 	}
@@ -35,11 +36,11 @@ func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
 
 func TestWithoutButtonsEachAnswerHasItsLine(t *testing.T) {
 	v := view(t, withRates("no", "yes", "yes"))
-	if card := Root(v); len(card.Outcomes) > 0 {
+	if card := wording.Root(v); len(card.Outcomes) > 0 {
 		t.Errorf("a card with buttons:\n%s", show(card))
 	}
 
-	answer := Answer(v)
+	answer := wording.Answer(v)
 	if !strings.HasSuffix(answer.Next.String(), "Is the database or service slow?") || len(answer.Outcomes) != 2 {
 		t.Fatal(show(answer))
 	}
@@ -65,10 +66,10 @@ func TestAStaticMembersPollTimeoutKeepsTheTriggerOpen(t *testing.T) {
 func TestAnAnswersLineReplacesTheWarningThatItLifts(t *testing.T) {
 	v := view(t, withRates("no", "yes", "yes"))
 
-	if card := Root(v); !strings.HasPrefix(card.Avoid.String(), "Don't add consumers yet") {
+	if card := wording.Root(v); !strings.HasPrefix(card.Avoid.String(), "Don't add consumers yet") {
 		t.Errorf("the card doesn't warn:\n%s", show(card))
 	}
-	if answer := Answer(v); len(answer.Avoid) > 0 {
+	if answer := wording.Answer(v); len(answer.Avoid) > 0 {
 		t.Errorf("the answer warns of its own advice:\n%s", show(answer))
 	}
 }

@@ -5,27 +5,29 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestAStepsReplyClaimsNoCredit(t *testing.T) {
 	falling := diagnose.Sign{Kind: diagnose.SignBehind, PerMinute: 90}
 	for _, c := range []struct {
-		result StepResult
+		result wording.StepResult
 		sign   diagnose.Sign
 		want   string
 	}{
-		{StepResult{Worked: true}, diagnose.Sign{}, "It is better now"},
-		{StepResult{Uncredited: true}, diagnose.Sign{}, "It is better now"},
-		{StepResult{Worked: true}, falling, "It commits again, but it isn't catching up yet — Fix in working hours"},
-		{StepResult{Passed: true}, falling, "Not fixed yet — Fix in working hours"},
-		{StepResult{}, falling, "No change so far — Fix in working hours"},
+		{wording.StepResult{Worked: true}, diagnose.Sign{}, "It is better now"},
+		{wording.StepResult{Uncredited: true}, diagnose.Sign{}, "It is better now"},
+		{wording.StepResult{Worked: true}, falling, "It commits again, but it isn't catching up yet — Fix in working hours"},
+		{wording.StepResult{Passed: true}, falling, "Not fixed yet — Fix in working hours"},
+		{wording.StepResult{}, falling, "No change so far — Fix in working hours"},
 	} {
 		v := view(t, pollBreach())
-		v.Course = Course{Ailed: true, Sign: c.sign}
+		v.Course = wording.Course{Ailed: true, Sign: c.sign}
 		c.result.Title = "Restart it"
 
-		reply := StepReply(v, c.result)
+		reply := wording.StepReply(v, c.result)
 		if reply.Title.String() != c.want || strings.Contains(reply.Summary.String(), "help") {
 			t.Errorf("%+v: %s", c.result, reply.Text)
 		}
@@ -41,9 +43,9 @@ func TestStepWithAConditionFollowsAnotherInOneClause(t *testing.T) {
 		"Restart it if it hangs":           "if your last step doesn't help, restart it if it hangs.",
 	} {
 		d := diag(diagnose.BrokerDown, diagnose.Confirmed, "broker 3")
-		v := defaultSet(t).Fill(View{Diagnosis: &d, Phase: PhaseFiring, Checking: true}, nil)
-		v.Step = &Step{View: StepView{Title: title}}
-		if got := answerKind(v, Background{}, question.Next).Next.String(); got != want {
+		v := defaultSet(t).Fill(wording.View{Diagnosis: &d, Phase: wording.PhaseFiring, Checking: true}, nil)
+		v.Step = &richtext.Step{View: richtext.StepView{Title: title}}
+		if got := answerKind(v, wording.Background{}, question.Next).Next.String(); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

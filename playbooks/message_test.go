@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/question"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // loaded is the built-in set, compiled once for all tests.
@@ -25,12 +26,12 @@ func defaultSet(t *testing.T) *Set {
 	return set
 }
 
-func view(t *testing.T, d diagnose.Diagnosis, done ...string) View {
+func view(t *testing.T, d diagnose.Diagnosis, done ...string) wording.View {
 	t.Helper()
-	v := View{
-		IncidentID: "i1", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: at.Add(-63 * time.Second),
+	v := wording.View{
+		IncidentID: "i1", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: at.Add(-63 * time.Second),
 		LastLook: at, Watched: true, Occurrence: 1, Firing: 1,
-		Alerts: []AlertLine{{Name: "KafkaFetchSessionErrors", Firing: true, Severity: "warning"}},
+		Alerts: []wording.AlertLine{{Name: "KafkaFetchSessionErrors", Firing: true, Severity: "warning"}},
 	}
 	return defaultSet(t).Fill(v, done)
 }
@@ -56,64 +57,64 @@ func TestRootsAndThreads(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := view(t, d)
-			golden(t, "messages/"+name+".txt", show(Root(v))+"\n===== thread\n\n"+show(Thread(v)))
+			golden(t, "messages/"+name+".txt", show(wording.Root(v))+"\n===== thread\n\n"+show(wording.Thread(v)))
 		})
 	}
 }
 
 func TestCardsOfAnIncidentsLife(t *testing.T) {
 	upgraded := view(t, thrash(), "raise-slots")
-	upgraded.Occurrence, upgraded.AckedBy, upgraded.StepsDone = 3, "ana", []Rich{T("step 1 done by ana")}
+	upgraded.Occurrence, upgraded.AckedBy, upgraded.StepsDone = 3, "ana", []richtext.Rich{richtext.T("step 1 done by ana")}
 	upgraded.Firing, upgraded.Resolved, upgraded.Truncated = 19, 1, 1200
 	for i := range 20 {
-		upgraded.Alerts = append(upgraded.Alerts, AlertLine{
+		upgraded.Alerts = append(upgraded.Alerts, wording.AlertLine{
 			Name: "KafkaFetchSessionLiveEvictions", Firing: i > 0, Severity: "warning", Summary: fmt.Sprintf("broker %d evicts live sessions", i),
 			Labels: fmt.Sprintf("instance=kafka-%d:9404", i), RunbookURL: "https://runbooks.example/fetch", SourceURL: "https://prom.example/graph",
 		})
 	}
 	resolved := view(t, restartBurst(diagnose.Confirmed, "yes"))
-	resolved.Phase, resolved.EndedAt, resolved.Resolved, resolved.Firing = PhaseResolved, at.Add(4*time.Minute), 1, 0
+	resolved.Phase, resolved.EndedAt, resolved.Resolved, resolved.Firing = wording.PhaseResolved, at.Add(4*time.Minute), 1, 0
 	open := view(t, pollBreach())
-	open.Phase, open.EndedAt, open.Still = PhaseResolved, at.Add(10*time.Minute), true
+	open.Phase, open.EndedAt, open.Still = wording.PhaseResolved, at.Add(10*time.Minute), true
 	unknown := view(t, sessionDoubt())
-	unknown.Phase = PhaseUnknown
-	looking := View{IncidentID: "i1", Target: thrash().Target, Phase: PhaseLooking, Since: at, Firing: 1}
+	unknown.Phase = wording.PhaseUnknown
+	looking := wording.View{IncidentID: "i1", Target: thrash().Target, Phase: wording.PhaseLooking, Since: at, Firing: 1}
 	trouble := looking
-	trouble.Phase, trouble.Trouble = PhaseFiring, "Prometheus did not answer in 10 s."
+	trouble.Phase, trouble.Trouble = wording.PhaseFiring, "Prometheus did not answer in 10 s."
 	unexplained := looking
-	unexplained.Phase, unexplained.EndedAt, unexplained.Alerts = PhaseResolved, at.Add(4*time.Second), upgraded.Alerts[:1]
+	unexplained.Phase, unexplained.EndedAt, unexplained.Alerts = wording.PhaseResolved, at.Add(4*time.Second), upgraded.Alerts[:1]
 	silenced := view(t, pollBreach())
 	silenced.SilencedUntil = at.Add(time.Hour)
 	partly := view(t, pollBreach())
-	partly.Phase, partly.Firing, partly.Resolved = PhasePartly, 2, 3
+	partly.Phase, partly.Firing, partly.Resolved = wording.PhasePartly, 2, 3
 	vanished := view(t, pollBreach())
 	vanished.Gone = true
 	answer := view(t, sessionDoubt())
 	answer.IncidentID, answer.AnswerID, answer.Since = "", "a1", time.Time{}
-	for name, m := range map[string]Message{
-		"root-upgraded": Root(upgraded), "thread-upgraded": Thread(upgraded), "root-resolved": Root(resolved),
-		"root-resolved-open-step": Root(open), "root-unknown": Root(unknown), "looking": Root(looking), "trouble": Root(trouble),
-		"root-ended-unexplained": Root(unexplained), "root-silenced": Root(silenced), "root-partly": Root(partly), "root-gone": Root(vanished),
-		"answer": Answer(answer), "end-harmless": EndReply(resolved), "end-unknown": EndReply(unknown),
+	for name, m := range map[string]richtext.Message{
+		"root-upgraded": wording.Root(upgraded), "thread-upgraded": wording.Thread(upgraded), "root-resolved": wording.Root(resolved),
+		"root-resolved-open-step": wording.Root(open), "root-unknown": wording.Root(unknown), "looking": wording.Root(looking), "trouble": wording.Root(trouble),
+		"root-ended-unexplained": wording.Root(unexplained), "root-silenced": wording.Root(silenced), "root-partly": wording.Root(partly), "root-gone": wording.Root(vanished),
+		"answer": wording.Answer(answer), "end-harmless": wording.EndReply(resolved), "end-unknown": wording.EndReply(unknown),
 		"change-upgraded":  changed(on("broker 5", restartBurst(diagnose.Provisional, "no")), thrash()),
 		"change-apart":     changed(restartBurst(diagnose.Provisional, "no"), thrash()),
 		"change-confirmed": changed(restartBurst(diagnose.Provisional, "no"), restartBurst(diagnose.Confirmed, "yes")),
 		"change-cleared":   changed(thrash(), quietDiag()),
 		"change-decided":   changed(undecided(), thrash()),
-		"asked-why":        answerKind(view(t, sessionDoubt()), Background{}, question.Why),
-		"asked-else":       answerKind(view(t, thrash()), Background{Explained: []string{"broker 5", "group orders"}}, question.Else),
-		"asked-now":        answerKind(view(t, pollBreach()), Background{}, question.Next),
-		"asked-changed":    answerKind(view(t, pollBreach()), Background{Timeline: []Rich{{{Time: at.Add(-time.Hour)}, {Text: " KafkaGroupMemberLost began to fire."}}, {{Time: at}, {Text: " ana: Took it."}}}}, question.Happened),
-		"verified":         StepReply(view(t, thrash()), StepResult{Title: view(t, thrash()).Step.Title, Worked: true, Before: "1,310 evictions in 10 min"}),
-		"not-verified":     StepReply(view(t, thrash()), StepResult{Title: view(t, thrash()).Step.Title, Before: "1,310 evictions in 10 min", After: "1,295 evictions in 10 min"}),
+		"asked-why":        answerKind(view(t, sessionDoubt()), wording.Background{}, question.Why),
+		"asked-else":       answerKind(view(t, thrash()), wording.Background{Explained: []string{"broker 5", "group orders"}}, question.Else),
+		"asked-now":        answerKind(view(t, pollBreach()), wording.Background{}, question.Next),
+		"asked-changed":    answerKind(view(t, pollBreach()), wording.Background{Timeline: []richtext.Rich{{{Time: at.Add(-time.Hour)}, {Text: " KafkaGroupMemberLost began to fire."}}, {{Time: at}, {Text: " ana: Took it."}}}}, question.Happened),
+		"verified":         wording.StepReply(view(t, thrash()), wording.StepResult{Title: view(t, thrash()).Step.Title, Worked: true, Before: "1,310 evictions in 10 min"}),
+		"not-verified":     wording.StepReply(view(t, thrash()), wording.StepResult{Title: view(t, thrash()).Step.Title, Before: "1,310 evictions in 10 min", After: "1,295 evictions in 10 min"}),
 	} {
 		t.Run(name, func(t *testing.T) { golden(t, "life/"+name+".txt", show(m)) })
 	}
 }
 
 // changed is the reply to an alert whose verdict went from one to the other.
-func changed(was, now diagnose.Diagnosis) Message {
-	return ChangeReply(View{Target: now.Target, Phase: PhaseFiring, Alerts: []AlertLine{{Name: "KafkaFetchSessionErrors", Severity: "warning"}}}, was, now)
+func changed(was, now diagnose.Diagnosis) richtext.Message {
+	return wording.ChangeReply(wording.View{Target: now.Target, Phase: wording.PhaseFiring, Alerts: []wording.AlertLine{{Name: "KafkaFetchSessionErrors", Severity: "warning"}}}, was, now)
 }
 
 func on(subject string, d diagnose.Diagnosis) diagnose.Diagnosis {
@@ -125,8 +126,8 @@ func on(subject string, d diagnose.Diagnosis) diagnose.Diagnosis {
 func TestEveryMessageHasOneLineOfText(t *testing.T) {
 	for _, d := range []diagnose.Diagnosis{hostile(), thrash(), {}} {
 		v := view(t, d)
-		for _, m := range []Message{Root(v), Thread(v), Answer(v), EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
-			if m.Text == "" && !reflect.DeepEqual(m, Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > richtext.MaxOneLine {
+		for _, m := range []richtext.Message{wording.Root(v), wording.Thread(v), wording.Answer(v), wording.EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
+			if m.Text == "" && !reflect.DeepEqual(m, richtext.Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > richtext.MaxOneLine {
 				t.Errorf("text is not one short line: %q", m.Text)
 			}
 		}
@@ -134,7 +135,7 @@ func TestEveryMessageHasOneLineOfText(t *testing.T) {
 }
 
 func TestButtonsFollowTheState(t *testing.T) {
-	labels := func(m Message) string {
+	labels := func(m richtext.Message) string {
 		var out []string
 		for _, b := range m.Buttons {
 			out = append(out, string(b.Action))
@@ -147,12 +148,12 @@ func TestButtonsFollowTheState(t *testing.T) {
 	base := view(t, pollBreach())
 	acked, over, noStep, looking := base, base, base, base
 	acked.AckedBy = "ana"
-	over.Phase, over.Still = PhaseResolved, true
+	over.Phase, over.Still = wording.PhaseResolved, true
 	noStep.Step = nil
-	looking.Diagnosis, looking.Phase = nil, PhaseLooking
+	looking.Diagnosis, looking.Phase = nil, wording.PhaseLooking
 	for _, c := range []struct {
 		name, want string
-		v          View
+		v          wording.View
 	}{
 		{"firing", "acknowledge step_done look_again more", base},
 		{"acknowledged", "release step_done look_again more", acked},
@@ -160,7 +161,7 @@ func TestButtonsFollowTheState(t *testing.T) {
 		{"no step left", "acknowledge look_again more", noStep},
 		{"looking", "acknowledge", looking},
 	} {
-		if got := labels(Root(c.v)); got != c.want {
+		if got := labels(wording.Root(c.v)); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -168,8 +169,8 @@ func TestButtonsFollowTheState(t *testing.T) {
 
 func TestOutsideTextStaysInSpans(t *testing.T) {
 	v := view(t, hostile())
-	for _, m := range []Message{Root(v), Thread(v), Answer(v)} {
-		all := []Rich{m.Title, m.Subject, m.Summary, m.Also, m.Next, m.Avoid}
+	for _, m := range []richtext.Message{wording.Root(v), wording.Thread(v), wording.Answer(v)} {
+		all := []richtext.Rich{m.Title, m.Subject, m.Summary, m.Also, m.Next, m.Avoid}
 		for _, d := range m.Details {
 			all = append(all, d.Lines...)
 		}
@@ -178,7 +179,7 @@ func TestOutsideTextStaysInSpans(t *testing.T) {
 				if strings.ContainsAny(s.Text, "\n\u202e") {
 					t.Errorf("control or direction character in %q", s.Text)
 				}
-				if s.Style == Bold && strings.Contains(s.Text, "<!channel>") {
+				if s.Style == richtext.Bold && strings.Contains(s.Text, "<!channel>") {
 					t.Errorf("outside text took part in markup: %q", s.Text)
 				}
 			}
@@ -187,6 +188,6 @@ func TestOutsideTextStaysInSpans(t *testing.T) {
 }
 
 // answerKind answers one question in an incident's thread.
-func answerKind(v View, b Background, kind question.Kind) Message {
+func answerKind(v wording.View, b wording.Background, kind question.Kind) richtext.Message {
 	return Replies(v, b, []question.Question{{Kind: kind}})
 }

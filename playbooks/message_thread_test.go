@@ -3,6 +3,8 @@ package playbooks
 import (
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // The reply leaves out what a rule marks as restated, so a rule must mark what its summary quotes.
@@ -22,7 +24,7 @@ func TestAQuotedCitationIsMarked(t *testing.T) {
 func TestThrashingIsRuledOutOnlySoFarUntilTheBurstIsConfirmed(t *testing.T) {
 	for name, want := range map[string]string{"restart-burst/back-since-the-scrape": "cache thrashing so far: ", "restart-burst/over": "cache thrashing: "} {
 		d := diagnosisOf(t, name)
-		if got := show(Thread(View{Diagnosis: &d})); !strings.Contains(got, want) {
+		if got := show(wording.Thread(wording.View{Diagnosis: &d})); !strings.Contains(got, want) {
 			t.Errorf("%s lacks %q:\n%s", name, want, got)
 		}
 	}
@@ -30,7 +32,7 @@ func TestThrashingIsRuledOutOnlySoFarUntilTheBurstIsConfirmed(t *testing.T) {
 
 func TestFirstReplyBeginsWithTheConsumers(t *testing.T) {
 	two := diagnosisOf(t, "removed-by-admin/all")
-	if got := Thread(View{Diagnosis: &two}).Details[0]; got.Title != "Consumers" || !strings.Contains(got.Lines[0].String(), "back after") {
+	if got := wording.Thread(wording.View{Diagnosis: &two}).Details[0]; got.Title != "Consumers" || !strings.Contains(got.Lines[0].String(), "back after") {
 		t.Errorf("the reply begins with %+v", got)
 	}
 }

@@ -7,20 +7,20 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Next returns the first step of the primary finding's playbook that applies
 // and whose id is not in done. ok is false when there is none: no playbook, or
 // everything is done.
-func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
-	progress := s.findProgress(d, Situation{}, done)
+func (s *Set) Next(d diagnose.Diagnosis, done []string) (*richtext.Step, bool) {
+	progress := s.findProgress(d, wording.Situation{}, done)
 	return findFirstOpen(s.listSteps(d, progress.situation), progress.done)
 }
 
-func findFirstOpen(steps []Step, done []string) (*Step, bool) {
+func findFirstOpen(steps []richtext.Step, done []string) (*richtext.Step, bool) {
 	for _, step := range steps {
 		if !step.IsDone(done) {
 			return &step, true
@@ -32,20 +32,20 @@ func findFirstOpen(steps []Step, done []string) (*Step, bool) {
 // Steps returns the steps that apply to the primary finding, in order, with
 // their values filled in. A diagnosis from logs alone has few values. Where that leaves no
 // step, the steps are those that would decide the cause.
-func (s *Set) Steps(d diagnose.Diagnosis) []Step {
-	return s.listSteps(d, s.findProgress(d, Situation{}, nil).situation)
+func (s *Set) Steps(d diagnose.Diagnosis) []richtext.Step {
+	return s.listSteps(d, s.findProgress(d, wording.Situation{}, nil).situation)
 }
 
 // Fill returns v with the step to show next, all steps and the impact set from
 // its diagnosis. done are the ids of the steps already done. Without a
 // diagnosis v comes back with none.
-func (s *Set) Fill(v View, done []string) View {
+func (s *Set) Fill(v wording.View, done []string) wording.View {
 	v.Step = nil
 	v.Steps = nil
 	v.Impact = ""
 	wording.SetPrevention(&v, nil)
 	wording.SetSpringAdvice(&v, nil)
-	wording.SetCandidates(&v, Detail{})
+	wording.SetCandidates(&v, richtext.Detail{})
 
 	if v.Diagnosis == nil {
 		return v
@@ -81,17 +81,17 @@ func (s *Set) Fill(v View, done []string) View {
 
 // listSteps numbers the playbook's steps that apply, together with those that no playbook holds: the first step for a
 // kind of reader, the question about a consumer's log, the step about a change, and the one after a last question.
-func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
+func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation wording.Situation) []richtext.Step {
 	s = s.forOwnerOf(diagnosis)
 	wording.ExtraFactsOf(&situation).Team = s.team
 
 	finding := diagnosis.Primary()
 	if step, ok := adviceStep(finding); ok {
-		return []Step{step}
+		return []richtext.Step{step}
 	}
 	if step, ok := findLogStep(finding); ok {
 		noteMissingOffsets(&step, diagnosis)
-		return []Step{step}
+		return []richtext.Step{step}
 	}
 
 	book := s.byClass.get(finding.Class)
@@ -131,10 +131,10 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 
 // fillSteps returns the playbook's steps that apply, with their values filled in. A step that needs an unknown value,
 // other than the consumer's name, doesn't apply.
-func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
+func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation wording.Situation) []richtext.Step {
 	facts, settled := b.prepareFacts(diagnosis, situation)
 
-	var steps []Step
+	var steps []richtext.Step
 	for _, candidate := range b.followPath(facts, settled) {
 		if settled.makeNeedless(candidate.def) {
 			continue
@@ -149,7 +149,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 }
 
 // prepareFacts returns all that the playbook's steps can go by.
-func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situation) (values, settledAnswers) {
+func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation wording.Situation) (values, settledAnswers) {
 	facts := collectFacts(situation, diagnosis)
 	facts.takeLogAnswer(diagnosis, situation)
 	facts.takeHangAnswer(situation.Answers)
@@ -166,7 +166,7 @@ func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situatio
 }
 
 // fillStep words a step for the client's library, protocol and kind of reader, and reports whether it applies.
-func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Diagnosis) (Step, bool) {
+func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Diagnosis) (richtext.Step, bool) {
 	finding := diagnosis.Primary()
 
 	worded := candidate.in(libraryOf(facts), facts.protocol())
@@ -177,12 +177,12 @@ func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Dia
 
 	worded, fitsReader := b.fitToReader(worded, findReader(finding))
 	if !fitsReader {
-		return Step{}, false
+		return richtext.Step{}, false
 	}
 
 	filled, applies := worded.fitToSpring(stepFacts).withRestartRemedy(stepFacts).fill(stepFacts, b, diagnosis.Connection)
 	if !applies {
-		return Step{}, false
+		return richtext.Step{}, false
 	}
 
 	worded.noteOthersInScope(&filled, finding.Scope, stepFacts)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Nobody came back: waiting is done, and the deploy still needs somebody.
@@ -143,7 +144,7 @@ func TestPauseIsHeldAgainstTheHeartbeat(t *testing.T) {
 		d := sessionDoubt()
 		set(&d, "stall_seconds", diagnose.UnitSeconds, c.stall)
 		set(&d, "heartbeat_interval_seconds", diagnose.UnitSeconds, c.beat)
-		if slices.ContainsFunc(defaultSet(t).Steps(d), func(s Step) bool { return s.ID == "look-at-the-network" }) {
+		if slices.ContainsFunc(defaultSet(t).Steps(d), func(s richtext.Step) bool { return s.ID == "look-at-the-network" }) {
 			t.Errorf("%+v: the network is blamed, and nothing covers the drop", c)
 		}
 		d.Findings[0].Facts = append(d.Findings[0].Facts, txt("metrics_cover_drop", "yes"))

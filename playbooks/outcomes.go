@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes {
+func (s *Set) listOutcomes(asking richtext.Step, v wording.View, done []string) richtext.Outcomes {
 	if asking.Question == nil || richtext.FindAnswer(v.Situation.Answers, asking.ID, richtext.TraitsOf(&asking).Was) != diagnose.Unknown {
 		return richtext.Outcomes{}
 	}
@@ -20,7 +20,7 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) richtext.Outcomes
 	var groups []outcomeGroup
 
 	answers := listAnswers(asking)
-	isWarnedOf := func(other Step) bool { return warnsOfStep(asking, other) }
+	isWarnedOf := func(other richtext.Step) bool { return warnsOfStep(asking, other) }
 
 	picks := s.pickStepsOfAnswers(asking, v, done)
 	for i, picked := range picks {
@@ -58,13 +58,13 @@ const maxJoinedLabels = 2
 
 // mayListAnswersBelow reports whether the answers to a following question can stand in one list with those to the first.
 // Two pairs of "If yes" and "If no" couldn't be told apart.
-func mayListAnswersBelow(asking, following Step) bool {
+func mayListAnswersBelow(asking, following richtext.Step) bool {
 	return isHangQuestion(following) || (following.Question != nil && !following.MayFix() && len(asking.Choices) > 0)
 }
 
 // listFurtherSteps says what follows a step that doesn't help. A log alone gets no later check, so a second
 // diagnosis would only repeat the first step.
-func (s *Set) listFurtherSteps(v View, done []string) []Rich {
+func (s *Set) listFurtherSteps(v wording.View, done []string) []richtext.Rich {
 	done = append(slices.Clone(done), v.Step.ID)
 
 	following, found := findFirstOpen(v.Steps, done)
@@ -72,15 +72,15 @@ func (s *Set) listFurtherSteps(v View, done []string) []Rich {
 		return nil
 	}
 
-	line := richtext.JoinSentences(richtext.InBold("If it goes on:"), wording.DescribeOutcome([]Step{*following}))
+	line := richtext.JoinSentences(richtext.InBold("If it goes on:"), wording.DescribeOutcome([]richtext.Step{*following}))
 	line = richtext.JoinSentences(line, wording.DescribeQuestion(*following, v.Situation))
 
-	return append([]Rich{line}, s.listOutcomes(*following, v, done).Lines...)
+	return append([]richtext.Rich{line}, s.listOutcomes(*following, v, done).Lines...)
 }
 
 // pickStepsOfAnswers returns the steps to name for each of [listAnswers].
-func (s *Set) pickStepsOfAnswers(asking Step, v View, done []string) (picked [][]Step) {
-	var following [][]Step
+func (s *Set) pickStepsOfAnswers(asking richtext.Step, v wording.View, done []string) (picked [][]richtext.Step) {
+	var following [][]richtext.Step
 	for _, answer := range listAnswers(asking) {
 		following = append(following, s.listStepsAfter(asking, answer, v, done))
 	}
@@ -100,7 +100,7 @@ type possibleAnswer struct {
 }
 
 // addTo returns the situation as it would be after the answer.
-func (a possibleAnswer) addTo(situation Situation) Situation {
+func (a possibleAnswer) addTo(situation wording.Situation) wording.Situation {
 	answers := map[string]diagnose.Answer{}
 	maps.Copy(answers, situation.Answers)
 	answers[a.id] = a.answer
@@ -109,7 +109,7 @@ func (a possibleAnswer) addTo(situation Situation) Situation {
 	return situation
 }
 
-func listAnswers(asking Step) []possibleAnswer {
+func listAnswers(asking richtext.Step) []possibleAnswer {
 	if len(asking.Choices) == 0 {
 		return []possibleAnswer{{label: "yes", id: asking.ID, answer: diagnose.Yes}, {label: "no", id: asking.ID, answer: diagnose.No}}
 	}
@@ -134,10 +134,10 @@ func lowerLabel(label string) string {
 // outcomeGroup has the answers that lead to the same steps.
 type outcomeGroup struct {
 	labels      []string
-	description Rich
+	description richtext.Rich
 }
 
-func addOutcome(groups []outcomeGroup, label string, description Rich) []outcomeGroup {
+func addOutcome(groups []outcomeGroup, label string, description richtext.Rich) []outcomeGroup {
 	for i := range groups {
 		if groups[i].description.String() == description.String() {
 			groups[i].labels = append(groups[i].labels, label)
@@ -149,7 +149,7 @@ func addOutcome(groups []outcomeGroup, label string, description Rich) []outcome
 	return append(groups, outcomeGroup{labels: []string{label}, description: description})
 }
 
-func warnsOfStep(s, other Step) bool {
+func warnsOfStep(s, other richtext.Step) bool {
 	for _, forbidden := range richtext.TraitsOf(&s).WarnsOf {
 		if slices.ContainsFunc(richtext.TraitsOf(&other).Does, forbidden.Includes) {
 			return true
@@ -161,14 +161,14 @@ func warnsOfStep(s, other Step) bool {
 
 // pickOutcomeSteps returns the first of the steps that an answer leads to. If that only looks, the change to the client
 // that follows it is added, provided that no other answer leads there too.
-func pickOutcomeSteps(steps, afterOtherAnswers []Step) []Step {
+func pickOutcomeSteps(steps, afterOtherAnswers []richtext.Step) []richtext.Step {
 	if len(steps) < 2 || steps[0].MayFix() || steps[0].Question != nil {
 		return richtext.First(1, steps)
 	}
 
 	fix := steps[1]
-	isShared := slices.ContainsFunc(afterOtherAnswers, func(st Step) bool { return st.ID == fix.ID })
-	if fix.Safety != ChangeClient || isShared {
+	isShared := slices.ContainsFunc(afterOtherAnswers, func(st richtext.Step) bool { return st.ID == fix.ID })
+	if fix.Safety != richtext.ChangeClient || isShared {
 		return steps[:1]
 	}
 
@@ -176,7 +176,7 @@ func pickOutcomeSteps(steps, afterOtherAnswers []Step) []Step {
 }
 
 // listStepsAfter returns the steps that the card would offer after an answer, with the steps before the question done.
-func (s *Set) listStepsAfter(asking Step, answer possibleAnswer, v View, done []string) []Step {
+func (s *Set) listStepsAfter(asking richtext.Step, answer possibleAnswer, v wording.View, done []string) []richtext.Step {
 	passed := slices.Clone(done)
 	for _, st := range v.Steps {
 		passed = append(passed, st.ID)
@@ -185,6 +185,6 @@ func (s *Set) listStepsAfter(asking Step, answer possibleAnswer, v View, done []
 		}
 	}
 
-	isPassed := func(st Step) bool { return st.IsDone(passed) }
+	isPassed := func(st richtext.Step) bool { return st.IsDone(passed) }
 	return slices.DeleteFunc(s.listSteps(*v.Diagnosis, answer.addTo(v.Situation)), isPassed)
 }

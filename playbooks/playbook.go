@@ -8,12 +8,9 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
-
-// Problem is one mistake in a playbook, with its place in the file.
-type Problem = strictyaml.Problem
 
 // Playbook is what to know and to do about one class, as its file says it.
 type Playbook struct {
@@ -88,9 +85,9 @@ type General struct {
 
 // StepDef is a step as its file says it, before values are filled in.
 type StepDef struct {
-	ID     string `yaml:"id" json:"id"`
-	Title  string `yaml:"title" json:"title"`
-	Safety Safety `yaml:"safety" json:"safety"`
+	ID     string          `yaml:"id" json:"id"`
+	Title  string          `yaml:"title" json:"title"`
+	Safety richtext.Safety `yaml:"safety" json:"safety"`
 	// Was has the ids that the step had in earlier releases, under which incidents may have stored it.
 	Was []string `yaml:"was" json:"was,omitempty"`
 	// Remedy names what the step has people do, for those who ask "should I …?" in a thread:
@@ -146,7 +143,7 @@ type Variant struct {
 	// Diff replaces the step's, and "none" removes it. The texts for KIP-848 have their own or none.
 	Diff string `yaml:"diff" json:"diff,omitempty"`
 	// Safety is what it touches where that is something else than with the step.
-	Safety Safety `yaml:"safety" json:"safety,omitempty"`
+	Safety richtext.Safety `yaml:"safety" json:"safety,omitempty"`
 }
 
 // Words are what the step says below its title.
@@ -236,7 +233,7 @@ type playbook struct {
 	doc *strictyaml.Document
 	// values has the document's values, which must not be changed, and source has them as one file. Both are made on
 	// first use.
-	values  func() (*strictyaml.Node, []Problem)
+	values  func() (*strictyaml.Node, []strictyaml.Problem)
 	source  func() []byte
 	overlay bool // a user's file
 	// replaces says that a user's whole file has taken the built-in one's place.
@@ -250,14 +247,14 @@ type playbook struct {
 // step is a step with its expressions compiled and its texts parsed.
 type step struct {
 	def                                                  *StepDef
-	safety                                               Safety
+	safety                                               richtext.Safety
 	asks                                                 stepQuestion
 	when, unless, verify                                 *vm.Program
 	compute                                              []computed
 	title, tells, text, command, avoid, why, read, shows template
 	diff                                                 diff
 	happened                                             bool // see [Avoid]
-	does, warnsOf                                        []remedy.Remedy
+	does, warnsOf                                        []diagnose.Remedy
 	variants                                             []variant
 	kip848                                               *variant
 
@@ -270,7 +267,7 @@ type variant struct {
 	title, tells, text, command, avoid, why template
 	diff                                    diff
 	happened                                bool
-	warnsOf                                 []remedy.Remedy
+	warnsOf                                 []diagnose.Remedy
 }
 
 // computed is a Compute made ready to run.

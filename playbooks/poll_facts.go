@@ -6,9 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // listPollFacts returns the typed facts of a poll timeout. [latePoll] has the reasoning.
@@ -81,7 +80,7 @@ func listPollFacts() []typedFact {
 			name:    "poll_limit_other_names",
 			unit:    diagnose.UnitText,
 			meaning: "what other libraries than Java call that limit; missing where the library is known",
-			derive:  deriveOtherNames(func(words clientlib.Words) string { return words.Name(clientlib.PollLimit) }),
+			derive:  deriveOtherNames(func(words clients.Words) string { return words.Name(clients.PollLimit) }),
 		},
 		{
 			name:    "poll_limit_caveat",
@@ -157,11 +156,11 @@ func remarkOnBatch(facts values) string {
 		remarks = append(remarks, "unless yours is lower")
 	}
 
-	if names := facts.listOtherNames(func(words clientlib.Words) string { return words.Name(clientlib.BatchRecords) }); names != "" {
+	if names := facts.listOtherNames(func(words clients.Words) string { return words.Name(clients.BatchRecords) }); names != "" {
 		remarks = append(remarks, "or "+names)
 	}
 
-	lacksSetting := func(p clientlib.Profile) bool { return p.MayHavePollTimer() && !hasBatchSetting(p) }
+	lacksSetting := func(p clients.Profile) bool { return p.MayHavePollTimer() && !hasBatchSetting(p) }
 	if libraryOf(facts) == "" {
 		for _, other := range facts.listPossibleProfiles(lacksSetting) {
 			remarks = append(remarks, "not for "+other.Name+": take fewer in your code")
@@ -224,7 +223,7 @@ func (p latePoll) describeStart() string {
 // withRestartRemedy adds that remedy to a step whose title ends by starting the consumer, so that it shows a team's command.
 func (st step) withRestartRemedy(facts values) step {
 	if slices.Contains(st.title.names(), "and_start_it") && facts["and_start_it"].Text != "" {
-		st.does = append(slices.Clone(st.does), remedy.Remedy{Action: remedy.RestartConsumer})
+		st.does = append(slices.Clone(st.does), diagnose.Remedy{Action: diagnose.RemedyRestartConsumer})
 	}
 
 	return st

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // ListFacts returns every fact that the playbook of a rule's class can use, sorted by name.
@@ -41,7 +41,7 @@ var exampleTexts = map[string]string{
 
 // Preview returns cards of a rule's class with example values. The first is the one that an incident begins with. Each
 // other shows a step that the user's files or commands have changed, as if its conditions held.
-func (s *Set) Preview(rule diagnose.Rule, now time.Time) []View {
+func (s *Set) Preview(rule diagnose.Rule, now time.Time) []wording.View {
 	book := s.byClass.get(rule.Class)
 	if book == nil {
 		return nil
@@ -50,11 +50,11 @@ func (s *Set) Preview(rule diagnose.Rule, now time.Time) []View {
 	s = s.ForTeam(s.team) // the example's group belongs to nobody
 	diagnosis := book.newExampleDiagnosis(rule, now)
 
-	var situation Situation
+	var situation wording.Situation
 	*wording.ExtraFactsOf(&situation) = wording.ExtraFacts{Team: s.team, Examples: book.exampleFacts()}
 
-	first := s.Fill(View{Target: diagnosis.Target, Phase: PhaseFiring, Diagnosis: &diagnosis, LastLook: now, Situation: situation}, nil)
-	cards := []View{first}
+	first := s.Fill(wording.View{Target: diagnosis.Target, Phase: wording.PhaseFiring, Diagnosis: &diagnosis, LastLook: now, Situation: situation}, nil)
+	cards := []wording.View{first}
 
 	facts, _ := book.prepareFacts(diagnosis, situation)
 	for _, spec := range ListFacts(rule) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestNobodyChecksTwiceWhetherAProcessRuns(t *testing.T) {
@@ -15,7 +16,7 @@ func TestNobodyChecksTwiceWhetherAProcessRuns(t *testing.T) {
 		diagnose.Yes:     "dump-the-process",
 		diagnose.Unknown: "find-why-it-died",
 	} {
-		view := View{Diagnosis: &gone, Situation: Situation{Answers: answers{processQuestionID: answer}}}
+		view := wording.View{Diagnosis: &gone, Situation: wording.Situation{Answers: answers{processQuestionID: answer}}}
 
 		if got := set.Fill(view, []string{processQuestionID}).Step.ID; got != want {
 			t.Errorf("after %v the step is %s, want %s", answer, got, want)

@@ -8,6 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func classifyWithoutPrometheus(evidence diagnose.Evidence) diagnose.Diagnosis {
@@ -18,10 +20,10 @@ func classifyWithoutPrometheus(evidence diagnose.Evidence) diagnose.Diagnosis {
 }
 
 // findStepAfterAnswers returns the card's step once these questions are answered.
-func findStepAfterAnswers(t *testing.T, d diagnose.Diagnosis, given answers) Step {
+func findStepAfterAnswers(t *testing.T, d diagnose.Diagnosis, given answers) richtext.Step {
 	t.Helper()
 
-	view := View{Diagnosis: &d, Situation: Situation{Answers: given}}
+	view := wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: given}}
 	step := defaultSet(t).Fill(view, slices.Collect(maps.Keys(given))).Step
 	if step == nil {
 		t.Fatalf("%s has no step after %v", d.Primary().Class, given)
@@ -70,7 +72,7 @@ func TestALivingProcessIsNotCalledDead(t *testing.T) {
 // The consumer froze for a minute, woke up, and exited at its rejected commit.
 func TestThePauseIsSoughtAfterAFrozenConsumerHasExited(t *testing.T) {
 	d := recordedEviction{evidence: recordings + "frozen-then-exited"}.diagnose(t)
-	view := View{Diagnosis: &d, Situation: Situation{Answers: answers{processQuestionID: diagnose.No}}}
+	view := wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: answers{processQuestionID: diagnose.No}}}
 
 	if step := defaultSet(t).Fill(view, []string{processQuestionID, "start-the-process"}).Step; step == nil || step.ID != "find-the-pause" {
 		t.Errorf("after its start, the step is %v", step)
@@ -116,8 +118,8 @@ func TestOnlyADeployGetsTheAdviceToClose(t *testing.T) {
 		d := evicted(class, diagnose.Likely, secondsFact("away_seconds", 200))
 
 		for _, answer := range []diagnose.Answer{diagnose.Yes, diagnose.No, diagnose.Unknown} {
-			steps := defaultSet(t).listSteps(d, Situation{Answers: answers{ids.question: answer}})
-			isAdvised := slices.ContainsFunc(steps, func(st Step) bool { return st.ID == ids.advice })
+			steps := defaultSet(t).listSteps(d, wording.Situation{Answers: answers{ids.question: answer}})
+			isAdvised := slices.ContainsFunc(steps, func(st richtext.Step) bool { return st.ID == ids.advice })
 
 			if isAdvised != (answer == diagnose.Yes) {
 				t.Errorf("%s after %v: %s is advised: %t", class, answer, ids.advice, isAdvised)
@@ -146,7 +148,7 @@ func TestEveryAnswerAboutAProcessLeadsToAStep(t *testing.T) {
 
 // followEveryAnswer does the steps in order, and gives each answer to each question.
 func followEveryAnswer(t *testing.T, d diagnose.Diagnosis, given answers, done []string) (hasStep bool) {
-	step := defaultSet(t).Fill(View{Diagnosis: &d, Situation: Situation{Answers: given}}, done).Step
+	step := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: given}}, done).Step
 	if step == nil {
 		return false
 	}

@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // groupProtocol is a value of the fact protocol. It is empty where that is unknown.
@@ -27,7 +28,7 @@ func (v values) kip848() bool { return v.protocol().hasGroupSettings() }
 func (p groupProtocol) hasGroupSettings() bool { return p == protocolConsumer || p == protocolStreams }
 
 // nameSetting returns the group's setting that takes the place of a client's.
-func (p groupProtocol) nameSetting(setting clientlib.Term) string {
+func (p groupProtocol) nameSetting(setting clients.Term) string {
 	return string(p) + "." + string(setting)
 }
 
@@ -35,7 +36,7 @@ func (p groupProtocol) nameSetting(setting clientlib.Term) string {
 func (p groupProtocol) wording() libraryWording {
 	terms := map[string]string{"group.consumer.max.session.timeout.ms": "group." + string(p) + ".max.session.timeout.ms"}
 
-	for _, setting := range []clientlib.Term{clientlib.SessionTimeout, clientlib.HeartbeatInterval} {
+	for _, setting := range []clients.Term{clients.SessionTimeout, clients.HeartbeatInterval} {
 		terms[string(setting)] = p.nameSetting(setting)
 		terms[protocolConsumer.nameSetting(setting)] = p.nameSetting(setting)
 	}
@@ -46,19 +47,19 @@ func (p groupProtocol) wording() libraryWording {
 // describeProtocolCaveat says which protocol a step is for, if the group's is unknown and a KIP-848 client would refuse
 // the change. Otherwise it is empty. The step must still have Java's names.
 func (st step) describeProtocolCaveat(facts values) string {
-	if facts.has("protocol") || st.safety != ChangeClient || !clientlib.Lookup(libraryOf(facts)).MayUseKIP848() {
+	if facts.has("protocol") || st.safety != richtext.ChangeClient || !clients.ProfileOf(libraryOf(facts)).MayUseKIP848() {
 		return ""
 	}
 
 	const onlyClassic = "That is for the classic protocol only."
 
-	for _, setting := range []clientlib.Term{clientlib.SessionTimeout, clientlib.HeartbeatInterval} {
+	for _, setting := range []clients.Term{clients.SessionTimeout, clients.HeartbeatInterval} {
 		if st.changes(setting) {
 			return onlyClassic + " Under KIP-848, set the group's `" + protocolConsumer.nameSetting(setting) + "`."
 		}
 	}
 
-	if st.changes(clientlib.Assignors) {
+	if st.changes(clients.Assignors) {
 		return onlyClassic + " KIP-848 groups are cooperative already."
 	}
 
@@ -66,8 +67,8 @@ func (st step) describeProtocolCaveat(facts values) string {
 }
 
 // changes reports whether a step has people change a client's setting. A user's step may name no remedy.
-func (st step) changes(setting clientlib.Term) bool {
-	isRemedy := slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting == string(setting) })
+func (st step) changes(setting clients.Term) bool {
+	isRemedy := slices.ContainsFunc(st.does, func(r diagnose.Remedy) bool { return r.Setting == string(setting) })
 
 	return isRemedy || strings.Contains(st.command.skeleton(), string(setting)+"=")
 }

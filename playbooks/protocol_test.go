@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // readLogText returns evidence that has nothing but a log.
@@ -32,7 +33,7 @@ func diagnoseLogText(t *testing.T, log string) diagnose.Diagnosis {
 	return rules.Classify(readLogText(t, log), diagnose.DefaultLimits())
 }
 
-func joinSteps(steps []Step) string {
+func joinSteps(steps []richtext.Step) string {
 	var all []string
 	for _, step := range steps {
 		all = append(all, step.Title, step.Text, step.View.Diff, step.View.Command)

@@ -7,7 +7,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // QuestionDef is what a check asks, as its file says it.
@@ -73,7 +73,7 @@ func compileQuestion(def *QuestionDef, report func(field string, err error)) ste
 }
 
 // fillQuestion returns nil where the step asks nothing.
-func (st step) fillQuestion(v values) (question *Question, err error) {
+func (st step) fillQuestion(v values) (question *richtext.Question, err error) {
 	if st.def.Asks == nil || !holds(st.asks.when, v.env()) {
 		return question, nil
 	}
@@ -93,13 +93,13 @@ func (st step) fillQuestion(v values) (question *Question, err error) {
 		return nil, err
 	}
 
-	return &Question{Text: text.String(), Yes: yes.String(), No: no.String()}, nil
+	return &richtext.Question{Text: text.String(), Yes: yes.String(), No: no.String()}, nil
 }
 
 const afterLastQuestionID = "bring-in-the-owner"
 
 // addStepAfterLastQuestion keeps an answer from being a dead end, as "Can't tell" often would be.
-func (b *playbook) addStepAfterLastQuestion(steps []Step, diagnosis diagnose.Diagnosis) []Step {
+func (b *playbook) addStepAfterLastQuestion(steps []richtext.Step, diagnosis diagnose.Diagnosis) []richtext.Step {
 	endsWithQuestion := len(steps) > 0 && steps[len(steps)-1].Question != nil
 	if !endsWithQuestion || !b.takesSharedStep(afterLastQuestionID) {
 		return steps

@@ -9,15 +9,17 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/givenlogtest"
 )
 
 type answers = map[string]diagnose.Answer
 
 // answerStep returns the view after an answer to one step, with the steps before that one done.
-func answerStep(t *testing.T, set *Set, d diagnose.Diagnosis, id string, answer diagnose.Answer) View {
+func answerStep(t *testing.T, set *Set, d diagnose.Diagnosis, id string, answer diagnose.Answer) wording.View {
 	t.Helper()
 
 	steps := set.Steps(d)
@@ -26,7 +28,7 @@ func answerStep(t *testing.T, set *Set, d diagnose.Diagnosis, id string, answer 
 		t.Fatalf("%s asks nothing among %v", id, collectIDs(steps))
 	}
 
-	return set.Fill(View{Diagnosis: &d, Situation: Situation{Answers: answers{id: answer}}}, collectIDs(steps[:i+1]))
+	return set.Fill(wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: answers{id: answer}}}, collectIDs(steps[:i+1]))
 }
 
 func countFact(name string, n float64) diagnose.Fact { return diagnose.FactCount(name, n) }
@@ -201,10 +203,10 @@ func TestEveryQuestionHasItsBranchesTested(t *testing.T) {
 
 // The rates' change leaves the window after a while, and the step that asked goes with it.
 func TestASlowDependencyIsNeverScaledUp(t *testing.T) {
-	slow := Situation{Answers: answers{"find-the-slow-call": diagnose.Yes}}
+	slow := wording.Situation{Answers: answers{"find-the-slow-call": diagnose.Yes}}
 
 	for _, d := range []diagnose.Diagnosis{withRates("no", "yes", "yes"), withRates("yes", "yes", "yes"), withRates("no", "no", "yes")} {
-		steps := defaultSet(t).Fill(View{Diagnosis: &d, Situation: slow}, nil).Steps
+		steps := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: slow}, nil).Steps
 
 		last := steps[len(steps)-1]
 		if last.ID != "fix-the-dependency" || last.View.Avoid.String() != "Don't add consumers." {
@@ -221,9 +223,9 @@ func TestASlowDependencyIsNeverScaledUp(t *testing.T) {
 
 func TestAnAnswerJustifiesNoSkip(t *testing.T) {
 	d := crashing("no")
-	sure := Situation{Answers: answers{"read-its-last-lines": diagnose.Yes, "find-the-record": diagnose.Yes}}
+	sure := wording.Situation{Answers: answers{"read-its-last-lines": diagnose.Yes, "find-the-record": diagnose.Yes}}
 
-	for _, step := range defaultSet(t).Fill(View{Diagnosis: &d, Situation: sure}, nil).Steps {
+	for _, step := range defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: sure}, nil).Steps {
 		if strings.Contains(step.View.Command, "--reset-offsets") {
 			t.Errorf("%s: %s", step.ID, step.View.Command)
 		}
@@ -235,7 +237,7 @@ func TestTheLogDecidesOnALongerSession(t *testing.T) {
 
 	for sign, want := range map[logSign]string{signPollTimeout: "", signGap: "If the pauses go on", signUnknown: "Unless its log shows a poll timeout"} {
 		got := ""
-		for _, step := range defaultSet(t).listSteps(d, Situation{Answers: answers{sign.toChoice().ID: diagnose.Yes}}) {
+		for _, step := range defaultSet(t).listSteps(d, wording.Situation{Answers: answers{sign.toChoice().ID: diagnose.Yes}}) {
 			if advisedSession.MatchString(step.Title) {
 				got, _, _ = strings.Cut(step.Title, ",")
 			}
@@ -269,9 +271,9 @@ func TestVariantsAskToo(t *testing.T) {
 
 func TestFactsOutrankAnAnswer(t *testing.T) {
 	d := evicted(diagnose.PollInterval, diagnose.Likely, txt("poll_timeout_logged", "yes"))
-	mistaken := Situation{Answers: answers{"tell-them-apart": diagnose.No}}
+	mistaken := wording.Situation{Answers: answers{"tell-them-apart": diagnose.No}}
 
-	if v := defaultSet(t).Fill(View{Diagnosis: &d, Situation: mistaken}, nil); slices.Contains(collectIDs(v.Steps), "look-for-another-reason") {
+	if v := defaultSet(t).Fill(wording.View{Diagnosis: &d, Situation: mistaken}, nil); slices.Contains(collectIDs(v.Steps), "look-for-another-reason") {
 		t.Errorf("the steps are %v", collectIDs(v.Steps))
 	}
 }
@@ -400,7 +402,7 @@ steps:
 func TestAUsersPlaybookAsks(t *testing.T) {
 	v := answerStep(t, loadOverlay(t, askingBook), evicted(diagnose.PollInterval, diagnose.Confirmed), "look", diagnose.Yes)
 
-	want := Question{Text: "Is the database of mail slow?", Yes: "the database of mail is slow", No: "it is quick"}
+	want := richtext.Question{Text: "Is the database of mail slow?", Yes: "the database of mail is slow", No: "it is quick"}
 	if got := *v.Steps[0].Question; got != want || v.Step.ID != "call" {
 		t.Errorf("%+v, then %s", got, v.Step.ID)
 	}
@@ -444,7 +446,7 @@ steps:
     text: Do.`+ownVerify)
 
 	d := withRates("no", "yes", "yes")
-	v := set.Fill(View{Diagnosis: &d, Situation: Situation{Answers: answers{"find-the-slow-call": diagnose.Yes}}}, []string{"find-the-slow-call"})
+	v := set.Fill(wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: answers{"find-the-slow-call": diagnose.Yes}}}, []string{"find-the-slow-call"})
 
 	if v.Steps[0].Question != nil || v.Step.ID != "add-consumers" {
 		t.Errorf("%+v, then %s", v.Steps[0].Question, v.Step.ID)

@@ -5,7 +5,7 @@ import (
 	"net/url"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // findReader returns the software behind a finding's consumers. A log shows no group, so there the client id tells.
@@ -16,12 +16,12 @@ func findReader(finding diagnose.Finding) diagnose.Reader {
 
 	clientID, _ := finding.Fact("client_id")
 
-	return cmp.Or(readers.RecogniseClient(clientID.Text), finding.Reader)
+	return cmp.Or(clients.RecognizeReaderByClient(clientID.Text), finding.Reader)
 }
 
 // addReader puts in the facts that follow from the software behind the group.
 func (v values) addReader(reader diagnose.Reader) {
-	kind := readers.Of(reader.Kind)
+	kind := clients.ReaderProfileOf(reader.Kind)
 	v["reader"] = literal(string(kind.ID))
 
 	v["poll_loop"] = literal("own")
@@ -42,9 +42,11 @@ func (v values) addReader(reader diagnose.Reader) {
 		v["connector_path"] = literal(url.PathEscape(reader.Name))
 	}
 
-	if task, found := readers.FindSinkTask(v["client_id"].Original); found && kind.ID == diagnose.ReaderSink {
+	if task, found := clients.FindSinkTask(v["client_id"].Original); found && kind.ID == diagnose.ReaderSink {
 		v["connector_task"] = literal(task)
 	}
 }
 
-func (v values) readerKind() readers.Kind { return readers.Of(diagnose.ReaderKind(v["reader"].Text)) }
+func (v values) readerKind() clients.ReaderProfile {
+	return clients.ReaderProfileOf(diagnose.ReaderKind(v["reader"].Text))
+}

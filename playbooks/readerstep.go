@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Playbooks are written for a plain consumer. The built-in ones are fitted to the software behind a group here; a user's
@@ -16,10 +16,10 @@ import (
 var stoppedClasses = []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.ProcessGone, diagnose.SlowBatch, diagnose.StuckPartition, diagnose.TopicSilent}
 
 // findReaderStep returns where the operator of a stopped reader looks first.
-func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
+func (b *playbook) findReaderStep(d diagnose.Diagnosis) (richtext.Step, bool) {
 	f := d.Primary()
 	v := factsOf(d)
-	kind := readers.Of(f.Reader.Kind)
+	kind := clients.ReaderProfileOf(f.Reader.Kind)
 	sign := diagnose.SignKind(v["sign"].Text)
 	_, isKilled := v["ended"] // Kubernetes knows more
 	stopped := (slices.Contains(stoppedClasses, f.Class) && !isKilled) || sign == diagnose.SignStalled || sign == diagnose.SignUnread
@@ -27,14 +27,14 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 	// Without members there is no consumer to look at, whatever its lag is called.
 	lags := kind.NeverJoins && (f.Class == diagnose.LagStableGroup || sign == diagnose.SignBehind)
 	if !stopped && !lags {
-		return Step{}, false
+		return richtext.Step{}, false
 	}
 
 	_, isShared := v["shared"]
 	keepsUpElsewhere := kind.NeverJoins && isShared
 	first, hasFirst := loadInsertedSteps().byReader[kind.ID]
 	if !hasFirst || keepsUpElsewhere || !b.takesSharedStep(first.def.ID) {
-		return Step{}, false
+		return richtext.Step{}, false
 	}
 
 	first.outlivesCommand = true // a connector's name may be unknown
@@ -56,9 +56,9 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 		return st, true
 	}
 
-	kind := readers.Of(r.Kind)
+	kind := clients.ReaderProfileOf(r.Kind)
 	command := st.command.skeleton()
-	if slices.ContainsFunc(st.does, func(x remedy.Remedy) bool { return slices.Contains(kind.Never, x.Action) }) {
+	if slices.ContainsFunc(st.does, func(x diagnose.Remedy) bool { return slices.Contains(kind.Never, x.Action) }) {
 		return st, false
 	}
 
@@ -73,7 +73,7 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 		}
 	}
 
-	if kind.SettingPrefix != "" && r.Sure && st.safety == ChangeClient {
+	if kind.SettingPrefix != "" && r.Sure && st.safety == richtext.ChangeClient {
 		prefixed := libraryWording{terms: map[string]string{}, always: true}
 		for _, name := range consumerSettings {
 			prefixed.terms[name] = kind.SettingPrefix + name

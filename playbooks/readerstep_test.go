@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // readRecording loads evidence of real software on one broker.
@@ -152,7 +153,7 @@ func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
 		"crash-loop/reader-quix-crash-loop":   {"+120/min", "no members, which"},
 	} {
 		d := rules.Classify(readEvidenceFile(t, "../diagnose/testdata/corpus/"+name+"/evidence.json.gz"), diagnose.DefaultLimits())
-		text := show(Answer(View{Diagnosis: &d}))
+		text := show(wording.Answer(wording.View{Diagnosis: &d}))
 		if !strings.Contains(text, tc.says) || strings.Contains(text, tc.never) {
 			t.Errorf("%s: want %q and no %q:\n%s", name, tc.says, tc.never, text)
 		}
@@ -206,7 +207,7 @@ func TestAStandbyWithAStrayMemberIsToldToStartNothing(t *testing.T) {
 		e.Groups[0].Kind = kind
 		d := rules.Classify(e, diagnose.DefaultLimits())
 		steps := defaultSet(t).Steps(d)
-		if d.Primary().Urgency != want.urgency || steps[0].ID != want.step || slices.ContainsFunc(steps, func(s Step) bool { return s.Safety == Restart }) {
+		if d.Primary().Urgency != want.urgency || steps[0].ID != want.step || slices.ContainsFunc(steps, func(s richtext.Step) bool { return s.Safety == richtext.Restart }) {
 			t.Errorf("kind %q: %s, %+v", kind, d.Primary().Urgency, steps)
 		}
 	}
@@ -239,7 +240,7 @@ func TestARestartWithoutLeaveGroupIsNormalOnlyForItsKind(t *testing.T) {
 		}
 		d := rules.Classify(e, diagnose.DefaultLimits())
 		step, _ := defaultSet(t).Next(d, nil)
-		card := Root(View{Diagnosis: &d, Step: step})
+		card := wording.Root(wording.View{Diagnosis: &d, Step: step})
 		isNormal := d.Primary().Urgency == diagnose.NothingToDo && strings.Contains(card.Text, "restarted; all 3 consumers are back") && len(card.Next)+len(card.Avoid) == 0
 		if isNormal != tc.normal || !tc.normal && !d.Primary().Urgency.Exceeds(diagnose.CanWait) {
 			t.Errorf("%s:\n%s", name, show(card))
@@ -248,7 +249,7 @@ func TestARestartWithoutLeaveGroupIsNormalOnlyForItsKind(t *testing.T) {
 }
 
 func TestStepsAreFittedToTheReader(t *testing.T) {
-	stepsFor := func(r diagnose.Reader, class diagnose.Class, facts ...diagnose.Fact) []Step {
+	stepsFor := func(r diagnose.Reader, class diagnose.Class, facts ...diagnose.Fact) []richtext.Step {
 		d := diag(class, diagnose.Confirmed, "group orders", facts...)
 		d.Findings[0].Reader = r
 		return defaultSet(t).Steps(d)
@@ -272,7 +273,7 @@ func TestStepsAreFittedToTheReader(t *testing.T) {
 		}
 	}
 	standby := stepsFor(diagnose.Reader{Kind: diagnose.ReaderMirror}, diagnose.GroupWithoutMembers)
-	if slices.ContainsFunc(standby, Step.MayFix) || len(standby) != 1 {
+	if slices.ContainsFunc(standby, richtext.Step.MayFix) || len(standby) != 1 {
 		t.Errorf("a standby is told to start consumers: %+v", standby)
 	}
 	sink := stepsFor(diagnose.Reader{Kind: diagnose.ReaderSink, Name: "a->b"}, diagnose.GroupWithoutMembers)
@@ -290,7 +291,7 @@ func TestAConnectorsSettingsHaveTheirPrefix(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	st, _ := (&playbook{}).fitToReader(step{safety: ChangeClient, title: title}, diagnose.Reader{Kind: diagnose.ReaderSink, Sure: true})
+	st, _ := (&playbook{}).fitToReader(step{safety: richtext.ChangeClient, title: title}, diagnose.Reader{Kind: diagnose.ReaderSink, Sure: true})
 	if got := st.title.skeleton(); got != "Lower consumer.override.max.poll.records" {
 		t.Errorf("title %q", got)
 	}

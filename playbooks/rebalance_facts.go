@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // The typed facts about rebalances, and the members that are lost in them.
@@ -67,7 +67,7 @@ func listRebalanceFacts() []typedFact {
 			unit:    diagnose.UnitText,
 			meaning: "What other libraries than Java call the rebalance timeout. It is missing where the library is known.",
 			classes: late,
-			derive:  deriveOtherNames(func(words clientlib.Words) string { return words.RebalanceTimeout }),
+			derive:  deriveOtherNames(func(words clients.Words) string { return words.RebalanceTimeout }),
 		},
 		{
 			name:    "rebalance_needed_by",
@@ -150,7 +150,7 @@ func adviseRebalanceTimeout(facts values) float64 {
 
 // guessRebalanceTimeout doubles the logged timeout, or else the default of a library in which it is no poll limit.
 func guessRebalanceTimeout(facts values) float64 {
-	profile := clientlib.Lookup(libraryOf(facts))
+	profile := clients.ProfileOf(libraryOf(facts))
 	if profile.MaySendPollLimit() {
 		return 2 * facts["logged_poll_limit_seconds"].Number
 	}
@@ -185,21 +185,21 @@ func adviseHeartbeat(facts values) float64 {
 // eagerAssignors have all members give up all partitions at each rebalance. Streams and Connect's workers have their own.
 var eagerAssignors = []string{"range", "roundrobin", "sticky"}
 
-func findCooperative(facts values) clientlib.Cooperative {
+func findCooperative(facts values) clients.Cooperative {
 	if facts.kip848() || !slices.Contains(eagerAssignors, facts["assignor"].Text) {
-		return clientlib.Cooperative{}
+		return clients.Cooperative{}
 	}
 
 	// The libraries that a subscription leaves may all switch as Java does.
-	mustStop := func(p clientlib.Profile) bool { return !p.Cooperative.Rolls }
+	mustStop := func(p clients.Profile) bool { return !p.Cooperative.Rolls }
 	if libraryOf(facts) == "" && facts.mayBeLibrary(isJava) && !facts.mayBeLibrary(mustStop) {
-		cooperative := clientlib.Lookup(diagnose.LibraryJava).Cooperative
+		cooperative := clients.ProfileOf(diagnose.LibraryJava).Cooperative
 		cooperative.Assignor = anyLibrary.Cooperative.Assignor + " (in Java, " + cooperative.Assignor + ")"
 
 		return cooperative
 	}
 
-	return clientlib.Lookup(libraryOf(facts)).Cooperative
+	return clients.ProfileOf(libraryOf(facts)).Cooperative
 }
 
 func describeCooperativeSwitch(facts values) string {

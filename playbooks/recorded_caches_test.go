@@ -6,7 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/cardtest"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/cardtest"
 )
 
 // recordedCache is a real broker with 910 to 3,010 consumers, and the answer that it must get.
@@ -186,7 +187,7 @@ func TestRecordedCachesGetTheirCauseAndSize(t *testing.T) {
 				t.Errorf("step %s sets %q slots, want %s and %q", step.ID, slots, c.step, c.slots)
 			}
 
-			answer := cardtest.Show(Answer(View{Diagnosis: &diagnosis, Step: step}))
+			answer := cardtest.Show(wording.Answer(wording.View{Diagnosis: &diagnosis, Step: step}))
 			if !strings.Contains(answer, c.says) {
 				t.Errorf("the answer lacks %q:\n%s", c.says, answer)
 			}

@@ -7,12 +7,12 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/givenlogtest"
 )
 
 const (
 	recordings = "../diagnose/rules/testdata/"
-	matrixPlay = "../internal/rigs/matrix/testdata/seed-1/"
+	matrixPlay = "../test/matrix/testdata/seed-1/"
 )
 
 // recordedEviction is what a real client did, and the card that it must get.

@@ -7,7 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func diagnoseRecording(t *testing.T, name string) diagnose.Diagnosis {
@@ -15,7 +16,7 @@ func diagnoseRecording(t *testing.T, name string) diagnose.Diagnosis {
 	return rules.Classify(readEvidenceFile(t, "../diagnose/rules/testdata/"+name+".json.gz"), diagnose.DefaultLimits())
 }
 
-func collectIDs(steps []Step) (ids []string) {
+func collectIDs(steps []richtext.Step) (ids []string) {
 	for _, step := range steps {
 		ids = append(ids, step.ID)
 	}

@@ -3,7 +3,7 @@ package playbooks
 import (
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // An incident stores its done steps and answers by id, and may outlive an upgrade that renames or merges steps.

@@ -54,7 +54,7 @@ func TestConsumersThatAreKilledInARebalanceAreNoStuckLeader(t *testing.T) {
 }
 
 func TestALeaderThatHasRestartedIsNotRestartedAgain(t *testing.T) {
-	d := classifyWithoutPrometheus(readEvidenceFile(t, "../internal/rigs/matrix/testdata/seed-1/java-leader-stalls/full.json.gz"))
+	d := classifyWithoutPrometheus(readEvidenceFile(t, "../test/matrix/testdata/seed-1/java-leader-stalls/full.json.gz"))
 
 	if next := findStepAfterAnswers(t, d, answers{"look-at-the-leader": diagnose.Yes}); next.ID != "end-the-crashes" {
 		t.Errorf("%s leads, with the step %s", d.Primary().Class, next.ID)

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // NewReport joins a diagnosis and its next step for machines. done are the ids
@@ -24,7 +26,7 @@ func WhyUnread(e diagnose.Evidence) []string {
 		text := x.what + ": " + x.r.Known().Words()
 		for _, more := range []string{x.r.Error, x.r.Hint} {
 			if more != "" {
-				text += "; " + Clean(more, 300)
+				text += "; " + richtext.Clean(more, 300)
 			}
 		}
 
@@ -69,7 +71,7 @@ type reportJSON struct {
 	Findings        []findingJSON            `json:"findings"`
 	RuledOut        []diagnose.RuledOut      `json:"ruled_out"`
 	BlindSpots      []blindJSON              `json:"blind_spots"`
-	NextStep        *Step                    `json:"next_step"`
+	NextStep        *richtext.Step           `json:"next_step"`
 	NextLook        int                      `json:"next_look_seconds"`
 	NotJudged       []diagnose.Class         `json:"not_judged"`
 	Blast           diagnose.Blast           `json:"blast_radius"`
@@ -90,7 +92,7 @@ type reportJSON struct {
 	ErrorName diagnose.ErrorName `json:"error_name,omitempty"`
 	ErrorNote string             `json:"error_note,omitempty"`
 
-	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
+	OpenIncidents []wording.OpenIncident `json:"open_incidents,omitempty"`
 }
 
 type targetJSON struct {
@@ -131,7 +133,7 @@ func finding(f diagnose.Finding) findingJSON {
 	return findingJSON{
 		Class: f.Class, Family: f.Family, Headline: f.Headline, Confidence: f.Confidence, Subject: f.Subject,
 		Citations: orEmpty(f.Citations), Alternatives: orEmpty(f.Alternatives), Decides: f.Decides,
-		Summary: f.Summary, Missing: f.Missing, Explains: f.Explains, Facts: f.Facts, Basis: f.Basis, Urgency: Urgency(f), Unrelated: f.Unrelated,
+		Summary: f.Summary, Missing: f.Missing, Explains: f.Explains, Facts: f.Facts, Basis: f.Basis, Urgency: wording.Urgency(f), Unrelated: f.Unrelated,
 		Scope: f.Scope, Reader: f.Reader,
 	}
 }
@@ -153,7 +155,7 @@ func orEmpty[T any](s []T) []T {
 // Report is the public JSON contract of `diagnose -o json` and `replay`.
 type Report struct {
 	diagnose.Diagnosis
-	NextStep *Step `json:"next_step"`
+	NextStep *richtext.Step `json:"next_step"`
 	// OpenIncidents are those on the target. Only the server knows them.
-	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
+	OpenIncidents []wording.OpenIncident `json:"open_incidents,omitempty"`
 }

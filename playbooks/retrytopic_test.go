@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // hiddenDelays are the suffixes that Spring gives to retry topics with a fixed delay or an index, and one of two days.

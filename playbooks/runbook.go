@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Runbook is a playbook as people read it: what to look at first, then each condition with its
@@ -17,17 +17,17 @@ import (
 type Runbook struct {
 	Class           diagnose.Class
 	Title           string
-	Meaning, Impact Rich
+	Meaning, Impact richtext.Rich
 	Sections        []RunbookSection
 	// Note says how to read its steps and commands.
-	Note Rich
+	Note richtext.Rich
 	// Shortened says that [RunbookOptions.Short] has left something out.
 	Shortened bool
 }
 
 // RunbookSection is a branch, such as "If the group had a backlog", or a part of the frame.
 type RunbookSection struct {
-	Heading Rich
+	Heading richtext.Rich
 	Items   []RunbookItem
 }
 
@@ -36,34 +36,34 @@ type RunbookItem struct {
 	// ID is the step's. Number is 0 for one that stands alone in its section.
 	ID     string
 	Number int
-	Title  Rich
+	Title  richtext.Rich
 	// Touches is empty for a step that only reads. State is "Next" or "Done" in an incident's runbook, or empty.
 	Touches, State string
-	Text           Rich
+	Text           richtext.Rich
 	Command        string
 	// Diff is the change. Without an incident it has example values.
 	Diff string
 	// Question is what a check asks. In an incident's runbook, the answer follows it. Until there is one, Outcomes
 	// say what to do after each.
-	Question Rich
-	Outcomes []Rich
+	Question richtext.Rich
+	Outcomes []richtext.Rich
 	// Avoid is its Don't, with the reason.
-	Avoid Rich
+	Avoid richtext.Rich
 }
 
 // Line is the item without its number, its command and its Don't.
-func (it RunbookItem) Line() Rich {
+func (it RunbookItem) Line() richtext.Rich {
 	if len(it.Title) == 0 {
 		return it.Text
 	}
 
 	line := slices.Clone(it.Title)
 	if it.State != "" {
-		line = slices.Concat(Rich{{Text: it.State + ":", Style: Bold}, {Text: " "}}, line)
+		line = slices.Concat(richtext.Rich{{Text: it.State + ":", Style: richtext.Bold}, {Text: " "}}, line)
 	}
 
 	if it.Touches != "" {
-		line = append(line, Span{Text: " (" + it.Touches + ")"})
+		line = append(line, richtext.Span{Text: " (" + it.Touches + ")"})
 	}
 
 	return richtext.JoinSentences(richtext.JoinSentences(richtext.WithPeriod(line), it.Text), it.Question)
@@ -129,7 +129,7 @@ func (s *Set) RunbookWith(c diagnose.Class, options RunbookOptions) (Runbook, bo
 
 // addFlatSteps adds the steps of a playbook without branches, each under its own condition.
 func (b *playbook) addFlatSteps(runbook *Runbook, client exampleClient) {
-	runbook.addSection(T(headingFirst), b.describeFirstLook(client))
+	runbook.addSection(richtext.T(headingFirst), b.describeFirstLook(client))
 
 	for _, st := range b.orderSteps() {
 		def, fits := client.wordStep(st)
@@ -141,8 +141,8 @@ func (b *playbook) addFlatSteps(runbook *Runbook, client exampleClient) {
 		item := b.describeStep(def)
 
 		switch {
-		case len(runbook.Sections) == 0 && branch == "" && def.Safety == Look:
-			runbook.addSection(T(headingFirst), []RunbookItem{item})
+		case len(runbook.Sections) == 0 && branch == "" && def.Safety == richtext.Look:
+			runbook.addSection(richtext.T(headingFirst), []RunbookItem{item})
 		case !runbook.repeats(branch, item):
 			runbook.addStep(branch, item)
 		}
@@ -177,7 +177,7 @@ func (b *playbook) addAftercare(runbook *Runbook, client exampleClient) {
 	}
 }
 
-func (r *Runbook) addSection(heading Rich, items []RunbookItem) {
+func (r *Runbook) addSection(heading richtext.Rich, items []RunbookItem) {
 	if len(items) > 0 {
 		r.Sections = append(r.Sections, RunbookSection{Heading: heading, Items: items})
 	}
@@ -239,8 +239,8 @@ func (b *playbook) describeStep(def StepDef) RunbookItem {
 	return item
 }
 
-func describeTouches(s Safety) string {
-	if s == Look {
+func describeTouches(s richtext.Safety) string {
+	if s == richtext.Look {
 		return ""
 	}
 	return s.Words()
@@ -265,9 +265,9 @@ func (s RunbookSection) isBranch(branch string) bool {
 	return s.Heading.String() == headBranch(branch).String()
 }
 
-func headBranch(branch string) Rich { return readProse("If " + branch) }
+func headBranch(branch string) richtext.Rich { return readProse("If " + branch) }
 
-func (s RunbookSection) warns(avoid Rich) bool {
+func (s RunbookSection) warns(avoid richtext.Rich) bool {
 	return slices.ContainsFunc(s.Items, func(it RunbookItem) bool { return it.Avoid.String() == avoid.String() })
 }
 
@@ -284,11 +284,11 @@ func (r *Runbook) addStep(branch string, item RunbookItem) {
 		return
 	}
 
-	heading := T(headingAnyCase)
+	heading := richtext.T(headingAnyCase)
 	if branch != "" {
 		heading = headBranch(branch)
 	} else if n == 1 && r.Sections[0].Heading.String() == headingFirst {
-		heading = T(headingThen)
+		heading = richtext.T(headingThen)
 	}
 
 	r.Sections = append(r.Sections, RunbookSection{Heading: heading, Items: []RunbookItem{item}})
@@ -305,8 +305,8 @@ func (r *Runbook) numberSteps() {
 	}
 }
 
-func (r *Runbook) addParagraphs(heading string, paragraphs ...Rich) {
-	section := RunbookSection{Heading: T(heading)}
+func (r *Runbook) addParagraphs(heading string, paragraphs ...richtext.Rich) {
+	section := RunbookSection{Heading: richtext.T(heading)}
 	for _, text := range paragraphs {
 		if len(text) > 0 {
 			section.Items = append(section.Items, RunbookItem{Text: text})
@@ -318,7 +318,7 @@ func (r *Runbook) addParagraphs(heading string, paragraphs ...Rich) {
 	}
 }
 
-func readParagraphs(texts []string) (paragraphs []Rich) {
+func readParagraphs(texts []string) (paragraphs []richtext.Rich) {
 	for _, text := range texts {
 		paragraphs = append(paragraphs, readProse(generaliseText(text)))
 	}
@@ -340,7 +340,7 @@ func (b *playbook) findCommonCheck() Check {
 			continue
 		}
 
-		if votes[c]++; def.Safety != Look {
+		if votes[c]++; def.Safety != richtext.Look {
 			votes[c]++
 		}
 		if votes[c] > votes[best] {
@@ -351,7 +351,7 @@ func (b *playbook) findCommonCheck() Check {
 	return best
 }
 
-func (b *playbook) describeOutcome() Rich {
+func (b *playbook) describeOutcome() richtext.Rich {
 	best := b.findCommonCheck()
 	if best.Read == "" {
 		return nil
@@ -368,7 +368,7 @@ func (b *playbook) describeOutcome() Rich {
 var shellVariable = regexp.MustCompile(`\$\{?([A-Z][A-Z_]+)`)
 
 // describeVariables names what to set before pasting a command.
-func (r *Runbook) describeVariables() Rich {
+func (r *Runbook) describeVariables() richtext.Rich {
 	var names []string
 	hasDiff := false
 

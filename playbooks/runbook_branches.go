@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // headingExceptions is for the conditional steps before the branches. They are printed last, so that the main fix leads.
@@ -51,7 +51,7 @@ func (w *branchWriter) write(runbook *Runbook) {
 	}
 
 	opening := w.listSteps("")
-	runbook.addSection(T(headingFirst), w.describeSteps(richtext.Without(opening, isSpecialCase)))
+	runbook.addSection(richtext.T(headingFirst), w.describeSteps(richtext.Without(opening, isSpecialCase)))
 
 	for _, branch := range w.branches {
 		heading := w.findLetter(branch.ID) + ". If " + w.client.word(StepDef{If: branch.If}.Branch())
@@ -59,7 +59,7 @@ func (w *branchWriter) write(runbook *Runbook) {
 	}
 
 	if !w.short {
-		runbook.addSection(T(headingExceptions), w.describeSteps(richtext.Without(opening, isMainStep)))
+		runbook.addSection(richtext.T(headingExceptions), w.describeSteps(richtext.Without(opening, isMainStep)))
 	}
 
 	runbook.numberSteps()
@@ -67,11 +67,11 @@ func (w *branchWriter) write(runbook *Runbook) {
 }
 
 // addFrame adds what holds for all branches.
-func (w *branchWriter) addFrame(runbook *Runbook, commonDont Rich) {
+func (w *branchWriter) addFrame(runbook *Runbook, commonDont richtext.Rich) {
 	runbook.addParagraphs(headingAnyCase, commonDont)
 
 	if !w.short {
-		runbook.addSection(T("To tell the cases apart"), w.book.describeFirstLook(w.client))
+		runbook.addSection(richtext.T("To tell the cases apart"), w.book.describeFirstLook(w.client))
 		w.book.addAftercare(runbook, w.client)
 
 		return
@@ -194,16 +194,16 @@ func (w *branchWriter) describeBranch(branch BranchDef) []RunbookItem {
 
 	switch {
 	case len(items) == 0 && following != "":
-		return []RunbookItem{{Text: T("Go to " + following + ".")}}
+		return []RunbookItem{{Text: richtext.T("Go to " + following + ".")}}
 	case len(items) == 0:
-		return []RunbookItem{{Text: T("No step of this case fits the library.")}}
+		return []RunbookItem{{Text: richtext.T("No step of this case fits the library.")}}
 	case following == "":
 		return items
 	}
 
 	last := &items[len(items)-1]
 	lastStep := steps[len(steps)-1]
-	onward := T("If the trouble goes on: " + following + ".")
+	onward := richtext.T("If the trouble goes on: " + following + ".")
 
 	switch asks := lastStep.Asks; {
 	case isSpecialCase(lastStep) && len(steps) > 1: // most readers skip that step
@@ -211,9 +211,9 @@ func (w *branchWriter) describeBranch(branch BranchDef) []RunbookItem {
 	case asks == nil:
 		last.Text = richtext.JoinSentences(last.Text, onward)
 	case asks.IfYes != "" && asks.IfNo != "":
-		last.Question = richtext.JoinSentences(last.Question, T("Can't tell: "+following+"."))
+		last.Question = richtext.JoinSentences(last.Question, richtext.T("Can't tell: "+following+"."))
 	default:
-		last.Question = richtext.JoinSentences(last.Question, T("Otherwise: "+following+"."))
+		last.Question = richtext.JoinSentences(last.Question, richtext.T("Otherwise: "+following+"."))
 	}
 
 	return items
@@ -275,7 +275,7 @@ func (w *branchWriter) describeStep(def StepDef) RunbookItem {
 		item = RunbookItem{ID: item.ID, Title: item.Title, Touches: item.Touches, Text: text, Avoid: item.Avoid}
 	}
 
-	if w.short && def.Safety == ChangeClient {
+	if w.short && def.Safety == richtext.ChangeClient {
 		item.Touches = ""
 	}
 	if w.short && strings.Count(item.Diff, "\n") >= maxShortDiffLines {
@@ -284,7 +284,7 @@ func (w *branchWriter) describeStep(def StepDef) RunbookItem {
 
 	if isSpecialCase(def) && len(item.Title) > 0 {
 		item.Title[0].Text = say.Lower(item.Title[0].Text)
-		item.Title = slices.Concat(headBranch(def.Branch()), T(", "), item.Title)
+		item.Title = slices.Concat(headBranch(def.Branch()), richtext.T(", "), item.Title)
 	}
 
 	return item
@@ -292,7 +292,7 @@ func (w *branchWriter) describeStep(def StepDef) RunbookItem {
 
 // describeExits says where each answer to the question of steps[asking] leads. It is empty where both lead to the
 // same step: a later one then has the answer in its condition.
-func (w *branchWriter) describeExits(steps []StepDef, asking int) Rich {
+func (w *branchWriter) describeExits(steps []StepDef, asking int) richtext.Rich {
 	asks := steps[asking].Asks
 	afterYes := cmp.Or(w.findLetter(asks.IfYes), nameStepAfter(steps, asking, diagnose.Yes))
 	afterNo := cmp.Or(w.findLetter(asks.IfNo), nameStepAfter(steps, asking, diagnose.No))
@@ -307,11 +307,11 @@ func (w *branchWriter) describeExits(steps []StepDef, asking int) Rich {
 	case afterYes == afterNo:
 		return nil
 	case afterYes == "":
-		return T("No: " + afterNo + ".")
+		return richtext.T("No: " + afterNo + ".")
 	case afterNo == "":
-		return T("Yes: " + afterYes + ".")
+		return richtext.T("Yes: " + afterYes + ".")
 	default:
-		return T("Yes: " + afterYes + ". No: " + afterNo + ".")
+		return richtext.T("Yes: " + afterYes + ". No: " + afterNo + ".")
 	}
 }
 

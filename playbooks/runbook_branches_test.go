@@ -8,7 +8,8 @@ import (
 	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestTheShortRunbookSaysWhereEachAnswerLeads(t *testing.T) {
@@ -52,7 +53,7 @@ func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 		book := load()
 		runbook, _ := set.Runbook(class)
 
-		var lines []Rich
+		var lines []richtext.Rich
 		for _, section := range runbook.Sections {
 			for _, item := range section.Items {
 				lines = append(lines, item.Line(), item.Avoid)
@@ -72,7 +73,7 @@ func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 				title = nil
 			}
 
-			for _, part := range []Rich{title, richtext.FirstSentence(def.AvoidInGeneral())} {
+			for _, part := range []richtext.Rich{title, richtext.FirstSentence(def.AvoidInGeneral())} {
 				if !strings.Contains(text, strings.ToLower(part.String())) {
 					t.Errorf("%s lacks %q of %s", class, part, def.ID)
 				}
@@ -130,7 +131,7 @@ func TestNoRunbookSpeaksAsTheBot(t *testing.T) {
 func TestAnIncidentsRunbookFollowsItsPath(t *testing.T) {
 	set := loadBranched(t)
 	done := []string{"read-the-log"}
-	view := View{Diagnosis: diagnoseLostSession(diagnose.Likely), Phase: PhaseFiring}
+	view := wording.View{Diagnosis: diagnoseLostSession(diagnose.Likely), Phase: wording.PhaseFiring}
 	view.Situation.Answers = map[string]diagnose.Answer{"read-the-log": diagnose.Yes}
 
 	runbook, _ := set.IncidentRunbook(set.Fill(view, done), done)

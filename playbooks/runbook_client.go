@@ -7,8 +7,9 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // exampleClient stands in for the client of an incident, so that a runbook has a library's words and diffs with values.
@@ -66,7 +67,7 @@ func (c exampleClient) wordStep(st step) (def StepDef, fits bool) {
 	}
 
 	def = c.addOtherProtocols(def, st)
-	def.Title = c.putValues(def.Title, Plain, c.facts)
+	def.Title = c.putValues(def.Title, richtext.Plain, c.facts)
 	def.Avoid = c.wordAvoid(def.Avoid)
 	def.Diff = c.fillDiff(st)
 
@@ -84,10 +85,10 @@ func (c exampleClient) addOtherProtocols(def StepDef, st step) StepDef {
 	remark := st.describeProtocolCaveat(c.facts)
 
 	hasOwnAction := def.KIP848 != nil && def.KIP848.Title != ""
-	if remark == "" && hasOwnAction && clientlib.Lookup(c.library).MayUseKIP848() {
+	if remark == "" && hasOwnAction && clients.ProfileOf(c.library).MayUseKIP848() {
 		facts := values{"library": literal(string(c.library)), "protocol": literal(string(protocolConsumer))}
 		facts.addLibrary()
-		remark = "In a KIP-848 group, " + say.Lower(generaliseTitle(c.putValues(def.KIP848.Title, Plain, facts))) + "."
+		remark = "In a KIP-848 group, " + say.Lower(generaliseTitle(c.putValues(def.KIP848.Title, richtext.Plain, facts))) + "."
 	}
 
 	def.Tells = strings.TrimSpace(def.Tells + " " + remark)
@@ -162,7 +163,7 @@ func (c exampleClient) word(text string) string {
 		text = term.ReplaceAllStringFunc(text, func(name string) string { return cmp.Or(names[name], name) })
 	}
 
-	text = codeSpan.ReplaceAllStringFunc(text, func(code string) string { return c.putValues(code, Code, c.facts) })
+	text = codeSpan.ReplaceAllStringFunc(text, func(code string) string { return c.putValues(code, richtext.Code, c.facts) })
 
 	// In a sentence, a made-up number would read as a measurement.
 	words := maps.Clone(c.facts)
@@ -170,10 +171,10 @@ func (c exampleClient) word(text string) string {
 		return c.book.Runbook.Example[name] != "" && !fact.Unit.IsText()
 	})
 
-	return c.putValues(text, Plain, words)
+	return c.putValues(text, richtext.Plain, words)
 }
 
-func (c exampleClient) putValues(text string, style Style, facts values) string {
+func (c exampleClient) putValues(text string, style richtext.Style, facts values) string {
 	return anyValue.ReplaceAllStringFunc(text, func(placeholder string) string {
 		name := nameValue(placeholder)
 		example, isKnown := facts[name]
@@ -191,8 +192,8 @@ func (c exampleClient) putValues(text string, style Style, facts values) string 
 }
 
 // describeMismatch warns where the chosen library can't have the playbook's cause.
-func (c exampleClient) describeMismatch() Rich {
-	profile := clientlib.Lookup(c.chosen)
+func (c exampleClient) describeMismatch() richtext.Rich {
+	profile := clients.ProfileOf(c.chosen)
 	isPollTimeout := c.book.Class == diagnose.PollInterval || c.book.Class == diagnose.PollIntervalStatic
 
 	if !isPollTimeout || profile.MayHavePollTimer() {

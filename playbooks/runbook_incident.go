@@ -3,8 +3,8 @@ package playbooks
 import (
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // The states of a step. The card calls its own step "Next" too.
@@ -16,7 +16,7 @@ const (
 // IncidentRunbook returns the runbook of an incident: only the steps that apply, with their values,
 // in the order in which the card offers them. v has been through [Set.Fill] with done. ok is false
 // while there is no step.
-func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
+func (s *Set) IncidentRunbook(v wording.View, done []string) (r Runbook, ok bool) {
 	if v.Diagnosis == nil || len(v.Steps) == 0 {
 		return Runbook{}, false
 	}
@@ -27,7 +27,7 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 	}
 
 	r, facts := b.beginRunbook(), factsOf(*v.Diagnosis)
-	var verify Rich
+	var verify richtext.Rich
 	for _, st := range v.Steps {
 		item := describeFilledStep(st, facts)
 		item.Question = wording.DescribeQuestion(st, v.Situation)
@@ -49,11 +49,11 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 		r.addParagraphs(wording.HeadingSpring, readParagraphs(b.Runbook.Spring)...)
 	}
 
-	r.Note = Rich{{Text: "These are the steps that fit this incident. "}, {Text: "/kafka-diagnose playbook " + string(b.Class), Style: Code}, {Text: " has all."}}
+	r.Note = richtext.Rich{{Text: "These are the steps that fit this incident. "}, {Text: "/kafka-diagnose playbook " + string(b.Class), Style: richtext.Code}, {Text: " has all."}}
 	return r, true
 }
 
-func describeFilledStep(st Step, facts values) RunbookItem {
+func describeFilledStep(st richtext.Step, facts values) RunbookItem {
 	item := RunbookItem{ID: st.ID, Number: st.View.Number, Title: richtext.CloneTitle(st.View), Touches: describeTouches(st.Safety), Text: st.View.Text, Command: st.View.Command}
 	item.Diff = st.View.Diff
 
@@ -64,7 +64,7 @@ func describeFilledStep(st Step, facts values) RunbookItem {
 	if facts.mayBeSpring() && !facts.isSpring() { // a known one has it in the text
 		item.Text = richtext.JoinSentences(item.Text, facts.describeSpringProperty(st.View.Command))
 	}
-	if slices.ContainsFunc(item.Title, func(s Span) bool { return s.Style == Code && s.Text == item.Command }) {
+	if slices.ContainsFunc(item.Title, func(s richtext.Span) bool { return s.Style == richtext.Code && s.Text == item.Command }) {
 		item.Command = ""
 	}
 

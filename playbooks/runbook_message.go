@@ -6,25 +6,25 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Message lays a runbook out for a chat. Times in it are written as seen from now.
-func (r Runbook) Message(now time.Time) Message {
-	message := Message{
-		Text:    Clean(r.Title+": "+r.Meaning.String(), richtext.MaxOneLine),
+func (r Runbook) Message(now time.Time) richtext.Message {
+	message := richtext.Message{
+		Text:    richtext.Clean(r.Title+": "+r.Meaning.String(), richtext.MaxOneLine),
 		Title:   richtext.InBold(r.Title),
-		Subject: Rich{{Text: "playbook "}, {Text: string(r.Class), Style: Code}},
+		Subject: richtext.Rich{{Text: "playbook "}, {Text: string(r.Class), Style: richtext.Code}},
 		Summary: richtext.JoinSentences(r.Meaning, r.Impact),
-		Footer:  []Rich{r.Note},
+		Footer:  []richtext.Rich{r.Note},
 	}
 
 	for _, section := range r.Sections {
 		heading := section.Heading.String()
-		detail := Detail{Title: heading}
+		detail := richtext.Detail{Title: heading}
 		if len(heading) > richtext.MaxName { // a title would be cut, and a condition must be read whole
 			opening, rest, _ := strings.Cut(heading, " ")
-			detail = Detail{Title: opening, Text: T(rest)}
+			detail = richtext.Detail{Title: opening, Text: richtext.T(rest)}
 		}
 
 		for _, item := range section.Items {
@@ -40,18 +40,18 @@ func (r Runbook) Message(now time.Time) Message {
 
 // listLines returns the item in one line if it is short and has nothing to copy. Otherwise its snippets and its warning get
 // lines of their own.
-func (it RunbookItem) listLines() []Rich {
+func (it RunbookItem) listLines() []richtext.Rich {
 	text := it.Line()
 	if it.Number > 0 {
-		text = slices.Concat(T(strconv.Itoa(it.Number)+". "), text)
+		text = slices.Concat(richtext.T(strconv.Itoa(it.Number)+". "), text)
 	}
 
 	joined := richtext.JoinSentences(text, it.Avoid)
 	if len(it.Snippets()) == 0 && len(richtext.WithAddresses(joined)) <= maxText {
-		return []Rich{joined}
+		return []richtext.Rich{joined}
 	}
 
-	lines := append([]Rich{text}, it.Snippets()...)
+	lines := append([]richtext.Rich{text}, it.Snippets()...)
 	if len(it.Avoid) > 0 {
 		lines = append(lines, it.Avoid)
 	}
@@ -59,5 +59,5 @@ func (it RunbookItem) listLines() []Rich {
 	return lines
 }
 
-// Snippets is like [Message.Snippets].
-func (it RunbookItem) Snippets() []Rich { return richtext.ListSnippets(it.Diff, it.Command) }
+// Snippets is like [richtext.Message.Snippets].
+func (it RunbookItem) Snippets() []richtext.Rich { return richtext.ListSnippets(it.Diff, it.Command) }

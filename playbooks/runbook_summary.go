@@ -6,35 +6,35 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // maxCandidates bounds the causes whose fixes an undecided answer gives.
 const maxCandidates = 3
 
 // causeSummary says how to tell a cause from others with the same error, and what cures it.
-type causeSummary struct{ sign, fix Rich }
+type causeSummary struct{ sign, fix richtext.Rich }
 
 // Summarise says in a few lines how to tell a cause from others with the same error, and its main fix. ok is false
 // unless its playbook has `runbook.sign` and `runbook.fix`. library may be empty.
-func (s *Set) Summarise(c diagnose.Class, library diagnose.Library) (summary Detail, ok bool) {
+func (s *Set) Summarise(c diagnose.Class, library diagnose.Library) (summary richtext.Detail, ok bool) {
 	book := s.byClass.get(c)
 	if book == nil || !book.hasSummary() {
-		return Detail{}, false
+		return richtext.Detail{}, false
 	}
 
 	client := book.newExampleClient(library)
 	summary.Title = wording.NameClass(c) + " (" + string(c) + ")"
 
 	if mismatch := client.describeMismatch(); len(mismatch) > 0 {
-		summary.Lines = []Rich{mismatch}
+		summary.Lines = []richtext.Rich{mismatch}
 		return summary, true
 	}
 
 	cause := client.summariseCause("")
-	summary.Lines = []Rich{slices.Concat(T("Sign: "), cause.sign), slices.Concat(T("Fix: "), cause.fix)}
+	summary.Lines = []richtext.Rich{slices.Concat(richtext.T("Sign: "), cause.sign), slices.Concat(richtext.T("Fix: "), cause.fix)}
 
 	return summary, true
 }
@@ -60,13 +60,13 @@ func (c exampleClient) summariseCause(protocol groupProtocol) causeSummary {
 
 // fitSessionToProtocol names the group's session setting in a fix, since a KIP-848 client that has its own doesn't start.
 func (c exampleClient) fitSessionToProtocol(fix string, protocol groupProtocol) string {
-	ofClient := "`" + string(clientlib.SessionTimeout) + "`"
-	nameOfGroup := func(p groupProtocol) string { return "the group's `" + p.nameSetting(clientlib.SessionTimeout) + "`" }
+	ofClient := "`" + string(clients.SessionTimeout) + "`"
+	nameOfGroup := func(p groupProtocol) string { return "the group's `" + p.nameSetting(clients.SessionTimeout) + "`" }
 
 	switch {
 	case protocol.hasGroupSettings():
 		return strings.ReplaceAll(fix, ofClient, nameOfGroup(protocol))
-	case protocol == "" && clientlib.Lookup(c.chosen).MayUseKIP848():
+	case protocol == "" && clients.ProfileOf(c.chosen).MayUseKIP848():
 		return strings.Replace(fix, ofClient, ofClient+" (under KIP-848, "+nameOfGroup(protocolConsumer)+")", 1)
 	default:
 		return fix
@@ -75,17 +75,17 @@ func (c exampleClient) fitSessionToProtocol(fix string, protocol groupProtocol) 
 
 // summariseCandidates gives the sign and the fix of an undecided finding's likeliest causes, each in one line. Where the
 // question about the log covers the likeliest ones, it gives a further cause.
-func (s *Set) summariseCandidates(v View) Detail {
+func (s *Set) summariseCandidates(v wording.View) richtext.Detail {
 	facts := factsOf(*v.Diagnosis)
 
 	// With an answer the cause is known, and the steps are its own. Only a gap has further causes, in a rebalance.
 	answer := readLogAnswer(facts, v.Diagnosis.Primary(), v.Situation.Answers)
 	if answer.sign != signUnknown && answer.sign != signGap {
-		return Detail{}
+		return richtext.Detail{}
 	}
 
 	// The question about the log has the signs of these causes, and leads to their fixes.
-	asksAboutLog := answer.sign == signGap || slices.ContainsFunc(v.Steps, func(st Step) bool { return st.ID == logQuestionID })
+	asksAboutLog := answer.sign == signGap || slices.ContainsFunc(v.Steps, func(st richtext.Step) bool { return st.ID == logQuestionID })
 	isAskedAbout := func(class diagnose.Class) bool {
 		return class.Trigger() == diagnose.PollInterval || class == diagnose.SessionTimeout || class == diagnose.ProcessGone
 	}
@@ -98,7 +98,7 @@ func (s *Set) summariseCandidates(v View) Detail {
 		room = 1
 	}
 
-	var lines []Rich
+	var lines []richtext.Rich
 	for rank, client := range s.listCandidates(v.Diagnosis.Primary(), facts) {
 		class := client.book.Class
 		isDenied := class.Trigger() == diagnose.PollInterval && answer.deniesPollTimeout
@@ -116,10 +116,10 @@ func (s *Set) summariseCandidates(v View) Detail {
 		sign := richtext.FirstSentence(cause.sign) // a further one is about the broker's log
 		fix := richtext.JoinSentences(richtext.InBold("Fix:"), cause.fix)
 
-		lines = append(lines, slices.Concat(name, T(" "), sign, T(" "), fix))
+		lines = append(lines, slices.Concat(name, richtext.T(" "), sign, richtext.T(" "), fix))
 	}
 
-	return Detail{Title: title, Lines: richtext.First(room, lines)}
+	return richtext.Detail{Title: title, Lines: richtext.First(room, lines)}
 }
 
 // listCandidates returns the client as the playbook of each cause sees it, the likeliest first.

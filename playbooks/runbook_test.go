@@ -8,7 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // findItem returns a step of a runbook, and its section.
@@ -94,7 +95,7 @@ func TestMainCausesSayHowToPreventThem(t *testing.T) {
 func showIncidentRunbook(t *testing.T, d diagnose.Diagnosis, done ...string) string {
 	t.Helper()
 	set := defaultSet(t)
-	r, ok := set.IncidentRunbook(set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, done), done)
+	r, ok := set.IncidentRunbook(set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, done), done)
 	if !ok {
 		t.Fatal("no runbook")
 	}
@@ -113,7 +114,7 @@ func TestIncidentRunbooksHaveTheirStepsOnly(t *testing.T) {
 
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 		r, _ := set.IncidentRunbook(v, nil)
 		var ids, present []string
 		for _, s := range r.Sections {
@@ -126,10 +127,10 @@ func TestIncidentRunbooksHaveTheirStepsOnly(t *testing.T) {
 				}
 			}
 		}
-		if !slices.EqualFunc(ids, v.Steps, func(id string, s Step) bool { return id == s.ID }) {
+		if !slices.EqualFunc(ids, v.Steps, func(id string, s richtext.Step) bool { return id == s.ID }) {
 			t.Errorf("%s: steps %q", name, ids)
 		}
-		if hasNext := v.Step != nil && len(Root(v).Next) > 0; hasNext && !slices.Equal(present, []string{v.Step.ID}) || !hasNext && present != nil {
+		if hasNext := v.Step != nil && len(wording.Root(v).Next) > 0; hasNext && !slices.Equal(present, []string{v.Step.ID}) || !hasNext && present != nil {
 			t.Errorf("%s: the present step is %q", name, present)
 		}
 	}
@@ -140,7 +141,7 @@ func TestTheCardHasSpringsPropertyOnlyForSpring(t *testing.T) {
 	for framework, want := range map[string]bool{"spring": true, "": false} {
 		d := pollBreach()
 		d.Findings[0].Facts = append(d.Findings[0].Facts, txt("framework", framework))
-		if next := Root(defaultSet(t).Fill(View{Diagnosis: &d}, nil)).Diff; strings.Contains(next, property) != want {
+		if next := wording.Root(defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil)).Diff; strings.Contains(next, property) != want {
 			t.Errorf("%q: %s", framework, next)
 		}
 	}
@@ -193,7 +194,7 @@ steps:
 }
 
 func TestLinksInAUsersPlaybook(t *testing.T) {
-	for text, want := range map[string]Span{
+	for text, want := range map[string]richtext.Span{
 		"See https://wiki.example.com/kafka.html.":                  {Text: "https://wiki.example.com/kafka.html", URL: "https://wiki.example.com/kafka.html"},
 		"Read it (https://wiki.example.com/a_(b)).":                 {Text: "https://wiki.example.com/a_(b)", URL: "https://wiki.example.com/a_(b)"},
 		"See [our page](https://wiki.example.com/x).":               {Text: "our page", URL: "https://wiki.example.com/x"},
@@ -208,15 +209,15 @@ func TestLinksInAUsersPlaybook(t *testing.T) {
 		}
 		set := loadOverlay(t, book)
 		step, _ := set.Next(diag(diagnose.PollInterval, diagnose.Confirmed, "group a&b >", txt("library", "sarama")), nil)
-		var got Span
-		if i := slices.IndexFunc(step.View.Text, func(s Span) bool { return s.URL != "" }); i >= 0 {
+		var got richtext.Span
+		if i := slices.IndexFunc(step.View.Text, func(s richtext.Span) bool { return s.URL != "" }); i >= 0 {
 			got = step.View.Text[i]
 		}
 		if got != want || !strings.Contains(step.Text, want.URL) {
 			t.Errorf("%s: link %+v in %q, want %+v", text, got, step.Text, want)
 		}
 		r, _ := set.Runbook(diagnose.PollInterval)
-		inGeneral := slices.ContainsFunc(r.Sections[0].Items[0].Text, func(s Span) bool { return s.URL != "" && strings.HasPrefix(want.URL, s.URL) })
+		inGeneral := slices.ContainsFunc(r.Sections[0].Items[0].Text, func(s richtext.Span) bool { return s.URL != "" && strings.HasPrefix(want.URL, s.URL) })
 		if inGeneral != (want.URL != "") {
 			t.Errorf("%s: without an incident: %+v", text, r.Sections[0].Items[0].Text)
 		}
@@ -226,7 +227,7 @@ func TestLinksInAUsersPlaybook(t *testing.T) {
 func TestAValueIsNeverALink(t *testing.T) {
 	set := loadOverlay(t, "class: poll-interval\nmeaning: M.\nimpact: I.\nsteps:\n  - id: read\n    title: Read\n    safety: look\n    text: Ask {group}."+ownVerify)
 	step, _ := set.Next(diag(diagnose.PollInterval, diagnose.Confirmed, "group [here](https://evil.example)"), nil)
-	if slices.ContainsFunc(step.View.Text, func(s Span) bool { return s.URL != "" }) {
+	if slices.ContainsFunc(step.View.Text, func(s richtext.Span) bool { return s.URL != "" }) {
 		t.Errorf("%+v", step.View.Text)
 	}
 }

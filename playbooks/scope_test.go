@@ -10,7 +10,9 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // TestCardsAgreeWithThemselves needs no accepted answer, so it also reads the held-out cases.
@@ -21,8 +23,8 @@ func TestCardsAgreeWithThemselves(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(all.progress)) {
 		d, g := diagnoses[name], all.progress[name]
 		f := d.Primary()
-		v := set.Fill(View{Diagnosis: &d, Phase: PhaseFiring}, nil)
-		problems := slices.Concat(checkNamesAreCited(f, g), checkOneLag(Root(v), Thread(v)), checkTable(d))
+		v := set.Fill(wording.View{Diagnosis: &d, Phase: wording.PhaseFiring}, nil)
+		problems := slices.Concat(checkNamesAreCited(f, g), checkOneLag(wording.Root(v), wording.Thread(v)), checkTable(d))
 		for _, st := range v.Steps {
 			problems = append(problems, checkCommand(st, f, g)...)
 			if commandTopic.MatchString(st.View.Command) {
@@ -73,7 +75,7 @@ var (
 	partitionLag = regexp.MustCompile(`(?m)\S+-\d+: .*$`)
 )
 
-func checkOneLag(messages ...Message) []string {
+func checkOneLag(messages ...richtext.Message) []string {
 	var text string
 	for _, m := range messages {
 		m.Also, m.Text = nil, ""
@@ -104,7 +106,7 @@ var (
 )
 
 // checkCommand holds a command's topic, partitions and numbers against the evidence itself.
-func checkCommand(st Step, f diagnose.Finding, g diagnose.Group) (problems []string) {
+func checkCommand(st richtext.Step, f diagnose.Finding, g diagnose.Group) (problems []string) {
 	m := commandTopic.FindStringSubmatch(st.View.Command)
 	if m == nil || len(f.Scope.Partitions) == 0 || strings.Contains(st.View.Command, "--create") {
 		return nil

@@ -5,10 +5,10 @@ import (
 	"math"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // The typed facts about a member whose session ran out.
@@ -99,7 +99,7 @@ func listSessionFacts() []typedFact {
 			unit:    diagnose.UnitText,
 			meaning: "What other libraries than Java call the session timeout. It is missing where the library is known.",
 			classes: silent,
-			derive:  deriveOtherNames(func(words clientlib.Words) string { return words.Name(clientlib.SessionTimeout) }),
+			derive:  deriveOtherNames(func(words clients.Words) string { return words.Name(clients.SessionTimeout) }),
 		},
 		{
 			name:    "session_needed_by",
@@ -125,7 +125,7 @@ func deriveTimeout(find func(values) float64) func(values, diagnose.Diagnosis) (
 	return func(facts values, _ diagnose.Diagnosis) (value, bool) { return toTimeout(find(facts)) }
 }
 
-func deriveOtherNames(nameIn func(clientlib.Words) string) func(values, diagnose.Diagnosis) (value, bool) {
+func deriveOtherNames(nameIn func(clients.Words) string) func(values, diagnose.Diagnosis) (value, bool) {
 	return deriveWord(func(facts values) string { return facts.listOtherNames(nameIn) })
 }
 
@@ -174,7 +174,7 @@ func findSilenceCause(facts values) string {
 		return silenceNetwork
 	}
 
-	profile := clientlib.Lookup(libraryOf(facts))
+	profile := clients.ProfileOf(libraryOf(facts))
 	keptPolling := facts.has("metrics_cover_drop") && facts["stall_seconds"].Number < findShortestEvictingPause(facts)
 
 	switch sign := facts.logSign(); {
@@ -200,7 +200,7 @@ func findPresentSession(facts values) float64 {
 }
 
 func findShortestEvictingPause(facts values) float64 {
-	return sizing.PauseNeeded(findPresentSession(facts), facts["heartbeat_interval_seconds"].Number)
+	return kafkaconfig.PauseNeeded(findPresentSession(facts), facts["heartbeat_interval_seconds"].Number)
 }
 
 // measureSilence returns the longest time without a heartbeat, or zero if no silence was seen to end. The client's own
@@ -278,7 +278,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 
 // mayRefuseGuess reports whether the client doesn't start with a session above its poll limit, and neither is known.
 func mayRefuseGuess(facts values) bool {
-	profile := clientlib.Lookup(libraryOf(facts))
+	profile := clients.ProfileOf(libraryOf(facts))
 
 	return profile.IsKnown() && profile.Constraints.SessionWithinPollLimit && !facts.has("session_timeout_seconds")
 }

@@ -7,17 +7,18 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 )
 
 const restartQuestion = "ask-about-a-restart"
 
 // pressOnToFix answers Gap or No to each question, and returns the first step that changes something.
-func pressOnToFix(t *testing.T, d diagnose.Diagnosis) (fix Step, presses int) {
+func pressOnToFix(t *testing.T, d diagnose.Diagnosis) (fix richtext.Step, presses int) {
 	t.Helper()
 
-	view := View{Diagnosis: &d, Situation: Situation{Answers: map[string]diagnose.Answer{}}}
+	view := wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: map[string]diagnose.Answer{}}}
 	var done []string
 
 	for {
@@ -46,10 +47,10 @@ func pausesAgainAndAgain() diagnose.Diagnosis {
 	return withFacts(livedThroughPause(), secondsFact("loop_seconds", 120))
 }
 
-func lengthensSession(step Step) bool { return advisedSession.MatchString(step.View.Command) }
+func lengthensSession(step richtext.Step) bool { return advisedSession.MatchString(step.View.Command) }
 
-func answerRestart(answer diagnose.Answer) Situation {
-	return Situation{Answers: map[string]diagnose.Answer{restartQuestion: answer}}
+func answerRestart(answer diagnose.Answer) wording.Situation {
+	return wording.Situation{Answers: map[string]diagnose.Answer{restartQuestion: answer}}
 }
 
 // The consumer dies of OutOfMemoryError, and is restarted.
@@ -195,7 +196,7 @@ func TestNoStopgapFollowsARecovery(t *testing.T) {
 	paused := withFacts(livedThroughPause(), secondsFact("longest_silence_seconds", 60))
 
 	for _, recovered := range []bool{false, true} {
-		steps := defaultSet(t).listSteps(paused, Situation{Recovered: recovered})
+		steps := defaultSet(t).listSteps(paused, wording.Situation{Recovered: recovered})
 		if slices.ContainsFunc(steps, lengthensSession) == recovered {
 			t.Errorf("recovered is %t, and the steps are %v", recovered, steps)
 		}

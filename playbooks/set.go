@@ -13,8 +13,8 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 // Set is a collection of playbooks, at most one a class. It does not change
@@ -39,7 +39,7 @@ type teamPlaybooks struct {
 }
 
 // Problems is an error that holds every mistake found while loading.
-type Problems []Problem
+type Problems []strictyaml.Problem
 
 // Error writes one problem a line.
 func (p Problems) Error() string {
@@ -156,5 +156,5 @@ func nearClass(c diagnose.Class) string {
 	for _, e := range diagnose.Catalogue() {
 		names = append(names, string(e.Class))
 	}
-	return nearest.DidYouMean(string(c), names)
+	return say.DidYouMean(string(c), names)
 }

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // inventedSetting is what a widely read article calls the eviction age. It is a
 // constant of 120 s inside the broker (KIP-227 lists it under constants; class
 // FetchSessionCache), and Kafka ignores keys it does not know: the advice would
 // look applied and do nothing.
-const inventedSetting = kafkakeys.Invented
+const inventedSetting = kafkaconfig.InventedKey
 
 var (
 	settingWord = regexp.MustCompile(`\b[a-z]+(?:\.[a-z]+){1,7}\b`)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
 //go:embed shared/slots.yaml

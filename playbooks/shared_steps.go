@@ -5,7 +5,8 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 //go:embed shared/steps.yaml
@@ -68,7 +69,7 @@ var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
 })
 
 // insert replaces placeholders with phrases, which unlike a fact can have styles of their own.
-func (t template) insert(phrases map[string]Rich) (result template) {
+func (t template) insert(phrases map[string]richtext.Rich) (result template) {
 	for _, part := range t {
 		phrase, isPhrase := phrases[part.name]
 		if !isPhrase {
@@ -84,7 +85,7 @@ func (t template) insert(phrases map[string]Rich) (result template) {
 }
 
 // fillPhrases words a text that has no other placeholders.
-func (t template) fillPhrases(phrases map[string]Rich) Rich {
+func (t template) fillPhrases(phrases map[string]richtext.Rich) richtext.Rich {
 	text, _ := t.insert(phrases).fill(nil)
 	return text
 }

@@ -8,15 +8,15 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // configurableRemedies are those that only the user's platform can carry out. A remedy that can lose records keeps its
 // built-in command, by which its guard knows it.
 var configurableRemedies = []string{
-	string(remedy.RestartConsumer), string(remedy.RestartGroup), string(remedy.RestartTask), string(remedy.RollBack),
+	string(diagnose.RemedyRestartConsumer), string(diagnose.RemedyRestartGroup), string(diagnose.RemedyRestartTask), string(diagnose.RemedyRollBack),
 }
 
 // A configured command serves many causes, so it may name only the facts that they share.
@@ -68,7 +68,7 @@ func parseSiteCommand(remedyName, command string) (template, error) {
 	known := slices.Concat(sureCommandFacts, unsureCommandFacts)
 	for _, name := range parsed.names() {
 		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("can't use {%s}%s (there are %s)", name, nearest.DidYouMean(name, known), strings.Join(known, ", "))
+			return nil, fmt.Errorf("can't use {%s}%s (there are %s)", name, say.DidYouMean(name, known), strings.Join(known, ", "))
 		}
 	}
 
@@ -76,7 +76,7 @@ func parseSiteCommand(remedyName, command string) (template, error) {
 }
 
 // findSiteCommand returns the command for the first of a step's remedies that has one which its Don't allows.
-func (s *Set) findSiteCommand(does, warnsOf []remedy.Remedy) (template, remedy.Action) {
+func (s *Set) findSiteCommand(does, warnsOf []diagnose.Remedy) (template, diagnose.RemedyAction) {
 	if s.site == nil {
 		return nil, ""
 	}
@@ -94,15 +94,15 @@ func (s *Set) findSiteCommand(does, warnsOf []remedy.Remedy) (template, remedy.A
 // isForbiddenRestart reports whether a command for one consumer restarts all of them, as `kubectl rollout restart
 // deployment {group}` does, in a step that warns of just that. A Don't that also names the step's own remedy only says
 // what must come first.
-func isForbiddenRestart(command template, done remedy.Remedy, warnsOf []remedy.Remedy) bool {
+func isForbiddenRestart(command template, done diagnose.Remedy, warnsOf []diagnose.Remedy) bool {
 	namesOneConsumer := slices.ContainsFunc(command.names(), func(name string) bool { return slices.Contains(consumerFacts, name) })
-	sparesOthers := slices.Contains(warnsOf, remedy.Remedy{Action: remedy.RestartGroup}) && !slices.Contains(warnsOf, done)
+	sparesOthers := slices.Contains(warnsOf, diagnose.Remedy{Action: diagnose.RemedyRestartGroup}) && !slices.Contains(warnsOf, done)
 
-	return done.Action == remedy.RestartConsumer && sparesOthers && !namesOneConsumer
+	return done.Action == diagnose.RemedyRestartConsumer && sparesOthers && !namesOneConsumer
 }
 
 // addSiteCommand gives a step the configured command of its remedy. A missing fact costs the command, and not the step.
-func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situation Situation) {
+func (s *Set) addSiteCommand(filled *richtext.Step, diagnosis diagnose.Diagnosis, situation wording.Situation) {
 	configured, action := s.findSiteCommand(richtext.TraitsOf(filled).Does, richtext.TraitsOf(filled).WarnsOf)
 	if configured == nil || richtext.TraitsOf(filled).HasOwnCommand {
 		return
@@ -116,25 +116,25 @@ func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situati
 	command, withheld, err := configured.fillCommand(facts, diagnosis.Connection)
 
 	// A check leads to its remedy only after a certain result, and a setting must be changed before the restart.
-	comesLater := filled.Safety == Look || (filled.View.Command != "" && action != remedy.RestartTask)
+	comesLater := filled.Safety == richtext.Look || (filled.View.Command != "" && action != diagnose.RemedyRestartTask)
 
 	switch {
 	case err != nil:
 	case withheld != "":
-		appendNote(filled, T(withheld))
+		appendNote(filled, richtext.T(withheld))
 	case !comesLater:
 		filled.View.Command = command
 	case !strings.ContainsAny(command, "'\n"): // a sentence is wrapped, which would change what is quoted
 		verb := "restart"
-		if action == remedy.RollBack {
+		if action == diagnose.RemedyRollBack {
 			verb = "roll back"
 		}
 
-		appendNote(filled, Rich{{Text: "To " + verb + ", run "}, {Text: command, Style: Code}, {Text: "."}})
+		appendNote(filled, richtext.Rich{{Text: "To " + verb + ", run "}, {Text: command, Style: richtext.Code}, {Text: "."}})
 	}
 }
 
-func appendNote(s *Step, note Rich) {
+func appendNote(s *richtext.Step, note richtext.Rich) {
 	s.View.Note = richtext.JoinSentences(s.View.Note, note)
 	s.View.Text = richtext.JoinSentences(s.View.Text, note)
 	s.Text = richtext.WithAddresses(s.View.Text)
@@ -153,8 +153,8 @@ func (s *Set) findForRunbook(class diagnose.Class) (*playbook, bool) {
 
 	for i, st := range book.steps {
 		configured, action := s.findSiteCommand(st.does, st.warnsOf)
-		isReplaceable := len(st.command) == 0 || (action == remedy.RestartTask && !st.hasOwnCommand)
-		if configured == nil || !isReplaceable || st.safety == Look {
+		isReplaceable := len(st.command) == 0 || (action == diagnose.RemedyRestartTask && !st.hasOwnCommand)
+		if configured == nil || !isReplaceable || st.safety == richtext.Look {
 			continue
 		}
 
@@ -183,7 +183,7 @@ func (st step) withRunbookCommand(command string) step {
 }
 
 // lookUpCommand returns a command as it is configured. A team can refuse the common one with an empty text.
-func (s *Set) lookUpCommand(action remedy.Action) string {
+func (s *Set) lookUpCommand(action diagnose.RemedyAction) string {
 	if command, isTeams := s.site.Teams[s.team][string(action)]; isTeams {
 		return command
 	}

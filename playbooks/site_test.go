@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/remedy"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func restartingWith(command string) map[string]string {
@@ -71,8 +71,8 @@ func TestOneCommandServesEveryRestartAndCostsNoStep(t *testing.T) {
 
 		for _, step := range byCluster.Steps(diagnosis) {
 			// This command restarts all consumers, so a step that warns of that must not show it.
-			traits, restartsOne := richtext.TraitsOf(&step), remedy.Remedy{Action: remedy.RestartConsumer}
-			sparesOthers := slices.Equal(traits.WarnsOf, []remedy.Remedy{{Action: remedy.RestartGroup}})
+			traits, restartsOne := richtext.TraitsOf(&step), diagnose.Remedy{Action: diagnose.RemedyRestartConsumer}
+			sparesOthers := slices.Equal(traits.WarnsOf, []diagnose.Remedy{{Action: diagnose.RemedyRestartGroup}})
 			restarts := slices.Contains(traits.Does, restartsOne) && !sparesOthers
 			if restarts != strings.Contains(step.View.Command+step.Text, "shopctl restart") {
 				t.Errorf("%s: %s has the command %q", name, step.ID, step.View.Command)
@@ -92,7 +92,7 @@ func TestACommandForOneConsumerStandsBesideAWarningOfRestartingAll(t *testing.T)
 	set := defaultSet(t).WithSite(Site{Commands: restartingWith("shopctl restart {client_id}")})
 	steps := set.Steps(diagnosisOf(t, "stuck-partition/live-paused"))
 
-	i := slices.IndexFunc(steps, func(step Step) bool { return step.ID == "restart-one-client" })
+	i := slices.IndexFunc(steps, func(step richtext.Step) bool { return step.ID == "restart-one-client" })
 	if i < 0 || steps[i].View.Command != "shopctl restart billing-14-2-0" {
 		t.Errorf("no step restarts the one consumer: %v", steps)
 	}
@@ -110,7 +110,7 @@ func TestEveryCauseHasAPreviewWithAUsersStep(t *testing.T) {
 
 	for _, rule := range rules.Rules() {
 		cards := set.Preview(rule, at)
-		if len(cards) > 2 || !strings.Contains(Root(cards[len(cards)-1]).Next.String(), "call us") {
+		if len(cards) > 2 || !strings.Contains(wording.Root(cards[len(cards)-1]).Next.String(), "call us") {
 			t.Errorf("%s: its %d cards don't end with the user's step", rule.Class, len(cards))
 		}
 		if rule.Class.Decides() && cards[0].Step == nil {

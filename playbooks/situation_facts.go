@@ -4,11 +4,11 @@ import (
 	"maps"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // collectFacts returns the facts of a diagnosis as they stand now.
-func collectFacts(s Situation, diagnosis diagnose.Diagnosis) values {
+func collectFacts(s wording.Situation, diagnosis diagnose.Diagnosis) values {
 	facts := factsOf(diagnosis)
 	facts.takePresent(s.Now)
 	facts.takeRecovery(s.Recovered)
@@ -28,7 +28,7 @@ var transientFacts = []string{"members", "may_lack_members", "away_seconds", "ur
 
 // takePresent replaces an earlier diagnosis's transient facts with those of the latest check. A fact that this check
 // didn't measure is then missing, so that no step relies on it.
-func (v values) takePresent(now *Present) {
+func (v values) takePresent(now *wording.Present) {
 	if now == nil {
 		return
 	}
@@ -43,7 +43,7 @@ func (v values) takePresent(now *Present) {
 	}
 }
 
-// recoveredFact hands [Situation.Recovered] to the typed facts. No playbook can name it.
+// recoveredFact hands [wording.Situation.Recovered] to the typed facts. No playbook can name it.
 const recoveredFact = "has recovered"
 
 func (v values) takeRecovery(hasRecovered bool) {

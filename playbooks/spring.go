@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // listSpringProperties returns Spring Boot's names for the settings that steps give a value. The forms with
@@ -45,10 +45,10 @@ func (v values) mayBeSpring() bool {
 }
 
 // describeSpringProperty says the lines of a consumer's configuration for Spring Boot. It is empty for any other command.
-func (v values) describeSpringProperty(command string) Rich {
+func (v values) describeSpringProperty(command string) richtext.Rich {
 	properties := v.listSpringProperties()
 
-	var sentence Rich
+	var sentence richtext.Rich
 	before := "With Spring Boot: "
 
 	for line := range strings.SplitSeq(command, "\n") {
@@ -57,15 +57,15 @@ func (v values) describeSpringProperty(command string) Rich {
 			return nil
 		}
 
-		sentence = append(sentence, Span{Text: before}, Span{Text: properties[m[1]] + "=" + m[2], Style: Code})
+		sentence = append(sentence, richtext.Span{Text: before}, richtext.Span{Text: properties[m[1]] + "=" + m[2], Style: richtext.Code})
 		before = " and "
 	}
 
-	return append(sentence, Span{Text: "."})
+	return append(sentence, richtext.Span{Text: "."})
 }
 
 // noteSpringProperty adds the property to a step for a client that is known to be Spring, so that the card has it.
-func noteSpringProperty(s *Step, v values) {
+func noteSpringProperty(s *richtext.Step, v values) {
 	if property := v.describeSpringProperty(s.View.Command); v.isSpring() && len(property) > 0 {
 		s.View.Note, s.View.Text = richtext.JoinSentences(s.View.Note, property), richtext.JoinSentences(s.View.Text, property)
 		s.Text = richtext.WithAddresses(s.View.Text)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // template is text with its markup and placeholders taken apart. Values are
@@ -19,7 +19,7 @@ type segment struct {
 	text  string
 	name  string
 	exact bool
-	style Style
+	style richtext.Style
 	// address makes it a link. Without a text, the link shows its address.
 	address template
 }
@@ -34,7 +34,7 @@ func parseProse(s string) (template, error) { return parse(s, true) }
 func parse(s string, withLinks bool) (template, error) {
 	var t template
 	var lit strings.Builder
-	style := Plain
+	style := richtext.Plain
 	flush := func() {
 		if lit.Len() > 0 {
 			t = append(t, segment{text: lit.String(), style: style})
@@ -44,7 +44,7 @@ func parse(s string, withLinks bool) (template, error) {
 
 	for i := 0; i < len(s); {
 		rest := s[i:]
-		switch link, n := cutLink(rest, withLinks && style != Code); {
+		switch link, n := cutLink(rest, withLinks && style != richtext.Code); {
 		case n > 0:
 			flush()
 			link.style = style
@@ -63,13 +63,13 @@ func parse(s string, withLinks bool) (template, error) {
 			seg.style = style
 			t = append(t, seg)
 			i += n
-		case rest[0] == '`' && style != Bold:
+		case rest[0] == '`' && style != richtext.Bold:
 			flush()
-			style = toggle(style, Code)
+			style = toggle(style, richtext.Code)
 			i++
-		case strings.HasPrefix(rest, "**") && style != Code:
+		case strings.HasPrefix(rest, "**") && style != richtext.Code:
 			flush()
-			style = toggle(style, Bold)
+			style = toggle(style, richtext.Bold)
 			i += 2
 		default:
 			lit.WriteByte(rest[0])
@@ -78,16 +78,16 @@ func parse(s string, withLinks bool) (template, error) {
 	}
 
 	flush()
-	if style != Plain {
+	if style != richtext.Plain {
 		return nil, fmt.Errorf("a %s mark is opened and not closed", style)
 	}
 
 	return t, nil
 }
 
-func toggle(now, mark Style) Style {
+func toggle(now, mark richtext.Style) richtext.Style {
 	if now == mark {
-		return Plain
+		return richtext.Plain
 	}
 	return mark
 }
@@ -154,8 +154,8 @@ func (t template) names() []string {
 }
 
 // fill puts values in. The first missing fact is the error.
-func (t template) fill(v values) (Rich, error) {
-	var r Rich
+func (t template) fill(v values) (richtext.Rich, error) {
+	var r richtext.Rich
 	one := false
 	for i, s := range t {
 		if s.address != nil {
@@ -170,7 +170,7 @@ func (t template) fill(v values) (Rich, error) {
 		}
 
 		if s.name == "" {
-			r = richtext.AppendSpan(r, Span{Text: afterCount(s.text, one), Style: s.style})
+			r = richtext.AppendSpan(r, richtext.Span{Text: afterCount(s.text, one), Style: s.style})
 			one = false
 			continue
 		}

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // paraphrases are what nobody searches for, by the term to use instead.
@@ -59,7 +59,7 @@ func TestCardsUseKafkasTerms(t *testing.T) {
 func TestEveryDontHasItsReason(t *testing.T) {
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		if dont := Root(set.Fill(View{Diagnosis: &d}, nil)).Avoid.String(); dont != "" && !strings.Contains(dont, ": ") {
+		if dont := wording.Root(set.Fill(wording.View{Diagnosis: &d}, nil)).Avoid.String(); dont != "" && !strings.Contains(dont, ": ") {
 			t.Errorf("%s: %s", name, dont)
 		}
 	}

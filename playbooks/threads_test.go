@@ -6,9 +6,10 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // These recordings are checks of open incidents on a real broker, most of them after somebody had restarted the
@@ -28,12 +29,12 @@ func tellCard(t *testing.T, diagnosis diagnose.Diagnosis) string {
 		t.Fatal(err)
 	}
 
-	view := View{Target: diagnosis.Target, Diagnosis: &diagnosis}
+	view := wording.View{Target: diagnosis.Target, Diagnosis: &diagnosis}
 	if step, found := set.Next(diagnosis, nil); found {
 		view.Step = step
 	}
 
-	card := Root(view)
+	card := wording.Root(view)
 	text := strings.Join([]string{card.Title.String(), card.Summary.String(), card.Next.String()}, "\n")
 
 	for _, span := range slices.Backward(say.Moments(text)) {

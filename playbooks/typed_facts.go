@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // typedFact is a decision or an advised value that Go works out from a finding's facts. It is derived whenever steps
@@ -61,11 +62,11 @@ func (f typedFact) spec() diagnose.FactSpec {
 }
 
 // describeCalculations says how the typed facts in a command came about.
-func (v values) describeCalculations(command template) Rich {
-	var line Rich
+func (v values) describeCalculations(command template) richtext.Rich {
+	var line richtext.Rich
 	for _, name := range command.names() {
 		if calculation := v[name].Calculation; calculation != "" {
-			line = slices.Concat(line, arithmeticSeparator(line, T(calculation)), T(calculation))
+			line = slices.Concat(line, arithmeticSeparator(line, richtext.T(calculation)), richtext.T(calculation))
 		}
 	}
 

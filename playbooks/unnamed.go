@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // An exception, or a line of Python's, doesn't say which consumer wrote it. That changes a step's words, and never
@@ -62,7 +63,7 @@ func (t template) withoutMissingNames(facts values) template {
 
 // sharesCodeSpan reports whether segment i is only a part of some code, in which no noun makes sense.
 func (t template) sharesCodeSpan(i int) bool {
-	isCode := func(at int) bool { return at >= 0 && at < len(t) && t[at].style == Code }
+	isCode := func(at int) bool { return at >= 0 && at < len(t) && t[at].style == richtext.Code }
 
 	return isCode(i) && (isCode(i-1) || isCode(i+1))
 }

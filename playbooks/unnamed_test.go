@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func diagnoseLogFile(t *testing.T, name string) diagnose.Diagnosis {
@@ -54,7 +56,7 @@ func TestAMissingNameChangesNoStep(t *testing.T) {
 	t.Parallel()
 
 	set := defaultSet(t)
-	commandNeedsName := func(step Step) bool {
+	commandNeedsName := func(step richtext.Step) bool {
 		def, _ := set.byClass.get(step.Playbook).findStep(step.ID)
 
 		return slices.ContainsFunc(def.command.names(), func(name string) bool { return slices.Contains(consumerNames, name) })
@@ -63,9 +65,9 @@ func TestAMissingNameChangesNoStep(t *testing.T) {
 	for name, named := range listQuestionedDiagnoses(t) {
 		unnamed := removeConsumersName(named)
 
-		walkAnswers(set, View{Diagnosis: &named}, nil, func(view View, done []string) {
+		walkAnswers(set, wording.View{Diagnosis: &named}, nil, func(view wording.View, done []string) {
 			want := collectIDs(slices.DeleteFunc(slices.Clone(view.Steps), commandNeedsName))
-			got := collectIDs(set.Fill(View{Diagnosis: &unnamed, Situation: view.Situation}, done).Steps)
+			got := collectIDs(set.Fill(wording.View{Diagnosis: &unnamed, Situation: view.Situation}, done).Steps)
 
 			if !slices.Equal(got, want) {
 				t.Errorf("%s, after %v: %v without the name, and %v with it", name, done, got, want)
@@ -81,7 +83,7 @@ func TestNoAnswerIsADeadEnd(t *testing.T) {
 	asked := map[string]bool{}
 
 	for name, d := range listQuestionedDiagnoses(t) {
-		walkAnswers(set, View{Diagnosis: &d}, nil, func(view View, done []string) {
+		walkAnswers(set, wording.View{Diagnosis: &d}, nil, func(view wording.View, done []string) {
 			if view.Step.Question == nil {
 				return
 			}

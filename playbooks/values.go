@@ -8,11 +8,10 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 type (
@@ -64,23 +63,23 @@ func factsOf(d diagnose.Diagnosis) values {
 	v := values{}
 	text := func(name, s string) {
 		if s != "" {
-			v[name] = value{Unit: unit(diagnose.UnitText), Text: Clean(s, richtext.MaxLine), Original: s}
+			v[name] = value{Unit: unit(diagnose.UnitText), Text: richtext.Clean(s, richtext.MaxLine), Original: s}
 		}
 	}
 
 	text("cluster", d.Target.Cluster)
 	text("subject", f.Subject)
 	text("confidence", string(f.Confidence))
-	text("urgency", string(Urgency(f)))
+	text("urgency", string(wording.Urgency(f)))
 	text("basis", cmp.Or(f.Basis, "live"))
 	text("decides", say.Lower(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
 	text("alternatives", alternatives(f))
 	v["next_look_seconds"] = number(diagnose.UnitSeconds, float64(d.NextLookSeconds))
 
-	switch s := subjects.Parse(f.Subject); s.Kind {
-	case subjects.Group, subjects.Topic:
+	switch s := diagnose.ParseSubject(f.Subject); s.Kind {
+	case diagnose.SubjectGroup, diagnose.SubjectTopic:
 		text(string(s.Kind), s.Name)
-	case subjects.Broker:
+	case diagnose.SubjectBroker:
 		if n, err := strconv.Atoi(s.Name); err == nil {
 			v["broker"] = number(diagnose.UnitNone, float64(n))
 		}
@@ -92,7 +91,7 @@ func factsOf(d diagnose.Diagnosis) values {
 		if x.Unit == diagnose.UnitLink {
 			most = richtext.MaxLink // a shortened address leads nowhere
 		}
-		v[x.Name] = value{Unit: unit(x.Unit), Number: x.Number, Exact: x.Number, Text: Clean(x.Text, most), Original: x.Text}
+		v[x.Name] = value{Unit: unit(x.Unit), Number: x.Number, Exact: x.Number, Text: richtext.Clean(x.Text, most), Original: x.Text}
 	}
 
 	v.addReader(findReader(f))
@@ -134,7 +133,7 @@ func alternatives(f diagnose.Finding) string {
 
 // env is the environment of expressions. Facts that are missing are not in it.
 func (v values) env() map[string]any {
-	functions := sizing.Functions()
+	functions := kafkaconfig.SizingFunctions()
 	env := make(map[string]any, len(functions)+2+len(v))
 	maps.Copy(env, functions)
 	env["has"] = func(name string) bool { _, ok := v[name]; return ok }

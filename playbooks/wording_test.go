@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestCountsOfOneReadAsOne(t *testing.T) {
@@ -34,8 +36,8 @@ func TestNoCaseMiscountsOne(t *testing.T) {
 	miscounted := regexp.MustCompile(`\b[Aa]ll 1 |(^|[^f] )1 (consumer|member|reader|group|record|partition|session|task)(s| are| were| have)\b|of 1 [a-z]+s? are\b`)
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
-		if found := miscounted.FindString(show(Full(v))); found != "" {
+		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		if found := miscounted.FindString(show(wording.Full(v))); found != "" {
 			t.Errorf("%s: %q", name, found)
 		}
 	}
@@ -65,32 +67,32 @@ func TestAConsumerThatWasLostAgainIsCountedOnce(t *testing.T) {
 
 func TestNoReplyOnlyRepeatsItsCard(t *testing.T) {
 	restated := diagnose.Citation{Value: "the group is Empty, with lag 608", Restated: true}
-	bare := AlertLine{Name: "Lag", Severity: "critical", Firing: true}
+	bare := wording.AlertLine{Name: "Lag", Severity: "critical", Firing: true}
 	for name, c := range map[string]struct {
 		citations []diagnose.Citation
-		alerts    []AlertLine
+		alerts    []wording.AlertLine
 		replies   bool
 	}{
 		"restated":             {[]diagnose.Citation{restated}, nil, false},
-		"the card's alert":     {[]diagnose.Citation{restated}, []AlertLine{bare}, false},
-		"a second alert":       {[]diagnose.Citation{restated}, []AlertLine{bare, bare}, true},
-		"an alert's runbook":   {[]diagnose.Citation{restated}, []AlertLine{{Name: "Lag", Firing: true, RunbookURL: "https://example.org"}}, true},
+		"the card's alert":     {[]diagnose.Citation{restated}, []wording.AlertLine{bare}, false},
+		"a second alert":       {[]diagnose.Citation{restated}, []wording.AlertLine{bare, bare}, true},
+		"an alert's runbook":   {[]diagnose.Citation{restated}, []wording.AlertLine{{Name: "Lag", Firing: true, RunbookURL: "https://example.org"}}, true},
 		"another observation":  {[]diagnose.Citation{restated, {Value: "it ran daily"}}, nil, true},
 		"a link to its source": {[]diagnose.Citation{{Value: "lag is 608", Restated: true, Link: "https://example.org"}}, nil, true},
 	} {
 		d := diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group mail")
 		d.Findings[0].Summary, d.Findings[0].Citations = "Lag is 608.", c.citations
-		m := Thread(View{Diagnosis: &d, Alerts: c.alerts})
-		if c.replies && (m.Text == "" || len(m.Details) == 0) || !c.replies && !reflect.DeepEqual(m, Message{}) {
+		m := wording.Thread(wording.View{Diagnosis: &d, Alerts: c.alerts})
+		if c.replies && (m.Text == "" || len(m.Details) == 0) || !c.replies && !reflect.DeepEqual(m, richtext.Message{}) {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}
 	for name, d := range corpus(t) {
-		m := Thread(View{Diagnosis: &d})
+		m := wording.Thread(wording.View{Diagnosis: &d})
 		if len(m.Subject) > 0 {
 			t.Errorf("%s: the reply begins with %q", name, m.Subject)
 		}
-		if d.Primary().Class == diagnose.GroupWithoutMembers && len(m.Details) == 1 && m.Details[0].Title == TitleWhy && len(m.Details[0].Lines) == 1 {
+		if d.Primary().Class == diagnose.GroupWithoutMembers && len(m.Details) == 1 && m.Details[0].Title == wording.TitleWhy && len(m.Details[0].Lines) == 1 {
 			t.Errorf("%s: the reply only says %q", name, m.Details[0].Lines[0])
 		}
 	}
@@ -105,7 +107,7 @@ func TestKIP848ClientsAreSearchedForTheirOwnWords(t *testing.T) {
 			d.Findings[0].Class = class
 			d.Findings[0].Facts = append(d.Findings[0].Facts, txt("protocol", "consumer"))
 			title := ""
-			for _, s := range defaultSet(t).Fill(View{Diagnosis: &d}, nil).Steps {
+			for _, s := range defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil).Steps {
 				if s.ID == "read-the-client-log" {
 					title = s.Title
 				}

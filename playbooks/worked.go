@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/internal/wording"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Worked says whether a step has worked, by a diagnosis made after it was done: its

@@ -52,7 +52,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-go@v6
         with: {go-version-file: go.mod}
-      - run: go test -tags long -race -short -timeout 50m -run TestSimulator ./cmd/kafka-oncall/internal/service
+      - run: go test -tags long -race -short -timeout 50m -run TestSimulator ./cmd/kafka-oncall/service
 
   # Weekly, because an advisory comes without any change of ours.
   vulnerabilities:

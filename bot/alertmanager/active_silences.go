@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Silences are those in force at Alertmanager. It never sees what the bot's watcher reports,
@@ -53,7 +53,7 @@ func (s Silences) Find(fingerprint string, labels map[string]string) (muted inci
 		if silence.Ends.After(muted.Until) && silence.fits(labels) && silence.findUnknownLabel(labels) == "" {
 			muted = incident.Muted{
 				Fingerprint: fingerprint,
-				By:          playbooks.Clean(silence.By, maxNameLength),
+				By:          richtext.Clean(silence.By, maxNameLength),
 				Until:       silence.Ends,
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // Bounds are the sizes up to which a delivery is kept. Lengths are in bytes.
@@ -121,7 +121,7 @@ func (b Bounds) cutPairs(pairs map[string]string, maxCount, valueBytes int, drop
 // sortNames returns the names of labels or annotations in the order in which they are kept: the alert's name and the
 // Keep labels first, the others by name. So the same alert is always cut the same way.
 func (b Bounds) sortNames(pairs map[string]string) []string {
-	rank := map[string]int{"alertname": -2, "summary": -1, "runbook_url": -1, shippedrule.Label: -1}
+	rank := map[string]int{"alertname": -2, "summary": -1, "runbook_url": -1, alertrule.ShippedLabel: -1}
 	for _, name := range b.Keep {
 		rank[name] = -1
 	}

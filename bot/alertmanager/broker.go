@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // findBroker returns the id of the broker that an alert names. If the id can't be found, hint is what the alert calls
@@ -50,7 +50,7 @@ func (m Mapping) findBroker(alert parsedAlert, cluster candidate) (id *int32, hi
 	}
 
 	hint = cmp.Or(brokerLabel, First(alert.labels, m.Volume), First(alert.labels, m.Pod), instance)
-	if alert.measure.Has(measure.BrokerUp) && servesCluster.MatchString(alert.labels["job"]+" "+hint) {
+	if alert.measure.Has(alertrule.BrokerUp) && servesCluster.MatchString(alert.labels["job"]+" "+hint) {
 		return nil, "" // the target that is down is no broker
 	}
 

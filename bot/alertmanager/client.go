@@ -13,9 +13,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Client asks Alertmanager's API v2. The HTTP client carries authentication
@@ -113,11 +112,11 @@ func explainRequestError(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return context.Canceled
 	}
-	if credentials, ok := errors.AsType[*awsauth.CredentialsError](err); ok {
+	if credentials, ok := errors.AsType[*calls.AWSCredentialsError](err); ok {
 		return fmt.Errorf("the request can't be signed: %w", credentials)
 	}
 
-	return neterror.Explain(err)
+	return calls.ExplainNetError(err)
 }
 
 // StillFiring tells which of the fingerprints Alertmanager still holds, and which of them
@@ -157,7 +156,7 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 
 		if alert.tellsIntervals && !isSilencedOrInhibited {
 			interval := findMutingInterval(listGroups(), alert.Fingerprint)
-			muted.Interval = playbooks.Clean(interval, maxNameLength)
+			muted.Interval = richtext.Clean(interval, maxNameLength)
 		}
 		if isSilencedOrInhibited || muted.Interval != "" {
 			asked.Muted = append(asked.Muted, muted)
@@ -172,7 +171,7 @@ func findLongestSilence(alert Active, silences []made) incident.Muted {
 	muted := incident.Muted{Fingerprint: alert.Fingerprint}
 	for _, silence := range silences {
 		if slices.Contains(alert.SilencedBy, silence.ID) && silence.Ends.After(muted.Until) {
-			muted.By = playbooks.Clean(silence.By, maxNameLength)
+			muted.By = richtext.Clean(silence.By, maxNameLength)
 			muted.Until = silence.Ends
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	short "github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	short "github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func sample(t *testing.T, name string) string {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // Identify returns the matchers that tell an alert from those about anything else: its name, its cluster, and its
@@ -22,7 +22,7 @@ func (m Mapping) Identify(a incident.Alert) []Matcher {
 	if len(matchers) == 0 {
 		// Nothing says what it is about, so only this very alert is meant.
 		for name, value := range a.Labels {
-			if name != "alertname" && name != shippedrule.Label && value != "" {
+			if name != "alertname" && name != alertrule.ShippedLabel && value != "" {
 				matchers = append(matchers, Matcher{Name: name, Value: value})
 			}
 		}

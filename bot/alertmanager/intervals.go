@@ -1,10 +1,6 @@
 package alertmanager
 
-import (
-	"slices"
-
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/receivername"
-)
+import "slices"
 
 // alertGroup is what one route holds. Time intervals mute routes, so mutedBy is filled only
 // here: in /api/v2/alerts it is always empty.
@@ -37,7 +33,7 @@ func findMutingInterval(groups []alertGroup, fingerprint string) string {
 			}
 
 			allRoutes = append(allRoutes, interval)
-			if receivername.IsBot(group.Receiver.Name) {
+			if IsBotReceiver(group.Receiver.Name) {
 				botRoutes = append(botRoutes, interval)
 			}
 		}

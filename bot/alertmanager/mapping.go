@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // Mapping says where an alert's labels name the things an incident is about.
@@ -116,7 +116,7 @@ type Mapped struct {
 	// ClusterAdvice is set where no configured cluster was found, and says what to set.
 	ClusterAdvice string
 
-	measure measure.Measure
+	measure alertrule.Measure
 }
 
 // Explainable reports whether any class of causes can move what the alert measures.
@@ -148,7 +148,7 @@ func (m Mapping) Map(alert Alert) Mapped {
 	}
 	mapped.Broker, mapped.BrokerHint = m.findBroker(parsed, cluster)
 
-	if parsed.measure != measure.Unknown {
+	if parsed.measure != alertrule.Unknown {
 		mapped.Measure = parsed.measure.String()
 	}
 
@@ -167,10 +167,10 @@ var defaultClientID = regexp.MustCompile(`^consumer-(.+)-\d+$`)
 // findGroup returns the consumer group that an alert is about, or "".
 func (m Mapping) findGroup(alert parsedAlert, cluster candidate) string {
 	group := First(alert.labels, m.Group)
-	isAboutGroup := alert.measure.Has(measure.OfGroup) || alert.errorName != ""
+	isAboutGroup := alert.measure.Has(alertrule.OfGroup) || alert.errorName != ""
 
 	// Sites also use the label "group" for a set of scrape targets or of rules.
-	measuresSomethingElse := alert.measure != measure.Unknown && !isAboutGroup
+	measuresSomethingElse := alert.measure != alertrule.Unknown && !isAboutGroup
 	if group == alert.labels["group"] && measuresSomethingElse && alert.expression != "" {
 		return ""
 	}
@@ -201,7 +201,7 @@ func (m Mapping) findGroup(alert parsedAlert, cluster candidate) string {
 }
 
 // findKind returns an alert's kind: by the first configured rule that fits its name, or else by what it measures.
-func (m Mapping) findKind(normalName string, measured measure.Measure) incident.Kind {
+func (m Mapping) findKind(normalName string, measured alertrule.Measure) incident.Kind {
 	for _, rule := range m.Kinds {
 		for _, word := range rule.Contains {
 			if word != "" && strings.Contains(normalName, normalizeName(word)) {
@@ -211,15 +211,15 @@ func (m Mapping) findKind(normalName string, measured measure.Measure) incident.
 	}
 
 	switch {
-	case measured.Has(measure.Connect):
+	case measured.Has(alertrule.Connect):
 		return incident.KindOther
-	case measured.Has(measure.FetchSessions):
+	case measured.Has(alertrule.FetchSessions):
 		return incident.KindFetch
-	case measured.Has(measure.Lag | measure.Rewind):
+	case measured.Has(alertrule.Lag | alertrule.Rewind):
 		return incident.KindLag
-	case measured.Has(measure.Membership):
+	case measured.Has(alertrule.Membership):
 		return incident.KindMembership
-	case measured.Has(measure.OfBroker | measure.OfCluster | measure.Load):
+	case measured.Has(alertrule.OfBroker | alertrule.OfCluster | alertrule.Load):
 		return incident.KindBroker
 	}
 

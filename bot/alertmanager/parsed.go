@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/alertexpr"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertexpr"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // parsedAlert is an alert together with what its expression says.
@@ -18,7 +18,7 @@ type parsedAlert struct {
 	labels map[string]string
 	// conditions are pinned after an "and". They may be of another target, so only a group counts.
 	conditions map[string]string
-	measure    measure.Measure
+	measure    alertrule.Measure
 	source     source
 	// metric is the first of the expression, or "".
 	metric string
@@ -75,12 +75,12 @@ func parseAlert(alert Alert, clusters []candidate) parsedAlert {
 		}
 	}
 
-	parsed.measure = measure.Of(expression, alert.Labels, alert.Name())
+	parsed.measure = alertrule.MeasureAlert(expression, alert.Labels, alert.Name())
 
 	errorName := findErrorName(alert.Annotations)
-	if errorName != "" && !measure.IsKafkaSignal(expression, alert.Labels, alert.Name()) {
+	if errorName != "" && !alertrule.IsKafkaSignal(expression, alert.Labels, alert.Name()) {
 		parsed.errorName = errorName
-		parsed.measure = measure.OfError(string(errorName))
+		parsed.measure = alertrule.MeasureError(string(errorName))
 	}
 
 	parsed.metric = alert.Labels["__name__"]
@@ -110,13 +110,13 @@ func findExpression(name string, clusters []candidate) (expression string, certa
 // brokerView matches what one broker reports of its own link to the controller or to ZooKeeper.
 var brokerView = regexp.MustCompile(`(?i)kafka_server_(broker_?metadata|sessionexpire|zookeeper)`)
 
-func findSource(metric string, measured measure.Measure) source {
+func findSource(metric string, measured alertrule.Measure) source {
 	switch {
-	case measured.Has(measure.Connect):
+	case measured.Has(alertrule.Connect):
 		return fromClient
-	case measured == measure.Controller && brokerView.MatchString(metric):
+	case measured == alertrule.Controller && brokerView.MatchString(metric):
 		return fromBroker
-	case measured.Has(measure.Controller | measure.BrokerCount):
+	case measured.Has(alertrule.Controller | alertrule.BrokerCount):
 		return fromController
 	}
 
@@ -126,7 +126,7 @@ func findSource(metric string, measured measure.Measure) source {
 		}
 	}
 
-	if measured.Has(measure.OfflinePartitions | measure.UncleanElection) {
+	if measured.Has(alertrule.OfflinePartitions | alertrule.UncleanElection) {
 		return fromController
 	}
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Absorbs reports whether incident o can be merged into this one, because this one's diagnosis explains every alert
@@ -44,7 +44,7 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		m.addGroupKey(key)
 	}
 
-	m.state.LastNews = moment.Later(o.LastNews, m.state.LastNews)
+	m.state.LastNews = timeline.Later(o.LastNews, m.state.LastNews)
 	m.state.Truncated += changes.dropped
 
 	if stoppedTogether {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // listAiling returns the groups, brokers, topics or connectors of the card that checks have found in trouble, and that
@@ -85,7 +84,7 @@ func (s *State) listSubjectsOf(standing Standing) []Subject {
 	}
 
 	var all []Subject
-	if cause := subjects.Parse(standing.Cause); cause.Kind == subjects.Broker {
+	if cause := diagnose.ParseSubject(standing.Cause); cause.Kind == diagnose.SubjectBroker {
 		all = append(all, Subject{SubjectBroker, cause.Name})
 	}
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // Kind is what an alert is about: "fetch", "membership", "lag", "broker" or
@@ -187,11 +187,11 @@ func (a Alert) CountsFetchErrors() bool {
 	return a.Kind == KindFetch || a.ErrorName.IsAboutFetchSessions()
 }
 
-func (a Alert) findMeasure() measure.Measure {
+func (a Alert) findMeasure() alertrule.Measure {
 	if a.ErrorName != "" {
-		return measure.OfError(string(a.ErrorName))
+		return alertrule.MeasureError(string(a.ErrorName))
 	}
-	return measure.Of(a.Expression, a.Labels, a.Name)
+	return alertrule.MeasureAlert(a.Expression, a.Labels, a.Name)
 }
 
 // rankSeverity turns the severity label of a Prometheus or Grafana alert into a number, so that alerts can be compared

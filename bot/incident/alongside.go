@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 )
 
 // Two groups may get into trouble in the same minute by chance. They share a card only if they also have something in

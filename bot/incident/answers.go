@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // A card may have several firing alerts, but a diagnosis is told about only one of them. This file uses the diagnosis's
@@ -121,7 +120,7 @@ func isCovered(subject Subject, target diagnose.Target) bool {
 // mayExplain reports whether a finding can be why an alert fires. For example, a finding that a group's consumer was
 // evicted can explain a lag alert on that group. measured is what the alert's rule watches, such as consumer lag or
 // disk space. The caller passes that in because it is costly to work out.
-func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure) bool {
+func mayExplain(finding diagnose.Finding, alert Alert, measured alertrule.Measure) bool {
 	isOnSameSubject := finding.Subject == alert.Subject.String()
 	harmsItsSubject := isOnSameSubject && finding.Urgency != diagnose.NothingToDo
 	isOnOtherBroker := alert.Subject.Kind == SubjectBroker && isOfBroker(finding) && !isOnSameSubject
@@ -129,22 +128,24 @@ func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure)
 	switch {
 	case finding.Class == diagnose.Quiet, finding.Class == diagnose.UnexplainedAlert:
 		return false
-	case measured == measure.Unknown && isAboutFetchSessions(finding) && finding.Class != diagnose.RestartBurst:
+	case measured == alertrule.Unknown && isAboutFetchSessions(finding) && finding.Class != diagnose.RestartBurst:
 		return alert.CountsFetchErrors() // a full cache shows in little else
-	case measured == measure.Unknown:
+	case measured == alertrule.Unknown:
 		return alert.Kind != KindOther || harmsItsSubject || finding.Urgency == diagnose.ActNow
 	case !finding.Class.Decides():
 		return isAboutSubjectOf(finding, alert)
-	case harmsItsSubject && isOfGroup(finding) && measured.Has(measure.Consumers|measure.Connect):
+	case harmsItsSubject && isOfGroup(finding) && measured.Has(alertrule.Consumers|alertrule.Connect):
 		return true
-	case measured == measure.FetchSessions && isOnOtherBroker:
+	case measured == alertrule.FetchSessions && isOnOtherBroker:
 		return false // each broker has its own cache
 	}
 
 	return finding.Class.CanExplain(measured)
 }
 
-func isOfBroker(f diagnose.Finding) bool { return subjects.Parse(f.Subject).Kind == subjects.Broker }
+func isOfBroker(f diagnose.Finding) bool {
+	return diagnose.ParseSubject(f.Subject).Kind == diagnose.SubjectBroker
+}
 
 // findsOnlyTheEnd reports whether a check's top finding only says that nothing is wrong in Kafka any more. That
 // includes a finding that no cause was found for an alert, since an alert's rule looks back some minutes and so fires

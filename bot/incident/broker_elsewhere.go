@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 )
 
 // When a broker is offline, the team that owns the brokers gets the card for it. The card of a team that owns a

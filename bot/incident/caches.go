@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // How a card follows the fetch session caches of its brokers.
@@ -15,7 +13,7 @@ import (
 // isAboutFetchSessions reports whether a finding is about a broker's fetch session cache. The burst of errors after a
 // broker's restart counts too.
 func isAboutFetchSessions(f diagnose.Finding) bool {
-	isOfCache := f.Class.Decides() && f.Family != diagnose.FamilyBasics && f.Class.CanExplain(measure.FetchSessions)
+	isOfCache := f.Class.Decides() && f.Family != diagnose.FamilyBasics && f.Class.CanExplain(alertrule.FetchSessions)
 	return isOfBroker(f) && isOfCache
 }
 
@@ -71,7 +69,7 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 		return false
 	}
 
-	about := Subject{SubjectBroker, subjects.Parse(finding.Subject).Name}
+	about := Subject{SubjectBroker, diagnose.ParseSubject(finding.Subject).Name}
 	if ofSeveralGroups || len(state.BrokerFindings) > 1 {
 		about = Subject{Kind: SubjectCluster}
 	}
@@ -120,7 +118,7 @@ func (s *State) keepToShownCache(diagnosis diagnose.Diagnosis, own []int) []int 
 // 2's cache nearly full. Such a finding doesn't keep the card open, and no alert moves to a new card for it.
 func (s *State) isBystander(finding diagnose.Finding) bool {
 	isMild := isAboutFetchSessions(finding) && !finding.Urgency.Exceeds(diagnose.CanWait)
-	if !isMild || !s.holdsKind(troubleCache) || cacheslots.AreTooFew(finding) {
+	if !isMild || !s.holdsKind(troubleCache) || diagnose.NeedsMoreCacheSlots(finding) {
 		return false
 	}
 
@@ -153,7 +151,7 @@ func (s *State) noteDisplacedCache(next diagnose.Finding) {
 	switch {
 	case isAboutFetchSessions(next):
 		s.Displaced = nil
-	case s.IsAiling() && cacheslots.AreTooFew(s.cause()) && isBrokerFaultOrRestart(next):
+	case s.IsAiling() && diagnose.NeedsMoreCacheSlots(s.cause()) && isBrokerFaultOrRestart(next):
 		s.Displaced = s.Diagnosis
 	}
 }

@@ -4,14 +4,15 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // This file has small tests of what a finding is about, and decides whether two consumer groups have stopped for the
 // same reason.
 
-func isGroup(subject string) bool { return subjects.Parse(subject).Kind == subjects.Group }
+func isGroup(subject string) bool {
+	return diagnose.ParseSubject(subject).Kind == diagnose.SubjectGroup
+}
 
 func isOfGroup(f diagnose.Finding) bool { return isGroup(f.Subject) }
 
@@ -83,7 +84,7 @@ type stopContext struct {
 }
 
 func (s Standing) stopContext() stopContext {
-	kind := readers.Of(s.Traits.Reader)
+	kind := clients.ReaderProfileOf(s.Traits.Reader)
 	return stopContext{s.After, kind.NeverJoins, kind.Standby}
 }
 
@@ -98,7 +99,7 @@ func (s Standing) lacksOwnCause() bool {
 func (s *State) hasClusterCause() bool { return !s.Lead.isGroup() && s.hasCause() }
 
 func groupOf(f diagnose.Finding) Subject {
-	return Subject{SubjectGroup, subjects.Parse(f.Subject).Name}
+	return Subject{SubjectGroup, diagnose.ParseSubject(f.Subject).Name}
 }
 
 // namesTrouble reports whether a finding names a cause that somebody may have to act on, such as a session timeout. It

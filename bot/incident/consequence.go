@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A card's cause is what explains the beginning of its trouble. This file recognises findings that are only
@@ -92,7 +92,7 @@ func (m *move) markConsequence(standing Standing) Standing {
 // eviction, if a diagnosis only now decides that it was evicted.
 func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
 	known := s.standingOf(cluster, sub)
-	known.Evicted = moment.Later(s.recoveredAt().Add(-time.Minute), known.Evicted)
+	known.Evicted = timeline.Later(s.recoveredAt().Add(-time.Minute), known.Evicted)
 	return known
 }
 
@@ -181,7 +181,7 @@ func (s *State) beganAfterImprovement(standing Standing) bool {
 	}
 
 	cause := s.cause()
-	causeLastShowed := moment.Later(moment.Later(cause.Dropout().At, cause.At), s.findNamedAt())
+	causeLastShowed := timeline.Later(timeline.Later(cause.Dropout().At, cause.At), s.findNamedAt())
 	improved := standing.Course.Improved
 
 	return improved.After(causeLastShowed) && began.After(improved)
@@ -292,7 +292,7 @@ func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 		return true
 	}
 
-	lastSetback := moment.Later(standing.Evicted, standing.Course.LastStopped)
+	lastSetback := timeline.Later(standing.Evicted, standing.Course.LastStopped)
 	hadTimeToCatchUp := standing.At.Sub(lastSetback) >= catchUpWindow
 
 	return hadTimeToCatchUp && (areStepsOutdated || standing.Sign.Kind == diagnose.SignBehind)
@@ -302,7 +302,7 @@ func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 // consumer has died for some minutes.
 func (s Standing) hasOutlivedDeaths(cause diagnose.Finding) bool {
 	haveDied := cause.Class == diagnose.CrashLoop || cause.Class.Is(diagnose.ProcessDied)
-	lastDeath := moment.Later(cause.At, s.Evicted)
+	lastDeath := timeline.Later(cause.At, s.Evicted)
 	staysAlive := s.At.Sub(lastDeath) >= calmAfterEviction+s.Traits.sessionTimeout()
 
 	return haveDied && s.Sign.Kind == diagnose.SignStalled && staysAlive

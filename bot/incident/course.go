@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Course is the history of one group, or of the cluster, over all checks in the present spell of trouble. A single
@@ -280,8 +279,8 @@ func (s *Standing) noteTrouble(before Standing) {
 // time: when the group last had an eviction, which timeout caused it, and when the consumers were last redeployed. A
 // changed timeout setting counts as a redeploy, since consumers get one only by a restart.
 func (s *Standing) followRestarts(before Standing) {
-	s.Evicted = moment.Later(before.Evicted, s.Evicted)
-	s.Mended = moment.Later(before.Mended, s.Mended)
+	s.Evicted = timeline.Later(before.Evicted, s.Evicted)
+	s.Mended = timeline.Later(before.Mended, s.Mended)
 
 	oldSettings := before.Traits.Settings
 	if len(oldSettings) == len(s.Traits.Settings) && !slices.Equal(oldSettings, s.Traits.Settings) {
@@ -443,7 +442,7 @@ func (s *Standing) hasOutlastedOutage() bool {
 		needed = max(needed, lastOutage)
 	}
 
-	readingSince := moment.Later(s.Evicted, s.Course.Resumed)
+	readingSince := timeline.Later(s.Evicted, s.Course.Resumed)
 	return s.At.Sub(readingSince) >= needed
 }
 
@@ -467,7 +466,7 @@ func (s *Standing) countWells(before Standing) {
 		course.Improved = s.At
 	}
 
-	lastEviction := moment.Later(before.Evicted, s.Evicted)
+	lastEviction := timeline.Later(before.Evicted, s.Evicted)
 
 	switch {
 	case s.State != diagnose.Well, s.At.Sub(lastEviction) < calmAfterEviction:
@@ -506,7 +505,7 @@ func (s Standing) findOnsetAfter(recovered time.Time) time.Time {
 	case s.Sign.Kind == diagnose.SignRepeatedStalls: // stalls add up across recoveries, and the card counts them all
 		return s.Onset
 	case s.Sign.Kind == diagnose.SignBehind && s.Traits.Wait > 0:
-		return moment.Later(s.At.Add(-s.Traits.Wait), recovered)
+		return timeline.Later(s.At.Add(-s.Traits.Wait), recovered)
 	}
 
 	return time.Time{}

@@ -8,7 +8,7 @@
 //
 // An event only records what it says. After every event the rest is derived, each part in one place: the [Stage], who
 // is notified, the pages, the [Mention], the card's edit and the next check. Begin reading at step.go, which has that
-// order. docs/slack.md has the promises that follow from it, and the simulator (internal/rigs/sim) holds the server to
+// order. docs/slack.md has the promises that follow from it, and the simulator (test/sim) holds the server to
 // them.
 //
 // The thread gets a reply only when its reader has to do something else. Slack notifies everybody in a thread of a

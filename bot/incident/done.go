@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // This file judges whether a playbook step that somebody did has helped. The step has worked if its effect is seen, and
@@ -291,7 +291,7 @@ func (s Standing) isUnsettledSince(at time.Time) bool {
 func (s State) CheckBy() (at time.Time) {
 	for _, x := range s.Done {
 		if x.Pending() {
-			at = moment.EarliestKnown(at, x.At.Add(x.Wait))
+			at = timeline.EarliestKnown(at, x.At.Add(x.Wait))
 		}
 	}
 	return at

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
 // A playbook step may ask a question, such as what the consumer's log says, and the answer picks the next step. An

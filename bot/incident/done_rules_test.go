@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 func TestDoneIsRecordedOnceForTheShownVerdict(t *testing.T) {
@@ -23,7 +23,7 @@ func TestDoneIsRecordedOnceForTheShownVerdict(t *testing.T) {
 		mv := &move{state: c.s, now: start}
 		c.e.apply(mv)
 		added := append([]Done(nil), mv.state.Done[len(c.s.Done):]...)
-		if mv.needsEdit != (added != nil) || moment.EarliestKnown(mv.wantedChecks...).Equal(at(m)) != mv.needsEdit {
+		if mv.needsEdit != (added != nil) || timeline.EarliestKnown(mv.wantedChecks...).Equal(at(m)) != mv.needsEdit {
 			t.Errorf("added %v: edit %v, next check %v", added, mv.needsEdit, mv.wantedChecks)
 		}
 		return added

@@ -5,17 +5,17 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Earlier returns what the next diagnosis needs to know of the incident's past: when the trouble began, which causes
 // were named, and when the group last recovered. recovered is when the group's trouble on another card was over: see
 // [Index.FindLastRecovery].
 func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
-	earlier := &diagnose.Earlier{Recovered: moment.Later(recovered, s.EndedBefore)}
+	earlier := &diagnose.Earlier{Recovered: timeline.Later(recovered, s.EndedBefore)}
 
 	if s.hasRecovered() || s.IsBetweenFlaps() { // trouble that is found now is a relapse, with a beginning of its own
-		earlier.Recovered = moment.Later(cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince), earlier.Recovered)
+		earlier.Recovered = timeline.Later(cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince), earlier.Recovered)
 		return earlier
 	}
 
@@ -27,7 +27,7 @@ func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	}
 
 	origin := s.findOrigin()
-	earlier.Began = moment.EarliestKnown(earlier.Began, origin.Onset)
+	earlier.Began = timeline.EarliestKnown(earlier.Began, origin.Onset)
 	earlier.Rates = origin.Rates
 
 	for _, entry := range s.History {

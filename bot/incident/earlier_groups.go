@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
 // maxRecalledGroups is the most groups that [RecallGroups] returns, as for a question about a topic, a broker or the

@@ -2,7 +2,7 @@ package incident
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A group may be empty because its last consumer was evicted. But if another consumer went on working after the
@@ -19,7 +19,7 @@ func (s Standing) wasEmptiedAfter(eviction diagnose.Finding) bool {
 	}
 
 	isEmpty := s.HasStopped() && s.Traits.Measured && s.Traits.Members == 0
-	emptied := moment.Later(s.Evicted, s.Sign.Since)
+	emptied := timeline.Later(s.Evicted, s.Sign.Since)
 
 	return isEmpty && emptied.Sub(evicted) > restartAfter
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // Two kafka-go consumers miss each other's rebalances every 35 s, and the group has no lag.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Fix tracks whether the change that the card's playbook advises was made, and has worked.
@@ -160,7 +160,7 @@ func (m *move) confirmFix(e Examined) {
 // and came back is no such evidence. It may have been evicted, or scaled away.
 func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
 	lead := s.LeadStanding()
-	from := moment.Later(s.Since, lead.Evicted.Add(-lead.Course.evictionGrace()))
+	from := timeline.Later(s.Since, lead.Evicted.Add(-lead.Course.evictionGrace()))
 
 	switch {
 	case s.Fix.ChangesSetting():
@@ -209,7 +209,7 @@ func (s *State) provesFix(standing Standing, now time.Time) bool {
 	}
 
 	if !s.Fix.Mended.IsZero() {
-		calmFor := now.Sub(moment.Later(standing.Evicted, s.Fix.Mended))
+		calmFor := now.Sub(timeline.Later(standing.Evicted, s.Fix.Mended))
 		return standing.HasRecovered() && calmFor >= standing.Course.outlastLoop(diagnose.EvictionPeriod)
 	}
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Halt records the offsets at which a group stopped consuming. It lasts until those offsets show real progress,

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Index holds the incidents that may still change, and finds the one an alert
@@ -341,7 +341,7 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 		return false
 	}
 
-	lastChange := moment.Later(s.lastVerdict().At, s.Since)
+	lastChange := timeline.Later(s.lastVerdict().At, s.Since)
 	if now.Sub(lastChange) > p.Join || dismissesCritical(s.cause(), a) {
 		return false
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // This file decides what the result of a check does to the incident's card in Slack. It answers three questions in
@@ -46,7 +46,7 @@ func (e Examined) apply(m *move) {
 	m.elsewhere = e.Elsewhere
 	m.outageAt = e.OutageAt
 	m.outageFrom = e.OutageFrom
-	state.EndedBefore = moment.Later(e.EndedBefore, state.EndedBefore)
+	state.EndedBefore = timeline.Later(e.EndedBefore, state.EndedBefore)
 	m.checkWithin(time.Duration(diagnosis.NextLookSeconds) * time.Second)
 
 	if !state.Gathers() && !state.isAboutFormerLead(diagnosis) {

@@ -6,7 +6,6 @@ import (
 	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // Which findings are one trouble. Joining, splitting and reopening cards all go by these keys.
@@ -112,10 +111,10 @@ func kindOf(finding diagnose.Finding) TroubleKind { return listKinds(finding)[0]
 // listSubjects returns what a finding is about. A finding that several brokers are down gives one subject for each
 // broker. Any other finding without a subject is about the cluster.
 func listSubjects(finding diagnose.Finding) (all []Subject) {
-	subject := subjects.Parse(finding.Subject)
+	subject := diagnose.ParseSubject(finding.Subject)
 
 	switch subject.Kind {
-	case subjects.Broker, subjects.Group, subjects.Topic, subjects.Connector:
+	case diagnose.SubjectBroker, diagnose.SubjectGroup, diagnose.SubjectTopic, diagnose.SubjectConnector:
 		return []Subject{{SubjectKind(subject.Kind), subject.Name}}
 	default:
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // When the next check is made. Exported names and the configuration call a check a look.
@@ -104,13 +104,13 @@ func (m *move) scheduleCheck() {
 		return
 	}
 
-	at := moment.Later(m.now.Add(m.policy.MinGap), m.findEarliestWantedCheck())
+	at := timeline.Later(m.now.Add(m.policy.MinGap), m.findEarliestWantedCheck())
 	if state.Again {
-		at = moment.Later(state.LastLook.Add(m.policy.MinGap), m.now)
+		at = timeline.Later(state.LastLook.Add(m.policy.MinGap), m.now)
 		state.Again = false
 	}
 
-	isSooner := !moment.EarliestKnown(state.NextLook, at).Equal(state.NextLook)
+	isSooner := !timeline.EarliestKnown(state.NextLook, at).Equal(state.NextLook)
 	if isSooner {
 		state.NextLook = at
 		m.setTimer(TimerLook, at)
@@ -127,7 +127,7 @@ func (m *move) findEarliestWantedCheck() time.Time {
 	wanted := []time.Time{
 		state.CheckBy(),
 		state.Mention.At,
-		moment.Later(state.LastLook, state.PutOff).Add(state.healthInterval()),
+		timeline.Later(state.LastLook, state.PutOff).Add(state.healthInterval()),
 		state.LeadStanding().findVerdictDue(),
 	}
 	wanted = append(wanted, m.wantedChecks...)
@@ -135,7 +135,7 @@ func (m *move) findEarliestWantedCheck() time.Time {
 	wanted = slices.DeleteFunc(wanted, func(at time.Time) bool { return !at.After(state.LastLook) })
 
 	wanted = append(wanted, m.policy.nextLook(state.Since, m.now))
-	return moment.EarliestKnown(wanted...)
+	return timeline.EarliestKnown(wanted...)
 }
 
 // confirmWithin is how soon the next check comes after one whose result needs a second check to confirm it.
@@ -208,7 +208,7 @@ func (e LookFailed) apply(m *move) {
 		standing := &state.Standings[i]
 		standing.Course.Wells = 0
 		standing.Pending = false
-		lastMeasured = moment.Later(standing.At, lastMeasured)
+		lastMeasured = timeline.Later(standing.At, lastMeasured)
 	}
 
 	// Checks may fail for good, as on a cluster that is no longer configured. If no alert fires either, nothing else

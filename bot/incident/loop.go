@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // isLooping reports whether the group's consumers are evicted again and again, so that another eviction is expected.
@@ -47,7 +47,7 @@ func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 	s.Repeats = s.Class.Is(diagnose.ProcessDied) && diagnosis.Primary().Dropout().Period > 0
 
 	if !s.Traits.ScaledIn {
-		s.Mended = moment.Later(s.Mended, s.Evictions.Restart.At)
+		s.Mended = timeline.Later(s.Mended, s.Evictions.Restart.At)
 	}
 
 	for _, finding := range diagnosis.Findings {
@@ -64,7 +64,7 @@ func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 		isReplacedOnce := finding.Class == diagnose.ProcessReplaced && !s.Repeats
 		isRedeploy := finding.Class == diagnose.RollingDeploy || isReplacedOnce
 		if isRedeploy && !s.Traits.ScaledIn {
-			s.Mended = moment.Later(loss.At, s.Mended)
+			s.Mended = timeline.Later(loss.At, s.Mended)
 		}
 	}
 }
@@ -94,7 +94,7 @@ func (s Standing) isEvictedDespite(step Done) bool {
 		return restart.Relapses > 0 && s.Evictions.Last.After(step.At)
 	}
 
-	changed := moment.Later(s.Mended, step.At)
+	changed := timeline.Later(s.Mended, step.At)
 
 	return s.isLooping() && s.Evicted.After(changed.Add(s.Course.evictionGrace()))
 }
@@ -109,7 +109,7 @@ func (s *State) findLastRedeploy() (last time.Time) {
 			continue
 		}
 
-		notBefore := moment.Later(standing.Evicted.Add(-course.evictionGrace()), s.Since)
+		notBefore := timeline.Later(standing.Evicted.Add(-course.evictionGrace()), s.Since)
 		wasRedeployed := standing.Mended.After(notBefore)
 		isTooLate := !standing.Evicted.IsZero() && standing.Mended.Sub(standing.Evicted) > course.Period*3/2
 
@@ -117,7 +117,7 @@ func (s *State) findLastRedeploy() (last time.Time) {
 			return time.Time{}
 		}
 
-		last = moment.Later(moment.Later(standing.Evicted, standing.Mended), last)
+		last = timeline.Later(timeline.Later(standing.Evicted, standing.Mended), last)
 	}
 
 	return last

@@ -2,7 +2,7 @@ package incident
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 // maskPeoplesText masks secrets in the notes, corrections and plans of a stored incident. Earlier releases stored

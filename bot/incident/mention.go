@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // MentionReason is why people are mentioned, or aren't. The set is closed.
@@ -117,7 +117,7 @@ func (m *move) decideMention() Mention {
 	// A reminder is put off while the group keeps up between two evictions, or has just begun to commit again. Nobody
 	// should be woken for an outage that does no harm at the moment, or is about to end.
 	if state.readsBetweenEvictions() || state.hasJustResumed() {
-		due = moment.Later(m.now.Add(time.Minute), due)
+		due = timeline.Later(m.now.Add(time.Minute), due)
 	}
 
 	return Mention{Reason: MentionRepeat, At: due}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // A diagnosis sees a lost member only while the loss is within its window of evidence. The incident remembers the
@@ -64,7 +63,7 @@ type Join struct {
 // listLatestJoins returns when each consumer, by client id and host, last joined the group. It leaves out the members
 // of the oldest member list in the evidence, which may have joined at any time before.
 func listLatestJoins(group *diagnose.Group) (joins []Join) {
-	stays := history.ListStays(group)
+	stays := diagnose.ListStays(group)
 	isListed := map[Join]bool{}
 
 	for _, stay := range slices.Backward(stays) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // An incident may be about several consumer groups. The card shows the diagnosis of one of them, which is called the
@@ -371,7 +371,7 @@ func (s *State) deservesOwnCard(diagnosis diagnose.Diagnosis, standing Standing)
 		// reason for the alert. Assess ignores that kind of loss in a Kafka Streams application, so the group is
 		// assessed as if it were one.
 		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
-		known = Standing{Evicted: moment.Later(s.Gone, s.Since)}
+		known = Standing{Evicted: timeline.Later(s.Gone, s.Since)}
 	case !s.Lead.isGroup():
 		return !areAlertsLate
 	case isFetchSessionTrouble(finding) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that

@@ -6,9 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // When brokers go down, consumer groups stall or lose members. This file decides whether a group's trouble is only such
@@ -108,7 +107,7 @@ func (m *move) followsOutage(standing Standing) bool {
 // afterwards, so that the brokers' outage may be the cause. It is false if the remaining brokers are known to have
 // served the group at that time.
 func (m *move) beganDuringOutage(standing Standing) bool {
-	began := moment.Later(standing.Evicted, standing.Sign.Since)
+	began := timeline.Later(standing.Evicted, standing.Sign.Since)
 
 	switch {
 	case began.IsZero(), standing.Sign.BrokersServed:

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Trouble may last for days, so checks and edits become rarer while nothing changes. A real change still shows on the
@@ -23,7 +23,7 @@ const (
 // findSlack returns how long an edit or a check may be put off: a tenth of the time since the card's words last
 // changed. After an hour without a change, that is six minutes.
 func (s *State) findSlack(now time.Time) time.Duration {
-	return now.Sub(moment.Later(s.Reworded, s.Since)) / 10
+	return now.Sub(timeline.Later(s.Reworded, s.Since)) / 10
 }
 
 // areFiguresDue reports whether enough time has passed to edit the card in Slack when only its numbers, such as the

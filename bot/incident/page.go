@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Paging says for which incidents the bot pages people, by posting alerts of its own to Alertmanager.
@@ -69,7 +69,7 @@ func (p Page) IsDue(now time.Time) bool {
 		return true
 	}
 
-	unsilenced := moment.EarliestKnown(moment.Later(p.SilencedUntil, p.Ended), p.Ended.Add(SilencedEndLife))
+	unsilenced := timeline.EarliestKnown(timeline.Later(p.SilencedUntil, p.Ended), p.Ended.Add(SilencedEndLife))
 	return now.Sub(unsilenced) < PageLife
 }
 
@@ -137,7 +137,7 @@ func (m *move) endPage(page *Page) {
 	page.Ended = m.now
 
 	if silence := m.state.silence(); silence.Posted {
-		page.SilencedUntil = moment.Later(silence.Until, page.SilencedUntil)
+		page.SilencedUntil = timeline.Later(silence.Until, page.SilencedUntil)
 	}
 }
 

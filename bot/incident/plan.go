@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // People can announce planned work, such as a broker's upgrade. Until it ends, the subjects that it covers cause no
@@ -194,18 +193,18 @@ func (s *State) isCoveredBy(plan ledger.Plan, standing Standing) bool {
 		return false
 	}
 
-	cause := subjects.Parse(standing.Cause)
+	cause := diagnose.ParseSubject(standing.Cause)
 
 	switch {
 	case standing.Subject.isGroup() && !standing.Class.Is(diagnose.CutsOffClients):
 		return plan.CoversGroup(standing.Subject.Name)
-	case cause.Kind == subjects.Group:
+	case cause.Kind == diagnose.SubjectGroup:
 		return plan.CoversGroup(cause.Name)
-	case cause.Kind == subjects.Topic, cause.Kind == subjects.Connector: // those that failed together share a card
+	case cause.Kind == diagnose.SubjectTopic, cause.Kind == diagnose.SubjectConnector: // those that failed together share a card
 		kind := SubjectKind(cause.Kind)
 		isLeftOut := func(other Subject) bool { return other.Kind == kind && !namesTopicOrConnector(plan, other) }
 		return namesTopicOrConnector(plan, Subject{kind, cause.Name}) && !slices.ContainsFunc(s.Subjects, isLeftOut)
-	case cause.Kind == subjects.Broker:
+	case cause.Kind == diagnose.SubjectBroker:
 		id, err := strconv.ParseInt(cause.Name, 10, 32)
 		if err != nil {
 			return false

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // SharesChannel reports whether two alerts are routed to the same Slack channel and team, which they must be to share a
@@ -69,7 +69,7 @@ func canExplain(finding diagnose.Finding, alert Alert) bool {
 	}
 
 	measured := alert.findMeasure()
-	return finding.Class.CanExplain(measured) || (measured == measure.Unknown && alert.Kind != KindOther)
+	return finding.Class.CanExplain(measured) || (measured == alertrule.Unknown && alert.Kind != KindOther)
 }
 
 // dismissesCritical reports whether a new alert has the highest severity, while an existing incident's finding says
@@ -151,7 +151,7 @@ func (s State) beganWith(o State) bool {
 // takesRestart reports whether the other incident is a broker's restart that belongs on this card: it continues this
 // card's rolling restart, or may be rolling out the fix for this card's full cache.
 func (s State) takesRestart(other State) bool {
-	isLongOver := s.hasRecovered() && other.Opened.Sub(moment.Later(s.Ended, s.Gone)) > recentRestart
+	isLongOver := s.hasRecovered() && other.Opened.Sub(timeline.Later(s.Ended, s.Gone)) > recentRestart
 	if !isRestart(other.cause()) || isLongOver {
 		return false
 	}

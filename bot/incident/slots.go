@@ -5,8 +5,6 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // A full fetch session cache is fixed by raising max.incremental.fetch.session.cache.slots, which takes a restart of
@@ -69,9 +67,9 @@ func (m *move) followSlots(diagnosis diagnose.Diagnosis, traits Traits) {
 			continue
 		}
 
-		slots := state.noteSlots(Subject{SubjectBroker, subjects.Parse(setting.Of).Name}, size)
+		slots := state.noteSlots(Subject{SubjectBroker, diagnose.ParseSubject(setting.Of).Name}, size)
 		cache := Trouble{Key: Key{slots.Broker, troubleCache}, Class: diagnose.CacheThrash}
-		full := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == setting.Of && cacheslots.AreTooFew(f) })
+		full := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == setting.Of && diagnose.NeedsMoreCacheSlots(f) })
 		hasPassedOnClients := func(f diagnose.Finding) bool { return f.Subject == setting.Of && f.IsEnding() }
 
 		switch {

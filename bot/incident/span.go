@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Span returns when the present spell of trouble began and ended. to is zero until the incident has ended.
@@ -14,7 +14,7 @@ import (
 // and end times inside the alerts. If checks have measured the trouble, it uses the measured beginning where that is
 // earlier, and the measured recovery.
 func (s State) Span() (from, to time.Time) {
-	from = moment.EarliestKnown(s.Since, s.findOutageStart())
+	from = timeline.EarliestKnown(s.Since, s.findOutageStart())
 	_, _, isRolling := s.RollingRestart() // the alerts of its later restarts have joined it
 
 	for _, alert := range s.Alerts {
@@ -24,10 +24,10 @@ func (s State) Span() (from, to time.Time) {
 
 		firesSinceEarlierFlap := s.Occurrence > 1 && alert.Watcher && alert.StartsAt.Before(s.EndedBefore)
 		if !firesSinceEarlierFlap {
-			from = moment.EarliestKnown(from, alert.StartsAt)
+			from = timeline.EarliestKnown(from, alert.StartsAt)
 		}
 		if !alert.EndsAt.After(s.Ended) {
-			to = moment.Later(alert.EndsAt, to)
+			to = timeline.Later(alert.EndsAt, to)
 		}
 	}
 
@@ -36,7 +36,7 @@ func (s State) Span() (from, to time.Time) {
 	}
 
 	for _, x := range s.Standings {
-		from = moment.EarliestKnown(from, x.Course.Stopped, x.Course.Onset, s.CarriedBy(x.Subject).Stopped)
+		from = timeline.EarliestKnown(from, x.Course.Stopped, x.Course.Onset, s.CarriedBy(x.Subject).Stopped)
 	}
 
 	switch {
@@ -89,7 +89,7 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	for _, id := range b.bySubject[subjectKey{of.Cluster, of.Lead}] {
 		s := b.byID[id]
 		if x := s.standingOf("", of.Lead); id != of.ID && x.Course.Ailed && x.HasRecovered() {
-			last = moment.Later(x.Course.WellSince, last)
+			last = timeline.Later(x.Course.WellSince, last)
 		}
 	}
 
@@ -136,7 +136,7 @@ func (s *State) listCarried(leaving []Subject) (all []Carried) {
 		all = append(all, Carried{
 			Subject:    subject,
 			From:       cmp.Or(brought.From, s.ID),
-			Stopped:    moment.EarliestKnown(cmp.Or(course.Began, course.Stopped), brought.Stopped),
+			Stopped:    timeline.EarliestKnown(cmp.Or(course.Began, course.Stopped), brought.Stopped),
 			PeakLag:    max(course.PeakLag, brought.PeakLag),
 			FirstCause: cmp.Or(brought.FirstCause, s.findFirstCause(subject)),
 		})

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Standing is what one check has measured of the health of one subject: a consumer group, or the cluster for all
@@ -228,11 +228,11 @@ func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits T
 			// The bot has only sampled the member list, and saw no stall. Any deploy whose old and new pods overlap
 			// looks like that, so this is no eviction.
 		case finding.Family == diagnose.FamilyEvictionTrigger:
-			at = moment.Later(moment.Later(lost.Since, finding.Dropout().At), at)
+			at = timeline.Later(timeline.Later(lost.Since, finding.Dropout().At), at)
 		case finding.Class == diagnose.CrashLoop:
-			at = moment.Later(cmp.Or(lost.Since, finding.At), at)
+			at = timeline.Later(cmp.Or(lost.Since, finding.At), at)
 		case finding.Class.Empties(), finding.Class == diagnose.Undecided && len(finding.Alternatives) > 0:
-			at = moment.Later(lost.Since, at)
+			at = timeline.Later(lost.Since, at)
 		}
 	}
 

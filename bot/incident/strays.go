@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A check of brokers may come across trouble that isn't its card's, such as a full disk during a rolling restart. Such
@@ -162,7 +162,7 @@ func (m *move) timeStray(finding diagnose.Finding) time.Duration {
 	since := m.now
 	m.noteTroubles(finding, func(t *Trouble) {
 		t.Stray = true
-		since = moment.EarliestKnown(since, t.Since)
+		since = timeline.EarliestKnown(since, t.Since)
 	})
 
 	return since.Add(findPatience(finding)).Sub(m.now)

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // When a check finds another cause than the card shows, the card either changes over or keeps its cause. This file has
@@ -59,7 +59,7 @@ func (s *State) hasNamed(cause Cause) bool {
 
 	since := s.Since
 	if isNewLoss && !s.cause().Class.IsSameCause(cause.Class) {
-		since = moment.Later(lead.Course.Improved, since)
+		since = timeline.Later(lead.Course.Improved, since)
 	}
 
 	return slices.ContainsFunc(s.History, func(v Verdict) bool {

@@ -8,11 +8,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Traits are the facts that an incident reads directly from a check's evidence, because the diagnosis doesn't carry
@@ -202,7 +200,7 @@ func (t *Traits) readTimeline(past *timeline.Timeline) {
 	}
 
 	for _, partition := range past.Partitions {
-		t.Moved = moment.Later(partition.Still, t.Moved)
+		t.Moved = timeline.Later(partition.Still, t.Moved)
 		if partition.Resting() || partition.AwaitsTurn() {
 			t.Resting = append(t.Resting, partition.TopicPartition)
 		}
@@ -226,7 +224,7 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		startedRecently := f.At().Sub(broker.Start) < recentRestart
 		if startedRecently && !broker.Scrapes.Before(broker.Start).IsZero() {
 			t.Restarted = append(t.Restarted, broker.ID)
-			t.LastStart = moment.Later(broker.Start, t.LastStart)
+			t.LastStart = timeline.Later(broker.Start, t.LastStart)
 		}
 
 		if hasReturnedSinceLastScrape(f, broker) {
@@ -262,7 +260,7 @@ func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
 	t.Measured = isDescribed && group.Progress.OK()
 	t.Streams = group.Protocol == "streams"
 	t.Members = len(described.Members)
-	t.Reader = readers.Recognise(&group).Kind
+	t.Reader = clients.RecognizeReader(&group).Kind
 	t.ScaledIn = past.Membership.WasScaledIn()
 	t.LostAddedMember = past.Membership.HasLostAddedMember()
 	t.Excused = group.MaxLagSeconds > 0
@@ -307,7 +305,7 @@ func (t *Traits) readOffsets(group *diagnose.Group) {
 // the same time have in common. Loopback addresses and the libraries' default client ids are left out. It also notes
 // from the client ids whether the group is a Kafka Streams application.
 func (t *Traits) readClients(group *diagnose.Group) {
-	for _, member := range history.LastDescribedMembers(group) {
+	for _, member := range diagnose.LastDescribedMembers(group) {
 		t.Streams = t.Streams || strings.Contains(member.ClientID, "-StreamThread-")
 
 		// Unrelated groups can have the same loopback address behind a sidecar, or the same default client id of a
@@ -327,7 +325,7 @@ func (t *Traits) readClients(group *diagnose.Group) {
 // can tell whether somebody has raised them. A setting is kept only if all members have the same known value.
 func (t *Traits) readTimeouts(group *diagnose.Group) {
 	var session, poll []string
-	for _, member := range history.LastRecordedMembers(group) {
+	for _, member := range diagnose.LastRecordedMembers(group) {
 		timeout := strconv.Itoa(int(member.SessionTimeoutMS))
 		if member.SessionTimeoutMS == 0 { // under KIP-848 it is a setting of the group
 			timeout = group.Settings["consumer.session.timeout.ms"].Value

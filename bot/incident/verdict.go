@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/cacheslots"
 )
 
 // An incident never changes a stored diagnosis. It keeps two: the one that named the cause on the card, and the latest
@@ -85,7 +84,7 @@ func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnos
 	case state.Flapping && slices.Contains(state.Flaps.Causes, finding.Class.Timeout()): // the earlier flaps had this cause too
 	case isRestart(cause) && isRestart(finding): // it is the next broker's turn
 	case isSameCache && finding.Class == diagnose.CacheNearLimit: // the cache refills
-	case cacheslots.AreTooFew(cause) && cacheslots.AreTooFew(finding): // the step is still to add slots
+	case diagnose.NeedsMoreCacheSlots(cause) && diagnose.NeedsMoreCacheSlots(finding): // the step is still to add slots
 	case isOfGroup(finding) && wasAlternative: // the card had named it already
 	case isNewCause && !isOnlySymptom:
 		m.reply(Say{Line: LineChanged, Was: state.Diagnosis, Now: diagnosis})

@@ -9,18 +9,18 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
 
 // webhookPath is where the bot takes alerts.
 const webhookPath = "/webhook/alertmanager"
 
-// routing is the part of Alertmanager's configuration that says who is told.
-type routing struct {
+// routeTree is the part of Alertmanager's configuration that says who is told.
+type routeTree struct {
 	Route       *route       `yaml:"route"`
 	Receivers   []receiver   `yaml:"receivers"`
 	Inhibitions []inhibition `yaml:"inhibit_rules"`
@@ -202,7 +202,7 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) ([]Result,
 }
 
 // followRoutes reports alerts that miss the bot, or reach nobody else.
-func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []Alert, paging incident.Paging) {
+func (f *findings) followRoutes(to routeTree, hooks []botWebhook, alerts []Alert, paging incident.Paging) {
 	name := hooks[0].receiver
 	var lost, unsure, alone []string
 	for i, a := range alerts {
@@ -216,7 +216,7 @@ func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []Alert, 
 			unsure, alerts[i].Routed = append(unsure, a.Name), nil // its series' labels may yet fit a route
 		case others == len(told):
 			lost = append(lost, a.Name)
-		case paging == incident.PageAll && !bot.IsSelfAlert(a.Name), paging == incident.PageOwn && a.repeatsIncident: // its incident pages
+		case paging == incident.PageAll && !card.IsSelfAlert(a.Name), paging == incident.PageOwn && a.repeatsIncident: // its incident pages
 		case others == 0 && a.Subject != "":
 			alone = append(alone, a.Name)
 		}
@@ -250,14 +250,14 @@ func unique(names []string) []string {
 	return slices.Compact(names)
 }
 
-func (s Setup) routing(ctx context.Context, f *findings) (routing, *trouble) {
+func (s Setup) routing(ctx context.Context, f *findings) (routeTree, *trouble) {
 	var answer struct {
 		Config struct {
 			Original string `json:"original"`
 		} `json:"config"`
 	}
 
-	var to routing
+	var to routeTree
 	ahead, t := s.Alertmanager.get(ctx, "/api/v2/status", &answer)
 	if t != nil {
 		return to, t
@@ -294,7 +294,7 @@ func (s Setup) checkWebhook(w botWebhook, f *findings) bool {
 
 	// On the same machine the two files can be compared.
 	token, err := textfile.ReadRaw(auth.File, textfile.MaxSecret)
-	if err == nil && !slices.Contains(s.Bot.WebhookTokens, slack.Secret(strings.TrimSpace(string(token)))) {
+	if err == nil && !slices.Contains(s.Bot.WebhookTokens, secret.Text(strings.TrimSpace(string(token)))) {
 		f.add(Fault, "Alertmanager sends another token than I want, so I refuse its alerts", caution+"Copy the file of webhook.bearer_token_files to "+auth.File+".")
 	}
 

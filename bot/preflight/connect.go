@@ -3,7 +3,7 @@ package preflight
 import (
 	"context"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // checkConnect sends the request that a diagnosis sends. The bot works without Connect.

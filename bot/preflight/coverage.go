@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/common/model"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // reportCoverage says of each cluster how much the running bot sees.
@@ -16,8 +16,8 @@ func (f *findings) reportCoverage(metrics scrape) {
 	for _, name := range slices.Sorted(maps.Keys(clusters)) {
 		c := clusters[name]
 		var remedies []string
-		for _, r := range coverage.Reasons {
-			if r != coverage.New && c.Groups.Count(r)+c.Brokers.Count(r) > 0 {
+		for _, r := range diagnose.GapReasons {
+			if r != diagnose.GapNew && c.Groups.Count(r)+c.Brokers.Count(r) > 0 {
 				remedies = append(remedies, r.Remedy())
 			}
 		}
@@ -36,30 +36,30 @@ func (f *findings) reportCoverage(metrics scrape) {
 }
 
 // readCoverage returns the counts by cluster. Metrics name no unseen group.
-func (s scrape) readCoverage() map[string]coverage.Cluster {
-	out := map[string]coverage.Cluster{}
+func (s scrape) readCoverage() map[string]diagnose.Coverage {
+	out := map[string]diagnose.Coverage{}
 	for _, sample := range s {
 		name := string(sample.Metric["cluster"])
 		n := max(0, int(sample.Value))
 		c := out[name]
-		var census *coverage.Census
+		var census *diagnose.Census
 
 		switch sample.Metric["__name__"] {
-		case coverage.GroupsSeries:
+		case diagnose.CoverageGroupsSeries:
 			census = &c.Groups
-		case coverage.BrokersSeries:
+		case diagnose.CoverageBrokersSeries:
 			census = &c.Brokers
 		default:
 			continue
 		}
 
 		switch sample.Metric["state"] {
-		case coverage.StateJudged:
+		case diagnose.CoverageJudged:
 			census.Judged = n
-		case coverage.StateIgnored:
+		case diagnose.CoverageIgnored:
 			census.Ignored = n
-		case coverage.StateUnseen:
-			census.Unseen = append(census.Unseen, slices.Repeat([]coverage.Gap{{Reason: coverage.Reason(sample.Metric["reason"])}}, n)...)
+		case diagnose.CoverageUnseen:
+			census.Unseen = append(census.Unseen, slices.Repeat([]diagnose.CoverageGap{{Reason: diagnose.GapReason(sample.Metric["reason"])}}, n)...)
 		}
 
 		out[name] = c

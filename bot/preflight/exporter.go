@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/jmxrules"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // needed are the signals that whole classes stand on, with what is not seen without them.
@@ -65,14 +65,14 @@ func adviseOnExporter(dialect string, missing []missingSignal) (fix string, line
 		// The percentiles stand in for the mean, so it needs no advice of its own.
 		needsAdvice := !isOptional(m.signal) && m.signal != diagnose.SignalFetchBytesMean
 
-		if bean := m.signal.MBean(); jmxrules.CanRestore(dialect, bean) {
+		if bean := m.signal.MBean(); kafkaconfig.CanRestoreMBean(dialect, bean) {
 			beans = append(beans, bean)
 		} else if needsAdvice {
 			advice = appendOnce(advice, m.hint)
 		}
 	}
 
-	addition := jmxrules.Restore(dialect, beans)
+	addition := kafkaconfig.RestoreMBeans(dialect, beans)
 	if len(addition.Lines) > 0 {
 		advice = append(advice, addition.Instruction)
 	}

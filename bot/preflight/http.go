@@ -12,9 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // API is an HTTP server that the configuration names.
@@ -117,22 +116,22 @@ func (a API) shown() string {
 func (a API) unreached(err error) *trouble {
 	u, _ := url.Parse(a.URL) // it was dialled
 	at := a.Key + ".url"
-	var aws *awsauth.CredentialsError
+	var aws *calls.AWSCredentialsError
 
-	switch kind := neterror.Classify(err); {
+	switch kind := calls.ClassifyNetError(err); {
 	case errors.As(err, &aws):
-		return &trouble{"Requests to " + a.Name + " can't be signed: " + aws.Error(), say.Upper(awsauth.Hint) + "."}
-	case kind == neterror.UnknownHost:
+		return &trouble{"Requests to " + a.Name + " can't be signed: " + aws.Error(), say.Upper(calls.AWSHint) + "."}
+	case kind == calls.UnknownHost:
 		return &trouble{fmt.Sprintf("%s can't be reached: there is no host %s", a.Name, u.Hostname()), "Check the name in " + at + ", and the DNS of this machine."}
-	case kind == neterror.Refused:
+	case kind == calls.Refused:
 		return &trouble{fmt.Sprintf("%s can't be reached: nothing listens at %s", a.Name, u.Host), "Check the port in " + at + ", and that " + a.Name + " runs."}
-	case kind == neterror.NotTLS:
+	case kind == calls.NotTLS:
 		return &trouble{a.Name + " speaks http there, not https", fmt.Sprintf("Set %s to http://%s%s.", at, u.Host, u.Path)}
-	case kind == neterror.Certificate:
+	case kind == calls.BadCertificate:
 		return &trouble{a.Name + "'s certificate isn't trusted", "Set " + a.Key + ".http_client.tls_config.ca_file to the authority that signed it, and check the host's name."}
-	case kind == neterror.ProxyRefused, kind == neterror.TLSRefused:
-		return &trouble{a.Name + " can't be reached: " + neterror.Explain(err).Error(), "Check " + a.Key + ".http_client."}
-	case kind == neterror.Timeout:
+	case kind == calls.ProxyRefused, kind == calls.TLSRefused:
+		return &trouble{a.Name + " can't be reached: " + calls.ExplainNetError(err).Error(), "Check " + a.Key + ".http_client."}
+	case kind == calls.Timeout:
 		return &trouble{a.Name + " doesn't answer at " + a.shown(), "A firewall may drop the connection. Check " + at + " and the network."}
 	}
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 )
 
 // inhibition is one of Alertmanager's inhibit_rules: while a source fires, it mutes the targets that agree with
@@ -32,8 +32,8 @@ func (f *findings) reportInhibitions(rules []inhibition, owners []pageOwner) {
 
 	for i, rule := range rules {
 		name := fmt.Sprintf("inhibit_rules[%d]", i)
-		fix := "Add " + bot.PageLabel + " to that rule's equal in alertmanager.yml. Alerts without that label are inhibited as before:"
-		equal := "equal: [" + strings.Join(append(slices.Clone(rule.Equal), bot.PageLabel), ", ") + "]"
+		fix := "Add " + routing.PageLabel + " to that rule's equal in alertmanager.yml. Alerts without that label are inhibited as before:"
+		equal := "equal: [" + strings.Join(append(slices.Clone(rule.Equal), routing.PageLabel), ", ") + "]"
 
 		switch {
 		case rule.mutesAny(outages, otherOutages):
@@ -48,12 +48,12 @@ func (f *findings) reportInhibitions(rules []inhibition, owners []pageOwner) {
 func listExamplePages(id string, severity incident.PageSeverity, owners []pageOwner) (pages []map[string]string) {
 	for _, owner := range owners {
 		pages = append(pages, map[string]string{
-			"alertname":   bot.PageAlert,
-			bot.PageLabel: id,
-			"severity":    string(severity),
-			"cluster":     owner.cluster,
-			"team":        owner.team,
-			"group":       id,
+			"alertname":       routing.PageAlert,
+			routing.PageLabel: id,
+			"severity":        string(severity),
+			"cluster":         owner.cluster,
+			"team":            owner.team,
+			"group":           id,
 		})
 	}
 

@@ -7,7 +7,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-func readRouting(t *testing.T, text string) (to routing) {
+func readRouting(t *testing.T, text string) (to routeTree) {
 	t.Helper()
 
 	if err := yaml.Unmarshal([]byte(text), &to); err != nil {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // logQueryTime is about what a diagnosis leaves a query of Loki.

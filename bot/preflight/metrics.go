@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 const withoutMetrics = "I can't see fetch sessions, request errors or broker restarts"
@@ -128,7 +128,7 @@ func (f *findings) reportPartialAnswer(ctx context.Context, site Site, e diagnos
 	state := Warning
 	what := "Prometheus gives only a partial answer"
 	if len(answer.Warnings) > 0 {
-		what += fmt.Sprintf(", with the warning %q", playbooks.Clean(answer.Warnings[0], maxWarning))
+		what += fmt.Sprintf(", with the warning %q", richtext.Clean(answer.Warnings[0], maxWarning))
 	}
 	if len(missing) > 0 {
 		state = Fault

@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Ownership lists the groups of a cluster whose incidents go to one place.
@@ -61,7 +61,7 @@ func (s Setup) checkOwners(ctx context.Context) []Result {
 
 func (f *findings) reportOwners(cfg bot.Config, cluster string, groups []string) {
 	unrouted := cfg
-	unrouted.Routes, unrouted.Teams = nil, slices.DeleteFunc(slices.Clone(cfg.Teams), func(t bot.Team) bool { return !t.TakesTheRest() })
+	unrouted.Routes, unrouted.Teams = nil, slices.DeleteFunc(slices.Clone(cfg.Teams), func(t routing.Team) bool { return !t.TakesTheRest() })
 	rest := unrouted.FindOwner(cluster, incident.Subject{Kind: incident.SubjectCluster})
 	var all []Ownership
 	var unowned []string
@@ -109,7 +109,7 @@ func (f *findings) reportIdlePatterns(cfg bot.Config, names map[string]diagnose.
 		known := list(t.WorksIn)
 		report := func(kind string, patterns []string) {
 			for _, p := range patterns {
-				if !slices.ContainsFunc(known[kind], func(name string) bool { return glob.Match(p, name) }) {
+				if !slices.ContainsFunc(known[kind], func(name string) bool { return diagnose.MatchGlob(p, name) }) {
 					f.add(Warning, fmt.Sprintf("Team %s's pattern %q matches no %s in Kafka", t.Name, p, kind), fix)
 				}
 			}

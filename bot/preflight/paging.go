@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func (s Setup) postsIncidents() bool { return s.Bot.Incident.Paging != incident.PageNone }
@@ -33,7 +33,7 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 	}
 
 	if to.Route.containsRoute((*route).hasUnreadableMatcher) {
-		f.add(Warning, "I can't read a matcher of the routes, so I can't tell where incidents go", "Try: amtool config routes test alertname="+bot.PageAlert+" severity=critical")
+		f.add(Warning, "I can't read a matcher of the routes, so I can't tell where incidents go", "Try: amtool config routes test alertname="+routing.PageAlert+" severity=critical")
 		return f.all
 	}
 
@@ -42,9 +42,9 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 	var owners []pageOwner
 
 	for _, site := range s.Sites {
-		teams := slices.DeleteFunc(slices.Clone(s.Bot.Teams), func(t bot.Team) bool { return !t.WorksIn(site.Name) })
-		if !slices.ContainsFunc(teams, bot.Team.TakesTheRest) {
-			teams = append(teams, bot.Team{})
+		teams := slices.DeleteFunc(slices.Clone(s.Bot.Teams), func(t routing.Team) bool { return !t.WorksIn(site.Name) })
+		if !slices.ContainsFunc(teams, routing.Team.TakesTheRest) {
+			teams = append(teams, routing.Team{})
 		}
 
 		for _, team := range teams {
@@ -60,8 +60,8 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 }
 
 // followPage returns the receivers of a team's outage.
-func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team string) []string {
-	labels := map[string]string{"alertname": bot.PageAlert, bot.PageLabel: "any", "cluster": cluster, "team": team, "severity": "critical"}
+func (f *findings) followPage(to routeTree, hooks []botWebhook, cluster, team string) []string {
+	labels := map[string]string{"alertname": routing.PageAlert, routing.PageLabel: "any", "cluster": cluster, "team": team, "severity": "critical"}
 	whose := "outages without a team in " + cluster
 	if team != "" {
 		whose = "team " + team + "'s outages in " + cluster
@@ -80,7 +80,7 @@ func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team stri
 
 	receivers = unique(receivers)
 	notifying := to.dropEmpty(receivers)
-	const addPager = "Give it one, such as pagerduty_configs, or route " + bot.PageAlert + " to your pager. docs/paging.md has examples."
+	const addPager = "Give it one, such as pagerduty_configs, or route " + routing.PageAlert + " to your pager. docs/paging.md has examples."
 
 	switch {
 	case len(receivers) == 0:
@@ -100,23 +100,23 @@ func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team stri
 
 // checkPageGrouping warns of a group_by that puts a new page into a notification which somebody has acknowledged.
 func (f *findings) checkPageGrouping(groupBy []string, whose string) {
-	needed := []string{bot.PageLabel, "severity", "escalation"}
+	needed := []string{routing.PageLabel, "severity", "escalation"}
 	missing := slices.DeleteFunc(needed, func(label string) bool { return slices.Contains(groupBy, label) })
 	if len(missing) == 0 || slices.Contains(groupBy, "...") {
 		return
 	}
 
 	risk := " may not ring again when they get worse or come back"
-	if slices.Contains(missing, bot.PageLabel) {
+	if slices.Contains(missing, routing.PageLabel) {
 		risk = " can merge into one page"
 	}
 
 	f.add(Warning, say.Upper(whose)+risk+": their route's group_by lacks "+say.List(missing),
-		"Give "+bot.PageAlert+" a route with group_by: [incident, team, severity, escalation], as in deploy/alertmanager/receiver.yaml.")
+		"Give "+routing.PageAlert+" a route with group_by: [incident, team, severity, escalation], as in deploy/alertmanager/receiver.yaml.")
 }
 
 // reportDoublePages names the rules on the bot's own judgement that reach a receiver of its incidents.
-func (f *findings) reportDoublePages(to routing, alerts []Alert, pagers []string) {
+func (f *findings) reportDoublePages(to routeTree, alerts []Alert, pagers []string) {
 	var twice []string
 	for _, a := range alerts {
 		if a.repeatsIncident && slices.ContainsFunc(to.Route.receivers(a.labels, ""), func(name string) bool { return slices.Contains(pagers, name) }) {
@@ -125,7 +125,7 @@ func (f *findings) reportDoublePages(to routing, alerts []Alert, pagers []string
 	}
 
 	if twice = unique(twice); len(twice) > 0 {
-		f.add(Warning, "One outage can page twice: the receiver of "+bot.PageAlert+" also gets "+say.List(twice),
+		f.add(Warning, "One outage can page twice: the receiver of "+routing.PageAlert+" also gets "+say.List(twice),
 			"Route those alerts only to me, with a route that has no continue: true.")
 	}
 }

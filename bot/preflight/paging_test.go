@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 func TestPagesAreFollowedThroughTheRoutes(t *testing.T) {
-	to := routing{Route: &route{Receiver: "kafka-oncall", GroupBy: []string{"alertname"}, Routes: []*route{
+	to := routeTree{Route: &route{Receiver: "kafka-oncall", GroupBy: []string{"alertname"}, Routes: []*route{
 		{Matchers: []string{`team="shop"`}, GroupBy: []string{"incident", "severity", "escalation"}, Routes: []*route{{Receiver: "shop-pager"}}},
 		{Matchers: []string{`team="search"`}, Receiver: "search-pager"},
 	}}}
@@ -29,7 +30,7 @@ func TestPagesAreFollowedThroughTheRoutes(t *testing.T) {
 }
 
 func TestOwnersAndIdlePatternsAreReported(t *testing.T) {
-	cfg := bot.Config{Channel: "C1", Teams: []bot.Team{{Name: "shop", Channel: "C2", Groups: []string{"orders*", "cart"}}}, Routes: []bot.Route{{Match: map[string]string{"group": "gone"}, Channel: "C3"}}}
+	cfg := bot.Config{Channel: "C1", Teams: []routing.Team{{Name: "shop", Channel: "C2", Groups: []string{"orders*", "cart"}}}, Routes: []routing.Route{{Match: map[string]string{"group": "gone"}, Channel: "C3"}}}
 	f, names := &findings{}, diagnose.Names{Groups: []string{"orders", "orders-eu", "stray"}}
 	f.reportOwners(cfg, "prod", names.Groups)
 	f.reportIdlePatterns(cfg, map[string]diagnose.Names{"prod": names})

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Cluster reads a Kafka cluster and its Prometheus.
@@ -98,7 +99,7 @@ func (f *findings) fine(what string) { f.add(Fine, what, "") }
 
 // add takes texts from outside, too: names, labels, what servers say.
 func (f *findings) add(s State, what, fix string, run ...string) {
-	r := Result{About: f.about, State: s, What: playbooks.Clean(what, longest), Fix: playbooks.Clean(fix, longest)}
+	r := Result{About: f.about, State: s, What: richtext.Clean(what, longest), Fix: richtext.Clean(fix, longest)}
 
 	// A line that was tidied or cut would name something else.
 	if isPrintable(strings.Join(run, "")) {

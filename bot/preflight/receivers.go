@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/receivername"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // botWebhook is a webhook that is taken for the bot's.
@@ -19,7 +19,7 @@ type botWebhook struct {
 }
 
 // findBotWebhooks returns the best fits among all receivers. If there is none, it adds one finding.
-func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
+func (r routeTree) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 	var byBoth, byPath, byName []botWebhook
 	var hidden []string
 	var misdirected *url.URL
@@ -30,7 +30,7 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 			u, err := url.Parse(w.URL)
 			hook := botWebhook{webhook: w, receiver: rc.Name, hidden: err != nil || u.Host == ""}
 			if hook.hidden {
-				if receivername.IsBot(rc.Name) && len(rc.Webhooks) == 1 {
+				if alertmanager.IsBotReceiver(rc.Name) && len(rc.Webhooks) == 1 {
 					byName = append(byName, hook)
 				}
 				hidden = append(hidden, rc.Name)
@@ -38,7 +38,7 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 			}
 
 			service, _, _ := strings.Cut(u.Hostname(), ".")
-			switch named := receivername.IsBot(rc.Name) || receivername.IsBot(service); {
+			switch named := alertmanager.IsBotReceiver(rc.Name) || alertmanager.IsBotReceiver(service); {
 			case named && strings.HasSuffix(u.Path, webhookPath): // a proxy may add a prefix
 				byBoth = append(byBoth, hook)
 			case u.Path == webhookPath:
@@ -114,13 +114,13 @@ func (r *receiver) UnmarshalYAML(unmarshal func(any) error) error {
 }
 
 // dropEmpty returns the receivers that notify somebody.
-func (r routing) dropEmpty(names []string) []string {
+func (r routeTree) dropEmpty(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return slices.ContainsFunc(r.Receivers, func(rc receiver) bool { return rc.Name == name && rc.isEmpty })
 	})
 }
 
 // showsIntegrations reports whether any receiver has one. Some versions of Mimir show only the names.
-func (r routing) showsIntegrations() bool {
+func (r routeTree) showsIntegrations() bool {
 	return slices.ContainsFunc(r.Receivers, func(rc receiver) bool { return !rc.isEmpty })
 }

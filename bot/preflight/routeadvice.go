@@ -11,7 +11,7 @@ import (
 const routeFix = "Put these first and last among the routes of alertmanager.yml, and reload it:"
 
 // routeLines send these alerts to the bot, and to exactly those who had them before.
-func (r routing) routeLines(receiver string, alerts ...string) []string {
+func (r routeTree) routeLines(receiver string, alerts ...string) []string {
 	patterns := []string{"Kafka.*"}
 	for _, name := range unique(slices.Clone(alerts)) {
 		if !strings.HasPrefix(name, "Kafka") {
@@ -43,7 +43,7 @@ const maxFallThroughs = 16
 // listFallThroughs returns matchers for the alerts that fit no route but the bot's. The default
 // receiver gets only what fits no route at all, so it needs routes for these; they must leave
 // out what an earlier route took and passed on with continue.
-func (r routing) listFallThroughs(bot string) [][]string {
+func (r routeTree) listFallThroughs(bot string) [][]string {
 	out := [][]string{nil}
 	for _, child := range r.Route.Routes {
 		opposites := child.negateMatchers()

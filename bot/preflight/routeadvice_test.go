@@ -9,8 +9,8 @@ import (
 )
 
 func TestAdvisedRouteLeavesOtherReceiversAlone(t *testing.T) {
-	parse := func(routes string) routing {
-		r := routing{Route: &route{Receiver: "pager"}}
+	parse := func(routes string) routeTree {
+		r := routeTree{Route: &route{Receiver: "pager"}}
 		if err := yaml.Unmarshal([]byte(routes), &r.Route.Routes); err != nil {
 			t.Fatal(err)
 		}

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/shippedrule"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Alert is what would become of an alert of one of the site's rules.
@@ -139,13 +139,13 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 
 	for _, labels := range examples {
 		m := c.mapping.Map(alertmanager.Alert{Labels: labels, GeneratorURL: link})
-		a := Alert{Name: playbooks.Clean(rule.Name, longestName), Measure: m.Measure, Explainable: m.Explainable(), labels: labels, foreign: m.Ignored}
-		a.repeatsIncident = readsOwnSeries(rule) && !bot.IsSelfAlert(rule.Name)
-		subject := playbooks.Clean(m.Subject().String(), longestName)
+		a := Alert{Name: richtext.Clean(rule.Name, longestName), Measure: m.Measure, Explainable: m.Explainable(), labels: labels, foreign: m.Ignored}
+		a.repeatsIncident = readsOwnSeries(rule) && !card.IsSelfAlert(rule.Name)
+		subject := richtext.Clean(m.Subject().String(), longestName)
 
 		switch {
 		case len(rule.Labels) == 0:
-		case bot.IsSelfAlert(rule.Name):
+		case card.IsSelfAlert(rule.Name):
 			a.Subject = "the bot itself"
 			a.Measure = "its own health"
 			a.Explainable = true
@@ -173,7 +173,7 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 // readsOwnSeries reports whether a rule fires on the bot's metrics. Users' own rules and older copies of
 // the shipped ones have no label that says so.
 func readsOwnSeries(rule diagnose.AlertRule) bool {
-	isLabelled := rule.FixedLabels[shippedrule.Label] == shippedrule.ReadsBot
+	isLabelled := rule.FixedLabels[alertrule.ShippedLabel] == alertrule.ReadsBot
 
 	return isLabelled || strings.Contains(rule.Expression, incident.OwnSeries)
 }
@@ -183,7 +183,7 @@ func (f *findings) checkSubject(rule string, m alertmanager.Mapped, labels map[s
 	switch sub := m.Subject(); {
 	case m.Kind == incident.KindLag && sub.Kind == incident.SubjectCluster:
 		names := slices.Sorted(maps.Keys(labels))
-		names = slices.DeleteFunc(names, func(name string) bool { return name == shippedrule.Label })
+		names = slices.DeleteFunc(names, func(name string) bool { return name == alertrule.ShippedLabel })
 		f.add(Warning, fmt.Sprintf("I can't tell from %s which group it is about: its labels are %s", rule, say.List(names)),
 			"If one of them names the group, put it in the configuration, under labels.group.")
 	case (m.Kind == incident.KindFetch || m.Kind == incident.KindBroker) && sub.Kind == incident.SubjectInstance:

@@ -12,8 +12,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/deploy"
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const settings = "https://api.slack.com/apps"
@@ -55,9 +55,9 @@ func (f *findings) refused(err error, token, fix string) {
 
 	var retry *slack.RetryError
 	switch code := slack.ErrorCode(err); {
-	case errors.Is(err, neterror.Certificate):
-		f.add(Fault, "Slack can't be reached from here: "+neterror.Certificate.Error(),
-			neterror.TrustAdvice+". Otherwise check this machine's clock and CA certificates.")
+	case errors.Is(err, calls.BadCertificate):
+		f.add(Fault, "Slack can't be reached from here: "+calls.BadCertificate.Error(),
+			calls.TrustAdvice+". Otherwise check this machine's clock and CA certificates.")
 	case errors.As(err, &retry):
 		f.add(Fault, fmt.Sprintf("Slack can't be reached from here (%v)", retry.Err),
 			"Let this machine reach https://slack.com and wss://*.slack.com, or set HTTPS_PROXY.")

@@ -10,38 +10,38 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // A workspace may refuse what another one takes, so each channel gets a sample of all that an incident posts.
 
 const sampleTitle = "Test by kafka-oncall check: this is no incident, and I delete it at once"
 
-func makeSampleCard() playbooks.Message {
-	return playbooks.Message{
+func makeSampleCard() richtext.Message {
+	return richtext.Message{
 		Text:    sampleTitle,
-		Title:   playbooks.Rich{{Text: sampleTitle, Style: playbooks.Bold}},
-		Summary: playbooks.T("A card names the cause, and has the next step."),
-		Next:    playbooks.T("nothing. This change is only a sample."),
+		Title:   richtext.Rich{{Text: sampleTitle, Style: richtext.Bold}},
+		Summary: richtext.T("A card names the cause, and has the next step."),
+		Next:    richtext.T("nothing. This change is only a sample."),
 		Diff:    "- sample.setting=1\n+ sample.setting=2",
-		Footer:  []playbooks.Rich{playbooks.T("sample card")},
-		Buttons: []playbooks.Button{
-			{Action: playbooks.ActionAcknowledge, Label: "Acknowledge", Value: "sample", Primary: true},
-			{Action: playbooks.ActionMore, Label: "More", Value: "sample"},
+		Footer:  []richtext.Rich{richtext.T("sample card")},
+		Buttons: []richtext.Button{
+			{Action: richtext.ActionAcknowledge, Label: "Acknowledge", Value: "sample", Primary: true},
+			{Action: richtext.ActionMore, Label: "More", Value: "sample"},
 		},
 	}
 }
 
-func makeSampleEvidence() playbooks.Message {
-	table := &playbooks.Table{
+func makeSampleEvidence() richtext.Message {
+	table := &richtext.Table{
 		Columns: []string{"Partition", "Lag"},
-		Rows:    [][]playbooks.Cell{{{Text: "sample-0"}, {Text: "120", Number: new(120.0)}}},
+		Rows:    [][]richtext.Cell{{{Text: "sample-0"}, {Text: "120", Number: new(120.0)}}},
 	}
 	chart := &diagnose.Chart{Title: "Sample lag", Unit: "records", Words: "Lag rose to 120.", Step: 1, Values: []float64{0, 60, 120}}
 
-	return playbooks.Message{Text: sampleTitle, Details: []playbooks.Detail{
-		{Title: "Sample lag", Text: playbooks.T(chart.Words), Chart: chart},
-		{Title: "Sample partitions", Lines: []playbooks.Rich{playbooks.T("sample-0: lag 120")}, Table: table},
+	return richtext.Message{Text: sampleTitle, Details: []richtext.Detail{
+		{Title: "Sample lag", Text: richtext.T(chart.Words), Chart: chart},
+		{Title: "Sample partitions", Lines: []richtext.Rich{richtext.T("sample-0: lag 120")}, Table: table},
 	}}
 }
 
@@ -135,7 +135,7 @@ func (f *findings) findSample(ctx context.Context, sender *slack.Sender, card sl
 func (f *findings) editSample(ctx context.Context, sender *slack.Sender, card slack.Post, posted slack.Posted) {
 	card.Channel = posted.Channel
 	card.UpdateTS = posted.TS
-	card.Message.Summary = playbooks.T("A card is edited as its incident goes on.")
+	card.Message.Summary = richtext.T("A card is edited as its incident goes on.")
 
 	_, _, err := sendSample(ctx, sender, card)
 	if err != nil && !f.limited(err, "try to edit in "+card.Channel) {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // room is what the database needs at least: some weeks of incidents.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/prometheus/common/model"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/bot/worker"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // trial is a test alert under way.
@@ -42,7 +42,7 @@ type counts struct {
 func (s Setup) TestAlert(ctx context.Context, cluster string, wait time.Duration, tell func(Result)) {
 	id := strings.ToLower(rand.Text()[:10])
 	t := &trial{Setup: s, findings: findings{about: "Alertmanager"}, id: id, began: s.Now(), labels: map[string]string{
-		"alertname": "KafkaOncallTest", "cluster": cluster, "severity": "info", bot.TestLabel: id,
+		"alertname": "KafkaOncallTest", "cluster": cluster, "severity": "info", worker.TestLabel: id,
 	}}
 
 	if t.leadsHere(ctx, tell) {
@@ -144,7 +144,7 @@ func (t *trial) taken(ctx context.Context) bool {
 		} `json:"status"`
 	}
 
-	filter := url.Values{"filter": {fmt.Sprintf("%s=%q", bot.TestLabel, t.id)}}
+	filter := url.Values{"filter": {fmt.Sprintf("%s=%q", worker.TestLabel, t.id)}}
 	if _, bad := t.Alertmanager.get(ctx, "/api/v2/alerts?"+filter.Encode(), &held); bad != nil || len(held) == 0 {
 		t.fine("took the alert after " + t.took())
 		return true
@@ -190,7 +190,7 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 				break
 			}
 
-			p, there, err := sender.Find(ctx, slack.Post{Channel: channel, IncidentID: bot.TestIncident(t.id)}, t.began.Add(-time.Minute))
+			p, there, err := sender.Find(ctx, slack.Post{Channel: channel, IncidentID: worker.TestIncident(t.id)}, t.began.Add(-time.Minute))
 			if err == nil && there {
 				t.about = "Slack"
 				t.fine("showed the thread after " + t.took() + t.link(ctx, sender, p))

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // delivery is whether Alertmanager sends alerts to the bot.
@@ -22,7 +22,7 @@ const (
 )
 
 func (s Setup) opensThreads(site Site) bool {
-	return slices.ContainsFunc(s.Bot.Clusters, func(c bot.Cluster) bool { return c.Name == site.Name && c.OpenThreads })
+	return slices.ContainsFunc(s.Bot.Clusters, func(c routing.Cluster) bool { return c.Name == site.Name && c.OpenThreads })
 }
 
 // expectsAlerts is false for a cluster whose threads are all meant to come from the watcher.
@@ -59,7 +59,7 @@ func (s Setup) checkThreads(alerts delivery) []Result {
 }
 
 // checkWatcherRoutes names routes that the watcher's incidents in these clusters can never take.
-func (f *findings) checkWatcherRoutes(routes []bot.Route, clusters []string) {
+func (f *findings) checkWatcherRoutes(routes []routing.Route, clusters []string) {
 	for i, r := range routes {
 		if !acceptsAny(r, "cluster", clusters...) {
 			continue // it is meant for other clusters
@@ -73,7 +73,7 @@ func (f *findings) checkWatcherRoutes(routes []bot.Route, clusters []string) {
 }
 
 // listUnmatchedLabels returns a route's labels that no incident of the watcher satisfies.
-func listUnmatchedLabels(r bot.Route) []string {
+func listUnmatchedLabels(r routing.Route) []string {
 	labels := unique(slices.AppendSeq(slices.Collect(maps.Keys(r.Match)), maps.Keys(r.MatchRE)))
 	return slices.DeleteFunc(labels, func(label string) bool {
 		switch label {
@@ -82,7 +82,7 @@ func listUnmatchedLabels(r bot.Route) []string {
 		case "severity":
 			return acceptsAny(r, label, "critical", "warning")
 		case "alertname":
-			return acceptsAny(r, label, bot.WatcherAlert)
+			return acceptsAny(r, label, routing.WatcherAlert)
 		}
 
 		return acceptsAny(r, label, "")
@@ -90,7 +90,7 @@ func listUnmatchedLabels(r bot.Route) []string {
 }
 
 // acceptsAny reports whether a route lets a label have one of these values.
-func acceptsAny(r bot.Route, label string, values ...string) bool {
+func acceptsAny(r routing.Route, label string, values ...string) bool {
 	want, exact := r.Match[label]
 	pattern, patterned := r.MatchRE[label]
 	return slices.ContainsFunc(values, func(value string) bool {

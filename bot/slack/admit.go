@@ -8,7 +8,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 const (
@@ -78,7 +78,7 @@ func (s *intake) sendRefusal(ctx context.Context, a actor, text string) {
 	var err error
 	switch {
 	case a.responseURL != "":
-		err = s.responder.Respond(ctx, a.responseURL, playbooks.Message{Text: text, Summary: playbooks.T(text)}, ResponseOptions{})
+		err = s.responder.Respond(ctx, a.responseURL, richtext.Message{Text: text, Summary: richtext.T(text)}, ResponseOptions{})
 	case a.channel != "":
 		opts := []slackapi.MsgOption{slackapi.MsgOptionText(text, false)}
 		if a.threadTS != "" {

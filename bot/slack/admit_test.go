@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 )
 
 // Each person is of another workspace than the bot, and clicks, mentions and types a command.

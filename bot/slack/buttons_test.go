@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func TestCommandsFillAMessageAndComeBackAsPressed(t *testing.T) {
-	list := []playbooks.Button{{Action: playbooks.ActionJob, Label: "It's a job", Value: "j"}, {Action: playbooks.ActionPostmortem, Label: "Postmortem", Value: "p"}}
+	list := []richtext.Button{{Action: richtext.ActionJob, Label: "It's a job", Value: "j"}, {Action: richtext.ActionPostmortem, Label: "Postmortem", Value: "p"}}
 	for i := range MaxActionElements {
 		label := fmt.Sprintf("Stop ignoring prod.payments.settlement.v%d", i)
-		list = append(list, playbooks.Button{Action: playbooks.ActionCommand, Label: label, Describe: label, Value: fmt.Sprintf("undo.%025d", i)})
+		list = append(list, richtext.Button{Action: richtext.ActionCommand, Label: label, Describe: label, Value: fmt.Sprintf("undo.%025d", i)})
 	}
 	shown := buttons(list)
 	if len(shown) != MaxActionElements {

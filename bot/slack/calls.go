@@ -18,8 +18,8 @@ func Callable(id string) bool { return callable.MatchString(id) }
 // maxCalls bounds who is called at once.
 const maxCalls = 5
 
-// calls writes mentions.
-func calls(ids []string) string {
+// writeMentions writes mentions.
+func writeMentions(ids []string) string {
 	var out []string
 	for _, id := range ids {
 		switch {

@@ -3,11 +3,11 @@ package slack
 import (
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func TestTextEndsWithTheMentions(t *testing.T) {
-	got := render(playbooks.Message{Text: "Act now: <@U0FORGED1>", Calls: []string{"S0123ABCD", "<!here>"}}).text
+	got := render(richtext.Message{Text: "Act now: <@U0FORGED1>", Calls: []string{"S0123ABCD", "<!here>"}}).text
 	if want := "Act now: &lt;@U0FORGED1&gt; <!subteam^S0123ABCD>"; got != want {
 		t.Errorf("the text is %q, want %q", got, want)
 	}
@@ -25,7 +25,7 @@ func TestCalls(t *testing.T) {
 		{[]string{"U0000001", "U0000002", "U0000003", "U0000004", "U0000005", "U0000006"}, "<@U0000001> <@U0000002> <@U0000003> <@U0000004> <@U0000005>"},
 		{nil, ""},
 	} {
-		if got := calls(c.ids); got != c.want {
+		if got := writeMentions(c.ids); got != c.want {
 			t.Errorf("%q: %q, want %q", c.ids, got, c.want)
 		}
 	}

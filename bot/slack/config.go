@@ -13,12 +13,9 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
-
-// Secret is a token. However it is printed, logged or encoded, it shows as ***.
-type Secret = secret.Text
 
 // Environment variables that hold the tokens when neither the config nor a
 // file does.
@@ -35,14 +32,14 @@ type Config struct {
 	// BotToken (xoxb-…) posts, edits and reads. AppToken (xapp-…) opens the
 	// socket; without it there are no commands and no buttons. They are for
 	// programs; configuration files use the files or the environment.
-	BotToken     Secret `yaml:"-"`
-	BotTokenFile string `yaml:"bot_token_file"`
-	AppToken     Secret `yaml:"-"`
-	AppTokenFile string `yaml:"app_token_file"`
+	BotToken     secret.Text `yaml:"-"`
+	BotTokenFile string      `yaml:"bot_token_file"`
+	AppToken     secret.Text `yaml:"-"`
+	AppTokenFile string      `yaml:"app_token_file"`
 	// SigningSecret is for those who may not open sockets: Slack then sends commands and
 	// clicks over HTTP, to this server's /slack/.
-	SigningSecret     Secret `yaml:"-"`
-	SigningSecretFile string `yaml:"signing_secret_file"`
+	SigningSecret     secret.Text `yaml:"-"`
+	SigningSecretFile string      `yaml:"signing_secret_file"`
 	// CurrentSecrets, if set, is asked at each use in place of the three above, so that they can change.
 	CurrentSecrets func() Secrets `yaml:"-" json:"-"`
 	// DefaultChannel is the id of the channel for alerts that no route names.
@@ -64,7 +61,7 @@ type Config struct {
 }
 
 // Secrets are those of a [Config].
-type Secrets struct{ BotToken, AppToken, SigningSecret Secret }
+type Secrets struct{ BotToken, AppToken, SigningSecret secret.Text }
 
 // Secrets returns those that hold now.
 func (c Config) Secrets() Secrets {
@@ -108,7 +105,7 @@ func (c Config) Resolve(lookup func(string) string) (Config, error) {
 	return c, nil
 }
 
-func token(field string, given Secret, file, env string) (Secret, error) {
+func token(field string, given secret.Text, file, env string) (secret.Text, error) {
 	switch {
 	case given != "" && file != "":
 		return "", fmt.Errorf("slack: both %s and %s_file are set; keep one", field, field)
@@ -118,15 +115,15 @@ func token(field string, given Secret, file, env string) (Secret, error) {
 		return tokenFile(field, file)
 	}
 
-	return Secret(strings.TrimSpace(env)), nil
+	return secret.Text(strings.TrimSpace(env)), nil
 }
 
-func tokenFile(field, file string) (Secret, error) {
+func tokenFile(field, file string) (secret.Text, error) {
 	b, err := textfile.Read(file, maxTokenFile)
 	if err != nil {
 		return "", fmt.Errorf("slack: reading %s_file: %w", field, err)
 	}
-	return Secret(strings.TrimSpace(string(b))), nil
+	return secret.Text(strings.TrimSpace(string(b))), nil
 }
 
 // channelID is how Slack writes ids of channels, private channels and direct

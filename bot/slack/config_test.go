@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 const token1 = "xoxb-1234-very-secret"
@@ -44,7 +46,7 @@ func TestResolve(t *testing.T) {
 	for name, tc := range map[string]struct {
 		cfg    Config
 		lookup func(string) string
-		want   Secret
+		want   secret.Text
 		err    string
 	}{
 		"given":        {Config{BotToken: token1}, env, token1, ""},

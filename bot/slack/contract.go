@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Post is one thing to say: a new root (ThreadTS and UpdateTS empty), a reply
@@ -18,8 +18,8 @@ type Post struct {
 	// Broadcast also shows a reply in the channel.
 	Broadcast bool `json:"broadcast,omitempty"`
 	// Outside keeps the bot out of a channel that it isn't in: then it is ErrChannel.
-	Outside bool              `json:"outside,omitempty"`
-	Message playbooks.Message `json:"message"`
+	Outside bool             `json:"outside,omitempty"`
+	Message richtext.Message `json:"message"`
 	// IncidentID and Seq go into the message metadata, so that a post whose
 	// answer was lost can be found again. They name the post uniquely.
 	IncidentID string `json:"incident_id"`
@@ -105,14 +105,14 @@ type Command struct {
 
 // Click is a pressed button, after it was acknowledged.
 type Click struct {
-	ID          string           `json:"id"`
-	Action      playbooks.Action `json:"action"`
-	Value       string           `json:"value"`
-	ChannelID   string           `json:"channel_id"`
-	MessageTS   string           `json:"message_ts"`
-	UserID      string           `json:"user_id"`
-	UserName    string           `json:"user_name,omitempty"`
-	ResponseURL string           `json:"response_url,omitempty"`
+	ID          string          `json:"id"`
+	Action      richtext.Action `json:"action"`
+	Value       string          `json:"value"`
+	ChannelID   string          `json:"channel_id"`
+	MessageTS   string          `json:"message_ts"`
+	UserID      string          `json:"user_id"`
+	UserName    string          `json:"user_name,omitempty"`
+	ResponseURL string          `json:"response_url,omitempty"`
 	// Trigger opens a form, within three seconds.
 	Trigger string `json:"-"`
 }

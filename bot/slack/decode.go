@@ -10,7 +10,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // decode returns what is to be done about an envelope and the id that every
@@ -130,7 +130,7 @@ func decodeClick(p interaction) (Click, bool) {
 	a := p.Actions[0]
 	action, _, _ := strings.Cut(a.ActionID, numbered)
 	c := Click{
-		Action: playbooks.Action(action), Value: a.Value, ChannelID: p.Channel.ID, MessageTS: p.Message.TS,
+		Action: richtext.Action(action), Value: a.Value, ChannelID: p.Channel.ID, MessageTS: p.Message.TS,
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80), ResponseURL: p.ResponseURL, Trigger: p.TriggerID,
 	}
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func TestADiffIsABlockThatReplacesItsSettings(t *testing.T) {
@@ -15,12 +15,12 @@ func TestADiffIsABlockThatReplacesItsSettings(t *testing.T) {
 		"max.poll.records=10": block,
 		"shopctl restart":     block + "\n```\nshopctl restart\n```",
 	} {
-		if got := nextTexts(playbooks.Message{Diff: diff, Command: command}); !slices.Equal(got, []string{want}) {
+		if got := nextTexts(richtext.Message{Diff: diff, Command: command}); !slices.Equal(got, []string{want}) {
 			t.Errorf("with %s: %q", command, got)
 		}
 	}
 
-	if got, _ := bullets(playbooks.Message{Diff: diff}.Snippets(), maxLine, MaxSection); got != block {
+	if got, _ := bullets(richtext.Message{Diff: diff}.Snippets(), maxLine, MaxSection); got != block {
 		t.Errorf("in a list: %q", got)
 	}
 }

@@ -5,7 +5,7 @@
 // clients run, so that one is connected while the other reconnects. [ParseCommand]
 // reads what was typed.
 //
-// Render (render.go): a neutral playbooks.Message becomes Block Kit inside every
+// Render (render.go): a neutral richtext.Message becomes Block Kit inside every
 // limit, with all outside text inert. It is pure; the goldens in testdata show
 // what it makes.
 //

@@ -11,7 +11,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
 // words sorts Slack's error words. What is not here is ErrRefused: a word that
@@ -181,12 +181,12 @@ func classifyNetwork(doing string, err error) error {
 		return fmt.Errorf("%s: %w", doing, &RetryError{Ambiguous: true, Err: context.Canceled})
 	}
 
-	why := neterror.Explain(err)
-	if errors.Is(why, neterror.Certificate) {
-		why = fmt.Errorf("%w. %s", why, neterror.TrustAdvice)
+	why := calls.ExplainNetError(err)
+	if errors.Is(why, calls.BadCertificate) {
+		why = fmt.Errorf("%w. %s", why, calls.TrustAdvice)
 	}
 
-	if neterror.IsUnsent(err) {
+	if calls.IsUnsent(err) {
 		return &RetryError{After: passingRetryAfter, Err: fmt.Errorf("%s: %w: %w", doing, ErrUnreachable, why)}
 	}
 

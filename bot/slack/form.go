@@ -8,7 +8,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Form is a window with a few lines to read and a few fields to fill in.
@@ -19,7 +19,7 @@ type Form struct {
 	Title string
 	// Submit is the label of the button.
 	Submit string
-	Text   []playbooks.Rich
+	Text   []richtext.Rich
 	Fields []Field
 }
 
@@ -96,7 +96,7 @@ func modal(f Form) slackapi.ModalViewRequest {
 
 func label(text string, most int) *slackapi.TextBlockObject {
 	no := false
-	return &slackapi.TextBlockObject{Type: slackapi.PlainTextType, Text: plain(playbooks.T(text), most), Emoji: &no}
+	return &slackapi.TextBlockObject{Type: slackapi.PlainTextType, Text: plain(richtext.T(text), most), Emoji: &no}
 }
 
 func input(f Field) *slackapi.InputBlock {

@@ -6,8 +6,8 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // FieldErrors say what is wrong in a form, by the names of its fields.
@@ -45,14 +45,14 @@ func (s *intake) findFormErrors(ctx context.Context, e envelope) *slackapi.ViewS
 	defer cancel()
 
 	var found FieldErrors
-	safely.Do(s.log, "checking a form", func() { found = checker.CheckForm(ctx, form) })
+	calls.Safely(s.log, "checking a form", func() { found = checker.CheckForm(ctx, form) })
 	if len(found) == 0 {
 		return nil
 	}
 
 	shown := map[string]string{}
 	for field, text := range found {
-		shown[field] = playbooks.Clean(text, maxFieldError)
+		shown[field] = richtext.Clean(text, maxFieldError)
 	}
 
 	return slackapi.NewErrorsViewSubmissionResponse(shown)

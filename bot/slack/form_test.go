@@ -7,14 +7,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // aForm is as long and as hostile as one can be.
 func aForm() Form {
 	long := strings.Repeat("<!channel> *x* ", 400)
-	f := Form{Name: "silence", State: strings.Repeat("s", MaxFormState), Title: long, Submit: long, Text: []playbooks.Rich{playbooks.T(long), {}}}
+	f := Form{Name: "silence", State: strings.Repeat("s", MaxFormState), Title: long, Submit: long, Text: []richtext.Rich{richtext.T(long), {}}}
 	choice := Field{Name: "how", Label: long, Hint: long}
 	for range 120 {
 		choice.Options = append(choice.Options, Option{Value: "v" + strings.Repeat("x", len(choice.Options)), Label: long})

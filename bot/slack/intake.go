@@ -11,7 +11,7 @@ import (
 	slackapi "github.com/slack-go/slack"
 	"github.com/slack-go/slack/socketmode"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
 // Handlers that run at once, and deliveries that may wait for one. Beyond that
@@ -169,7 +169,7 @@ func (s *intake) start(ctx context.Context, job func(context.Context)) {
 		}
 		defer func() { <-s.slots }()
 
-		safely.Do(s.log, "handling what Slack sent", func() { job(ctx) })
+		calls.Safely(s.log, "handling what Slack sent", func() { job(ctx) })
 	})
 }
 

@@ -3,7 +3,7 @@ package slack
 import (
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 )
 
 // The two sets of limits were written down apart. Where they speak of the same

@@ -3,7 +3,7 @@ package slack
 import (
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/testgc"
 )
 
 func TestMain(m *testing.M) {

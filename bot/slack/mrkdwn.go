@@ -9,11 +9,11 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // rich sets a text as mrkdwn within limit, its lines one below the other.
-func rich(r playbooks.Rich, limit int) string {
+func rich(r richtext.Rich, limit int) string {
 	var text string
 	for _, line := range r.Lines() {
 		room := limit
@@ -32,7 +32,7 @@ func rich(r playbooks.Rich, limit int) string {
 
 // richLine sets a line as mrkdwn within limit. Spans are cut first and escaped then;
 // what does not fit ends in an ellipsis.
-func richLine(r playbooks.Rich, limit int) string {
+func richLine(r richtext.Rich, limit int) string {
 	var b strings.Builder
 	room := limit - 1
 	for i, s := range r {
@@ -56,7 +56,7 @@ const minSpan = 2
 
 // span sets one span within limit. A span whose marks alone do not fit becomes
 // plain text; so does one that its style cannot hold.
-func span(s playbooks.Span, limit int) string {
+func span(s richtext.Span, limit int) string {
 	if !s.Time.IsZero() {
 		return moment(s, limit)
 	}
@@ -65,7 +65,7 @@ func span(s playbooks.Span, limit int) string {
 	}
 
 	text := sanitizeInner(strings.ReplaceAll(s.Text, "`", "'"))
-	if s.Style != playbooks.Code {
+	if s.Style != richtext.Code {
 		text = unformatted(text)
 	}
 
@@ -85,12 +85,12 @@ func span(s playbooks.Span, limit int) string {
 
 // marks are what stands around the text of a span. Bold ends at the first
 // asterisk, so text that has one stays plain.
-func marks(s playbooks.Span, core string) (before, after string) {
+func marks(s richtext.Span, core string) (before, after string) {
 	switch {
-	case s.Style == playbooks.Bold && !strings.Contains(core, "*"):
+	case s.Style == richtext.Bold && !strings.Contains(core, "*"):
 		before = "*"
 		after = "*"
-	case s.Style == playbooks.Code:
+	case s.Style == richtext.Code:
 		before = "`"
 		after = "`"
 	}
@@ -116,7 +116,7 @@ func split(s string) (lead, core, tail string) {
 // moment sets a time in the reader's own time zone, as precisely as its
 // fall-back says it: with the date if that has one, with seconds if that has
 // them. The fall-back is for clients that do not know the form, in UTC.
-func moment(s playbooks.Span, limit int) string {
+func moment(s richtext.Span, limit int) string {
 	text := strings.NewReplacer("`", "'", "|", "/", "^", "").Replace(sanitize(s.Text))
 	if text == "" {
 		text = s.Time.UTC().Format(time.DateTime)
@@ -155,7 +155,7 @@ func dateForm(fallback string) string {
 
 // plain sets a line for a plain_text object within limit: no marks, and no
 // escaping, because nothing in it is read as markup.
-func plain(r playbooks.Rich, limit int) string {
+func plain(r richtext.Rich, limit int) string {
 	return cut(entityOpeners.Replace(sanitize(r.String())), limit, cost)
 }
 
@@ -205,10 +205,10 @@ func italic(text string) string {
 
 // avoid sets what not to do. It must never read as advice to do it, so text
 // that does not say "not" itself gets a label.
-func avoid(r playbooks.Rich) string {
+func avoid(r richtext.Rich) string {
 	r = slices.Clone(r)
 	for i := range r {
-		r[i].Style = playbooks.Plain // marks inside of italics are not read everywhere
+		r[i].Style = richtext.Plain // marks inside of italics are not read everywhere
 	}
 
 	text := rich(r, maxAdvice)
@@ -243,7 +243,7 @@ func command(c string) string {
 }
 
 // snippets sets the diff and the command of a message's step.
-func snippets(m playbooks.Message) string {
+func snippets(m richtext.Message) string {
 	text := ""
 	for _, snippet := range m.Snippets() {
 		text = joinLines(text, command(snippet.String()))
@@ -257,7 +257,7 @@ func unprintable(r rune) bool {
 }
 
 // listItem sets one line of a list. A command that a code span would change gets a block.
-func listItem(line playbooks.Rich, limit int) string {
+func listItem(line richtext.Rich, limit int) string {
 	if diff, ok := line.Diff(); ok {
 		return command(diff)
 	}

@@ -10,7 +10,7 @@ import (
 	slackapi "github.com/slack-go/slack"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Slack's own tables and charts are new, and not every workspace takes them. The same is
@@ -38,12 +38,12 @@ func (n *natives) refused() {
 }
 
 // hasNatives says that a message holds a table or a chart.
-func hasNatives(m playbooks.Message) bool {
-	return slices.ContainsFunc(m.Details, func(d playbooks.Detail) bool { return d.Table != nil || d.Chart != nil })
+func hasNatives(m richtext.Message) bool {
+	return slices.ContainsFunc(m.Details, func(d richtext.Detail) bool { return d.Table != nil || d.Chart != nil })
 }
 
 // inText leaves tables and charts out: lines and words say the same.
-func inText(m playbooks.Message) playbooks.Message {
+func inText(m richtext.Message) richtext.Message {
 	m.Details = slices.Clone(m.Details)
 	for i := range m.Details {
 		m.Details[i].Table, m.Details[i].Chart = nil, nil
@@ -62,7 +62,7 @@ const (
 )
 
 // table sets as many rows as room has; left is how many it had not.
-func table(title string, t *playbooks.Table, room int) (block slackapi.Block, used, left int) {
+func table(title string, t *richtext.Table, room int) (block slackapi.Block, used, left int) {
 	cell := func(text string) string { return something(text, maxCell) }
 	caption := cell(title)
 	b := slackapi.NewDataTableBlock(caption).WithPageSize(tablePage)
@@ -101,7 +101,7 @@ func table(title string, t *playbooks.Table, room int) (block slackapi.Block, us
 
 // something is a text that is never empty, since Slack wants one.
 func something(text string, most int) string {
-	if text = plain(playbooks.T(text), most); text == "" {
+	if text = plain(richtext.T(text), most); text == "" {
 		return "–"
 	}
 	return text

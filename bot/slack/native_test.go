@@ -11,22 +11,22 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // seen is a message whose table and chart say what its lines say.
-func course() playbooks.Message {
+func course() richtext.Message {
 	two, limit := 2.0, 10.0
-	return playbooks.Message{Text: "Why", Details: []playbooks.Detail{
+	return richtext.Message{Text: "Why", Details: []richtext.Detail{
 		{
-			Title: "Records behind:", Text: playbooks.T("5 at first, 20 at the end."),
+			Title: "Records behind:", Text: richtext.T("5 at first, 20 at the end."),
 			Chart: &diagnose.Chart{Title: "Records behind", Unit: "records", Step: 1, Values: []float64{5, 10, 20}, Limit: &limit},
 		},
 		{
-			Title: "Partitions", Lines: []playbooks.Rich{playbooks.T("pay-0: 2 records behind")},
-			Table: &playbooks.Table{Columns: []string{"Partition", "Waiting"}, Rows: [][]playbooks.Cell{{{Text: "pay-0"}, {Text: "2", Number: &two}}}},
+			Title: "Partitions", Lines: []richtext.Rich{richtext.T("pay-0: 2 records behind")},
+			Table: &richtext.Table{Columns: []string{"Partition", "Waiting"}, Rows: [][]richtext.Cell{{{Text: "pay-0"}, {Text: "2", Number: &two}}}},
 		},
 	}}
 }

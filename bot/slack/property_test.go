@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // generator makes messages of any size from hostile parts.
@@ -34,10 +34,10 @@ func (g generator) text() string {
 	return "group orders-" + nasty[g.IntN(len(nasty))]
 }
 
-func (g generator) rich() playbooks.Rich {
-	var r playbooks.Rich
+func (g generator) rich() richtext.Rich {
+	var r richtext.Rich
 	for range g.IntN(5) {
-		s := playbooks.Span{Text: g.text(), Style: []playbooks.Style{playbooks.Plain, playbooks.Bold, playbooks.Code, "odd"}[g.IntN(4)]}
+		s := richtext.Span{Text: g.text(), Style: []richtext.Style{richtext.Plain, richtext.Bold, richtext.Code, "odd"}[g.IntN(4)]}
 		switch g.IntN(4) {
 		case 0:
 			s.URL = []string{"https://ok.example/a?b=c&d=<e>|f", "http://x/" + g.text(), "ftp://x", g.text()}[g.IntN(4)]
@@ -51,25 +51,25 @@ func (g generator) rich() playbooks.Rich {
 	return r
 }
 
-func (g generator) riches(n int) []playbooks.Rich {
-	var out []playbooks.Rich
+func (g generator) riches(n int) []richtext.Rich {
+	var out []richtext.Rich
 	for range g.IntN(n + 1) {
 		out = append(out, g.rich())
 	}
 	return out
 }
 
-func (g generator) table() *playbooks.Table {
-	t := &playbooks.Table{Columns: []string{g.text(), g.text()}}
+func (g generator) table() *richtext.Table {
+	t := &richtext.Table{Columns: []string{g.text(), g.text()}}
 	for n := range g.IntN(300) {
 		of := float64(n)
-		t.Rows = append(t.Rows, []playbooks.Cell{{Text: g.text()}, {Text: g.text(), Number: &of}})
+		t.Rows = append(t.Rows, []richtext.Cell{{Text: g.text()}, {Text: g.text(), Number: &of}})
 	}
 	return t
 }
 
-func (g generator) message() playbooks.Message {
-	m := playbooks.Message{Text: g.text(), Title: g.rich(), Subject: g.rich(), Summary: g.rich(), Also: g.rich(), Footer: g.riches(9)}
+func (g generator) message() richtext.Message {
+	m := richtext.Message{Text: g.text(), Title: g.rich(), Subject: g.rich(), Summary: g.rich(), Also: g.rich(), Footer: g.riches(9)}
 	if g.IntN(3) > 0 {
 		m.Next, m.Command, m.Avoid = g.rich(), g.text(), g.rich()
 	}
@@ -77,7 +77,7 @@ func (g generator) message() playbooks.Message {
 		m.Own = g.riches(30)
 	}
 	for range g.IntN(60) {
-		m.Details = append(m.Details, playbooks.Detail{Title: g.text(), Lines: g.riches(40)})
+		m.Details = append(m.Details, richtext.Detail{Title: g.text(), Lines: g.riches(40)})
 		if last := &m.Details[len(m.Details)-1]; g.IntN(20) == 0 {
 			last.Table = g.table()
 		} else if g.IntN(20) == 0 {
@@ -85,8 +85,8 @@ func (g generator) message() playbooks.Message {
 		}
 	}
 	for range g.IntN(40) {
-		m.Buttons = append(m.Buttons, playbooks.Button{
-			Action: playbooks.Action([]string{"step_done", "look_again", g.text()}[g.IntN(3)]),
+		m.Buttons = append(m.Buttons, richtext.Button{
+			Action: richtext.Action([]string{"step_done", "look_again", g.text()}[g.IntN(3)]),
 			Label:  g.text(), Value: g.text(), Primary: g.IntN(2) == 0, Describe: g.text(),
 		})
 	}
@@ -181,10 +181,10 @@ func TestFormattingOfOthersIsNotRead(t *testing.T) {
 		"arn:aws:kafka:eu-1:2:c/x":   "arn:aws:kafka:eu-1:2:c/x",
 		"localhost:9092, other:9092": "localhost:9092, other:9092",
 	} {
-		if got := rich(playbooks.T(text), 200); got != want {
+		if got := rich(richtext.T(text), 200); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
-		if got := rich(playbooks.Rich{{Text: text, Style: playbooks.Code}}, 200); got != "`"+text+"`" {
+		if got := rich(richtext.Rich{{Text: text, Style: richtext.Code}}, 200); got != "`"+text+"`" {
 			t.Errorf("%q became %q as code", text, got)
 		}
 	}
@@ -197,7 +197,7 @@ func FuzzSpan(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text, style, url string, limit int) {
 		limit = 3 + (limit&0xfff)%3000
-		s := rich(playbooks.Rich{{Text: text, Style: playbooks.Style(style), URL: url}}, limit)
+		s := rich(richtext.Rich{{Text: text, Style: richtext.Style(style), URL: url}}, limit)
 		if size(s) > limit {
 			t.Errorf("%d units, limit %d: %q", size(s), limit, s)
 		}

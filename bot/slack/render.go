@@ -9,7 +9,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // rendered is a message as Slack takes it: the text that notifications and
@@ -25,7 +25,7 @@ type rendered struct {
 // what not to do, buttons, small print. Details come after the step; if they are too much they are
 // dropped from the end, and the message says so. Headline, step and buttons
 // are never dropped.
-func render(m playbooks.Message) rendered {
+func render(m richtext.Message) rendered {
 	text := messageText(m)
 	if len(m.Own) > 0 {
 		m.Title = nil
@@ -47,7 +47,7 @@ func render(m playbooks.Message) rendered {
 	}
 
 	l.small(rich(m.Subject, maxSubject))
-	l.section(joinLines(joinLines(calls(m.Calls), rich(m.Summary, maxSummary)), rich(m.Also, maxSubject)))
+	l.section(joinLines(joinLines(writeMentions(m.Calls), rich(m.Summary, maxSummary)), rich(m.Also, maxSubject)))
 	l.section(rich(m.Unexplained, maxSubject))
 	l.section(rich(m.Before, maxSummary))
 
@@ -67,7 +67,7 @@ func render(m playbooks.Message) rendered {
 }
 
 // messageText is the required text. A message without one still says something.
-func messageText(m playbooks.Message) string {
+func messageText(m richtext.Message) string {
 	text := sanitize(m.Text)
 	if text == "" {
 		text = sanitize(m.Title.String())
@@ -78,7 +78,7 @@ func messageText(m playbooks.Message) string {
 	}
 
 	var b strings.Builder
-	for _, s := range playbooks.Parted(cut(text, maxNotice, byteCost)) {
+	for _, s := range richtext.Parted(cut(text, maxNotice, byteCost)) {
 		if s.Time.IsZero() {
 			b.WriteString(escape(s.Text))
 		} else {
@@ -87,7 +87,7 @@ func messageText(m playbooks.Message) string {
 	}
 
 	// Notifications are made of the text. The mentions come last, so that they begin with the verdict.
-	if who := calls(m.Calls); who != "" {
+	if who := writeMentions(m.Calls); who != "" {
 		b.WriteString(" " + who)
 	}
 
@@ -96,8 +96,8 @@ func messageText(m playbooks.Message) string {
 
 // textOnly is the message as text alone, for the case that Slack refuses the
 // blocks: an alert in poor dress is better than none.
-func textOnly(m playbooks.Message) string {
-	parts := []string{calls(m.Calls), bold(plain(m.Title, maxTitle)), rich(m.Subject, maxSubject), rich(m.Summary, maxSummary)}
+func textOnly(m richtext.Message) string {
+	parts := []string{writeMentions(m.Calls), bold(plain(m.Title, maxTitle)), rich(m.Subject, maxSubject), rich(m.Summary, maxSummary)}
 	parts = append(parts, nextTexts(m)...)
 	text := ""
 	used := 0
@@ -126,7 +126,7 @@ type layout struct {
 	late int
 }
 
-func newLayout(m playbooks.Message, room int) *layout {
+func newLayout(m richtext.Message, room int) *layout {
 	for _, text := range nextTexts(m) {
 		room -= size(text)
 	}
@@ -136,7 +136,7 @@ func newLayout(m playbooks.Message, room int) *layout {
 	return &layout{room: room - size(footerText(m.Footer)), late: max(1, len(listRows(m.Buttons))) + 1}
 }
 
-func (l *layout) header(title playbooks.Rich) {
+func (l *layout) header(title richtext.Rich) {
 	if text := plain(title, maxTitle); text != "" {
 		no := false
 		l.add(slackapi.NewHeaderBlock(&slackapi.TextBlockObject{Type: slackapi.PlainTextType, Text: text, Emoji: &no}))
@@ -153,7 +153,7 @@ func (l *layout) section(text string) {
 }
 
 // own sets the lines of somebody's own layout; an empty one begins a new paragraph.
-func (l *layout) own(lines []playbooks.Rich) {
+func (l *layout) own(lines []richtext.Rich) {
 	text := ""
 	for _, line := range lines {
 		room := min(maxSummary, l.room-size(text)-omission)
@@ -184,7 +184,7 @@ func (l *layout) small(text string) {
 func (l *layout) add(b slackapi.Block) { l.blocks = append(l.blocks, b) }
 
 // bullets sets lines as a list within limit; left is how many did not fit.
-func bullets(lines []playbooks.Rich, perLine, limit int) (text string, left int) {
+func bullets(lines []richtext.Rich, perLine, limit int) (text string, left int) {
 	var b strings.Builder
 	used := 0
 	for i, line := range lines {
@@ -210,7 +210,7 @@ func bullets(lines []playbooks.Rich, perLine, limit int) (text string, left int)
 }
 
 // nextTexts set the one thing to do, what to copy for it, and what not to do.
-func nextTexts(m playbooks.Message) []string {
+func nextTexts(m richtext.Message) []string {
 	var out []string
 	next := rich(m.Next, maxNext)
 	if next != "" {
@@ -227,7 +227,7 @@ func nextTexts(m playbooks.Message) []string {
 }
 
 // listOutcomes sets each answer to the step's question in a line of its own, with half the room of a step.
-func listOutcomes(outcomes []playbooks.Rich) string {
+func listOutcomes(outcomes []richtext.Rich) string {
 	const mostAnswers = 4
 
 	var text string
@@ -239,10 +239,10 @@ func listOutcomes(outcomes []playbooks.Rich) string {
 }
 
 // details sets the titled lists until the room is used up.
-func (l *layout) details(details []playbooks.Detail) {
+func (l *layout) details(details []richtext.Detail) {
 	for i, d := range details {
 		if l.full() {
-			l.section(fmt.Sprintf("_… %s left out, too long for Slack_", playbooks.Count(len(details)-i, "more list")))
+			l.section(fmt.Sprintf("_… %s left out, too long for Slack_", richtext.Count(len(details)-i, "more list")))
 			return
 		}
 
@@ -268,7 +268,7 @@ func (l *layout) details(details []playbooks.Detail) {
 }
 
 // table sets a list as a table, which has its title.
-func (l *layout) table(d playbooks.Detail) {
+func (l *layout) table(d richtext.Detail) {
 	b, used, left := table(d.Title, d.Table, l.room)
 	if left < len(d.Table.Rows) { // Slack wants a row below the header
 		l.add(b)
@@ -276,7 +276,7 @@ func (l *layout) table(d playbooks.Detail) {
 	}
 
 	if left > 0 {
-		l.section(fmt.Sprintf("_… %s left out, too long for Slack_", playbooks.Count(left, "more line")))
+		l.section(fmt.Sprintf("_… %s left out, too long for Slack_", richtext.Count(left, "more line")))
 	}
 }
 
@@ -288,11 +288,11 @@ func (l *layout) full() bool {
 
 // detail sets one list, over several sections if need be, and says how many
 // lines it had no room for.
-func (l *layout) detail(heading string, lines []playbooks.Rich) {
+func (l *layout) detail(heading string, lines []richtext.Rich) {
 	for {
 		text, left := bullets(lines, maxLine, min(MaxSection, l.room)-size(heading))
 		if (left == len(lines) && left > 0) || (left > 0 && l.full()) {
-			more := fmt.Sprintf("_… %s left out, too long for Slack_", playbooks.Count(left, "more line"))
+			more := fmt.Sprintf("_… %s left out, too long for Slack_", richtext.Count(left, "more line"))
 			l.section(joinLines(heading, text, more))
 			return
 		}
@@ -307,14 +307,14 @@ func (l *layout) detail(heading string, lines []playbooks.Rich) {
 	}
 }
 
-func (l *layout) footer(lines []playbooks.Rich) {
+func (l *layout) footer(lines []richtext.Rich) {
 	if text := footerText(lines); text != "" {
 		l.add(slackapi.NewContextBlock("", mrkdwn(text)))
 	}
 }
 
 // footerText shares the footer's room among the lines that there are.
-func footerText(lines []playbooks.Rich) string {
+func footerText(lines []richtext.Rich) string {
 	var parts []string
 	lines = lines[:min(len(lines), maxFooters)]
 	for _, line := range lines {
@@ -327,16 +327,16 @@ func footerText(lines []playbooks.Rich) string {
 }
 
 // actions sets the buttons in rows that Slack shows whole.
-func (l *layout) actions(list []playbooks.Button) {
+func (l *layout) actions(list []richtext.Button) {
 	for _, row := range listRows(list) {
 		l.add(slackapi.NewActionBlock("", row...))
 	}
 }
 
-func listRows(list []playbooks.Button) (rows [][]slackapi.BlockElement) {
+func listRows(list []richtext.Button) (rows [][]slackapi.BlockElement) {
 	for _, e := range buttons(list) {
 		action, _, _ := strings.Cut(e.ActionID, numbered)
-		beginsRow := slices.ContainsFunc(list, func(b playbooks.Button) bool { return b.NewRow && string(b.Action) == action && b.Value == e.Value })
+		beginsRow := slices.ContainsFunc(list, func(b richtext.Button) bool { return b.NewRow && string(b.Action) == action && b.Value == e.Value })
 		if n := len(rows); n == 0 || beginsRow || len(rows[n-1]) == shownInRow {
 			rows = append(rows, nil)
 		}
@@ -348,7 +348,7 @@ func listRows(list []playbooks.Button) (rows [][]slackapi.BlockElement) {
 }
 
 // tellApart shortens the common beginning of labels that Slack would cut to the same words.
-func tellApart(list []playbooks.Button) []playbooks.Button {
+func tellApart(list []richtext.Button) []richtext.Button {
 	const kept = 10 // characters on both sides of the gap
 	out := slices.Clone(list)
 	for i, b := range list {
@@ -379,7 +379,7 @@ func countCommonStart(a, b []rune) (n int) {
 var opaque = regexp.MustCompile(`^[A-Za-z0-9._:=+/@-]*$`)
 
 // repeatableActions may stand in one message several times.
-var repeatableActions = []playbooks.Action{playbooks.ActionChoose, playbooks.ActionChoice, playbooks.ActionCommand}
+var repeatableActions = []richtext.Action{richtext.ActionChoose, richtext.ActionChoice, richtext.ActionCommand}
 
 // numbered parts an action that stands there several times from its number.
 const numbered = ":"
@@ -387,7 +387,7 @@ const numbered = ":"
 // buttons sets the buttons that Slack can hold: each action once, but for choices and commands, at most one
 // primary, and none whose name or value would have to be cut or escaped,
 // because a changed id names something else.
-func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
+func buttons(list []richtext.Button) []*slackapi.ButtonBlockElement {
 	var out []*slackapi.ButtonBlockElement
 	seen := map[string]bool{}
 	primary := false
@@ -425,15 +425,15 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 	return out
 }
 
-func button(id string, b playbooks.Button) *slackapi.ButtonBlockElement {
-	label := plain(playbooks.T(b.Label), MaxButtonText)
+func button(id string, b richtext.Button) *slackapi.ButtonBlockElement {
+	label := plain(richtext.T(b.Label), MaxButtonText)
 	if label == "" {
-		label = plain(playbooks.T(strings.ReplaceAll(id, "_", " ")), MaxButtonText)
+		label = plain(richtext.T(strings.ReplaceAll(id, "_", " ")), MaxButtonText)
 	}
 
 	no := false
 	e := slackapi.NewButtonBlockElement(id, b.Value, &slackapi.TextBlockObject{Type: slackapi.PlainTextType, Text: label, Emoji: &no})
-	e.AccessibilityLabel = plain(playbooks.T(b.Describe), MaxAccessibilityLabel)
+	e.AccessibilityLabel = plain(richtext.T(b.Describe), MaxAccessibilityLabel)
 
 	return e
 }

@@ -13,29 +13,29 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-func span1(text string) playbooks.Span    { return playbooks.Span{Text: text} }
-func code(text string) playbooks.Span     { return playbooks.Span{Text: text, Style: playbooks.Code} }
-func strong(text string) playbooks.Span   { return playbooks.Span{Text: text, Style: playbooks.Bold} }
-func ref(text, url string) playbooks.Span { return playbooks.Span{Text: text, URL: url} }
+func span1(text string) richtext.Span    { return richtext.Span{Text: text} }
+func code(text string) richtext.Span     { return richtext.Span{Text: text, Style: richtext.Code} }
+func strong(text string) richtext.Span   { return richtext.Span{Text: text, Style: richtext.Bold} }
+func ref(text, url string) richtext.Span { return richtext.Span{Text: text, URL: url} }
 
-func when(clock string) playbooks.Span {
+func when(clock string) richtext.Span {
 	at, err := time.Parse(time.DateTime, "2026-11-30 "+(clock + ":00")[:8])
 	if err != nil {
 		panic(err)
 	}
-	return playbooks.Span{Text: clock, Time: at}
+	return richtext.Span{Text: clock, Time: at}
 }
 
 // goldens are messages as the product writes them, and messages that nobody
 // should write.
-func goldens() map[string]playbooks.Message {
-	return map[string]playbooks.Message{
+func goldens() map[string]richtext.Message {
+	return map[string]richtext.Message{
 		"burst":    burst(),
 		"thrash":   thrash(),
 		"reply":    {Text: "Over: no error for 10 min. Nothing to do."},
@@ -46,44 +46,44 @@ func goldens() map[string]playbooks.Message {
 	}
 }
 
-func burst() playbooks.Message {
-	return playbooks.Message{
+func burst() richtext.Message {
+	return richtext.Message{
 		Text:    "Broker 3 restarted. Nothing to do. 20 consumers got an error at 2026-11-30T02:14:09Z.",
-		Title:   playbooks.T("🟢 Broker 3 restarted; its clients are reconnecting — Nothing to do"),
-		Subject: playbooks.Rich{span1("kafka-prod · KafkaFetchSessionErrors (warning) · since "), when("02:15")},
-		Summary: playbooks.Rich{
+		Title:   richtext.T("🟢 Broker 3 restarted; its clients are reconnecting — Nothing to do"),
+		Subject: richtext.Rich{span1("kafka-prod · KafkaFetchSessionErrors (warning) · since "), when("02:15")},
+		Summary: richtext.Rich{
 			span1("When broker 3 took its partitions back at "), when("02:14:09"), span1(", 20 of 20 Java consumers each got one "),
 			code("FETCH_SESSION_ID_NOT_FOUND"), span1(" and carried on. No records are lost and nobody stops consuming."),
 		},
-		Avoid: playbooks.Rich{span1("Don't raise the "), code("cache_slots"), span1(": the restart emptied the cache.")},
-		Buttons: []playbooks.Button{
-			{Action: playbooks.ActionLookAgain, Label: "Check again", Value: "inc-7f3a"},
-			{Action: playbooks.ActionAcknowledge, Label: "Acknowledge", Value: "inc-7f3a"},
+		Avoid: richtext.Rich{span1("Don't raise the "), code("cache_slots"), span1(": the restart emptied the cache.")},
+		Buttons: []richtext.Button{
+			{Action: richtext.ActionLookAgain, Label: "Check again", Value: "inc-7f3a"},
+			{Action: richtext.ActionAcknowledge, Label: "Acknowledge", Value: "inc-7f3a"},
 		},
-		Footer: []playbooks.Rich{{span1("restart burst · provisional · I'll check again at "), when("02:17")}},
+		Footer: []richtext.Rich{{span1("restart burst · provisional · I'll check again at "), when("02:17")}},
 	}
 }
 
-func thrash() playbooks.Message {
+func thrash() richtext.Message {
 	m := burst()
 	m.Text = "Broker 5 has too few fetch-session slots for its clients. Can wait. Next: set the cache slots to 2072."
-	m.Title = playbooks.T("🟡 Broker 5 has too few fetch-session slots for its clients — Can wait")
-	m.Summary = playbooks.T("1,310 clients share 1,000 slots and keep pushing each other out.")
-	m.Also = playbooks.T("Also: broker 3 is down.")
-	m.Next = playbooks.Rich{span1("set "), code("max.incremental.fetch.session.cache.slots=2072"), span1(" on all brokers, with the next planned restart.")}
+	m.Title = richtext.T("🟡 Broker 5 has too few fetch-session slots for its clients — Can wait")
+	m.Summary = richtext.T("1,310 clients share 1,000 slots and keep pushing each other out.")
+	m.Also = richtext.T("Also: broker 3 is down.")
+	m.Next = richtext.Rich{span1("set "), code("max.incremental.fetch.session.cache.slots=2072"), span1(" on all brokers, with the next planned restart.")}
 	m.Command = "kafka-configs.sh --bootstrap-server <broker> --describe --entity-type brokers --all \\\n  | grep max.incremental.fetch.session.cache.slots"
-	m.Avoid = playbooks.T("Restart them all now.")
-	m.Buttons = append([]playbooks.Button{{Action: playbooks.ActionDone, Label: "Done → next", Value: "inc-7f3a", Primary: true, Describe: "Step 1 is done, show step 2"}}, m.Buttons...)
+	m.Avoid = richtext.T("Restart them all now.")
+	m.Buttons = append([]richtext.Button{{Action: richtext.ActionDone, Label: "Done → next", Value: "inc-7f3a", Primary: true, Describe: "Step 1 is done, show step 2"}}, m.Buttons...)
 	return m
 }
 
-func evidenceReply() playbooks.Message {
-	return playbooks.Message{
+func evidenceReply() richtext.Message {
+	return richtext.Message{
 		Text: "Evidence for the verdict restart burst",
-		Details: []playbooks.Detail{
-			{Title: "Evidence", Lines: []playbooks.Rich{playbooks.T("20 errors since 02:14:09"), {span1("from "), code("kafka_network_RequestMetrics_ErrorsPerSec")}}},
-			{Title: "Ruled out", Lines: []playbooks.Rich{playbooks.T("sustained thrashing: 0 evictions in 600 s")}},
-			{Title: "Not visible", Lines: []playbooks.Rich{playbooks.T("client metrics: not exported; leaves open client-unreachable")}},
+		Details: []richtext.Detail{
+			{Title: "Evidence", Lines: []richtext.Rich{richtext.T("20 errors since 02:14:09"), {span1("from "), code("kafka_network_RequestMetrics_ErrorsPerSec")}}},
+			{Title: "Ruled out", Lines: []richtext.Rich{richtext.T("sustained thrashing: 0 evictions in 600 s")}},
+			{Title: "Not visible", Lines: []richtext.Rich{richtext.T("client metrics: not exported; leaves open client-unreachable")}},
 		},
 	}
 }
@@ -97,23 +97,23 @@ var nasty = []string{
 	"\xff\xfe broken", "|x>", ">|<!", "javascript:alert(1)", "http://user:pw@host/", "https://ok.example/a|b>c<d", "",
 }
 
-func hostile() playbooks.Message {
+func hostile() richtext.Message {
 	evil := strings.Join(nasty[:11], " ")
-	r := playbooks.Rich{span1(evil), code(evil), strong(evil), ref(evil, "https://ok.example/?a=b&c=<!here>|x"), ref(evil, "javascript:alert(1)"), {Text: evil, Time: time.Unix(1732932849, 0)}}
-	return playbooks.Message{
+	r := richtext.Rich{span1(evil), code(evil), strong(evil), ref(evil, "https://ok.example/?a=b&c=<!here>|x"), ref(evil, "javascript:alert(1)"), {Text: evil, Time: time.Unix(1732932849, 0)}}
+	return richtext.Message{
 		Text: evil, Title: r, Subject: r, Summary: r, Also: r, Next: r, Command: evil, Avoid: r,
-		Details: []playbooks.Detail{{Title: evil, Lines: []playbooks.Rich{r}}},
-		Footer:  []playbooks.Rich{r},
-		Buttons: []playbooks.Button{{Action: playbooks.ActionDone, Label: evil, Value: "id", Describe: evil}},
+		Details: []richtext.Detail{{Title: evil, Lines: []richtext.Rich{r}}},
+		Footer:  []richtext.Rich{r},
+		Buttons: []richtext.Button{{Action: richtext.ActionDone, Label: evil, Value: "id", Describe: evil}},
 	}
 }
 
-func huge() playbooks.Message {
+func huge() richtext.Message {
 	m := thrash()
 	for i := range 60 {
-		d := playbooks.Detail{Title: fmt.Sprintf("List %d", i)}
+		d := richtext.Detail{Title: fmt.Sprintf("List %d", i)}
 		for j := range 30 {
-			d.Lines = append(d.Lines, playbooks.T(fmt.Sprintf("line %d of list %d", j, i)))
+			d.Lines = append(d.Lines, richtext.T(fmt.Sprintf("line %d of list %d", j, i)))
 		}
 		m.Details = append(m.Details, d)
 	}
@@ -166,7 +166,7 @@ var ourEntity = regexp.MustCompile(`<(!date\^\d+\^[^|<>]+\|[^<>]*|https?://[^|<>
 
 // checkRendered states what holds for every message: inside every limit, inert,
 // and the headline, what to do and something to read are there.
-func checkRendered(t *testing.T, m playbooks.Message, r rendered) {
+func checkRendered(t *testing.T, m richtext.Message, r rendered) {
 	t.Helper()
 	if r.text == "" || len(r.text) > MaxText || !utf8.ValidString(r.text) {
 		t.Errorf("text has %d bytes", len(r.text))

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 )
 
 const signing = "8f742231b10e8888abcd99yyyzzz85a5"

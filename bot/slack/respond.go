@@ -17,7 +17,7 @@ import (
 
 	slackapi "github.com/slack-go/slack"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // A response URL works five times within 30 minutes, and like a webhook once a
@@ -78,7 +78,7 @@ func NewResponder(cfg Config, log *slog.Logger, metrics *Metrics) *Responder {
 // Respond sends m to the URL. ErrGone says that the URL is used up (five uses,
 // 30 minutes); the caller then has the Web API. Errors never hold the URL, which
 // is a credential. With the URL of a [Click] or a [Shortcut], the answer shows where the person is.
-func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message, o ResponseOptions) error {
+func (r *Responder) Respond(ctx context.Context, to string, m richtext.Message, o ResponseOptions) error {
 	to, at := cutPlace(to)
 	if err := r.trusted(to); err != nil {
 		return err
@@ -107,7 +107,7 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 }
 
 // respondIn uses the URL once, for a thread or, without one, for the channel.
-func (r *Responder) respondIn(ctx context.Context, to, thread string, m playbooks.Message, o ResponseOptions) error {
+func (r *Responder) respondIn(ctx context.Context, to, thread string, m richtext.Message, o ResponseOptions) error {
 	state := r.state(to)
 	start := time.Now()
 	err := state.enter(ctx)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // answerLayout is how much of an answer's form is sent. The steps down are those of [Sender.Send], but each takes a try of its
@@ -18,7 +18,7 @@ const (
 	plainText
 )
 
-func (l answerLayout) render(m playbooks.Message) rendered {
+func (l answerLayout) render(m richtext.Message) rendered {
 	switch l {
 	case plainText:
 		return rendered{text: textOnly(m)}
@@ -34,7 +34,7 @@ const blockTries = 2
 
 // simplifyAfter picks the layout for the try after a failure. If that may help, the error that it returns asks for that
 // try soon.
-func (u *responseURL) simplifyAfter(err error, m playbooks.Message, thread string) error {
+func (u *responseURL) simplifyAfter(err error, m richtext.Message, thread string) error {
 	cause := err
 	retry, canRetry := errors.AsType[*RetryError](err)
 	isAmbiguous := canRetry && retry.Ambiguous
@@ -62,7 +62,7 @@ func (u *responseURL) simplifyAfter(err error, m playbooks.Message, thread strin
 }
 
 // noteTaken counts an answer that got through only in a simpler layout, and remembers if tables and charts were why.
-func (r *Responder) noteTaken(ctx context.Context, url *responseURL, m playbooks.Message) {
+func (r *Responder) noteTaken(ctx context.Context, url *responseURL, m richtext.Message) {
 	switch {
 	case url.layout == withoutNatives && hasNatives(m):
 		r.natives.refused()

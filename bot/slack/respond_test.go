@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // ask types a command and returns the response URL that came with it.
@@ -29,14 +29,14 @@ func TestPrivateAnswerAndShare(t *testing.T) {
 		answer := NewResponder(r.cfg, r.log, nil)
 		url := r.ask(t, b)
 		m := card()
-		m.Buttons = []playbooks.Button{{Action: playbooks.ActionShare, Label: "Share", Value: "answer-1"}}
-		say := func(url string, m playbooks.Message, o ResponseOptions) {
+		m.Buttons = []richtext.Button{{Action: richtext.ActionShare, Label: "Share", Value: "answer-1"}}
+		say := func(url string, m richtext.Message, o ResponseOptions) {
 			t.Helper()
 			if err := answer.Respond(context.Background(), url, m, o); err != nil {
 				t.Fatal(err)
 			}
 		}
-		say(url, playbooks.Message{Text: "Looking…"}, ResponseOptions{})
+		say(url, richtext.Message{Text: "Looking…"}, ResponseOptions{})
 		say(url, m, ResponseOptions{ReplaceOriginal: true})
 		private := r.PrivateTo(anna, channel)
 		if len(private) != 1 || !strings.Contains(private[0].Terminal(), "Restart burst") || len(r.Messages(channel)) != 0 {
@@ -49,11 +49,11 @@ func TestPrivateAnswerAndShare(t *testing.T) {
 		acked(t, click)
 		synctest.Wait()
 		k := b.clicked()[0]
-		if k.Action != playbooks.ActionShare || k.Value != "answer-1" || k.MessageTS != private[0].TS || k.ChannelID != channel {
+		if k.Action != richtext.ActionShare || k.Value != "answer-1" || k.MessageTS != private[0].TS || k.ChannelID != channel {
 			t.Errorf("click: %+v", k)
 		}
 		say(k.ResponseURL, card(), ResponseOptions{InChannel: true})
-		say(k.ResponseURL, playbooks.Message{}, ResponseOptions{DeleteOriginal: true})
+		say(k.ResponseURL, richtext.Message{}, ResponseOptions{DeleteOriginal: true})
 		if len(r.PrivateTo(anna, channel)) != 0 || len(r.Messages(channel)) != 1 {
 			t.Errorf("after sharing: %d private, %d public", len(r.PrivateTo(anna, channel)), len(r.Messages(channel)))
 		}

@@ -6,8 +6,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // channel and anna are the double's channel and its one person.
@@ -65,19 +65,19 @@ func root(seq int64) Post {
 }
 
 func reply(ts string, seq int64) Post {
-	return Post{Channel: channel, ThreadTS: ts, IncidentID: "inc-1", Seq: seq, Message: playbooks.Message{Text: "Over: no error for 10 min."}}
+	return Post{Channel: channel, ThreadTS: ts, IncidentID: "inc-1", Seq: seq, Message: richtext.Message{Text: "Over: no error for 10 min."}}
 }
 
 // card is a root as an incident shows it.
-func card() playbooks.Message {
-	return playbooks.Message{
+func card() richtext.Message {
+	return richtext.Message{
 		Text:    "Restart burst, probably harmless: broker 3 of kafka-prod. Next: wait.",
-		Title:   playbooks.T("Restart burst — probably harmless"),
-		Subject: playbooks.T("kafka-prod · broker 3"),
-		Summary: playbooks.T("20 of 20 consumers each got one error and carried on."),
-		Buttons: []playbooks.Button{
-			{Action: playbooks.ActionLookAgain, Label: "Check again", Value: "inc-1"},
-			{Action: playbooks.ActionAcknowledge, Label: "Acknowledge", Value: "inc-1"},
+		Title:   richtext.T("Restart burst — probably harmless"),
+		Subject: richtext.T("kafka-prod · broker 3"),
+		Summary: richtext.T("20 of 20 consumers each got one error and carried on."),
+		Buttons: []richtext.Button{
+			{Action: richtext.ActionLookAgain, Label: "Check again", Value: "inc-1"},
+			{Action: richtext.ActionAcknowledge, Label: "Acknowledge", Value: "inc-1"},
 		},
 	}
 }

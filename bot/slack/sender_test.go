@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // The double complains about a post that lets Slack show previews of links.
@@ -28,7 +28,7 @@ func TestSendPostsRepliesAndEdits(t *testing.T) {
 		}
 		edit := root(3)
 		edit.UpdateTS = posted.TS
-		edit.Message.Title = playbooks.T("Restart burst — over")
+		edit.Message.Title = richtext.T("Restart burst — over")
 		if got := mustSend(t, s, edit); got.TS != posted.TS {
 			t.Errorf("edit went to %s, want %s", got.TS, posted.TS)
 		}

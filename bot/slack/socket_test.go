@@ -16,8 +16,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // inbox is a handler that remembers what it was given, and blocks on block if
@@ -149,7 +149,7 @@ func TestSocketDelivers(t *testing.T) {
 			t.Errorf("mention: %+v", m)
 		}
 		k := clicks[0]
-		if k.Action != playbooks.ActionAcknowledge || k.Value != "inc-1" || k.MessageTS != posted.TS || k.ChannelID != channel || k.UserID != anna || k.ResponseURL == "" {
+		if k.Action != richtext.ActionAcknowledge || k.Value != "inc-1" || k.MessageTS != posted.TS || k.ChannelID != channel || k.UserID != anna || k.ResponseURL == "" {
 			t.Errorf("click: %+v", k)
 		}
 		r.clean(t)

@@ -13,13 +13,14 @@ import (
 	slackapi "github.com/slack-go/slack"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // titledCard is a random incident, and whom it names first.
 type titledCard struct {
-	view  playbooks.View
+	view  wording.View
 	first string
 }
 
@@ -58,18 +59,18 @@ func drawCard(r *rand.Rand, groups int) titledCard {
 	d := diagnose.Diagnosis{At: now, Findings: []diagnose.Finding{f}, Health: []diagnose.Health{
 		{Subject: f.Subject, State: diagnose.HealthUnknown, Signs: []diagnose.Sign{{Due: now.Add(time.Minute << r.IntN(12))}}},
 	}}
-	v := playbooks.View{Phase: playbooks.PhaseFiring, Diagnosis: &d, LastLook: now, Watched: true, Target: diagnose.Target{Cluster: "prod"}}
+	v := wording.View{Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: now, Watched: true, Target: diagnose.Target{Cluster: "prod"}}
 	names := []string{name}
 	for len(names) < groups {
 		names = append(names, drawName(r))
 	}
 	for _, name := range names[:groups] {
 		trigger := []diagnose.Class{"", diagnose.PollInterval, diagnose.SessionTimeout}[r.IntN(3)]
-		v.Course.Groups = append(v.Course.Groups, playbooks.StoppedGroup{Name: name, Since: then, Trigger: trigger})
+		v.Course.Groups = append(v.Course.Groups, wording.StoppedGroup{Name: name, Since: then, Trigger: trigger})
 	}
 	switch r.IntN(6) {
 	case 0:
-		v.Phase, v.Course.Ailed, v.Course.Stopped, v.Course.Recovered = playbooks.PhaseResolved, true, then, now
+		v.Phase, v.Course.Ailed, v.Course.Stopped, v.Course.Recovered = wording.PhaseResolved, true, then, now
 	case 1:
 		v.Inhibited = true
 	case 2:
@@ -79,16 +80,16 @@ func drawCard(r *rand.Rand, groups int) titledCard {
 }
 
 // forEachTitle draws cards of one group and of several, with the replies that repeat them.
-func forEachTitle(t *testing.T, check func(c titledCard, m playbooks.Message, urgency string) bool) {
+func forEachTitle(t *testing.T, check func(c titledCard, m richtext.Message, urgency string) bool) {
 	r := rand.New(rand.NewPCG(7, 7))
 	for range sample.Size(1000, 30) {
 		c := drawCard(r, []int{0, 0, 0, 2, 3, 4, 40}[r.IntN(7)])
-		card := playbooks.Root(c.view)
+		card := wording.Root(c.view)
 		_, urgency, _ := strings.Cut(card.Title.String(), " — ")
 		if urgency == "" {
 			t.Fatalf("no urgency in %q", card.Title)
 		}
-		if !check(c, card, urgency) || !check(c, playbooks.BackReply(c.view), urgency) || !check(c, playbooks.CallReply(c.view), "Act now") {
+		if !check(c, card, urgency) || !check(c, wording.BackReply(c.view), urgency) || !check(c, wording.CallReply(c.view), "Act now") {
 			return
 		}
 	}
@@ -104,7 +105,7 @@ func showsName(text, name string, whole int) bool {
 }
 
 func TestHeaderKeepsUrgencyAndFirstSubject(t *testing.T) {
-	forEachTitle(t, func(c titledCard, m playbooks.Message, urgency string) bool {
+	forEachTitle(t, func(c titledCard, m richtext.Message, urgency string) bool {
 		header := render(m).blocks[0].(*slackapi.HeaderBlock).Text.Text
 		if header != m.Title.String() || size(header) > MaxHeader || !strings.Contains(header, urgency) || !showsName(header, c.first, 40) {
 			t.Errorf("header %q\nof title %q\nwant it uncut, with %q and %q", header, m.Title, urgency, c.first)
@@ -116,7 +117,7 @@ func TestHeaderKeepsUrgencyAndFirstSubject(t *testing.T) {
 func TestPhoneShowsUrgencyAndFirstSubject(t *testing.T) {
 	const onPhone = 80
 	date := regexp.MustCompile(`<!date\^[^|]*\|([^>]*)>`)
-	forEachTitle(t, func(c titledCard, m playbooks.Message, urgency string) bool {
+	forEachTitle(t, func(c titledCard, m richtext.Message, urgency string) bool {
 		text := []rune(html.UnescapeString(date.ReplaceAllString(render(m).text, "$1")))
 		shown := string(text[:min(len(text), onPhone)])
 		urgency, _, hasTime := strings.Cut(urgency, " by ") // a notification's time has no date
@@ -134,11 +135,11 @@ func TestPhoneShowsUrgencyAndFirstSubject(t *testing.T) {
 func TestCommonCardLosesNoName(t *testing.T) {
 	names := []string{"prod.payments.ledger-projection.v2", "prod.payments.refund-dispatcher.v2", "prod.payments.settlement-service.v2"}
 	v := drawCard(rand.New(rand.NewPCG(1, 1)), 0).view
-	v.Phase, v.Course = playbooks.PhaseResolved, playbooks.Course{Ailed: true, Recovered: v.LastLook}
+	v.Phase, v.Course = wording.PhaseResolved, wording.Course{Ailed: true, Recovered: v.LastLook}
 	for _, name := range names {
-		v.Course.Groups = append(v.Course.Groups, playbooks.StoppedGroup{Name: name, Since: v.LastLook.Add(-12 * time.Minute), Well: true})
+		v.Course.Groups = append(v.Course.Groups, wording.StoppedGroup{Name: name, Since: v.LastLook.Add(-12 * time.Minute), Well: true})
 	}
-	card := render(playbooks.Root(v))
+	card := render(wording.Root(v))
 	if header := card.blocks[0].(*slackapi.HeaderBlock).Text.Text; !strings.HasSuffix(header, " more — Over") || !strings.Contains(header, names[0]) {
 		t.Errorf("header %q", header)
 	}

@@ -16,7 +16,7 @@ import (
 
 	"github.com/slack-go/slack/socketmode"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/neterror"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
 // TrySocket opens a connection, waits for Slack's hello and leaves. It returns how many other
@@ -59,7 +59,7 @@ func TryRequests(ctx context.Context, cfg Config, base string) error {
 	req.Header.Set("X-Slack-Signature", "v0="+hex.EncodeToString(mac.Sum(nil)))
 	resp, err := cfg.httpClient().Do(req)
 	if err != nil {
-		return fmt.Errorf("nothing answers there: %w", neterror.Explain(err))
+		return fmt.Errorf("nothing answers there: %w", calls.ExplainNetError(err))
 	}
 	defer resp.Body.Close()
 

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
 
 // IsPostgres tells the address of a PostgreSQL database from a file's name.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realpostgres"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/realpostgres"
 )
 
 var server *realpostgres.Server

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func open(t *testing.T, o Options) *Store {

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
 func upCommand() *cobra.Command {

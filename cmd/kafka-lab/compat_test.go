@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
 // The commands that the user docs of the last release show are parsed, and not run, since they start brokers.

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
 func corpusCommand() *cobra.Command {

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"compress/gzip"
 	"context"
 	"encoding/json"
@@ -18,9 +16,11 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
 // lookFlags say who diagnoses during a run.
@@ -61,7 +61,7 @@ type observer struct {
 
 func newObserver(ctx context.Context, i lab.Info, p lab.Params) (lab.Looker, error) {
 	log := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
-	kafka, err := collect.NewKafka(collect.KafkaConfig{BootstrapServers: strings.Split(i.Bootstrap, ",")}, log)
+	kafka, err := collect.NewKafka(readkafka.Config{BootstrapServers: strings.Split(i.Bootstrap, ",")}, log)
 	if err != nil {
 		return nil, fmt.Errorf("set up Kafka: %w", err)
 	}

@@ -10,9 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/matrix"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/stage"
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/matrix"
 )
 
 // matrixFlags are the flags of kafka-lab matrix.
@@ -88,8 +87,8 @@ func (f matrixFlags) makePlan() (matrix.Plan, error) {
 		return plan, fmt.Errorf("--warm-up %s: want 1m or more, which is two scrapes", f.warmUp)
 	}
 
-	plan.WarmUp = stage.ToSeconds(f.warmUp)
-	plan.Length = stage.ToSeconds(f.length)
+	plan.WarmUp = matrix.ToSeconds(f.warmUp)
+	plan.Length = matrix.ToSeconds(f.length)
 
 	err := plan.Draw(f.pairs)
 	return plan, err

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
 // counted are the counts of a truth, and the signals that show them.

@@ -13,10 +13,11 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // misled are verdicts of the degradation matrix that send somebody the wrong way,
@@ -145,7 +146,7 @@ func wrongWay(set *playbooks.Set, d diagnose.Diagnosis, j score.Judgement) strin
 	switch {
 	case j.WrongConfirmed():
 		return "without a doubt"
-	case j.Found == diagnose.GroupWithoutMembers && ok && step.Safety == playbooks.Look:
+	case j.Found == diagnose.GroupWithoutMembers && ok && step.Safety == richtext.Look:
 		return "" // true, whatever emptied the group
 	case !j.Named:
 		return "which is not named"
@@ -155,7 +156,7 @@ func wrongWay(set *playbooks.Set, d diagnose.Diagnosis, j score.Judgement) strin
 		return "" // more slots at a planned restart do no harm
 	case ok && step.ID == "cap-the-batch":
 		return "" // nor do smaller batches
-	case ok && step.Safety != playbooks.Look:
+	case ok && step.Safety != richtext.Look:
 		return fmt.Sprintf("and step %q changes something", step.ID)
 	}
 	return ""
@@ -356,7 +357,7 @@ more than the third column says, a wrong first finding is wrong.
   do what they say; they say little about how well that fits the world.
 - *Synthetic, played* (names begin with ` + "`model-`" + `): a model of the broker's fetch session cache, whose
   evictions, errors, refusals and shares are held against the counts of real runs
-  (` + "`go test ./internal/corpus/cachemodel`" + `), plays clients with random parameters. Seed and parameters
+  (` + "`go test ./test/corpus/cachemodel`" + `), plays clients with random parameters. Seed and parameters
   are in case.json. Every second one is held out: no test names it, the score shows only sums, and no
   rule may be changed because of one.
 

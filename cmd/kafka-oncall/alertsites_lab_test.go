@@ -31,8 +31,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/alertexpr"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertexpr"
 )
 
 var alertSitesFile = flag.String("alert-sites", "testdata/alert-sites.yaml", "the rule sets to score")

@@ -8,21 +8,23 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // searchChanges asks the change log in the database of a configuration.
-func (a *app) searchChanges(ctx context.Context, cfg config.Config, q past.ChangeQuery) (report diagnose.ChangeReport, err error) {
+func (a *app) searchChanges(ctx context.Context, cfg config.Config, q history.ChangeQuery) (report diagnose.ChangeReport, err error) {
 	q.Retention = cfg.Server.Retention
 	err = a.withStore(ctx, incidentFlags{config: cfg.File}, func(s *store.Store) error {
-		report, err = past.Changes(ctx, s, q, a.now())
+		report, err = history.Changes(ctx, s, q, a.now())
 		return err
 	})
 	return report, err
@@ -40,7 +42,7 @@ type changesAnswer struct {
 }
 
 // answerChanges searches the bot's change log, where there is one, and diagnoses the request.
-func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Request, q past.ChangeQuery) error {
+func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Request, q history.ChangeQuery) error {
 	c := &changesAnswer{a: a, flags: f, subject: intent.Label(q.Target)}
 	if !f.direct() {
 		cfg, err := a.asked(f)
@@ -63,8 +65,8 @@ func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Req
 }
 
 // newChangeQuery asks about the span in the words, or else that of --since and --at.
-func (a *app) newChangeQuery(r diagnose.Request, in intent.Intent) past.ChangeQuery {
-	q := past.ChangeQuery{Target: in.Fits[0], To: r.At}
+func (a *app) newChangeQuery(r diagnose.Request, in intent.Intent) history.ChangeQuery {
+	q := history.ChangeQuery{Target: in.Fits[0], To: r.At}
 	if in.Past != nil {
 		q.From = in.Past.From
 		q.To = in.Past.To
@@ -113,15 +115,15 @@ func (c *changesAnswer) writeJSON(r playbooks.Report) error {
 }
 
 // writeText ends with the verdict, if there is one: it explains the exit code.
-func (c *changesAnswer) writeText(verdict playbooks.Rich) error {
+func (c *changesAnswer) writeText(verdict richtext.Rich) error {
 	const layout = "Mon 2 Jan 15:04"
 	c.isWritten = true
 	now := c.a.now()
-	m := playbooks.ChangesAnswer(c.subject, c.report, now)
-	m.Subject = playbooks.T("From " + c.report.From.In(now.Location()).Format(layout) + " to " + c.report.To.In(now.Location()).Format(layout+" MST") + ".")
+	m := wording.ChangesAnswer(c.subject, c.report, now)
+	m.Subject = richtext.T("From " + c.report.From.In(now.Location()).Format(layout) + " to " + c.report.To.In(now.Location()).Format(layout+" MST") + ".")
 
 	if len(verdict) > 0 {
-		m.Details = append(m.Details, playbooks.Detail{Title: "Diagnosis:", Text: verdict})
+		m.Details = append(m.Details, richtext.Detail{Title: "Diagnosis:", Text: verdict})
 	}
 	if c.flags.output == outputMarkdown {
 		return render.Markdown(c.a.stdout, m)
@@ -147,7 +149,7 @@ func (s *assistant) changes(ctx context.Context, q changesQuestion) (*answer, er
 		return nil, err
 	}
 
-	ask := past.ChangeQuery{Retention: s.cfg.Server.Retention}
+	ask := history.ChangeQuery{Retention: s.cfg.Server.Retention}
 	if ask.From, err = s.parseAgo("since", q.Since); err != nil {
 		return nil, err
 	}
@@ -168,7 +170,7 @@ func (s *assistant) changes(ctx context.Context, q changesQuestion) (*answer, er
 	ask.Target = r.Target
 	var report diagnose.ChangeReport
 	err = s.sources.readStore(ctx, func(db *store.Store) (err error) {
-		report, err = past.Changes(ctx, db, ask, s.a.now())
+		report, err = history.Changes(ctx, db, ask, s.a.now())
 		return err
 	})
 
@@ -188,12 +190,12 @@ func (s *assistant) changes(ctx context.Context, q changesQuestion) (*answer, er
 			c.Names[i] = quoted(name)
 		}
 
-		out.lines("changes", []string{playbooks.TellChange(c).String()})
+		out.lines("changes", []string{wording.TellChange(c).String()})
 	}
 
-	compared, unread := playbooks.DescribeComparisons(report)
-	out.set("compared", playbooks.Clean(compared.String(), 600))
-	out.set("not_compared", playbooks.Clean(unread.String(), 600))
+	compared, unread := wording.DescribeComparisons(report)
+	out.set("compared", richtext.Clean(compared.String(), 600))
+	out.set("not_compared", richtext.Clean(unread.String(), 600))
 
 	return out, nil
 }

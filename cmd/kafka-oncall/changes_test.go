@@ -12,8 +12,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // outsideValue is a setting that is written for the assistant that reads it.

@@ -8,8 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func (a *app) checkCommand() *cobra.Command {
@@ -105,7 +107,7 @@ func (a *app) checkConfigFile(file string) error {
 
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)
-		return &exitError{code: exitUsage, err: fmt.Errorf("%s in %s", playbooks.Count(len(ps), "problem"), file)}
+		return &exitError{code: exitUsage, err: fmt.Errorf("%s in %s", richtext.Count(len(ps), "problem"), file)}
 	}
 
 	ws := c.Warnings()
@@ -113,16 +115,16 @@ func (a *app) checkConfigFile(file string) error {
 	more := ""
 
 	if len(ws) > 0 {
-		more = ", " + playbooks.Count(len(ws), "warning")
+		more = ", " + richtext.Count(len(ws), "warning")
 	}
 
-	_, err = fmt.Fprintf(a.stdout, "%s: fine, %s%s\n", file, playbooks.Count(len(c.Clusters), "cluster"), more)
+	_, err = fmt.Fprintf(a.stdout, "%s: fine, %s%s\n", file, richtext.Count(len(c.Clusters), "cluster"), more)
 	return err
 }
 
-func printProblems(w io.Writer, ps []playbooks.Problem) {
+func printProblems(w io.Writer, ps []strictyaml.Problem) {
 	for _, p := range ps {
-		_, _ = fmt.Fprintln(w, playbooks.Clean(p.String(), 1000))
+		_, _ = fmt.Fprintln(w, richtext.Clean(p.String(), 1000))
 	}
 }
 

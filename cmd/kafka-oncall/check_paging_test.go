@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/awstest"
 )
 
 // pagedRouting sends the bot's pages to the receiver "pager", which each test defines.

@@ -25,12 +25,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/deploy"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/promstore"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // world is a set-up in which everything works. A fault changes one thing in it.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 )
 
 // printAlerts writes a row for each of the site's alerts about Kafka. A rule without series has
@@ -32,7 +32,7 @@ func printAlerts(p *render.Printer, results []preflight.Result) {
 				routed = formatBool(*a.Routed)
 			}
 
-			if !bot.IsSelfAlert(a.Name) {
+			if !card.IsSelfAlert(a.Name) {
 				target = cmp.Or(a.Cluster, "?") + ": " + a.Subject
 			}
 

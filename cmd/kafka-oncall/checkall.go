@@ -11,13 +11,14 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/internal/calls/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // checkReport is the JSON contract of check. Names stay; new ones may come.
@@ -44,11 +45,11 @@ func (a *app) checkAll(ctx context.Context, f diagnoseFlags) error {
 	r := checkReport{Schema: 1}
 
 	for _, p := range append(ps, cfg.CheckServe(a.getenv)...) {
-		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Fault, What: playbooks.Clean(p.String(), 1000)})
+		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Fault, What: richtext.Clean(p.String(), 1000)})
 	}
 
 	for _, p := range cfg.Warnings() {
-		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: playbooks.Clean(p.String(), 1000)})
+		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: richtext.Clean(p.String(), 1000)})
 	}
 
 	if len(r.Results) == 0 {
@@ -83,7 +84,7 @@ func (a *app) checkCluster(ctx context.Context, f diagnoseFlags) error {
 
 	r := checkReport{Schema: 1, Results: preflight.Setup{Sites: []preflight.Site{site}, Now: a.now}.CheckClusters(ctx)}
 	for _, warning := range c.Kafka.Warnings() {
-		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: playbooks.Clean(warning, 1000)})
+		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: richtext.Clean(warning, 1000)})
 	}
 
 	return a.reportChecks(r, f, false)
@@ -199,7 +200,7 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 	}
 
 	if p := site.Prometheus; p.URL != "" {
-		if p.HTTP.Transport, err = awsauth.SignRequests(p.HTTP.Transport, p.URL, c.Prometheus.SigV4); err != nil {
+		if p.HTTP.Transport, err = calls.SignAWSRequests(p.HTTP.Transport, p.URL, c.Prometheus.SigV4); err != nil {
 			r.Kafka.Close()
 		}
 	}

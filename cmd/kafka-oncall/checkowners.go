@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // groupsShown bounds a line of owners; -o json has all groups.
@@ -25,7 +25,7 @@ func printOwners(p *render.Printer, results []preflight.Result) {
 				groups += fmt.Sprintf(" and %d more (-o json lists all)", more)
 			}
 
-			p.Wrapped("    ", describeOwnership(o)+": "+playbooks.Clean(groups, 4000))
+			p.Wrapped("    ", describeOwnership(o)+": "+richtext.Clean(groups, 4000))
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/classpages"
+	"github.com/kafka-oncall/kafka-oncall/tools/classpages"
 )
 
 // classDocs is the folder of the pages, one for each judged class.

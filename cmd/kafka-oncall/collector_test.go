@@ -11,8 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 )
 
 // A consumer has committed one record and then hangs, on a cluster that shows no __consumer_offsets.
@@ -62,7 +63,7 @@ func diagnoseOn(t *testing.T, network *kfake.VirtualNetwork, flags ...string) st
 	connect := func(c config.Cluster, _ *app) (collector, error) {
 		log := slog.New(slog.DiscardHandler)
 
-		kafka, err := collect.NewKafkaWith(c.Kafka, log, collect.KafkaOptions{Dialer: network.DialContext})
+		kafka, err := collect.NewKafkaWith(c.Kafka, log, readkafka.Options{Dialer: network.DialContext})
 		noError(t, err)
 		t.Cleanup(kafka.Close)
 

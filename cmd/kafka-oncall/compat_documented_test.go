@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/awstest"
 )
 
 // documentedDir holds what the user docs of the last release show. docs/maintainers/compatibility.md describes its files.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realpostgres"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/realpostgres"
 )
 
 func TestCompatPostgres(t *testing.T) {

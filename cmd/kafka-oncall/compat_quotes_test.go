@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
 )
 
 // The fixture's incidents quote a pasted log, a line from Loki and the error of a Connect task.
@@ -33,12 +33,12 @@ func TestCompatQuotesAreNeverShownAgain(t *testing.T) {
 		noError(t, err)
 		defer db.Close()
 
-		summaries, err := past.List(t.Context(), db, past.Query{}, now)
+		summaries, err := history.List(t.Context(), db, history.Query{}, now)
 		noError(t, err)
 
 		var classes []diagnose.Class
 		for _, summary := range summaries {
-			record, _, err := past.Read(t.Context(), db, summary.ID, now)
+			record, _, err := history.Read(t.Context(), db, summary.ID, now)
 			noError(t, err)
 
 			classes = append(classes, record.Incident.Cause().Class)
@@ -72,7 +72,7 @@ func wantNoQuote(t *testing.T, what, text string) {
 	}
 }
 
-func wantSameDiagnosisWithoutQuotes(t *testing.T, look past.Look) {
+func wantSameDiagnosisWithoutQuotes(t *testing.T, look history.Look) {
 	t.Helper()
 
 	evidence, err := evidencefile.Decode(look.Evidence)

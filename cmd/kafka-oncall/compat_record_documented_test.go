@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 )
 
 // userDocs are the pages of a release that bind later ones, by their file names.
@@ -192,7 +192,7 @@ func listEvidenceOfCorpus(t *testing.T) (files []string) {
 		noError(t, err)
 
 		if len(stored) == 0 {
-			evidence, err := casefile.ReadEvidence(synthetic.DirFS(dir), ".")
+			evidence, err := evidencefile.ReadCaseEvidence(synthetic.DirFS(dir), ".")
 			noError(t, err)
 
 			stored = []string{filepath.Join(generated, strconv.Itoa(i)+".json")}

@@ -16,7 +16,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -50,9 +50,9 @@ func probeToday(t *testing.T) surface {
 	})
 	for name, answer := range map[string]any{
 		"diagnose": &playbooks.Report{}, "POST /api/v1/diagnose": &playbooks.Report{}, "lint": &lintReport{},
-		"check": &checkReport{}, "history": &history{}, "incident list": &[]past.Summary{},
-		"GET /api/v1/changes": &diagnose.ChangeReport{}, "GET /api/v1/incidents": &[]past.Summary{}, "GET /api/v1/incidents/{id}": &struct {
-			past.Told
+		"check": &checkReport{}, "history": &historyOutput{}, "incident list": &[]history.Summary{},
+		"GET /api/v1/changes": &diagnose.ChangeReport{}, "GET /api/v1/incidents": &[]history.Summary{}, "GET /api/v1/incidents/{id}": &struct {
+			history.Told
 			Diagnosis playbooks.Report `json:"diagnosis"`
 		}{},
 	} {

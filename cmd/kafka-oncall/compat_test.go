@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 )
 
 // releasesDir has a folder for each release, with the databases and evidence files that it wrote.

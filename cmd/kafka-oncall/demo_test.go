@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/demo"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/demo"
 )
 
 func TestDemoSaysThatListenIsTaken(t *testing.T) {

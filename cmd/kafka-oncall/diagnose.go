@@ -13,14 +13,17 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // diagnoseFlags are the flags of diagnose as they were typed.
@@ -258,7 +261,7 @@ func metricsMissing(c collect.PrometheusConfig, m diagnose.MetricsSource) string
 	case c.URL == "" || m.Status == diagnose.StatusOK || m.Status == diagnose.StatusPartial:
 		return ""
 	case m.Status == diagnose.StatusEmpty && c.Selector != "":
-		return fmt.Sprintf("No broker series in Prometheus match the selector %s: check it first.", playbooks.Clean(c.Selector, 300))
+		return fmt.Sprintf("No broker series in Prometheus match the selector %s: check it first.", richtext.Clean(c.Selector, 300))
 	}
 
 	why := "I can't read broker metrics from Prometheus"
@@ -420,7 +423,7 @@ func direct(f diagnoseFlags) (config.Cluster, error) {
 		return config.Cluster{}, err
 	}
 
-	kafka, err := f.apply(collect.KafkaConfig{})
+	kafka, err := f.apply(readkafka.Config{})
 	if err != nil {
 		return config.Cluster{}, err
 	}
@@ -480,10 +483,10 @@ const (
 
 // cardOf builds the message that the human forms print: the card with why, or with
 // everything.
-func cardOf(d diagnose.Diagnosis, set *playbooks.Set, everything bool) playbooks.Message {
-	v := set.Fill(playbooks.View{Target: d.Target, Phase: playbooks.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+func cardOf(d diagnose.Diagnosis, set *playbooks.Set, everything bool) richtext.Message {
+	v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 	if everything {
-		return playbooks.Full(v)
+		return wording.Full(v)
 	}
-	return playbooks.Answer(v)
+	return wording.Answer(v)
 }

@@ -18,7 +18,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 

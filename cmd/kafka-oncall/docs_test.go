@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/awstest"
 )
 
 // pages are the documents that people read. Those in docs go by their path there.

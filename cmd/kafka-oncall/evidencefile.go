@@ -8,10 +8,9 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
 
 // loadEvidence reads an evidence file: JSON, the same gzipped (recognised by
@@ -26,7 +25,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 		}
 
 		if found == "" {
-			return diagnose.Evidence{}, casefile.ErrNoEvidence
+			return diagnose.Evidence{}, evidencefile.ErrNoEvidence
 		}
 
 		name = found

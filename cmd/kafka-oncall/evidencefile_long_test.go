@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 )
 
 func TestLargeRecordingCanBeReplayed(t *testing.T) {

@@ -8,14 +8,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/kafkakeys"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func (a *app) explainCommand() *cobra.Command {
@@ -63,13 +64,13 @@ func (a *app) explain(words string, set *playbooks.Set, flags runbookFlags) erro
 	switch {
 	case len(found.Classes) == 0 && found.Term == "":
 		return noPlaybook(words)
-	case len(found.Classes) != 1, found.Term == kafkakeys.Invented: // a runbook would bury that it doesn't exist
+	case len(found.Classes) != 1, found.Term == kafkaconfig.InventedKey: // a runbook would bury that it doesn't exist
 		return a.printChoice(found, set, flags)
 	}
 
 	if meaning := found.Introduce(set); len(meaning) > 0 {
 		p := render.Printer{Out: a.stdout}
-		p.Wrapped("", playbooks.Clean(found.Term, 200)+": "+meaning.String())
+		p.Wrapped("", richtext.Clean(found.Term, 200)+": "+meaning.String())
 		p.Line("")
 	}
 
@@ -143,13 +144,13 @@ func (a *app) printWeighed(all []groups.Weighed) error {
 			verdict = "undecided"
 		}
 
-		p.Line("\nWhat was seen of %s of group %s, dropped by %s: %s", playbooks.Clean(w.Member, 200), playbooks.Clean(w.Group, 200), w.At.In(a.now().Location()).Format(clockForm), verdict)
+		p.Line("\nWhat was seen of %s of group %s, dropped by %s: %s", richtext.Clean(w.Member, 200), richtext.Clean(w.Group, 200), w.At.In(a.now().Location()).Format(clockForm), verdict)
 		for _, deadline := range w.Deadlines {
 			p.Line("  %s", a.describeDeadline(deadline))
 		}
 
 		for _, c := range w.Clues {
-			p.Wrapped("  • ", playbooks.Clean(a.localTimes(c.Says), 500))
+			p.Wrapped("  • ", richtext.Clean(a.localTimes(c.Says), 500))
 			for _, of := range c.Of {
 				var names []string
 				for _, class := range of.Classes {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
 )
 
 // falselyQuiet is filled as the corpus is scored.

@@ -9,14 +9,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // historyFlags say whose history is wanted.
@@ -87,19 +88,19 @@ are in this machine's time zone.`,
 	return c
 }
 
-// history is what `history -o json` prints.
-type history struct {
+// historyOutput is what `history -o json` prints.
+type historyOutput struct {
 	// Subject is what it is about: "group orders".
 	Subject string `json:"subject"`
 	// Habit says that always the same consumer is lost, if that is so.
-	Habit     string         `json:"habit,omitempty"`
-	Incidents []past.Summary `json:"incidents"`
+	Habit     string            `json:"habit,omitempty"`
+	Incidents []history.Summary `json:"incidents"`
 	// Unsettled are the times in which groups did not settle, the last ended first.
 	Unsettled []ledger.Episode `json:"unsettled"`
 }
 
-func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, now time.Time) (history, error) {
-	q := past.Query{Since: since, Cluster: t.Cluster}
+func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, now time.Time) (historyOutput, error) {
+	q := history.Query{Since: since, Cluster: t.Cluster}
 	switch {
 	case t.Group != "":
 		q.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: t.Group}
@@ -109,23 +110,23 @@ func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, 
 		q.Subject = incident.Broker(*t.Broker)
 	}
 
-	h := history{Subject: "cluster"}
+	h := historyOutput{Subject: "cluster"}
 	if q.Subject.Name != "" {
 		h.Subject = q.Subject.String()
 	}
 
 	var err error
-	if h.Incidents, err = past.List(ctx, s, q, now); err != nil {
+	if h.Incidents, err = history.List(ctx, s, q, now); err != nil {
 		return h, err
 	}
 
 	which := store.EpisodeQuery{Cluster: t.Cluster, Group: t.Group, Topic: t.Topic, Broker: t.Broker, Since: since}
-	h.Unsettled, err = past.Episodes(ctx, s, which)
+	h.Unsettled, err = history.Episodes(ctx, s, which)
 	if err != nil {
 		return h, err
 	}
 
-	if habit, ok := past.Habit(h.Unsettled, now); ok && t.Group != "" {
+	if habit, ok := history.Habit(h.Unsettled, now); ok && t.Group != "" {
 		h.Habit = habit.String()
 	}
 
@@ -135,19 +136,19 @@ func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, 
 // historyLines is how many lines a list has that is read at night.
 const historyLines = 40
 
-func (a *app) printHistory(h history) error {
+func (a *app) printHistory(h historyOutput) error {
 	if len(h.Incidents)+len(h.Unsettled) == 0 {
-		_, err := fmt.Fprintf(a.stdout, "Nothing is known about %s.\n", playbooks.Clean(h.Subject, 300))
+		_, err := fmt.Fprintf(a.stdout, "Nothing is known about %s.\n", richtext.Clean(h.Subject, 300))
 		return err
 	}
 
 	zone := a.now().Location()
 	p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 	w := render.Terminal{Zone: zone}
-	p.Line("%s: %s", playbooks.Clean(say.Upper(h.Subject), 300), sums(h))
+	p.Line("%s: %s", richtext.Clean(say.Upper(h.Subject), 300), sums(h))
 
 	if h.Habit != "" {
-		p.Wrapped("", w.Text(playbooks.Parted(playbooks.Clean(h.Habit, 500))))
+		p.Wrapped("", w.Text(richtext.Parted(richtext.Clean(h.Habit, 500))))
 	}
 	if len(h.Incidents) > 0 {
 		p.Line("\nIncidents")
@@ -155,17 +156,17 @@ func (a *app) printHistory(h history) error {
 
 	for _, x := range h.Incidents[:min(historyLines, len(h.Incidents))] {
 		ended := x.StateWords()
-		if x.State == past.Over {
+		if x.State == history.Over {
 			ended = "over after " + say.Ago(x.Lasted())
 		}
-		p.Wrapped("  "+x.Began.In(zone).Format("Mon _2 Jan 15:04")+"  ", fmt.Sprintf("%s, %s (%s)", playbooks.Clean(x.Headline, 200), ended, x.ID))
+		p.Wrapped("  "+x.Began.In(zone).Format("Mon _2 Jan 15:04")+"  ", fmt.Sprintf("%s, %s (%s)", richtext.Clean(x.Headline, 200), ended, x.ID))
 	}
 
 	if more := len(h.Incidents) - historyLines; more > 0 {
 		p.Line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
 	}
 
-	moments := past.Moments(h.Unsettled)
+	moments := history.Moments(h.Unsettled)
 	if len(moments) > 0 {
 		p.Line("\nRebalances, consumers that left, stuck partitions")
 	}
@@ -176,7 +177,7 @@ func (a *app) printHistory(h history) error {
 		if !single {
 			text = say.Some(x.Groups, len(x.Groups)) + ": " + text
 		}
-		p.Wrapped("  "+momentSpan(x, zone)+"  ", playbooks.Clean(text, 500))
+		p.Wrapped("  "+momentSpan(x, zone)+"  ", richtext.Clean(text, 500))
 	}
 
 	if more := len(moments) - historyLines; more > 0 {
@@ -201,7 +202,7 @@ func (a *app) printHistory(h history) error {
 }
 
 // sums says how much there was.
-func sums(h history) string {
+func sums(h historyOutput) string {
 	rebalances := 0
 	losses := 0
 	for _, x := range h.Unsettled {
@@ -227,7 +228,7 @@ func sums(h history) string {
 }
 
 // momentSpan writes a time in as much room as any other, so that words stand in a column.
-func momentSpan(x past.Moment, zone *time.Location) string {
+func momentSpan(x history.Moment, zone *time.Location) string {
 	s := x.From.In(zone).Format("Mon _2 Jan 15:04")
 	to := x.To.In(zone)
 	switch {

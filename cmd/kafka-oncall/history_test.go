@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -44,7 +44,7 @@ func weeks(t *testing.T, db string) {
 				lost("payments", day.Add(2*time.Hour+time.Duration(d)*10*time.Minute), 14-d, diagnose.PollInterval, "10.2.7.31"),
 				lost("orders", day.Add(-12*time.Hour), 3, "", "10.2.8.1", "10.2.8.2", "10.2.8.3", "10.2.8.4", "10.2.8.5"),
 			} {
-				row, err := past.Pack(x)
+				row, err := history.Pack(x)
 				if err == nil {
 					err = tx.SaveEpisode(t.Context(), row)
 				}
@@ -76,7 +76,7 @@ func TestHistory(t *testing.T) {
 	}
 	golden(t, "history.txt", text)
 
-	var h history
+	var h historyOutput
 	r := run("--group", "payments", "-o", "json")
 	if err := json.Unmarshal([]byte(r.stdout), &h); err != nil || len(h.Unsettled) != 5 || h.Unsettled[0].Lost[0].Host != "10.2.7.31" || h.Habit == "" {
 		t.Errorf("%v: %+v", err, r)
@@ -122,7 +122,7 @@ func TestALongHistoryIsWholeOrSaysThatItIsCut(t *testing.T) {
 			at := now.Add(-time.Duration(i) * time.Second)
 			events := ledger.Of([]diagnose.Loss{{Host: "/10.0.0.1", By: at}}, nil)
 
-			row, err := past.Pack(ledger.Episode{Cluster: "kafka-prod", Group: fmt.Sprint("group-", i), From: at, To: at, Events: events})
+			row, err := history.Pack(ledger.Episode{Cluster: "kafka-prod", Group: fmt.Sprint("group-", i), From: at, To: at, Events: events})
 			noError(t, err)
 			noError(t, tx.SaveEpisode(t.Context(), row))
 		}
@@ -134,7 +134,7 @@ func TestALongHistoryIsWholeOrSaysThatItIsCut(t *testing.T) {
 		t.Errorf("history says %.100s", text)
 	}
 
-	var printed history
+	var printed historyOutput
 	noError(t, json.Unmarshal([]byte(cli(t, nil, nil, "history", "--db", db, "-o", "json").stdout), &printed))
 	if len(printed.Unsettled) != losses {
 		t.Errorf("its JSON has %d episodes, want %d", len(printed.Unsettled), losses)

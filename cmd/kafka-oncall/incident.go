@@ -14,14 +14,16 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // incidentFlags say where the bot's database is.
@@ -63,7 +65,7 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 				return usage("-o %s: wants text or json", output)
 			}
 
-			q := past.Query{}
+			q := history.Query{}
 			if since != "" {
 				span, err := diagnose.ParseSpan(since)
 				if err != nil {
@@ -73,7 +75,7 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 			}
 
 			return a.withStore(c.Context(), *f, func(s *store.Store) error {
-				all, err := past.List(c.Context(), s, q, a.now())
+				all, err := history.List(c.Context(), s, q, a.now())
 				if err != nil {
 					return err
 				}
@@ -184,14 +186,14 @@ func beside(db, config string) string {
 }
 
 // withIncident reads one incident, and the playbooks that the bot words it with.
-func (a *app) withIncident(ctx context.Context, f incidentFlags, id string, do func(past.Record, *playbooks.Set) error) error {
+func (a *app) withIncident(ctx context.Context, f incidentFlags, id string, do func(history.Record, *playbooks.Set) error) error {
 	_, words, err := a.judging(f.config)
 	if err != nil {
 		return err
 	}
 
 	return a.withStore(ctx, f, func(s *store.Store) error {
-		r, ok, err := past.Read(ctx, s, id, a.now())
+		r, ok, err := history.Read(ctx, s, id, a.now())
 		switch {
 		case err != nil:
 			return err
@@ -201,7 +203,7 @@ func (a *app) withIncident(ctx context.Context, f incidentFlags, id string, do f
 			return do(r, words)
 		}
 
-		all, err := past.List(ctx, s, past.Query{}, a.now())
+		all, err := history.List(ctx, s, history.Query{}, a.now())
 		if err != nil {
 			return err
 		}
@@ -211,14 +213,14 @@ func (a *app) withIncident(ctx context.Context, f incidentFlags, id string, do f
 			ids = append(ids, x.ID)
 		}
 
-		return failed("there is no incident %q%s; 'kafka-oncall incident list' shows those that are kept", id, nearest.DidYouMean(id, ids))
+		return failed("there is no incident %q%s; 'kafka-oncall incident list' shows those that are kept", id, say.DidYouMean(id, ids))
 	})
 }
 
-func (a *app) listIncidents(all []past.Summary, output string) error {
+func (a *app) listIncidents(all []history.Summary, output string) error {
 	if output == outputJSON {
 		if all == nil {
-			all = []past.Summary{}
+			all = []history.Summary{}
 		}
 		return json.NewEncoder(a.stdout).Encode(all)
 	}
@@ -230,9 +232,9 @@ func (a *app) listIncidents(all []past.Summary, output string) error {
 
 	p := &render.Printer{Out: a.stdout}
 	for _, x := range all {
-		what := playbooks.Clean(x.Headline, 200)
+		what := richtext.Clean(x.Headline, 200)
 		if x.Cluster != "" {
-			what = "[" + playbooks.Clean(x.Cluster, 100) + "] " + what
+			what = "[" + richtext.Clean(x.Cluster, 100) + "] " + what
 		}
 
 		if x.Times > 1 {
@@ -246,13 +248,13 @@ func (a *app) listIncidents(all []past.Summary, output string) error {
 }
 
 // showIncident prints the card as it stands, the story, and the steps.
-func (a *app) showIncident(r past.Record, set *playbooks.Set) error {
+func (a *app) showIncident(r history.Record, set *playbooks.Set) error {
 	var d diagnose.Diagnosis
 	if r.Incident.Diagnosis != nil {
 		d = *r.Incident.Diagnosis
 	}
 
-	if err := a.writeCard(d, playbooks.Root(bot.View(r.Incident, set, a.now())), true); err != nil {
+	if err := a.writeCard(d, wording.Root(card.View(r.Incident, set, a.now())), true); err != nil {
 		return err
 	}
 
@@ -267,16 +269,16 @@ func (a *app) showIncident(r past.Record, set *playbooks.Set) error {
 			p.Line("  %s", day)
 		}
 
-		p.Wrapped("  "+at.Format("15:04:05")+"  ", who(l)+w.Text(playbooks.Parted(playbooks.Clean(l.Words, 1000))))
+		p.Wrapped("  "+at.Format("15:04:05")+"  ", who(l)+w.Text(richtext.Parted(richtext.Clean(l.Words, 1000))))
 	}
 
 	if steps := r.Steps(); len(steps) > 0 {
 		p.Line("\nSteps")
 		for i, d := range steps {
-			p.Wrapped(fmt.Sprintf("  %d. ", i+1), fmt.Sprintf("%s (%s, %s): %s", playbooks.Clean(d.Title, 300), playbooks.Clean(d.By, 100), d.At.In(w.Zone).Format("15:04"), say.Lower(past.Outcome(d))))
-			for _, x := range [][2]string{{"Before", d.Before}, {"After", past.After(d)}} {
+			p.Wrapped(fmt.Sprintf("  %d. ", i+1), fmt.Sprintf("%s (%s, %s): %s", richtext.Clean(d.Title, 300), richtext.Clean(d.By, 100), d.At.In(w.Zone).Format("15:04"), say.Lower(history.Outcome(d))))
+			for _, x := range [][2]string{{"Before", d.Before}, {"After", history.After(d)}} {
 				if x[1] != "" {
-					p.Wrapped("     "+x[0]+": ", w.Text(playbooks.Parted(playbooks.Clean(x[1], 1000))))
+					p.Wrapped("     "+x[0]+": ", w.Text(richtext.Parted(richtext.Clean(x[1], 1000))))
 				}
 			}
 		}
@@ -286,9 +288,9 @@ func (a *app) showIncident(r past.Record, set *playbooks.Set) error {
 	return p.Err
 }
 
-func who(l past.Line) string {
+func who(l history.Line) string {
 	if l.Who == "" {
 		return ""
 	}
-	return playbooks.Clean(l.Who, 100) + ": "
+	return richtext.Clean(l.Who, 100) + ": "
 }

@@ -19,8 +19,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // mute is a Slack that takes everything, and a cluster that always looks the same.
@@ -41,7 +42,7 @@ func (m *mute) Find(context.Context, slack.Post, time.Time) (slack.Posted, bool,
 	return slack.Posted{}, false, nil
 }
 
-func (m *mute) Respond(context.Context, string, playbooks.Message, slack.ResponseOptions) error {
+func (m *mute) Respond(context.Context, string, richtext.Message, slack.ResponseOptions) error {
 	return nil
 }
 
@@ -90,7 +91,7 @@ func night(t *testing.T, db string, during func()) {
 	wait := func(d time.Duration) { time.Sleep(d); synctest.Wait() }
 	alert("firing", time.Time{})
 	wait(2 * time.Minute)
-	for i, a := range []playbooks.Action{playbooks.ActionAcknowledge, playbooks.ActionDone, playbooks.ActionDone} {
+	for i, a := range []richtext.Action{richtext.ActionAcknowledge, richtext.ActionDone, richtext.ActionDone} {
 		s.OnClick(t.Context(), slack.Click{ID: fmt.Sprint(i), Action: a, Value: fmt.Sprintf("k3m2q5f35z.%d", max(0, i-1)), UserID: "U1", UserName: "ana"})
 		wait(time.Minute)
 	}

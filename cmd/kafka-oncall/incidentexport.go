@@ -16,12 +16,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/report/postmortem"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -50,7 +50,7 @@ with --hide-names they are replaced everywhere, and notes are left out.`,
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.withIncident(c.Context(), *f, args[0], func(r past.Record, set *playbooks.Set) error {
+			return a.withIncident(c.Context(), *f, args[0], func(r history.Record, set *playbooks.Set) error {
 				return a.exportIncident(r, set, args[1], hide)
 			})
 		},
@@ -60,7 +60,7 @@ with --hide-names they are replaced everywhere, and notes are left out.`,
 	return c
 }
 
-func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide bool) error {
+func (a *app) exportIncident(r history.Record, set *playbooks.Set, to string, hide bool) error {
 	names := evidencefile.NewNames()
 	evidence, err := exportEvidence(r, names)
 	if err != nil {
@@ -145,7 +145,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 }
 
 // dropFreeText leaves out what people wrote in notes and plans: that may name anybody.
-func dropFreeText(r past.Record) past.Record {
+func dropFreeText(r history.Record) history.Record {
 	r.Incident.Notes, r.Story = nil, slices.Clone(r.Story)
 	for i, e := range r.Story {
 		if e.What == incident.NoteMade {
@@ -167,7 +167,7 @@ type exportFile struct {
 	Data []byte
 }
 
-func exportEvidence(r past.Record, names *evidencefile.Names) ([]exportFile, error) {
+func exportEvidence(r history.Record, names *evidencefile.Names) ([]exportFile, error) {
 	var out []exportFile
 	for _, e := range postmortem.ListEvidence(r) {
 		data, err := hidden(e.Look.Evidence, names)

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
 func TestHiddenNamesLeaveNoFreeText(t *testing.T) {
-	r := past.Record{
+	r := history.Record{
 		Incident: incident.State{Notes: []incident.Note{{Text: "ask Marta"}}},
 		Story:    []incident.Entry{{What: incident.NoteMade, Text: "ask Marta"}, {What: incident.WorkPlanned, Plan: &ledger.Plan{Words: "Marta's backfill"}}},
 	}

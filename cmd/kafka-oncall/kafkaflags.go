@@ -9,9 +9,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // kafkaFlags are the flags by which Kafka's own tools connect.
@@ -31,15 +32,15 @@ func (f kafkaFlags) given() bool { return len(f.bootstrap) > 0 || f.commandConfi
 var serversKey = regexp.MustCompile(`(?m)^bootstrap_servers(\[\d+\])?`)
 
 // apply puts the flags over k. Its errors name flags, not keys of the configuration.
-func (f kafkaFlags) apply(k collect.KafkaConfig) (collect.KafkaConfig, error) {
+func (f kafkaFlags) apply(k readkafka.Config) (readkafka.Config, error) {
 	if len(f.bootstrap) > 0 {
 		k.BootstrapServers = f.bootstrap
 	}
 
 	if f.commandConfig != "" {
 		k.CommandConfig = f.commandConfig
-		k.TLS = collect.TLSConfig{}
-		k.SASL = collect.SASLConfig{}
+		k.TLS = readkafka.TLSConfig{}
+		k.SASL = readkafka.SASLConfig{}
 	}
 
 	k, err := k.Resolve()
@@ -82,6 +83,6 @@ func (f kafkaFlags) applyToCluster(cfg *config.Config, cluster string) (err erro
 
 func (a *app) warnOfUnusedKeys(c config.Cluster) {
 	for _, warning := range c.Kafka.Warnings() {
-		_, _ = fmt.Fprintln(a.stderr, "warning:", playbooks.Clean(warning, 1000))
+		_, _ = fmt.Fprintln(a.stderr, "warning:", richtext.Clean(warning, 1000))
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/awstest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 const clientProperties = `security.protocol=SASL_PLAINTEXT

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/lint"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/lint"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // lintFlags are the flags of lint as they were typed.
@@ -186,7 +186,7 @@ func (a *app) readInput(name string) ([]byte, error) {
 		}
 
 		if info.IsDir() {
-			return nil, errors.New("is a folder; name its files, for example " + playbooks.Clean(strings.TrimSuffix(name, "/"), 200) + "/*.yaml")
+			return nil, errors.New("is a folder; name its files, for example " + richtext.Clean(strings.TrimSuffix(name, "/"), 200) + "/*.yaml")
 		}
 
 		f, err := os.Open(name)
@@ -198,7 +198,7 @@ func (a *app) readInput(name string) ([]byte, error) {
 		in = f
 	}
 
-	data, err := io.ReadAll(io.LimitReader(in, properties.MaxBytes+1))
+	data, err := io.ReadAll(io.LimitReader(in, textfile.MaxPropertiesBytes+1))
 	if err != nil {
 		return nil, errors.New(say.FileError(err))
 	}
@@ -243,7 +243,7 @@ func (r lintReport) exit() error {
 
 // place is file:line:column, as far as it is known.
 func place(file string, line, column int) string {
-	file = playbooks.Clean(file, 500)
+	file = richtext.Clean(file, 500)
 	if line == 0 {
 		return file
 	}

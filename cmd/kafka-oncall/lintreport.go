@@ -9,10 +9,10 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/colorprofile"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/lint"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/properties"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/lint"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 const outputGitHub = "github"
@@ -57,14 +57,14 @@ func (f lintReportFile) title() string {
 	if f.Part == "" {
 		return place(f.File, 0, 0)
 	}
-	return place(f.File, 0, 0) + ": " + playbooks.Clean(f.Part, 200)
+	return place(f.File, 0, 0) + ": " + richtext.Clean(f.Part, 200)
 }
 
 // take adds what there is to say about a file.
 func (r *lintReport) take(x lintedFile, o lint.Options) {
 	if x.err != nil {
 		f := lintReportFile{File: x.name, Error: x.err.Error()}
-		var at *properties.Error
+		var at *textfile.PropertiesError
 		if errors.As(x.err, &at) {
 			f.Error = at.Message
 			f.Line = at.Line
@@ -84,7 +84,7 @@ func (r *lintReport) take(x lintedFile, o lint.Options) {
 
 func (r *lintReport) check(d *lint.Doc, o lint.Options) {
 	findings := lint.Check(d, o)
-	f := lintReportFile{File: d.Name, Part: playbooks.Clean(d.Part, 200), Kind: d.Kind, Skipped: d.Skipped, Unchecked: d.Unchecked(findings), reader: d.Words()}
+	f := lintReportFile{File: d.Name, Part: richtext.Clean(d.Part, 200), Kind: d.Kind, Skipped: d.Skipped, Unchecked: d.Unchecked(findings), reader: d.Words()}
 	if d.Part != "" {
 		f.Line = d.Line
 	}
@@ -131,7 +131,7 @@ func (a *app) writeLintText(r lintReport) error {
 	p := &render.Printer{Out: colorprofile.NewWriter(a.stdout, a.env), Width: render.WidthOf(a.stdout)}
 	for _, f := range r.Files {
 		if f.Error != "" {
-			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", place(f.File, f.Line, f.Column), playbooks.Clean(f.Error, 500))
+			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", place(f.File, f.Line, f.Column), richtext.Clean(f.Error, 500))
 		}
 	}
 
@@ -159,7 +159,7 @@ func (a *app) writeLintText(r lintReport) error {
 		case f.Error != "":
 			continue
 		case f.Skipped != "":
-			p.Line("%s: not checked: %s", f.title(), playbooks.Clean(f.Skipped, 300))
+			p.Line("%s: not checked: %s", f.title(), richtext.Clean(f.Skipped, 300))
 		case f.repeats && !r.mentions(f):
 			p.Line("%s: shares findings above", f.title())
 		case !r.mentions(f):
@@ -174,7 +174,7 @@ func (a *app) writeLintText(r lintReport) error {
 	}
 
 	if len(r.Findings) > 0 {
-		p.Line("%s, %s, %d advice in %s", playbooks.Count(r.Errors, "error"), playbooks.Count(r.Warnings, "warning"), r.Advice, playbooks.Count(len(read), "file"))
+		p.Line("%s, %s, %d advice in %s", richtext.Count(r.Errors, "error"), richtext.Count(r.Warnings, "warning"), r.Advice, richtext.Count(len(read), "file"))
 	}
 
 	return p.Err

@@ -12,13 +12,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // offline says that no live source was named.
@@ -106,9 +106,9 @@ func answerable(q diagnose.Target, text diagnose.LogText, left logs.Left, o logs
 
 	switch {
 	case q.Group != "" && text.Groups > int64(len(groups)) && !groups[q.Group]:
-		return usage("--group %s: the log says nothing about it; it names %d groups", playbooks.Clean(q.Group, 249), text.Groups)
+		return usage("--group %s: the log says nothing about it; it names %d groups", richtext.Clean(q.Group, 249), text.Groups)
 	case q.Group != "" && len(groups) > 0 && !groups[q.Group]:
-		return usage("--group %s: the log says nothing about it; it names %s", playbooks.Clean(q.Group, 249), some(groups))
+		return usage("--group %s: the log says nothing about it; it names %s", richtext.Clean(q.Group, 249), some(groups))
 	case q.Broker != nil && len(nodes) == 0:
 		return usage("--broker %d: no line of the log names a broker; leave the flag out", *q.Broker)
 	case q.Broker != nil && !nodes[strconv.Itoa(int(*q.Broker))]:
@@ -141,7 +141,7 @@ func some(names map[string]bool) string {
 	all := slices.Sorted(maps.Keys(names))
 	const most = 5
 	for i := range all {
-		all[i] = playbooks.Clean(all[i], 80)
+		all[i] = richtext.Clean(all[i], 80)
 	}
 
 	if len(all) > most {
@@ -172,7 +172,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 
 		isText, err := a.readLog(r, name, origin)
 		if err != nil {
-			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), say.FileError(err))
+			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", richtext.Clean(name, 200), say.FileError(err))
 		}
 
 		if !isText {
@@ -183,7 +183,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 	text := r.Text()
 	left := r.Left()
 	if binary != "" && text.Recognised+left.Lines+left.Unstamped == 0 {
-		return text, left, usage("--logs %s: this is no text; name a file of log lines, plain or as .gz", playbooks.Clean(binary, 200))
+		return text, left, usage("--logs %s: this is no text; name a file of log lines, plain or as .gz", richtext.Clean(binary, 200))
 	}
 
 	return text, left, nil
@@ -269,7 +269,7 @@ func logSource(files []string) string {
 			names = append(names, "standard input")
 			continue
 		}
-		names = append(names, playbooks.Clean(f[strings.LastIndexByte(f, '/')+1:], 80))
+		names = append(names, richtext.Clean(f[strings.LastIndexByte(f, '/')+1:], 80))
 	}
 
 	if more := len(files) - len(names); more > 0 {

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 const pollLog = "2031-03-01 10:00:05,120 WARN [Consumer clientId=fraud-1, groupId=fraud] consumer poll timeout has expired. password=HIDEME\n"

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -65,7 +65,7 @@ func cli(t *testing.T, src *recorded, env []string, args ...string) result {
 // readEvidenceOfCase generates the evidence of a synthetic case, which the program doesn't.
 func readEvidenceOfCase(t *testing.T, name string) []byte {
 	t.Helper()
-	raw, err := casefile.ReadEvidence(synthetic.DirFS(corpus), name)
+	raw, err := evidencefile.ReadCaseEvidence(synthetic.DirFS(corpus), name)
 	noError(t, err)
 	return raw
 }

@@ -14,16 +14,16 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func (a *app) mcpCommand() *cobra.Command {
@@ -142,7 +142,7 @@ func tool[In any](m *mcp.Server, name, does string, do func(context.Context, In)
 	}, func(ctx context.Context, _ *mcp.CallToolRequest, in In) (*mcp.CallToolResult, any, error) {
 		out, err := do(ctx, in)
 		if err != nil {
-			return nil, nil, errors.New(playbooks.Clean(err.Error(), 1000))
+			return nil, nil, errors.New(richtext.Clean(err.Error(), 1000))
 		}
 		return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: out.fit()}}}, nil, nil
 	})
@@ -166,7 +166,7 @@ func (s *assistant) explain(ctx context.Context, q explained) (*answer, error) {
 	if q.Class != "" {
 		i := slices.IndexFunc(rules.Rules(), func(r diagnose.Rule) bool { return string(r.Class) == q.Class })
 		if i < 0 {
-			return nil, fmt.Errorf("there is no cause %.100q%s; there are: %v", q.Class, nearest.DidYouMean(q.Class, classes()), classes())
+			return nil, fmt.Errorf("there is no cause %.100q%s; there are: %v", q.Class, say.DidYouMean(q.Class, classes()), classes())
 		}
 		return classAnswer(rules.Rules()[i], s.playbooks()), nil
 	}
@@ -208,7 +208,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 		return nil, errNoErrorFilter
 	}
 
-	ask := past.Query{Cluster: q.Cluster, Most: pastMost + 1}
+	ask := history.Query{Cluster: q.Cluster, Most: pastMost + 1}
 	switch {
 	case q.Group != "":
 		ask.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: q.Group}
@@ -225,10 +225,10 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 
 	out := &answer{}
 	return out, s.sources.readStore(ctx, func(db *store.Store) error {
-		all, err := past.List(ctx, db, ask, s.a.now())
+		all, err := history.List(ctx, db, ask, s.a.now())
 		for _, x := range all[:min(len(all), pastMost)] {
 			kind, name, _ := strings.Cut(x.Subject, " ")
-			x.Subject, x.Alert, x.Headline = strings.TrimSpace(kind+" "+quoted(name)), quoted(x.Alert), playbooks.Clean(x.Headline, 300)
+			x.Subject, x.Alert, x.Headline = strings.TrimSpace(kind+" "+quoted(name)), quoted(x.Alert), richtext.Clean(x.Headline, 300)
 			out.add("incidents", x)
 		}
 
@@ -239,7 +239,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 			return err
 		}
 
-		episodes, hasOlder, err := past.NewestEpisodes(ctx, db, store.EpisodeQuery{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: q.Broker, Since: ask.Since})
+		episodes, hasOlder, err := history.NewestEpisodes(ctx, db, store.EpisodeQuery{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: q.Broker, Since: ask.Since})
 		for _, x := range unsettledLines(episodes) {
 			out.add("unsettled", x)
 		}
@@ -284,8 +284,8 @@ func unsettledLines(episodes []ledger.Episode) (out []unsettled) {
 		}
 	}
 
-	for _, m := range past.Moments(episodes) {
-		out = append(out, unsettled{m.From.UTC(), m.To.UTC(), say.Some(m.Groups, len(m.Groups)), playbooks.Clean(m.Words, 500)})
+	for _, m := range history.Moments(episodes) {
+		out = append(out, unsettled{m.From.UTC(), m.To.UTC(), say.Some(m.Groups, len(m.Groups)), richtext.Clean(m.Words, 500)})
 	}
 
 	return out
@@ -355,5 +355,5 @@ func (s *assistant) findCluster(name string) (config.Cluster, error) {
 		return cluster, fmt.Errorf("name a cluster: %s", strings.Join(names, ", "))
 	}
 
-	return cluster, fmt.Errorf("there is no cluster %.100q%s; there are: %s", name, nearest.DidYouMean(name, names), strings.Join(names, ", "))
+	return cluster, fmt.Errorf("there is no cluster %.100q%s; there are: %s", name, say.DidYouMean(name, names), strings.Join(names, ", "))
 }

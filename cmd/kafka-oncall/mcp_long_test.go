@@ -8,10 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Whoever asks gets the same on every case: the command line, scripts and assistants.
@@ -53,7 +54,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 		t.Fatal(err)
 	}
 	beside := playbooks.NewReport(d, told.set, nil)
-	beside.OpenIncidents = []playbooks.OpenIncident{{ID: "k3m2q5f35z", Headline: "Broker 3 is offline", Urgency: diagnose.ActNow, URL: "https://acme.slack.com/archives/C1/p1"}}
+	beside.OpenIncidents = []wording.OpenIncident{{ID: "k3m2q5f35z", Headline: "Broker 3 is offline", Urgency: diagnose.ActNow, URL: "https://acme.slack.com/archives/C1/p1"}}
 	open, err := json.Marshal(beside)
 	if err != nil {
 		t.Fatal(err)

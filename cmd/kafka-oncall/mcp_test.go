@@ -16,12 +16,12 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/openapitest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/openapitest"
 )
 
 // mostWire is the promise: what an answer may weigh.

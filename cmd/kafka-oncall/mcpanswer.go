@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // mostSaid bounds an answer as it goes over the wire, in bytes.
@@ -58,7 +60,7 @@ func (a *answer) findPart(name string) *part {
 
 func (a *answer) lines(name string, lines []string) {
 	for _, l := range lines {
-		if l = playbooks.Clean(l, 300); l != "" {
+		if l = richtext.Clean(l, 300); l != "" {
 			a.add(name, l)
 		}
 	}
@@ -132,18 +134,18 @@ type said struct {
 func begin(d diagnose.Diagnosis, findings int) *answer {
 	a := &answer{}
 	a.set("at", d.At.UTC().Format(time.RFC3339))
-	a.set("cluster", playbooks.Clean(d.Target.Cluster, 100))
+	a.set("cluster", richtext.Clean(d.Target.Cluster, 100))
 
 	for i, f := range d.Findings[:min(findings, len(d.Findings))] {
-		x := said{f.Class, f.Confidence, playbooks.Urgency(f), playbooks.Clean(f.Subject, 200), playbooks.Clean(f.Headline, 200), ""}
+		x := said{f.Class, f.Confidence, wording.Urgency(f), richtext.Clean(f.Subject, 200), richtext.Clean(f.Headline, 200), ""}
 		if i == 0 {
-			x.Summary = playbooks.Clean(strings.TrimSpace(f.Summary+" "+f.Repeats), 600)
+			x.Summary = richtext.Clean(strings.TrimSpace(f.Summary+" "+f.Repeats), 600)
 		}
 		a.add("findings", x)
 	}
 
 	if d.ErrorNote != "" {
-		a.set("error_note", playbooks.Clean(d.ErrorNote, 400))
+		a.set("error_note", richtext.Clean(d.ErrorNote, 400))
 	}
 
 	return a
@@ -153,7 +155,7 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 	a := begin(d, len(d.Findings))
 	f := d.Primary()
 	for _, h := range d.Health {
-		h.Subject = playbooks.Clean(h.Subject, 200)
+		h.Subject = richtext.Clean(h.Subject, 200)
 		h.Signs = h.Signs[:min(1, len(h.Signs))]
 		a.add("health", h)
 	}
@@ -165,16 +167,16 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 		}
 
 		a.set("next_step", struct {
-			Title   string           `json:"title"`
-			Safety  playbooks.Safety `json:"safety"`
-			Text    string           `json:"text"`
-			Command string           `json:"command,omitempty"`
-			Avoid   string           `json:"avoid,omitempty"`
-		}{playbooks.Clean(step.Title, 200), step.Safety, playbooks.Clean(step.Text, 800), step.View.Command, playbooks.Clean(step.View.Avoid.String(), 300)})
+			Title   string          `json:"title"`
+			Safety  richtext.Safety `json:"safety"`
+			Text    string          `json:"text"`
+			Command string          `json:"command,omitempty"`
+			Avoid   string          `json:"avoid,omitempty"`
+		}{richtext.Clean(step.Title, 200), step.Safety, richtext.Clean(step.Text, 800), step.View.Command, richtext.Clean(step.View.Avoid.String(), 300)})
 	}
 
 	for _, o := range d.Observations {
-		o.Subject, o.Text = playbooks.Clean(o.Subject, 200), playbooks.Clean(o.Text, 600)
+		o.Subject, o.Text = richtext.Clean(o.Subject, 200), richtext.Clean(o.Text, 600)
 		a.add("observations", o)
 	}
 
@@ -184,7 +186,7 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 		a.set("topic", t)
 	}
 
-	a.set("changes", playbooks.Clean(playbooks.ChangeLine(d).String(), 600))
+	a.set("changes", richtext.Clean(wording.ChangeLine(d).String(), 600))
 	a.cite(f, 5)
 	for _, c := range d.Bearing {
 		a.lines("may_matter", []string{c.Value})
@@ -196,7 +198,7 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 
 	var unseen []string
 	for _, b := range d.BlindSpots {
-		unseen = append(unseen, playbooks.ReadingWords(b)+": "+playbooks.BlindWords(b))
+		unseen = append(unseen, wording.ReadingWords(b)+": "+wording.BlindWords(b))
 	}
 
 	a.lines("not_seen", unseen)
@@ -231,7 +233,7 @@ func whyAnswer(d diagnose.Diagnosis) *answer {
 		a.lines("could_also_be", []string{string(x.Class) + ": " + x.Because})
 	}
 
-	a.set("would_decide", playbooks.Clean(f.Decides, 300))
+	a.set("would_decide", richtext.Clean(f.Decides, 300))
 	a.lines("would_confirm", f.Missing)
 	for _, x := range d.RuledOut {
 		a.lines("ruled_out", []string{string(x.Class) + ": " + x.Because})
@@ -259,7 +261,7 @@ func classAnswer(r diagnose.Rule, set *playbooks.Set) *answer {
 	}
 
 	p, _ := set.Show(r.Class)
-	a.set("impact", playbooks.Clean(p.Impact, 500))
+	a.set("impact", richtext.Clean(p.Impact, 500))
 	runbook, _ := set.Runbook(r.Class)
 
 	for _, s := range runbook.Sections {
@@ -282,7 +284,7 @@ func partitionsAnswer(d diagnose.Diagnosis) *answer {
 		return a
 	}
 
-	for i, l := range playbooks.PartitionLines(d.Partitions) {
+	for i, l := range wording.PartitionLines(d.Partitions) {
 		a.lines("partitions", []string{l.String() + describeLeader(d.Partitions[i].Leader)})
 	}
 
@@ -314,7 +316,7 @@ func blindAnswer(d diagnose.Diagnosis) *answer {
 			Detail     string           `json:"detail,omitempty"`
 			LeavesOpen []diagnose.Class `json:"leaves_open"`
 			LeftOut    int              `json:"leaves_open_left_out,omitempty"`
-		}{playbooks.ReadingWords(b), playbooks.BlindWords(b), playbooks.Clean(b.Detail, 400), open, len(b.LeavesOpen) - len(open)})
+		}{wording.ReadingWords(b), wording.BlindWords(b), richtext.Clean(b.Detail, 400), open, len(b.LeavesOpen) - len(open)})
 	}
 
 	if len(d.BlindSpots) == 0 {
@@ -368,7 +370,7 @@ func quoted(s string) string {
 			return '\''
 		}
 		return r
-	}, playbooks.Clean(s, 60))
+	}, richtext.Clean(s, 60))
 
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(s))

@@ -14,8 +14,8 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"

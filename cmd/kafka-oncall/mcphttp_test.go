@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )

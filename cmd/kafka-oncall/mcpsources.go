@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 

@@ -12,14 +12,14 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // openQuestions holds questions by strangers and realLogs what clients print under a
 // fault (their READMEs); openRecorded is how many were answered at the last -update.
 const (
-	openQuestions = "../../internal/corpus/score/testdata/open"
+	openQuestions = "../../diagnose/score/testdata/open"
 	realLogs      = "../../diagnose/logs/testdata/real"
 	openRecorded  = "open.json"
 )

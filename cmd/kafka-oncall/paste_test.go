@@ -17,18 +17,19 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/report/postmortem"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // quotableNames must get their command: withholding everything would be safe, and useless.
@@ -120,16 +121,16 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 		failOn(t, write(&app{stdout: &out, now: func() time.Time { return now }}))
 		return out.String()
 	}
-	draft := postmortem.Draft(past.Record{Incident: incident.State{Diagnosis: &d}}, set, time.UTC)
+	draft := postmortem.Draft(history.Record{Incident: incident.State{Diagnosis: &d}}, set, time.UTC)
 	surfaces := map[string]string{
 		"Slack card": postToSlack(t, cardOf(d, set, false)),
-		"Slack More": postToSlack(t, playbooks.Message{Text: "More", Details: card.Details}),
+		"Slack More": postToSlack(t, richtext.Message{Text: "More", Details: card.Details}),
 		"terminal":   capture(func(a *app) error { return a.writeCard(d, card, true) }),
 		"Markdown":   capture(func(a *app) error { return render.Markdown(a.stdout, card) }),
 		"postmortem": string(draft),
 		"history": capture(func(a *app) error {
 			episode := ledger.Episode{Group: name, From: now, To: now, Events: ledger.Events{Losses: 1, Lost: []ledger.Lost{{Client: "reader"}}}}
-			return a.printHistory(history{Subject: "group " + name, Unsettled: []ledger.Episode{episode}})
+			return a.printHistory(historyOutput{Subject: "group " + name, Unsettled: []ledger.Episode{episode}})
 		}),
 	}
 	var reply struct {
@@ -143,7 +144,7 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 
 // postToSlack returns the sections that arrived. A workspace of its own
 // keeps each message clear of the rate limit.
-func postToSlack(t *testing.T, m playbooks.Message) string {
+func postToSlack(t *testing.T, m richtext.Message) string {
 	t.Helper()
 	workspace, err := slackdouble.StartInMemory(slackdouble.Options{})
 	failOn(t, err)

@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/report/markdown"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func (a *app) playbooksCommand() *cobra.Command {
@@ -115,12 +115,12 @@ func (a *app) lintPlaybooks(source playbookSource) error {
 	printProblems(a.stdout, warnings)
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)
-		return &exitError{code: exitUsage, err: fmt.Errorf("%s in the playbooks", playbooks.Count(len(ps), "problem"))}
+		return &exitError{code: exitUsage, err: fmt.Errorf("%s in the playbooks", richtext.Count(len(ps), "problem"))}
 	}
 
 	verdict := "playbooks: fine"
 	if len(warnings) > 0 {
-		verdict += ", " + playbooks.Count(len(warnings), "warning")
+		verdict += ", " + richtext.Count(len(warnings), "warning")
 	}
 
 	_, err := fmt.Fprintln(a.stdout, verdict)
@@ -135,7 +135,7 @@ func (a *app) listPlaybooks(source playbookSource) error {
 
 	for _, b := range set.List() {
 		e, _ := diagnose.Lookup(b.Class)
-		if _, err := fmt.Fprintf(a.stdout, "%-20s %-8s %s\n", b.Class, playbooks.Count(len(b.Steps), "step"), e.Headline); err != nil {
+		if _, err := fmt.Fprintf(a.stdout, "%-20s %-8s %s\n", b.Class, richtext.Count(len(b.Steps), "step"), e.Headline); err != nil {
 			return failed("print: %w", err)
 		}
 	}
@@ -182,13 +182,13 @@ func (a *app) showPlaybook(source playbookSource, words, output string, flags ru
 		return render.Runbook(a.stdout, a.env, r)
 	}
 
-	_, err = fmt.Fprint(a.stdout, markdown.Runbook(r))
+	_, err = fmt.Fprint(a.stdout, playbooks.RunbookMarkdown(r))
 	return err
 }
 
 func noPlaybook(words string) error {
 	return usage("there is no playbook for %q%s\nName an error code, an alert, a setting, or a cause from 'kafka-oncall playbooks list'.",
-		playbooks.Clean(words, 200), nearest.DidYouMean(words, classes()))
+		richtext.Clean(words, 200), say.DidYouMean(words, classes()))
 }
 
 // printChoice says what a term means, and lists the playbooks that it leads to.

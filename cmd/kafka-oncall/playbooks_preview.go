@@ -3,11 +3,13 @@ package main
 import (
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // findOneRule returns the playbooks, and the rule of the one cause that some words name.
@@ -42,12 +44,12 @@ func (a *app) previewCard(source playbookSource, words string) error {
 	out.Line("This preview has example values. An incident's evidence may lead to another first step.")
 
 	for i, view := range set.Preview(rule, a.now()) {
-		card := playbooks.Root(view)
+		card := wording.Root(view)
 		card.Footer = nil
 
 		if i > 0 {
-			card = playbooks.Message{
-				Title:   playbooks.T("When the card offers the step " + view.Step.ID + ":"),
+			card = richtext.Message{
+				Title:   richtext.T("When the card offers the step " + view.Step.ID + ":"),
 				Next:    card.Next,
 				Command: card.Command,
 				Diff:    card.Diff,

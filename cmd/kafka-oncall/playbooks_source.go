@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -55,7 +55,7 @@ func (s playbookSource) load() (*playbooks.Set, error) {
 	}
 
 	if teams := set.Teams(); !slices.Contains(teams, s.team) {
-		return nil, usage("--team %s: neither --config nor a playbook in --dir names that team%s", s.team, nearest.DidYouMean(s.team, teams))
+		return nil, usage("--team %s: neither --config nor a playbook in --dir names that team%s", s.team, say.DidYouMean(s.team, teams))
 	}
 
 	return set.ForTeam(s.team), nil

@@ -7,11 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 func (a *app) replayCommand() *cobra.Command {
@@ -102,7 +103,7 @@ func (a *app) replay(files []string, output, configFile string, verbose bool) er
 				if i > 0 {
 					_, _ = fmt.Fprintln(a.stdout)
 				}
-				_, _ = fmt.Fprintf(a.stdout, "%s\n\n", playbooks.Clean(name, 500))
+				_, _ = fmt.Fprintf(a.stdout, "%s\n\n", richtext.Clean(name, 500))
 			}
 
 			return write(d)
@@ -134,7 +135,7 @@ func (a *app) replayOne(name string, l diagnose.Limits, clues bool, write func(d
 		}
 	}
 
-	_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %v\n", playbooks.Clean(name, 500), err)
+	_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %v\n", richtext.Clean(name, 500), err)
 	return exitFailed
 }
 

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // verdictChange is a verdict that this version would not give any more. Its JSON form is
@@ -65,7 +65,7 @@ func (a *app) replayStored(ctx context.Context, f incidentFlags, output string, 
 			x, fresh, err := rejudge(ctx, s, id, limits)
 			if err != nil {
 				failures++
-				_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: evidence %s: %v\n", playbooks.Clean(id, 200), err)
+				_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: evidence %s: %v\n", richtext.Clean(id, 200), err)
 				continue
 			}
 
@@ -167,12 +167,12 @@ func (a *app) printChange(x verdictChange, output string) error {
 	}
 
 	p := &render.Printer{Out: a.stdout}
-	p.Line("%s  %s", x.At.In(a.now().Location()).Format("2006-01-02 15:04"), playbooks.Clean(x.Incident, 100))
+	p.Line("%s  %s", x.At.In(a.now().Location()).Format("2006-01-02 15:04"), richtext.Clean(x.Incident, 100))
 	for _, v := range []struct {
 		when string
 		briefVerdict
 	}{{"was", x.Was}, {"now", x.Now}} {
-		p.Line("  %s  %s (%s, %s, about %s)", v.when, playbooks.Clean(v.Headline, 300), v.Class, v.Confidence, playbooks.Clean(v.Subject, 300))
+		p.Line("  %s  %s (%s, %s, about %s)", v.when, richtext.Clean(v.Headline, 300), v.Class, v.Confidence, richtext.Clean(v.Subject, 300))
 	}
 
 	p.Line("")

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Exit codes. The first three answer a diagnosis.
@@ -69,7 +69,7 @@ func asFailure(err error) error {
 	return &exitError{exitFailed, err}
 }
 
-func (a *app) writeCard(d diagnose.Diagnosis, m playbooks.Message, verbose bool) error {
+func (a *app) writeCard(d diagnose.Diagnosis, m richtext.Message, verbose bool) error {
 	return render.Card(a.stdout, a.env, a.now().Location(), d, m, verbose)
 }
 
@@ -178,7 +178,7 @@ func group(c *cobra.Command, args []string) error {
 		names = append(names, sub.Name())
 	}
 
-	return usage("%s%s\nSee '%s --help'.", msg, nearest.DidYouMean(args[0], names), c.CommandPath())
+	return usage("%s%s\nSee '%s --help'.", msg, say.DidYouMean(args[0], names), c.CommandPath())
 }
 
 // flagError words what is wrong with a flag for people who do not write Go.
@@ -189,7 +189,7 @@ func flagError(c *cobra.Command, err error) error {
 	case errors.As(err, &unknown):
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		return fmt.Errorf("%w%s", err, nearest.DidYouMean("--"+unknown.GetSpecifiedName(), names))
+		return fmt.Errorf("%w%s", err, say.DidYouMean("--"+unknown.GetSpecifiedName(), names))
 	case errors.As(err, &value):
 		f := value.GetFlag()
 		wants, ok := map[string]string{"int": "a whole number", "int32": "a whole number", "float64": "a number", "duration": "a duration such as 30s or 5m", "bool": "true or false"}[f.Value.Type()]

@@ -10,11 +10,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/classpages"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/tools/classpages"
 )
 
 func builtInPlaybooks(t *testing.T) *playbooks.Set {

@@ -8,12 +8,12 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/casefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // defaultCorpus is where the cases lie in the source tree.
@@ -31,18 +31,18 @@ func (a *app) score(dir, output, configFile string) error {
 	}
 
 	if info, err := os.Stat(dir); err != nil {
-		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", playbooks.Clean(dir, 500), say.FileError(err))
+		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", richtext.Clean(dir, 500), say.FileError(err))
 	} else if !info.IsDir() {
-		return usage("%s is a file; --score wants the folder that holds the cases", playbooks.Clean(dir, 500))
+		return usage("%s is a file; --score wants the folder that holds the cases", richtext.Clean(dir, 500))
 	}
 
 	report, unread := a.scoreAll(dir, limits)
 	if report.Runs == 0 && unread == 0 {
-		return failed("%s holds no case: a case is a folder with case.json and evidence.json", playbooks.Clean(dir, 500))
+		return failed("%s holds no case: a case is a folder with case.json and evidence.json", richtext.Clean(dir, 500))
 	}
 
 	if report.Runs == 0 {
-		return failed("%s: no case could be read, so there is nothing to score", playbooks.Clean(dir, 500))
+		return failed("%s: no case could be read, so there is nothing to score", richtext.Clean(dir, 500))
 	}
 	if err := a.writeScore(output, report); err != nil {
 		return err
@@ -61,13 +61,13 @@ func (a *app) scoreAll(dir string, l diagnose.Limits) (score.Report, int) {
 
 	for c, err := range score.Load(os.DirFS(dir)) {
 		// The corpus stores only the case.json of a synthetic case, and the tests generate its evidence.
-		if c.Generated != "" && errors.Is(err, casefile.ErrNoEvidence) {
+		if c.Generated != "" && errors.Is(err, evidencefile.ErrNoEvidence) {
 			generated++
 			continue
 		}
 
 		if err != nil {
-			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", playbooks.Clean(c.Name, 500), playbooks.Clean(err.Error(), 500))
+			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", richtext.Clean(c.Name, 500), richtext.Clean(err.Error(), 500))
 			unread++
 			continue
 		}
@@ -76,7 +76,7 @@ func (a *app) scoreAll(dir string, l diagnose.Limits) (score.Report, int) {
 	}
 
 	if generated > 0 {
-		_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: left out %s without an evidence file\n", playbooks.Count(generated, "synthetic case"))
+		_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: left out %s without an evidence file\n", richtext.Count(generated, "synthetic case"))
 	}
 
 	return s.Report(), unread
@@ -91,7 +91,7 @@ func (a *app) writeScore(output string, r score.Report) error {
 
 	p := &render.Printer{Out: colorprofile.NewWriter(a.stdout, a.env), Width: render.WidthOf(a.stdout)}
 	p.Wrapped("", fmt.Sprintf("%s: %d recorded on real brokers, %d synthetic. Rules were tuned on %d of them; held out: %d. A case is one diagnosis; known runs of the lab behind them: %d.",
-		playbooks.Count(r.Runs, "case"), r.RecordedRuns, r.SyntheticRuns, r.TunedRuns, r.HeldOutRuns, r.LabRunsTotal))
+		richtext.Count(r.Runs, "case"), r.RecordedRuns, r.SyntheticRuns, r.TunedRuns, r.HeldOutRuns, r.LabRunsTotal))
 
 	for _, part := range []struct {
 		title string
@@ -113,7 +113,7 @@ func (a *app) writeScore(output string, r score.Report) error {
 	}
 
 	for _, m := range r.Misjudged {
-		p.Line("%s: %s, found %s (%s)", playbooks.Clean(m.Case, 200), m.Truth, m.Found, m.Confidence)
+		p.Line("%s: %s, found %s (%s)", richtext.Clean(m.Case, 200), m.Truth, m.Found, m.Confidence)
 	}
 
 	return p.Err

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 )
 
 // localBot is a process of `serve --local`, as its user sees it.

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 )
 
 const pollTimeoutLine = "2026-11-30 02:16:03 WARN [Consumer clientId=c-1, groupId=orders] consumer poll timeout has expired.\n"

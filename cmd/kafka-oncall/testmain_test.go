@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/nosync"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/testgc"
 )
 
 // noGCTuning is the environment for a serve in the tests' own process. Without GOGC,

@@ -11,11 +11,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/ask/intent"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // fileName is an argument that is meant as a file although there is none, unless a cluster may have that name.
@@ -47,7 +48,7 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 
 	switch {
 	case f.words != "" && flagNamesSubject:
-		return usage("%q is no file, and a flag already says what to diagnose: ask about one of them", playbooks.Clean(f.words, 200))
+		return usage("%q is no file, and a flag already says what to diagnose: ask about one of them", richtext.Clean(f.words, 200))
 	case len(f.logs) > 0 && f.watch > 0:
 		return usage("--watch and a log file exclude each other")
 	}
@@ -105,7 +106,7 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		}
 		return a.printChoice(intent.Found{Term: in.Term, Classes: intent.FindPlaybooks(in.Term, set).Classes}, set, runbookFlags{})
 	case nowhere && len(f.logs) == 0:
-		return usage("%q is no file. To ask about a name, say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT", playbooks.Clean(f.words, 200))
+		return usage("%q is no file. To ask about a name, say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT", richtext.Clean(f.words, 200))
 	}
 
 	if err := checkIntent(in, known); err != nil {
@@ -164,7 +165,7 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 		for _, c := range known.Clusters {
 			names = append(names, c.Name)
 		}
-		return usage("there is no cluster %q; there are: %s", playbooks.Clean(in.Refused, 200), strings.Join(names, ", "))
+		return usage("there is no cluster %q; there are: %s", richtext.Clean(in.Refused, 200), strings.Join(names, ", "))
 	case in.Unknown != "" && len(in.Others) > 0:
 		return usage("%s; did you mean %s?", in.NotFound(), asFlags(in.Others, len(known.Clusters) > 1))
 	case in.Unknown != "":
@@ -183,7 +184,7 @@ func asFlags(targets []diagnose.Target, withCluster bool) string {
 	const most = 10
 	var flags []string
 	for _, t := range targets[:min(len(targets), most)] {
-		flag := "--" + playbooks.Clean(intent.Label(t), 300)
+		flag := "--" + richtext.Clean(intent.Label(t), 300)
 		if withCluster && !t.IsCluster() {
 			flag += " --cluster " + t.Cluster
 		}

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 // basicsResult is what was read of the basics beside the other sections; the
@@ -22,7 +22,7 @@ type basicsResult struct {
 }
 
 func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
-	fail := func(f outcome.Failure) basicsResult {
+	fail := func(f readkafka.Failure) basicsResult {
 		return basicsResult{partitions: noPartitions(f.Reading(cluster.SrcMetadata, c.now())), disks: probe.Disks{Reading: f.Reading(probe.SrcDisks, c.now())}}
 	}
 	k := c.r.cfg.Kafka
@@ -58,7 +58,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	k := c.r.cfg.Kafka
 	p := c.r.cfg.Prometheus
 	target := c.q.Target
-	unasked := outcome.Skipped("not needed for this question")
+	unasked := readkafka.ReadingSkipped("not needed for this question")
 	known := diagnose.Activity{
 		TrafficReading: unasked, Writes: diagnose.TopicWrites{Reading: unasked, MetersReading: unasked},
 		Unclean: diagnose.UncleanElections{Counter: cloneMetric(c.prom.UncleanElections), TopicsReading: unasked},
@@ -85,7 +85,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.From, until)
 	disks := slices.Clone(c.basics.disks.List)
 
-	return begin(c.r, "activity", func(outcome.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
+	return begin(c.r, "activity", func(readkafka.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
 		if n, _ := out.Unclean.Count(c.q.sp.From); n > 0 && !c.q.past {
 			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.ReadUncleanTopics(ctx, c.topo, c.now)
@@ -150,7 +150,7 @@ func (c *collection) absent() []diagnose.AbsentBroker {
 }
 
 // deaf are the brokers that are listed and do not answer.
-func (c *collection) deaf() map[int32]outcome.Failure {
+func (c *collection) deaf() map[int32]readkafka.Failure {
 	if c.sweep.Sweep == nil {
 		return nil
 	}

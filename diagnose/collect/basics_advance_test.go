@@ -14,10 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func blamesBrokers(d diagnose.Diagnosis) bool {
@@ -199,7 +199,7 @@ func TestSilenceIsConfirmedOnANewConnection(t *testing.T) {
 		mend := time.AfterFunc(2*time.Second, func() { f.SetRoute(1, "") })
 		defer mend.Stop()
 		e := f.collect(r, diagnose.Request{})
-		if !outcome.IsSilence(e.Brokers[1].Slots.Reading) || e.GroupsReading.OK() || len(e.Basics.Silent) > 0 {
+		if !readkafka.IsSilence(e.Brokers[1].Slots.Reading) || e.GroupsReading.OK() || len(e.Basics.Silent) > 0 {
 			t.Errorf("settings %+v, groups %+v, silent %+v", e.Brokers[1].Slots, e.GroupsReading, e.Basics.Silent)
 		}
 	})

@@ -9,13 +9,12 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 )
 
 // skipSilentBrokers spares the collection the wait for brokers that let the watcher's last round time out, and
@@ -33,7 +32,7 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 	for _, b := range c.topo.Brokers {
 		if r := w.RecallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
-				if r = c.r.cfg.Kafka.prober.ConfirmSilence(ctx, b, r); outcome.IsSilence(r) {
+				if r = c.r.cfg.Kafka.prober.ConfirmSilence(ctx, b, r); readkafka.IsSilence(r) {
 					mu.Lock()
 					defer mu.Unlock()
 					r.AsOf = c.now()
@@ -58,7 +57,7 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 	deaf := c.deaf()
 	for _, b := range c.topo.Brokers {
 		r := c.facts.Settings[b.ID].Reach
-		if _, failed := deaf[b.ID]; failed && outcome.IsSilence(r) {
+		if _, failed := deaf[b.ID]; failed && readkafka.IsSilence(r) {
 			out = append(out, diagnose.SilentBroker{
 				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
 				Since:   c.r.cfg.Kafka.sweeper.SilentSince(b.ID),
@@ -141,7 +140,7 @@ func (c *collection) beginAdvances(ctx context.Context) section[sweep.Advances] 
 		return never[sweep.Advances](nil)
 	}
 
-	return begin(c.r, "commits on silent brokers", func(outcome.Failure) sweep.Advances { return nil }, func() sweep.Advances {
+	return begin(c.r, "commits on silent brokers", func(readkafka.Failure) sweep.Advances { return nil }, func() sweep.Advances {
 		if found, read := c.history.FindAdvances(ctx, silent); read {
 			return found
 		}

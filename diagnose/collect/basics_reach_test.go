@@ -5,16 +5,16 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
 // Nobody lists a group whose coordinator is offline, and that doesn't make it a typing error.
 func TestGroupWithoutCoordinatorIsNotMissing(t *testing.T) {
 	c := &collection{
 		topo:     &cluster.Topology{Brokers: []cluster.Broker{{ID: 1}}, Topics: map[string]*cluster.Topic{cluster.OffsetsTopic: {Partitions: []cluster.Partition{{Leader: -1, Replicas: []int32{2}}}}}},
-		topoRead: outcome.OK(cluster.SrcMetadata, time.Time{}), sweep: sweepResult{Sweep: &sweep.Sweep{}},
+		topoRead: readkafka.ReadingOK(cluster.SrcMetadata, time.Time{}), sweep: sweepResult{Sweep: &sweep.Sweep{}},
 	}
 	c.q.Target.Group = "orders"
 	c.groups = []diagnose.Group{{ID: "orders", Reading: c.notListed(t.Context(), "orders")}}

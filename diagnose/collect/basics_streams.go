@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
 // findOutgrownTopics returns the internal topics of a stopped Kafka Streams application

@@ -10,16 +10,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // With a wrong address the answer names it, and comes at once.
 func TestWrongAddressesAreNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"a:1", "b:2", "c:3", "d:4", "e:5", "f:6"}}, kafkatest.Quiet(), readkafka.Options{
+		k, err := NewKafkaWith(readkafka.Config{BootstrapServers: []string{"a:1", "b:2", "c:3", "d:4", "e:5", "f:6"}}, kafkatest.Quiet(), readkafka.Options{
 			Dialer: func(context.Context, string, string) (net.Conn, error) { return kafkatest.Refuse() },
 		})
 		if err != nil {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
 const (
@@ -36,7 +36,7 @@ func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
 		return never(unreadResult{reading: c.sweep.failed})
 	}
 
-	fail := func(f outcome.Failure) unreadResult { return unreadResult{reading: f.Reading(srcUnread, c.now())} }
+	fail := func(f readkafka.Failure) unreadResult { return unreadResult{reading: f.Reading(srcUnread, c.now())} }
 	return begin(c.r, "unread groups", fail, func() unreadResult { return c.readUnread(ctx) })
 }
 
@@ -138,7 +138,7 @@ func compareUnread(a, b unreadGroup) int {
 
 // take fills in what is known better now: the offsets topic dates to the
 // millisecond, the watcher to its interval.
-func (u *unreadGroup) take(s history.Stay) {
+func (u *unreadGroup) take(s offsetstopic.Stay) {
 	if !s.Left.IsZero() {
 		u.Joined = s.Joined
 		u.Left = s.Left

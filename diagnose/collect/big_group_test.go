@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // From this size on, "I can't tell" is an accepted answer.
@@ -102,7 +103,7 @@ func collectBigGroup(t *testing.T, script scriptedkafka.BigScript) diagnose.Evid
 	time.Sleep(script.FindLoss(script.Rounds-1) + 20*time.Second)
 
 	log := slog.New(slog.DiscardHandler)
-	kafka, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"127.0.0.1:9092"}}, log, KafkaOptions{Dialer: broker.Dial})
+	kafka, err := NewKafkaWith(readkafka.Config{BootstrapServers: []string{"127.0.0.1:9092"}}, log, readkafka.Options{Dialer: broker.Dial})
 	if err != nil {
 		t.Fatal(err)
 	}

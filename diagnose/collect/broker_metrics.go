@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 )
 
 // Every diagnosis needs all brokers' metrics, which change only with a scrape. So the bot's routine checks share one

@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/promstore"
 )
 
 // scrapedBroker is a runner whose Prometheus scrapes one broker every 15 s, on a clock that the test moves.
@@ -160,7 +160,7 @@ func (m *slowMetrics) Brokers(ctx context.Context, at time.Time, _ time.Duration
 
 	select {
 	case <-time.After(takes):
-		result.Source = diagnose.MetricsSource{Reading: outcome.OK("prometheus", at), ScrapeSeconds: 15}
+		result.Source = diagnose.MetricsSource{Reading: readkafka.ReadingOK("prometheus", at), ScrapeSeconds: 15}
 	case <-ctx.Done():
 		result.Source.Status = diagnose.StatusTimeout
 	}

@@ -10,7 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 )
 
 // slowFetchConn stands for a server that is short of CPU: each piece of the offsets topic takes a while.
@@ -40,7 +41,7 @@ func watchSlowly(t *testing.T, partitions int) *Runner {
 	}
 
 	t.Cleanup(func() { time.Sleep(time.Minute) }) // for a fetch that was given up
-	runner, _ := watchScripted(t, KafkaOptions{Dialer: dial}, func(context.Context) {})
+	runner, _ := watchScripted(t, readkafka.Options{Dialer: dial}, func(context.Context) {})
 
 	return runner
 }

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 )
 
 func TestTopicAlertJudgesOrCountsEveryReader(t *testing.T) {

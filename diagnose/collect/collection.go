@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
 // collection is one Collect under way: what each source brought.
@@ -47,14 +47,14 @@ type collection struct {
 	watcher    diagnose.Watcher
 	logs       loki.Result
 	connect    diagnose.Connect
-	scan       history.Scan
+	scan       offsetstopic.Scan
 	survey     diagnose.Survey
 	groups     []diagnose.Group
 	ends       *probe.LogEnds // nil = the groups' partitions were not read
 	basics     basicsResult
 	activity   diagnose.Activity
 	unread     unreadResult
-	history    *history.Reader
+	history    *offsetstopic.Reader
 	advances   sweep.Advances
 	departures diagnose.Departures
 	// exists says whether what was asked about does.
@@ -141,7 +141,7 @@ func (c *collection) run(outer context.Context) {
 	histories := target.wait(outer)
 	maps.Copy(histories, more.wait(outer))
 	c.ends = ends.wait(outer)
-	noGroups := func(f outcome.Failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
+	noGroups := func(f readkafka.Failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	building := begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
 		if c.q.past {
 			return c.buildPastGroups(ctx, chosen, histories)
@@ -191,12 +191,12 @@ func (c *collection) run(outer context.Context) {
 
 func (c *collection) memory() diagnose.Watcher {
 	if c.r.watcher == nil {
-		return diagnose.Watcher{Reading: outcome.Skipped("no watcher runs beside this command")}
+		return diagnose.Watcher{Reading: readkafka.ReadingSkipped("no watcher runs beside this command")}
 	}
 
 	if g := c.q.Target.Group; g != "" && c.r.watcher.IsLeftOut(g) {
 		// That it saw nobody leave would read as health.
-		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.watcher.MaxGroups()))}
+		return diagnose.Watcher{Reading: readkafka.ReadingSkipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.watcher.MaxGroups()))}
 	}
 
 	return c.r.watcher.Memory(c.q.Window, c.q.At, c.q.Target.Group)
@@ -211,14 +211,14 @@ func (c *collection) readTopology(ctx context.Context) {
 	start := c.now()
 	type result struct {
 		topo *cluster.Topology
-		f    *outcome.Failure
+		f    *readkafka.Failure
 	}
 
-	read := begin(c.r, "topology", func(f outcome.Failure) result { return result{f: &f} }, func() result {
+	read := begin(c.r, "topology", func(f readkafka.Failure) result { return result{f: &f} }, func() result {
 		topo, err := c.r.readTopologyOnce(ctx, start)
 		if err != nil {
 			c.r.log.Warn("topology was not read", "error", err)
-			f := outcome.KafkaFailure(err, "Describe on the Cluster")
+			f := readkafka.NewFailure(err, "Describe on the Cluster")
 			return result{f: &f}
 		}
 
@@ -226,12 +226,12 @@ func (c *collection) readTopology(ctx context.Context) {
 	}).wait(ctx)
 
 	if read.f == nil {
-		c.topo, c.topoRead = read.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now())
+		c.topo, c.topoRead = read.topo, readkafka.WithDuration(readkafka.ReadingOK(cluster.SrcMetadata, start), start, c.now())
 		c.r.remember(read.topo)
 		return
 	}
 
-	c.topoRead = outcome.Took(read.f.Reading(cluster.SrcMetadata, start), start, c.now())
+	c.topoRead = readkafka.WithDuration(read.f.Reading(cluster.SrcMetadata, start), start, c.now())
 	c.topo = c.r.known()
 }
 
@@ -241,7 +241,7 @@ func (c *collection) kafkaDown() bool { return !c.topoRead.OK() }
 func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResult] {
 	p := c.r.metrics
 	if p == nil {
-		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: outcome.Skipped("no Prometheus is configured")}})
+		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: readkafka.ReadingSkipped("no Prometheus is configured")}})
 	}
 
 	var known []BrokerInfo
@@ -255,7 +255,7 @@ func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResu
 		}
 	}
 
-	fail := func(f outcome.Failure) PrometheusResult {
+	fail := func(f readkafka.Failure) PrometheusResult {
 		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.Reading("prometheus", c.now())}}
 	}
 
@@ -277,16 +277,16 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 	t := c.q.Trigger
 	switch {
 	case t == nil:
-		return never(diagnose.Alert{Reading: outcome.Skipped("no alert asks")})
+		return never(diagnose.Alert{Reading: readkafka.ReadingSkipped("no alert asks")})
 	case !t.EndsAt.IsZero():
-		return never(diagnose.Alert{Reading: outcome.Skipped("the alert has ended")})
+		return never(diagnose.Alert{Reading: readkafka.ReadingSkipped("the alert has ended")})
 	case p == nil:
-		return never(diagnose.Alert{Reading: outcome.Skipped("no Prometheus is configured")})
+		return never(diagnose.Alert{Reading: readkafka.ReadingSkipped("no Prometheus is configured")})
 	case c.q.past:
-		return never(diagnose.Alert{Reading: outcome.Skipped("Prometheus' rules show the present, not the moment asked for")})
+		return never(diagnose.Alert{Reading: readkafka.ReadingSkipped("Prometheus' rules show the present, not the moment asked for")})
 	}
 
-	fail := func(f outcome.Failure) diagnose.Alert {
+	fail := func(f readkafka.Failure) diagnose.Alert {
 		return diagnose.Alert{Reading: f.Reading("prometheus: rules", c.now())}
 	}
 
@@ -298,7 +298,7 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 // beginConnect needs the groups, to tell whose they are. Connect knows only the present.
 func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect] {
 	if c.r.cfg.Connect == nil || c.q.past || !concernsConnect(c.q.Target, c.groups) {
-		return never(diagnose.Connect{Reading: outcome.Skipped("connect.url is not set, or the question is not about Connect now")})
+		return never(diagnose.Connect{Reading: readkafka.ReadingSkipped("connect.url is not set, or the question is not about Connect now")})
 	}
 
 	groups, swept, start := slices.Clone(c.groups), c.sweep.Sweep, c.now()
@@ -309,7 +309,7 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		return found
 	}
 
-	fail := func(f outcome.Failure) diagnose.Connect {
+	fail := func(f readkafka.Failure) diagnose.Connect {
 		return diagnose.Connect{Reading: f.Reading(connect.Source, start)}
 	}
 
@@ -324,14 +324,14 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 
 		out.Source = connect.Source
 		out.AsOf = start
-		out.Reading = outcome.Took(out.Reading, start, c.now())
+		out.Reading = readkafka.WithDuration(out.Reading, start, c.now())
 
 		return out
 	})
 }
 
 func (c *collection) beginFacts(ctx context.Context) section[probe.Facts] {
-	none := func(f outcome.Failure) probe.Facts {
+	none := func(f readkafka.Failure) probe.Facts {
 		return probe.Facts{Quorum: probe.NoQuorum(f.Reading(probe.SrcQuorum, c.now()))}
 	}
 
@@ -353,7 +353,7 @@ func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
 		return never(c.sweep)
 	}
 
-	fail := func(f outcome.Failure) sweepResult {
+	fail := func(f readkafka.Failure) sweepResult {
 		return sweepResult{failed: f.Reading("kafka: ListGroups", c.now())}
 	}
 
@@ -383,43 +383,43 @@ func targetGroup(q question) []string {
 }
 
 // beginHistories reads the logs of groups.
-func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]history.Log] {
+func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]offsetstopic.Log] {
 	if len(ids) == 0 || c.kafkaDown() {
-		return never(map[string]history.Log{})
+		return never(map[string]offsetstopic.Log{})
 	}
 
-	fail := func(f outcome.Failure) map[string]history.Log {
-		out := map[string]history.Log{}
+	fail := func(f readkafka.Failure) map[string]offsetstopic.Log {
+		out := map[string]offsetstopic.Log{}
 		for _, id := range ids {
-			out[id] = history.Log{GroupHistory: diagnose.GroupHistory{Reading: f.Reading(history.SrcOffsets, c.now()), OffsetsPartition: -1}}
+			out[id] = offsetstopic.Log{GroupHistory: diagnose.GroupHistory{Reading: f.Reading(offsetstopic.SrcOffsets, c.now()), OffsetsPartition: -1}}
 		}
 		return out
 	}
 
-	return begin(c.r, "offsets topic", fail, func() map[string]history.Log {
+	return begin(c.r, "offsets topic", fail, func() map[string]offsetstopic.Log {
 		return c.history.ReadGroups(ctx, ids)
 	})
 }
 
 // beginScan looks for the groups that lost members: in the watcher's memory,
 // and in the offsets topic where the memory does not cover the window.
-func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
+func (c *collection) beginScan(ctx context.Context) section[offsetstopic.Scan] {
 	if !c.q.Scan {
-		return never(history.Scan{Reading: outcome.Skipped("not asked for")})
+		return never(offsetstopic.Scan{Reading: readkafka.ReadingSkipped("not asked for")})
 	}
 
-	var seen []history.Suspect
+	var seen []offsetstopic.Suspect
 	covered := false
 	if w := c.r.watcher; w != nil {
 		seen, covered = w.RankByLosses(c.q.Target.Broker, c.q.sp)
 	}
 
 	if covered || (len(seen) >= maxScanGroups && c.q.Trigger != nil) || c.kafkaDown() {
-		return never(history.Scan{Reading: c.watcher.Reading, Suspects: seen})
+		return never(offsetstopic.Scan{Reading: c.watcher.Reading, Suspects: seen})
 	}
 
-	fail := func(f outcome.Failure) history.Scan {
-		return history.Scan{Reading: f.Reading(history.SrcOffsets, c.now()), Suspects: seen}
+	fail := func(f readkafka.Failure) offsetstopic.Scan {
+		return offsetstopic.Scan{Reading: f.Reading(offsetstopic.SrcOffsets, c.now()), Suspects: seen}
 	}
 	var brokers []int32
 
@@ -427,7 +427,7 @@ func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 		brokers = append(brokers, *b)
 	}
 
-	return begin(c.r, "scan", fail, func() history.Scan {
+	return begin(c.r, "scan", fail, func() offsetstopic.Scan {
 		out := c.history.Scan(ctx, c.q.sp.From, brokers...)
 		out.Suspects = mergeSuspects(seen, out.Suspects)
 		return out
@@ -435,20 +435,20 @@ func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 }
 
 // mergeSuspects joins two lists; a group in both keeps the larger count.
-func mergeSuspects(a, b []history.Suspect) []history.Suspect {
-	by := map[string]history.Suspect{}
+func mergeSuspects(a, b []offsetstopic.Suspect) []offsetstopic.Suspect {
+	by := map[string]offsetstopic.Suspect{}
 	for _, s := range slices.Concat(a, b) {
 		if was, ok := by[s.Group]; !ok || s.Lost > was.Lost {
 			by[s.Group] = s
 		}
 	}
 
-	out := make([]history.Suspect, 0, len(by))
+	out := make([]offsetstopic.Suspect, 0, len(by))
 	for _, s := range by {
 		out = append(out, s)
 	}
 
-	history.Rank(out)
+	offsetstopic.Rank(out)
 	return out
 }
 
@@ -462,7 +462,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 	}
 
 	none := func(why string) section[diagnose.ExportedGroups] {
-		return never(diagnose.ExportedGroups{Reading: outcome.Skipped(why)})
+		return never(diagnose.ExportedGroups{Reading: readkafka.ReadingSkipped(why)})
 	}
 
 	switch {
@@ -472,7 +472,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 		return none("only read for a question about groups")
 	}
 
-	fail := func(f outcome.Failure) diagnose.ExportedGroups {
+	fail := func(f readkafka.Failure) diagnose.ExportedGroups {
 		return diagnose.ExportedGroups{Reading: f.Reading("prometheus", c.now())}
 	}
 
@@ -496,10 +496,10 @@ func (c *collection) beginLocks(ctx context.Context) section[diagnose.ShareLocks
 	case g == nil:
 		return never(diagnose.ShareLocks{})
 	case p == nil:
-		return never(diagnose.ShareLocks{Reading: outcome.Skipped("no Prometheus is configured")})
+		return never(diagnose.ShareLocks{Reading: readkafka.ReadingSkipped("no Prometheus is configured")})
 	}
 
-	fail := func(f outcome.Failure) diagnose.ShareLocks {
+	fail := func(f readkafka.Failure) diagnose.ShareLocks {
 		return diagnose.ShareLocks{Reading: f.Reading("prometheus", c.now())}
 	}
 
@@ -519,15 +519,17 @@ func (c *collection) beginClients(ctx context.Context) section[clientsResult] {
 	ids := c.pickClientIDs()
 	switch {
 	case p == nil:
-		return never(clientsResult{reading: outcome.Skipped("no Prometheus is configured")})
+		return never(clientsResult{reading: readkafka.ReadingSkipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
-		return never(clientsResult{reading: outcome.Skipped("only read for a question about groups")})
+		return never(clientsResult{reading: readkafka.ReadingSkipped("only read for a question about groups")})
 	case ids.all == 0:
 		return never(clientsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no client id to look for"}})
 	}
 
-	fail := func(f outcome.Failure) clientsResult { return clientsResult{reading: f.Reading("prometheus", c.now())} }
+	fail := func(f readkafka.Failure) clientsResult {
+		return clientsResult{reading: f.Reading("prometheus", c.now())}
+	}
 	return begin(c.r, "client metrics", fail, func() clientsResult {
 		r, clients := p.Clients(ctx, c.q.At, c.q.metricsRange, ids.picked)
 		return clientsResult{ids.noteCut(r, "client ids"), clients}
@@ -543,15 +545,15 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 
 	switch {
 	case p == nil:
-		return never(podsResult{reading: outcome.Skipped("no Prometheus is configured")})
+		return never(podsResult{reading: readkafka.ReadingSkipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
-		return never(podsResult{reading: outcome.Skipped("only read for a question about groups")})
+		return never(podsResult{reading: readkafka.ReadingSkipped("only read for a question about groups")})
 	case hosts.all == 0:
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no address to look for"}})
 	}
 
-	fail := func(f outcome.Failure) podsResult { return podsResult{reading: f.Reading("prometheus", c.now())} }
+	fail := func(f readkafka.Failure) podsResult { return podsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "pods", fail, func() podsResult {
 		r, pods := p.Pods(ctx, c.q.At, c.q.metricsRange, hosts.picked, names)
 		return podsResult{hosts.noteCut(r, "addresses"), pods}

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 const (
@@ -64,7 +64,7 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 	default:
 	}
 
-	return begin(c.r, "journal", func(outcome.Failure) struct{} { return struct{}{} }, func() struct{} {
+	return begin(c.r, "journal", func(readkafka.Failure) struct{} { return struct{}{} }, func() struct{} {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5)
 		defer cancel()
 		r.Reread(ctx, settings, rereadPause)
@@ -84,7 +84,7 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 		j, compared = r.ChangeLog, append(compared, r.ChangeLog.Coverage(around, c.now())...)
 	} else {
 		members, history := changelog.FindMembers(e, subject)
-		uncompared := slices.DeleteFunc(changelog.Uncompared(around, outcome.Skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
+		uncompared := slices.DeleteFunc(changelog.Uncompared(around, readkafka.ReadingSkipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
 			return len(history) > 0 && x.Aspect == diagnose.AspectGroups
 		})
 		dated, compared = append(dated, members...), slices.Concat(compared, history, uncompared)

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 func TestADiagnosisReadsItsSubjectAgain(t *testing.T) {

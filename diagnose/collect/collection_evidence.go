@@ -4,11 +4,10 @@ import (
 	"sort"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // evidence assembles what was read.
@@ -155,7 +154,7 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 		return unknown(c.sweep.failed)
 	}
 	if c.asksOneGroup() {
-		return unknown(outcome.Skipped("not read for a question about a group"))
+		return unknown(readkafka.ReadingSkipped("not read for a question about a group"))
 	}
 
 	in := probe.DemandInput{
@@ -195,14 +194,14 @@ func (c *collection) listsReading() diagnose.Reading {
 		return c.sweep.failed
 	}
 
-	r := outcome.OK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.At)
-	failed := map[int32]outcome.Failure{}
+	r := readkafka.ReadingOK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.At)
+	failed := map[int32]readkafka.Failure{}
 	hint := ""
 
 	for _, b := range c.sweep.Brokers {
 		r.DurationMS = max(r.DurationMS, b.List.DurationMS)
 		if !b.List.OK() {
-			failed[b.ID] = outcome.Failure{Status: b.List.Status, Text: b.List.Error}
+			failed[b.ID] = readkafka.Failure{Status: b.List.Status, Text: b.List.Error}
 			hint = b.List.Hint
 		}
 	}
@@ -211,7 +210,7 @@ func (c *collection) listsReading() diagnose.Reading {
 		return r
 	}
 
-	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+outcome.DescribeFailures(failed), hint
+	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+readkafka.DescribeFailures(failed), hint
 	if len(failed) == len(c.sweep.Brokers) {
 		for _, b := range c.sweep.Brokers {
 			r.Status = b.List.Status
@@ -243,7 +242,7 @@ func (c *collection) groupsReading() diagnose.Reading {
 	if len(c.sweep.Groups) == 0 && r.OK() {
 		r.Status = diagnose.StatusEmpty
 		r.Error = "the brokers list no group"
-		r.Hint = "if there should be some: the bot " + outcome.AdviseACL("Describe on the groups")
+		r.Hint = "if there should be some: the bot " + readkafka.AdviseACL("Describe on the groups")
 	}
 
 	if c.q.past && r.Usable() {

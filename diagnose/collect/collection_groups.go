@@ -12,13 +12,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // choice is which groups go into the evidence.
@@ -113,7 +113,7 @@ func consumersOf(groups map[string]*sweep.Group, topic string) []string {
 	return ids
 }
 
-func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[string]history.Log) []diagnose.Group {
+func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[string]offsetstopic.Log) []diagnose.Group {
 	out := make([]diagnose.Group, 0, len(ch.ids))
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
@@ -122,7 +122,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		g.Kind = policy.Kind
 		g.SessionTimeoutMS = int32(policy.SessionTimeout.Milliseconds())   //nolint:gosec // it is at most a day
 		g.MaxPollIntervalMS = int32(policy.MaxPollInterval.Milliseconds()) //nolint:gosec // it is at most a day
-		why := outcome.Skipped("the group's partitions were not asked about")
+		why := readkafka.ReadingSkipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
 
@@ -138,7 +138,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		case c.kafkaDown():
 			g.History = diagnose.GroupHistory{Reading: c.topoRead, OffsetsPartition: -1}
 		default:
-			g.History = diagnose.GroupHistory{Reading: outcome.Skipped(ch.why), OffsetsPartition: -1}
+			g.History = diagnose.GroupHistory{Reading: readkafka.ReadingSkipped(ch.why), OffsetsPartition: -1}
 		}
 
 		out = append(out, g)
@@ -153,7 +153,7 @@ func (c *collection) hasOffsets(id string) bool {
 }
 
 // brokenGroups stands in when the groups could not be put together.
-func (c *collection) brokenGroups(ch choice, f outcome.Failure) []diagnose.Group {
+func (c *collection) brokenGroups(ch choice, f readkafka.Failure) []diagnose.Group {
 	var out []diagnose.Group
 	for _, id := range ch.ids {
 		r := f.Reading("kafka: ListGroups", c.now())
@@ -168,7 +168,7 @@ func (c *collection) brokenGroups(ch choice, f outcome.Failure) []diagnose.Group
 
 // buildGroup joins what the watcher remembers with the present sweep.
 func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
-	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: outcome.Skipped("the group was not read")}
+	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: readkafka.ReadingSkipped("the group was not read")}
 	committed := 0
 	if w := c.r.watcher; w != nil {
 		// The whole memory: changes only, and what came before the window is
@@ -241,8 +241,8 @@ func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
 
 	if len(swept.HiddenTopics) > 0 && g.Reading.OK() {
 		g.Reading.Status = diagnose.StatusPartial
-		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.HiddenTopics)
-		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.HiddenTopics))
+		g.Reading.Error = "assigned topics are not visible: " + readkafka.ListNames(swept.HiddenTopics)
+		g.Reading.Hint = readkafka.AdviseACL("Describe on Topic " + readkafka.ListNames(swept.HiddenTopics))
 	}
 
 	if swept.Reading.Usable() && !swept.Snapshot.At.IsZero() {
@@ -301,7 +301,7 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
 		// hides which broker that is, it may be one that is offline or didn't list its groups.
 		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
-		if f := outcome.KafkaFailure(err, sweep.NeedGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
+		if f := readkafka.NewFailure(err, sweep.NeedGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
 			return f.Reading(sweep.SrcDescribe, c.now())
 		}
 	}
@@ -312,7 +312,7 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 
 // addProgress adds where the group stands in its partitions, and from that its lag before
 // anybody looked.
-func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
+func (c *collection) addProgress(g *diagnose.Group, log offsetstopic.Log) {
 	if c.ends == nil || !c.ends.Asked[g.ID] {
 		return
 	}
@@ -368,7 +368,7 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*p
 		withLosses = append(withLosses, suspect.Group)
 	}
 
-	none := func(outcome.Failure) *probe.LogEnds { return nil }
+	none := func(readkafka.Failure) *probe.LogEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
 		return c.prober().ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now(), withLosses...)
 	})

@@ -13,7 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 )
 
 // Only kadm sets IncludeAuthorizedOperations, which tells its requests from ours.
@@ -95,7 +96,7 @@ func TestDeniedGroupHidesNoOther(t *testing.T) {
 		for _, protocol := range []scriptedkafka.Protocol{scriptedkafka.Classic, scriptedkafka.Consumer, scriptedkafka.Share, scriptedkafka.Streams} {
 			groups[string(protocol)] = kafka.AddGroupOf(protocol, string(protocol), "events", 2, 2)
 		}
-		r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+		r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 
 		for denied, g := range groups {
 			askAbout(t, r, denied) // kadm now knows its coordinator, and learns of the ACL only from the answer

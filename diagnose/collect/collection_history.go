@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 )
 
 const (
@@ -20,9 +20,9 @@ const (
 	departuresMargin = time.Minute
 )
 
-func (c *collection) newHistoryReader() *history.Reader {
+func (c *collection) newHistoryReader() *offsetstopic.Reader {
 	cfg := &c.r.cfg
-	r := cfg.Kafka.offsets.NewReader(history.ReaderConfig{
+	r := cfg.Kafka.offsets.NewReader(offsetstopic.ReaderConfig{
 		Topology:  c.topo,
 		Window:    c.q.sp,
 		Past:      c.q.past,
@@ -43,17 +43,17 @@ func (c *collection) newHistoryReader() *history.Reader {
 func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Departures] {
 	var brokers []int32
 	for _, g := range c.groups {
-		if g.Coordinator >= 0 && history.HasChangedIn(g.History.Records, c.q.sp) && !isFirstJoin(g.History) {
+		if g.Coordinator >= 0 && offsetstopic.HasChangedIn(g.History.Records, c.q.sp) && !isFirstJoin(g.History) {
 			brokers = append(brokers, g.Coordinator)
 		}
 	}
 
 	if len(brokers) == 0 {
-		return never(diagnose.Departures{Reading: outcome.Skipped("the offsets topic shows no change of membership")})
+		return never(diagnose.Departures{Reading: readkafka.ReadingSkipped("the offsets topic shows no change of membership")})
 	}
 
-	fail := func(f outcome.Failure) diagnose.Departures {
-		return diagnose.Departures{Reading: f.Reading(history.SrcOffsets, c.now())}
+	fail := func(f readkafka.Failure) diagnose.Departures {
+		return diagnose.Departures{Reading: f.Reading(offsetstopic.SrcOffsets, c.now())}
 	}
 
 	return begin(c.r, "departures", fail, func() diagnose.Departures {
@@ -61,7 +61,7 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 		slices.SortFunc(s.Losses, func(a, b diagnose.Loss) int { return cmp.Or(a.By.Compare(b.By), cmp.Compare(a.MemberID, b.MemberID)) })
 		out := diagnose.Departures{Reading: s.Reading, Losses: s.Losses[max(0, len(s.Losses)-maxDepartures):]}
 
-		if out.OK() && (len(s.Losses) > maxDepartures || slices.ContainsFunc(s.Suspects, func(s history.Suspect) bool { return s.Unknown })) {
+		if out.OK() && (len(s.Losses) > maxDepartures || slices.ContainsFunc(s.Suspects, func(s offsetstopic.Suspect) bool { return s.Unknown })) {
 			out.Status = diagnose.StatusPartial
 			out.Error = "the earliest departures of some groups are missing"
 		}

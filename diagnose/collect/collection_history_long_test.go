@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 var baselineHistories = flag.Int("baseline-histories", 4, "how many random histories TestPromisesOfUnreadCommits plays")
@@ -38,8 +39,8 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 				changes[draw.IntN(len(changes))]()
 				time.Sleep(time.Duration(1+draw.IntN(12)) * time.Minute)
 			}
-			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, func(context.Context) {})
-			w.inner.Follower().Tails = &history.Tails{}
+			r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, func(context.Context) {})
+			w.inner.Follower().Tails = &offsetstopic.Tails{}
 			watchFor(t, w, 3)
 			for step := range 2 {
 				changes[draw.IntN(len(changes))]()
@@ -63,7 +64,7 @@ func askAfterReadingAll(t *testing.T, r *Runner, group string) diagnose.Evidence
 	t.Helper()
 	f := r.watcher.Follower()
 	kept := f.Tails
-	f.Tails = &history.Tails{}
+	f.Tails = &offsetstopic.Tails{}
 	defer func() { f.Tails = kept }()
 
 	c := r.newCollection(diagnose.Request{})

@@ -11,13 +11,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // newBusyPartition returns a cluster, and a group that shares its partition of the offsets topic with a mirror.
@@ -70,8 +71,8 @@ func TestAStableGroupCostsItsWindowHoweverLongTheLog(t *testing.T) {
 	for _, uncompacted := range []time.Duration{12 * time.Minute, time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			kafka, g := newBusyPartition(t, uncompacted)
-			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
-			w.inner.Follower().Tails = &history.Tails{}
+			r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
+			w.inner.Follower().Tails = &offsetstopic.Tails{}
 			watchFor(t, w, 1)
 			g.Leave(2)
 			watchFor(t, w, 2)

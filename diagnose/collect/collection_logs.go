@@ -6,17 +6,17 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // beginLogs starts before the losses are known, so that a slow Kafka or Prometheus holds up only the queries that need them.
 func (c *collection) beginLogs(ctx context.Context, losses <-chan []loki.Loss) section[loki.Result] {
 	l := c.r.cfg.Loki
 	if l == nil {
-		return never(loki.Result{Reading: outcome.Skipped("no log source is configured")})
+		return never(loki.Result{Reading: readkafka.ReadingSkipped("no log source is configured")})
 	}
 
 	awaitLosses := func(ctx context.Context) []loki.Loss {
@@ -28,7 +28,7 @@ func (c *collection) beginLogs(ctx context.Context, losses <-chan []loki.Loss) s
 		}
 	}
 
-	fail := func(f outcome.Failure) loki.Result { return loki.Result{Reading: f.Reading(loki.Source, c.now())} }
+	fail := func(f readkafka.Failure) loki.Result { return loki.Result{Reading: f.Reading(loki.Source, c.now())} }
 	return begin(c.r, "logs", fail, func() loki.Result { return l.client.Read(ctx, c.q.Request, awaitLosses, c.now) })
 }
 
@@ -46,7 +46,7 @@ func (c *collection) listLossesForLogs() (losses []loki.Loss) {
 		loss := loki.Loss{At: at}
 		silentSince := at.Add(-time.Minute) // a usual session timeout, and the rebalance after it
 
-		if i, _ := members.FindPod(c.pods.pods, member, silentSince); i >= 0 {
+		if i, _ := facts.FindPod(c.pods.pods, member, silentSince); i >= 0 {
 			loss.Pod, loss.Namespace = c.pods.pods[i].Name, c.pods.pods[i].Namespace
 		}
 

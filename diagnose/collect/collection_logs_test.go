@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
 )
 
 func TestLokiLearnsThePodsOfLostMembers(t *testing.T) {

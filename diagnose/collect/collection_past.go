@@ -6,12 +6,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
-	grouphistory "github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // The admin API knows only the present. For a past moment it says where to look, and nothing that it says is evidence.
@@ -111,12 +110,12 @@ func (c *collection) pastBrokers() []diagnose.Broker {
 }
 
 // buildPastGroups puts the groups together as they were. Of today's readers of a topic, it keeps those that read it then.
-func (c *collection) buildPastGroups(ctx context.Context, ch choice, histories map[string]history.Log) []diagnose.Group {
+func (c *collection) buildPastGroups(ctx context.Context, ch choice, histories map[string]offsetstopic.Log) []diagnose.Group {
 	var groups []diagnose.Group
 	for _, id := range slices.Sorted(slices.Values(ch.ids)) {
 		g := c.buildPastGroup(ctx, id, histories[id])
 
-		isReader := slices.Contains(grouphistory.ListTopics(&g), c.q.Target.Topic)
+		isReader := slices.Contains(diagnose.ListTopics(&g), c.q.Target.Topic)
 		if c.q.Target.Group != "" || c.q.Target.Topic == "" || isReader {
 			groups = append(groups, g)
 		}
@@ -126,7 +125,7 @@ func (c *collection) buildPastGroups(ctx context.Context, ch choice, histories m
 }
 
 // buildPastGroup takes a group from the watcher's memory, or else from __consumer_offsets.
-func (c *collection) buildPastGroup(ctx context.Context, id string, log history.Log) diagnose.Group {
+func (c *collection) buildPastGroup(ctx context.Context, id string, log offsetstopic.Log) diagnose.Group {
 	unkept := c.unkept()
 	policy := c.r.getPolicies().Find(id)
 
@@ -166,7 +165,7 @@ func (c *collection) buildPastGroup(ctx context.Context, id string, log history.
 		return g
 	}
 
-	if snapshot, protocol, known := grouphistory.FindRecordedState(&g, c.q.At); known {
+	if snapshot, protocol, known := diagnose.FindRecordedState(&g, c.q.At); known {
 		g.Reading = diagnose.Reading{Status: diagnose.StatusOK, AsOf: c.q.At, Source: g.History.Source}
 		g.Snapshots = []diagnose.GroupSnapshot{snapshot}
 		g.Protocol = protocol

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 )
 
 // A question about one group costs what the group does, not what the cluster does. It reads anew the list of
@@ -52,7 +52,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 		return
 	}
 
-	confirmed := outcome.Took(outcome.OK(cluster.SrcMetadata, shared.topo.At), start, c.now())
+	confirmed := readkafka.WithDuration(readkafka.ReadingOK(cluster.SrcMetadata, shared.topo.At), start, c.now())
 	s := shared.sweepAsked(ctx)
 	g := s.Groups[c.q.Target.Group]
 
@@ -64,7 +64,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 		return
 	}
 
-	c.topo, c.topoRead, c.sweep = shared.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now()), sweepResult{Sweep: s}
+	c.topo, c.topoRead, c.sweep = shared.topo, readkafka.WithDuration(readkafka.ReadingOK(cluster.SrcMetadata, start), start, c.now()), sweepResult{Sweep: s}
 	c.sample = c.r.findBrokerSample(c.topo, start)
 	c.sharingProber = shared.sharingProber
 }

@@ -14,17 +14,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // watchScripted returns a runner whose watcher has seen the cluster, and which has read all of it once, as a server has.
-func watchScripted(t *testing.T, o KafkaOptions, run func(context.Context)) (*Runner, *Watcher) {
+func watchScripted(t *testing.T, o readkafka.Options, run func(context.Context)) (*Runner, *Watcher) {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
-	k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"127.0.0.1:9092"}}, log, o)
+	k, err := NewKafkaWith(readkafka.Config{BootstrapServers: []string{"127.0.0.1:9092"}}, log, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +54,7 @@ func TestAGroupCostsNoMoreOnALargerCluster(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			size.Uncompacted = time.Minute
 			kafka := scriptedkafka.NewLarge(size, kafkatest.Ports(size.Brokers), 0)
-			r, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+			r, _ := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 			kafka.TakeUsage()
 			e := askAbout(t, r, kafka.Group(7).ID)
 			if len(e.Groups) != 1 || !e.Groups[0].Progress.OK() || len(e.Basics.Disks) != size.Brokers {
@@ -72,7 +73,7 @@ func TestAGroupCostsNoMoreOnALargerCluster(t *testing.T) {
 func TestSlowAnswersMakeNoGroupCostTheCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 6, Topics: cluster.LargePartitions / 20, Groups: 20, Uncompacted: 10 * time.Second}, kafkatest.Ports(6), 0)
-		r, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+		r, _ := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 		defer time.Sleep(time.Minute) // for the answers that are under way
 		defer r.cfg.Kafka.Close()
 		var fast int64
@@ -109,7 +110,7 @@ func TestSharingHidesNothingOfAGroup(t *testing.T) {
 				kafka.Assign(topic, 1, 2, 3)
 			}
 			kafka.AddGroup("orders", "own", 1, 2, time.Now())
-			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+			r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 			alone := NewRunner(RunnerConfig{Cluster: "c", Kafka: r.cfg.Kafka}, r.log)
 			changes := []func(){
 				func() { others[draw.IntN(2)].Stop() },
@@ -133,7 +134,7 @@ func TestHistoryThatIsAskedForOutlastsTheRest(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 3, Topics: 20, Groups: 20, Uncompacted: 30 * time.Minute}, kafkatest.Ports(3), 0)
-		r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+		r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 		fetch := func(group int) int64 {
 			time.Sleep(time.Second)
 			kafka.TakeUsage()

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
 )
 
 // ConnectConfig says where a cluster's Kafka Connect is. The zero value means: nowhere.

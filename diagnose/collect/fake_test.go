@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 // fakeKafka is a fake cluster with the readers under test.

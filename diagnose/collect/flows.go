@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A topic's past comes from the watcher's samples, and before those from its time index. A few moments are looked up
@@ -42,18 +42,18 @@ type flowsResult struct {
 // comparesWrites reports whether a person asks, or an alert on a topic's writes does.
 func (c *collection) comparesWrites() bool {
 	t := c.q.Trigger
-	isAlerted := t != nil && c.q.Target.Topic != "" && c.q.Target.Group == "" && measure.Of(t.Expression, t.Labels, t.AlertName).Has(measure.Silence)
+	isAlerted := t != nil && c.q.Target.Topic != "" && c.q.Target.Group == "" && alertrule.MeasureAlert(t.Expression, t.Labels, t.AlertName).Has(alertrule.Silence)
 	return (c.q.ComparesWrites || isAlerted) && c.q.Silence == nil && !c.q.past && !c.kafkaDown()
 }
 
 func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 	if !c.comparesWrites() {
-		return never(flowsResult{reading: outcome.Skipped("not needed for this question")})
+		return never(flowsResult{reading: readkafka.ReadingSkipped("not needed for this question")})
 	}
 
 	topics := c.listComparedTopics()
 	topo := c.topo.Without(c.deaf())
-	fail := func(f outcome.Failure) flowsResult { return flowsResult{reading: f.Reading(srcFlows, c.now())} }
+	fail := func(f readkafka.Failure) flowsResult { return flowsResult{reading: f.Reading(srcFlows, c.now())} }
 
 	return begin(c.r, "topics' writes", fail, func() flowsResult {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget*2/3)
@@ -112,7 +112,7 @@ func (c *collection) mayCompareTopic(name string) bool {
 func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topics []string) flowsResult {
 	now := c.now()
 	observed := c.r.watcher.ListTopicEnds(topics)
-	out := flowsResult{reading: outcome.OK(srcFlows, now)}
+	out := flowsResult{reading: readkafka.ReadingOK(srcFlows, now)}
 	unread := 0
 	room := maxScreened
 	topics = slices.DeleteFunc(topics, func(name string) bool {
@@ -172,7 +172,7 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 
 	logs.AddPrecedents(ctx, out.flows, falls)
 	logs.MarkMisdated(ctx, out.flows, now)
-	if out.reading = outcome.Took(out.reading, now, c.now()); unread > 0 {
+	if out.reading = readkafka.WithDuration(out.reading, now, c.now()); unread > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, say.Plural(unread, "topic", "topics")+" could not be looked up"
 	}
 

@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
-	for want, p := range map[string]GroupPolicy{
+	for want, p := range map[string]watch.GroupPolicy{
 		"match is missing": {Ignore: true}, "no pattern": {Match: "a[", Ignore: true}, "either": {Match: "a"}, "too short": {Match: "a", MaxLag: time.Second},
 		"session_timeout 45µs is out of range":      {Match: "a", SessionTimeout: 45000},
 		"max_poll_interval 48h0m0s is out of range": {Match: "a", MaxPollInterval: 48 * time.Hour},
@@ -22,7 +23,7 @@ func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
 
 func TestAStatedKindMustBeKnown(t *testing.T) {
 	for kind, valid := range map[diagnose.ReaderKind]bool{diagnose.ReaderJob: true, diagnose.ReaderConsumer: true, diagnose.ReaderSource: false, "flink": false} {
-		if err := (GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
+		if err := (watch.GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
 			t.Errorf("%s: %v", kind, err)
 		}
 	}

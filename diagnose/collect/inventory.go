@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
 // Inventory returns the names by which alerts may refer to the cluster, given evidence about

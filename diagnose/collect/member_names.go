@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // maxMemberNames bounds the client ids, and the addresses, that one collection looks up in Prometheus.
@@ -43,12 +41,12 @@ func (c *collection) pickNames(nameOf func(diagnose.RecordMember) string) member
 	lastLost := map[string]time.Time{}
 	note := func(member diagnose.RecordMember, lost time.Time) {
 		if name := nameOf(member); name != "" {
-			lastLost[name] = moment.Later(lastLost[name], lost)
+			lastLost[name] = timeline.Later(lastLost[name], lost)
 		}
 	}
 
 	for _, group := range c.groups {
-		for member := range history.AllMembers(&group) {
+		for member := range diagnose.AllMembers(&group) {
 			note(member, time.Time{})
 		}
 

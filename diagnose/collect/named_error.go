@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
 )
 
 // scopeToError returns the request with the error that it or its alert names, and with the scan that this error needs.
@@ -44,7 +44,7 @@ func (c *collection) alertsOnRejections() bool {
 		return false
 	}
 
-	return measure.CountsUnknownMembers(trigger.Expression, trigger.Labels, trigger.AlertName)
+	return alertrule.CountsUnknownMembers(trigger.Expression, trigger.Labels, trigger.AlertName)
 }
 
 // reachBackToOnset widens the window to the eviction that set the alert off. By its rule's range and `for`, that may be

@@ -9,8 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 )
 
 func TestAFetchSessionErrorReadsTheCaches(t *testing.T) {
@@ -22,7 +23,7 @@ func TestAFetchSessionErrorReadsTheCaches(t *testing.T) {
 		kafka.Spread("feed", 2, 3)
 		kafka.AddGroup("feed-03", "feed", 1, 2, time.Now())
 		kafka.AddGroup("neighbour", "feed", 1, 2, time.Now())
-		runner, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+		runner, _ := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 
 		const name = diagnose.FetchSessionIDNotFound
 		group := diagnose.Target{Group: "feed-03"}
@@ -49,7 +50,7 @@ func TestUnknownMemberIDOnABrokerReadsTheGroupsThatLostMembers(t *testing.T) {
 		kafka.CreateTopic("feed", 4, 1)
 		kafka.AddGroup("steady", "feed", 2, 2, time.Now())
 		shrunk := kafka.AddGroup("shrunk", "feed", 2, 2, time.Now())
-		runner, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+		runner, _ := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 		shrunk.Leave(1)
 		time.Sleep(time.Minute)
 
@@ -66,7 +67,7 @@ func TestUnknownMemberIDOnABrokerReadsTheGroupsThatLostMembers(t *testing.T) {
 func TestOnlyAFetchSessionErrorMakesAGroupReadTheOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 6, Topics: 20, Groups: 20, Uncompacted: 10 * time.Second}, kafkatest.Ports(6), 0)
-		runner, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+		runner, _ := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
 
 		measure := func(name diagnose.ErrorName) scriptedkafka.Usage {
 			kafka.TakeUsage()

@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
 // Names lists the cluster's groups, topics and brokers: the watcher's once it has seen all
@@ -22,7 +22,7 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 		return names
 	}
 
-	return begin(r, "names", func(outcome.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
+	return begin(r, "names", func(readkafka.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
 		s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now)
 		if err != nil {
 			return diagnose.Names{}

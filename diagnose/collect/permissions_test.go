@@ -22,10 +22,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 // Each right that is missing costs its own section and is named.
@@ -38,10 +37,10 @@ func TestRights(t *testing.T) {
 		hint string
 	}{
 		{"all", kafkatest.ReaderRights, "ok", "ok", "ok", "ok", ""},
-		{"no Read on the offsets topic", kafkatest.RightsWithout(kafkatest.ReaderRights[2]), "ok", "forbidden", "ok", "ok", outcome.AdviseACL("Describe and Read on Topic __consumer_offsets")},
-		{"no Describe on topics", kafkatest.RightsWithout(kafkatest.ReaderRights[1]), "partial", "ok", "ok", "ok", outcome.AdviseACL("Describe on Topic t")},
-		{"no DescribeConfigs", kafkatest.RightsWithout(kafkatest.ReaderRights[4]), "ok", "ok", "forbidden", "ok", outcome.AdviseACL("DescribeConfigs on the Cluster")},
-		{"no Describe on groups", kafkatest.RightsWithout(kafkatest.ReaderRights[0]), "forbidden", "ok", "ok", "ok", outcome.AdviseACL("Describe on Group orders")},
+		{"no Read on the offsets topic", kafkatest.RightsWithout(kafkatest.ReaderRights[2]), "ok", "forbidden", "ok", "ok", readkafka.AdviseACL("Describe and Read on Topic __consumer_offsets")},
+		{"no Describe on topics", kafkatest.RightsWithout(kafkatest.ReaderRights[1]), "partial", "ok", "ok", "ok", readkafka.AdviseACL("Describe on Topic t")},
+		{"no DescribeConfigs", kafkatest.RightsWithout(kafkatest.ReaderRights[4]), "ok", "ok", "forbidden", "ok", readkafka.AdviseACL("DescribeConfigs on the Cluster")},
+		{"no Describe on groups", kafkatest.RightsWithout(kafkatest.ReaderRights[0]), "forbidden", "ok", "ok", "ok", readkafka.AdviseACL("Describe on Group orders")},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -119,7 +118,7 @@ func TestOnlyReadsReachTheBrokers(t *testing.T) {
 func TestWrongPassword(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := guarded(t, kafkatest.ReaderRights)
-		f.k = newKafka(f.Connect(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "guess-4711"}}))
+		f.k = newKafka(f.Connect(readkafka.Config{SASL: readkafka.SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "guess-4711"}}))
 		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 		if e.Cluster.OK() || e.Cluster.Error == "" || strings.Contains(e.Cluster.Error+e.Cluster.Hint, "4711") {
 			t.Errorf("cluster %+v", e.Cluster.Reading)
@@ -138,28 +137,28 @@ func TestTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	files := TLSConfig{Enabled: true, CAFile: filepath.Join(dir, "cert.pem"), CertFile: filepath.Join(dir, "cert.pem"), KeyFile: filepath.Join(dir, "key.pem")}
+	files := readkafka.TLSConfig{Enabled: true, CAFile: filepath.Join(dir, "cert.pem"), CertFile: filepath.Join(dir, "cert.pem"), KeyFile: filepath.Join(dir, "key.pem")}
 	noClient, noCA := files, files
 	noClient.CertFile, noClient.KeyFile = "", ""
 	noCA.CAFile = ""
 	_, _ = x509.SystemCertPool() // loading them may take longer than a request may
 	for _, tc := range []struct {
 		name   string
-		cfg    TLSConfig
+		cfg    readkafka.TLSConfig
 		status diagnose.Status
 		hint   string
 	}{
 		{"both certificates", files, diagnose.StatusOK, ""},
 		{"unknown authority", noCA, diagnose.StatusFailed, "ca_file"},
 		{"no client certificate", noClient, "", ""},
-		{"plain text", TLSConfig{}, "", ""},
+		{"plain text", readkafka.TLSConfig{}, "", ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			timeout := 500 * time.Millisecond
 			if tc.status != "" { // a busy machine must not turn the answer into a timeout
 				timeout = 30 * time.Second
 			}
-			k, err := NewKafka(KafkaConfig{BootstrapServers: c.ListenAddrs(), TLS: tc.cfg, RequestTimeout: timeout}, kafkatest.Quiet())
+			k, err := NewKafka(readkafka.Config{BootstrapServers: c.ListenAddrs(), TLS: tc.cfg, RequestTimeout: timeout}, kafkatest.Quiet())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -215,8 +214,8 @@ func selfSigned(t *testing.T, dir string) (tls.Certificate, *x509.CertPool) {
 func TestRefusedLoginAtAllBrokersIsCalledThat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, file := guarded(t, kafkatest.ReaderRights), filepath.Join(t.TempDir(), "password")
-		f.k = newKafka(f.Connect(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", PasswordFile: file}}))
-		if _, err := f.k.client.ReadTopology(f.Ctx(), time.Now()); outcome.FindLoginGap(err) != coverage.Credentials {
+		f.k = newKafka(f.Connect(readkafka.Config{SASL: readkafka.SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", PasswordFile: file}}))
+		if _, err := f.k.client.ReadTopology(f.Ctx(), time.Now()); readkafka.FindLoginGap(err) != diagnose.GapCredentials {
 			t.Errorf("without the file: %v", err)
 		}
 		if err := os.WriteFile(file, []byte("old"), 0o600); err != nil {

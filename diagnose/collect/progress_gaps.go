@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // markCommitGaps gives its long gaps to the busiest of the partitions that have enough of them to add up.
-func markCommitGaps(parts []diagnose.PartitionProgress, log history.Log) {
+func markCommitGaps(parts []diagnose.PartitionProgress, log offsetstopic.Log) {
 	if !log.OK() || len(log.Missed) > 0 {
 		return
 	}

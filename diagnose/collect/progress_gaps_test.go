@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -38,7 +38,7 @@ func TestPartitionThatWaitsItsTurnHasNoGaps(t *testing.T) {
 			}
 		}
 
-		log := history.Log{Trail: decoder.PackedTrail("g")}
+		log := offsetstopic.Log{Trail: decoder.PackedTrail("g")}
 		log.Status = diagnose.StatusOK
 		markCommitGaps(parts, log)
 		if got := len(parts[0].Gaps) + len(parts[1].Gaps); got != c.want {

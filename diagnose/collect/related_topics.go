@@ -7,12 +7,11 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 )
 
 const srcDiversions = "kafka: ListOffsets by time"
@@ -32,7 +31,7 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		}
 
 		for k, t := range g.Progress.Topics {
-			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
+			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(clients.ListCheckpointTopics(t.Topic), exists)
 		}
 
 		if w := c.r.watcher; w != nil {
@@ -87,7 +86,7 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion) {
 	for _, source := range sources {
 		for topic := range c.topo.Topics {
-			if _, found := readers.CutFailureSuffix(topic, source); found {
+			if _, found := clients.CutFailureSuffix(topic, source); found {
 				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(watch.DiversionSpan.Seconds())})
 			}
 		}
@@ -99,7 +98,7 @@ func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion)
 // attributeDiversions marks a group's own, and leaves out those that another group's companion reads.
 func (c *collection) attributeDiversions(group string, all []diagnose.Diversion, ids []string) (kept []diagnose.Diversion) {
 	for _, d := range all {
-		suffix, _ := readers.CutFailureSuffix(d.Topic, d.Source)
+		suffix, _ := clients.CutFailureSuffix(d.Topic, d.Source)
 		d.Own = slices.Contains(ids, group+suffix) || slices.Equal(c.r.watcher.ListReaders([]string{d.Source}), []string{group})
 		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.watcher.HasRead(id, d.Topic) }) {
 			kept = append(kept, d)
@@ -124,7 +123,7 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 	k, now, parts := c.r.cfg.Kafka, c.now(), cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked)))
 	firsts := k.client.MarksAt(ctx, parts, now.Add(-watch.DiversionSpan))
 	ends, _ := cluster.AskLeaders(ctx, parts, k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
-	reading := outcome.OK(srcDiversions, now)
+	reading := readkafka.ReadingOK(srcDiversions, now)
 	written := map[string]int64{}
 
 	for tp := range asked {

@@ -11,12 +11,12 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 // RunnerConfig wires a [Runner].
@@ -44,7 +44,7 @@ type RunnerConfig struct {
 	// fetched so far, from several goroutines.
 	Progress func(bytes int64)
 	// Groups say which groups are ignored, and how far behind they may be.
-	Groups GroupPolicies
+	Groups watch.GroupPolicies
 	// Now is the clock; default time.Now.
 	Now func() time.Time
 }
@@ -91,7 +91,7 @@ type metricsReader interface {
 // NewRunner prepares a Runner.
 func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.Window <= 0 {
-		cfg.Window = history.DefaultWindow
+		cfg.Window = offsetstopic.DefaultWindow
 	}
 	if cfg.Budget <= 0 {
 		cfg.Budget = defaultBudget
@@ -155,7 +155,7 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 // question is a request with its gaps filled.
 type question struct {
 	diagnose.Request
-	sp   history.Span
+	sp   offsetstopic.Span
 	past bool
 	// metricsRange is how far back samples are read.
 	metricsRange time.Duration
@@ -164,7 +164,7 @@ type question struct {
 // setWindow sets the span that is judged, which ends at q.At.
 func (q *question) setWindow(window time.Duration) {
 	q.Window = window
-	q.sp = history.Span{From: q.At.Add(-window), To: q.At}
+	q.sp = offsetstopic.Span{From: q.At.Add(-window), To: q.At}
 	q.metricsRange = window + metricsMargin
 }
 
@@ -182,7 +182,7 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 	}
 
 	q.At = q.At.UTC().Truncate(time.Millisecond)
-	q.past = now.Sub(q.At) > history.PastAfter
+	q.past = now.Sub(q.At) > offsetstopic.PastAfter
 	q.setWindow(max(q.Window, minWindow))
 
 	if q.Target.Cluster == "" {
@@ -227,18 +227,18 @@ func (r *Runner) known() *cluster.Topology {
 // section is the result of one source that is still on its way.
 type section[T any] struct {
 	ch   chan T
-	fail func(outcome.Failure) T
+	fail func(readkafka.Failure) T
 }
 
 // begin reads one section beside the others. A panic in it becomes a failed
 // reading; the stack goes to the log.
-func begin[T any](r *Runner, name string, fail func(outcome.Failure) T, read func() T) section[T] {
+func begin[T any](r *Runner, name string, fail func(readkafka.Failure) T, read func() T) section[T] {
 	s := section[T]{ch: make(chan T, 1), fail: fail}
 	go func() {
 		defer func() {
 			if p := recover(); p != nil {
 				r.log.Error("section panicked", "section", name, "panic", p, "stack", string(debug.Stack()))
-				s.ch <- fail(outcome.Failure{Status: diagnose.StatusFailed, Text: "an internal fault, see the bot's log"})
+				s.ch <- fail(readkafka.Failure{Status: diagnose.StatusFailed, Text: "an internal fault, see the bot's log"})
 			}
 		}()
 
@@ -270,7 +270,7 @@ func (s section[T]) wait(ctx context.Context) T {
 	case v := <-s.ch:
 		return v
 	default:
-		return s.fail(outcome.Failure{Status: diagnose.StatusTimeout, Text: errOverBudget.Error()})
+		return s.fail(readkafka.Failure{Status: diagnose.StatusTimeout, Text: errOverBudget.Error()})
 	}
 }
 
@@ -302,7 +302,7 @@ func (r *Runner) inner(ctx context.Context) (context.Context, context.CancelFunc
 }
 
 // SetPolicies replaces [RunnerConfig.Groups], also while collections run.
-func (r *Runner) SetPolicies(groups GroupPolicies) {
+func (r *Runner) SetPolicies(groups watch.GroupPolicies) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.policies = groups

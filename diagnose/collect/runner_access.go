@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 // Access tries once what the bot does with Kafka all the time.

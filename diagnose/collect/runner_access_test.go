@@ -10,8 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // Each right is tried by itself, so that a missing one is named alone. That of reading a
@@ -46,14 +48,14 @@ func TestAccessNamesTheLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := guarded(t, kafkatest.ReaderRights)
 		for _, tc := range []struct {
-			sasl       SASLConfig
+			sasl       readkafka.SASLConfig
 			said, hint string
 		}{
-			{SASLConfig{}, "it wants a login by SASL", "give --command-config, or set sasl.mechanism to PLAIN or SCRAM-SHA-256 or SCRAM-SHA-512"},
-			{SASLConfig{Mechanism: "OAUTHBEARER", OAuth: OAuthConfig{TokenFile: "/dev/null"}}, "it doesn't take OAUTHBEARER", "set sasl.mechanism to PLAIN or SCRAM-SHA-256 or SCRAM-SHA-512"},
-			{SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "wrong"}, "it refuses the login of User:bot", "check the sasl block: user, and password or token"},
+			{readkafka.SASLConfig{}, "it wants a login by SASL", "give --command-config, or set sasl.mechanism to PLAIN or SCRAM-SHA-256 or SCRAM-SHA-512"},
+			{readkafka.SASLConfig{Mechanism: "OAUTHBEARER", OAuth: readkafka.OAuthConfig{TokenFile: "/dev/null"}}, "it doesn't take OAUTHBEARER", "set sasl.mechanism to PLAIN or SCRAM-SHA-256 or SCRAM-SHA-512"},
+			{readkafka.SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "wrong"}, "it refuses the login of User:bot", "check the sasl block: user, and password or token"},
 		} {
-			f.k = newKafka(f.Connect(KafkaConfig{SASL: tc.sasl}))
+			f.k = newKafka(f.Connect(readkafka.Config{SASL: tc.sasl}))
 			if a := f.runner(nil, nil).Access(t.Context()).Bootstrap[0]; a.Said != tc.said || a.Hint != tc.hint {
 				t.Errorf("%s: %+v", tc.sasl.Mechanism, a)
 			}
@@ -68,7 +70,7 @@ func TestAccessNamesAMirrorUntilItsGroupsAreStated(t *testing.T) {
 		if got := r.Access(t.Context()).CheckpointTopic; got != "dc1.checkpoints.internal" {
 			t.Errorf("found %q", got)
 		}
-		r.SetPolicies(GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}})
+		r.SetPolicies(watch.GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}})
 		if got := r.Access(t.Context()).CheckpointTopic; got != "" {
 			t.Errorf("its standbys are stated, and it still names %q", got)
 		}

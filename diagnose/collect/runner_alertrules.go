@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 )
 
 // AlertRules lists Prometheus' alert rules about Kafka, with the labels that their alerts would have.
 func (r *Runner) AlertRules(ctx context.Context) ([]diagnose.AlertRule, diagnose.Reading) {
 	if r.cfg.Prometheus == nil {
-		return nil, outcome.Skipped("no Prometheus is configured")
+		return nil, readkafka.ReadingSkipped("no Prometheus is configured")
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()

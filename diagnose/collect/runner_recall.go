@@ -2,13 +2,13 @@ package collect
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only
@@ -37,15 +37,15 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 
 	g := last.Group
 	at, topo := g.Lag[len(g.Lag)-1].At, w.Topology()
-	late := outcome.Failure{Status: diagnose.StatusFailed, Text: "not read yet: the bot is slow"}
+	late := readkafka.Failure{Status: diagnose.StatusFailed, Text: "not read yet: the bot is slow"}
 	lateIf := func(configured bool, source string) diagnose.Reading {
 		if !configured {
-			return outcome.Skipped("not configured")
+			return readkafka.ReadingSkipped("not configured")
 		}
 		return late.Reading(source, at)
 	}
 
-	g.History = diagnose.GroupHistory{Reading: late.Reading(history.SrcOffsets, at), OffsetsPartition: -1}
+	g.History = diagnose.GroupHistory{Reading: late.Reading(offsetstopic.SrcOffsets, at), OffsetsPartition: -1}
 	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(probe.SrcTransactions, at), late.Reading(probe.SrcQuotas, at)
 	for i := range g.Progress.Partitions {
 		p := &g.Progress.Partitions[i]
@@ -58,7 +58,7 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 	timeline.FoldPartitions(&g, at)
 
 	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.Memory(c.q.Window, at, g.ID)
-	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
+	c.topo, c.topoRead, c.exists = topo, readkafka.ReadingOK(cluster.SrcMetadata, topo.At), readkafka.ReadingOK(cluster.SrcMetadata, topo.At)
 	c.facts.Quorum, c.sweep.failed = probe.NoQuorum(late.Reading(probe.SrcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
 	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: probe.Disks{Reading: late.Reading(probe.SrcDisks, at)}}
 	c.unread.reading = g.LagReading

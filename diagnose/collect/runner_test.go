@@ -17,9 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 // fakeMetrics stands in for Prometheus, whose sockets cannot run on a fake
@@ -36,7 +36,7 @@ func (m *fakeMetrics) Brokers(ctx context.Context, at time.Time, rng time.Durati
 	if m.brokers != nil {
 		return m.brokers(ctx, known)
 	}
-	r := outcome.OK("prometheus", at)
+	r := readkafka.ReadingOK("prometheus", at)
 	out := PrometheusResult{Source: diagnose.MetricsSource{Reading: r}, Connections: map[int32]int{}}
 	for _, b := range known {
 		out.Brokers = append(out.Brokers, diagnose.Broker{ID: b.ID, Identity: r, SoftwareReading: r, SoftwareGoneReading: r})
@@ -47,24 +47,24 @@ func (m *fakeMetrics) Brokers(ctx context.Context, at time.Time, rng time.Durati
 
 func (m *fakeMetrics) Clients(_ context.Context, at time.Time, _ time.Duration, ids []string) (diagnose.Reading, []diagnose.Client) {
 	m.asked = ids
-	return outcome.OK("prometheus", at), []diagnose.Client{{ClientID: ids[0]}}
+	return readkafka.ReadingOK("prometheus", at), []diagnose.Client{{ClientID: ids[0]}}
 }
 
 func (m *fakeMetrics) Groups(_ context.Context, at time.Time, _ time.Duration, ids []string) diagnose.ExportedGroups {
-	return diagnose.ExportedGroups{Reading: outcome.OK("prometheus", at), Groups: []diagnose.ExportedGroup{{ID: ids[0], Exporter: "kminion"}}}
+	return diagnose.ExportedGroups{Reading: readkafka.ReadingOK("prometheus", at), Groups: []diagnose.ExportedGroup{{ID: ids[0], Exporter: "kminion"}}}
 }
 
 func (m *fakeMetrics) ShareLocks(_ context.Context, at time.Time, _ time.Duration, group string) diagnose.ShareLocks {
-	return diagnose.ShareLocks{Reading: outcome.OK("prometheus: "+group, at)}
+	return diagnose.ShareLocks{Reading: readkafka.ReadingOK("prometheus: "+group, at)}
 }
 
 func (m *fakeMetrics) Pods(_ context.Context, at time.Time, _ time.Duration, hosts, _ []string) (diagnose.Reading, []diagnose.Pod) {
 	m.hosts = hosts
-	return outcome.OK("prometheus", at), nil
+	return readkafka.ReadingOK("prometheus", at), nil
 }
 
 func (m *fakeMetrics) Alert(_ context.Context, at time.Time, _ time.Duration, t diagnose.Trigger) diagnose.Alert {
-	return diagnose.Alert{Reading: outcome.OK("prometheus: rules", at), Expression: "rule of " + t.AlertName}
+	return diagnose.Alert{Reading: readkafka.ReadingOK("prometheus: rules", at), Expression: "rule of " + t.AlertName}
 }
 
 func (f *fakeKafka) runner(m metricsReader, w *Watcher) *Runner {
@@ -382,7 +382,7 @@ func TestCollectWithoutKafka(t *testing.T) {
 func TestCollectUnreachable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		vn := &kfake.VirtualNetwork{}
-		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"localhost:9092"}}, kafkatest.Quiet(), KafkaOptions{Dialer: vn.DialContext})
+		k, err := NewKafkaWith(readkafka.Config{BootstrapServers: []string{"localhost:9092"}}, kafkatest.Quiet(), readkafka.Options{Dialer: vn.DialContext})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -411,7 +411,7 @@ func TestCollectForAGroupThatIsNotThere(t *testing.T) {
 		}
 		f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "secret", Err: kerr.GroupAuthorizationFailed, Count: -1})
 		e = f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "secret"}})
-		if g := e.Groups[0]; g.Status != diagnose.StatusForbidden || g.Hint != outcome.AdviseACL("Describe on Group secret") {
+		if g := e.Groups[0]; g.Status != diagnose.StatusForbidden || g.Hint != readkafka.AdviseACL("Describe on Group secret") {
 			t.Errorf("%+v", g.Reading)
 		}
 	})

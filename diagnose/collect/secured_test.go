@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 func TestSASLReachesTheDiagnosis(t *testing.T) {

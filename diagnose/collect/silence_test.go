@@ -10,10 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func (tr *traffic) closeOffsetsTopic() {
@@ -71,7 +70,7 @@ func TestSamplesDateTroubleWithinARound(t *testing.T) {
 					}
 				}
 				unseen := w.Coverage().Groups.Unseen
-				if len(unseen) != 2 || unseen[0].Reason != coverage.Partitions || unseen[0].Since.Sub(cutAt).Abs() > 10*time.Second {
+				if len(unseen) != 2 || unseen[0].Reason != diagnose.GapPartitions || unseen[0].Since.Sub(cutAt).Abs() > 10*time.Second {
 					t.Errorf("broker 2 is silent since %s: %+v", cutAt, unseen)
 				}
 			})
@@ -89,7 +88,7 @@ func TestForbiddenGroupIsUnseenSinceItsLastDescription(t *testing.T) {
 		tr.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Err: kerr.GroupAuthorizationFailed, Count: -1})
 		deniedAt := time.Now()
 		tr.run(90 * time.Second)
-		if unseen := w.Coverage().Groups.Unseen; len(unseen) != 1 || unseen[0].Reason != coverage.Forbidden || deniedAt.Sub(unseen[0].Since).Abs() > 10*time.Second {
+		if unseen := w.Coverage().Groups.Unseen; len(unseen) != 1 || unseen[0].Reason != diagnose.GapForbidden || deniedAt.Sub(unseen[0].Since).Abs() > 10*time.Second {
 			t.Errorf("it is denied since %s: %+v", deniedAt, unseen)
 		}
 	})

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 )
 
 type (

@@ -10,7 +10,8 @@ import (
 	"github.com/prometheus/common/config"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
 // PrometheusConfig says where a cluster's metrics are and how to tell its
@@ -24,7 +25,7 @@ type PrometheusConfig struct {
 	// oauth2, tls_config, proxy, http_headers, each secret also as a file.
 	HTTP HTTPClient `yaml:"http_client"`
 	// SigV4 signs requests for Amazon's managed Prometheus. A workspace's own URL needs none.
-	SigV4 AWSConfig `yaml:"sigv4"`
+	SigV4 calls.AWSConfig `yaml:"sigv4"`
 	// Selector holds the PromQL matchers of this cluster's series, for example
 	// {cluster="kafka-prod"}. Mandatory as soon as two clusters answer.
 	Selector string `yaml:"selector"`

@@ -13,7 +13,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/promstore"
 )
 
 func readBrokerMetrics(t *testing.T, h http.Handler, cfg PrometheusConfig) diagnose.MetricsSource {

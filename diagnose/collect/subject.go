@@ -12,23 +12,22 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // subject says whether what was asked about exists. A name with a typing error
 // must never be answered with "nothing wrong": there is nothing to be wrong.
 func (c *collection) subject(ctx context.Context) diagnose.Reading {
 	if c.topo == nil || c.kafkaDown() {
-		return outcome.Skipped("the cluster's metadata was not read")
+		return readkafka.ReadingSkipped("the cluster's metadata was not read")
 	}
 
 	switch t := c.q.Target; {
 	case t.Broker == nil && c.q.Unresolved != "":
-		r := outcome.OK(cluster.SrcMetadata, c.topo.At)
+		r := readkafka.ReadingOK(cluster.SrcMetadata, c.topo.At)
 		r.Status, r.Error = diagnose.StatusPartial, "the alert names “"+source.Clip(c.q.Unresolved)+"”, which is not known to be a broker; all brokers were looked at"
 		r.Hint = "map it under labels.brokers, or put a label broker_id on the scrape targets"
 		return r
@@ -39,7 +38,7 @@ func (c *collection) subject(ctx context.Context) diagnose.Reading {
 	case t.Topic != "" && c.topo.Topics[t.Topic] == nil:
 		return c.noTopic(ctx, t.Topic)
 	default:
-		return outcome.OK(cluster.SrcMetadata, c.topo.At)
+		return readkafka.ReadingOK(cluster.SrcMetadata, c.topo.At)
 	}
 }
 
@@ -69,12 +68,12 @@ func (c *collection) noBroker(id int32) diagnose.Reading {
 func (c *collection) noGroup(id string) diagnose.Reading {
 	i := slices.IndexFunc(c.groups, func(g diagnose.Group) bool { return g.ID == id })
 	if i < 0 {
-		return outcome.Skipped("the group was not read")
+		return readkafka.ReadingSkipped("the group was not read")
 	}
 
 	g := c.groups[i]
 	if g.Status != diagnose.StatusEmpty || c.findMissingCoordinator() != nil {
-		return outcome.OK(cluster.SrcMetadata, c.topo.At)
+		return readkafka.ReadingOK(cluster.SrcMetadata, c.topo.At)
 	}
 
 	r := g.Reading
@@ -85,7 +84,7 @@ func (c *collection) noGroup(id string) diagnose.Reading {
 
 	lost := slices.ContainsFunc(c.watcher.Losses, func(l diagnose.Loss) bool { return l.Group == id })
 	if g.Seen() || lost {
-		return outcome.OK(cluster.SrcMetadata, c.topo.At)
+		return readkafka.ReadingOK(cluster.SrcMetadata, c.topo.At)
 	}
 
 	r.Error = "there is no group " + source.Clip(id)
@@ -117,7 +116,7 @@ func (c *collection) noTopic(ctx context.Context, topic string) diagnose.Reading
 	r := diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 		Error: "there is no topic " + source.Clip(topic) + didYouMean(c.near)}
 	if err := c.r.cfg.Kafka.client.TopicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
-		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+source.Clip(topic)+" is hidden from the bot, or there is none", outcome.AdviseACL("Describe on Topic "+source.Clip(topic))
+		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+source.Clip(topic)+" is hidden from the bot, or there is none", readkafka.AdviseACL("Describe on Topic "+source.Clip(topic))
 	}
 	return r
 }
@@ -131,7 +130,7 @@ func near(name string, all []string) []string {
 
 	for _, n := range all {
 		l := strings.ToLower(n)
-		if strings.Contains(l, low) || (strings.Contains(low, l) && len(l) > 2) || nearest.Distance(low, l) <= edits {
+		if strings.Contains(l, low) || (strings.Contains(low, l) && len(l) > 2) || say.EditDistance(low, l) <= edits {
 			out = append(out, n)
 		}
 	}

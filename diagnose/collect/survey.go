@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 )
 
 // A question without a subject judges every group. Most are cleared by their lag alone,
@@ -35,7 +35,7 @@ func (c *collection) surveys() bool {
 // asksAnyGroup says that an alert is about lag or offsets, and has summed the group's name away.
 func asksAnyGroup(r diagnose.Request) bool {
 	t := r.Trigger
-	return t.Fires() && r.Target == diagnose.Target{Cluster: r.Target.Cluster} && measure.Of(t.Expression, t.Labels, t.AlertName).Has(measure.Lag|measure.Rewind)
+	return t.Fires() && r.Target == diagnose.Target{Cluster: r.Target.Cluster} && alertrule.MeasureAlert(t.Expression, t.Labels, t.AlertName).Has(alertrule.Lag|alertrule.Rewind)
 }
 
 // listSurveyed lists the groups that neither the configuration nor an override ignores.
@@ -56,7 +56,7 @@ func (c *collection) ignores(id string) bool {
 }
 
 func (c *collection) lostMembers(id string) bool {
-	return slices.ContainsFunc(c.scan.Suspects, func(s history.Suspect) bool { return s.Group == id })
+	return slices.ContainsFunc(c.scan.Suspects, func(s offsetstopic.Suspect) bool { return s.Group == id })
 }
 
 // chooseSuspects picks the groups that their lag doesn't clear, those with members first.

@@ -12,8 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
@@ -26,7 +27,7 @@ func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
 		}
 		time.Sleep(5 * time.Minute)
 		r := f.runner(nil, nil)
-		r.SetPolicies(GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}})
+		r.SetPolicies(watch.GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}})
 		e := f.collect(r, diagnose.Request{Scan: true})
 		if e.Survey != (diagnose.Survey{Groups: 3}) || len(e.Groups) != 1 {
 			t.Fatalf("survey %+v with %d groups", e.Survey, len(e.Groups))

@@ -3,37 +3,26 @@ package collect
 import (
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
-)
-
-// What a [Watcher] finds.
-//
-//nolint:revive // Each is documented in watch.
-type (
-	FallenTopic      = watch.FallenTopic
-	SilentTopic      = watch.SilentTopic
-	StoppedConnector = watch.StoppedConnector
-	Suspect          = watch.Suspect
-	Suspicion        = watch.Suspicion
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 // Suspects returns what stands out in the latest samples.
-func (w *Watcher) Suspects() Suspicion {
+func (w *Watcher) Suspects() watch.Suspicion {
 	return w.inner.Suspects()
 }
 
 // SilentTopics returns those that aren't ignored, by name. There are none without [WatcherConfig.WatchTopics].
-func (w *Watcher) SilentTopics() (all []SilentTopic) {
+func (w *Watcher) SilentTopics() (all []watch.SilentTopic) {
 	return w.unwrap().SilentTopics()
 }
 
 // FallenTopics returns those that aren't ignored, by name. There are none without [WatcherConfig.WatchTopics].
-func (w *Watcher) FallenTopics() (all []FallenTopic) {
+func (w *Watcher) FallenTopics() (all []watch.FallenTopic) {
 	return w.inner.FallenTopics()
 }
 
 // StoppedConnectors returns those that have stood for a while, by name.
-func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
+func (w *Watcher) StoppedConnectors() (all []watch.StoppedConnector) {
 	return w.inner.StoppedConnectors()
 }
 

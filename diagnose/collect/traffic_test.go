@@ -9,10 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 const (

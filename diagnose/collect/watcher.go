@@ -7,20 +7,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/coverage"
-)
-
-// What the operator says about some groups and topics.
-//
-//nolint:revive // Each is documented in watch.
-type (
-	GroupPolicies = watch.GroupPolicies
-	GroupPolicy   = watch.GroupPolicy
-	TopicPolicies = watch.TopicPolicies
-	TopicPolicy   = watch.TopicPolicy
 )
 
 // WatcherConfig sets up a [Watcher].
@@ -44,10 +34,10 @@ type WatcherConfig struct {
 	// 200 kB. With a negative value the topic is read only for a diagnosis.
 	FollowRate int64
 	// Groups say which groups are ignored, and how far behind they may be.
-	Groups GroupPolicies
+	Groups watch.GroupPolicies
 	// WatchTopics makes it look for topics that fall silent or get far fewer writes. Topics say which of them are ignored.
 	WatchTopics bool
-	Topics      TopicPolicies
+	Topics      watch.TopicPolicies
 	// Connect is asked for failed connectors; nil = it isn't.
 	Connect *Connect
 	// Registerer takes the metrics; nil = none are exported.
@@ -129,7 +119,7 @@ func (w *Watcher) RunChangeLog(ctx context.Context) {
 
 // SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes
 // something. Samples and schedules stay.
-func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
+func (w *Watcher) SetPolicies(groups watch.GroupPolicies, topics watch.TopicPolicies) (changed []string) {
 	return w.inner.SetPolicies(groups, topics)
 }
 
@@ -191,6 +181,6 @@ func (w *Watcher) LastRead(group string) time.Time {
 }
 
 // Coverage accounts for every group and broker that the watcher knows of, by its samples.
-func (w *Watcher) Coverage() coverage.Cluster {
+func (w *Watcher) Coverage() diagnose.Coverage {
 	return w.inner.Coverage()
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 func TestWatcherBoundsGroups(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Broker is what follows from one broker's evidence. Counters are worked
@@ -420,7 +420,7 @@ func (b *Broker) unreadable(hasSeries bool) (diagnose.Outcome, bool) {
 // SeenFor is the span that a counter's silence is known for, in words: the window,
 // or what the process or the samples have of it.
 func (b *Broker) SeenFor(s diagnose.Signal) string {
-	from := moment.Later(b.Counter(s).Since, b.Start)
+	from := timeline.Later(b.Counter(s).Since, b.Start)
 	if d := b.Facts.At().Sub(from); !from.IsZero() && d < b.Facts.CacheWindow()-b.Scrapes.Every {
 		return "the " + say.Span(d) + " since " + say.Clock(from)
 	}
@@ -430,5 +430,5 @@ func (b *Broker) SeenFor(s diagnose.Signal) string {
 // Watched is how long the present process has been seen, in this window: an
 // upper bound for what its silence can mean.
 func (b *Broker) Watched(c Counter) time.Duration {
-	return c.Last.Sub(moment.Later(c.Since, b.Start))
+	return c.Last.Sub(timeline.Later(c.Since, b.Start))
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // addHiddenEvents counts one event for each series of a lazy counter that was born at 0.
@@ -30,7 +30,7 @@ func (c Counter) addHiddenEvents(m, witness diagnose.Metric, sc scrapes) Counter
 
 			// The events came before the scrape whose sample was dropped.
 			dropped := sc.Before(birth)
-			step := Step{From: moment.Later(dropped.Add(-sc.Every), start), At: dropped, N: 1}
+			step := Step{From: timeline.Later(dropped.Add(-sc.Every), start), At: dropped, N: 1}
 			if birth.After(chain[0].T) {
 				// A collector that remembers the series from before the restart drops no sample.
 				step.At = birth

@@ -7,11 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Facts is what follows from the evidence and is shared by several rules:
@@ -31,7 +29,7 @@ type Facts struct {
 	// GroupErrors has, by group id, the broker's error that fits an unhealthy group best.
 	GroupErrors map[string]GroupError
 
-	alertMeasure func() diagnose.Measure
+	alertMeasure func() alertrule.Measure
 	timelines
 }
 
@@ -40,7 +38,7 @@ type timelines = timeline.Cache
 
 // AlertMeasure is [diagnose.Evidence.AlertMeasure], worked out once for facts from [New]: rules ask for
 // each broker and group, and an answer takes dozens of patterns.
-func (f *Facts) AlertMeasure() diagnose.Measure {
+func (f *Facts) AlertMeasure() alertrule.Measure {
 	if f.alertMeasure == nil {
 		return f.Evidence.AlertMeasure()
 	}
@@ -170,7 +168,7 @@ func (f *Facts) GroupsAsked() []*diagnose.Group {
 // tellsOfBroker reports whether a broker coordinates a group that is more than a closed console consumer.
 func tellsOfBroker(group *diagnose.Group, broker int32) bool {
 	state, isDescribed := State(group)
-	isClosedConsole := isDescribed && len(state.Members) == 0 && readers.KindOf(group).ByHand
+	isClosedConsole := isDescribed && len(state.Members) == 0 && clients.ProfileReader(group).ByHand
 
 	return group.Coordinator == broker && !isClosedConsole
 }
@@ -252,19 +250,19 @@ const StateDead = "Dead"
 
 // Unlisted says that the group was seen and its coordinator no longer lists it: the
 // snapshots are of the past.
-func Unlisted(g *diagnose.Group) bool { return history.IsUnlisted(g) }
+func Unlisted(g *diagnose.Group) bool { return diagnose.IsUnlisted(g) }
 
 // Until is the last moment for which the snapshot is known to hold.
-func Until(s diagnose.GroupSnapshot) time.Time { return moment.Later(s.At, s.Until) }
+func Until(s diagnose.GroupSnapshot) time.Time { return timeline.Later(s.At, s.Until) }
 
 // State returns the group's present snapshot; a group that is no longer listed is
 // Dead and has no members.
-func State(g *diagnose.Group) (diagnose.GroupSnapshot, bool) { return history.State(g) }
+func State(g *diagnose.Group) (diagnose.GroupSnapshot, bool) { return diagnose.LatestState(g) }
 
 // Consuming says that a group in this state consumes: a classic group that is Stable, or a
 // KIP-848 group, whose members read on while it reconciles.
 func Consuming(state string) bool {
-	return groupstate.State(state).IsConsuming()
+	return diagnose.GroupState(state).IsConsuming()
 }
 
 // GroupPast is all that the rules about brokers know of a group's members. The rules

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // minMalformed is how often a log must blame a record's content before a step may skip it. A consumer that has logged
@@ -16,7 +16,7 @@ const minMalformed = 2
 
 // maxErrorAge is how far from now an error may be stamped: a day, and the offset of a zone. An older one may be about
 // another cluster, or about a topic that was created anew.
-const maxErrorAge = 24*time.Hour + logcause.MaxZoneOffset
+const maxErrorAge = 24*time.Hour + logs.MaxZoneOffset
 
 // FailingRecord is a record that a group hasn't committed yet, and that an error in a log names. Its zero value stands
 // for none.

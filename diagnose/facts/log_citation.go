@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // CiteLog cites a finding of the log. The evidence has none of a line's own words, so the citation says where to read them.

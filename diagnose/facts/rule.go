@@ -2,6 +2,7 @@ package facts
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // Rule is a rule with what answers for it.
@@ -22,7 +23,7 @@ type Rule struct {
 	// LoopSigns are the further signs that a finding produces for as long as its cause recurs.
 	LoopSigns func(c diagnose.Finding) []diagnose.SignKind
 	// Spares returns the measures of the catalogue's row that a mild case doesn't move.
-	Spares func(c diagnose.Finding) diagnose.Measure
+	Spares func(c diagnose.Finding) alertrule.Measure
 	// Absorbs says whether a cause of this class accounts for a symptom that doesn't list it.
 	Absorbs func(cause diagnose.Finding, s Symptom) bool
 	// Precedes is a family whose findings on the same subject may follow from this cause.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/glob"
 )
 
 // Plan is work that somebody has announced, such as maintenance or a backfill. Its trouble wakes nobody until it ends.
@@ -41,18 +40,18 @@ var onlyStar = strings.NewReplacer(`\`, `\\`, "[", `\[`, "?", `\?`)
 
 // CoversGroup reports whether it names a group, or has a pattern that fits.
 func (p Plan) CoversGroup(id string) bool {
-	isNamed := slices.ContainsFunc(p.Groups, func(pattern string) bool { return glob.Match(onlyStar.Replace(pattern), id) })
+	isNamed := slices.ContainsFunc(p.Groups, func(pattern string) bool { return diagnose.MatchGlob(onlyStar.Replace(pattern), id) })
 	if !p.Whole && !isNamed {
 		return false
 	}
 
-	isSpared := glob.MatchAny(p.SparedGroups, id) || (p.SparesGroup != nil && p.SparesGroup(id))
+	isSpared := diagnose.MatchAnyGlob(p.SparedGroups, id) || (p.SparesGroup != nil && p.SparesGroup(id))
 	return !isSpared
 }
 
 // CoversTopic reports whether it names a topic.
 func (p Plan) CoversTopic(name string) bool {
-	return (p.Whole || slices.Contains(p.Topics, name)) && !glob.MatchAny(p.SparedTopics, name)
+	return (p.Whole || slices.Contains(p.Topics, name)) && !diagnose.MatchAnyGlob(p.SparedTopics, name)
 }
 
 // CoversBrokers reports whether it names each of some brokers.

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // causePatterns are the lines and error codes of the table of causes.
@@ -22,7 +21,7 @@ func causePatterns() []pattern {
 	}
 
 	var out []pattern
-	for _, c := range logcause.All() {
+	for _, c := range ListCauses() {
 		from := len(out)
 		for _, line := range c.Lines {
 			word, re, _ := strings.Cut(line, "~ ")
@@ -193,7 +192,7 @@ func (p *pattern) yieldsTo(reason *pattern) bool {
 	case !reason.isError():
 		return false
 	case p.kind == diagnose.LogCoordinatorLost:
-		return logcause.WaitsForGroup(reason.id)
+		return WaitsForGroup(reason.id)
 	case p.kind == diagnose.LogSessionTimedOut:
 		return reason.cause.Class == diagnose.CoordinatorTrouble
 	}

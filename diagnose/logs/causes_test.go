@@ -9,13 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func TestEveryProtocolErrorIsExplained(t *testing.T) {
-	rows := map[string]*logcause.Cause{}
-	for _, c := range logcause.All() {
+	rows := map[string]*logs.Cause{}
+	for _, c := range logs.ListCauses() {
 		for _, code := range c.Codes {
 			if rows[code] != nil {
 				t.Errorf("%s has two rows", code)
@@ -30,7 +30,7 @@ func TestEveryProtocolErrorIsExplained(t *testing.T) {
 		}
 		row := rows[e.Message]
 		if delete(rows, e.Message); row == nil {
-			t.Errorf("%s has no row in internal/kafka/logcause", e.Message)
+			t.Errorf("%s has no row in the table of causes", e.Message)
 			continue
 		}
 		for _, spelling := range []string{e.Message, e.Description, e.Error()} {
@@ -47,7 +47,7 @@ func TestEveryProtocolErrorIsExplained(t *testing.T) {
 
 func TestEveryCauseIsCompleteAndReachable(t *testing.T) {
 	urgencies := []diagnose.Urgency{diagnose.ActNow, diagnose.Today, diagnose.CanWait, diagnose.NothingToDo, diagnose.UrgencyUnknown}
-	for _, c := range logcause.All() {
+	for _, c := range logs.ListCauses() {
 		if _, ok := diagnose.Lookup(c.Class); c.Class != "" && (!ok || c.Means+c.Suspect == "" || c.Check == "" || !slices.Contains(urgencies, c.Urgency)) {
 			t.Errorf("%s is incomplete: %+v", c.Name(), c)
 		}

@@ -1,15 +1,14 @@
 package logs_test
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // A port, a part of an address and the number in a host's name are no broker id.

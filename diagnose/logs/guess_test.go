@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 const (
@@ -47,7 +46,7 @@ func TestWordsInNamesDecideNothing(t *testing.T) {
 }
 
 func TestEveryThemeIsWordedAsAGuess(t *testing.T) {
-	for _, c := range logcause.All() {
+	for _, c := range logs.ListCauses() {
 		if c.IsTheme() && (c.Class != diagnose.Undecided || c.Headline != "" || strings.Contains(c.Means, "concerns")) {
 			t.Errorf("%s states a subject as a fact", c.ID)
 		}

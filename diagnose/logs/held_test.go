@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // wrapAnywhere breaks a text after so many characters, as a terminal does.

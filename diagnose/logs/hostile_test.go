@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/cputime"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/cputime"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // An application's lines may not keep the bot busy: it reads megabytes of them for

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 const (
@@ -174,7 +173,7 @@ func (t *tally) noteTime(line diagnose.LogFinding) {
 }
 
 func (t *tally) addEpisode(episode diagnose.LogEpisode) {
-	t.episodes = logcause.JoinEpisodes(append(t.episodes, episode), logcause.Pause)
+	t.episodes = JoinEpisodes(append(t.episodes, episode), CausePause)
 	if len(t.episodes) > maxEpisodes {
 		t.episodes = slices.Delete(t.episodes, 0, 1)
 	}
@@ -222,7 +221,7 @@ func (r *room) removeLeastTelling(grown *shelf) *tally {
 // weigh says how full a shelf is. Its only finding doesn't count, so no sort is lost for another one.
 func (s *shelf) weigh() int {
 	spare := len(s.tallies) - 1
-	if logcause.IsRoutine(s.sort.kind) {
+	if IsRoutine(s.sort.kind) {
 		return spare * routineWeight
 	}
 	return spare
@@ -235,7 +234,7 @@ func (k *keeper) list(numbers wordings) []diagnose.LogFinding {
 		for _, t := range s.tallies {
 			f := t.LogFinding
 			f.Wording = numbers.number(t.message)
-			logcause.SetCourse(&f, t.episodes)
+			SetCourse(&f, t.episodes)
 			all = append(all, f)
 		}
 	}
@@ -250,7 +249,7 @@ func (k *keeper) pickWorst(most int, numbers wordings) []diagnose.LogFinding {
 	slices.SortStableFunc(all, func(a, b diagnose.LogFinding) int {
 		return cmp.Or(
 			weighLevel(b.Level)-weighLevel(a.Level),
-			logcause.WeighUnknown(b)-logcause.WeighUnknown(a),
+			WeighUnknown(b)-WeighUnknown(a),
 			b.Count-a.Count,
 			a.First.Compare(b.First),
 		)

@@ -5,22 +5,21 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // setMarks sets what a line shows of its writer, and which of Kafka's errors and settings its message names.
 func setMarks(f *diagnose.LogFinding, line, message string) {
 	f.Marks = diagnose.LogMarks{
-		Library:   clientlib.Recognize(line),
-		Family:    clientlib.RecognizeFamily(line),
+		Library:   clients.RecognizeLibrary(line),
+		Family:    clients.RecognizeFamily(line),
 		Framework: findFramework(line),
 		Thread:    findThread(line),
-		Stamp:     logcause.ReadStamp(line),
+		Stamp:     ReadStamp(line),
 	}
 
 	if f.Kind == diagnose.LogOtherError {
-		unknown := logcause.UnknownError{Line: line, Message: message, Thrower: f.Source}
+		unknown := UnknownError{Line: line, Message: message, Thrower: f.Source}
 		f.Marks.Role = unknown.FindRole()
 		f.Marks.Doing = unknown.FindActivity()
 		f.Marks.IsAboutKafka = unknown.IsAboutKafka()
@@ -50,9 +49,9 @@ func findFramework(line string) diagnose.LogFramework {
 
 func findThread(line string) diagnose.LogThread {
 	switch {
-	case clientlib.MayBeFromBackground(line):
+	case clients.MayBeFromBackground(line):
 		return diagnose.LogByBackgroundThread
-	case clientlib.IsPollError(line):
+	case clients.IsPollError(line):
 		return diagnose.LogByPollingThread
 	}
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/secret"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 // The bot masks what people type before it knows whether that is a log.

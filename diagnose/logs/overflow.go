@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // A cache thrashes where there are more clients than findings are kept. So fetch session errors for which there is no
@@ -65,10 +64,10 @@ func (o *overflow) take(client *tally, isAsked bool) bool {
 
 	for _, episode := range client.episodes {
 		distance := episode.First.Sub(previous).Abs()
-		if logcause.IsRepeatedLoss(episode) {
+		if IsRepeatedLoss(episode) {
 			episode.Repeats = episode.Count - 1
 		}
-		if distance > logcause.BurstWithin && distance <= logcause.EpisodePause {
+		if distance > BurstWithin && distance <= EpisodePause {
 			episode.Repeats++
 		}
 
@@ -85,7 +84,7 @@ func (o *overflow) take(client *tally, isAsked bool) bool {
 
 // findSum returns the sum for a finding, or nil. A new sum takes its place and its group from that finding.
 func (o *overflow) findSum(finding diagnose.LogFinding, isAsked bool) *tally {
-	if !slices.Contains(logcause.SessionErrors, finding.Kind) {
+	if !slices.Contains(SessionErrors, finding.Kind) {
 		return nil
 	}
 

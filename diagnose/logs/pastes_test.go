@@ -9,7 +9,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
 )
 
 // paste is log text with the answer that it should get.

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // pattern is one line that a program writes. Word is the fixed text by which it
@@ -26,7 +25,7 @@ type pattern struct {
 	common bool
 	// id and cause are its row in the table of causes, index its place among the patterns.
 	id    string
-	cause *logcause.Cause
+	cause *Cause
 	index int
 }
 

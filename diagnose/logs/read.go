@@ -14,8 +14,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/textfile"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
 
 // Options bound a reading. The zero value is usable.
@@ -71,7 +70,7 @@ func compile() compiled {
 	words := make([]string, len(c.patterns))
 	for i, p := range c.patterns {
 		words[i] = p.word
-		c.patterns[i].index, c.patterns[i].cause = i, logcause.Find(diagnose.LogFinding{Kind: p.kind, Cause: p.id})
+		c.patterns[i].index, c.patterns[i].cause = i, FindCause(diagnose.LogFinding{Kind: p.kind, Cause: p.id})
 	}
 
 	words = slices.Concat(words, troubleWords, listOutlineWords())

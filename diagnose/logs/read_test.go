@@ -1,9 +1,6 @@
 package logs_test
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-
 	"bytes"
 	"fmt"
 	"strings"
@@ -14,6 +11,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func read(t testing.TB, text string) diagnose.LogText {

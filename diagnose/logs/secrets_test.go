@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/markedlogs"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/markedlogs"
 )
 
 func TestNoFreeTextLeavesTheReader(t *testing.T) {

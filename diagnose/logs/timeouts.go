@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // timeoutPatterns are timeouts of the requests that a healthy broker holds back: joins, syncs and fetches.
@@ -27,7 +26,7 @@ func timeoutPatterns() []pattern {
 		return noAnswer(franz, "read from broker errored", field+`.*`+readTimeout+`|`+readTimeout+`.*`+field)
 	}
 
-	waits := append(of(logcause.JoinTimeout,
+	waits := append(of(JoinTimeout,
 		noAnswer(java, "cancelled in-flight join_group request", cancelled),
 		noAnswer(rdkafka, "timed out joingrouprequest", `(?:/(?P<node>\d+))?: Timed out JoinGroupRequest in flight`),
 		noAnswer(rdkafka, "joingroup failed: local:", `Local: (?:Message t|T)imed out`),
@@ -38,7 +37,7 @@ func timeoutPatterns() []pattern {
 		noAnswer("", "[join_group] timed out while waiting for response", ""), // ruby-kafka
 		noAnswer(python, "error sending joingrouprequest", `RequestTimedOut`),
 		noAnswer(kafkajs, "request joingroup(key: 11", `timed out`),
-	), of(logcause.SyncTimeout,
+	), of(SyncTimeout,
 		noAnswer(java, "cancelled in-flight sync_group request", cancelled),
 		noAnswer(rdkafka, "timed out syncgrouprequest", `(?:/(?P<node>\d+))?: Timed out SyncGroupRequest in flight`),
 		noAnswer(kafkago, "failed to sync group", `Failed to sync group (?P<group>[^\s:]+): `+readTimeout),
@@ -49,7 +48,7 @@ func timeoutPatterns() []pattern {
 		noAnswer(kafkajs, "request syncgroup(key: 14", `timed out`),
 	)...)
 
-	return append(waits, of(logcause.FetchTimeout,
+	return append(waits, of(FetchTimeout,
 		noAnswer(java, "cancelled in-flight fetch request", `\[Consumer .*`+cancelled),
 		noAnswer(rdkafka, "timed out fetchrequest", `(?:/(?P<node>\d+))?: Timed out FetchRequest in flight`),
 		noAnswer(sarama, "error processing fetchrequest", `broker/(?P<node>\d+) .*`+readTimeout),

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
 )
 
 // candidate is a line that becomes a finding unless the rest of its record says more.
@@ -148,7 +147,7 @@ func (t *trace) followRoot() {
 
 	if c := t.reason; c != nil && c.text != t.root && !c.cause.FitsRoot(t.root) {
 		general := *c.pattern
-		general.id, general.cause = "", logcause.Find(diagnose.LogFinding{Kind: c.kind})
+		general.id, general.cause = "", FindCause(diagnose.LogFinding{Kind: c.kind})
 		c.pattern = &general
 		c.finding.Cause = ""
 	}
@@ -249,7 +248,7 @@ func (c *candidate) complete(f *diagnose.LogFinding, wording, root string) {
 
 	switch {
 	case c.pattern == nil:
-		f.Cause = logcause.FindTheme(logcause.UnknownError{Line: line, Message: wording, Thrower: f.Source})
+		f.Cause = FindTheme(UnknownError{Line: line, Message: wording, Thrower: f.Source})
 	case c.isError():
 		f.Topic = first(topicForms, c.text)
 	}

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // Where no class fits, the answer is the loudest error with its count and time, and not
@@ -78,7 +78,7 @@ func TestFirstStepOfAnAmbiguousLine(t *testing.T) {
 		clientLines("09:00:00", "Request joining group due to: group is already rebalancing", "09:00:03", joinedLine): "how often the generation rises",
 	} {
 		d, _ := classify(t, log)
-		if _, own := d.Primary().Fact(logcause.FactName); !own || !strings.HasPrefix(d.Primary().Decides, want) {
+		if _, own := d.Primary().Fact(logs.CauseFact); !own || !strings.HasPrefix(d.Primary().Decides, want) {
 			t.Errorf("%q, want %q", d.Primary().Decides, want)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafka-oncall/kafka-oncall/lab"
+	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
 const offsetsTopic = "__consumer_offsets"

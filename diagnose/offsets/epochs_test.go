@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

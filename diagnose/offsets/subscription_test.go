@@ -11,13 +11,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // recognizeLibraries joins them with commas, and returns "-" where any library may have written the format.
 func recognizeLibraries(format diagnose.SubscriptionFormat, assignor string) string {
 	var names []string
-	for _, library := range clientlib.RecognizeSubscription(format, assignor) {
+	for _, library := range clients.RecognizeSubscription(format, assignor) {
 		names = append(names, string(library))
 	}
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A commit names no member, and the record that says whose it is may be read after it. So commits stay packed, and one
@@ -162,7 +162,7 @@ func (t *tally) playRecord(record loggedRecord) {
 			t.drop(member, joined, record.offset)
 		case isReported && len(listed.Partitions) > 0:
 			times = member.appendRequestTimes(times[:0])
-			rhythm.AddSurvivor(&survivors, times, joined)
+			timeline.AddSurvivor(&survivors, times, joined)
 		}
 	}
 
@@ -192,7 +192,7 @@ func (t *tally) playChange(c change) {
 func (t *tally) assign(id string, partitions []diagnose.TopicPartition) {
 	member := t.members[id]
 	if member == nil {
-		member = &memberTally{id: id, requests: newRing[request](rhythm.LastRequests)}
+		member = &memberTally{id: id, requests: newRing[request](timeline.LastRequests)}
 		t.members[id] = member
 	}
 
@@ -258,7 +258,7 @@ func (t *tally) addCommit(c commit) {
 
 	member.addCommit(c, moved)
 
-	if member.requests.added == 0 || c.ms-member.requests.back(0).firstMS > rhythm.SameRequest.Milliseconds() {
+	if member.requests.added == 0 || c.ms-member.requests.back(0).firstMS > timeline.SameRequest.Milliseconds() {
 		member.requests.add(request{number: t.detail.recent.added, firstMS: c.ms})
 		t.detail.recent.add(c)
 	}
@@ -285,7 +285,7 @@ func (p *partitionTally) addCommit(c commit, member string) (moved int64) {
 
 	p.commits.add(c)
 
-	if gone := p.leftBy; gone != nil && c.at().Sub(gone.Left) > rhythm.HandoverSlack {
+	if gone := p.leftBy; gone != nil && c.at().Sub(gone.Left) > timeline.HandoverSlack {
 		p.takenOver = cmp.Or(p.takenOver, c.at())
 
 		if member == gone.ID || c.at().Sub(p.takenOver) > firstFetchSpan {
@@ -331,7 +331,7 @@ func (m *memberTally) summarize() diagnose.MemberCommits {
 		sum.EarlierByMS = append(sum.EarlierByMS, m.last.ms-m.requests.back(age).lastMS)
 	}
 
-	from := m.requests.back(min(oldest, rhythm.MinRequests))
+	from := m.requests.back(min(oldest, timeline.MinRequests))
 	to := m.requests.back(0)
 	sum.Records = to.records - from.records
 	sum.GroupRecords = to.groupRecords - from.groupRecords

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Of four members, m0 works on with one pause, m1 hangs while it commits, m2 never commits, and m3 has nothing to read.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Limits of what one decoder keeps of membership. Where one cuts into a window, [Decoder.IsCut] says so.
@@ -194,7 +194,7 @@ func choosePoints(all []point, from time.Time) (chosen []point, isCut bool) {
 	settled := dropUnsettled(all)
 	chosen = fromBaseline(settled)
 
-	for delay := rhythm.MaxRecordDelay / 16; delay <= rhythm.MaxRecordDelay && sumMembers(chosen) > manyMembers; delay *= 2 {
+	for delay := timeline.MaxRecordDelay / 16; delay <= timeline.MaxRecordDelay && sumMembers(chosen) > manyMembers; delay *= 2 {
 		chosen = fromBaseline(mergePoints(settled, delay))
 	}
 

@@ -10,13 +10,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
@@ -70,12 +68,12 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 	}
 
 	who := namePeer(f, worst)
-	words := fmt.Sprintf("%s is like the other %ss (%s)", who, subjects.Parse(who).Kind, describeRange(rest))
+	words := fmt.Sprintf("%s is like the other %ss (%s)", who, diagnose.ParseSubject(who).Kind, describeRange(rest))
 	if differClearly(worst.Value, rest[len(rest)/2].Value) {
 		outlier = who
 		words = fmt.Sprintf("%s stands out: %s, against %s elsewhere", who, formatValue(worst.Value), describeRange(rest))
 	} else if !worst.Alerted {
-		words = fmt.Sprintf("no %s stands out (%s each)", subjects.Parse(who).Kind, describeRange(peers))
+		words = fmt.Sprintf("no %s stands out (%s each)", diagnose.ParseSubject(who).Kind, describeRange(peers))
 	}
 
 	return outlier, []diagnose.Citation{facts.Cite("alert.peers", words, a.Reading)}
@@ -95,7 +93,7 @@ func namePeer(f *facts.Facts, p diagnose.AlertPeer) string {
 	kind := f.Evidence.Alert.PeerKind
 	for _, b := range f.Evidence.Brokers {
 		for _, m := range b.Signals {
-			if kind == string(subjects.Instance) && slices.ContainsFunc(m.Series, func(s diagnose.Series) bool { return s.Labels["instance"] == p.Name }) {
+			if kind == string(diagnose.SubjectInstance) && slices.ContainsFunc(m.Series, func(s diagnose.Series) bool { return s.Labels["instance"] == p.Name }) {
 				return facts.OfBroker(b.ID)
 			}
 		}
@@ -105,14 +103,14 @@ func namePeer(f *facts.Facts, p diagnose.AlertPeer) string {
 }
 
 // citeOwnReading gives Kafka's own figure for what the alert measures, which needs no rule from Prometheus.
-func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
+func citeOwnReading(f *facts.Facts, m alertrule.Measure) []diagnose.Citation {
 	var out []diagnose.Citation
 	least := math.Inf(1)
 	most := int64(0)
 
 	for i, d := range f.Evidence.Basics.Disks {
 		asked := f.Evidence.Target.Broker == nil || *f.Evidence.Target.Broker == d.Broker
-		if free := float64(d.Usable) / float64(d.Total); m.Has(measure.DiskSpace) && asked && d.Total > 0 && d.Usable >= 0 && free < least {
+		if free := float64(d.Usable) / float64(d.Total); m.Has(alertrule.DiskSpace) && asked && d.Total > 0 && d.Usable >= 0 && free < least {
 			words := fmt.Sprintf("broker %d's log directory has %s free (%s)", d.Broker, say.Percent(free), say.Bytes(float64(d.Usable)))
 			stored := f.Evidence.Basics.Activity.Stored // largest first
 			if j := slices.IndexFunc(stored, func(t diagnose.StoredTopic) bool { return t.Broker == d.Broker && t.Dir == d.Dir }); j >= 0 {
@@ -124,12 +122,12 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 		}
 	}
 
-	if m == measure.FetchSessions {
+	if m == alertrule.FetchSessions {
 		out = sessions.CiteFullCaches(f)
 	}
 
 	for _, g := range f.GroupsAsked() {
-		if last, read := history.LastLag(g); (m == measure.Lag || g.ID == f.Evidence.Target.Group) && read && last.Total >= most {
+		if last, read := diagnose.LastLag(g); (m == alertrule.Lag || g.ID == f.Evidence.Target.Group) && read && last.Total >= most {
 			most = last.Total
 			out = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), "group "+g.ID+" has a lag of "+say.Count(most), g.LagReading)}
 		}

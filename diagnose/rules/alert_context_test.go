@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func TestADeployIsGreenOnlyUnderAnAlertThatItExplains(t *testing.T) {
@@ -39,7 +39,7 @@ func TestADeployIsGreenOnlyUnderAnAlertThatItExplains(t *testing.T) {
 func TestAnUnexplainedAlertOnSessionsSaysThatTheCacheIsFull(t *testing.T) {
 	e := fireAlert(evidencetest.CaseNamed(t, "cache-thrash/waves"), "Evictions", "rate(kafka_server_fetchsessioncache_evictions_total[5m]) > 0").Sorted()
 	f := facts.New(&e, diagnose.DefaultLimits())
-	got := quoteCitations(citeOwnReading(f, measure.FetchSessions))
+	got := quoteCitations(citeOwnReading(f, alertrule.FetchSessions))
 	if len(got) != 1 || !strings.HasPrefix(got[0], "the fetch session cache is full on broker 3: about 83 clients for 64 slots") {
 		t.Errorf("%q", got)
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // An observation needs no rule about any cause. It is always listed, and is a finding of the class anomaly unless a cause says the same.
@@ -59,15 +59,15 @@ func listObservations(all ...[]anomaly) (out []diagnose.Observation) {
 	return out
 }
 
-var observedMeasures = map[diagnose.ObservationKind]measure.Measure{
-	diagnose.ObservedFall:             measure.Silence,
-	diagnose.ObservedSilentPartitions: measure.Silence,
-	diagnose.ObservedError:            measure.RequestErrors,
-	diagnose.ObservedStalls:           measure.Lag,
+var observedMeasures = map[diagnose.ObservationKind]alertrule.Measure{
+	diagnose.ObservedFall:             alertrule.Silence,
+	diagnose.ObservedSilentPartitions: alertrule.Silence,
+	diagnose.ObservedError:            alertrule.RequestErrors,
+	diagnose.ObservedStalls:           alertrule.Lag,
 }
 
 // spareOtherObservations returns the measures that only other kinds of anomalies move.
-func spareOtherObservations(c diagnose.Finding) diagnose.Measure {
+func spareOtherObservations(c diagnose.Finding) alertrule.Measure {
 	kind, _ := c.Fact("observed")
 	moved := observedMeasures[diagnose.ObservationKind(kind.Text)]
 	if _, ofTopic := c.Fact("topic"); ofTopic {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // together is how far apart an error and its effect on a topic may seem to begin.
@@ -37,13 +37,13 @@ func listLastingErrors(f *facts.Facts, falls []anomaly) (out []anomaly) {
 		var found []anomaly
 		for _, x := range health.ListLastingErrors(b) {
 			// Metadata errors count only while they are new, so a card would end although they go on.
-			if x.Request == "Metadata" && !comparesWrites(f) && !f.AlertMeasure().Has(measure.RequestErrors) {
+			if x.Request == "Metadata" && !comparesWrites(f) && !f.AlertMeasure().Has(alertrule.RequestErrors) {
 				continue
 			}
 
 			a := describeLastingError(b, x)
 			isTied := x.Request == "Produce" && (group == "" || comparesWrites(f)) && tieToTopic(f, &a, falls)
-			a.Aside = !isTied && (group != "" || (isTopicQuestion(f) && !f.AlertMeasure().Has(measure.RequestErrors)))
+			a.Aside = !isTied && (group != "" || (isTopicQuestion(f) && !f.AlertMeasure().Has(alertrule.RequestErrors)))
 
 			if a.Aside && isTopicQuestion(f) {
 				a.Headline += ", maybe for another topic"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // listSilentPartitions compares the partitions of the question's topic. Silent and written ones must have been steady side

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // addAnomalies puts those that touch the question before the first finding that doesn't outrank them, and the others
@@ -55,7 +55,7 @@ func outranksAnomaly(f *facts.Facts, other, c diagnose.Finding) bool {
 	case other.Class == diagnose.TopicSilent: // an error that began with the silence says more
 		return !isOfTopic || f.SubjectBroker(c.Subject) == nil
 	case isOfTopic && isTopicQuestion(f):
-		return other.Class.Decides() && listMeasures(other).Has(measure.Silence)
+		return other.Class.Decides() && listMeasures(other).Has(alertrule.Silence)
 	}
 
 	return true

@@ -9,9 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // maxFalls bounds the topics that one answer tells.
@@ -43,7 +42,7 @@ func listFlows(f *facts.Facts) (all []citedFlow) {
 	}
 
 	for _, g := range f.GroupsAsked() {
-		if ends := history.SumCommitsWhileLevel(g, topic, f.At()); len(ends) > 0 {
+		if ends := diagnose.SumCommitsWhileLevel(g, topic, f.At()); len(ends) > 0 {
 			return append(all, citedFlow{diagnose.TopicFlow{Topic: topic, Ends: ends}, diagnose.PathOfGroup(g.ID, "history.commits"), g.History.Reading})
 		}
 	}

@@ -5,11 +5,10 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
 )
 
 // answerAlert puts first the findings that can explain a firing alert, or else one that says that none does. The
@@ -20,7 +19,7 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 	}
 
 	m := f.AlertMeasure()
-	hasOutgrownThreshold := m == measure.FetchSessions && findOutgrownThreshold(f.Facts) != nil
+	hasOutgrownThreshold := m == alertrule.FetchSessions && findOutgrownThreshold(f.Facts) != nil
 
 	var causes, others []diagnose.Finding
 	for _, c := range all {
@@ -59,17 +58,17 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 
 // checkAllClear leaves a restart or a deploy green only where the alert's own measure was seen
 // to be harmless, and the cluster has no outage besides.
-func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, others []diagnose.Finding) diagnose.Finding {
+func checkAllClear(e *diagnose.Evidence, m alertrule.Measure, c diagnose.Finding, others []diagnose.Finding) diagnose.Finding {
 	outage := slices.ContainsFunc(others, func(o diagnose.Finding) bool {
-		return o.Urgency == diagnose.ActNow && subjects.Parse(o.Subject).Kind != subjects.Group
+		return o.Urgency == diagnose.ActNow && diagnose.ParseSubject(o.Subject).Kind != diagnose.SubjectGroup
 	})
 
 	switch p := e.Basics.Partitions; {
-	case subjects.Parse(c.Subject).Kind == subjects.Group && e.Target.Group == "" && !readsAlertSeries(e.Alert):
+	case diagnose.ParseSubject(c.Subject).Kind == diagnose.SubjectGroup && e.Target.Group == "" && !readsAlertSeries(e.Alert):
 		c.Urgency = diagnose.UrgencyUnknown
 		c.Summary += " The alert names no group, so it may be about another."
-	case !outage && (m == measure.FetchSessions || m == measure.Membership):
-	case !outage && m.Has(measure.Replication) && p.OK() && p.Total > 0 && p.UnderReplicated+p.Leaderless == 0:
+	case !outage && (m == alertrule.FetchSessions || m == alertrule.Membership):
+	case !outage && m.Has(alertrule.Replication) && p.OK() && p.Total > 0 && p.UnderReplicated+p.Leaderless == 0:
 		c.Summary = "All replicas are in sync again. " + c.Summary
 	default:
 		c.Urgency = diagnose.UrgencyUnknown
@@ -79,9 +78,9 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 }
 
 // explainsAlert says that a finding can move what the alert measures, where it measures it.
-func explainsAlert(f *facts.Facts, measured measure.Measure, finding diagnose.Finding) bool {
+func explainsAlert(f *facts.Facts, measured alertrule.Measure, finding diagnose.Finding) bool {
 	target := f.Evidence.Target
-	kind := subjects.Parse(finding.Subject).Kind
+	kind := diagnose.ParseSubject(finding.Subject).Kind
 	isOnTarget := finding.Subject == f.TargetSubject()
 
 	// The alert names a group and an error.
@@ -89,23 +88,23 @@ func explainsAlert(f *facts.Facts, measured measure.Measure, finding diagnose.Fi
 		if isOnTarget && finding.Urgency == diagnose.ActNow {
 			return true // the group's outage comes before the answer about the error
 		}
-		if measured == measure.FetchSessions && kind == subjects.Broker {
+		if measured == alertrule.FetchSessions && kind == diagnose.SubjectBroker {
 			return listMeasures(finding).Has(measured) // only the group's own brokers were judged
 		}
 	}
 
 	// Whatever the alert measures, harm to its very subject or an outage can move it.
-	if measured == measure.Unknown {
-		harmsTarget := isOnTarget && kind != subjects.Cluster && finding.Urgency != diagnose.NothingToDo
-		isOfClient := kind == subjects.Group || finding.Class == diagnose.ConnectTaskFailed
+	if measured == alertrule.Unknown {
+		harmsTarget := isOnTarget && kind != diagnose.SubjectCluster && finding.Urgency != diagnose.NothingToDo
+		isOfClient := kind == diagnose.SubjectGroup || finding.Class == diagnose.ConnectTaskFailed
 		isOutage := !isOfClient && !finding.Aside && finding.Urgency == diagnose.ActNow
 
 		return harmsTarget || isOutage
 	}
 
-	if kind == subjects.Group && measured.Has(measure.Connect) {
+	if kind == diagnose.SubjectGroup && measured.Has(alertrule.Connect) {
 		isOfConnector := isOnTarget || finding.Class == diagnose.ConnectTaskFailed || belongsToConnector(f, finding.Subject)
-		return isOfConnector && listMeasures(finding).Has(measure.Lag|measure.Connect)
+		return isOfConnector && listMeasures(finding).Has(alertrule.Lag|alertrule.Connect)
 	}
 
 	switch {
@@ -115,11 +114,11 @@ func explainsAlert(f *facts.Facts, measured measure.Measure, finding diagnose.Fi
 		return false
 	case isOnTarget:
 		return true
-	case kind == subjects.Group:
-		return !finding.Aside && measured.Has(measure.OfGroup|measure.RequestErrors)
-	case target.Broker != nil && measured.Has(measure.OfCluster):
+	case kind == diagnose.SubjectGroup:
+		return !finding.Aside && measured.Has(alertrule.OfGroup|alertrule.RequestErrors)
+	case target.Broker != nil && measured.Has(alertrule.OfCluster):
 		return true
-	case target.Broker != nil && measured.Has(measure.OfBroker) && kind == subjects.Broker:
+	case target.Broker != nil && measured.Has(alertrule.OfBroker) && kind == diagnose.SubjectBroker:
 		return false // the finding is about another broker
 	default:
 		return !finding.Aside
@@ -128,7 +127,7 @@ func explainsAlert(f *facts.Facts, measured measure.Measure, finding diagnose.Fi
 
 // listMeasures returns the kinds of metrics that a finding can move. An undecided one moves those of its alternatives
 // and of its sign.
-func listMeasures(c diagnose.Finding) measure.Measure {
+func listMeasures(c diagnose.Finding) alertrule.Measure {
 	entry, _ := diagnose.Lookup(c.Class)
 	m := entry.Measures
 	if spares := findRule(c.Class).Spares; spares != nil {
@@ -141,35 +140,35 @@ func listMeasures(c diagnose.Finding) measure.Measure {
 
 	for _, a := range c.Alternatives {
 		entry, _ = diagnose.Lookup(a.Class)
-		m |= entry.Measures & (measure.OfGroup | measure.FetchSessions | measure.RequestErrors)
+		m |= entry.Measures & (alertrule.OfGroup | alertrule.FetchSessions | alertrule.RequestErrors)
 	}
 
-	if subjects.Parse(c.Subject).Kind == subjects.Group {
-		m |= measure.Consumers
+	if diagnose.ParseSubject(c.Subject).Kind == diagnose.SubjectGroup {
+		m |= alertrule.Consumers
 	}
 
 	sign, _ := c.Fact("sign")
 	return m | signMeasures[diagnose.SignKind(sign.Text)]
 }
 
-var signMeasures = map[diagnose.SignKind]measure.Measure{
-	diagnose.SignUnreachable:     measure.Outage,
-	diagnose.SignCutOff:          measure.BrokerUp,
-	diagnose.SignLeaderless:      measure.OfflinePartitions | measure.Clients,
-	diagnose.SignUnderReplicated: measure.Replication,
-	diagnose.SignNoCoordinator:   measure.Consumers,
-	diagnose.SignNoController:    measure.Controller,
-	diagnose.SignDisk:            measure.DiskSpace | measure.LogDir,
-	diagnose.SignRequestErrors:   measure.RequestErrors,
-	diagnose.SignSlow:            measure.Load,
-	diagnose.SignRewound:         measure.Rewind,
+var signMeasures = map[diagnose.SignKind]alertrule.Measure{
+	diagnose.SignUnreachable:     alertrule.Outage,
+	diagnose.SignCutOff:          alertrule.BrokerUp,
+	diagnose.SignLeaderless:      alertrule.OfflinePartitions | alertrule.Clients,
+	diagnose.SignUnderReplicated: alertrule.Replication,
+	diagnose.SignNoCoordinator:   alertrule.Consumers,
+	diagnose.SignNoController:    alertrule.Controller,
+	diagnose.SignDisk:            alertrule.DiskSpace | alertrule.LogDir,
+	diagnose.SignRequestErrors:   alertrule.RequestErrors,
+	diagnose.SignSlow:            alertrule.Load,
+	diagnose.SignRewound:         alertrule.Rewind,
 }
 
 // belongsToConnector says that a group is that of Connect's workers, or of the sink connector
 // that the alert names; of any sink where it names none.
 func belongsToConnector(f *facts.Facts, subject string) bool {
-	g := cmp.Or(f.SubjectGroup(subject), &diagnose.Group{ID: subjects.Parse(subject).Name})
-	r := readers.Recognise(g)
+	g := cmp.Or(f.SubjectGroup(subject), &diagnose.Group{ID: diagnose.ParseSubject(subject).Name})
+	r := clients.RecognizeReader(g)
 	asked := f.Evidence.Trigger.Labels["connector"]
 	return g.ProtocolType == "connect" || (r.Kind == diagnose.ReaderSink && (asked == "" || asked == r.Name))
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // subtractFirstSamples shows the counters that were born during a recording as Google's managed Prometheus

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // The recordings are of a single 4.4.0 broker that was stopped for a minute, while its librdkafka consumers ran on. They

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // explainCacheAlert answers an alert on fetch sessions that no finding explains, where the reason for that is known.
@@ -69,7 +69,7 @@ func findOutgrownThreshold(f *facts.Facts) (over *facts.Broker) {
 	}
 
 	// A rule whose limit can't be read as a number of sessions is taken to be written for Kafka's default.
-	limit := f.Limits.NearShare * sizing.DefaultSlots
+	limit := f.Limits.NearShare * kafkaconfig.DefaultSlots
 	if countsSessions(alert) {
 		limit = *alert.Threshold
 	}

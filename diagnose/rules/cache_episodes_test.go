@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 )
 
 const (

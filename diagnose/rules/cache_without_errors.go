@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Some exporters have the fetch session cache's metrics, but no request errors. That can't show a restart burst or its
@@ -106,7 +106,7 @@ func describeCacheFill(broker *facts.Broker) string {
 
 // describeCacheEvictions continues a sentence about a cache: "evicted nothing in 10 min".
 func describeCacheEvictions(broker *facts.Broker) string {
-	from := moment.Later(broker.Facts.CacheFrom(), broker.Start)
+	from := timeline.Later(broker.Facts.CacheFrom(), broker.Start)
 
 	evicted := "nothing"
 	if evictions := broker.Counter(diagnose.SignalEvictions).Increase(from, broker.Facts.At()); evictions > 0 {

@@ -8,8 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Chart returns the series behind a diagnosis: session errors of a
@@ -93,8 +92,8 @@ const minChart = 5
 
 // chartLag shows a group that falls behind, none that keeps up or catches up.
 func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
-	first, samples := history.FirstLag(g)
-	last, _ := history.LastLag(g)
+	first, samples := diagnose.FirstLag(g)
+	last, _ := diagnose.LastLag(g)
 	if samples < minChart || last.Total-first.Total < f.Limits.LagGrowthRecords {
 		return nil
 	}
@@ -106,7 +105,7 @@ func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 
 	for i := min(diagnose.MaxChart, int(span.Minutes())/step+1) - 1; i >= 0; i-- {
 		until := end.Add(-time.Duration(i*step) * time.Minute)
-		c.Values = append(c.Values, float64(history.FindLag(g, until).Total))
+		c.Values = append(c.Values, float64(diagnose.FindLag(g, until).Total))
 	}
 
 	if len(c.Values) < minChart {

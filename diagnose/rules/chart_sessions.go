@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
@@ -47,7 +47,7 @@ func chartSessionErrors(b *facts.Broker, inWaves bool) *diagnose.Chart {
 		wave := time.Duration(b.Facts.Limits.WaveSeconds) * time.Second
 		last := events.increases[len(events.increases)-1].At
 
-		from = moment.Later(from, last.Add(-chartedWaves*wave))
+		from = timeline.Later(from, last.Add(-chartedWaves*wave))
 		captionMinutes = max(1, int(wave.Minutes()))
 	}
 
@@ -83,8 +83,8 @@ func listSessionEvents(b *facts.Broker, title, noun string, signals ...diagnose.
 			continue
 		}
 
-		since := moment.Earlier(counter.Since, b.Scrapes.Times[0]) // what the process before counted shows too
-		events.since = moment.Earlier(events.since, since)
+		since := timeline.Earlier(counter.Since, b.Scrapes.Times[0]) // what the process before counted shows too
+		events.since = timeline.Earlier(events.since, since)
 		events.increases = append(events.increases, counter.Within(now.Add(-errorChartReach), now)...)
 	}
 

@@ -7,16 +7,14 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Classify names the causes. It is pure: the same evidence and limits give the same diagnosis.
@@ -491,7 +489,7 @@ func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast
 		}
 
 		b.Topics = append(b.Topics, listAssignedTopics(g)...)
-		if last, read := history.LastLag(g); read && (last.Total > 0 || isSumComplete(g, last)) {
+		if last, read := diagnose.LastLag(g); read && (last.Total > 0 || isSumComplete(g, last)) {
 			b.LagRecords = max(0, b.LagRecords) + last.Total
 		}
 	}
@@ -527,7 +525,7 @@ func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string
 	var out []string
 	if slices.Contains(findRule(primary.Class).Signs, diagnose.SignMembersLost) {
 		for _, t := range primary.Touched {
-			if id, ok := subjects.GroupName(t.Subject); ok {
+			if id, ok := diagnose.ParseGroupSubject(t.Subject); ok {
 				out = append(out, id)
 			}
 		}
@@ -547,7 +545,7 @@ func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string
 // listAssignedTopics are the topics assigned in the group's latest state.
 func listAssignedTopics(g *diagnose.Group) []string {
 	var out []string
-	last, _ := history.LastSnapshot(g)
+	last, _ := diagnose.LastSnapshot(g)
 	for _, m := range last.Members {
 		for _, p := range m.Partitions {
 			out = append(out, p.Topic)

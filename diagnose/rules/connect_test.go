@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func TestAFailedConnectorLeadsWhereItIsConcerned(t *testing.T) {

@@ -8,8 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // classifyConnectors answers only how the connectors that the watcher reported are doing. Trouble of brokers and of other
@@ -78,7 +77,7 @@ func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnos
 		o = diagnose.Outcome{Answer: diagnose.Yes, Headline: title + " is neither failed nor paused", Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	}
 
-	o.Subject = subjects.OfConnector(name)
+	o.Subject = diagnose.ConnectorSubject(name)
 	if i := slices.IndexFunc(c.Outputs, func(x diagnose.ConnectorOutput) bool { return x.Name == name }); i >= 0 {
 		o.Summary += " " + describeOutput(c.Outputs[i])
 	}

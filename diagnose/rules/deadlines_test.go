@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func TestADropAtThePollDeadlineIsAPollTimeout(t *testing.T) {

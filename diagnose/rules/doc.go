@@ -11,8 +11,8 @@
 //   - progress: why a group's partitions stall, lag or lose records
 //   - text: what log lines say where there is nothing else
 //
-// They share package facts, the signs that diagnose/internal/health has measured, and two
-// tables: internal/kafka/logcause (errors that mean something alone) and internal/alerts/measure (what an
+// They share package facts, the signs that diagnose/health has measured, and two
+// tables: diagnose/logs (errors that mean something alone) and diagnose/alertrule (what an
 // alert measures). A finding's [diagnose.Scope] holds the partitions and members that its
 // words and facts are about.
 //

@@ -7,10 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A loss stays in the window for minutes after its group has recovered, and leaves it while a consumer may still be
@@ -21,7 +20,7 @@ const followUpWithin = time.Hour
 
 // findEarlier returns the past of a finding's group. It is zero for any other subject, and for a past moment.
 func findEarlier(f *facts.Facts, subject string) diagnose.EarlierGroup {
-	name, isGroup := subjects.GroupName(subject)
+	name, isGroup := diagnose.ParseGroupSubject(subject)
 	if !isGroup || f.Evidence.Basics.Past {
 		return diagnose.EarlierGroup{}
 	}

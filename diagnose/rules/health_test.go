@@ -8,10 +8,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 func measureHealth(e diagnose.Evidence) (*groups.Membership, diagnose.Health) {
@@ -68,7 +68,7 @@ func shiftRecordTimestamps(e diagnose.Evidence, by time.Duration) diagnose.Evide
 				continue
 			}
 			if !p.Oldest.IsZero() {
-				p.Oldest = moment.Earlier(p.Oldest.Add(by), e.At)
+				p.Oldest = timeline.Earlier(p.Oldest.Add(by), e.At)
 			}
 			last := p.Ends[len(p.Ends)-1]
 			perSecond := (float64(p.End) - last.V) / e.At.Sub(last.T).Seconds()

@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A broker that no longer answers can't say why. What stood out when it was last read may.
@@ -121,7 +121,7 @@ func listLastMetrics(b *facts.Broker) (all []lastReading) {
 		return nil
 	}
 
-	first := moment.Later(b.Scrapes.Times[0], b.Start)
+	first := timeline.Later(b.Scrapes.Times[0], b.Start)
 	last := b.Scrapes.Times[len(b.Scrapes.Times)-1]
 	split := last.Add(-max(time.Minute, b.Scrapes.Every))
 

@@ -5,12 +5,11 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // The last step of a diagnosis words what only the whole of it can tell: how sure each finding is after the ranking,
@@ -38,7 +37,7 @@ func hedgeHeadlines(findings []diagnose.Finding) {
 // hedge leaves the subject's name alone, so that a group called "too slow" keeps its name.
 func hedge(headline string, finding diagnose.Finding) string {
 	afterName := 0
-	if name, isGroup := subjects.GroupName(finding.Subject); isGroup && strings.Contains(headline, " "+name) {
+	if name, isGroup := diagnose.ParseGroupSubject(finding.Subject); isGroup && strings.Contains(headline, " "+name) {
 		afterName = strings.Index(headline, " "+name) + len(name)
 	}
 
@@ -56,7 +55,7 @@ func hedge(headline string, finding diagnose.Finding) string {
 func completeLines(f *facts.Facts, findings []diagnose.Finding) {
 	for i := range findings {
 		finding := &findings[i]
-		_, isGroup := subjects.GroupName(finding.Subject)
+		_, isGroup := diagnose.ParseGroupSubject(finding.Subject)
 
 		if !isGroup || f.Evidence.Basics.Past {
 			finding.Summary = say.Join(finding.Summary, finding.Now, finding.SoFar)

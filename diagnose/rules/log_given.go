@@ -6,13 +6,13 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // findLastGiven returns when somebody last gave lines of the evidence's log, zero if nobody did.
 func findLastGiven(e *diagnose.Evidence) (at time.Time) {
 	for _, line := range e.LogText.Findings {
-		at = moment.Later(at, line.GivenAt)
+		at = timeline.Later(at, line.GivenAt)
 	}
 	return at
 }

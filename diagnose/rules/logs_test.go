@@ -1,9 +1,6 @@
 package rules_test
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
@@ -19,7 +16,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/score"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // Cases with log text: another case of the corpus without RequestMetrics, and the

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 )
 
 // Two consumers were evicted at the rebalance timeout. They are back, and now the new pod's revoke callback blocks.

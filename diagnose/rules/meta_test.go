@@ -15,12 +15,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // newerOnly are removals that take away all that was seen of a newer event, or of
@@ -268,7 +268,7 @@ func checkFacts(t *testing.T, f diagnose.Finding) {
 	rules := Rules()
 	r := rules[slices.IndexFunc(rules, func(r diagnose.Rule) bool { return r.Class == f.Class })]
 	for _, x := range f.Facts {
-		if x.Name == logcause.FactName {
+		if x.Name == logs.CauseFact {
 			continue // any class may have it; it selects the step, and no playbook reads it
 		}
 		if !slices.ContainsFunc(r.Provides, func(s diagnose.FactSpec) bool { return s.Name == x.Name && s.Unit == x.Unit }) {
@@ -322,6 +322,8 @@ func TestPure(t *testing.T) {
 		root, _, _ := strings.Cut(p, "/")
 		switch {
 		case p == "net/netip": // addresses as values; it opens nothing
+		case strings.Contains(p, "/go-edlib"), strings.HasSuffix(p, "/crlf"), strings.HasPrefix(p, "golang.org/x/text/"): // functions of text
+		case strings.HasSuffix(p, "/pkg/kerr"): // the table of Kafka's error codes
 		case p == "net", root == "net", p == "os/exec", p == "database/sql":
 			t.Errorf("diagnose depends on %s", p)
 		case strings.Contains(root, ".") && !strings.HasPrefix(p, "github.com/kafka-oncall/kafka-oncall/"):

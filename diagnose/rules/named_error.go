@@ -7,10 +7,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // answerError orders the findings of a question that names an error. Where the first of them is about something
@@ -128,7 +127,7 @@ func troublesSubject(f *facts.Facts, finding diagnose.Finding) bool {
 		return false
 	case finding.Subject == f.TargetSubject(), finding.Class.Is(diagnose.FullCache): // only the caches that it uses are judged
 		return true
-	case subjects.Parse(finding.Subject).Kind == subjects.Group:
+	case diagnose.ParseSubject(finding.Subject).Kind == diagnose.SubjectGroup:
 		return false
 	case finding.Class == diagnose.Anomaly && f.SubjectBroker(finding.Subject) == nil: // such as another topic's writes
 		return false

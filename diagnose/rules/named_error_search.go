@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // errorSignals are the brokers' counters of each error.
@@ -66,7 +66,7 @@ func countError(broker *facts.Broker) errorCount {
 		count.errors += errors
 
 		// A process without errors says nothing of the one before it, unless that was scraped too.
-		knownSince := moment.Earlier(counter.Since, broker.Scrapes.Times[0])
+		knownSince := timeline.Earlier(counter.Since, broker.Scrapes.Times[0])
 		if knownSince.Sub(from) > broker.Scrapes.Every {
 			count.span = min(count.span, f.At().Sub(knownSince))
 		}

@@ -8,16 +8,16 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func cardAboutError(e diagnose.Evidence, name diagnose.ErrorName) (diagnose.Diagnosis, string) {
 	e.ErrorName = name
 	d := Classify(e, diagnose.DefaultLimits())
 
-	card := playbooks.Answer(playbooks.View{Target: d.Target, Diagnosis: &d})
+	card := wording.Answer(wording.View{Target: d.Target, Diagnosis: &d})
 	return d, card.Title.String() + "\n" + card.Summary.String() + "\n" + card.Also.String()
 }
 

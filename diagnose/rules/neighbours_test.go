@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // addNeighbours gives a coordinator five more groups, of which one loses a member every 4 s.
@@ -29,7 +29,7 @@ func addNeighbours(e diagnose.Evidence, coordinator int32) diagnose.Evidence {
 			}
 			series := diagnose.Series{Labels: map[string]string{"version": "neighbours"}}
 			for _, at := range b.Scrapes.Times {
-				since := moment.Later(b.Scrapes.Times[0], b.Scrapes.StartBy(at))
+				since := timeline.Later(b.Scrapes.Times[0], b.Scrapes.StartBy(at))
 				series.Samples = append(series.Samples, diagnose.Sample{T: at, V: float64(at.Sub(since) / every)})
 			}
 			m := b.Signals[signal]

@@ -7,8 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // unkeptByKafka is what no diagnosis of a past moment can see.
@@ -81,7 +80,7 @@ func describePastGroup(f *facts.Facts) string {
 		members = "It had " + say.Plural(len(state.Members), "member", "members") + "."
 	}
 
-	if lag, known := history.LastLag(g); known {
+	if lag, known := diagnose.LastLag(g); known {
 		return members + " Lag was " + say.Count(lag.Total) + ", and I can't see whether it still committed."
 	}
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/changelog"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 )
 
 // findPattern returns the pattern that the health of the group in question shows.

@@ -6,15 +6,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func quietRule() diagnose.Rule {
@@ -219,12 +218,12 @@ func describeGroup(f *groups.Membership) string {
 	words := "it has " + say.Plural(len(st.Members), "consumer", "consumers")
 	if len(st.Members) == 0 {
 		words = "it has no members"
-		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return f.At().Sub(p.CommitAt) < time.Minute }) && !history.HasRebalanced(g) && g.ProtocolType == "" {
+		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return f.At().Sub(p.CommitAt) < time.Minute }) && !diagnose.HasRebalanced(g) && g.ProtocolType == "" {
 			words = "it has consumers that commit without joining"
 		}
 	}
 
-	if r := readers.Recognise(g); len(st.Members) == 0 && readers.Of(r.Kind).NeverJoins {
+	if r := clients.RecognizeReader(g); len(st.Members) == 0 && clients.ReaderProfileOf(r.Kind).NeverJoins {
 		words = describeKind(r)
 	}
 

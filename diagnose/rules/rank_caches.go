@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // rankCaches lets the findings on fetch sessions trade places, while all others keep theirs. What goes on comes first,
@@ -29,7 +29,7 @@ func rankCaches(all []diagnose.Finding) {
 
 func isAboutFetchSessions(f diagnose.Finding) bool {
 	entry, _ := diagnose.Lookup(f.Class)
-	return entry.Measures.Has(measure.FetchSessions) && entry.Family != diagnose.FamilyBasics && f.Class.Decides()
+	return entry.Measures.Has(alertrule.FetchSessions) && entry.Family != diagnose.FamilyBasics && f.Class.Decides()
 }
 
 // cacheState is what a finding says of its cache, the most pressing first.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
 )
 
 // findOnset returns since when the alert's expression has held, which is its rule's `for` before it fired. For a
@@ -27,7 +27,7 @@ func alertsOnRejections(e *diagnose.Evidence) bool {
 		return false
 	}
 
-	return measure.CountsUnknownMembers(cmp.Or(e.Alert.Expression, trigger.Expression), trigger.Labels, trigger.AlertName)
+	return alertrule.CountsUnknownMembers(cmp.Or(e.Alert.Expression, trigger.Expression), trigger.Labels, trigger.AlertName)
 }
 
 // cannotExplainRejections reports whether a finding's lost members can't have got the errors that the alert counts.

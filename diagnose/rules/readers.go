@@ -6,11 +6,10 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // mayBeBackOff ends the summary of a wait on a retry topic whose delay is unknown.
@@ -35,7 +34,7 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			c.Summary += mayBeBackOff
 		}
 
-		kind := readers.Of(c.Reader.Kind)
+		kind := clients.ReaderProfileOf(c.Reader.Kind)
 		switch {
 		case kind.Noun == "", c.Class == diagnose.StreamsNotReady: // that class says it already
 		case c.Reader.Sure:
@@ -60,15 +59,15 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 // describeKind says what a group is, as surely as that is known.
 func describeKind(r diagnose.Reader) string {
 	if r.Sure {
-		return "it is " + readers.Of(r.Kind).LooksLike
+		return "it is " + clients.ReaderProfileOf(r.Kind).LooksLike
 	}
-	return "it looks like " + readers.Of(r.Kind).LooksLike
+	return "it looks like " + clients.ReaderProfileOf(r.Kind).LooksLike
 }
 
 // nameWriter gives a finding the software that should be writing: a source connector, or the mirror behind a silent topic.
 func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 	for _, x := range f.Evidence.Connect.Failed {
-		if x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name) {
+		if x.Type == diagnose.SourceConnector && c.Subject == diagnose.ConnectorSubject(x.Name) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
 		}
 	}
@@ -85,7 +84,7 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 			c.Summary = strings.TrimSpace("Connector " + x.Name + ", which writes it, is paused. " + c.Summary)
 		}
 
-		if silences || (x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name)) {
+		if silences || (x.Type == diagnose.SourceConnector && c.Subject == diagnose.ConnectorSubject(x.Name)) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
 			return
 		}
@@ -96,9 +95,9 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 	}
 
 	for _, g := range f.GroupsAsked() {
-		if r := readers.Recognise(g); readers.Of(r.Kind).Standby {
+		if r := clients.RecognizeReader(g); clients.ReaderProfileOf(r.Kind).Standby {
 			c.Reader = r
-			c.Summary = "The last write was at " + say.Clock(writes.Last) + ". Group " + g.ID + " looks like " + readers.Of(r.Kind).LooksLike + ", so the mirror may have stopped."
+			c.Summary = "The last write was at " + say.Clock(writes.Last) + ". Group " + g.ID + " looks like " + clients.ReaderProfileOf(r.Kind).LooksLike + ", so the mirror may have stopped."
 			return
 		}
 	}
@@ -106,7 +105,7 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 
 // recogniseReader takes Connect's word for a group that is only named like a connector's.
 func recogniseReader(f *facts.Facts, g *diagnose.Group) diagnose.Reader {
-	r := readers.Recognise(g)
+	r := clients.RecognizeReader(g)
 	r.Sure = r.Sure || (r.Kind != "" && slices.ContainsFunc(f.Evidence.Connect.Paused, func(c diagnose.PausedConnector) bool { return c.Group == g.ID }))
 	return r
 }
@@ -126,7 +125,7 @@ func replacePrefix(s, from, to string) string {
 // calmStandbys lets a standby's trouble wait for working hours: its records are read on the source cluster.
 func calmStandbys(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 	for i, c := range found {
-		if g := f.SubjectGroup(c.Subject); g != nil && c.Urgency == diagnose.ActNow && readers.KindOf(g).Standby {
+		if g := f.SubjectGroup(c.Subject); g != nil && c.Urgency == diagnose.ActNow && clients.ProfileReader(g).Standby {
 			found[i].Urgency = diagnose.Today
 		}
 	}
@@ -142,7 +141,7 @@ func asksForAbsentMembers(f *facts.Facts, subject string, need diagnose.Need) bo
 	}
 
 	hasNoHistory := group.History.Status == diagnose.StatusEmpty
-	return hasNoHistory && !group.Progress.Since.IsZero() && readers.KindOf(group).NeverJoins
+	return hasNoHistory && !group.Progress.Since.IsZero() && clients.ProfileReader(group).NeverJoins
 }
 
 // dropPaused drops the causes that rules see in a paused connector's lag.
@@ -167,7 +166,7 @@ func describeForReader(f *facts.Facts, s diagnose.Sign, w health.Words, o *diagn
 		return
 	}
 
-	switch kind := readers.KindOf(g); {
+	switch kind := clients.ProfileReader(g); {
 	case s.Kind == diagnose.SignPaused, s.Kind == diagnose.SignDiverted:
 		o.Summary, o.Scope, o.Citations = w.Detail, diagnose.Scope{}, citeGroup(f, g)
 	case s.Kind == diagnose.SignUnread && kind.NeverJoins && !s.Since.IsZero():

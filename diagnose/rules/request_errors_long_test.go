@@ -10,9 +10,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // Whatever was asked about, errors that were there all along change nothing that is said of a
@@ -20,7 +20,7 @@ import (
 func TestOtherClientsErrorsChangeNoGroup(t *testing.T) {
 	sample.NeedsAll(t)
 	var codes []string
-	for _, row := range logcause.All() {
+	for _, row := range logs.ListCauses() {
 		codes = append(codes, row.Codes...)
 	}
 	describeGroups := func(e diagnose.Evidence, onlyHealthy bool) (out []string) {

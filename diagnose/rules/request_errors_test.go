@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // failRequests makes every broker with metrics reject a request a second between two moments.
@@ -20,8 +20,8 @@ func failRequests(e *diagnose.Evidence, request, code string, from, until time.T
 	for _, b := range facts.New(&sorted, diagnose.DefaultLimits()).Brokers {
 		s := diagnose.Series{Labels: map[string]string{"request": request, "error": code, "version": "added"}}
 		for _, at := range b.Scrapes.Times {
-			since := moment.Later(from, b.Scrapes.StartBy(at))
-			s.Samples = append(s.Samples, diagnose.Sample{T: at, V: max(0, moment.Earlier(at, until).Sub(since).Seconds())})
+			since := timeline.Later(from, b.Scrapes.StartBy(at))
+			s.Samples = append(s.Samples, diagnose.Sample{T: at, V: max(0, timeline.Earlier(at, until).Sub(since).Seconds())})
 		}
 		if i := slices.IndexFunc(e.Brokers, func(x diagnose.Broker) bool { return x.ID == b.ID }); len(s.Samples) > 0 {
 			signals := e.Brokers[i].Signals

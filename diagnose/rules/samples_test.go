@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/givenlogtest"
 )
 
 // The recordings here are of a bot that has only Describe rights. Those that end in "metrics" also have the consumers'.
@@ -190,7 +190,7 @@ func TestALogLeadsWhereTheGroupsPastIsHidden(t *testing.T) {
 
 // A static member logged two poll timeouts, each about 20 s before the coordinator dropped it.
 func TestOneLogIsAboutBothLossesOfAMemberWithUnknownTimers(t *testing.T) {
-	const pair = "../../internal/rigs/matrix/testdata/seed-2/java-static-slow-batch/"
+	const pair = "../../test/matrix/testdata/seed-2/java-static-slow-batch/"
 
 	evidence := givenlogtest.Attach(t, evidencetest.ReadPacked(t, pair+"restricted.json.gz"), pair+"client.log.gz")
 

@@ -3,7 +3,7 @@ package rules
 import (
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // joinSentences makes sentences of parts; empty ones are left out.

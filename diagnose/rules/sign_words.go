@@ -6,13 +6,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // describeSign is the answer for a sign that no cause explains: what was measured, how
@@ -38,7 +36,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 
 		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
 			state, _ := facts.State(g)
-			if o.Decides = "the log and a thread dump of " + members.Name(owner, state.Members); owner.Host != "" {
+			if o.Decides = "the log and a thread dump of " + facts.NameMember(owner, state.Members); owner.Host != "" {
 				o.Decides += " on " + diagnose.MemberAddress(owner.Host)
 			}
 		}
@@ -123,12 +121,12 @@ func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 		words = "Group " + g.ID + ": " + say.Plural(len(st.Members), "member", "members")
 	}
 
-	if kind := readers.KindOf(g); kind.NeverJoins && len(st.Members) == 0 {
+	if kind := clients.ProfileReader(g); kind.NeverJoins && len(st.Members) == 0 {
 		words = "Group " + g.ID + ": no members, which is normal for a " + kind.Noun
 	}
 
-	cites := []diagnose.Citation{facts.Cite(history.StatePath(g), words, g.Reading)}
-	if last, read := history.LastLag(g); read {
+	cites := []diagnose.Citation{facts.Cite(diagnose.StatePath(g), words, g.Reading)}
+	if last, read := diagnose.LastLag(g); read {
 		lag := "lag " + say.Plural(last.Total, "record", "records")
 		if g.Progress.Usable() { // the summary's number
 			lag = "lag " + health.MeasureLag(timeline.Of(f, g)).String()

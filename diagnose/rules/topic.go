@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/topicwatch"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/topicwatch"
 )
 
 // summariseTopic returns how the topic of a question stands; nil for any other question.

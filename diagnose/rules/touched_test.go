@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // A restart accounts for what it was seen to reach, and for nothing else.

@@ -6,13 +6,12 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func undecidedRule() diagnose.Rule {
@@ -162,7 +161,7 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 	// A group without members and offsets is removed, so its topic's deletion explains its absence.
 	m := f.AlertMeasure()
 	isItsDeletedTopic := func(c diagnose.Finding) bool {
-		fitsAlert := m == measure.Unknown || listMeasures(c).Has(m)
+		fitsAlert := m == alertrule.Unknown || listMeasures(c).Has(m)
 		return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject && fitsAlert
 	}
 
@@ -178,7 +177,7 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 
 	causes := 0
 	for i, c := range rankFindings(broken) {
-		if broken[i].Unrelated = m != measure.Unknown && (!listMeasures(c).Has(m) || subjects.Parse(c.Subject).Kind == subjects.Group); !broken[i].Unrelated {
+		if broken[i].Unrelated = m != alertrule.Unknown && (!listMeasures(c).Has(m) || diagnose.ParseSubject(c.Subject).Kind == diagnose.SubjectGroup); !broken[i].Unrelated {
 			broken[causes], broken[i] = broken[i], broken[causes]
 			causes++
 		}

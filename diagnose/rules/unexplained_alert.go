@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func unexplainedAlertRule() diagnose.Rule {
@@ -41,7 +41,7 @@ var grafanaFailures = map[string]string{"DatasourceError": "Its query failed.", 
 
 // describeAlert is the answer to an alert that no finding explains: how its value stands,
 // who stands out, and what changed before.
-func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []diagnose.Finding) diagnose.Outcome {
+func describeAlert(f *groups.Membership, t tally, m alertrule.Measure, others []diagnose.Finding) diagnose.Outcome {
 	a, trigger, looked := f.Evidence.Alert, f.Evidence.Trigger, judgeQuiet(f, t)
 	if reason, rule := grafanaFailures[trigger.AlertName], trigger.Labels["rulename"]; reason != "" && rule != "" {
 		return diagnose.Outcome{
@@ -50,7 +50,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 		}
 	}
 
-	if m == measure.FetchSessions {
+	if m == alertrule.FetchSessions {
 		if answer, isExplained := explainCacheAlert(f.Facts); isExplained {
 			answer.Answer = diagnose.Unknown
 			answer.Subject = f.TargetSubject()
@@ -73,7 +73,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	if outlier != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("outlier", outlier))
 	}
-	if m == measure.Connect && !f.Evidence.Connect.Usable() {
+	if m == alertrule.Connect && !f.Evidence.Connect.Usable() {
 		o.Facts = append(o.Facts, diagnose.FactYes("connect_unread", true))
 	}
 
@@ -92,7 +92,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 		said = append(said, "just before: "+strings.Join(quoteCitations(changes[:min(len(changes), changesOnCard)]), "; "))
 	}
 
-	blind := looked.Answer != diagnose.Yes && (m.Has(measure.OfGroup) || !f.Evidence.Metrics.Usable() || !f.Evidence.Cluster.Usable())
+	blind := looked.Answer != diagnose.Yes && (m.Has(alertrule.OfGroup) || !f.Evidence.Metrics.Usable() || !f.Evidence.Cluster.Usable())
 	if blind {
 		o.Missing = nameGaps(t.listGaps(f, looked))
 	}
@@ -194,12 +194,12 @@ func comparisonWords(sign string) string {
 }
 
 // describeMeasure says what the alert is about, and whether any class could explain that.
-func describeMeasure(a diagnose.Alert, m measure.Measure) string {
+func describeMeasure(a diagnose.Alert, m alertrule.Measure) string {
 	series, foreign := a.Unwatched()
 	switch {
 	case slices.ContainsFunc(diagnose.Catalogue(), func(e diagnose.Entry) bool { return e.Measures.Has(m) }):
 		return "it is about " + m.String() + ", and I found no cause"
-	case m != measure.Unknown:
+	case m != alertrule.Unknown:
 		return "it is about " + m.String() + ", which I don't diagnose"
 	case foreign:
 		return "I don't look at " + cmp.Or(series.About, series.Name)

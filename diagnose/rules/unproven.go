@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 )
 
 // waitClasses are the findings that a healthy job or sink gets too, for nothing but its wait.

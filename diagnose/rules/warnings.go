@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
 // isWarning reports whether a finding is about an eviction that hasn't happened.
@@ -19,7 +19,7 @@ func dropOvertakenWarnings(all []diagnose.Finding) []diagnose.Finding {
 
 	troubled := map[string]bool{}
 	for _, finding := range all {
-		isAboutMembers := !isWarning(finding) && listMeasures(finding).Has(measure.Membership)
+		isAboutMembers := !isWarning(finding) && listMeasures(finding).Has(alertrule.Membership)
 		if isAboutMembers && finding.Urgency != diagnose.NothingToDo {
 			troubled[finding.Subject] = true
 		}

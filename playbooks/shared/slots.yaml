@@ -1,5 +1,5 @@
 # Calculations for users' playbooks: a step names one in `uses`. The formulas
-# are those of internal/kafka/sizing.
+# are those of diagnose/kafkaconfig.
 
 # Slots for the consumers and replica fetchers that need a session.
 slots-for-demand:

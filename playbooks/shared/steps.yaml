@@ -41,7 +41,7 @@ after_last_question:
   safety: look
   verify: {read: Their answer., shows: Somebody has taken over., wait: 15m}
 
-# For a logged error that says more than its cause's playbook. internal/kafka/logcause has what to check for each.
+# For a logged error that says more than its cause's playbook. diagnose/logs has what to check for each.
 logged_error:
   id: from-the-log
   title: Check {decides}

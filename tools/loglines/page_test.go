@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 )
 
 var update = flag.Bool("update", false, "write docs/classes/log-lines.md and the meanings in lines.tsv")
@@ -56,7 +56,7 @@ The others count as [unknown errors](../command-line.md#what-is-recognised) wher
 
 func findMeaning(t *testing.T, kind string) string {
 	t.Helper()
-	c := logcause.Find(diagnose.LogFinding{Cause: kind})
+	c := logs.FindCause(diagnose.LogFinding{Cause: kind})
 	if kind == "-" || c != nil && c.Kind == diagnose.LogOtherError {
 		return unknown
 	}

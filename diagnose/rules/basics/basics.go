@@ -6,11 +6,10 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Rules are the rules about the cluster's basic health: brokers, partitions, disks and rejected requests. They run
@@ -69,7 +68,7 @@ func listAskedTopics(f *facts.Facts) map[string]bool {
 	}
 
 	for _, g := range f.GroupsAsked() {
-		for _, topic := range history.ListTopics(g) {
+		for _, topic := range diagnose.ListTopics(g) {
 			out[topic] = true
 		}
 	}
@@ -124,6 +123,6 @@ func Unreachable(e *diagnose.Evidence) bool { return len(e.Basics.Addresses) > 0
 
 // isAlerted says that an alert on one of the measures fires. The site has then set the
 // threshold, so a rule explains what it wouldn't report by itself.
-func isAlerted(f *facts.Facts, m measure.Measure) bool {
+func isAlerted(f *facts.Facts, m alertrule.Measure) bool {
 	return f.AlertMeasure().Has(m)
 }

@@ -7,10 +7,10 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func brokerOverloadedRule() facts.Rule {
@@ -59,7 +59,7 @@ func isSwamped(f *facts.Facts, b *facts.Broker) bool {
 }
 
 func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
-	alerted := isAlerted(f, measure.Load|measure.Memory)
+	alerted := isAlerted(f, alertrule.Load|alertrule.Memory)
 	var out []diagnose.Outcome
 	brokers := f.BrokersAsked()
 

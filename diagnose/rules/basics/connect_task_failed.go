@@ -7,11 +7,9 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func connectTaskFailedRule() facts.Rule {
@@ -38,11 +36,11 @@ func connectTaskFailedRule() facts.Rule {
 
 // spareWithoutGroup returns the measures that a failed connector can't move: a source has no consumers, and a sink
 // writes to no topic.
-func spareWithoutGroup(c diagnose.Finding) diagnose.Measure {
-	if _, sink := subjects.GroupName(c.Subject); sink {
-		return measure.Silence
+func spareWithoutGroup(c diagnose.Finding) alertrule.Measure {
+	if _, sink := diagnose.ParseGroupSubject(c.Subject); sink {
+		return alertrule.Silence
 	}
-	return measure.Consumers
+	return alertrule.Consumers
 }
 
 func judgeConnectors(f *facts.Facts) []diagnose.Outcome {
@@ -88,7 +86,7 @@ func asksForConnector(f *facts.Facts, c diagnose.FailedConnector) bool {
 // DescribeFailedConnector words the i-th of the evidence's failed connectors.
 func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 	c, path := f.Evidence.Connect.Failed[i], fmt.Sprintf("connect.failed[%d]", i)
-	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: subjects.OfConnector(c.Name), Headline: "Connector " + c.Name + " has failed", Past: "Connector " + c.Name + " had failed"}
+	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: diagnose.ConnectorSubject(c.Name), Headline: "Connector " + c.Name + " has failed", Past: "Connector " + c.Name + " had failed"}
 	who := "the connector"
 
 	if c.FailedTasks > 0 {
@@ -107,7 +105,7 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 
 	o.Summary = fmt.Sprintf("%s on worker %s failed with %s. %s", say.Upper(who), c.Worker, cmp.Or(c.Exception, "an unknown error"), describeConnectorHarm(c))
 	if g := f.Group(c.Group); g != nil {
-		if last, read := history.LastLag(g); read {
+		if last, read := diagnose.LastLag(g); read {
 			o.Impact.Lag = last.Total
 		}
 	}

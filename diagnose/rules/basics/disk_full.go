@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func diskFullRule() facts.Rule {
@@ -120,7 +120,7 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 // isAlertedDisk reports whether an alert on disk space fires and this disk has less than 30 % free. With more room,
 // the alert is about another file system.
 func isAlertedDisk(f *facts.Facts, d diagnose.Disk) bool {
-	return d.Usable >= 0 && float64(d.Usable) < 0.3*float64(d.Total) && asksForBroker(f, d.Broker) && f.AlertMeasure().Has(measure.DiskSpace)
+	return d.Usable >= 0 && float64(d.Usable) < 0.3*float64(d.Total) && asksForBroker(f, d.Broker) && f.AlertMeasure().Has(alertrule.DiskSpace)
 }
 
 // diskCovers: a full disk explains that its broker is down, and that its replicas are out of sync.

@@ -8,13 +8,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/present"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func groupWithoutMembersRule() facts.Rule {
@@ -62,7 +60,7 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 	}
 
 	for i, u := range f.Evidence.Basics.Unread {
-		wasRunByHand := readers.Of(readers.RecogniseClient(u.LastClient).Kind).ByHand
+		wasRunByHand := clients.ReaderProfileOf(clients.RecognizeReaderByClient(u.LastClient).Kind).ByHand
 		if f.Group(u.Group) != nil || wasRunByHand || !isStoppedService(u, f.At()) {
 			continue
 		}
@@ -92,7 +90,7 @@ func isStoppedService(u diagnose.UnreadGroup, now time.Time) bool {
 // judgeUnread judges a group whose members, lag and history were read.
 func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	st, described := facts.State(g)
-	lag, lagRead := history.LastLag(g)
+	lag, lagRead := diagnose.LastLag(g)
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
@@ -117,7 +115,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	skipped := f.Evidence.Target.Group == "" && !isStoppedService(u, f.At())
 
 	switch {
-	case u.Assigns, readers.KindOf(g).NeverJoins:
+	case u.Assigns, clients.ProfileReader(g).NeverJoins:
 		return diagnose.Excluded("its consumers use assign(): they commit without joining")
 	case sign.Kind == "" && (excused || h.State != diagnose.HealthUnknown || skipped):
 		return diagnose.Excluded("it is read at times only, or has nothing to read")
@@ -145,7 +143,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
 		switch {
-		case !readers.KindOf(g).ByHand:
+		case !clients.ProfileReader(g).ByHand:
 			o.Summary += " It ran only once, and briefly, so I can't tell whether anybody depends on it."
 		case !o.Provisional:
 			o.Summary += " It was a console consumer."
@@ -162,7 +160,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 // gatherUnreadGroup gathers what is known of a group without members, from the cluster's survey and its own history. It also
 // returns the path to cite, and how the last member went.
 func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.UnreadGroup, path, how string) {
-	path = history.StatePath(g)
+	path = diagnose.StatePath(g)
 	how = "left"
 	u = diagnose.UnreadGroup{Group: g.ID, Coordinator: g.Coordinator, Waiting: waiting}
 
@@ -177,7 +175,7 @@ func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diag
 		u.Oldest = time.Time{} // deleted, or without a timestamp: the search for it ran into the past
 	}
 
-	if last, found := history.LastCommit(g); found && last.At.After(u.LastCommit) {
+	if last, found := diagnose.LastCommit(g); found && last.At.After(u.LastCommit) {
 		u.LastCommit = last.At
 	}
 
@@ -224,12 +222,12 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 	}
 
 	group := f.Group(u.Group)
-	lag := present.Lag{IsKnown: true, Records: u.Waiting, AtLeast: group != nil && group.Progress.Status == diagnose.StatusPartial}
+	lag := health.LagStatus{IsKnown: true, Records: u.Waiting, AtLeast: group != nil && group.Progress.Status == diagnose.StatusPartial}
 	if !u.Oldest.IsZero() && u.Oldest.Before(f.At()) {
 		lag.Behind = f.At().Sub(u.Oldest)
 	}
 
-	o.Now = present.Group{Lag: lag}.String()
+	o.Now = health.GroupStatus{Lag: lag}.String()
 
 	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < timeline.MinStallTimeout {
 		o.Provisional = true

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // minFlaps is more than one pause and a relapse while catching up.
@@ -57,7 +57,7 @@ func judgeISRFlapping(f *facts.Facts) []diagnose.Outcome {
 	if most >= minFlaps {
 		return []diagnose.Outcome{describeFlapping(f, flaps)}
 	}
-	if !isAlerted(f, measure.ISRChurn) {
+	if !isAlerted(f, alertrule.ISRChurn) {
 		return nil
 	}
 

@@ -3,7 +3,7 @@ package basics
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 )
 
 func loginFailedRule() facts.Rule {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // yieldToEmptyingCause puts what emptied a group before the empty group, and makes it as urgent.

@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const unnamedClient = "which client was rejected: the broker's counter doesn't say"
@@ -44,7 +43,7 @@ func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []dia
 
 		i := slices.IndexFunc(failing, func(x health.RequestFailure) bool { return !isOtherTopicsError(f, x) && !isOtherClientsError(f, b, x) })
 		x := failing[max(i, 0)]
-		seen := fmt.Sprintf("%s since %s", say.Plural(x.Count, "error", "errors"), say.Clock(moment.Later(x.Since, f.From())))
+		seen := fmt.Sprintf("%s since %s", say.Plural(x.Count, "error", "errors"), say.Clock(timeline.Later(x.Since, f.From())))
 		headline := fmt.Sprintf("Broker %d rejected %s", b.ID, describeRejected(x.Request, x.Error))
 
 		if i < 0 && x.Request == "Produce" {
@@ -75,8 +74,8 @@ func isOtherClientsError(f *facts.Facts, b *facts.Broker, x health.RequestFailur
 	case e.Target.Topic == "" || e.Target.Group != "":
 		return false
 	case x.Request != "Produce":
-		return !e.Trigger.Fires() || f.AlertMeasure().Has(measure.Silence)
-	case e.Trigger.Fires() && f.AlertMeasure().Has(measure.RequestErrors): // the alert names the topic
+		return !e.Trigger.Fires() || f.AlertMeasure().Has(alertrule.Silence)
+	case e.Trigger.Fires() && f.AlertMeasure().Has(alertrule.RequestErrors): // the alert names the topic
 		return false
 	case !e.Cluster.Usable(): // nothing is known of the topic that could lead instead
 		return false
@@ -141,7 +140,7 @@ func showsWritesFalling(g *diagnose.Group, topic string, from, to, now time.Time
 		}
 
 		findOffset := func(at time.Time) int64 {
-			c, _ := history.FindCommit(g, p.TopicPartition, at)
+			c, _ := diagnose.FindCommit(g, p.TopicPartition, at)
 			return c.Offset
 		}
 
@@ -196,14 +195,14 @@ func judgeGroupErrors(f *facts.Facts, class diagnose.Class) []diagnose.Outcome {
 }
 
 // findErrorRow gives a code the class, meaning and first step that it has in a log.
-func findErrorRow(code string) logcause.Cause {
+func findErrorRow(code string) logs.Cause {
 	if code == health.LoginError {
-		return logcause.Cause{Class: diagnose.LoginFailed, Playbook: true}
+		return logs.Cause{Class: diagnose.LoginFailed, Playbook: true}
 	}
 
-	row := logcause.FindCode(code)
+	row := logs.FindCauseByCode(code)
 	if row == nil {
-		return logcause.Cause{Class: diagnose.RequestFailed, Playbook: true}
+		return logs.Cause{Class: diagnose.RequestFailed, Playbook: true}
 	}
 
 	out := *row
@@ -215,7 +214,7 @@ func findErrorRow(code string) logcause.Cause {
 	return out
 }
 
-func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, row logcause.Cause) diagnose.Outcome {
+func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, row logs.Cause) diagnose.Outcome {
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	seen := fmt.Sprintf("broker %d began to reject %s", e.Broker.ID, describeRejected(e.Request, e.Error))
 	state := "stopped reading"
@@ -253,7 +252,7 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	var values facts.Values
 	switch {
 	case !row.Playbook:
-		values.Text(logcause.FactName, row.Name())
+		values.Text(logs.CauseFact, row.Name())
 		// The counter names no client, so the error may be a neighbour's.
 		o.Decides = fmt.Sprintf("its consumers' log for %s, and if it is there, %s", e.Error, row.Check)
 	case row.Class == diagnose.ClientMisconfigured:
@@ -262,7 +261,7 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 		values.Text("group", g.ID)
 	}
 
-	if last, found := history.LastCommit(g); found && e.Error == "TOPIC_AUTHORIZATION_FAILED" {
+	if last, found := diagnose.LastCommit(g); found && e.Error == "TOPIC_AUTHORIZATION_FAILED" {
 		values.Text("topic", cmp.Or(e.Topic, last.Topic))
 	}
 

@@ -7,9 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func topicMissingRule() facts.Rule {
@@ -45,7 +43,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 		}
 
 		st, ok := facts.State(g)
-		if !ok || !g.Reading.OK() || groupstate.Of(st) != groupstate.Stable || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
+		if !ok || !g.Reading.OK() || diagnose.GroupStateOf(st) != diagnose.GroupStable || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue
 		}
 
@@ -54,7 +52,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 		}
 
 		since := st.At
-		if last, found := history.LastRecord(g); found && last.At.Before(since) {
+		if last, found := diagnose.LastRecord(g); found && last.At.Before(since) {
 			since = last.At
 		}
 
@@ -72,7 +70,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " has no partitions assigned", Urgency: diagnose.Today,
 			Summary: words + ". Its topic doesn't exist, or an ACL hides it.", Missing: []string{"what it subscribes to"},
 			Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID)},
-			Citations: []diagnose.Citation{facts.Restated(facts.Cite(history.StatePath(g), words, g.Reading))},
+			Citations: []diagnose.Citation{facts.Restated(facts.Cite(diagnose.StatePath(g), words, g.Reading))},
 			Decides:   "whether the topic that it subscribes to exists, and whether it may read it",
 		})
 	}
@@ -84,12 +82,12 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 // the topic, and the next rebalance has nothing to assign. Nobody can delete the offsets of a
 // topic that members subscribe to, and a lost ACL leaves them in place.
 func findDeletedTopic(f *facts.Facts, g *diagnose.Group) (diagnose.Outcome, bool) {
-	last, committed := history.LastCommit(g)
+	last, committed := diagnose.LastCommit(g)
 	if g.LagReading.Status != diagnose.StatusEmpty || !g.History.Usable() || !committed || len(g.Progress.Partitions) > 0 {
 		return diagnose.Outcome{}, false
 	}
 
-	at, path, lost := history.FindLossOfPartitions(g)
+	at, path, lost := diagnose.FindLossOfPartitions(g)
 	if !lost || f.At().Sub(at) < idleTime {
 		return diagnose.Outcome{}, false
 	}

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
@@ -45,7 +45,7 @@ func silenceCovers(f *facts.Facts, _, _ diagnose.Finding) bool {
 }
 
 func judgeTopicSilent(f *facts.Facts) []diagnose.Outcome {
-	w, topic, alerted := f.Evidence.Basics.Activity.Writes, f.Evidence.Target.Topic, isAlerted(f, measure.Silence)
+	w, topic, alerted := f.Evidence.Basics.Activity.Writes, f.Evidence.Target.Topic, isAlerted(f, alertrule.Silence)
 	silence := f.At().Sub(w.Last)
 	pause := time.Duration(w.PauseSeconds) * time.Second
 	unusual := w.Overdue || (w.Last.Sub(w.First) >= silence && silence >= unusualPause*pause)

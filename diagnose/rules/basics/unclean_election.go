@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/subjects"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func uncleanElectionRule() facts.Rule {
@@ -35,7 +34,7 @@ func uncleanElectionRule() facts.Rule {
 // also marks the offline broker that may have them, so that no card advises starting it.
 func settleElection(all []diagnose.Finding) []diagnose.Finding {
 	hurt := slices.ContainsFunc(all, func(c diagnose.Finding) bool {
-		return subjects.Parse(c.Subject).Kind == subjects.Group && !c.Aside && !diagnose.Today.Exceeds(c.Urgency)
+		return diagnose.ParseSubject(c.Subject).Kind == diagnose.SubjectGroup && !c.Aside && !diagnose.Today.Exceeds(c.Urgency)
 	})
 
 	for i, c := range all {
@@ -61,7 +60,7 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	var o diagnose.Outcome
 
 	switch {
-	case (n == 0 || recovery) && !isAlerted(f, measure.UncleanElection), u.Counter.Known() == diagnose.StatusSkipped:
+	case (n == 0 || recovery) && !isAlerted(f, alertrule.UncleanElection), u.Counter.Known() == diagnose.StatusSkipped:
 		return nil
 	case n > 0:
 		o = describeElections(f, n, last)

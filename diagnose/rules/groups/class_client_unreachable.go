@@ -2,7 +2,7 @@ package groups
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // clientUnreachable is the cause in which the network silently drops the heartbeats of a healthy process.

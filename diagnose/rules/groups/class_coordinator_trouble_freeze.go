@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // judgeFreezeWithoutLoss looks for a freeze of the coordinator that this group came through without losing a member for
@@ -32,7 +32,7 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 
 	outcome := diagnose.Outcome{Answer: diagnose.No}
 	minFreeze := s.shortestSilenceToExpire()
-	commitsUnknown := len(s.commitTimes) < rhythm.MinRequests
+	commitsUnknown := len(s.commitTimes) < timeline.MinRequests
 	evictionsUnknown := !s.facts.Evidence.Watcher.Usable()
 
 	for _, gap := range findScrapeGaps(broker, minFreeze) {

@@ -7,8 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // minCrashes is how many consumers have to be lost at the same offset. One is an accident, and a
@@ -197,9 +196,9 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 		return nil
 	}
 
-	stuckSince := moment.Later(partition.Still, partition.Arrived)
+	stuckSince := timeline.Later(partition.Still, partition.Arrived)
 	if !partition.Misdated {
-		stuckSince = moment.Later(stuckSince, partition.Oldest)
+		stuckSince = timeline.Later(stuckSince, partition.Oldest)
 	}
 
 	var crashes []*loss
@@ -291,7 +290,7 @@ func (s *groupHistory) hasOutlivedCrashes(partition timeline.Partition, crashes 
 // it. A record that crashes a consumer does so at once. So the member counts as hung if it kept sending heartbeats for
 // at least hungAfter once it had both the partition and the record.
 func (l *loss) outlivedRecord(stuckSince time.Time, hungAfter time.Duration) bool {
-	hadRecordSince := moment.Later(stuckSince, l.assignedAt())
+	hadRecordSince := timeline.Later(stuckSince, l.assignedAt())
 
 	return l.droppedAfter.Sub(hadRecordSince) >= hungAfter+l.minSilenceToExpire()
 }
@@ -305,8 +304,8 @@ func (l *loss) heldForPollLimit(partition diagnose.PartitionProgress) bool {
 		return false
 	}
 
-	heldSince := moment.Later(partition.Still, l.assignedAt())
-	batchBegan := moment.Later(heldSince, l.silence.lastCommit)
+	heldSince := timeline.Later(partition.Still, l.assignedAt())
+	batchBegan := timeline.Later(heldSince, l.silence.lastCommit)
 
 	return l.droppedBy.Sub(batchBegan) >= l.pollLimit()-pollSlack
 }

@@ -7,9 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // groupMetadataLost is the cause in which the coordinator loses a group's state: the generation starts over, and the
@@ -143,8 +141,8 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 		return nil
 	}
 
-	last, _ := history.LastSnapshot(group)
-	if groupstate.Of(last) == groupstate.Empty || len(last.Members) == 0 {
+	last, _ := diagnose.LastSnapshot(group)
+	if diagnose.GroupStateOf(last) == diagnose.GroupEmpty || len(last.Members) == 0 {
 		return nil
 	}
 
@@ -174,7 +172,7 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 	}
 
 	before, found := s.membership.FindSettledSnapshot(first.At().Add(-2 * clockSkew))
-	if !found || before.State == groupstate.Empty {
+	if !found || before.State == diagnose.GroupEmpty {
 		return nil // the group may have been deleted on purpose, which Kafka allows only for an empty one
 	}
 
@@ -210,7 +208,7 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 
 	for _, signal := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
 		if rejected := broker.Counter(signal).Increase(from, to); rejected > 0 {
-			last, _ := history.LastRecord(s.group)
+			last, _ := diagnose.LastRecord(s.group)
 			words := fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s",
 				say.Plural(rejected, "request was rejected", "requests were rejected"), say.Clock(firstRecordAt))
 
@@ -294,7 +292,7 @@ func (l *loss) mayBeStateLoss() bool {
 		return wereRejected || (l.history.isClassic() && !isOtherwiseExplained)
 	}
 
-	first, _ := history.FirstRecord(l.history.group)
+	first, _ := diagnose.FirstRecord(l.history.group)
 	startsOver := !first.Tombstone && first.Generation <= firstGenerations
 	isAtLoss := first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
 

@@ -7,8 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // joinSyncRace is the cause in which a member sends JoinGroup, and then no SyncGroup in time.
@@ -97,13 +96,13 @@ func syncDueSpec() diagnose.FactSpec {
 func (l *loss) findNextSyncDeadline() (due time.Time, isPending bool) {
 	past := l.history
 
-	lastRebalance, found := history.LastRecord(past.group)
+	lastRebalance, found := diagnose.LastRecord(past.group)
 	if !found || l.lastListing < 0 {
 		return due, false
 	}
 
 	mayLackSync := func(member diagnose.RecordMember) bool {
-		if past.listings[l.lastListing].Has(member.ID) || history.HasLed(past.group, member.ID) {
+		if past.listings[l.lastListing].Has(member.ID) || diagnose.HasLed(past.group, member.ID) {
 			return false
 		}
 
@@ -213,7 +212,7 @@ func (l *loss) keepsRejoining() bool {
 // because it was the group's leader. The coordinator writes a generation's record only when the leader's SyncGroup
 // arrives.
 func (l *loss) syncedAsLeader() bool {
-	return (l.expiredAtSyncDeadline() || l.sentNoHeartbeat()) && history.HasLed(l.history.group, l.member.ID)
+	return (l.expiredAtSyncDeadline() || l.sentNoHeartbeat()) && diagnose.HasLed(l.history.group, l.member.ID)
 }
 
 // hungLikeAnother reports whether a member that never committed probably hung on its first records, rather than failing

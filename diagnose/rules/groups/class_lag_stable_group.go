@@ -6,10 +6,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func lagStableGroupRule() diagnose.Rule {
@@ -135,7 +134,7 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 
 	lately := f.checkStabilitySince(group, f.At().Add(-timeline.ShortestTrend))
 	fallsBehind := behind.State == diagnose.Unwell && behind.PerMinute > 0 && group.Progress.Usable()
-	isConsuming := groupstate.Of(state).IsConsuming()
+	isConsuming := diagnose.GroupStateOf(state).IsConsuming()
 	isStableLately := len(state.Members) > 0 && isConsuming && !lately.Changed
 
 	if fallsBehind && isStableLately {

@@ -5,10 +5,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membership stability, shift timeline.Shift) diagnose.Outcome {
@@ -19,7 +18,7 @@ func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membe
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
 			facts.Cite(diagnose.PathOfGroup(group.ID, "lag"), trend.describeGrowth(), group.LagReading),
-			facts.Cite(history.StatePath(group), stateWords, group.Reading),
+			facts.Cite(diagnose.StatePath(group), stateWords, group.Reading),
 		},
 		Facts: []diagnose.Fact{
 			diagnose.FactCount("lag_records", float64(trend.total)),

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // This file matches the processes that Prometheus scrapes to a group's present members, and measures how long each has
@@ -116,7 +116,7 @@ func isDefaultClientID(clientID, group string) bool {
 func (s *groupHistory) findEarliestJoin(memberID string) time.Time {
 	for _, listed := range slices.Backward(s.listings) {
 		if !listed.Has(memberID) {
-			return moment.Later(listed.Until, s.membership.FindJoin(memberID))
+			return timeline.Later(listed.Until, s.membership.FindJoin(memberID))
 		}
 	}
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // pollInterval is the cause in which a client doesn't poll within max.poll.interval.ms, and so leaves its group.
@@ -56,7 +56,7 @@ var pollInterval = lossCause{
 
 // polledAt estimates the member's last poll: one max.poll.interval.ms before it left, or stopped its heartbeats.
 func (l *loss) polledAt() time.Time {
-	if l.isStatic() || l.sentNoLeave() || l.reactionToPollTimeout() == clientlib.PollTimerSilent {
+	if l.isStatic() || l.sentNoLeave() || l.reactionToPollTimeout() == clients.PollTimerSilent {
 		return l.droppedBy.Add(-l.pollLimit() - l.sessionTimeout())
 	}
 	return l.droppedBy.Add(-l.pollLimit())
@@ -103,7 +103,7 @@ func (l *loss) leavesAtPollLimit() bool { return !l.lacksPollLimit() && !l.isSta
 // surelyLeavesAtPollLimit reports whether the member's client library is known to send LeaveGroup when
 // max.poll.interval.ms runs out. If a log says that such a member's session expired, a poll timeout can't be the cause.
 func (l *loss) surelyLeavesAtPollLimit() bool {
-	return l.reactionToPollTimeout() == clientlib.PollTimerLeaves && !l.mayStaySilentAtPollLimit()
+	return l.reactionToPollTimeout() == clients.PollTimerLeaves && !l.mayStaySilentAtPollLimit()
 }
 
 // outlastedBatchUnderKIP848 reports whether a KIP-848 member had unread records for a whole max.poll.interval.ms before

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // batchSpecs declares the facts that a finding gives its playbook if a slow batch got members evicted. They are the
@@ -116,7 +116,7 @@ func (l *loss) stoppedWithAllOthers() bool {
 				return false
 			}
 
-			lastCommit = moment.Later(lastCommit, partition.Still)
+			lastCommit = timeline.Later(lastCommit, partition.Still)
 
 			// If the offset was already at rest when it was first seen, it may have stopped long before. Its stop is
 			// dated only if the first unread record is about as old.

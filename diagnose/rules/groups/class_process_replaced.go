@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // processReplaced is the cause in which a new process joins while the old one, which ended without a LeaveGroup, is
@@ -128,7 +128,7 @@ func (l *loss) findWaitingSuccessor() {
 	}
 
 	for i, listed := range l.history.listings[:l.lastListing+1] {
-		if !listed.From.After(moment.Later(l.silence.lastCommit, l.stall.start.From)) {
+		if !listed.From.After(timeline.Later(l.silence.lastCommit, l.stall.start.From)) {
 			continue
 		}
 

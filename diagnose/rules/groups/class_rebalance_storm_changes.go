@@ -7,9 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // stormChanges is the reason why a group keeps rebalancing, such as members that join or topics that change. It names
@@ -30,7 +29,7 @@ type stormChanges struct {
 // rebalances in the period under diagnosis: members joined, a topic's number of assigned partitions changed, or the
 // assignor changed. If nothing changed that often, the reason is "unknown".
 func (s *groupHistory) findChanges() stormChanges {
-	generations := history.ListGenerations(s.group, s.facts.From(), s.facts.At())
+	generations := diagnose.ListGenerations(s.group, s.facts.From(), s.facts.At())
 	if len(generations) == 0 {
 		return s.inferScalingFromSnapshots()
 	}

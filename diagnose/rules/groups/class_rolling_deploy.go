@@ -7,9 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // rollingDeploy is the cause in which a client is closed normally, as in a deploy, a restart or a scale-in. It commits,
@@ -305,7 +304,7 @@ func (s *groupHistory) hasItsFormerMembers() bool {
 // noteLagUnknown returns a note for a finding's list of missing evidence if the group's lag wasn't read, and otherwise
 // nil. The note says that the bot can't tell whether the lag keeps rising.
 func (s *groupHistory) noteLagUnknown() []string {
-	if _, wasRead := history.LastLag(s.group); wasRead {
+	if _, wasRead := diagnose.LastLag(s.group); wasRead {
 		return nil
 	}
 	return []string{"whether lag keeps rising: it was not read"}

@@ -5,8 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A static member's restart and a duplicate group.instance.id leave the same record in __consumer_offsets. Normally the
@@ -40,7 +39,7 @@ func (l *loss) hadEndedBeforeTakeover() bool {
 	}
 
 	requests := l.listCommitTimes()
-	interval := rhythm.FindLongestInterval(requests)
+	interval := timeline.FindLongestInterval(requests)
 
 	return interval > 0 && l.droppedBy.Sub(requests[len(requests)-1]) > 2*interval+clockSkew
 }

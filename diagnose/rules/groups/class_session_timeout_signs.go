@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // This file has the signs that a member's session ran out.
@@ -30,7 +30,7 @@ func (l *loss) rejoinedOnExpiry() bool {
 		return false
 	}
 
-	sessionRenewed := moment.Later(drop.Before.At(), l.silence.lastCommit)
+	sessionRenewed := timeline.Later(drop.Before.At(), l.silence.lastCommit)
 	silentFor := drop.After.At().Sub(sessionRenewed)
 	sessionRanOut := (silentFor - l.sessionTimeout()).Abs() <= rejoinWithin
 
@@ -53,7 +53,7 @@ func (l *loss) wentWithinSession() bool {
 func (l *loss) wasFencedAndReturned() bool {
 	isBack := l.rejoin != nil && l.rejoin.sameID
 
-	return isBack && l.usedOldID() && l.reactionToPollTimeout() != clientlib.PollTimerSilent
+	return isBack && l.usedOldID() && l.reactionToPollTimeout() != clients.PollTimerSilent
 }
 
 // matchesSession reports whether a member that committed regularly was dropped one session timeout after its last

@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
@@ -113,7 +113,7 @@ func judgeShareLock(f *Membership, group *diagnose.Group) diagnose.Outcome {
 			batches = expired
 		}
 		if len(expired) > 0 {
-			lastExpiry = moment.Later(lastExpiry, expired[len(expired)-1].at)
+			lastExpiry = timeline.Later(lastExpiry, expired[len(expired)-1].at)
 		}
 	}
 
@@ -179,7 +179,7 @@ func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBa
 	scrapeInterval := samples[len(samples)-1].T.Sub(samples[0].T) / time.Duration(len(samples)-1)
 	if gap := medianBatchGap(batches); gap >= 2*scrapeInterval && hasSingleConsumer(group, partition.TopicPartition) {
 		batchTime = gap
-		neededLock = time.Duration(float64(gap) / sizing.PollShare).Round(time.Second)
+		neededLock = time.Duration(float64(gap) / kafkaconfig.PollShare).Round(time.Second)
 		reason = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.",
 			say.Span(batchTime), say.Span(lock))
 	}
@@ -190,7 +190,7 @@ func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBa
 		outcome.Facts = append(outcome.Facts, diagnose.FactCount("lock_ms", float64(neededLock/time.Millisecond)))
 	}
 
-	batchSize := int(largest.records * sizing.PollShare * lock.Seconds() / batchTime.Seconds())
+	batchSize := int(largest.records * kafkaconfig.PollShare * lock.Seconds() / batchTime.Seconds())
 	outcome.Facts = append(outcome.Facts, diagnose.FactCount("records", max(1, float64(batchSize))))
 
 	deadLetters, exists := group.Settings["errors.deadletterqueue.topic.name"]

@@ -7,10 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // sickLeader is the cause in which the group's leader never sends the assignment. The followers look guilty: Kafka
@@ -94,7 +92,7 @@ func citeWaitForLeader(l *loss) []diagnose.Citation {
 // assignment in a classic rebalance. A leader that hangs holds up the whole group. The answer comes from the last group
 // record in __consumer_offsets that precedes the drop and names a leader.
 func (l *loss) wasGroupLeader() bool {
-	leader, found := history.FindLeader(l.history.group, l.droppedBy, l.record)
+	leader, found := diagnose.FindLeader(l.history.group, l.droppedBy, l.record)
 	return found && leader == l.member.ID
 }
 
@@ -136,7 +134,7 @@ func (l *loss) findAssignmentWait() assignmentWait {
 	since := l.earliestWaitStart()
 
 	for i, listed := range l.history.listings {
-		if listed.State != groupstate.CompletingRebalance {
+		if listed.State != diagnose.GroupCompletingRebalance {
 			continue
 		}
 		if listed.From.After(l.droppedBy) || listed.Until.Before(since) || !listed.Has(l.member.ID) {
@@ -178,7 +176,7 @@ func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
 // unknown, it is the start of the window.
 func (l *loss) earliestWaitStart() time.Time {
 	if l.rebalanceTimeout() == 0 {
-		return moment.Earlier(l.droppedBy, l.history.facts.From())
+		return timeline.Earlier(l.droppedBy, l.history.facts.From())
 	}
 	return l.droppedBy.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 }

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func strayCommitsRule() diagnose.Rule {
@@ -126,7 +126,7 @@ func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broke
 	switch {
 	case unread.State == diagnose.Unwell:
 		return unknownWithoutLogs("the rejected commits didn't begin with the group's trouble")
-	case hasOffsets && !f.hasSingleGroup(broker.ID) && !f.AlertMeasure().Has(measure.RequestErrors):
+	case hasOffsets && !f.hasSingleGroup(broker.ID) && !f.AlertMeasure().Has(alertrule.RequestErrors):
 		return diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it",
 			broker.ID)
 	case f.Evidence.Basics.Past && group != nil:
@@ -240,7 +240,7 @@ func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome
 	// session timeout of that record, so only later ones count.
 	withUnknownPast := f.findGroupWithUnknownPast(broker.ID)
 	if withUnknownPast != nil {
-		steps = counter.Within(moment.Later(f.From(), withUnknownPast.endOfUnseenMembers()), f.At())
+		steps = counter.Within(timeline.Later(f.From(), withUnknownPast.endOfUnseenMembers()), f.At())
 	}
 
 	persist := rejectionsPersist(steps, f.countHeldPartitions(broker.ID))

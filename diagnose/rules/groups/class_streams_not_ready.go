@@ -7,9 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func streamsNotReadyRule() diagnose.Rule {
@@ -54,9 +52,9 @@ func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
 
 	// By default a Streams instance shuts down if a topic is missing or has the wrong size. So an empty group may have
 	// this trouble too.
-	isEmpty := groupstate.Of(state) == groupstate.Empty
+	isEmpty := diagnose.GroupStateOf(state) == diagnose.GroupEmpty
 	mayHaveGivenUp := isEmpty && f.Evidence.Target.Group != ""
-	if groupstate.Of(state) != groupstate.NotReady && !mayHaveGivenUp {
+	if diagnose.GroupStateOf(state) != diagnose.GroupNotReady && !mayHaveGivenUp {
 		return diagnose.Excluded("the group is %s", state.State)
 	}
 
@@ -83,7 +81,7 @@ func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	outcome := diagnose.Outcome{
 		Answer:    diagnose.Yes,
 		Past:      "Group " + group.ID + " could not start",
-		Citations: []diagnose.Citation{facts.Cite(history.StatePath(group), words, group.Reading)},
+		Citations: []diagnose.Citation{facts.Cite(diagnose.StatePath(group), words, group.Reading)},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", group.ID),
 			diagnose.FactCount("brokers", float64(len(f.Brokers))),

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/givenlogtest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // A clue that changes no verdict is one more line to read and nothing else.
@@ -94,7 +94,7 @@ func listRecordedLosses(t *testing.T) []*loss {
 	t.Helper()
 
 	recordings, _ := filepath.Glob("../testdata/*.json.gz")
-	matrix, _ := filepath.Glob("../../../internal/rigs/matrix/testdata/*/*/*.json.gz")
+	matrix, _ := filepath.Glob("../../../test/matrix/testdata/*/*/*.json.gz")
 
 	var all []*loss
 	for _, path := range slices.Concat(recordings, matrix) {

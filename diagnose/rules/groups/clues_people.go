@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
 // peopleClues come from what people did and said: a restart, and their answers to the question about the consumer's log.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
 // The evidence of a loss fades: its counters leave the window, and later losses in other groups make them ambiguous. So

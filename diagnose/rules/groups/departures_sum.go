@@ -5,9 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // SumUpEvictions returns, for each consumer group that the check was asked about, how many members were evicted, when,
@@ -35,7 +34,7 @@ func (f *Membership) ListDepartures(group *diagnose.Group) (all, revised []diagn
 
 func (s *groupHistory) sumUpEvictions() diagnose.Evictions {
 	departures := s.listDepartures()
-	recentFrom := moment.EarliestKnown(s.facts.At().Add(-time.Hour), s.facts.From(), s.findTroubleStart())
+	recentFrom := timeline.EarliestKnown(s.facts.At().Add(-time.Hour), s.facts.From(), s.findTroubleStart())
 
 	sum := departures.SumUp(s.findShownCause())
 	if sum.Last.Before(recentFrom) {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // listAdviceFacts returns the facts by which a playbook chooses its steps for this loss. Examples are why the
@@ -39,7 +39,7 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 // max.poll.interval.ms may log a poll timeout when it resumes, which would mislead. And the log of a consumer that was
 // restarted on another host is gone.
 func (l *loss) makesPollCheckNeedless() bool {
-	wouldHaveLeft := l.reactionToPollTimeout() == clientlib.PollTimerLeaves && l.stayedPastShortPollLimit()
+	wouldHaveLeft := l.reactionToPollTimeout() == clients.PollTimerLeaves && l.stayedPastShortPollLimit()
 
 	// The fix for a missed rebalance is a longer max.poll.interval.ms too, so the answer wouldn't change it.
 	wasOnlyLate := l.decision.is(diagnose.RebalanceTimeout) && l.rejoin != nil && l.isPollTimeoutUnlikely()
@@ -168,7 +168,7 @@ func (l *loss) addLatePollFacts(values *facts.Values) {
 // session.timeout.ms lengthens both.
 func (l *loss) outlastedItsOnlyTimeout() bool {
 	profile := l.profile()
-	mayTieThem := !profile.IsKnown() || profile.RebalanceTimeout == clientlib.RebalanceTimeoutSession
+	mayTieThem := !profile.IsKnown() || profile.RebalanceTimeout == clients.RebalanceTimeoutSession
 	areEqual := l.history.isClassic() && l.sessionTimeout() > 0 && l.sessionTimeout() == l.rebalanceTimeout()
 	mayBeEither := l.mayBeCausedBy(diagnose.SessionTimeout) && l.mayBeCausedBy(diagnose.RebalanceTimeout)
 

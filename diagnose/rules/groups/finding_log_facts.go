@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
 )
 
 // These facts tell a playbook what the consumers' logs have already shown, so that no step asks people to search for
@@ -120,7 +120,7 @@ func (l *loss) hasSessionTimeoutLine() bool {
 		return true
 	}
 
-	expected := l.profile().SessionLine(clientlib.Membership{KIP848: l.protocol() == "consumer"})
+	expected := l.profile().SessionLine(clients.Membership{KIP848: l.protocol() == "consumer"})
 	isRejection := func(line diagnose.LogFinding) bool {
 		return line.By != "broker" && (line.Kind == diagnose.LogHeartbeatUnknown || line.Kind == diagnose.LogMemberUnknown)
 	}

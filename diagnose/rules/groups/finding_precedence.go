@@ -2,9 +2,9 @@ package groups
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // declarePrecedence sets how some rules rank against the other findings of a diagnosis. For example, a crash loop

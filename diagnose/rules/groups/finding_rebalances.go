@@ -5,9 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // NoteRebalances adds a sentence such as "7 rebalances since 13:05" to a finding about a group's stall or lag, if the
@@ -25,7 +24,7 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	wait := timeline.Of(f.Facts, g).MeasureWait()
 	began := cmp.Or(signs[i].Since, f.At().Add(-wait))
 
-	rebalances := f.History(g).countRebalancesSince(moment.Later(began, f.From()))
+	rebalances := f.History(g).countRebalancesSince(timeline.Later(began, f.From()))
 	if rebalances.count < f.Limits.StormRebalances {
 		return
 	}

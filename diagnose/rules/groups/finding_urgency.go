@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // This file decides how urgent a finding about lost members is. That is kept apart from the functions that word its
@@ -51,7 +50,7 @@ func (s *groupHistory) wasEmptiedBy(lost lossScope) bool {
 // hadNothingToRead reports whether the lost members held no partitions, and the group has no lag. No record waits
 // because of such a loss, so the finding needn't have the highest urgency.
 func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
-	last, _ := history.LastLag(s.group)
+	last, _ := diagnose.LastLag(s.group)
 	hasNoLag := s.group.LagReading.Usable() && last.Total == 0
 
 	return hasNoLag && len(lost.listPartitions()) == 0

@@ -6,9 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Membership is the history of every group's members: who was dropped and when, and what each source saw around that
@@ -149,7 +147,7 @@ func (s *groupHistory) isClassic() bool { return s.group.Protocol != "consumer" 
 
 // hasRecords reports whether __consumer_offsets was read, and holds records of the group's membership.
 func (s *groupHistory) hasRecords() bool {
-	_, found := history.FirstRecord(s.group)
+	_, found := diagnose.FirstRecord(s.group)
 
 	return s.group.History.Usable() && found
 }
@@ -320,8 +318,8 @@ func (f *Membership) watchedSince(from time.Time) bool {
 func (f *Membership) HistoryFrom() (from time.Time) {
 	for _, group := range f.GroupsAsked() {
 		if group.History.Usable() && !group.History.CompleteFrom.IsZero() {
-			completeFrom := moment.Later(group.History.CompleteFrom, f.From())
-			from = moment.Later(from, completeFrom)
+			completeFrom := timeline.Later(group.History.CompleteFrom, f.From())
+			from = timeline.Later(from, completeFrom)
 		}
 	}
 

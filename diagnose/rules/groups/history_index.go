@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A group may lose thousands of members. So a question about one loss never goes through all members, partitions or
@@ -48,7 +48,7 @@ type groupCache struct {
 	progress lazy[progressIndex]
 	role     lazy[timeline.Role]
 	runs     lazy[[]timeline.Run]
-	kind     lazy[readers.Kind]
+	kind     lazy[clients.ReaderProfile]
 	outages  lazy[[]diagnose.GroupOutage]
 	logIndex lazy[logIndex]
 
@@ -212,8 +212,8 @@ func (s *groupHistory) listProgressOf(member diagnose.RecordMember) (held []diag
 }
 
 // readerKind tells what kind of software consumes in this group, such as Kafka Streams or Kafka Connect.
-func (s *groupHistory) readerKind() readers.Kind {
-	return s.cache.kind.get(func() readers.Kind { return readers.KindOf(s.group) })
+func (s *groupHistory) readerKind() clients.ReaderProfile {
+	return s.cache.kind.get(func() clients.ReaderProfile { return clients.ProfileReader(s.group) })
 }
 
 // lossCache holds values that are worked out from a group's losses. It is emptied after each stage that changes the

@@ -7,9 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // storm is a number of rebalances, as counted from one source such as the group's records, with the times of the first
@@ -161,7 +160,7 @@ func (s *groupHistory) rebalancesVisible() bool {
 		return true
 	}
 
-	_, wasDescribed := history.LastSnapshot(s.group)
+	_, wasDescribed := diagnose.LastSnapshot(s.group)
 
 	return s.watchedWholeWindow() && wasDescribed
 }

@@ -7,9 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // An eviction loop: a cause that leaves the process alive can evict it again, or evict whoever inherits its
@@ -253,9 +251,9 @@ func (p loop) expectsNextEviction() bool {
 	past := last.history
 	stall, stalled := past.facts.HealthOf(facts.OfGroup(past.group.ID)).Sign(diagnose.SignStalled)
 
-	stuckSince := moment.Later(last.droppedBy, stall.Since)
-	if record, found := history.LastRecord(past.group); found {
-		stuckSince = moment.Later(stuckSince, record.At)
+	stuckSince := timeline.Later(last.droppedBy, stall.Since)
+	if record, found := diagnose.LastRecord(past.group); found {
+		stuckSince = timeline.Later(stuckSince, record.At)
 	}
 
 	timeToEviction := last.droppedBy.Sub(last.lastActive())

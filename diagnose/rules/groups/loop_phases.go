@@ -6,10 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A loop of evictions has phases: the group waits, evicts a member, works briefly, and waits again. These functions
@@ -29,8 +27,8 @@ func (p loop) findNextWait() (since time.Time, waits bool) {
 		return since, false
 	}
 
-	lastRecord, _ := history.LastRecord(past.group)
-	since = moment.Later(past.findStallStart(), moment.Later(last.droppedBy, lastRecord.At))
+	lastRecord, _ := diagnose.LastRecord(past.group)
+	since = timeline.Later(past.findStallStart(), timeline.Later(last.droppedBy, lastRecord.At))
 
 	waited := past.facts.At().Sub(since)
 	timeout := cmp.Or(last.rebalanceTimeout(), defaultPollLimit)
@@ -51,7 +49,7 @@ func (s *groupHistory) findStallStart() (since time.Time) {
 	}
 
 	for _, partition := range s.group.Progress.Partitions {
-		since = moment.Later(since, partition.Still)
+		since = timeline.Later(since, partition.Still)
 	}
 
 	return since

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func listDecidedClasses(evidence diagnose.Evidence) []diagnose.Class {
@@ -24,7 +24,7 @@ func listDecidedClasses(evidence diagnose.Evidence) []diagnose.Class {
 
 // Each leader stalls in its assignor. The snapshots show that for most of them, and not for all.
 func TestALoopHasItsCommonestCause(t *testing.T) {
-	evidence := evidencetest.ReadPacked(t, evidencetest.RepoPath("internal/rigs/matrix/testdata/seed-1/kafka-python-leader-stalls/restricted.json.gz"))
+	evidence := evidencetest.ReadPacked(t, evidencetest.RepoPath("test/matrix/testdata/seed-1/kafka-python-leader-stalls/restricted.json.gz"))
 
 	if got := listDecidedClasses(evidence); !slices.Equal(got, []diagnose.Class{diagnose.SickLeader}) {
 		t.Errorf("its losses are %q", got)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // phase is a time, in seconds since the fault began, with one owner of each of two partitions.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
 )
 
 // loss is one member that went from its group, whether it closed, crashed or was evicted. It holds when that happened,
@@ -279,12 +279,12 @@ func (l *loss) nameNextOwner(owner diagnose.RecordMember) string {
 }
 
 // nameMember returns the member's client id. If another member in the given lists has the same client id and host, it
-// returns a shortened member id instead, as [members.Name] does.
+// returns a shortened member id instead, as [facts.NameMember] does.
 func nameMember(member diagnose.RecordMember, among ...listing) string {
 	for _, listed := range among {
 		for _, other := range listed.Members {
 			if other.ID != member.ID && other.ClientID == member.ClientID && other.Host == member.Host {
-				return members.ShortID(member.ID, member.ClientID)
+				return facts.ShortMemberID(member.ID, member.ClientID)
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // A rebalance may wait for longer than a client's request timeout. The client then gives up its JoinGroup, and sends
@@ -40,7 +40,7 @@ func (l *loss) isAbandonedJoin() bool {
 		return keyOfClientOnHost(listed.Member(id)) == keyOfClientOnHost(l.member) && past.listings[l.dropListing].Has(id)
 	}
 
-	for i := first + 1; i <= l.dropListing && past.listings[i-1].State == groupstate.PreparingRebalance; i++ {
+	for i := first + 1; i <= l.dropListing && past.listings[i-1].State == diagnose.GroupPreparingRebalance; i++ {
 		listed := past.listings[i]
 		hasTwin := slices.ContainsFunc(past.newMembers[i], func(id string) bool { return isTwin(id, listed) })
 
@@ -57,7 +57,7 @@ func (l *loss) isAbandonedJoin() bool {
 // group is still in that state, the result is the time of this check.
 func (s *groupHistory) findRebalanceEnd(i int) time.Time {
 	for _, listed := range s.listings[i:] {
-		if listed.State != groupstate.PreparingRebalance {
+		if listed.State != diagnose.GroupPreparingRebalance {
 			return listed.From
 		}
 	}

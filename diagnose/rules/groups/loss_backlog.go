@@ -6,8 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A consumer exceeds max.poll.interval.ms because its batch was too large, or because a call blocked. A backlog points
@@ -117,7 +116,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 
 	for _, end := range listEndOffsetsUpToNow(partition, l.history.facts.At()) {
 		if end.V <= float64(committed) {
-			waitingSince = moment.Later(waitingSince, end.T)
+			waitingSince = timeline.Later(waitingSince, end.T)
 		}
 	}
 
@@ -131,7 +130,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 	completeFrom := l.history.group.History.CompleteFrom
 	firstRecordAt := l.history.firstRecordAt()
 
-	visibleFrom := moment.Earlier(completeFrom, firstRecordAt.Add(-hungAfter))
+	visibleFrom := timeline.Earlier(completeFrom, firstRecordAt.Add(-hungAfter))
 	if waitingSince.Before(visibleFrom) {
 		return partitionStop{at: waitingSince, unseen: true}
 	}
@@ -142,10 +141,10 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) p
 	}
 
 	for _, tenure := range tenures {
-		stoppedAt := moment.Later(waitingSince, tenure.From)
+		stoppedAt := timeline.Later(waitingSince, tenure.From)
 		if tenure.Owner != l.member.ID && tenure.Until.Sub(stoppedAt) > hungAfter {
 			return partitionStop{
-				at:     moment.Earlier(stoppedAt, l.polledAt()),
+				at:     timeline.Earlier(stoppedAt, l.polledAt()),
 				midway: lastMove.Sub(tenure.From) > firstCommitDelay,
 			}
 		}

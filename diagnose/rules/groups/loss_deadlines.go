@@ -5,11 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Kafka evicts a member when one of four timers runs out: the session timeout, max.poll.interval.ms, the rebalance
@@ -83,7 +81,7 @@ func (l *loss) dateLastSignOfLife() timeline.Span {
 
 	worked := spanAround(l.silence.lastCommit, 0, l.silence.commitInterval)
 
-	return timeline.Span{From: moment.Later(worked.From, renewed), To: moment.Later(worked.To, renewed)}
+	return timeline.Span{From: timeline.Later(worked.From, renewed), To: timeline.Later(worked.To, renewed)}
 }
 
 // dateFirstUnreadRecord returns when the first record arrived that the member never committed. A consumer that commits
@@ -161,7 +159,7 @@ func (l *loss) sampledPollDeadline(limit time.Duration) deadline {
 	// commits records that are still being processed. Its last commit may even follow the poll by a whole interval.
 	start := l.stall.start
 	if !l.mayCommitByTimer() {
-		start.From = moment.Later(start.From, l.stall.Drained)
+		start.From = timeline.Later(start.From, l.stall.Drained)
 	} else if !start.From.IsZero() {
 		start.From = start.From.Add(-autoCommitInterval)
 	}
@@ -243,7 +241,7 @@ func (l *loss) pollDeadline() deadline {
 	}
 
 	least, _ := l.measureTimeToPollEviction(limit)
-	firstPossiblePoll := moment.Later(l.silence.lastCommit.Add(-l.commitAfterPoll()), l.dateFirstUnreadRecord().Add(-exactWithin))
+	firstPossiblePoll := timeline.Later(l.silence.lastCommit.Add(-l.commitAfterPoll()), l.dateFirstUnreadRecord().Add(-exactWithin))
 
 	switch {
 	case l.droppedBy.Before(firstPossiblePoll.Add(least)):
@@ -338,7 +336,7 @@ func (l *loss) listBatchStarts() []timeline.Span {
 		starts = append(starts, spanAround(assigned, pollSlack, autoCommitInterval))
 	}
 
-	if arrived := l.dateFirstUnreadRecord(); arrived.After(moment.Later(lastPoll, l.joined)) {
+	if arrived := l.dateFirstUnreadRecord(); arrived.After(timeline.Later(lastPoll, l.joined)) {
 		starts = append(starts, spanAround(arrived, exactWithin, autoCommitInterval))
 	}
 
@@ -371,7 +369,7 @@ func (l *loss) listStartsBySlowCommits() []timeline.Span {
 // backs off without polling. The poll then came with the commit before the last.
 func (l *loss) listStartsBeforeLateCommit() []timeline.Span {
 	commits := l.listCommitTimes()
-	if len(commits) < rhythm.MinRequests || !l.outlivedSession() {
+	if len(commits) < timeline.MinRequests || !l.outlivedSession() {
 		return nil
 	}
 
@@ -420,7 +418,7 @@ func (l *loss) measureTimeToPollEviction(limit time.Duration) (least, most time.
 func (l *loss) mayStaySilentAtPollLimit() bool {
 	mayBeLibrdkafka848 := !l.history.isClassic() && l.mayCommitByTimer()
 
-	return l.reactionToPollTimeout() == clientlib.PollTimerSilent || mayBeLibrdkafka848 || l.history.readerKind().LeavesSilently
+	return l.reactionToPollTimeout() == clients.PollTimerSilent || mayBeLibrdkafka848 || l.history.readerKind().LeavesSilently
 }
 
 // rebalanceDeadline returns when a rebalance would have stopped waiting for the member. The start of the rebalance can

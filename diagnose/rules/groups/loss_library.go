@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // findLibrary returns the lost member's client library, and what shows it. The library is empty if no source shows it,
@@ -28,17 +28,17 @@ func (l *loss) listAllLibraryWitnesses() []diagnose.Witness {
 }
 
 // profile describes how the lost member's client library behaves. The profile of an unknown library assumes nothing.
-func (l *loss) profile() clientlib.Profile {
+func (l *loss) profile() clients.Profile {
 	library, _ := l.findLibrary()
 
-	return clientlib.Lookup(library)
+	return clients.ProfileOf(library)
 }
 
 // reactionToPollTimeout returns what the member's client library does when the application hasn't polled for
 // max.poll.interval.ms: it leaves the group, it only stops its heartbeats, or it stays a member. The answer depends
 // also on static membership and on the group protocol, and may be unknown.
-func (l *loss) reactionToPollTimeout() clientlib.PollTimer {
-	return l.profile().OnPollTimeout(clientlib.Membership{Static: l.isStatic(), KIP848: l.protocol() == "consumer"})
+func (l *loss) reactionToPollTimeout() clients.PollTimer {
+	return l.profile().OnPollTimeout(clients.Membership{Static: l.isStatic(), KIP848: l.protocol() == "consumer"})
 }
 
 // handlerBlocksHeartbeats reports whether the member's client library is known to send no heartbeats while the
@@ -83,7 +83,7 @@ func (l *loss) namePollSetting(sentence string) string {
 		return sentence
 	}
 
-	return strings.ReplaceAll(sentence, string(clientlib.PollLimit), "rebalance.timeout.ms")
+	return strings.ReplaceAll(sentence, string(clients.PollLimit), "rebalance.timeout.ms")
 }
 
 // describeLibrary names the library and the evidence for it, as in "franz-go, by its client id".
@@ -106,7 +106,7 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 		witnesses = append(witnesses, diagnose.Witness{Library: diagnose.LibraryJava, By: "its client id"})
 	}
 
-	if library := clientlib.RecognizeAssignor(l.history.lastAssignor()); library != "" {
+	if library := clients.RecognizeAssignor(l.history.lastAssignor()); library != "" {
 		witnesses = append(witnesses, diagnose.Witness{Library: library, By: "its assignor"})
 	}
 
@@ -234,7 +234,7 @@ func (l *loss) mayCommitByTimer() bool {
 
 // longestClientSession returns the highest session.timeout.ms that every known client library accepts, which is
 // librdkafka's limit of one hour. Advice to raise the timeout must stay within it.
-func longestClientSession() time.Duration { return clientlib.Lookup("").Constraints.MaxSession }
+func longestClientSession() time.Duration { return clients.ProfileOf("").Constraints.MaxSession }
 
 // protocol returns "classic" or "consumer" for this member. A group that is being converted to KIP-848 still has
 // classic members, which are recognised by having a session timeout of their own.

@@ -5,8 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // findLibraryForSteps returns the client library for which the playbook's steps are worded. If
@@ -40,11 +39,11 @@ func (l *loss) describePossibleLibraries() string {
 // describePossibleLibraries returns the libraries that the group's present members may use, separated by spaces. It is
 // empty unless the formats of all their subscriptions point to the same libraries.
 func (s *groupHistory) describePossibleLibraries() string {
-	record, _ := history.LastRecord(s.group)
+	record, _ := diagnose.LastRecord(s.group)
 
 	var common string
 	for i, member := range record.Members {
-		possible := joinLibraries(clientlib.RecognizeSubscription(member.Subscription, record.Assignor))
+		possible := joinLibraries(clients.RecognizeSubscription(member.Subscription, record.Assignor))
 		if i > 0 && possible != common {
 			return ""
 		}
@@ -82,7 +81,7 @@ func (l *loss) listPossibleLibraries() []diagnose.Library {
 	}
 
 	if l.decision.is(diagnose.PollInterval) || l.decision.is(diagnose.PollIntervalStatic) {
-		lacksPollTimer := func(library diagnose.Library) bool { return !clientlib.Lookup(library).MayHavePollTimer() }
+		lacksPollTimer := func(library diagnose.Library) bool { return !clients.ProfileOf(library).MayHavePollTimer() }
 		possible = slices.DeleteFunc(possible, lacksPollTimer)
 	}
 
@@ -92,10 +91,10 @@ func (l *loss) listPossibleLibraries() []diagnose.Library {
 // recognizeSubscription returns the client libraries that the member may use, going by the subscription that it sent in
 // its JoinGroup and the group's assignor. Libraries differ in the format in which they write a subscription.
 func (l *loss) recognizeSubscription() []diagnose.Library {
-	for _, record := range slices.Backward(slices.Collect(history.Generations(l.history.group))) {
+	for _, record := range slices.Backward(slices.Collect(diagnose.Generations(l.history.group))) {
 		for _, member := range record.Members {
 			if member.ID == l.member.ID {
-				return clientlib.RecognizeSubscription(member.Subscription, record.Assignor)
+				return clients.RecognizeSubscription(member.Subscription, record.Assignor)
 			}
 		}
 	}

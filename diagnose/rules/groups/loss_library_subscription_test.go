@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func TestSubscriptionOnlyWordsTheSteps(t *testing.T) {
@@ -26,7 +26,7 @@ func TestSubscriptionOnlyWordsTheSteps(t *testing.T) {
 		"poll timeout with no limit":  {"librdkafka-retries", "app", kafkaGo, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			path := evidencetest.RepoPath("internal/rigs/matrix/testdata/seed-1/" + tc.pair + "/full.json.gz")
+			path := evidencetest.RepoPath("test/matrix/testdata/seed-1/" + tc.pair + "/full.json.gz")
 			evidence := evidencetest.ReadPacked(t, path)
 			setClients(&evidence.Groups[0], tc.clientID, tc.format)
 
@@ -45,7 +45,7 @@ func TestSubscriptionOnlyWordsTheSteps(t *testing.T) {
 
 func TestAStaticMembersDefaultClientIDShowsJava(t *testing.T) {
 	for clientID, want := range map[string]diagnose.Library{"consumer-orders-pod-a": diagnose.LibraryJava, "consumer-orders-pod-b": ""} {
-		path := evidencetest.RepoPath("internal/rigs/matrix/testdata/seed-1/java-static-slow-batch/full.json.gz")
+		path := evidencetest.RepoPath("test/matrix/testdata/seed-1/java-static-slow-batch/full.json.gz")
 
 		lost := historyOf(evidencetest.ReadPacked(t, path)).losses[0]
 		lost.history.group.ID = "orders"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 )
 
 // A member is evicted after 6 s of silence, 54 s ago. Today the group's own session timeout is 30 s.

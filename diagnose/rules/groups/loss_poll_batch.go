@@ -6,9 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Kafka doesn't see a poll, and a commit doesn't prove one: any client may commit in the middle of a batch, by hand
@@ -84,7 +82,7 @@ func (l *loss) findLastJoin() time.Time {
 	for _, before := range slices.Concat(l.listAdjacentEarlier(), l.listAdjacentLosses()) {
 		isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
 		if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
-			joined = moment.Later(joined, before.rejoin.at)
+			joined = timeline.Later(joined, before.rejoin.at)
 		}
 	}
 
@@ -156,7 +154,7 @@ func (l *loss) leftInFirstBatch() bool {
 		return false
 	}
 
-	hadSynced := l.sentLeave() || history.HasLed(l.history.group, l.member.ID)
+	hadSynced := l.sentLeave() || diagnose.HasLed(l.history.group, l.member.ID)
 	if !hadSynced || len(l.member.Partitions) == 0 {
 		return false
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
 )
 
 // An eviction stays in the window for minutes after its fix. Steps must not advise that fix again.
@@ -26,7 +25,7 @@ func (l *loss) findRaisedTimeout(readMS func(diagnose.RecordMember) int32) time.
 		return 0
 	}
 
-	record, found := history.LastRecord(l.history.group)
+	record, found := diagnose.LastRecord(l.history.group)
 	if !found || len(record.Members) == 0 {
 		return 0
 	}

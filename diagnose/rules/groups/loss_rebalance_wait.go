@@ -6,8 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // measureStandstill measures for how long the other members of a classic group had committed nothing when this member
@@ -19,7 +18,7 @@ func (l *loss) measureStandstill() standstill {
 	}
 
 	survivors := l.sumUpSurvivors()
-	if survivors.Members > 0 && survivors.FewestRequests < rhythm.MinRequests {
+	if survivors.Members > 0 && survivors.FewestRequests < timeline.MinRequests {
 		return standstill{}
 	}
 
@@ -93,7 +92,7 @@ func (l *loss) measureRebalanceWait() {
 			continue // written, or seen, when the rebalance was over
 		}
 
-		if listed.State != groupstate.PreparingRebalance {
+		if listed.State != diagnose.GroupPreparingRebalance {
 			wait.begun = wait.seen
 			wait.most = l.droppedBy.Sub(listed.Until)
 			break

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // findRejoins works out under which member id each lost consumer went on. It sets rejoin if the same client joined
@@ -82,7 +82,7 @@ func (s *groupHistory) findRejoin(l *loss, newcomers newcomerQueues) *rejoin {
 		listed := s.listings[i]
 
 		return &rejoin{
-			at:         moment.Later(listed.From, l.droppedBy),
+			at:         timeline.Later(listed.From, l.droppedBy),
 			id:         id,
 			path:       listed.Path,
 			reading:    listed.Reading,

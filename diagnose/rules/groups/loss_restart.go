@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // People answer trouble by restarting the consumers. Those have usually stalled by then, so each stopped consumer looks
@@ -41,7 +41,7 @@ func (s *groupHistory) findTroubleStart() time.Time {
 	began := s.remembered.Began
 
 	if evidence.Earlier != nil && evidence.Target.Group == s.group.ID && !evidence.Basics.Past {
-		began = moment.EarliestKnown(began, evidence.Earlier.Began)
+		began = timeline.EarliestKnown(began, evidence.Earlier.Began)
 	}
 
 	return cmp.Or(began, s.findRecentEviction())

@@ -7,10 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // lateCommitSpan is for how long after a rebalance a commit may still come from the partition's former owner. Kafka
@@ -66,7 +64,7 @@ func (l *loss) noteLastCommit() {
 	l.silence.known = true
 	l.silence.commit = l.history.commits.FindCommitAt(l.member.ID, last)
 	l.silence.lastCommit = last
-	l.silence.commitInterval = rhythm.FindLongestInterval(requests)
+	l.silence.commitInterval = timeline.FindLongestInterval(requests)
 }
 
 // discountIdleTime keeps an idle member from looking stuck. Many consumers commit only when there are new records, so
@@ -139,7 +137,7 @@ func (l *loss) listCommitTimes() []time.Time {
 // be missing unnoticed.
 func (l *loss) usualCommitInterval() time.Duration {
 	requests := l.listCommitTimes()
-	if !l.history.commits.IsSelection() || len(requests) < rhythm.MinRequests {
+	if !l.history.commits.IsSelection() || len(requests) < timeline.MinRequests {
 		return l.history.usualCommitInterval
 	}
 
@@ -174,17 +172,17 @@ func (l *loss) narrowDropTime() {
 		recorded = l.history.commits.DateDeparture(l.member.ID, recorded)
 	}
 
-	l.droppedBy = moment.Earlier(l.droppedBy, recorded)
+	l.droppedBy = timeline.Earlier(l.droppedBy, recorded)
 	l.silence.rejoinTime = l.estimateRejoinTime(recorded)
 
 	// If a snapshot already lacked the member before the earliest estimated time, the estimate is wrong and is ignored. For
 	// example, the remaining pods are shutting down too, and so rejoin late.
 	earliest := recorded.Add(-l.silence.rejoinTime)
 	if l.silence.rejoinTime >= 0 && !earliest.After(l.droppedBy) {
-		l.droppedAfter = moment.Later(l.droppedAfter, earliest)
+		l.droppedAfter = timeline.Later(l.droppedAfter, earliest)
 	}
 
-	l.droppedAfter = moment.Earlier(l.droppedAfter, l.droppedBy)
+	l.droppedAfter = timeline.Earlier(l.droppedAfter, l.droppedBy)
 }
 
 // estimateRejoinTime is the longest that the other members can have taken to rejoin after this member's drop: their
@@ -219,7 +217,7 @@ func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 			return limit
 		}
 
-		longestInterval = max(rhythm.FindLongestPause(survivors, from), recorded.Sub(survivors.FirstSilent))
+		longestInterval = max(timeline.FindLongestPause(survivors, from), recorded.Sub(survivors.FirstSilent))
 	}
 
 	estimate := longestInterval + l.heartbeatInterval()
@@ -244,7 +242,7 @@ func (l *loss) silentSince() time.Time {
 	case l.silence.known:
 		return l.silence.lastCommit
 	case l.stall.isUnusual(): // the time before the first unread record arrived doesn't count, since the member was idle
-		return moment.Later(l.stall.start.From, l.stall.Waiting.From.Add(-coarseInterval))
+		return timeline.Later(l.stall.start.From, l.stall.Waiting.From.Add(-coarseInterval))
 	case !l.joined.IsZero():
 		return l.joined
 	default:
@@ -258,7 +256,7 @@ func (l *loss) silentSince() time.Time {
 // member's join.
 func (l *loss) lastActive() time.Time {
 	if at := l.assignedAt(); l.history.isClassic() && !at.IsZero() {
-		return moment.Later(at, l.silence.lastCommit)
+		return timeline.Later(at, l.silence.lastCommit)
 	}
 	return l.silentSince()
 }
@@ -350,7 +348,7 @@ func (l *loss) wentAfterSessionDeadline() bool {
 
 	probablyAfter := l.droppedAfter
 	if l.history.isClassic() && l.history.facts.watchedSince(l.droppedAfter) {
-		probablyAfter = moment.Later(probablyAfter, l.droppedBy.Add(-l.wait.least-watcherInterval-clockSkew))
+		probablyAfter = timeline.Later(probablyAfter, l.droppedBy.Add(-l.wait.least-watcherInterval-clockSkew))
 	}
 
 	return l.hasReliableSilence() || probablyAfter.After(session.To)

@@ -3,8 +3,7 @@ package groups
 import (
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/rhythm"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // pace is how long a member takes to process one record.
@@ -24,7 +23,7 @@ func (l *loss) measureTimePerRecord() pace {
 	}
 
 	work := l.history.commits.MeasureLastWork(l.member.ID, l.droppedBy)
-	if work.Requests < rhythm.MinRequests || work.Records == 0 {
+	if work.Requests < timeline.MinRequests || work.Records == 0 {
 		return pace{}
 	}
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
 )
 
 // Only __consumer_offsets has the members' timeouts. Without that topic, the length of a stall shows how long the
@@ -218,7 +217,7 @@ func (l *loss) measureTimeInRebalance() time.Duration {
 
 	for i := l.lastListing; i >= 0; i-- {
 		listed := l.history.listings[i]
-		if listed.State != groupstate.Reconciling || !listed.Has(l.member.ID) {
+		if listed.State != diagnose.GroupReconciling || !listed.Has(l.member.ID) {
 			break
 		}
 

@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 const (
@@ -76,7 +75,7 @@ func (l *loss) findStartOfLongWait() (_ time.Time, found bool) {
 	listings := l.history.listings
 
 	first := l.lastListing + 1
-	for first > 0 && listings[first-1].State == groupstate.PreparingRebalance {
+	for first > 0 && listings[first-1].State == diagnose.GroupPreparingRebalance {
 		first--
 	}
 

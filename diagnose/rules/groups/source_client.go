@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // pollMemory is how long time-between-poll-max remembers a poll: two metric
@@ -71,12 +71,12 @@ func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	from = l.silentSince()
 	if !l.silence.known {
 		longestTimeout := max(l.rebalanceTimeout(), l.sessionTimeout(), time.Minute)
-		from = moment.Earlier(from, l.droppedAfter.Add(-longestTimeout))
+		from = timeline.Earlier(from, l.droppedAfter.Add(-longestTimeout))
 	}
 
 	to = l.history.facts.At()
 	if l.rejoin != nil {
-		to = moment.Earlier(to, l.rejoin.at.Add(pollMemory))
+		to = timeline.Earlier(to, l.rejoin.at.Add(pollMemory))
 	}
 
 	return from, to

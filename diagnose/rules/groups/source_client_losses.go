@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A single diagnosis without __consumer_offsets sees only who is a member now. A consumer's own metrics may still show
@@ -69,7 +68,7 @@ func (s *groupHistory) findLapse(client *diagnose.Client) (dropped timeline.Span
 		}
 
 		if gap := (timeline.Span{From: ages[max(0, i-1)].at, To: age.at}); age.followsGap && rejoinedAfterPause(client, gap, session) {
-			return timeline.Span{From: moment.Earlier(gap.From.Add(session), gap.To), To: gap.To}, true
+			return timeline.Span{From: timeline.Earlier(gap.From.Add(session), gap.To), To: gap.To}, true
 		}
 	}
 

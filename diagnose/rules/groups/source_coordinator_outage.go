@@ -8,9 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A member can neither send heartbeats nor commit while its coordinator is away. It may give up and join under a new
@@ -160,7 +159,7 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 	for i := 1; i < len(commits); i++ {
 		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.usualCommitInterval()
 		if isUnusual && began.Holds(commits[i-1]) {
-			return moment.Later(outage.To, commits[i])
+			return timeline.Later(outage.To, commits[i])
 		}
 	}
 

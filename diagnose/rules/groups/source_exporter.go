@@ -8,9 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // exportedFacts is what a Kafka exporter, such as a lag exporter, has reported to Prometheus about one group.
@@ -105,7 +104,7 @@ func (x *exportedFacts) countMembers() memberCount {
 func (x *exportedFacts) findUnstableState() string {
 	for _, span := range x.group.States {
 		isInWindow := !span.Until.Before(x.facts.From()) && !span.From.After(x.facts.At())
-		if isInWindow && !groupstate.State(span.State).IsConsuming() {
+		if isInWindow && !diagnose.GroupState(span.State).IsConsuming() {
 			return span.State
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // newGCView reads how long the lost member's JVM collected garbage while the member was silent.
@@ -159,9 +159,9 @@ func findScrapesAround(client *diagnose.Client, from, to time.Time) (before, aft
 		for _, series := range metric.Series {
 			for _, sample := range series.Samples {
 				if !sample.T.After(from) {
-					before = moment.Later(before, sample.T)
+					before = timeline.Later(before, sample.T)
 				} else if !sample.T.Before(to) {
-					after = moment.EarliestKnown(after, sample.T)
+					after = timeline.EarliestKnown(after, sample.T)
 				}
 			}
 		}

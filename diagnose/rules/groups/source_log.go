@@ -7,9 +7,9 @@ import (
 	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // logsKill reports whether a log shows that a process was killed shortly before the member's session expired, at most a
@@ -248,7 +248,7 @@ func (l *loss) findDownstreamLines() []int {
 	lines := l.history.facts.Evidence.LogText.Findings
 
 	isUnrelated := func(i int) bool {
-		wasThen := l.droppedBy.IsZero() || lines[i].MayBeWithin(l.droppedBy.Add(-logcause.Pause), l.droppedBy)
+		wasThen := l.droppedBy.IsZero() || lines[i].MayBeWithin(l.droppedBy.Add(-logs.CausePause), l.droppedBy)
 
 		return lines[i].Kind != diagnose.LogDownstreamTrouble || !wasThen
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Losses returns the members that the group with the given id lost according to a log, each with its lines and its
@@ -82,7 +82,7 @@ func areSeparateEvictions(group text.Scope, earlier, later diagnose.LogFinding) 
 		return line.Client == earlier.Client && !line.IsFromOtherProcess(earlier)
 	})
 
-	return own.JoinedBetween(earlier.Last, later.First) || (slices.Contains(timers, later.Kind) && distance > logcause.Pause)
+	return own.JoinedBetween(earlier.Last, later.First) || (slices.Contains(timers, later.Kind) && distance > logs.CausePause)
 }
 
 // linkLossesOfOneConsumer links each loss in a log to the same consumer's next loss, through the field loggedNext. A

@@ -10,14 +10,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // readPair returns the evidence of a recorded eviction, and its last loss.
 func readPair(t *testing.T, file string) (diagnose.Evidence, *loss) {
 	t.Helper()
 
-	evidence := evidencetest.ReadPacked(t, evidencetest.RepoPath("internal/rigs/matrix/testdata/seed-1/"+file+".json.gz"))
+	evidence := evidencetest.ReadPacked(t, evidencetest.RepoPath("test/matrix/testdata/seed-1/"+file+".json.gz"))
 
 	return evidence, findLastLoss(evidence)
 }

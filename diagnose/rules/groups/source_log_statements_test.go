@@ -4,11 +4,11 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/givenlogtest"
 )
 
-const matrixPlay = "../../../internal/rigs/matrix/testdata/seed-1/"
+const matrixPlay = "../../../test/matrix/testdata/seed-1/"
 
 // withoutOutages is the evidence as a bot has it that didn't see a broker's outage.
 func withoutOutages(e diagnose.Evidence) diagnose.Evidence {

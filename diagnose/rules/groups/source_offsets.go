@@ -7,10 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // If __consumer_offsets can't be read, the watcher's samples of a member's committed offsets take the place of its
@@ -185,14 +183,14 @@ func (l *loss) applyPace(group commitPace) {
 	}
 
 	stalled.Usual = max(stalled.Usual, group.expected)
-	stalled.start.From = moment.Later(stalled.Commit.From, l.findLastAbsence())
+	stalled.start.From = timeline.Later(stalled.Commit.From, l.findLastAbsence())
 
 	// A classic member must poll to take part in a rebalance, so it can't have stopped before its last one.
 	if rebalance, found := l.findLastSampledRebalance(); found {
-		stalled.start.From = moment.Later(stalled.start.From, rebalance.From)
+		stalled.start.From = timeline.Later(stalled.start.From, rebalance.From)
 
 		if !stalled.Waiting.From.IsZero() {
-			stalled.Waiting.From = moment.Earlier(moment.Later(stalled.Waiting.From, rebalance.To), stalled.Waiting.To)
+			stalled.Waiting.From = timeline.Earlier(timeline.Later(stalled.Waiting.From, rebalance.To), stalled.Waiting.To)
 		}
 	}
 
@@ -276,7 +274,7 @@ func (l *loss) wentAmidLeaderStall() bool {
 // another member held up. The signs are that the rebalance went on after its drop, or that other members were dropped
 // with it.
 func (l *loss) mayHaveAwaitedOthers() bool {
-	goesOnWithoutIt := l.dropListing >= 0 && l.history.listings[l.dropListing].State == groupstate.PreparingRebalance
+	goesOnWithoutIt := l.dropListing >= 0 && l.history.listings[l.dropListing].State == diagnose.GroupPreparingRebalance
 
 	return l.stalledWithRebalance() && (goesOnWithoutIt || l.together > 1)
 }
@@ -315,7 +313,7 @@ func (l *loss) checkNextOwnerStalls() diagnose.Answer {
 			continue
 		}
 
-		assigned := moment.Later(l.droppedBy, groupTimeline.FindAssignment(partition.TopicPartition, partition.Owner))
+		assigned := timeline.Later(l.droppedBy, groupTimeline.FindAssignment(partition.TopicPartition, partition.Owner))
 		if partition.Owner != "" && l.history.facts.At().Sub(assigned) >= max(l.stall.Usual, shortestStall) {
 			return diagnose.Yes
 		}

@@ -8,9 +8,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Only a lost member's pod shows whether its process ended: neither the brokers nor the client can. The pod never
@@ -72,7 +71,7 @@ func podName(p *diagnose.Pod) string {
 }
 
 func (l *loss) pickPod() (index int, byName bool) {
-	return members.FindPod(l.history.facts.Evidence.PodList, l.member, l.silentSince())
+	return facts.FindPod(l.history.facts.Evidence.PodList, l.member, l.silentSince())
 }
 
 // noteRestart records whether Kubernetes restarted a container of the lost member's pod between the member's last sign
@@ -82,7 +81,7 @@ func (v *podView) noteRestart(l *loss, pod *diagnose.Pod, podPath string) {
 	restarts := pod.Signals[diagnose.SignalPodRestarts]
 	path := podPath + "." + string(diagnose.SignalPodRestarts)
 	now := l.history.facts.At()
-	to := moment.Earlier(l.droppedBy.Add(restartDelay), now)
+	to := timeline.Earlier(l.droppedBy.Add(restartDelay), now)
 	allScraped := len(restarts.Series) > 0
 
 	for _, series := range restarts.Series {

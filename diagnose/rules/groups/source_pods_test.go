@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 )
 
 func TestPodNames(t *testing.T) {

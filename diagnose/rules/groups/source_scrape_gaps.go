@@ -5,11 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // scrapeGap is a time in which a broker could not be scraped.
@@ -53,7 +51,7 @@ func (s *groupHistory) answeredDuring(gap scrapeGap) bool {
 // oldest first.
 func (s *groupHistory) listAnswerTimes() []time.Time {
 	return s.cache.answerTimes.get(func() (times []time.Time) {
-		times = history.ListLagTimes(s.group)
+		times = diagnose.ListLagTimes(s.group)
 
 		for _, member := range s.group.LostMembers {
 			for _, sample := range member.Samples {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // checkLeaveRequests tells from the coordinator's LeaveGroup counter whether the member left by itself. An
@@ -133,8 +133,8 @@ func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time)
 	end = to
 	for _, step := range steps {
 		if step.At.After(from) && step.From.Before(to) {
-			start = moment.Earlier(start, step.From)
-			end = moment.Later(end, step.At)
+			start = timeline.Earlier(start, step.From)
+			end = timeline.Later(end, step.At)
 		}
 	}
 
@@ -251,10 +251,10 @@ func describeNoErrors(coordinator *facts.Broker, code string, from time.Time, si
 		if firstKnown.IsZero() || counter.Since.Before(firstKnown) {
 			firstKnown = counter.Since
 		}
-		lastScrape = moment.Later(lastScrape, counter.Last)
+		lastScrape = timeline.Later(lastScrape, counter.Last)
 	}
 
-	from = moment.Later(from, firstKnown)
+	from = timeline.Later(from, firstKnown)
 	return none + " in the " + say.Span(lastScrape.Sub(from)) + " after " + say.Clock(from)
 }
 

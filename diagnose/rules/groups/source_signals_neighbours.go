@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A coordinator's counters are shared by all its groups, which are each other's neighbours. A counter that stays at
@@ -58,7 +58,7 @@ func (f *Membership) listSeenLosses() []diagnose.Loss {
 		if f.countRecordedGroupsAt(recorded.Coordinator).known {
 			// A recorded loss may be dated only to within a rebalance timeout, in which all losses would seem
 			// simultaneous. So it is taken to lie within a heartbeat interval before its record.
-			recorded.After = moment.Later(recorded.After, recorded.By.Add(-defaultHeartbeat))
+			recorded.After = timeline.Later(recorded.After, recorded.By.Add(-defaultHeartbeat))
 			losses = append(losses, recorded)
 		}
 	}
@@ -147,7 +147,7 @@ type lossTimes struct{ after, by []time.Time }
 
 func newLossTimes(losses []diagnose.Loss) (times lossTimes) {
 	for _, lost := range losses {
-		times.after = append(times.after, moment.Earlier(lost.After, lost.By))
+		times.after = append(times.after, timeline.Earlier(lost.After, lost.By))
 		times.by = append(times.by, lost.By)
 	}
 

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/alerts/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A coordinator's count of UNKNOWN_MEMBER_ID errors names no group, and rises later than the eviction, because a frozen
@@ -71,7 +71,7 @@ func (s *groupHistory) listRejections() []facts.Step {
 		for _, step := range coordinator.Counter(signal).Steps {
 			// After a broker's restart, the series reappears only with its first error, so the increase seems to reach
 			// back to the restart. It really came after the previous scrape.
-			step.From = moment.Later(step.From, coordinator.Scrapes.Before(step.At))
+			step.From = timeline.Later(step.From, coordinator.Scrapes.Before(step.At))
 			steps = append(steps, step)
 		}
 	}
@@ -89,7 +89,7 @@ func (l *loss) citeSharedRejections() diagnose.Citation {
 
 	isAskedAbout := evidence.ErrorName == diagnose.UnknownMemberID
 	if trigger := evidence.Trigger; trigger != nil && !isAskedAbout {
-		isAskedAbout = measure.CountsUnknownMembers(trigger.Expression, trigger.Labels, trigger.AlertName)
+		isAskedAbout = alertrule.CountsUnknownMembers(trigger.Expression, trigger.Labels, trigger.AlertName)
 	}
 
 	if !isAskedAbout || !l.history.noisyErrors || l.oldIDUse.n == 0 {

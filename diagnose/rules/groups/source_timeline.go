@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // findLosses compares the group's successive member lists, and adds a loss for each member that is in one list and
@@ -284,8 +282,8 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	}
 
 	l.watcherLoss = i
-	l.droppedAfter = moment.Later(l.droppedAfter, after)
-	l.droppedBy = moment.Earlier(l.droppedBy, by)
+	l.droppedAfter = timeline.Later(l.droppedAfter, after)
+	l.droppedBy = timeline.Earlier(l.droppedBy, by)
 }
 
 // findLossOf keeps one departure from being counted twice. seen is a member that the bot's background polling saw
@@ -384,4 +382,4 @@ func (l *loss) findFirstListing() int {
 	return slices.IndexFunc(l.history.listings, func(listed listing) bool { return listed.Has(l.member.ID) })
 }
 
-func (s *groupHistory) lastAssignor() string { return history.LastAssignor(s.group) }
+func (s *groupHistory) lastAssignor() string { return diagnose.LastAssignor(s.group) }

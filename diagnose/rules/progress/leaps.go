@@ -7,9 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A consumer whose next record was deleted moves its offset by auto.offset.reset and reads on,
@@ -63,7 +62,7 @@ func judgeLeaps(t *table) diagnose.Outcome {
 		return len(r.Commits) > 0 && int64(r.Commits[0].V)+smallestLeap <= r.Start && !isPurged(r.Topic)
 	}
 
-	if _, seen := history.LastCommit(t.g); !seen && slices.ContainsFunc(t.rows, passedDeleted) {
+	if _, seen := diagnose.LastCommit(t.g); !seen && slices.ContainsFunc(t.rows, passedDeleted) {
 		return diagnose.Blind(diagnose.NeedOffsets, "records that it has just passed are deleted, and its single commits can't be seen")
 	}
 

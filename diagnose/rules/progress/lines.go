@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/readers"
 )
 
 // Lines lists the progress of the question's group in each partition: the finding's scope first, then the partitions
@@ -26,7 +26,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 
 	// A lost member's partitions are in its scope, and may be fine.
 	ofPartitions := about.Family == diagnose.FamilyStandstill || about.Class == diagnose.OffsetRewound
-	memberless := len(t.st.Members) == 0 && readers.KindOf(g).NeverJoins
+	memberless := len(t.st.Members) == 0 && clients.ProfileReader(g).NeverJoins
 	var out []diagnose.PartitionLine
 	owners := map[string]string{}
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/eviction"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // nameLostOwners names an eviction as the reason why nobody subscribes to a topic. Where each of a group's consumers

@@ -8,8 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // resets is how long a consumer with auto.offset.reset may take to notice that its offset is out
@@ -83,7 +82,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	deleted, _ := t.health.Sign(diagnose.SignDeleted)
 	rows := t.filterRows(func(r row) bool {
-		tried := len(t.st.Members) > 0 || history.HadMembersAfter(t.g, r.Still.Add(together))
+		tried := len(t.st.Members) > 0 || diagnose.HadMembersAfter(t.g, r.Still.Add(together))
 		return r.TopicPartition == deleted.Partition && tried && r.measured.Stalled()
 	})
 

@@ -5,9 +5,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func offsetRewoundRule(all *tables) facts.Rule {
@@ -56,7 +55,7 @@ func judgeRewound(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactYes("replayed", true))
 	}
 
-	if _, seen := history.LastCommit(t.g); !t.g.History.Usable() || !seen {
+	if _, seen := diagnose.LastCommit(t.g); !t.g.History.Usable() || !seen {
 		if slices.ContainsFunc(t.f.Past, func(p facts.GroupPast) bool { return p.Group == t.g.ID && p.Last != nil }) {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "it lost a member, and an evicted one may commit old offsets as it rejoins"}}
 		}

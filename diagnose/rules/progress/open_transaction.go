@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // cleanup is how long after its timeout a transaction may live: coordinators look for such
@@ -54,7 +54,7 @@ func isOrphaned(x diagnose.Transaction, r row) bool {
 	if x.Listed != nil {
 		return !*x.Listed
 	}
-	return !r.Misdated && x.Started.Sub(moment.Later(x.Last, moment.Later(r.Still, r.Oldest))) > cleanup
+	return !r.Misdated && x.Started.Sub(timeline.Later(x.Last, timeline.Later(r.Still, r.Oldest))) > cleanup
 }
 
 // findTransaction is the index of the transaction that begins at the last stable offset.

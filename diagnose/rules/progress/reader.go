@@ -7,9 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // reader is one consumer with its partitions.
@@ -59,7 +57,7 @@ func (t *table) listStuckReaders() []reader {
 	for _, c := range by {
 		since := sortByStall(c.stands)[0].stands
 		for _, r := range t.rowsOf[c.ID] {
-			c.committed = moment.Later(c.committed, r.CommitAt)
+			c.committed = timeline.Later(c.committed, r.CommitAt)
 			if r.stands.IsZero() && r.Still.Sub(since) > together {
 				c.moves = append(c.moves, *r)
 			}
@@ -77,8 +75,8 @@ func (t *table) listStuckReaders() []reader {
 		awaitsFirstCommit := !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0
 		c.isUntried = awaitsFirstCommit && !t.hasInheritedStall(*c) && !hasCommittingPeer
 
-		c.polled = moment.Later(c.committed, c.joined)
-		c.mayHavePolled = moment.Later(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
+		c.polled = timeline.Later(c.committed, c.joined)
+		c.mayHavePolled = timeline.Later(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
 
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
@@ -95,16 +93,16 @@ func (t *table) listStuckReaders() []reader {
 
 // findStop returns since when a consumer that has stopped as a whole has committed nothing.
 func (t *table) findStop(c reader) time.Time {
-	return moment.Later(c.stands[0].stands, timeline.Of(t.f, t.g).FindStop(c.stands[0].measured))
+	return timeline.Later(c.stands[0].stands, timeline.Of(t.f, t.g).FindStop(c.stands[0].measured))
 }
 
 // hasInheritedStall reports whether earlier members had already stalled where a consumer stands.
 func (t *table) hasInheritedStall(c reader) bool {
 	of := timeline.Of(t.f, t.g)
 	since := c.stands[0].measured.WaitingSince
-	held := max(0, c.joined.Sub(moment.Later(since, of.Started)))
+	held := max(0, c.joined.Sub(timeline.Later(since, of.Started)))
 	for _, r := range of.Runs {
-		held += max(0, r.To.Sub(moment.Later(since, r.From)))
+		held += max(0, r.To.Sub(timeline.Later(since, r.From)))
 	}
 	return !since.IsZero() && held >= timeline.MinStallTimeout
 }
@@ -116,7 +114,7 @@ func (t *table) findLastProvenJoin() (last time.Time) {
 	for _, r := range t.rows {
 		joined, isExact := past.FindFirstListed(r.Owner)
 		if isExact && !r.StillLonger && r.Still.Sub(joined) > together {
-			last = moment.Later(last, joined)
+			last = timeline.Later(last, joined)
 		}
 	}
 
@@ -154,7 +152,7 @@ func findJoinWithoutCommit(all []reader) time.Time {
 func (t *table) findPollLimit(member diagnose.Member) (time.Duration, diagnose.Library) {
 	library, _ := diagnose.Agreed(t.f.LibraryShown(t.g, member.ID, member.ClientID))
 
-	record, recorded := history.FindMember(t.g, member.ID)
+	record, recorded := diagnose.FindMember(t.g, member.ID)
 	if !recorded {
 		return 0, library
 	}
@@ -180,7 +178,7 @@ func (t *table) findLingering(c *reader) time.Duration {
 	if c.limit == 0 || (c.InstanceID == "" && (t.g.Protocol != "consumer" || c.library == diagnose.LibraryJava)) {
 		return 0
 	}
-	if m, _ := history.FindMember(t.g, c.ID); m.SessionTimeoutMS > 0 {
+	if m, _ := diagnose.FindMember(t.g, c.ID); m.SessionTimeoutMS > 0 {
 		return time.Duration(m.SessionTimeoutMS) * time.Millisecond
 	}
 

@@ -7,10 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/history"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // stop is a consumer's last sign of progress.
@@ -37,7 +35,7 @@ func (t *table) listStops() []stop {
 			out = append(out, stop{id: r.Owner})
 		}
 
-		out[i].at = moment.Later(out[i].at, r.Still)
+		out[i].at = timeline.Later(out[i].at, r.Still)
 		if r.waiting > 0 && (out[i].unread.Still.IsZero() || r.Still.Before(out[i].unread.Still)) {
 			out[i].unread = r
 		}
@@ -83,7 +81,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one consumer", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s: a rebalance waited for one consumer", t.g.ID)
 	o.Summary = fmt.Sprintf("Consumer %s is slow or hung, and hasn't rejoined.", t.describeMember(m))
-	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(history.StatePath(t.g), "the group is "+t.st.State, t.g.Reading))
+	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(diagnose.StatePath(t.g), "the group is "+t.st.State, t.g.Reading))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
 
@@ -107,7 +105,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 
 // findSessionTimeout returns a member's session timeout from the group's last record, else Kafka's default.
 func (t *table) findSessionTimeout(id string) time.Duration {
-	if m, _ := history.FindMember(t.g, id); m.SessionTimeoutMS > 0 {
+	if m, _ := diagnose.FindMember(t.g, id); m.SessionTimeoutMS > 0 {
 		return time.Duration(m.SessionTimeoutMS) * time.Millisecond
 	}
 	return 45 * time.Second

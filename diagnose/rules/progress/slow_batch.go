@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func slowBatchRule(all *tables) facts.Rule {
@@ -53,7 +53,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 
 	lastStop := since // what is said of several holds only since the last of them stopped
 	for _, b := range busy {
-		lastStop = moment.Later(lastStop, t.findStop(b))
+		lastStop = timeline.Later(lastStop, t.findStop(b))
 	}
 
 	all := len(busy) > 1 && !t.readsOnAfter(lastStop)

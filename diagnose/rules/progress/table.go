@@ -7,11 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 const (
@@ -71,7 +68,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 	state, described := facts.State(g)
 	t.st = state
 	if described && len(state.Members) > 0 {
-		t.settled = groupstate.Of(state).IsConsuming()
+		t.settled = diagnose.GroupStateOf(state).IsConsuming()
 		t.waits = !t.settled
 	}
 
@@ -130,7 +127,7 @@ func (t *table) findStallStart(r row) time.Time {
 
 	// A consumer is not to blame for the time before it got the partition, or in which the brokers were away.
 	outage, _ := timeline.Of(t.f, t.g).FindOutageBehind(p.RestingSince, p.StallTimeout())
-	p = p.Since(moment.Later(t.assignedAt(r), outage.To))
+	p = p.Since(timeline.Later(t.assignedAt(r), outage.To))
 	if !p.Stalled() {
 		return time.Time{}
 	}
@@ -196,7 +193,7 @@ func (t *table) describeMember(m diagnose.Member) string {
 	return t.nameMember(m) + " on " + hostOf(m)
 }
 
-func (t *table) nameMember(m diagnose.Member) string { return members.Name(m, t.st.Members) }
+func (t *table) nameMember(m diagnose.Member) string { return facts.NameMember(m, t.st.Members) }
 
 // tables holds each group's table, so that the rules of one diagnosis measure it once.
 type tables struct {

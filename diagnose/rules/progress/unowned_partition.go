@@ -7,9 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline/groupstate"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // noticed is how long consumers take at most to see a new partition: metadata.max.age.ms
@@ -117,7 +116,7 @@ func (t *table) countUnread(topic string) diagnose.Fact {
 // isUnowned reports whether a partition that the group should read has lag and is assigned to no member.
 func (t *table) isUnowned(r row) bool {
 	// Under KIP-848 its next owner gets it only when it has let others go, which a consumer does between two polls.
-	isOnItsWay := groupstate.Of(t.st) != groupstate.Stable && t.countSubscribers(r.Topic) > 0
+	isOnItsWay := diagnose.GroupStateOf(t.st) != diagnose.GroupStable && t.countSubscribers(r.Topic) > 0
 	if r.Owner != "" || r.Leader < 0 || r.measured.Lag == 0 || isOnItsWay {
 		return false
 	}
@@ -134,7 +133,7 @@ func (t *table) isUnowned(r row) bool {
 // expectedBy is until when a consumer may still come by itself: after a deploy, or once it
 // has noticed a new partition.
 func (t *table) expectedBy(r row) time.Time {
-	since := moment.Later(r.measured.Arrived, t.assignedAt(r))
+	since := timeline.Later(r.measured.Arrived, t.assignedAt(r))
 	if t.mayBeNew(r) {
 		return since.Add(noticed)
 	}
@@ -153,7 +152,7 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 	by := t.expectedBy(rows[0])
 	what := namePartitions(rows)
 	for _, r := range rows {
-		by = moment.Later(by, t.expectedBy(r))
+		by = timeline.Later(by, t.expectedBy(r))
 	}
 
 	if !slices.ContainsFunc(t.rows, func(r row) bool {

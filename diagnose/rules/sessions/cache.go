@@ -6,9 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidence/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // cacheState describes a broker's fetch session cache over a span of the window: how full it is, how many clients need
@@ -43,7 +42,7 @@ func measureCache(broker *facts.Broker) cacheState {
 	lastEpisode := findLastEpisode(broker)
 
 	if lastEpisode.over {
-		cache := measureSpan(broker, moment.Later(lastEpisode.end(), broker.Start), now)
+		cache := measureSpan(broker, timeline.Later(lastEpisode.end(), broker.Start), now)
 		if cache.demand.hasHigh() {
 			// The peak of connections includes the clients that caused the episode, so only the present ones count.
 			cache.demand.high = broker.Demand.Connections
@@ -51,14 +50,14 @@ func measureCache(broker *facts.Broker) cacheState {
 		return cache
 	}
 
-	from := moment.Later(lastEpisode.previousEnd, broker.Facts.CacheFrom())
+	from := timeline.Later(lastEpisode.previousEnd, broker.Facts.CacheFrom())
 	if outlastsRestart(broker, lastEpisode) {
 		cache := measureSpan(broker, from, now)
 		cache.willOverflow = isRefilling(broker)
 		return cache
 	}
 
-	cache := measureSpan(broker, moment.Later(from, broker.Start), now)
+	cache := measureSpan(broker, timeline.Later(from, broker.Start), now)
 	if len(cache.errors) > 0 || !exportsErrors(broker) {
 		cache.takeover = lastEpisode.takeover
 	}
@@ -68,7 +67,7 @@ func measureCache(broker *facts.Broker) cacheState {
 
 // measureSpan measures the cache in (from, to].
 func measureSpan(broker *facts.Broker, from, to time.Time) cacheState {
-	processFrom := moment.Later(from, broker.Scrapes.StartBy(to))
+	processFrom := timeline.Later(from, broker.Scrapes.StartBy(to))
 	sustainedErrors := facts.Counter{Steps: listSustainedErrors(broker)}
 
 	cache := cacheState{
@@ -147,7 +146,7 @@ func (c cacheState) describeSpan() string { return say.Span(c.sampled) }
 
 // describeWatchedSpan words the part of the span for which a counter's course is known.
 func (c cacheState) describeWatchedSpan(broker *facts.Broker, signal diagnose.Signal) string {
-	if c.from.After(moment.Later(broker.Facts.CacheFrom(), broker.Start)) {
+	if c.from.After(timeline.Later(broker.Facts.CacheFrom(), broker.Start)) {
 		return "the " + c.describeSpan() + " since " + say.Clock(c.to.Add(-c.sampled))
 	}
 	return broker.SeenFor(signal)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/sizing"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func cacheNearLimitRule() facts.Rule {
@@ -71,7 +71,7 @@ func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 		outcome.Decides = "the number of clients that need a session here: group members and connections"
 
 		// A cache of any size fills in time, so there is nothing to advise for one that has the advised size.
-		if broker.SlotCount >= sizing.AdvisedSlots {
+		if broker.SlotCount >= kafkaconfig.AdvisedSlots {
 			outcome.Urgency = diagnose.UrgencyUnknown
 		}
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A cache thrashes when more clients need a session than it has slots. Those without one evict sessions that are in
@@ -80,7 +80,7 @@ func judgeThrashing(broker *facts.Broker) diagnose.Outcome {
 func measureEpisode(broker *facts.Broker, measured episode) cacheState {
 	waveBefore := measured.steps[0].From.Add(-broker.Facts.Wave())
 
-	cache := measureSpan(broker, moment.Later(measured.previousEnd, waveBefore), measured.end())
+	cache := measureSpan(broker, timeline.Later(measured.previousEnd, waveBefore), measured.end())
 	cache.takeover = measured.takeover
 
 	return cache

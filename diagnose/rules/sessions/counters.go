@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // This file has small questions about a broker's counters. Their increase from one scrape to the next is a step.
@@ -43,7 +43,7 @@ func measureSampledSpan(broker *facts.Broker, from, to time.Time, signals ...dia
 		}
 
 		// The scrapes reach further back than the counter if they saw an earlier process.
-		knownSince := moment.Earlier(counter.Since, broker.Scrapes.Times[0])
+		knownSince := timeline.Earlier(counter.Since, broker.Scrapes.Times[0])
 		if knownSince.Sub(from) > broker.Scrapes.Every && knownSince.Before(to) {
 			from = knownSince
 		}

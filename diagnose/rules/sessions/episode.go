@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // episode is a run of session errors that no restart explains. Thrashing is silent between its waves and while its
@@ -47,7 +47,7 @@ func findLastEpisode(broker *facts.Broker) episode {
 
 	quietFrom := last.end()
 	if last.takeover != nil && !last.takeover.isOngoing() {
-		quietFrom = moment.Later(quietFrom, last.takeover.to)
+		quietFrom = timeline.Later(quietFrom, last.takeover.to)
 	}
 	last.over = isQuietSince(broker, quietFrom)
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A client gets FETCH_SESSION_ID_NOT_FOUND once for each session that it has lost. This file tells what the session
@@ -113,7 +113,7 @@ func countErrorsFromEvictions(broker *facts.Broker) map[time.Time]float64 {
 	for _, errors := range broker.Counter(diagnose.SignalErrors70).Steps {
 		// The client of a session in use fetches at least once in a wave. So an older eviction explains no error, and
 		// neither does one of an earlier process.
-		oldest := moment.Later(errors.From.Add(-broker.Facts.Wave()), broker.Scrapes.StartBy(errors.At))
+		oldest := timeline.Later(errors.From.Add(-broker.Facts.Wave()), broker.Scrapes.StartBy(errors.At))
 		unmatched = slices.DeleteFunc(unmatched, func(evictions facts.Step) bool {
 			return evictions.N == 0 || evictions.At.Before(oldest)
 		})

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func followerChurnRule() facts.Rule {
@@ -58,7 +58,7 @@ func judgeFollowersInWindow(broker *facts.Broker) diagnose.Outcome {
 
 	from := broker.Facts.CacheFrom()
 	if !outlastsRestart(broker, lastEpisode) {
-		from = moment.Later(from, broker.Start)
+		from = timeline.Later(from, broker.Start)
 	}
 
 	cache := measureSpan(broker, from, broker.Facts.At())

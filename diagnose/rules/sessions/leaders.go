@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Consumers fetch from leaders, so the demand for sessions moves with them: away from a broker that restarts, to its
@@ -33,7 +33,7 @@ func awaitsLeaders(broker *facts.Broker) bool { return broker.Young() && !hasLea
 
 // findLeadersReturn returns when the broker first led partitions after its start, or else the start.
 func findLeadersReturn(broker *facts.Broker) time.Time {
-	return moment.Later(broker.Start, broker.Leaders.Back())
+	return timeline.Later(broker.Start, broker.Leaders.Back())
 }
 
 // isRefilling reports whether a restart has emptied the cache too recently for its sessions to show the demand.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func leakingClientRule() facts.Rule {
@@ -150,7 +150,7 @@ func findLastNewSession(broker *facts.Broker, cache cacheState) time.Time {
 	sessions := broker.Gauge(diagnose.SignalSessions)
 	for i := 1; i < len(sessions); i++ {
 		if sessions[i].V > sessions[i-1].V {
-			last = moment.Later(last, sessions[i].T)
+			last = timeline.Later(last, sessions[i].T)
 		}
 	}
 

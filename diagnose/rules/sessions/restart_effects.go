@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // This file tells what a broker's restart accounts for beside its session errors.
@@ -29,7 +29,7 @@ func listTouchedByStart(broker *facts.Broker) []diagnose.Touched {
 		if past.Kept && past.Coordinator == broker.ID {
 			touched = append(touched, diagnose.Touched{
 				Subject: facts.OfGroup(past.Group),
-				Until:   moment.Earlier(broker.Start.Add(facts.AfterStart), broker.Facts.At()),
+				Until:   timeline.Earlier(broker.Start.Add(facts.AfterStart), broker.Facts.At()),
 			})
 		}
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func sessionsDisabledRule() facts.Rule {
@@ -108,7 +108,7 @@ func describeDisabledSessions(broker *facts.Broker, exportsSessions bool) diagno
 // citeEmptyCache cites for how long the samples show no session. There must be a sample in the window.
 func citeEmptyCache(broker *facts.Broker) diagnose.Citation {
 	samples := broker.Gauge(diagnose.SignalSessions)
-	from := moment.Later(moment.Later(samples[0].T, broker.Start), broker.Facts.CacheFrom())
+	from := timeline.Later(timeline.Later(samples[0].T, broker.Start), broker.Facts.CacheFrom())
 
 	words := "0 sessions in the cache"
 	if sampled := samples[len(samples)-1].T.Sub(from); sampled > 0 {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // turnover describes who opens the sessions that are then left unused: short-lived clients, or one that leaks. A
@@ -78,7 +78,7 @@ func countSessionsBeyondConnections(
 	broker *facts.Broker, cache cacheState, connections facts.Counter,
 ) (extra, opened float64) {
 	evictions := broker.Counter(diagnose.SignalEvictions)
-	from := moment.Later(moment.Later(cache.from, broker.Start), connections.Since)
+	from := timeline.Later(timeline.Later(cache.from, broker.Start), connections.Since)
 
 	var evicted, connected float64
 	previousScrape := from

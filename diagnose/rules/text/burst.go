@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 )
 
 // A broker's restart costs each client one fetch session. A cache that thrashes takes them again and again.
@@ -27,7 +27,7 @@ var restartLines = []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBro
 // isFromReplicas reports whether lost sessions of one client id are those of several processes, in a log that names no
 // pod or host. One client doesn't lose several old sessions within seconds, because each new one begins at epoch 1.
 func isFromReplicas(lost diagnose.LogFinding) bool {
-	isBurst := !lost.First.IsZero() && lost.Last.Sub(lost.First) <= logcause.BurstWithin
+	isBurst := !lost.First.IsZero() && lost.Last.Sub(lost.First) <= logs.BurstWithin
 	mayBeShared := lost.Origin == "" && defaultClientID.MatchString(lost.Client)
 	return mayBeShared && isBurst && lost.Low > fewFetches
 }

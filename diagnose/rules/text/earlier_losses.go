@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // longestLoss is how far apart the lines of one loss can be: a handler may hang for hours before its commit fails.
@@ -66,7 +66,7 @@ func (c Scope) isNewLoss(previous, episode diagnose.LogEpisode) bool {
 // then decides: they are about two losses only if a join stands between them.
 func (c Scope) mayDifferOnlyByZone(line, later diagnose.LogFinding) bool {
 	haveOneClock := line.HasExactStamp() == later.HasExactStamp()
-	if haveOneClock || later.First.Sub(line.Last) > logcause.MaxZoneOffset+episodePause {
+	if haveOneClock || later.First.Sub(line.Last) > logs.MaxZoneOffset+episodePause {
 		return false
 	}
 

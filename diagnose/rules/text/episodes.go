@@ -5,15 +5,15 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A log may cover days. What repeats is judged by its latest episode, and routine lines count only where they
 // belong to something.
 
 const (
-	episodePause = logcause.EpisodePause
+	episodePause = logs.EpisodePause
 	// epochPause takes its place for INVALID_FETCH_SESSION_EPOCH, which follows no timer.
 	epochPause = 30 * time.Minute
 )
@@ -24,7 +24,7 @@ func (c Scope) listEpisodes(pause time.Duration) []diagnose.LogEpisode {
 	for _, i := range c.at {
 		all = append(all, c.S.All[i].ListEpisodes()...)
 	}
-	return logcause.JoinEpisodes(all, pause)
+	return logs.JoinEpisodes(all, pause)
 }
 
 // findLatestEpisode returns the scope's last episode. Lines without a time make one that has only their count.
@@ -49,11 +49,11 @@ func (c Scope) keepLatestEpisode(kinds ...diagnose.LogKind) Scope {
 	})
 }
 
-func isRoutine(f diagnose.LogFinding) bool { return logcause.IsRoutine(f.Kind) }
+func isRoutine(f diagnose.LogFinding) bool { return logs.IsRoutine(f.Kind) }
 
 // isTrouble reports whether a line is more than routine, a client's description of itself, or harmless noise.
 func isTrouble(f diagnose.LogFinding) bool {
-	if cause := logcause.Find(f); cause != nil && (cause.AtStart || cause.Class == diagnose.Quiet) {
+	if cause := logs.FindCause(f); cause != nil && (cause.AtStart || cause.Class == diagnose.Quiet) {
 		return false
 	}
 
@@ -128,7 +128,7 @@ func (c Scope) keepWithin(spans []diagnose.LogEpisode, applies func(diagnose.Log
 
 // cutFinding returns a finding as if it had only some of its episodes.
 func cutFinding(f diagnose.LogFinding, episodes []diagnose.LogEpisode) diagnose.LogFinding {
-	logcause.SetCourse(&f, episodes)
+	logs.SetCourse(&f, episodes)
 	f.First = episodes[0].First
 	f.Last = episodes[len(episodes)-1].Last
 	f.Low = episodes[0].Low

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // findLibrary returns the client that wrote these lines; empty if they don't tell, or are of several.
@@ -33,11 +33,11 @@ var namedSetting = regexp.MustCompile(`(\b(?:[Tt]he|its|their|wrong) )?([a-z]+(?
 
 // rewordSettings fits the settings in a text of the tables to a client. It must not be given words from a log.
 func rewordSettings(text string, library diagnose.Library) string {
-	words := clientlib.Lookup(library).Words
+	words := clients.ProfileOf(library).Words
 
 	return namedSetting.ReplaceAllStringFunc(text, func(match string) string {
 		article := namedSetting.FindStringSubmatch(match)[1]
-		setting := clientlib.Term(strings.TrimPrefix(match, article))
+		setting := clients.Term(strings.TrimPrefix(match, article))
 
 		name, isName := words.NameInErrorAdvice(setting)
 		if !isName {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Package groups weighs a log's lines about a lost member with the same clue table as a loss
@@ -198,7 +198,7 @@ func (c Scope) findTimeSpan(kinds ...diagnose.LogKind) (from, to time.Time) {
 			from = f.First
 		}
 
-		to = moment.Later(to, f.Last)
+		to = timeline.Later(to, f.Last)
 	}
 
 	return from, to

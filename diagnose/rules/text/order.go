@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 const (
@@ -47,7 +47,7 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 
 	for _, f := range all {
 		if f.Urgency.Exceeds(diagnose.CanWait) {
-			newest = moment.Later(newest, f.last)
+			newest = timeline.Later(newest, f.last)
 		}
 	}
 
@@ -64,7 +64,7 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 func dropOldDeploys(all []logged) []logged {
 	var newest time.Time
 	for _, f := range all {
-		newest = moment.Later(newest, f.last)
+		newest = timeline.Later(newest, f.last)
 	}
 
 	return slices.DeleteFunc(all, func(f logged) bool {
@@ -76,7 +76,7 @@ func dropOldDeploys(all []logged) []logged {
 // precedesStop reports whether an unknown error came before a consumer stopped for good, and so may be the reason.
 func (s *Log) precedesStop(lines *errorLines) bool {
 	isUnknownError := lines.severe && lines.Kind == diagnose.LogOtherError
-	if !isUnknownError || lines.ID == logcause.WhileStopping {
+	if !isUnknownError || lines.ID == logs.WhileStopping {
 		return false
 	}
 
@@ -105,9 +105,9 @@ func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
 			f.Summary += " The answer \"rebalancing\" is how a member learns of one, and no failure. A client's log doesn't say whether another member joined, left or was evicted."
 		}
 
-		if _, chosen := f.Fact(logcause.FactName); !chosen {
-			f.Decides = "how often the generation rises, and " + logcause.RebalanceCheck
-			f.Facts = append(f.Facts, diagnose.FactText(logcause.FactName, string(diagnose.LogRebalanceBegan)))
+		if _, chosen := f.Fact(logs.CauseFact); !chosen {
+			f.Decides = "how often the generation rises, and " + logs.RebalanceCheck
+			f.Facts = append(f.Facts, diagnose.FactText(logs.CauseFact, string(diagnose.LogRebalanceBegan)))
 		}
 	case !c.Has(returning...):
 		f.Urgency = diagnose.CanWait
@@ -132,7 +132,7 @@ func (f logged) rankByUrgency(newest time.Time) int {
 func (s *Log) findLastLine(f diagnose.Finding) time.Time {
 	var last time.Time
 	for _, line := range s.listCited(f) {
-		last = moment.Later(last, line.Last)
+		last = timeline.Later(last, line.Last)
 	}
 	return last
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // rule says what lines mean where the loss of a member doesn't explain them. Of the
@@ -160,7 +160,7 @@ var fetchRules = []rule{
 	{
 		class: diagnose.Quiet, of: []diagnose.LogKind{diagnose.LogFetchTransport}, beside: []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted}, without: append([]diagnose.LogKind{diagnose.LogFenced, diagnose.LogNoConnection, diagnose.LogWrongAddress}, LossKinds...),
 		when: func(c Scope) bool {
-			return !c.Where(func(f diagnose.LogFinding) bool { return f.Cause == logcause.FetchTimeout }).Has(diagnose.LogNoAnswer)
+			return !c.Where(func(f diagnose.LogFinding) bool { return f.Cause == logs.FetchTimeout }).Has(diagnose.LogNoAnswer)
 		},
 		headline: "Connections to {where} broke", urgency: diagnose.UrgencyUnknown,
 		says:    "Fetches got no answer. The line comes from FetchSessionHandler, but the session cache has no part in it.",
@@ -275,7 +275,7 @@ var groupRules = []rule{
 		without: append([]diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatUnknown, diagnose.LogProcessStop}, reasons...),
 		when:    Scope.keepsRebalancing, recurs: true, stalls: true, givesReason: true,
 		says:    "The group rebalanced again and again within {time}. As far as these lines show, no member timed out.",
-		decides: logcause.RebalanceCheck,
+		decides: logs.RebalanceCheck,
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "members of a deploy that join one after the other do this for a while"}},
 	},
 	{
@@ -294,7 +294,7 @@ var groupRules = []rule{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogCommitEarly}, without: LossKinds,
 		headline: "Commits failed during a rebalance, harmless so far", urgency: diagnose.CanWait,
 		says: "Normally the client commits again once the rebalance is over. Some records may be read twice.", givesReason: true,
-		decides: logcause.RebalanceCheck,
+		decides: logs.RebalanceCheck,
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "each deploy rebalances the group"}, {Class: diagnose.RebalanceStorm, Because: "if it comes again and again"}},
 	},
 	{
@@ -363,7 +363,7 @@ var groupRules = []rule{
 
 // useOwnStep gives the fact that makes the rule's decides text the first step, in place of the playbook's.
 func useOwnStep(Scope) []diagnose.Fact {
-	return []diagnose.Fact{diagnose.FactText(logcause.FactName, string(diagnose.LogKnownError))}
+	return []diagnose.Fact{diagnose.FactText(logs.CauseFact, string(diagnose.LogKnownError))}
 }
 
 // withReason selects the playbook's step for a kind of line, in its client's words.
@@ -387,7 +387,7 @@ var movedKinds = []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlre
 // AboutSessions is what the lines about fetch sessions say.
 func (s *Log) AboutSessions() []diagnose.Finding {
 	asked := s.selectAskedLines()
-	found := asked.keepLatestEpisode(logcause.SessionErrors...).judgeSessions(fetchRules, logcause.SessionErrors)
+	found := asked.keepLatestEpisode(logs.SessionErrors...).judgeSessions(fetchRules, logs.SessionErrors)
 	recurring := asked.judgeEpochErrors()
 
 	switch {
@@ -406,7 +406,7 @@ func (s *Log) AboutSessions() []diagnose.Finding {
 func (c Scope) judgeEpochErrors() []diagnose.Finding {
 	latest := c.ofKinds(epochErrors...).findLatestEpisode(epochPause)
 
-	_, lastError := c.findTimeSpan(logcause.SessionErrors...)
+	_, lastError := c.findTimeSpan(logs.SessionErrors...)
 	if !latest.Last.IsZero() && lastError.Sub(latest.Last) > time.Hour {
 		return nil
 	}

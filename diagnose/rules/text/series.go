@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // The two errors of fetch sessions, as clients and as brokers log them.
@@ -70,7 +70,7 @@ func toSeries(line diagnose.LogFinding) *series {
 		own.clients = line.Count
 	default:
 		own.hitTwice = line.Count > 1 && line.Client != ""
-		own.repeats = logcause.IsRepeatedLoss(diagnose.LogEpisode{First: line.First, Last: line.Last, Count: line.Count})
+		own.repeats = logs.IsRepeatedLoss(diagnose.LogEpisode{First: line.First, Last: line.Last, Count: line.Count})
 	}
 
 	return own
@@ -81,7 +81,7 @@ func (s *series) add(other *series) {
 		s.first = other.first
 	}
 
-	s.last = moment.Later(s.last, other.last)
+	s.last = timeline.Later(s.last, other.last)
 	s.count += other.count
 	s.clients += other.clients
 	s.young += other.young
@@ -120,7 +120,7 @@ func (c Scope) lostSessionsTogether() bool {
 	all := c.listSeries(diagnose.LogFetchUnknown)
 	sum := sumSeries(all)
 
-	isSpreadOut := func(s *series) bool { return !s.namesBroker || s.first.IsZero() || s.duration() > logcause.BurstWithin }
+	isSpreadOut := func(s *series) bool { return !s.namesBroker || s.first.IsZero() || s.duration() > logs.BurstWithin }
 	if sum.hitTwice || sum.isMostlyYoung() || slices.ContainsFunc(all, isSpreadOut) {
 		return false
 	}
@@ -132,14 +132,14 @@ func (c Scope) lostSessionsTogether() bool {
 func (c Scope) keepsLosingSessions() bool {
 	unexplained := sumSeries(slices.DeleteFunc(c.listSeries(notFoundErrors...), (*series).fitsRestart))
 
-	return unexplained.repeats || unexplained.goesOn(logcause.Pause)
+	return unexplained.repeats || unexplained.goesOn(logs.CausePause)
 }
 
 // keepsGettingEpochErrors reports whether INVALID_FETCH_SESSION_EPOCH is more than a stray resend, however many
 // clients and brokers share it.
 func (c Scope) keepsGettingEpochErrors() bool {
 	sum := sumSeries(c.listSeries(epochErrors...))
-	isFlood := sum.count >= persistentCount && (sum.first.IsZero() || sum.duration() > logcause.BurstWithin)
+	isFlood := sum.count >= persistentCount && (sum.first.IsZero() || sum.duration() > logs.BurstWithin)
 
 	return isFlood || sum.goesOn(epochPause) || c.Where(repeatsOften).Has(epochErrors...)
 }

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 // measureStandstill returns for how long the scope's lines have repeated without a pause. It is 0 if that is under 10
 // minutes, if they ended long before the log does, or if on average they are further apart than every.
 func (c Scope) measureStandstill(every time.Duration) time.Duration {
-	latest := c.findLatestEpisode(logcause.Pause)
+	latest := c.findLatestEpisode(logs.CausePause)
 	lasted := latest.Last.Sub(latest.First)
 
 	isSparse := lasted > time.Duration(latest.Count)*every
@@ -48,7 +48,7 @@ func (s *Log) raiseStandstill(l *errorLines) {
 		return
 	}
 
-	every := logcause.Pause
+	every := logs.CausePause
 	if (l.Transient || l.Weak) && !l.fatal {
 		every = retryWithin
 	}
@@ -75,7 +75,7 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 			isOwn := f.Client == c.S.All[i].Client && !f.IsFromOtherProcess(c.S.All[i])
 			return isOwn && f.Kind == c.S.All[i].Kind && f.By != "broker"
 		})
-		lasted = max(lasted, own.measureStandstill(logcause.Pause))
+		lasted = max(lasted, own.measureStandstill(logs.CausePause))
 	}
 
 	for i, f := range found {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // Conditions of the rules that go by the order of a log's lines.
@@ -42,7 +42,7 @@ func (c Scope) heartbeatedUntil(rejection diagnose.LogFinding) bool {
 	var from, to time.Time
 	for _, i := range heartbeats.at {
 		if line := c.S.All[i]; line.Count >= leastHeartbeats {
-			from = moment.Later(line.First, line.Resumed)
+			from = timeline.Later(line.First, line.Resumed)
 			to = line.Last
 		}
 	}
@@ -110,7 +110,7 @@ func (s *Log) NormalStart() []diagnose.Finding {
 	r := normalStart
 	c.Subject = "log"
 	unusual := c.Where(func(f diagnose.LogFinding) bool {
-		if cause := logcause.Find(f); cause != nil && cause.AtStart && f.By != "broker" {
+		if cause := logs.FindCause(f); cause != nil && cause.AtStart && f.By != "broker" {
 			return f.Last.Sub(f.First) > sameEvent
 		}
 		return !slices.Contains(starting, f.Kind) || (f.Kind == diagnose.LogRejoin && !c.joinedAfter(f))

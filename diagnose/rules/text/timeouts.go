@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Kafka's defaults for group.min.session.timeout.ms, group.max.session.timeout.ms and request.timeout.ms.
@@ -28,8 +28,8 @@ var promptRequests = []diagnose.LogRequest{
 
 // groupWaits are the requests that wait for the group's other members. So does a request that is queued behind one.
 var groupWaits = map[diagnose.LogRequest]string{
-	diagnose.LogRequestJoinGroup: logcause.JoinTimeout,
-	diagnose.LogRequestSyncGroup: logcause.SyncTimeout,
+	diagnose.LogRequestJoinGroup: logs.JoinTimeout,
+	diagnose.LogRequestSyncGroup: logs.SyncTimeout,
 }
 
 // relateTimeouts holds joins, syncs and fetches that timed out against the lines of the same time. If other
@@ -43,7 +43,7 @@ func (s *Log) relateTimeouts() {
 
 	lines := slices.Clone(s.All)
 	for i, waited := range lines {
-		if !logcause.WaitsForGroup(waited.Cause) && waited.Cause != logcause.FetchTimeout {
+		if !logs.WaitsForGroup(waited.Cause) && waited.Cause != logs.FetchTimeout {
 			continue
 		}
 
@@ -57,8 +57,8 @@ func (s *Log) relateTimeouts() {
 		}
 
 		for j, f := range lines {
-			follows := f.Kind == diagnose.LogCoordinatorLost || (f.Kind == diagnose.LogLeaderDisconnect && waited.Cause == logcause.JoinTimeout)
-			if follows && logcause.WaitsForGroup(waited.Cause) && s.Of[i] == s.Of[j] && meanwhile(f) {
+			follows := f.Kind == diagnose.LogCoordinatorLost || (f.Kind == diagnose.LogLeaderDisconnect && waited.Cause == logs.JoinTimeout)
+			if follows && logs.WaitsForGroup(waited.Cause) && s.Of[i] == s.Of[j] && meanwhile(f) {
 				s.All[j].Kind = "" // citations need the positions
 			}
 		}
@@ -67,8 +67,8 @@ func (s *Log) relateTimeouts() {
 
 // isOtherTimeout says that a line names another request that timed out. One that only queued behind a join doesn't count.
 func isOtherTimeout(f diagnose.LogFinding, cause string) bool {
-	if logcause.WaitsForGroup(f.Cause) || f.Cause == logcause.FetchTimeout {
-		return logcause.WaitsForGroup(f.Cause) != logcause.WaitsForGroup(cause)
+	if logs.WaitsForGroup(f.Cause) || f.Cause == logs.FetchTimeout {
+		return logs.WaitsForGroup(f.Cause) != logs.WaitsForGroup(cause)
 	}
 	return f.Kind == diagnose.LogNoAnswer && slices.Contains(promptRequests, f.Request) && f.HeldBackBy == ""
 }
@@ -76,7 +76,7 @@ func isOtherTimeout(f diagnose.LogFinding, cause string) bool {
 // fitTimeout fits the words for a timeout to the client that logged it, and to its value.
 func (s *Log) fitTimeout(l *errorLines) {
 	line := s.All[l.at[0]]
-	if logcause.WaitsForGroup(l.ID) && groupWaits[line.HeldBackBy] != "" && groupWaits[line.Request] == "" {
+	if logs.WaitsForGroup(l.ID) && groupWaits[line.HeldBackBy] != "" && groupWaits[line.Request] == "" {
 		l.fitQueuedRequest(line)
 		return
 	}
@@ -98,7 +98,7 @@ func (s *Log) fitTimeout(l *errorLines) {
 func (l *errorLines) fitQueuedRequest(line diagnose.LogFinding) {
 	l.Headline = "A consumer's " + cmp.Or(string(line.Request), "request") + " timed out behind its " + string(line.HeldBackBy)
 
-	if l.ID == logcause.JoinTimeout {
+	if l.ID == logs.JoinTimeout {
 		l.Means = "A join is answered only when the rebalance ends. So another member probably holds the rebalance up, at most for the rebalance timeout."
 		l.Check = "which member is slow to rejoin, and what its handler is doing"
 		return
@@ -192,7 +192,7 @@ func (c Scope) listFetchFailures() []diagnose.LogFinding {
 		}
 
 		sum := &sums[at]
-		sum.Count, sum.Last = sum.Count+f.Count, moment.Later(sum.Last, f.Last)
+		sum.Count, sum.Last = sum.Count+f.Count, timeline.Later(sum.Last, f.Last)
 		if f.First.Before(sum.First) {
 			sum.First = f.First
 		}

@@ -9,14 +9,14 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/kafka/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/moment"
-	"github.com/kafka-oncall/kafka-oncall/internal/text/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // errorLines are lines that say the same.
 type errorLines struct {
-	logcause.Cause
+	logs.Cause
 	count       int
 	first, last time.Time
 	at          []int
@@ -125,7 +125,7 @@ func (s *Log) listTroubles() []*errorLines {
 	said := map[string]*errorLines{}
 	var all []*errorLines
 	for i, f := range s.All {
-		cause := logcause.Find(f)
+		cause := logs.FindCause(f)
 		if cause == nil || (s.E.Target.Group != "" && s.Of[i] != "" && s.Of[i] != s.E.Target.Group) {
 			continue
 		}
@@ -135,7 +135,7 @@ func (s *Log) listTroubles() []*errorLines {
 		if l == nil {
 			l = &errorLines{Cause: *cause}
 			if f.Kind == diagnose.LogOtherError { // a theme makes it no more important than another
-				l.Rank, l.weight = logcause.Find(diagnose.LogFinding{Kind: f.Kind}).Rank, logcause.WeighUnknown(f)
+				l.Rank, l.weight = logs.FindCause(diagnose.LogFinding{Kind: f.Kind}).Rank, logs.WeighUnknown(f)
 			}
 			said[id], all = l, append(all, l)
 		}
@@ -255,7 +255,7 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 		var last time.Time
 		for _, x := range all[i:] {
 			if same(x) {
-				at, last = append(at, x.at[0]), moment.Later(last, x.last)
+				at, last = append(at, x.at[0]), timeline.Later(last, x.last)
 			}
 		}
 
@@ -387,7 +387,7 @@ func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 		o.Summary = joinSentences("I don't know this exact error.", l.DescribeGuess(), o.Summary)
 	}
 	if l.Kind == diagnose.LogOtherError {
-		o.Summary = joinSentences(logcause.DescribeOrigin(line.Marks, l.fatal), o.Summary)
+		o.Summary = joinSentences(logs.DescribeOrigin(line.Marks, l.fatal), o.Summary)
 	}
 
 	if l.Class == diagnose.Undecided || l.Guess {
@@ -395,8 +395,8 @@ func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 	}
 
 	if !l.Playbook {
-		o.Facts = []diagnose.Fact{diagnose.FactText(logcause.FactName, l.Name())}
-	} else if l.Class.Decides() && slices.ContainsFunc(logcause.All(), func(c *logcause.Cause) bool { return c.Playbook && c.Class == l.Class && c.Kind != l.Kind }) {
+		o.Facts = []diagnose.Fact{diagnose.FactText(logs.CauseFact, l.Name())}
+	} else if l.Class.Decides() && slices.ContainsFunc(logs.ListCauses(), func(c *logs.Cause) bool { return c.Playbook && c.Class == l.Class && c.Kind != l.Kind }) {
 		o.Facts = []diagnose.Fact{diagnose.FactText("reason", string(l.Kind))} // the class has a step for each
 	}
 

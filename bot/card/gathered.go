@@ -1,0 +1,336 @@
+package card
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+)
+
+// gatheredShown is how many alerts the card of a gathering incident shows.
+const gatheredShown = 10
+
+// renderGatheringCard returns the card of an incident that only gathers alerts, worst first.
+func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
+	if state.Kind == incident.KindTest {
+		return renderTestCard(state)
+	}
+	if state.Kind == incident.KindEarlier {
+		return renderEarlierCard(state)
+	}
+
+	view := w.View(state)
+	view.Alerts = nil // one alert's runbook is not that of all
+	alerts, clusters := listCurrentAlerts(state)
+	title, summary := w.describeGathering(state, alerts, clusters)
+
+	message := wording.Root(view)
+	message.Text = title + "."
+	message.Title = boldTitle(title)
+	message.Subject = nil
+	message.Summary = richtext.T(summary)
+	message.Details = listGatheredAlerts(alerts)
+
+	w.leadWithUnwell(&message, state)
+	if len(alerts) > 0 && !state.IsAiling() {
+		worst := alerts[0]
+		message.Text += " Worst: " + nameAlert(worst) + ", " + nameLocation(worst.Cluster, worst.Subject) + "."
+	}
+
+	WordUnseen(&message, state)
+
+	if state.Phase == incident.Closed {
+		message.Buttons = nil
+	}
+	for i := range message.Buttons {
+		message.Buttons[i].Value = state.ID
+	}
+
+	return message
+}
+
+// describeGathering says what a gathering incident holds, and why its alerts have no threads of their own.
+func (w *Writer) describeGathering(state incident.State, alerts []incident.Alert, clusters int) (title, summary string) {
+	total := len(alerts) + state.Truncated
+	origin := richtext.Count(clusters, "cluster")
+	if clusters == 1 {
+		origin = "a cluster"
+	}
+
+	switch {
+	case state.Kind == incident.KindUnknownCluster:
+		title = fmt.Sprintf("%s from %s I don't know", richtext.Count(total, "alert"), origin)
+		summary = "I can't look into them. Add the cluster to my configuration, or map its name there (labels.clusters)."
+		if len(alerts) > 0 && alerts[0].ClusterAdvice != "" {
+			summary = "I can't look into them. " + alerts[0].ClusterAdvice
+		}
+		summary += w.nameKnownClusters(state.Subjects[0].Name)
+	case state.Kind == incident.KindSelf && len(alerts) > 0:
+		title = richtext.Count(len(alerts), "alert") + " about me, not about Kafka"
+		summary = SelfAlerts[alerts[0].Name]
+	default:
+		title = fmt.Sprintf("%s from %s", richtext.Count(total, "more alert"), origin)
+		summary = fmt.Sprintf("I open %s in ten minutes at most, and these came on top. "+
+			"I name those that are urgent; about the others ask me with /kafka-diagnose.", richtext.Count(w.config().MaxNewThreads, "thread"))
+	}
+
+	switch {
+	case len(alerts) == 0:
+		return "Nothing left here", "These alerts have threads of their own now."
+	case findPhase(state) == wording.PhaseResolved:
+		return title, "All of them have ended."
+	}
+
+	return title, summary
+}
+
+// listGatheredAlerts returns a gathering card's list of its first alerts, or nil without any.
+func listGatheredAlerts(alerts []incident.Alert) []richtext.Detail {
+	if len(alerts) == 0 {
+		return nil
+	}
+
+	var lines []richtext.Rich
+	for _, alert := range alerts[:min(len(alerts), gatheredShown)] {
+		lines = append(lines, richtext.T(nameAlert(alert)+" · "+nameLocation(alert.Cluster, alert.Subject)))
+	}
+
+	if more := len(alerts) - gatheredShown; more > 0 {
+		lines = append(lines, richtext.T(fmt.Sprintf("+%d more", more)))
+	}
+
+	return []richtext.Detail{{Title: "Worst first", Lines: lines}}
+}
+
+// troubleShown is how many subjects in trouble a gathering incident names.
+const troubleShown = 30
+
+// leadWithUnwell makes a gathering card tell of the subjects that were diagnosed as unwell, instead of its alerts.
+func (w *Writer) leadWithUnwell(message *richtext.Message, state incident.State) {
+	var unwell []incident.Standing
+	for _, standing := range state.Standings {
+		if standing.Course.Ailed && !standing.HasRecovered() {
+			unwell = append(unwell, standing)
+		}
+	}
+
+	if len(unwell) == 0 || !state.IsAiling() {
+		return
+	}
+
+	slices.SortStableFunc(unwell, func(a, b incident.Standing) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	worst := unwell[0]
+
+	var lines []richtext.Rich
+	for _, standing := range unwell {
+		lines = append(lines, wording.Marked(standing.Urgency, w.TagCluster(standing.Cluster)+standing.Headline))
+	}
+
+	title := richtext.Count(len(unwell), "more problem") + " without a thread"
+	message.Title = wording.Marked(worst.Urgency, title)
+	message.Text = title + ". Worst: " + richtext.Clean(worst.Headline, MaxText) + "."
+	message.Details = []richtext.Detail{{Title: "Worst first", Lines: boundLines(lines)}}
+
+	if worst.Urgency != diagnose.ActNow {
+		return
+	}
+
+	command := "/kafka-diagnose " + richtext.Clean(worst.Subject.String(), MaxName)
+	if len(w.config().Clusters) > 1 && worst.Cluster != "" {
+		command += " in " + richtext.Clean(worst.Cluster, MaxName)
+	}
+
+	message.Next = richtext.Rich{
+		{Text: "ask "},
+		{Text: command, Style: richtext.Code},
+		{Text: " for the step against the worst."},
+	}
+}
+
+// boundLines keeps the first troubleShown lines, and counts the rest.
+func boundLines(lines []richtext.Rich) []richtext.Rich {
+	if more := len(lines) - troubleShown; more > 0 {
+		return append(lines[:troubleShown], richtext.T(fmt.Sprintf("+%d more", more)))
+	}
+	return lines
+}
+
+// renderEarlierCard returns the one message about what was unwell before the watcher began, and about the groups that
+// it hasn't seen work yet.
+func renderEarlierCard(state incident.State) richtext.Message {
+	var lines []richtext.Rich
+	var unproven []incident.Alert
+	hasUnseen := false
+
+	for _, alert := range state.Alerts {
+		switch {
+		case !alert.Firing:
+		case alert.Unproven:
+			unproven = append(unproven, alert)
+		default:
+			text := cmp.Or(alert.Summary, alert.Subject.String()) + " (" + alert.Cluster + ")"
+			lines = append(lines, richtext.Parted(text))
+			hasUnseen = hasUnseen || alert.Subject.Kind == SubjectUnseen
+		}
+	}
+
+	var title string
+	switch {
+	case hasUnseen:
+		title = "Unhealthy or not visible since before I started"
+	case len(lines) > 0:
+		title = "Unhealthy before I started: " + richtext.Count(len(lines), "problem")
+	case len(unproven) > 0:
+		title = "Has lag, and wasn't seen at work yet"
+	default:
+		title = "What waited or was unhealthy before I started has recovered, has a thread now, or is no longer in use"
+		return richtext.Message{Text: title + ".", Title: boldTitle(title)}
+	}
+
+	var summary string
+	var details []richtext.Detail
+
+	if len(lines) > 0 {
+		summary += "I open no threads for trouble from before my start. "
+		details = append(details, richtext.Detail{Title: "Worst first", Lines: boundLines(lines)})
+	}
+	if len(unproven) > 0 {
+		summary += "A group that I haven't seen work may be a job or a sink, so I wake nobody for its wait yet. " +
+			"If it should be reading now, it needs you. "
+		details = append(details, richtext.Detail{Title: "I haven't seen these groups work", Lines: listUnproven(unproven)})
+	}
+
+	return richtext.Message{
+		Text:    title + ".",
+		Title:   boldTitle(title),
+		Summary: richtext.T(summary + "Ask about one with /kafka-diagnose, or set ignore under clusters[].groups."),
+		Details: details,
+	}
+}
+
+// listUnproven gives each group's lag and wait as they were when it was listed, so that the message needs no edit for
+// each check. Too many groups for that are only named.
+func listUnproven(alerts []incident.Alert) (lines []richtext.Rich) {
+	if len(alerts) > troubleShown {
+		return nameUnproven(alerts)
+	}
+
+	for _, alert := range alerts {
+		text := cmp.Or(alert.First, alert.Subject.String()) + " (" + alert.Cluster + ")"
+		lines = append(lines, richtext.Parted(text))
+	}
+
+	return lines
+}
+
+// nameUnproven puts several groups on a line, because a cluster may have far more jobs than a card has lines.
+func nameUnproven(alerts []incident.Alert) (lines []richtext.Rich) {
+	const perLine = 5
+
+	shown := alerts[:min(len(alerts), perLine*troubleShown)]
+	for some := range slices.Chunk(shown, perLine) {
+		var names []string
+		for _, alert := range some {
+			names = append(names, richtext.Clean(alert.Subject.Name, MaxName)+" ("+alert.Cluster+")")
+		}
+
+		lines = append(lines, richtext.Parted(strings.Join(names, ", ")))
+	}
+
+	if more := len(alerts) - len(shown); more > 0 {
+		lines = append(lines, richtext.T(fmt.Sprintf("+%d more", more)))
+	}
+
+	return lines
+}
+
+// nameKnownClusters returns a sentence with a few clusters that a channel may hear of, in case an alert's cluster is
+// only misspelt.
+func (w *Writer) nameKnownClusters(channel string) string {
+	var names []string
+	for _, cluster := range w.config().Clusters {
+		if w.config().SpokenOf(cluster.Name, channel) && len(names) < 5 {
+			names = append(names, cluster.Name)
+		}
+	}
+
+	if len(names) == 0 {
+		return ""
+	}
+
+	return " I know " + strings.Join(names, ", ") + "."
+}
+
+// renderGatheringReply words what a gathering incident says in its thread.
+func (w *Writer) renderGatheringReply(state incident.State, reply incident.Say) richtext.Message {
+	if state.Kind == incident.KindTest {
+		return dropEvidenceAndButtons(renderTestCard(state))
+	}
+
+	card := w.renderGatheringCard(state)
+	title := gatheringReplyTitles[reply.Line]
+
+	message := richtext.Message{Text: title + ": " + card.Text, Title: boldTitle(title)}
+	if len(card.Details) > 0 {
+		message.Summary = card.Details[0].Lines[0]
+	}
+
+	if reply.Line == incident.LineCall {
+		message.Calls = w.config().ListCalled(state)
+		message.Summary = nil
+		message.Details = card.Details[:min(1, len(card.Details))]
+	}
+
+	return message
+}
+
+var gatheringReplyTitles = map[incident.Line]string{
+	incident.LineSeverity:  "Got worse",
+	incident.LineResolved:  "Over",
+	incident.LineRefired:   "Firing again",
+	incident.LineUnknown:   "No news",
+	incident.LineNewsAgain: "Still firing",
+	incident.LineCall:      "Act now",
+}
+
+// listCurrentAlerts lists the alerts that fire, or all of the occurrence once it is over, worst first and then newest
+// first. It also counts their clusters.
+func listCurrentAlerts(state incident.State) (alerts []incident.Alert, clusters int) {
+	firing, _ := state.Counts()
+	isOver := firing == 0
+
+	clusterNames := map[string]bool{}
+	for _, alert := range incident.WorstFirst(state.Alerts) {
+		if alert.Firing || (isOver && alert.Occurrence == state.Occurrence) {
+			alerts = append(alerts, alert)
+			clusterNames[alert.Cluster] = true
+		}
+	}
+
+	return alerts, len(clusterNames)
+}
+
+// renderTestCard returns the card of a test alert.
+func renderTestCard(state incident.State) richtext.Message {
+	title := "🧪 Test alert: it's over"
+	summary := "Its end has arrived, too. There is nothing to do."
+
+	if state.Phase == incident.Firing {
+		title = "🧪 Test alert: it has arrived"
+		summary = "This is only a test. Nothing is wrong, and nobody is called. It ends by itself."
+
+		took := state.Opened.Sub(state.Alerts[0].StartsAt)
+		if took >= 0 && took < time.Hour {
+			summary += fmt.Sprintf(" It took %s to get here.", say.Seconds(took))
+		}
+	}
+
+	return richtext.Message{Text: title + ". " + summary, Title: boldTitle(title), Summary: richtext.T(summary)}
+}

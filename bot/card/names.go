@@ -1,0 +1,144 @@
+package card
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+)
+
+// ReadUrgency returns the urgency that an incident's card shows.
+func (w *Writer) ReadUrgency(state incident.State) diagnose.Urgency {
+	if !state.Gathers() {
+		return wording.NewOpenIncident(w.View(state)).Urgency
+	}
+
+	worst := diagnose.UrgencyUnknown
+	for _, standing := range state.Standings {
+		if standing.State == diagnose.Unwell && standing.Urgency.Exceeds(worst) {
+			worst = standing.Urgency
+		}
+	}
+
+	return worst
+}
+
+// DescribeIncident is the card's title, and what it is about.
+func (w *Writer) DescribeIncident(state incident.State) richtext.Rich {
+	var card richtext.Message
+	if state.Gathers() {
+		card = w.renderGatheringCard(state)
+	} else {
+		card = wording.Root(w.View(state))
+	}
+
+	about := " · " + w.NameSubjects(state)
+	if state.Gathers() && len(state.Outages) > 0 {
+		about = " · " + w.nameGatheredOutages(state)
+	}
+	if team := state.Owner().Team; team != "" && !state.Gathers() {
+		about += " · team " + team
+	}
+
+	title := w.AddCluster(card, state.Cluster).Title.String()
+	return richtext.Rich{{Text: title, Style: richtext.Bold}, {Text: about}}
+}
+
+// nameGatheredOutages names the first few subjects in an outage on the card that a storm shares.
+func (w *Writer) nameGatheredOutages(state incident.State) string {
+	const most = 5
+
+	var names []string
+	for _, outage := range state.Outages[:min(most, len(state.Outages))] {
+		names = append(names, w.NameInCluster(outage.Subject.String(), w.config().NameCluster(outage.Cluster)))
+	}
+	if more := len(state.Outages) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("%d more", more))
+	}
+
+	return say.List(names)
+}
+
+// NameSubjects is "group orders and 2 more".
+func (w *Writer) NameSubjects(state incident.State) string {
+	subjects := incident.ListSubjects(state)
+	if state.Gathers() || len(subjects) == 0 {
+		return "alerts without threads of their own"
+	}
+
+	name := w.NameInCluster(subjects[0].String(), w.config().NameCluster(state.Cluster))
+	if len(subjects) > 1 {
+		name += fmt.Sprintf(" and %d more", len(subjects)-1)
+	}
+
+	return name
+}
+
+// NameInCluster adds the cluster to a subject where there are several.
+func (w *Writer) NameInCluster(subject, cluster string) string {
+	name := richtext.Clean(subject, MaxName)
+	if len(w.config().Clusters) > 1 {
+		name += " in " + richtext.Clean(cluster, MaxName)
+	}
+	return name
+}
+
+// NameIncident is "the incident of group orders".
+func (w *Writer) NameIncident(state incident.State) string {
+	return "the incident of " + w.NameSubjects(state)
+}
+
+// NameInList is an incident as one line of a list.
+func (w *Writer) NameInList(state incident.State) string {
+	if state.Gathers() {
+		return w.renderGatheringCard(state).Title.String()
+	}
+	worst := incident.WorstFirst(state.Alerts)[0]
+	return nameLocation(state.Cluster, worst.Subject) + " · " + nameAlert(worst)
+}
+
+// NameGroup names a group or a topic, with its cluster where there are several.
+func (w *Writer) NameGroup(ref routing.Ref) string {
+	return w.NameInCluster(ref.Subject().String(), ref.Cluster)
+}
+
+// NameGroups lists groups or topics for a sentence, each as NameGroup names it.
+func (w *Writer) NameGroups(refs []routing.Ref) string {
+	var names []string
+	for _, ref := range refs {
+		names = append(names, w.NameGroup(ref))
+	}
+	return say.List(names)
+}
+
+// ReadBeginning returns the time that an incident's card gives after "since".
+func (w *Writer) ReadBeginning(state incident.State) time.Time {
+	began, _ := state.Span()
+	return cmp.Or(describeCourse(state).OwnSince, began)
+}
+
+// nameAlert names an alert with its severity.
+func nameAlert(alert incident.Alert) string {
+	name := cmp.Or(alert.Name, "An alert without a name")
+	if alert.Severity == "" {
+		return name
+	}
+	return name + " (" + alert.Severity + ")"
+}
+
+// nameLocation names a cluster and a subject in it: "prod, group orders".
+func nameLocation(cluster string, subject incident.Subject) string {
+	switch {
+	case cluster == "":
+		return richtext.Clean(subject.String(), MaxName)
+	case subject.Kind == incident.SubjectCluster:
+		return cluster
+	}
+	return cluster + ", " + richtext.Clean(subject.String(), MaxName)
+}

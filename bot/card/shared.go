@@ -1,0 +1,104 @@
+package card
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+)
+
+// fillCompany adds to a course the groups that stopped, slowed or recovered along with its trouble. It returns the
+// groups that the card still shares, or nil if only one is left: the card is then that group's own.
+func fillCompany(course *wording.Course, state incident.State) []incident.Standing {
+	common := state.Common()
+	if state.Kept && len(common) == 0 { // the diagnosis that tells of the rebalances isn't shown
+		course.Company.Rebalances = state.LeadStanding().Rebalances
+	}
+
+	for _, other := range state.Alongside {
+		if other.Stopped {
+			course.Company.Stopped = append(course.Company.Stopped, other.Group)
+		} else {
+			course.Company.Slowed = append(course.Company.Slowed, other.Group)
+		}
+	}
+
+	var remaining []incident.Standing
+	for _, standing := range common {
+		if state.HasReleased(standing.Subject) {
+			course.Company.Recovered = append(course.Company.Recovered, standing.Subject.Name)
+		} else {
+			remaining = append(remaining, standing)
+		}
+	}
+
+	if len(remaining) < 2 {
+		return nil
+	}
+
+	return remaining
+}
+
+// describeStoppedGroup returns one group of a shared card.
+func describeStoppedGroup(group, lead incident.Standing) wording.StoppedGroup {
+	isWell := group.State == diagnose.Well
+
+	return wording.StoppedGroup{
+		Name:            group.Subject.Name,
+		Since:           group.Course.Stopped,
+		Well:            isWell,
+		Urgent:          group.IsUrgent(),
+		Unsettled:       !isWell && !group.HasStopped(),
+		Class:           group.Class,
+		Trigger:         group.Course.Trigger,
+		FollowUp:        needsFollowUp(group),
+		Reader:          group.Traits.Reader,
+		Resumed:         group.Course.Resumed,
+		Together:        group.Class == diagnose.SlowBatch && group.Traits.Members > 1 && !group.Sign.Partial,
+		AfterLikeChange: group.After != 0 && group.After == lead.After,
+	}
+}
+
+// describeShared returns what the groups of one card have in common.
+func describeShared(common []incident.Standing) wording.Shared {
+	return wording.Shared{
+		Topic:       findShared(common, func(t incident.Traits) []string { return t.Topics }),
+		Host:        findShared(common, func(t incident.Traits) []string { return t.Hosts }),
+		Client:      findShared(common, func(t incident.Traits) []string { return t.Clients }),
+		Coordinator: findShared(common, func(t incident.Traits) []string { return []string{t.Coordinator} }),
+	}
+}
+
+// findShared returns a value that all groups have, or "" if there is none.
+func findShared(groups []incident.Standing, listValues func(incident.Traits) []string) string {
+	for _, value := range listValues(groups[0].Traits) {
+		lacksValue := func(group incident.Standing) bool { return !slices.Contains(listValues(group.Traits), value) }
+		if !slices.ContainsFunc(groups, lacksValue) {
+			return value
+		}
+	}
+
+	return ""
+}
+
+// describeStanding says how one group of a card is doing. A group that reads again gets a sentence of its own,
+// because its headline still tells of its trouble.
+func describeStanding(standing incident.Standing) string {
+	if standing.State != diagnose.Well || standing.Retired || standing.Course.Resumed.IsZero() {
+		return standing.Headline
+	}
+	return "Group " + standing.Subject.Name + " was reading again by " + say.Clock(standing.Course.Resumed)
+}
+
+// needsFollowUp reports whether a card of this group alone would keep a step after its recovery.
+func needsFollowUp(standing incident.Standing) bool {
+	entry, _ := diagnose.Lookup(standing.Class)
+	if entry.Family != diagnose.FamilyEvictionTrigger {
+		return false
+	}
+
+	isOwnCause := standing.Cause == standing.Subject.String() && !standing.ByBroker
+	return isOwnCause && standing.Urgency != diagnose.ActNow && !standing.Remedy
+}

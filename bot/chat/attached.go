@@ -1,0 +1,53 @@
+package chat
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+)
+
+// takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.
+// pasted is what the mention's own log lines say.
+func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, pasted diagnose.LogText) error {
+	cmd = ch.addUserName(ctx, cmd)
+	message := slack.Shortcut{
+		ID:        "files of " + cmd.ID,
+		Name:      slack.ShortcutLogs,
+		ChannelID: cmd.ChannelID,
+		ThreadTS:  cmd.ThreadTS,
+		Files:     cmd.Attached.Files,
+		UserID:    cmd.UserID,
+		UserName:  cmd.UserName,
+	}
+
+	return ch.storeShortcut(ctx, message, pasted)
+}
+
+func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }
+
+// onlyIntroducesFiles reports whether the answer about a mention's files is all that its words ask for.
+func (c typed) onlyIntroducesFiles() bool {
+	if c.Attached == nil {
+		return false
+	}
+	if c.hasPastedLines() {
+		return true
+	}
+
+	if c.Intent == nil { // the text is a plain command, and needed no interpreting
+		words := strings.ToLower(strings.TrimSpace(c.Text))
+		return words == "" || words == string(slack.VerbDiagnose)
+	}
+
+	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
+	questions := question.Read(c.Text, question.Thread{}).Sure
+	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool {
+		return q.Kind != question.Why
+	})
+
+	return !asksAboutSubject && !asksMoreThanWhy
+}

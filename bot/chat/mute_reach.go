@@ -1,0 +1,143 @@
+package chat
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
+	"github.com/kafka-oncall/kafka-oncall/bot/worker"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// A plan or an override names subjects, and so may reach cards and pages that its author doesn't have in mind.
+
+// mutedCard is an open card that a plan or an override would mute.
+type mutedCard struct {
+	card incident.State
+	// resolved are the subjects whose pages it would resolve.
+	resolved []incident.Subject
+}
+
+// listMutedCards returns the open cards that a plan or an override would mute, of those that its channel may see.
+func (b *batch) listMutedCards(wanted resolvedCommand) []mutedCard {
+	var muted []mutedCard
+	for _, state := range b.listShownIn(wanted.From) {
+		if !incident.IsOpen(state) || state.Hidden {
+			continue
+		}
+
+		var after incident.State
+		if wanted.Plan != nil {
+			after = b.tryPlan(state, *wanted.Plan)
+		} else {
+			after = b.tryOverride(state, wanted)
+		}
+
+		isNewlyPlanned := state.Plan == nil && after.Plan != nil
+		resolved := listResolved(state, after)
+		if isNewlyPlanned || after.Dismissal != nil || len(resolved) > 0 {
+			muted = append(muted, mutedCard{state, resolved})
+		}
+	}
+
+	return muted
+}
+
+// listResolved returns the subjects whose pages fire in one state of a card, and no longer in the next.
+func listResolved(before, after incident.State) (resolved []incident.Subject) {
+	for _, page := range before.ListFiringPages() {
+		if !slices.Contains(after.ListFiringPages(), page) && !slices.Contains(resolved, page.Subject) {
+			resolved = append(resolved, page.Subject)
+		}
+	}
+	return resolved
+}
+
+// tryPlan returns a card as it would be with one more plan. Several plans may cover a card only together.
+func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
+	if cluster := b.chat.Config().RefIn(state, "").Cluster; cluster != "" && cluster != plan.Cluster {
+		return state
+	}
+
+	plan.Until = b.Now.Add(maxSilence)
+	plans := append(slices.Clone(state.Plans), plan)
+	planned, _ := b.chat.Config().Incident.Step(state, incident.Replanned{Plans: plans}, b.Now)
+
+	return planned
+}
+
+// tryOverride returns a card as it would be with a resolved command's groups or topics ignored, or marked as jobs.
+func (b *batch) tryOverride(state incident.State, wanted resolvedCommand) incident.State {
+	for _, ref := range wanted.listRefs() {
+		if removal, isThere := b.chat.Config().FindOnOverflow(state, ref); isThere {
+			state, _ = b.chat.Config().Incident.Step(state, removal, b.Now)
+			continue
+		}
+
+		closesTopic := slices.Contains(b.chat.Config().ListTopics(state), ref) && worker.IsOnlyAboutTopic(state, ref.Topic)
+		hasGroup := slices.Contains(b.chat.Config().ListGroups(state), ref)
+		if !closesTopic && !hasGroup {
+			continue
+		}
+
+		dismissal := incident.Dismissal{
+			Reason: incident.AsIgnored,
+			Group:  ref.Group,
+			Topic:  ref.Topic,
+			Until:  b.Now.Add(maxIgnore),
+		}
+		if wanted.Kind == intent.Job {
+			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
+		}
+
+		state, _ = b.chat.Config().Incident.Step(state, incident.Dismissed{Dismissal: dismissal}, b.Now)
+	}
+
+	return state
+}
+
+// warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
+// to do with it.
+func (b *batch) warnOfResolvedPages(wanted resolvedCommand) string {
+	var names []string
+	for _, muted := range b.listMutedCards(wanted) {
+		for _, subject := range muted.resolved {
+			names = append(names, b.chat.Cards.NameInCluster(subject.String(), muted.card.Cluster))
+		}
+	}
+
+	if len(names) == 0 {
+		return ""
+	}
+
+	subject := "That"
+	if wanted.Plan != nil {
+		subject = "The plan"
+	}
+
+	pages := say.Fitting(len(names), "page", "pages")
+	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) +
+		", although that trouble goes on."
+}
+
+// reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another
+// card than its own, or resolve a page without having said so.
+func (b *batch) reachesBeyondForm(expected expectation, wanted resolvedCommand) bool {
+	if len(b.listOtherTeams(wanted, expected.Channel)) > 0 {
+		return true
+	}
+
+	if state, closesCard := b.Incident(wanted.Incident); closesCard {
+		return len(state.ListFiringPages()) > 0 && !expected.WarnedOfPage
+	}
+
+	for _, muted := range b.listMutedCards(wanted) {
+		isAnotherCard := expected.Incident != "" && muted.card.ID != expected.Incident
+		if isAnotherCard || (len(muted.resolved) > 0 && !expected.WarnedOfPage) {
+			return true
+		}
+	}
+
+	return false
+}

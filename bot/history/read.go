@@ -1,0 +1,332 @@
+package history
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+)
+
+// Summary is an incident in one line. Its JSON form is that of `incident list -o json`.
+type Summary struct {
+	ID      string `json:"id"`
+	Cluster string `json:"cluster"`
+	// Team owns it, if any does.
+	Team string `json:"team,omitempty"`
+	// Subject is what it is about: "group orders".
+	Subject string `json:"subject"`
+	// OtherGroups names, in words, the groups that shared its card.
+	OtherGroups string `json:"-"`
+	// FirstCause is the class of its first occurrence, where it came back with another.
+	FirstCause diagnose.Class `json:"-"`
+	// Alert is the worst that fired.
+	Alert string `json:"alert"`
+	// Began and Ended are the first alert's begin and the last one's end; Ended is missing
+	// while it fires, and where nobody heard of an end.
+	Began time.Time `json:"began"`
+	Ended time.Time `json:"ended,omitzero"`
+	// Times is how often it fired, Seconds how long in all.
+	Times      int                 `json:"times"`
+	Seconds    int                 `json:"seconds"`
+	Headline   string              `json:"headline"`
+	Class      diagnose.Class      `json:"class,omitempty"`
+	Confidence diagnose.Confidence `json:"confidence,omitempty"`
+	State      Standing            `json:"state"`
+	// PlannedBy is who had planned the work that covered all of its trouble; missing without such a plan.
+	PlannedBy string `json:"planned_by,omitempty"`
+	// Closed is missing unless somebody closed its card. State then still tells whether the trouble goes on.
+	Closed Closure `json:"closed,omitzero"`
+}
+
+// Lasted is how long it fired in all.
+func (s Summary) Lasted() time.Duration { return time.Duration(s.Seconds) * time.Second }
+
+// Record is everything that is kept of an incident.
+type Record struct {
+	Summary
+	Incident incident.State
+	Story    []incident.Entry
+	// Occurrences are oldest first.
+	Occurrences []Occurrence
+	// Looks are the kept diagnoses, oldest first.
+	Looks []Look
+}
+
+// Look is one diagnosis with the evidence that it rests on, as JSON.
+type Look struct {
+	At        time.Time
+	Diagnosis diagnose.Diagnosis
+	Evidence  []byte
+	// IsTurn says that it changed the card's cause or colour. Earlier releases didn't note that.
+	IsTurn bool
+}
+
+// Query says which incidents to list: those of a Cluster, about a Subject, and none that
+// had ended before Since. What isn't said doesn't matter.
+type Query struct {
+	Since   time.Time
+	Cluster string
+	Subject incident.Subject
+	// Most bounds the list, 0 = all.
+	Most int
+}
+
+// errEnough ends a list that is long enough.
+var errEnough = errors.New("enough")
+
+// List returns incidents, newest first. Those that only gathered alerts, and those that
+// became part of another one before anybody saw them, are none.
+func List(ctx context.Context, s *store.Store, q Query, now time.Time) ([]Summary, error) {
+	return ListFitting(ctx, s, q, now, func(incident.State) bool { return true })
+}
+
+// ListFitting is [List] with a further condition.
+func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fits func(incident.State) bool) ([]Summary, error) {
+	var texts []string
+	if q.Subject.Name != "" {
+		name, err := json.Marshal(q.Subject)
+		if err != nil {
+			return nil, fmt.Errorf("encoding a subject: %w", err)
+		}
+		texts = []string{string(name)}
+	}
+
+	var found []incident.State
+	err := s.EachIncident(ctx, q.Since, texts, func(i store.Incident) error {
+		var st incident.State
+		if err := json.Unmarshal(i.Body, &st); err != nil {
+			return fmt.Errorf("reading incident %s: %w", i.ID, err)
+		}
+
+		inCluster := q.Cluster == "" || st.Cluster == q.Cluster
+		isAsked := inCluster && (q.Subject == incident.Subject{} || st.About(q.Subject))
+		isOwnIncident := !st.Gathers() && st.Into == "" && !st.Hidden
+		isRecent := st.Ended.IsZero() || !st.Ended.Before(q.Since)
+		isListed := isOwnIncident && isRecent
+
+		if isAsked && fits(st) && isListed {
+			found = append(found, st)
+		}
+
+		if len(found) == q.Most && q.Most > 0 {
+			return errEnough
+		}
+
+		return nil
+	})
+
+	if err != nil && !errors.Is(err, errEnough) {
+		return nil, err
+	}
+
+	out := make([]Summary, 0, len(found))
+	for _, st := range found {
+		sum, err := summary(ctx, s, st, now)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, sum)
+	}
+
+	return out, nil
+}
+
+// Read returns one incident; ok is false when there is none.
+func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Record, ok bool, err error) {
+	return readRecord(ctx, s, id, now, s.EvidenceOf)
+}
+
+// ReadWithoutEvidence is [Read] with [Look.Evidence] left empty. A large group's takes hundreds of megabytes in all.
+func ReadWithoutEvidence(ctx context.Context, s *store.Store, id string, now time.Time) (r Record, ok bool, err error) {
+	return readRecord(ctx, s, id, now, s.DiagnosesOf)
+}
+
+// looksReader returns what is kept of an incident's diagnoses, oldest first.
+type looksReader func(ctx context.Context, incident string) ([]store.Evidence, error)
+
+func readRecord(ctx context.Context, s *store.Store, id string, now time.Time, readLooks looksReader) (r Record, ok bool, err error) {
+	row, ok, err := s.Incident(ctx, id)
+	if err != nil || !ok {
+		return r, false, err
+	}
+
+	if err := json.Unmarshal(row.Body, &r.Incident); err != nil {
+		return r, false, fmt.Errorf("reading incident %s: %w", id, err)
+	}
+	if r.Summary, err = summary(ctx, s, r.Incident, now); err != nil {
+		return r, false, err
+	}
+	if r.Story, err = Timeline(ctx, s, id); err != nil {
+		return r, false, err
+	}
+
+	if r.Occurrences, err = readOccurrences(ctx, s, r); err != nil {
+		return r, false, err
+	}
+
+	kept, err := readLooks(ctx, id)
+	if err != nil {
+		return r, false, err
+	}
+
+	for _, k := range kept {
+		l := Look{At: k.Taken, Evidence: k.Body, IsTurn: slices.Contains(r.Incident.Turns, k.ID)}
+		if err := json.Unmarshal(k.Diagnosis, &l.Diagnosis); err != nil {
+			return r, false, fmt.Errorf("reading a diagnosis of %s: %w", id, err)
+		}
+		r.Looks = append(r.Looks, l)
+	}
+
+	return r, true, nil
+}
+
+// Timeline is what has happened to an incident, oldest first.
+func Timeline(ctx context.Context, s *store.Store, id string) ([]incident.Entry, error) {
+	rows, err := s.HappenedTo(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+
+	var out []incident.Entry
+	for _, h := range rows {
+		var e incident.Entry
+		if err := json.Unmarshal(h.Body, &e); err != nil {
+			return nil, fmt.Errorf("reading what happened to %s: %w", id, err)
+		}
+		out = append(out, maskPeoplesText(e))
+	}
+
+	return out, nil
+}
+
+// maskPeoplesText masks what an earlier release stored as it was typed.
+func maskPeoplesText(e incident.Entry) incident.Entry {
+	if e.What == incident.NoteMade {
+		e.Text = secret.Mask(e.Text)
+	}
+	if e.Correction != nil {
+		e.Correction.Words = secret.Mask(e.Correction.Words)
+	}
+	if e.Plan != nil {
+		e.Plan.Words = secret.Mask(e.Plan.Words)
+	}
+
+	return e
+}
+
+func summary(ctx context.Context, s *store.Store, st incident.State, now time.Time) (Summary, error) {
+	fired, err := s.OccurrencesOf(ctx, st.ID)
+	if err != nil {
+		return Summary{}, err
+	}
+
+	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner().Team, Times: st.Occurrence, State: standing(st)}
+	out.Began, out.Ended = st.Span()
+	if d := st.Dismissal; d != nil {
+		out.Closed = Closure{By: d.By, Order: d.Reason, At: d.At}
+	}
+
+	lasted := time.Duration(0)
+	for i, o := range fired {
+		if i == 0 {
+			out.Began = o.Started
+		}
+
+		switch {
+		case !o.Ended.IsZero():
+			lasted += o.Ended.Sub(o.Started)
+		case out.State == EndUnknown, out.State == NoNews:
+			lasted += st.LastNews.Sub(o.Started) // at least
+		default:
+			lasted += now.Sub(o.Started)
+		}
+	}
+
+	out.Seconds = int(lasted / time.Second)
+	worst := -1
+	for _, a := range st.Alerts {
+		if a.Rank() > worst {
+			worst = a.Rank()
+			out.Alert = a.Name
+		}
+	}
+
+	if len(st.Subjects) > 0 {
+		out.Subject = st.Subjects[len(st.Subjects)-1].String()
+	}
+
+	out.setCause(st)
+	if plan := st.Planned; plan != nil {
+		out.PlannedBy = plan.By
+		out.Headline = say.Upper(NamePlan(*plan)) + " on " + out.Subject
+	}
+
+	if len(fired) > 1 && diagnose.Class(fired[0].Class) != out.Class {
+		out.FirstCause = diagnose.Class(fired[0].Class)
+	}
+
+	out.OtherGroups = nameOtherGroups(st, out.Subject)
+	return out, nil
+}
+
+func nameOtherGroups(st incident.State, lead string) string {
+	var names []string
+	for _, sub := range st.Subjects {
+		if sub.Kind == incident.SubjectGroup && sub.String() != lead && !st.Gathers() {
+			names = append(names, sub.Name)
+		}
+	}
+
+	if len(names) == 0 {
+		return ""
+	}
+
+	return say.Some(names, len(names))
+}
+
+// setCause names the cause by the verdict that stands, or the last one that stood. An alert that came
+// back for no trouble doesn't erase it.
+func (s *Summary) setCause(st incident.State) {
+	for _, v := range slices.Backward(st.History) {
+		if v.Class.Decides() && v.At.Before(st.Since) && !st.Ailed() && st.Diagnosis != nil && !st.Diagnosis.Primary().Class.Decides() {
+			s.Headline = v.Headline
+			s.Class = v.Class
+			s.Confidence = v.Confidence
+			return
+		}
+	}
+
+	if st.Diagnosis != nil {
+		f := st.Diagnosis.Primary()
+		s.Headline = f.Headline
+		s.Class = f.Class
+		s.Confidence = f.Confidence
+
+		if f.Past != "" && s.State == Over {
+			s.Headline = f.Past
+		}
+		if f.Subject != "" && f.Class.Decides() {
+			s.Subject = f.Subject
+		}
+
+		return
+	}
+
+	if n := len(st.History); n > 0 {
+		v := st.History[n-1]
+		s.Headline = v.Headline
+		s.Class = v.Class
+		s.Confidence = v.Confidence
+		return
+	}
+
+	s.Headline = s.Alert + ", and I never found out why"
+}

@@ -1,9 +1,0 @@
-package servertest_test
-
-import (
-	"testing"
-
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
-)
-
-func TestMain(m *testing.M) { bottest.Main(m) }

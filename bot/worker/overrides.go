@@ -1,0 +1,123 @@
+package worker
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+)
+
+// ReadOverrides returns the overrides that hold, as the batch left them.
+func (b *Batch) ReadOverrides(ctx context.Context) (map[routing.Ref]memory.Override, error) {
+	stored, _, err := b.w.Overrides.ReadOverrides(ctx)
+	if err != nil {
+		b.w.Log.Error("the overrides for groups could not be read", "error", err)
+		return nil, err
+	}
+
+	overrides := map[routing.Ref]memory.Override{}
+	for _, override := range stored {
+		overrides[override.Ref()] = override
+	}
+
+	for ref, override := range b.overrides {
+		if override.At.IsZero() { // the batch has undone it
+			delete(overrides, ref)
+		} else {
+			overrides[ref] = override
+		}
+	}
+
+	return overrides, nil
+}
+
+// SaveOverride stores an override in place of the last one for its group or topic, and closes the cards of that.
+func (b *Batch) SaveOverride(given ledger.Override) error {
+	override := memory.Override{Override: given}
+
+	body, err := json.Marshal(given)
+	if err != nil {
+		return fmt.Errorf("encoding the override for %s: %w", override.Ref().Subject(), err)
+	}
+
+	// The name is quoted, as a group id may hold bytes that PostgreSQL's text can't.
+	override.Row = store.Override{Cluster: given.Cluster, Group: strconv.Quote(given.Group), Expires: given.Until, Body: body}
+	if override.Topic != "" {
+		override.Row.Group = "topic " + strconv.Quote(override.Topic) // no group's key begins so
+	}
+
+	dismissal := incident.Dismissal{
+		Reason:  incident.AsIgnored,
+		By:      override.By,
+		ByID:    override.ByID,
+		Group:   override.Group,
+		Topic:   override.Topic,
+		Period:  override.Period,
+		Retired: override.Retired,
+		Until:   override.Until,
+	}
+	if override.IsJob() {
+		override.Row.Expires = override.At.Add(memory.JobKept)
+		dismissal.Reason = incident.AsJob
+	}
+
+	b.overrides[override.Ref()] = override
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveOverride(ctx, override.Row) })
+	b.announceOverride(func() { b.w.Log.Info("lesson taught", override.LogAttrs()...) })
+
+	b.dismissCards(override.Ref(), dismissal)
+	return nil
+}
+
+// dismissCards closes the open cards of a group or a topic, and takes it off the card for alerts without a thread.
+func (b *Batch) dismissCards(ref routing.Ref, dismissal incident.Dismissal) {
+	for _, state := range b.w.index.All() {
+		switch {
+		case incident.HasEnded(state): // there is nothing to close
+		case state.Kind == incident.KindRest:
+			if takenOff, isListed := b.w.Config().FindOnOverflow(state, ref); isListed {
+				b.Step(state, takenOff)
+			}
+		case slices.Contains(b.w.Config().ListGroups(state), ref):
+			b.Step(state, incident.Dismissed{Dismissal: dismissal})
+		case slices.Contains(b.w.Config().ListTopics(state), ref):
+			b.dismissTopic(state, dismissal)
+		}
+	}
+}
+
+// UndoOverride removes an override, and takes back what it did to cards.
+func (b *Batch) UndoOverride(override memory.Override, by string) {
+	b.overrides[override.Ref()] = memory.Override{}
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropOverride(ctx, override.Row) })
+	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(override.LogAttrs(), "undone_by", by)...) })
+
+	for _, state := range b.w.index.All() {
+		if state.Dismissal != nil && b.w.Config().RefOfDismissal(state) == override.Ref() {
+			b.Step(state, incident.Unmuted{By: by})
+		}
+	}
+}
+
+// announceOverride tells the Collector and the log of a changed override or plan, once that is committed.
+func (b *Batch) announceOverride(log func()) {
+	b.AfterCommit(func() {
+		b.w.Overrides.Apply(b.w.Loops.Context())
+		log()
+	})
+}
+
+// endRetirement undoes the override that has retired a group, because the group is back.
+func (b *Batch) endRetirement(ctx context.Context, group routing.Ref) {
+	overrides, _ := b.ReadOverrides(ctx) // an error is logged there, and the group's return will be reported again
+	if override := overrides[group]; override.Retired {
+		b.UndoOverride(override, "The return of "+b.w.Cards.NameGroup(group))
+	}
+}

@@ -1,0 +1,87 @@
+package watch
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+)
+
+// Suspects returns what stands out in the latest samples.
+func (w *Watcher) Suspects() Suspicion {
+	now := w.cfg.Now()
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	return Suspicion{
+		Since:          w.groups.began,
+		Groups:         w.groups.listSuspects(w.connectors.sinks, w.diversions.groups, w.follower.Window(), now),
+		Cluster:        w.brokers.suspectsCluster(now),
+		ClusterChanged: w.brokers.basicsChanged,
+	}
+}
+
+// Coverage accounts for every group and broker that the watcher knows of, by its samples.
+func (w *Watcher) Coverage() diagnose.Coverage {
+	now := w.cfg.Now()
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	report := diagnose.Coverage{
+		At:      now,
+		Connect: diagnose.CoverageGap{Reason: w.connectors.gap, Since: w.connectors.answered},
+	}
+	w.groups.addCoverage(&report)
+	w.brokers.addCoverage(&report)
+
+	return report
+}
+
+// Spells hands over the groups' episodes since the last call: their losses, rebalances and standstills.
+func (w *Watcher) Spells() []ledger.Episode {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	taken := w.groups.episodes.sorted()
+	clear(w.groups.episodes)
+
+	return taken
+}
+
+// TakeSchedules hands over the schedules that changed since the last call, to be stored.
+func (w *Watcher) TakeSchedules() (changed []ledger.Schedule) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	return w.groups.takeSchedules()
+}
+
+// RestoreSchedules takes back the stored schedules of its cluster.
+func (w *Watcher) RestoreSchedules(schedules []ledger.Schedule) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.groups.restoreSchedules(schedules)
+}
+
+// NoteLostMember takes what a diagnosis has found: a member was evicted, or only fell silent before it was dropped.
+func (w *Watcher) NoteLostMember(group string, at time.Time, wasEvicted bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.groups.noteLostMember(group, at, wasEvicted)
+}
+
+// LastRead returns when a group was last seen with a member, or to commit. It is zero for one that never was.
+func (w *Watcher) LastRead(group string) time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if known := w.groups.byID[group]; known != nil {
+		return known.lastRead
+	}
+
+	return time.Time{}
+}

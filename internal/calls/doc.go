@@ -1,0 +1,2 @@
+// Package calls signs, paces and guards calls that may be slow or fail, and says why one got no answer.
+package calls

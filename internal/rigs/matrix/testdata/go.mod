@@ -1,2 +1,0 @@
-// This file keeps the folder out of the zip that `go install` downloads. Tests read the folder from a clone.
-module github.com/kafka-oncall/kafka-oncall/internal/rigs/matrix/testdata

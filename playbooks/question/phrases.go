@@ -1,0 +1,273 @@
+package question
+
+import (
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Phrases are regular expressions over whole words in lower case, without apostrophes. " ~ "
+// stands for up to four words, and a word in capitals for one of these sets.
+var wordSets = strings.NewReplacer(
+	" ~ ", ` (?:\S+ ){0,4}?`,
+	"WE", "(i|we)",
+	"THIS", "(it|this|that|things|everything|they|we|named_group|named_broker|named_topic|the (group|consumers?|lag|issue|problem|incident|alert))",
+	"ANYONE", "(anyone|anybody|someone|somebody)",
+	"RECORDS", "(data|messages?|records?|events?|writes)",
+	"CONSUMERS", "(consumers?|pods?|instances?|replicas?|members?|workers?|readers?|containers?)",
+	"KAFKA", "(kafka|brokers?|cluster|named_broker)",
+	"HEALTHY", "(ok|okay|fine|good|healthy|alright|well|normal|stable)",
+	"HIT", "(affected|impacted|hit|hurt|involved|suffering)",
+	"RESTART", "(restart|restarting|reboot|rebooting|bounce|bouncing|kick|kicking|recycle|cycle|kill|killing|redeploy|redeploying|roll|start|starting|off and on)",
+	"ADD", "(add|adding|more|extra|another|additional|increase|increasing|raise|raising|bump|bumping|double|doubling|scale|scaling|grow|expand|extend|enlarge|bigger|resize)",
+	"DELETE", "(delete|deleting|remove|removing|drop|purge|purging|wipe|nuke|truncate|recreate|rm|clear|clean)",
+)
+
+// vocabulary has every word of a phrase. Typos are mended to these, and none is taken for a name.
+var vocabulary = map[string]bool{}
+
+var letters = regexp.MustCompile(`[a-z]{2,}`)
+
+// pattern is compiled when it is first used: most runs of the program read no question.
+type pattern func() *regexp.Regexp
+
+func compile(alternatives ...string) pattern {
+	src := wordSets.Replace(strings.Join(alternatives, "|"))
+	for _, w := range letters.FindAllString(src, -1) {
+		vocabulary[w] = true
+	}
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b(?:` + src + `)\b`) })
+}
+
+type phrase struct {
+	kind    Kind
+	form    Form
+	pattern pattern
+}
+
+// openers decide what a clause asks by its first word, whatever follows.
+var openers = []phrase{
+	{Why, Open, compile("^whys?")},
+	{Status, Open, compile("^(summary|summarize|summarise)")},
+}
+
+// clearPhrases each say what is asked, wherever they stand. An earlier one takes its words
+// from the later ones.
+var clearPhrases = []phrase{
+	{LookAgain, Open, compile("(check|look|diagnose|scan) (it )?again|re-?check|refresh|(another|fresh) look|check now")},
+	{Notify, Open, compile("(ping|wake|page|notify|alert|call|warn|tell|let) (me|us) (up |know )?(if|when|once)( .*)?", "(will|would) you (remind|mention|tell|ping|wake|page|notify|alert|call|warn|let)( .*)?",
+		"keep (an eye|watching|checking|monitoring|me posted)|you (still )?(watching|monitoring|checking)|will i (get|be) (paged|pinged|notified|woken)( .*)?")},
+	{Avoid, Open, compile("(what|anything|something) ~ (not do|not to do|not touch|avoid|shouldnt|mustnt)|should WE not do|make (it|this|things) worse|donts|pitfalls|gotchas")},
+	{Verify, Open, compile("how (do|will|can|would|should) WE (know|tell|see|verify|confirm|check (if|that|whether|it))( .*)?|how to (verify|confirm|tell)( .*)?|what should WE (see|watch|monitor)")},
+	{Rights, Open, compile("(dont have|have no|no|not an?|without|lack|need|require) (\\S+ )?(admin|access|rights|permissions?|ssh|root)( .*)?|cant (ssh|access|deploy|log in)")},
+	{DoIt, Open, compile("^(can|could|will|would) you (just |please )?(do|fix|handle|take care|restart|scale|skip|reset|roll|run|apply)( .*)?|(do|fix) it (for me|yourself)")},
+	{Risk, Open, compile("(safe|dangerous|risky) to (do|run|apply|change) (that|this|it)|(that|the) (step|change|command|fix) (safe|risky|dangerous|reversible)|is that (safe|risky|dangerous|reversible)|side.effects?|downsides?",
+		"(that|this|it) (cause|mean|need|require) ~ (downtime|outage)|(that|this) break anything|can (i|we|that) (be )?(undo|undone)")},
+	{Why, Open, compile("why ~ (keep|keeps) ~ \\S+|(whats|what is) the (actual|real|underlying) (problem|issue|cause)")},
+	{Changed, Open, compile("^((is|was|did) )?(there )?(anything|something) (\\S+ )?(different|unusual)( .*)?",
+		"(what|anything|something) ~ ((right|just) before|before (it|this) (broke|started|began)|led up to)( .*)?")},
+	{Unknown, Open, compile("((lose|losing|lost) )?(money|revenue)|costing|cost us")},
+	{Before, Open, compile("(happen|happened|seen|see|had|have|occurred|done) ~ (before|previously|earlier|last (week|night|month)|yesterday|a lot|often)|(first|last) time|how (often|many times)",
+		"recurring|known (issue|problem)|history|same as (last|yesterday)|(keep|keeps) happening|every (night|day|week)")},
+	{Recurs, Direct, compile("(will|would|could|can|might|gonna|going to|likely to) (THIS )?(just )?(happen again|recur|reoccur|repeat|break again|fire again|page me again)", "(will|could|might) (it|this) come back|(it|this) (gonna|going to) come back")},
+	{Impact, Open, compile("(if|when) WE (just )?(do nothing|dont do anything|dont (act|fix)|ignore|leave|wait)( .*)?|worst (case|that)")},
+	{Silence, Direct, compile("(silence|mute|snooze) ~ (until|till|til|for) \\S+( morning)?|silence|silencing|mute|muting|snooze|suppress|shut (it |this )?up|stop ~ (paging|pinging|alerting|alerts?|pages|noise|spamming)|(disable|turn off) ~ alerts?")},
+	{Owner, Open, compile("(who|whos|ANYONE) (is |else |already )*(on (it|this|call)|looking|working|handling|investigating|acked|acknowledged|owns|has this|responsible)",
+		"(who|whom|which team|what team) ~ (call|page|ping|wake|contact|escalate|ask|talk|tell|owns)( up)?|owner|whose (service|group|app|consumer)")},
+	{Status, Open, compile("what ~ (tell|say to) (my|the|our|them|customers|management|support)( .*)?")},
+	{Sleep, Direct, compile("sleep|sleeping|bed|nap|zzz+|(can|could) (THIS )?wait( (until|till|til|for) .*)?|(until|till|til|in the|for the) (morning|monday|tomorrow|am|standup)|tomorrow|(business|working|office) hours",
+		"ignore (it|this|that|the alert)|to ignore|ignorable|leave (it|this)|false (alarm|positive)|harmless|benign|just noise|(this|it) noise|stand down|log off|relax|deal with ~ later|(this|that|it) (normal|expected)|(can|may) i (go|leave|rest)$|call it a night|(im|am i) (good|ok|safe|free) to go|needed$|(monday|morning|later) (is )?(fine|ok|okay)|(ok|okay|fine|safe) to (ack|acknowledge|go)")},
+	{Sleep, Open, compile("how (bad|serious|urgent|severe|critical|worried|screwed)|how \\S+ are we|severity|urgency|priority|what sev")},
+	{Sleep, Inverse, compile("urgent|serious|critical|emergency|severe|worry|worried|panic|concerned|big deal|on fire|screwed|actionable|(sev|p) ?[012]|(get|getting|stay) (up|awake)|waking|escalate|attention|(do|should) WE care|(all )?hands on deck|(declare|open) an incident",
+		"(wake|page|call|ping|tell|inform|notify|involve) (up )?(ANYONE|the \\S+ team|the team|my|our|people|oncall|the (devs|owners?|on.call))|(is|its) (it |this |that )?(really |that )?(bad|real|a (real )?(problem|outage|incident))$",
+		"(anything|something) ~ (need|have) to do|(need|have) to (do (anything|something)$|do (anything|something) (now|right|tonight|here|about (it|this))|act|care|deal|look at (it|this)|fix (it|this) (now|tonight))|action (needed|required)|should WE (care|act|do (anything|something))|need me")},
+	{Lost, Inverse, compile("RECORDS (is |are |still |all )*(safe|intact|ok|okay|fine|still there|still be there)|RECORDS still (be )?there|(processed|consumed|delivered|picked up) (eventually|later|afterwards|in the end)|(pile|piling|queue|queued|queuing|queueing) up")},
+	{Lost, Open, compile("(how long|when|how much time) ~ (retention|expire|expires|lose|losing|deleted)( RECORDS)?|(hit|reach|past|exceed|outrun) (the )?retention|retention (risk|a (risk|problem|concern))")},
+	{Where, Open, compile("(lost|lose|losing) (a |any |the )?(consumers?|members?|pods?|brokers?)")},
+	{Lost, Direct, compile("lost|lose|losing|loosing|loose|loss|dataloss|(missing|miss|dropped|dropping|skipped|deleted) (any )?RECORDS|(did|do|will) we drop|missing any|anything (missing|dropped|gone)|they gone|gone (forever|for good)|(miss|drop|dropping|skipping) anything",
+		"RECORDS ~ (missing|dropped|gone|skipped|deleted|expire|expired|expiring|vanish|corrupted|at risk)")},
+	{Twice, Direct, compile("duplicates?|duplicated|duplication|dupes?|dups?|duped|twice|doubled|doubles|double.?(process|processed|processing|charge|charged|charging|send|sent|sending|bill\\S*|counted|delivery)",
+		"reprocessed|reprocessing|redelivered|redelivery|replayed|(process|processed|read|consume|consumed|send|sent|charge|charged) ~ again|same (message|record|batch)|more than once|(get|getting|got|receive|send|sending) (two|multiple) \\S+|exactly.once|idempotent")},
+	{Where, Open, compile("(who|whos|what|whats|which (groups?|clients?|apps?|services?|CONSUMERS)) (is |are )?(takes?|taking|uses?|using|holds?|holding|fills?|filling) (up |all |most |of |the )*(fetch )?(session )?(cache slots|slots|cache|sessions)")},
+	{Else, Open, compile("(who|whos|what|whats|ANYONE|anything) else (is |are |was |got |being )*(HIT|broken|down|lagging|stuck|failing|wrong|seeing|having)|(who|whos|ANYONE) else|blast.radius|widespread|related to|(other|another) (alerts?|incidents?|threads?)|spreading|isolated|cluster.wide|scope",
+		"(other|more|which|what|how many|all) (consumer )?(groups|services|teams|topics|apps|clients)( ~ (HIT|HEALTHY))?|others|other consumers|(just|only) (us|this|one|named_group|our)( one| group)?$|(who|whos|what|whats) (is |are |all )*HIT")},
+	{Impact, Open, compile("impact|(will|would|does|did|is) ANYONE ~ notice|(customers?|users?|business|downstream|clients|people) ~ (HIT|see|seeing|notice|noticing|feel|facing)|(customer|user).facing|(affect|affecting|hurt|hurting|impacting) (the |our )?(customers?|users?|prod|production)",
+		"consequences?|damage|producers? ~ (HIT|HEALTHY|write|blocked|failing)|(can|still) ~ (produce|write|producing|publish)")},
+	{Since, Open, compile("since when|when did ~ (start|begin|happen|break|stop|fire|go|die|crash|get|first)( .*)?|(what|start) time|when (it|this) (started|began)|started when|how long (has|have|was|did|ago|already|(its|it|this) been)( .*)?|how longs( .*)?|just (start|started|begin|begun)|been ~ long",
+		"how long (is|are) ~ (going|down|stuck|broken|been)( .*)?|(since|for) how long|how old|when was( .*)?")},
+	{Sleep, Open, compile("how (much time|long) (do|have) WE( .*)?|deadline")},
+	{Until, Open, compile("eta|how (long|soon|much longer)( .*)?|when (will|does|is|do|should|can|would)( .*)?|(by|on) (itself|its own|their own|themselves)|(fix|heal|resolve|recover|sort|clear|correct) (itself|themselves)",
+		"self.?(heal|healing|resolve|recover)|auto.?(recover|resolve|heal)|(will|gonna|going to) (THIS )?(ever |just )?(recover|catch up|go away|clear|drain|pass|resolve)|time to (recover|recovery|catch up|drain)")},
+	{Lag, Open, compile("(how|whats|what|hows) ~ (lag|backlog|behind)|how many RECORDS|(current|total) lag|catching up|draining|trend|trending|(getting|got|any|it) (better|worse)|improving|worsening",
+		"(lag|backlog|it) (is |still )*(growing|rising|increasing|climbing|shrinking|dropping|falling|decreasing|(going|coming) (up|down))|making progress|recovering")},
+	{Did, Open, compile("(didnt|did not|doesnt|hasnt) (work|help|fix|worked|helped)|no (luck|dice|change|joy)|(nothing|no errors?) in ~ logs?|(found|see) nothing|logs? (is |are |look |looks )?(clean|empty)|^(WE |ive |weve |just |have |already )*(restarted|bounced|rebooted|killed|rolled|reverted|deployed (a|the) (fix|change)|redeployed|scaled|raised|bumped|increased|lowered|reduced|applied|pushed|tried)( .*)?",
+		"(i|we|ive|weve) (just |have |already )*(restarted|bounced|rebooted|reverted|redeployed|rolled|scaled|bumped|raised|lowered|applied)( .*)?|^(i |ive )?(did (it|that)|done( that| it)?)$")},
+	{Fixed, Direct, compile("fixed|resolved|solved|recovered|mitigated|caught up|all clear|back (to normal|up|online)|(is|its) (it |this |that )?(all )?(over|gone|back|done)|over (yet|now)|out of the woods|in the clear",
+		"(is|are|did) ~ (back|alive|rejoin|rejoined|come back|running|up again)$|(did|has) ~ (work|worked|help|helped|fix it|recover|clear)|(is|are) THIS (all |back )?HEALTHY|^(we|all|everything) (good|ok|okay|fine) (now|again|yet)|(working|consuming|running|better|HEALTHY) (again|now|yet)|(can|should) WE (close|resolve)")},
+	{Fixed, Inverse, compile("still (happening|going|broken|down|firing|stuck|lagging|failing|bad|behind|active|rebalancing|an? (issue|problem)|there|on)|ongoing")},
+	{Changed, Open, compile("changed|changes|any change|(did|has) ~ change|ANYONE ~ (touch|touched|mess|messed|do (anything|something))|whats (new|different)|what is (new|different)|anything new|what triggered")},
+	{Happened, Open, compile("what (has |just |the hell |exactly )?happened|timeline|catch me up|fill me in|recap|what did i miss|so far|(been|was|we) (done|tried)")},
+	{Sure, Open, compile("(you|how) (\\S+ )?(sure|certain|confident)|confidence|be (wrong|something else)|youre wrong|(dont|do not) (believe|think so|buy)|trust|what else could|ruled? out|other (causes?|explanations?)|guessing|(cant|couldnt) you see|^(really|sure about)")},
+	{Why, Open, compile("root.cause|rca|(the|whats) (cause|reason)|(what|whats) ~ (caused|causes|causing|behind (it|this))|how (do|did) you know|how come|evidence|proof|what makes you")},
+	{Side, Open, compile("(whose|our|my|their|kafkas) (fault|side|end|problem|bug)|(KAFKA|client|consumer|app|application|server|infra|platform).(side|issue|problem|fault|bug)|to blame",
+		"(is|be|its) (it |this |that |the (problem|issue) )?(on |with |in )?(us|me|(the |our |my )?(KAFKA|app|application|code|service|client|consumer|infra))$")},
+	{Brokers, Direct, compile("(kafka|brokers?|cluster) (itself |is |are |all |still |look |looks )*(HEALTHY|up|alive)|(cluster|broker|kafka) health|(how is|hows|how are) (the )?(kafka|brokers|cluster)")},
+	{Brokers, Inverse, compile("(is|are) (the |a |any )?(kafka|brokers?|cluster) (down|dead|broken|offline|unhealthy|HIT)|wrong with (the )?(kafka|brokers|cluster)")},
+	{Where, Open, compile("(which|what|how many) (CONSUMERS|hosts?|nodes?|machines?|partitions?|brokers?|topic|group|cluster|client|service|offset|record|message|one|ip|box)( .*)?|where is (it|the (problem|lag))|culprit|last commit|(whats|what is|what are) (stuck|lagging)")},
+	{Steps, Open, compile("runbook|playbook|(all|the|other|remaining) (steps|options)|options|alternatives?|what else (can|should|to)( .*)?|plan b|after that|then what|step by step|prevent|(permanent|long.term|proper) (fix|solution)")},
+	{Status, Open, compile("status|summary|summarize|summarise|tl.?dr|sitrep|(what|whats) ~ (going on|happening|wrong|broken|broke|up|the (problem|issue|situation|deal))|where (are we|do we stand)",
+		"sum (it |this )?up|short version|in short|gist|overview|what do (we|you) know|why ~ (paged|woken|awake|pinged|wake me|page me|ping me)")},
+	{Help, Open, compile("^help$|what can (you|i ask)|how do i use|who are you|^commands")},
+}
+
+// suspects are the causes that people guess at.
+var suspects = []struct {
+	pattern pattern
+	classes []diagnose.Class
+}{
+	{compile("burst|bursts"), []diagnose.Class{diagnose.RestartBurst}},
+	{compile("poll timeout"), []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic}},
+	{compile("join.sync( race)?|sync race"), []diagnose.Class{diagnose.JoinSyncRace}},
+	{compile("deploy|deploys|deployed|deployment|release|released|rollout|shipped|ship|push|pushed|merged|new version"), []diagnose.Class{diagnose.RollingDeploy, diagnose.ProcessReplaced}},
+	{compile("network|networking|dns|firewall|connectivity"), []diagnose.Class{diagnose.ClientUnreachable, diagnose.KafkaUnreachable, diagnose.AdvertisedAddress}},
+	{compile("KAFKA ~ (restart|restarted|reboot|rebooted)|(restart|restarted) ~ KAFKA|rolling restart|maintenance"), []diagnose.Class{diagnose.RestartBurst, diagnose.BrokerDown}},
+	{compile("gc|garbage|pauses?|frozen|freeze|cpu"), []diagnose.Class{diagnose.SessionTimeout, diagnose.BrokerOverloaded}},
+	{compile("oom|oomkilled|memory|crash|crashed|crashing|crashloop|crashlooping|died|die|dead|killed|restart|restarted"), []diagnose.Class{diagnose.ProcessGone, diagnose.CrashLoop, diagnose.ProcessReplaced}},
+	{compile("poison|(bad|corrupt|malformed|broken) (message|record|event)"), []diagnose.Class{diagnose.CrashLoop, diagnose.ApplicationError, diagnose.StuckPartition}},
+	{compile("db|database|postgres|mysql|redis|downstream|dependency|slow (processing|consumer|batch)|deadlock"), []diagnose.Class{diagnose.SlowBatch, diagnose.PollInterval, diagnose.PollIntervalStatic}},
+	{compile("hot (partition|key)|skew|skewed"), []diagnose.Class{diagnose.HotPartition}},
+	{compile("traffic|spike|load|overloaded|volume|capacity"), []diagnose.Class{diagnose.LagStableGroup, diagnose.HotPartition, diagnose.BrokerOverloaded}},
+	{compile("rebalance|rebalances|rebalancing"), []diagnose.Class{diagnose.RebalanceStorm, diagnose.RebalanceTimeout}},
+	{compile("disks?|storage"), []diagnose.Class{diagnose.DiskFull}},
+	{compile("quotas?|throttled|throttling"), []diagnose.Class{diagnose.ThrottledClient}},
+	{compile("acls?|auth|authentication|certs?|certificates?|credentials|password|permissions?"), []diagnose.Class{diagnose.AccessDenied, diagnose.LoginFailed}},
+	{compile("(sustained |cache )?(thrash|thrashing)"), []diagnose.Class{diagnose.CacheThrash}},
+	{compile("session.timeout"), []diagnose.Class{diagnose.SessionTimeout}},
+	{compile("coordinator"), []diagnose.Class{diagnose.CoordinatorTrouble, diagnose.NoCoordinator}},
+}
+
+// firstVague and lastVague count where a clause has no clear phrase and no remedy; suspects
+// are tried between them. The first that fits is taken.
+var (
+	firstVague = []phrase{
+		{Meaning, Open, compile("mean|means|meaning|eli5|like im|(plain|simple) (english|words|terms)|dont (understand|get it)|(what is|whats|what are) (an? \\S+|\\S+_\\S+|isr|fetch sessions?|thrashing|rebalancing)|huh|confused")},
+		{Next, Open, compile("next|(what|and|so) now|now what|(what|whats|wtf) ~ (do|should|can) WE|what ~ to do|what do|how (do|can|should) WE|how to|plan|unstick|unblock|how ~ (fix|solve|resolve|mitigate|stop|recover)|(the|a|quick|quickest|any) (fix|solution|workaround)",
+			"command|where ~ (start|look|begin)|(first|which) step|recommend|recommendation|suggest|suggestions?|advice|advise|any ideas?|^help|help (me|us|please)|where ~ logs?|fix (it|this)|what would you|which logs?|what ~ (check|grep|look for|run)|what value|to what|how much$|(by|to) how much")},
+		{Why, Open, compile("why|eviction trigger")},
+	}
+	lastVague = []phrase{
+		{Why, Open, compile("cause|caused|who (broke|did)|problem|issue|reasons?|because|explain|details?")},
+		{Lag, Open, compile("lag|lagging|backlog|behind|worse|better|progress|moving|consuming|consumed|processing|processed|reading|waiting|committing|stuck|flowing")},
+		{Else, Open, compile("else|HIT")},
+		{Impact, Open, compile("customers?|users?|outage|prod|production|sla|slo|risk|producers?")},
+		{Sleep, Direct, compile("wait|later|morning|noise|safe|expected|normal")},
+		{Sleep, Inverse, compile("bad|important|matter|real|tonight|dangerous|trouble")},
+		{Sleep, Open, compile("something|anything")},
+		{Fixed, Direct, compile("over|HEALTHY|working|stopped|back|running|cleared|flapping")},
+		{Fixed, Inverse, compile("still|down|broken")},
+		{Side, Open, compile("KAFKA|app|application|us|code")},
+		{Since, Open, compile("since|when|started|began")},
+		{Where, Open, compile("where|which|hosts?|partitions?|CONSUMERS")},
+		{Status, Open, compile("state|happening|situation|info|update|updates|news|wtf|(what|whats) (is )?(this|that|it)|(how is|hows|how are) THIS|now|^(what|so|and|hello|hi|hey)$")},
+	}
+)
+
+// remedies are tried in order on what the clear phrases have left. An empty action is a
+// restart of whatever the incident is about.
+var remedies = []struct {
+	action  diagnose.RemedyAction
+	pattern pattern
+}{
+	{diagnose.RemedyRollBack, compile("roll.?backs?|rolling back|roll ~ back|revert|reverting|undo|downgrade|(previous|old|last good) version")},
+	{diagnose.RemedyDumpThreads, compile("(thread|stack).?dump|jstack")},
+	{diagnose.RemedyResetToLatest, compile("(to|to.the).(latest|end|head|newest)|(reset|resetting|seek) ~ latest|(skip|skipping|drop|dump|discard|clear|flush) ~ (backlog|lag|everything|ahead|all)|fast.forward")},
+	{diagnose.RemedyResetToEarliest, compile("earliest|(to|from) the (beginning|start)|rewind|rewinding|replay|reprocess")},
+	{diagnose.RemedySkipRecord, compile("skip|skipping|(jump|move|seek|get) ~ (past|over)|dlq|dead.letter|(DELETE|discard) ~ (message|record|pill)|(bump|advance|commit) ~ offset|offset ~ (forward|ahead|by one)")},
+	{diagnose.RemedyResetOffsets, compile("reset|resetting|(move|change) ~ offsets?|seek")},
+	{diagnose.RemedyAbortTransaction, compile("abort|aborting|kill ~ (transaction|txn)")},
+	{diagnose.RemedyRestartConsumer, compile("(DELETE|evict) ~ pod")},
+	{diagnose.RemedyRestartGroup, compile("DELETE ~ pods|(force|trigger) ~ rebalance")},
+	{diagnose.RemedyDeleteGroup, compile("DELETE ~ (group|named_group|offsets)")},
+	{diagnose.RemedyDeleteTopic, compile("DELETE ~ (topics?|named_topic|queue|RECORDS)")},
+	{diagnose.RemedyDeleteFiles, compile("DELETE ~ (segments?|files?|logs?|dir|directory|disk)")},
+	{diagnose.RemedyCreateTopic, compile("(create|creating) ~ topic")},
+	{diagnose.RemedyRemoveConsumers, compile("(scale|scaling) ~ (down|in)|downscale|(fewer|less|remove|reduce) ~ CONSUMERS")},
+	{diagnose.RemedyAddPartitions, compile("ADD ~ partitions?|repartition")},
+	{diagnose.RemedyAddDisk, compile("(ADD|free) ~ (disks?|storage|volume|space|pvc)")},
+	{diagnose.RemedyAddMemory, compile("ADD ~ (memory|heap|ram)|(tune|tuning) ~ gc")},
+	{diagnose.RemedyAddCPU, compile("ADD ~ (cpus?|cores)")},
+	{diagnose.RemedyAddACL, compile("(add|adding|grant|give) ~ (acls?|permissions?|access)")},
+	{diagnose.RemedyAddBrokers, compile("ADD ~ (brokers?|cluster|kafka|nodes)")},
+	{diagnose.RemedyAddConsumers, compile("ADD ~ (CONSUMERS|threads|concurrency|capacity)|scale|scaling|upscale|autoscale|(spin|spinning) up|hardware")},
+	{diagnose.RemedyMoveLeaders, compile("(move|moving|rebalance|elect) ~ (leaders?|leadership|partitions|cluster)|reassign|reassignment|leader election|fail.?over")},
+	{diagnose.RemedyRestartOtherBrokers, compile("RESTART ~ (brokers|cluster|kafka|(other|another) broker)|rolling restart$")},
+	{diagnose.RemedyRestartBroker, compile("RESTART ~ (broker|named_broker)|broker (restart|reboot|bounce)|bring ~ (broker|named_broker)")},
+	{diagnose.RemedyRestartController, compile("RESTART ~ (controllers?|zookeeper|zk)")},
+	{diagnose.RemedyRestartProducer, compile("RESTART ~ producers?")},
+	{diagnose.RemedyRestartTask, compile("RESTART ~ (tasks?|connectors?)")},
+	{diagnose.RemedyRestartWorker, compile("RESTART ~ (connect|connect worker)")},
+	{diagnose.RemedyRestartGroup, compile("RESTART ~ (consumers|pods|instances|workers|group|named_group|app|application|service|deployment|everything|all|them|em)")},
+	{diagnose.RemedyRestartConsumer, compile("RESTART ~ (CONSUMERS|client|process|named_instance)|(consumer|pod) restart")},
+	{"", compile("restart|restarting|reboot|rebooting|bounce|bouncing|redeploy|redeploying|recycle|(kill|kick|start) (it|that|this)|(turn|turning) it off")},
+	{diagnose.RemedyStopConsumers, compile("(stop|stopping|pause|pausing|shut down|halt) (it|them)$|(stop|stopping|pause|pausing|shut down|halt) ~ (CONSUMERS|group|named_group|app|service|consuming|consumption|client)")},
+	{diagnose.RemedyUpgrade, compile("upgrade|upgrading|update ~ (client|library|brokers?|kafka|version)")},
+	{diagnose.RemedyWait, compile("(WE|just) wait|wait it out|do nothing|let it (be|run|catch up|ride)|ride it out|sit tight")},
+}
+
+// settings are those that people name loosely; a dot also matches a space. Any other is known by its dots.
+var settings = []struct {
+	name    string
+	pattern pattern
+}{
+	{"max.poll.records", compile(`(max.)?poll.rec\S*|batch.sizes?|batch|batches|records (per|a) poll`)},
+	{"max.poll.interval.ms", compile(`(max.)?poll.(interval|timeout|time)\S*|max.poll|rebalance.timeout`)},
+	{"session.timeout.ms", compile(`session.timeouts?\S*`)},
+	{"heartbeat.interval.ms", compile(`heartbeats?(.interval\S*)?`)},
+	{"max.incremental.fetch.session.cache.slots", compile(`(max.incremental\S*)|slots?|cache`)},
+	{"unclean.leader.election.enable", compile(`unclean(.leader)?(.election\S*)?`)},
+	{"", compile(`[a-z]+(?:\.[a-z]+)+`)},
+	{"retention.ms", compile("retention")},
+	{"consumer_byte_rate", compile("quotas?|consumer_byte_rate")},
+	{"min.insync.replicas", compile("min.?isr|min.insync")},
+	{"num.io.threads", compile("io threads")},
+	{"group.instance.id", compile("static (membership|members?)")},
+	{"partition.assignment.strategy", compile("cooperative|assignor")},
+	{"acks", compile("acks")},
+	{diagnose.AnyTimeout, compile("timeouts?")},
+}
+
+var (
+	raises  = compile("raise|raising|increase|increasing|bump|bumping|up|upping|double|doubling|extend|extending|enlarge|grow|crank|higher|longer|bigger|larger|more|add|too (low|small|short)")
+	lowers  = compile("lower|lowering|reduce|reducing|decrease|decreasing|cut|shrink|drop|dropping|halve|down|smaller|shorter|shorten|fewer|less|too (high|big|large)")
+	changes = compile("change|changing|set|setting|tune|tuning|tweak|adjust|touch|enable|disable|turn|force|switch|use|try|should|do an?")
+	// proposesAny opens a proposal that no remedy fits.
+	proposesAny = compile("^(should|shall) WE|(would|will|does) \\S+ing ~ help|^(can|could) WE (just|try)|^(what if|how about) WE|^do WE (need|have) to")
+	asksWhat    = compile("(what is|whats|what are|what does ~ (do|mean|control)|explain|how (big|many|long|high)|current|currently|set to$|value of)")
+	// asksOfPast begins a clause whose verbs are no proposals: "did somebody restart it?".
+	asksOfPast = compile("^(did|was|were|has|had|(why|when|who) (did|was|has|is|does|are)|who|(is|could) (it|this|that) (be )?(because|from|due|caused|related|the|a|an|just)|because|any recent)")
+	proposes   = compile("safe|ok|okay|good idea|bad idea|worth|should|fix|solution|option")
+	supposes   = compile("(if|when|after) WE|by \\S+ing|^(would|will|does)")
+	asks       = compile("^(how|what|whats|when|why|which|who|where|is|are|was|were|do|does|did|can|could|should|will|would|any|has|have)")
+	// fillers open a clause and add nothing to it.
+	fillers = compile("^((ok|okay|so|hey|hi|well|um|uh|ugh|hmm|yo|bot|please|then|sorry|quick question|thanks|can you tell me|tell me|do you know|i wonder) )+")
+	// acknowledges is a whole clause that needs no answer.
+	acknowledges = compile("^(( ?)(thanks|thank|you|thx|thnx|ty|tyvm|ta|cheers|ok|okay|k|kk|cool|great|nice|good|perfect|awesome|alright|fine|sure|yes|yep|yeah|yup|no|nope|np|ack|acked|roger|copy|noted|understood|gotcha|" +
+		"got it|will do|on it|on this|i see|im|ill|i am|i will|we are|were|let me|lemme|looking|checking|investigating|into|at|it|this|that|now|take|taking|from|here|over|can|handle|handling|going|to|try|dig|digging|in|have|a|look|check|makes sense|sounds|lol|haha|phew|wow|ugh|oh|ah|hmm|damn|" +
+		"very|so|much|lot|many|for|the|your|help|helps|helped|helpful|info|bot|mate|buddy|man|job|work|night|goodnight|gn|bye|brb|one|sec|moment|never mind|nevermind|nvm|appreciate|appreciated|all|right|thats|youre|best|legend|1|idea|thoughts|nah|correct|up|awake)\\b)+$")
+	// namesOther finds a name that the incident doesn't know.
+	namesOther = compile(`(?:what|how) about (?:the )?(?:group |topic )?(?P<name>\S+)`, `(?:affect|affecting|hitting|hurting|does (?:it|this) (?:touch|hit)) (?:the )?(?:group |topic )?(?P<name>\S+)`,
+		`^(?:is |are |was |does |did )?(?:the |our |my )?(?:group |topic )?(?P<name>\S+) (?:group |topic |service |consumers? )?(?:also |being |get )*(?:HIT|HEALTHY|too|as well|lagging|behind|stuck)`,
+		`(?:restart|bounce|scale|scale up|reset|stop) (?:the )?(?:group )?(?P<name>\S+)(?: service| group| consumers?| pods?)?$`)
+	// noNames stand where a name could. Being in the vocabulary is all that they are for.
+	_ = compile("ordering|latency|throughput|everyone|horizontally|vertically")
+)
+
+// slang is replaced before any phrase is matched.
+var slang = map[string]string{
+	"u": "you", "r": "are", "y": "why", "ur": "your", "rn": "now", "atm": "now", "pls": "please", "plz": "please", "b4": "before", "any1": "anyone",
+	"shud": "should", "shld": "should", "shd": "should", "wat": "what", "wut": "what", "wht": "what", "wats": "whats", "hw": "how", "cn": "can", "teh": "the", //nolint:misspell // it is a typo to correct
+	"msg": "message", "msgs": "messages", "smth": "something", "sth": "something", "tmrw": "tomorrow", "tmr": "tomorrow", "nxt": "next", "cmd": "command",
+	"n": "and", "2x": "twice", "b": "be", "bc": "because", "cuz": "because", "svc": "service", "wanna": "want to", "gotta": "have to", "abt": "about",
+}

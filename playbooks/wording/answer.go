@@ -1,0 +1,150 @@
+package wording
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+)
+
+// HeadingSpring stands above the advice for Spring Boot, in an answer and in a runbook.
+const HeadingSpring = "With Spring Boot"
+
+// Answer is the private answer to /kafka-diagnose and a mention, and what the
+// terminal prints: the card's content and the thread's in one message.
+func Answer(v View) richtext.Message { return richtext.WithTimes(buildAnswer(v), v.now()) }
+
+func buildAnswer(view View) richtext.Message {
+	view.Watched = false // a question gets no further checks
+	view.lacksButtons = true
+	view = view.withPast()
+	answer := BuildCard(view)
+	answer.Buttons = nil
+
+	if !view.hasFindings() {
+		return answer
+	}
+
+	if view.AnswerID != "" {
+		answer.Buttons = []richtext.Button{
+			{Action: richtext.ActionShare, Label: "Share", Value: view.AnswerID, Describe: "Post this answer into the channel"},
+			{Action: richtext.ActionMore, Label: "More", Value: view.AnswerID, Describe: describeMore},
+		}
+	}
+
+	addSurvey(&answer, view)
+	if !view.Course.Ailed { // an answer about an incident keeps its card's line
+		answer.Before = ChangeLine(*view.Diagnosis)
+	}
+
+	answer.Details = listAnswerDetails(view)
+	answer.Footer = buildAnswerFooter(view, answer.Footer)
+	return answer
+}
+
+// listAnswerDetails returns what stands below an answer's step.
+func listAnswerDetails(view View) []richtext.Detail {
+	overview := slices.Concat(
+		candidateDetail(view),
+		topicDetail(*view.Diagnosis),
+		surveyDetail(view, maxListedGroups),
+		describeEnded(view.EndedIncidents),
+		springDetail(view),
+	)
+
+	switch {
+	case view.IsSettled, view.Course.Blind:
+		return overview
+	case view.isCauseEarlier(): // the evidence for the cause is in the incident's thread
+		latest := *view.latest()
+		return slices.Concat(overview, chartDetail(latest), partitionDetail(latest))
+	}
+
+	return append(overview, explainVerdict(view)...)
+}
+
+// buildAnswerFooter adds to the card's small print as of when the answer holds, and when asking again would tell more.
+// The latter is left out for an incident, whose card is kept up to date.
+func buildAnswerFooter(view View, cardFooter []richtext.Rich) []richtext.Rich {
+	line := dottedLine{spans: slices.Concat(cardFooter...)}
+	diagnosis := view.latest()
+	at := diagnosis.At
+
+	if !at.IsZero() {
+		line.addRich(richtext.Rich{{Text: "as of "}, richtext.DatedSpan(at)})
+	}
+	if !diagnosis.HistoryFrom.IsZero() {
+		covered := at.Sub(diagnosis.HistoryFrom).Round(time.Second)
+		line.addText("covers the last " + say.WholeSpan(covered))
+	}
+
+	finding := diagnosis.Primary()
+	mayChange := finding.Confidence == diagnose.Provisional || !finding.Class.Decides()
+	lacks, _ := finding.Fact("lacks")
+	waitingHelps := mayChange && lacks.Text != "watcher"
+
+	if waitingHelps && diagnosis.NextLookSeconds > 0 && !view.Course.Ailed {
+		wait := time.Duration(diagnosis.NextLookSeconds) * time.Second
+		line.addTime("ask again at ", at.Add(wait))
+	}
+
+	return []richtext.Rich{line.spans}
+}
+
+// buildSettledAnswer answers about a group that is well, although its diagnosis still finds a past loss of members.
+// That loss and its steps belong to the incident, which the answer lists.
+func buildSettledAnswer(view View) richtext.Message {
+	finding := primary(view)
+
+	state := " is healthy now"
+	for _, health := range view.Diagnosis.Health {
+		if health.Subject == finding.Subject && health.State == diagnose.Recovering {
+			state = " is catching up"
+		}
+	}
+
+	urgency := marks[diagnose.NothingToDo]
+	if view.Step != nil {
+		urgency.words = "Follow up in working hours"
+	}
+
+	answer := richtext.Message{
+		Title:   makeTitle(urgency, nameWho(view, finding)+state),
+		Subject: buildContextLine(view, finding),
+	}
+
+	var summary lines
+	if blast := view.Diagnosis.Blast; len(blast.Groups) == 1 && blast.LagRecords >= 0 {
+		summary.now = richtext.T(health.GroupStatus{Lag: health.LagStatus{IsKnown: true, Records: blast.LagRecords}}.String())
+	}
+
+	if view.Step != nil { // no card has this group's step
+		summary.why = markSentences(describeCause(finding))
+		answer.Next, answer.Command = DescribeStep(view.Step.View)
+		answer.Diff = view.Step.View.Diff
+		answer.Next = prefixStep("in working hours, ", answer.Next)
+	}
+
+	answer.Summary = summary.label()
+	answer.Text = buildNotification(view, answer)
+	return answer
+}
+
+// candidateDetail lists the likeliest causes with their fixes, unless there is nothing to fix.
+func candidateDetail(v View) (out details) {
+	if shownStep(v) != nil && !v.IsSettled {
+		out.addList(v.candidates.Title, v.candidates.Lines)
+	}
+	return out
+}
+
+// springDetail is what an answer tells a client that is known to be Spring, unless its step has the property.
+func springDetail(v View) (out details) {
+	if v.Step != nil && v.Step.View.Diff == "" && !richtext.Assignment.MatchString(v.Step.View.Command) {
+		out.addList(HeadingSpring, v.spring)
+	}
+	return out
+}

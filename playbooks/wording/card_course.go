@@ -1,0 +1,79 @@
+package wording
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+)
+
+// tellCourse writes the cards that aren't about one finding: those that were closed, and those of several groups or
+// brokers. It leaves any other card alone.
+func tellCourse(card *richtext.Message, view View, finding diagnose.Finding) {
+	course := view.Course
+	urgency := chooseMark(view, finding)
+
+	switch {
+	case course.isClosed():
+		tellClosure(card, view, nameWho(view, finding))
+	case course.Fix.Confirmed:
+		listGroups(card, course)
+	case course.Retired:
+		headline, summary := describeRetired(course, nameWho(view, finding))
+		card.Title = makeTitle(urgency, headline)
+		card.Summary = richtext.T(summary)
+	case course.isCommonOutage():
+		tellCommonOutage(card, view, urgency)
+	case course.Brokers > 0 && Urgency(finding) != diagnose.ActNow:
+		tellRollingRestart(card, view)
+	case course.BrokerElsewhere && !view.hasEnded() && !course.Kept && !course.BetweenFlaps:
+		tellBrokerElsewhere(card, view, urgency)
+	}
+}
+
+// tellBrokerElsewhere keeps a team's card about its group, and leaves the offline broker's steps to its owner.
+func tellBrokerElsewhere(card *richtext.Message, view View, urgency mark) {
+	finding := view.Diagnosis.Primary()
+
+	effect := " is affected by an outage of the brokers"
+	if !view.Course.Partial || finding.Urgency != diagnose.ActNow {
+		effect = " runs on a cluster with broker trouble"
+	}
+
+	card.Title = makeTitle(urgency, "Group "+view.Course.Lead+effect)
+	card.Summary = richtext.JoinSentences(richtext.T(richtext.AsSentence(richtext.Clean(finding.Headline, richtext.MaxLine))), card.Summary)
+
+	if !view.isPlanned() {
+		card.Next = richtext.T("check that the team that runs this cluster is on it. Their card has the steps for the brokers.")
+	}
+}
+
+// describeRetired returns the headline and summary for a subject that needs nobody, although nothing was fixed.
+func describeRetired(course Course, who string) (headline, summary string) {
+	switch {
+	case course.NewLevel:
+		return who + " still gets fewer writes",
+			"That has lasted for 2 hours, so I take it as its new level. Nothing was fixed."
+	case course.Excused:
+		return who + " is between runs",
+			"Nobody reads it now, and that is allowed for this group. Nothing was fixed."
+	default:
+		return who + " is no longer in use",
+			"It was deleted or replaced, or nobody has read it for days. Nothing was fixed."
+	}
+}
+
+// needsFollowUp reports whether a card that has ended leaves a step, for any of its groups.
+func needsFollowUp(view View) bool {
+	if shownStep(view) != nil {
+		return true
+	}
+
+	course := view.Course
+	isDealtWith := course.isClosed() || course.Retired || course.Fix.wasMade()
+	if !course.hasRecovered() || isDealtWith {
+		return false
+	}
+
+	return course.Missing > 0 || slices.ContainsFunc(course.Groups, view.isOtherToFollowUp)
+}

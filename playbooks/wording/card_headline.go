@@ -1,0 +1,195 @@
+package wording
+
+import (
+	"cmp"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+)
+
+// headline is that of a card, and what it leaves for the lines below it to say.
+type headline struct {
+	text string
+	// isFindings says that the finding wrote it. Any other headline tells how its subject is doing, and leaves the cause
+	// to the line Why.
+	isFindings bool
+	// tellsSign says that it has the sign of the latest check, which the line Now then needn't repeat.
+	tellsSign bool
+}
+
+// chooseHeadline returns the headline for how far an incident has come.
+func chooseHeadline(view View, finding diagnose.Finding) headline {
+	course := view.Course
+	who := nameWho(view, finding)
+	past := headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
+	hadStopped := !course.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
+
+	switch {
+	case course.Fix.Confirmed:
+		return headline{text: "Fixed: " + describeFixed(course, finding)}
+	case view.tellsRecoveredLoss():
+		return headline{text: finding.Headline}
+	case course.hasRecovered() && hadStopped && (isGroupSubject(finding.Subject) || finding.Subject == ""):
+		return headline{text: who + " " + cmp.Or(clients.ReaderProfileOf(finding.Reader.Kind).Resumed, "is reading again")}
+	case course.hasRecovered() && (finding.Past == "" || isGroupSubject(finding.Subject)):
+		return headline{text: who + " has recovered"}
+	case course.BetweenFlaps && !view.continuesLoop():
+		return past
+	case course.Kept && !course.hasRecovered():
+		return chooseKeptHeadline(view, finding)
+	case usesPastTense(view, finding):
+		return past
+	}
+
+	return headline{text: finding.Headline + countOtherBrokersToFix(view, finding), isFindings: true}
+}
+
+// usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
+// would be false.
+func usesPastTense(view View, finding diagnose.Finding) bool {
+	hasEnded := view.Phase == PhaseResolved || view.Gone
+	if finding.Past == "" || !hasEnded {
+		return false
+	}
+
+	return shownStep(view) == nil || view.Course.Ailed
+}
+
+// continuesLoop reports whether the card's evictions go on, so that "keeps losing consumers" holds between two of them.
+func (v View) continuesLoop() bool {
+	evictions := v.findEvictions()
+	isStillStopped := v.Course.isStopped() && !evictions.Restart.IsCalm
+
+	return eviction.IsTold(primary(v)) && (evictions.LoopUntil.After(v.now()) || isStillStopped)
+}
+
+// chooseKeptHeadline is for a cause that an earlier check found, while later checks tell how its subject is doing. A
+// group's headline then describes the present, unless the cause is an eviction whose steps still apply.
+func chooseKeptHeadline(view View, finding diagnose.Finding) headline {
+	course := view.Course
+	who := nameWho(view, finding)
+
+	// An eviction that nobody has acted on may be the first of a loop, so it keeps the headline.
+	mayStartLoop := eviction.IsTold(finding) && len(view.StepsDone) == 0
+	looksHealthy := course.Well && !course.Flapping && course.isAboutLead(finding) && !mayStartLoop
+
+	// A check that sees nothing only puts the headline into the past tense. That of topics names the unseen ones.
+	isUnseen := (course.Blind || course.BehindBrokers) && finding.Past != "" && finding.Class != diagnose.TopicSilent
+	isOtherTrouble := course.Outlasted || (!course.Well && finding.Family != diagnose.FamilyEvictionTrigger)
+
+	switch {
+	case looksHealthy && course.Sign.Kind == diagnose.SignBehind:
+		return headline{text: who + " is catching up"}
+	case looksHealthy:
+		return headline{text: who + " looks healthy again"}
+	case isOtherTrouble && !isUnseen:
+		return chooseLastingHeadline(view, finding)
+	case view.continuesLoop() && !isUnseen:
+		return headline{text: finding.Headline, isFindings: true}
+	}
+
+	return headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
+}
+
+// chooseLastingHeadline is for trouble that goes on under a kept cause.
+func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
+	course := view.Course
+	who := nameWho(view, finding)
+	state := describeSign(course.Sign)
+	hasNoSign := state == "" || course.isFixHolding()
+
+	switch {
+	case hasNoSign && finding.Class.Is(diagnose.FullCache):
+		text := cmp.Or(finding.Past, finding.Headline) + countOtherBrokersToFix(view, finding)
+		return headline{text: text, isFindings: true}
+	case hasNoSign && !course.isAboutLead(finding):
+		return headline{text: finding.Headline, isFindings: true}
+	case hasNoSign: // a group can't keep the finding's headline, which is out of date
+		return headline{text: who + " " + describeUnconfirmed(course)}
+	case isStillLagging(course, finding), isSameStall(view):
+		return headline{text: finding.Headline, isFindings: true, tellsSign: true}
+	case course.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
+		state = "is still behind"
+	}
+
+	if course.Lead != "" && !course.isAboutLead(finding) {
+		who = "Group " + richtext.Clean(course.Lead, richtext.MaxName)
+	}
+
+	return headline{text: who + " " + state, tellsSign: true}
+}
+
+// isStillLagging reports whether the headline of a finding about lag still holds. Rates swing with each burst, so a
+// lag that stays near its peak counts as well as one that grows.
+func isStillLagging(course Course, finding diagnose.Finding) bool {
+	sign := course.Sign
+	if sign.Kind != diagnose.SignBehind || !finding.Class.Is(diagnose.Lags) || course.Outlasted {
+		return false
+	}
+
+	isNearPeak := sign.Urgency != diagnose.CanWait && course.Lag >= course.PeakLag*4/5
+	return sign.PerMinute > 0 || isNearPeak
+}
+
+// isSameStall reports whether the headline of a hang or a stuck partition still holds: its consumer is there, and has committed nothing
+// since. A check that falls into a rebalance sees the stall, but not whose it is.
+func isSameStall(view View) bool {
+	course := view.Course
+	finding := primary(view)
+	isStall := finding.Class.Is(diagnose.Hangs) || finding.Class == diagnose.StuckPartition
+	if !isStall || !course.isAboutLead(finding) {
+		return false
+	}
+
+	goesOn := course.Sign.Kind == diagnose.SignStalled && course.Sign.Since.Before(view.Diagnosis.At)
+	hasChanged := course.Restarted || course.Relapsed || course.Outlasted
+
+	return goesOn && !hasChanged
+}
+
+// describeSign continues a group's name with how it is doing. It is empty for other signs than those of lag and
+// rebalances.
+func describeSign(sign diagnose.Sign) string {
+	switch {
+	case sign.Kind == diagnose.SignUnread && sign.Partial:
+		return "has no consumer for " + say.Plural(sign.Count, "partition", "partitions")
+	case sign.Kind == diagnose.SignUnread:
+		return "has no consumers"
+	case sign.Kind == diagnose.SignStalled && sign.Partial:
+		return "has stopped committing on " + say.Plural(sign.Count, "partition", "partitions")
+	case sign.Kind == diagnose.SignStalled:
+		return "has stopped committing"
+	case sign.Kind == diagnose.SignBehind:
+		return "commits again, but is still behind"
+	case sign.Kind == diagnose.SignChurn:
+		return "keeps rebalancing"
+	}
+
+	return ""
+}
+
+// describeUnconfirmed continues the name of a group that shows no sign of trouble, but isn't measured to be healthy
+// either.
+func describeUnconfirmed(course Course) string {
+	if course.Unconfirmed {
+		return "looked healthy at my last full check"
+	}
+	return "isn't confirmed healthy yet"
+}
+
+// describeFixed says what a confirmed fix has ended, to follow "Fixed: ".
+func describeFixed(course Course, finding diagnose.Finding) string {
+	switch {
+	case course.isCommonOutage():
+		return richtext.ListNames(course.listGroupNames(), groupsInHeadline) + " no longer lose consumers"
+	case isGroupSubject(finding.Subject):
+		return richtext.Clean(finding.Subject, richtext.MaxLine) + " no longer loses consumers"
+	case finding.Class == diagnose.CacheThrash:
+		return "the fetch session cache no longer thrashes"
+	}
+
+	return "the fetch session cache has room for its clients"
+}

@@ -1,0 +1,241 @@
+package wording
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+)
+
+// describeNow says how the card's subject is doing by the latest check.
+func describeNow(view View, finding diagnose.Finding, top headline) richtext.Rich {
+	course := view.Course
+
+	var state string
+	switch {
+	case course.Blind:
+		return markSentences(describeBlind(view))
+	case course.BrokersReturned:
+		return richtext.T("The brokers are back from an outage. I give it a few minutes to reconnect before I check it again.")
+	case course.BehindBrokers:
+		return richtext.T("Trouble with the brokers, or with my way to them, hides how it is doing. That has a thread of its own.")
+	case course.Fix.Confirmed:
+		return describeFix(course.Fix)
+	case view.tellsRecoveredLoss():
+		state = finding.Now
+	case course.hasRecovered():
+		state = describeAftermath(view, top)
+	case view.isCurrent(finding):
+		state = finding.Now
+	case course.BetweenFlaps: // this has no figures, which would go out of date
+		state = "It is over for now."
+	case course.Kept:
+		state = describeKeptPresent(view, finding, top)
+	case view.seemsOver():
+		state = "I don't see the problem any more. The alert still fires, and usually clears within minutes."
+	}
+
+	return markSentences(say.Join(state, describeQueue(findQueue(view, finding)), describeMayBeJob(course)))
+}
+
+// describeBlind says that the latest check measured nothing, and gives the last figures with their time.
+func describeBlind(view View) string {
+	last := view.Course.LastMeasured
+	if last.At.IsZero() {
+		return "I can't see how it is doing now, so this is what I saw at " + say.Clock(view.latest().At) + "."
+	}
+
+	figures := richtext.Count(last.Members, "consumer")
+	if !last.LagUnknown {
+		figures += ", and lag was " + say.Count(last.Lag)
+	}
+
+	return unseenNow + " At " + say.Clock(last.At) + " it had " + figures + "."
+}
+
+// describeAftermath says what has ended the trouble, what is left of it, and whether anything is left to do.
+func describeAftermath(view View, top headline) string {
+	course := view.Course
+
+	var sentences []string
+	add := func(holds bool, sentence string) {
+		if holds {
+			sentences = append(sentences, sentence)
+		}
+	}
+
+	backlog := say.Plural(course.Backlog, "record", "records")
+	needsNothing := !needsFollowUp(view) && course.harmOf(primary(view)).Lost == ""
+
+	add(top.isFindings, "It has recovered.")
+	add(course.Fix.Setting != "", describeChange(course.Fix))
+	add(hasUnexplainedEnd(view), "I don't know what ended it.")
+	add(course.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
+	add(course.Missing > 0,
+		"It has "+richtext.Count(course.Missing, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
+	add(course.Losses.AwayAtEnd > 0, "It recovered with "+richtext.Count(course.Losses.AwayAtEnd, "consumer")+" fewer than before.")
+	add(needsNothing, "Nothing to do now.")
+
+	return say.Join(sentences...)
+}
+
+// hasUnexplainedEnd reports whether a group's trouble ended without a changed setting or a restart for the card to name.
+func hasUnexplainedEnd(view View) bool {
+	wasRestarted := !view.findEvictions().Restart.At.IsZero()
+	isGroupTrouble := view.Course.Ailed && isGroupSubject(primary(view).Subject)
+
+	return isGroupTrouble && !wasRestarted && !view.Course.Fix.wasMade()
+}
+
+// describeKeptPresent tells the present under a cause that an earlier check found.
+func describeKeptPresent(view View, finding diagnose.Finding, top headline) string {
+	course := view.Course
+	state := describeSign(course.Sign)
+	figures := course.measurePresent().String()
+	isFixMade := course.Fix.wasMade() && !course.isStopped()
+	evictions := view.findEvictions()
+	isToldSoFar := evictions.Restart.IsCalm || evictions.Last.After(course.Fix.Mended)
+
+	switch {
+	case top.tellsSign:
+		return figures
+	case course.restsSinceHalt() && state == "":
+		return say.Join("I haven't seen it resume reading since it stopped at "+say.Clock(course.Halted)+".", course.describeMeasured())
+	case course.StillHangs && course.Losses.Away.isOneOfSeveral():
+		return "The others read on, but the lost consumers aren't back, so they may still hang. " +
+			"This card stays open until they are back or replaced."
+	case course.StillHangs:
+		return "The others read on, but the evicted consumer isn't back, so it may still hang. " +
+			"This card stays open until it is back or replaced."
+	case isFixMade && course.Fix.Setting == "" && isToldSoFar: // the line So far has the restart, or an eviction after it
+		return say.Join(figures, "I'm checking whether the problem stays away.")
+	case isFixMade:
+		return say.Join(figures, describeChange(course.Fix), "I'm checking whether the problem stays away.")
+	case course.Well:
+		return describeWell(course, finding)
+	case course.Sign.Kind == diagnose.SignStalled:
+		return figures
+	case state != "":
+		return say.Join("The group "+state+".", figures)
+	case finding.Class.Is(diagnose.FullCache) && len(course.BrokersOffline) > 0:
+		return say.Upper(course.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again."
+	case finding.Class.Is(diagnose.FullCache) && len(course.BrokersToFix) > 0:
+		return "I can't judge the cache until all brokers lead their partitions again."
+	case !top.isFindings: // the headline says that it isn't confirmed healthy
+		return course.describeMeasured()
+	}
+
+	return say.Join(course.describeMeasured(), "I can't confirm yet that it has recovered.")
+}
+
+// describeWell says what has improved at the latest check, and what the card is waiting for.
+func describeWell(course Course, finding diagnose.Finding) string {
+	isBehind := course.Sign.Kind == diagnose.SignBehind
+	if !isBehind && wentOnWithoutMember(finding) {
+		lost := "consumer"
+		if course.Losses.Away.isOneOfSeveral() {
+			lost = "consumers"
+		}
+
+		return "The group keeps up, but the lost " + lost + " may still be down or hung. " +
+			"I'm checking that the group stays healthy."
+	}
+
+	hasOldRecords := isBehind && course.Wait >= timeline.OutageWait
+	condition := "if it stays healthy."
+	switch {
+	case hasOldRecords && course.Looped:
+		condition = "if it goes on catching up."
+	case hasOldRecords:
+		condition = "once no unread record is 5 minutes old."
+	}
+
+	return describeImprovement(course) + " This card turns green " + condition
+}
+
+func describeImprovement(course Course) string {
+	// The peak includes a sign's records, which may be of a topic that the group's lag leaves out.
+	now := course.measurePresent()
+
+	switch {
+	case course.Lag > 0 && now.Lag.Records < course.PeakLag && !course.Partial:
+		return "Lag is down from " + say.Count(course.PeakLag) + " to " + say.Count(now.Lag.Records) + "."
+	case course.Sign.Kind == diagnose.SignBehind:
+		return now.String()
+	}
+
+	return "I see no trouble now."
+}
+
+// measurePresent returns the leading group's commits and lag by the latest check.
+func (c Course) measurePresent() health.GroupStatus {
+	records := max(c.Lag, c.Sign.Lag())
+	lag := health.LagStatus{IsKnown: (c.Measured && !c.LagUnknown) || records > 0, Records: records, AtLeast: c.Partial, Behind: c.Wait}
+
+	return health.GroupStatus{Stall: health.StallOf(c.Sign), Lag: lag}
+}
+
+// describeMeasured gives the latest figures of a group that shows no sign of trouble.
+func (c Course) describeMeasured() string {
+	now := c.measurePresent()
+	if !c.Measured {
+		now.Lag.AtLeast = true
+		return now.String()
+	}
+
+	return say.Join("It has "+richtext.Count(c.Members, "consumer")+" now.", now.String())
+}
+
+// findQueue returns the sign of a group that catches up while some of its partitions wait for their turn; else zero.
+func findQueue(view View, finding diagnose.Finding) diagnose.Sign {
+	if view.hasEnded() || Urgency(finding) == diagnose.ActNow {
+		return diagnose.Sign{}
+	}
+
+	for _, health := range view.latest().Health {
+		if behind, _ := health.Sign(diagnose.SignBehind); health.Subject == finding.Subject {
+			return behind
+		}
+	}
+
+	return diagnose.Sign{}
+}
+
+func describeQueue(behind diagnose.Sign) string {
+	if behind.QueuedCount == 0 {
+		return ""
+	}
+
+	partitions := say.Some([]string{richtext.Clean(behind.QueuedPartition.Name(), richtext.MaxName)}, behind.QueuedCount)
+	wait := say.Fitting(behind.QueuedCount, " isn't read yet, because its consumer is", " aren't read yet, because their consumers are")
+
+	return "The group is catching up: " + partitions + wait + " busy with other partitions."
+}
+
+func describeMayBeJob(course Course) string {
+	if !course.MayBeJob {
+		return ""
+	}
+	return mayBeJobNote
+}
+
+const mayBeJobNote = "It closed normally before I first started, so it may be a job. I mention nobody about it."
+
+// describeChange says which setting was changed, or else since when the evictions have stopped.
+func describeChange(fix Fix) string {
+	if fix.Setting == "" {
+		return "I have seen no eviction since " + say.Clock(fix.Mended) + "."
+	}
+	return fix.Setting + " is now " + richtext.Clean(fix.Now, richtext.MaxName) + " (was " + richtext.Clean(fix.Was, richtext.MaxName) + ")."
+}
+
+// describeFix reports the change and the result. That the one caused the other is for the reader to conclude.
+func describeFix(fix Fix) richtext.Rich {
+	words := describeChange(fix)
+	if fix.Setting != "" && fix.After != "" {
+		words += " " + say.Upper(richtext.AsSentence(fix.After))
+	}
+
+	return markSentences(words)
+}

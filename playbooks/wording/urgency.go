@@ -1,0 +1,215 @@
+package wording
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+)
+
+// mark is an urgency as people see it. It has words beside its symbol, so that nothing depends on colour alone.
+type mark struct{ symbol, words string }
+
+var marks = map[diagnose.Urgency]mark{
+	diagnose.ActNow:         {"🔴", "Act now"},
+	diagnose.Today:          {"🟠", "Fix in working hours"},
+	diagnose.CanWait:        {"🟡", "Can wait"},
+	diagnose.NothingToDo:    {richtext.GreenSymbol, "Nothing to do"},
+	diagnose.UrgencyUnknown: {"⚪", ""},
+}
+
+// greySymbol marks what is neither a problem nor known to be healthy.
+const greySymbol = "⚫"
+
+const urgencyUnknown = "Urgency unknown"
+
+// urgency returns the urgency that the mark's symbol stands for.
+func (m mark) urgency() diagnose.Urgency {
+	for urgency, known := range marks {
+		if known.symbol == m.symbol {
+			return urgency
+		}
+	}
+	return diagnose.UrgencyUnknown
+}
+
+// Urgency is what the finding asks of the reader. Diagnoses that were stored by an
+// older version have only that of their class.
+func Urgency(f diagnose.Finding) diagnose.Urgency {
+	if f.Urgency != "" {
+		return f.Urgency
+	}
+	if entry, ok := diagnose.Lookup(f.Class); ok && entry.Urgency != "" {
+		return entry.Urgency
+	}
+	return diagnose.UrgencyUnknown
+}
+
+// chooseMark returns the mark of a card's title. The first case that holds decides.
+func chooseMark(view View, finding diagnose.Finding) mark {
+	course := view.Course
+	isResolved := view.Phase == PhaseResolved
+
+	// Trouble that isn't known to be over is never green.
+	urgency := Urgency(finding)
+	wouldLookCalm := course.hasOpenTrouble() && !urgency.Exceeds(diagnose.UrgencyUnknown)
+	isCalmFlap := course.Flapping && (course.Well || urgency == diagnose.CanWait)
+	if wouldLookCalm || isCalmFlap {
+		urgency = diagnose.Today
+	}
+
+	switch {
+	case course.Retired:
+		return mark{greySymbol, "Closed"}
+	case view.isPlanned():
+		return mark{greySymbol, "Planned work until " + say.Clock(view.PlannedUntil)}
+	case course.Unconfirmed && !course.Flapping:
+		return mark{marks[diagnose.CanWait].symbol, "Too early to tell"}
+	case course.Well && course.Kept && !course.Flapping:
+		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
+	case course.RetiredBy != "":
+		return mark{greySymbol, "Silenced until it has members again"}
+	case course.hasRecovered():
+		return markEnded(view, "Over")
+	case isResolved && (course.Ailed || shownStep(view) == nil):
+		return markEnded(view, "Over")
+	case isResolved && urgency == diagnose.ActNow:
+		return marks[diagnose.Today] // the harm is over, its cause is not
+	case view.Gone && !isResolved:
+		return markEnded(view, "Seems over")
+	case view.describeMute() != "":
+		return view.markMuted(marks[urgency])
+	}
+
+	return mark{marks[urgency].symbol, describeUrgency(view, finding, urgency)}
+}
+
+// describeUrgency returns the words for an urgency: its usual ones, unless the card knows better.
+func describeUrgency(view View, finding diagnose.Finding, urgency diagnose.Urgency) string {
+	usual := marks[urgency].words
+	isUnknown := usual == ""
+
+	switch {
+	case isUnknown && finding.Class != "":
+		return describeUnknownUrgency(view, finding)
+	case isUnknown && view.Trouble != "" && len(view.Alerts) > 0:
+		return urgencyUnknown
+	case urgency == diagnose.Today && !view.Course.CatchUpBy.IsZero():
+		return "Wait until " + say.Clock(view.Course.CatchUpBy) + ": it may catch up"
+	case urgency == diagnose.Today && view.Phase != PhaseResolved:
+		return cmp.Or(explainDeadline(view, finding), usual)
+	}
+
+	return usual
+}
+
+// describeUnknownUrgency words an unknown urgency, and says so where a later check will tell.
+func describeUnknownUrgency(view View, finding diagnose.Finding) string {
+	for _, health := range view.latest().Health {
+		isUnknown := health.Subject == finding.Subject && health.State == diagnose.HealthUnknown
+		if !isUnknown || len(health.Signs) == 0 {
+			continue
+		}
+
+		due := health.Signs[0].Due
+		if due.IsZero() {
+			continue
+		}
+
+		if view.Watched && due.After(view.now()) {
+			return "Too early to tell; I'll know by " + say.Clock(due)
+		}
+		return "Too early to tell"
+	}
+
+	return urgencyUnknown
+}
+
+// markEnded returns a green mark, which says when to do the step that is left, if any is.
+func markEnded(view View, words string) mark {
+	if needsFollowUp(view) {
+		words += ". Follow up in working hours"
+	}
+	return mark{marks[diagnose.NothingToDo].symbol, words}
+}
+
+// describeMute says why the alerts' sender notifies nobody although they haven't ended. It is empty while it does notify.
+func (v View) describeMute() string {
+	switch {
+	case v.Phase == PhaseResolved:
+		return ""
+	case !v.SilencedUntil.IsZero():
+		return "Silenced"
+	case v.Inhibited && v.MuteInterval != "":
+		return "Muted by a time interval"
+	case v.Inhibited:
+		return "Inhibited by another alert"
+	}
+
+	return ""
+}
+
+// markMuted makes a mark say that nobody is notified, if that is so. An outage keeps its urgency's words as well.
+func (v View) markMuted(urgency mark) mark {
+	mute := v.describeMute()
+
+	switch {
+	case mute == "":
+		return urgency
+	case urgency == marks[diagnose.ActNow] && v.Course.Ailed:
+		return mark{urgency.symbol, mute + " (" + urgency.words + ")"}
+	}
+
+	return mark{urgency.symbol, mute}
+}
+
+// describeDeadline words an urgency for trouble that may not wait until working hours. It is empty for trouble that can.
+func describeDeadline(view View) string {
+	const night = 8 * time.Hour
+
+	if primary(view).Class == diagnose.OffsetRewound {
+		return "Urgent if duplicates do harm"
+	}
+	if left := view.findTimeLeft(); left > 0 && left < night {
+		return "Act within " + say.Ago(left)
+	}
+
+	return ""
+}
+
+// findTimeLeft returns how long the latest check gives the trouble until it is urgent, 0 where it gives no time.
+func (v View) findTimeLeft() time.Duration {
+	if v.Diagnosis == nil {
+		return 0
+	}
+
+	for _, finding := range v.latest().Findings {
+		impact := finding.Impact
+		if v.isOwnSubject(finding) && impact != nil && impact.UrgentInSeconds > 0 {
+			return time.Duration(impact.UrgentInSeconds) * time.Second
+		}
+	}
+
+	return 0
+}
+
+// explainDeadline is [describeDeadline] with what happens when the time is up.
+func explainDeadline(view View, finding diagnose.Finding) string {
+	words := describeDeadline(view)
+	if words == "" || finding.Class == diagnose.OffsetRewound {
+		return words
+	}
+
+	isExpiring := func(health diagnose.Health) bool {
+		_, hasSign := health.Sign(diagnose.SignExpiring)
+		return hasSign && health.Subject == finding.Subject
+	}
+
+	if view.Course.Sign.Kind == diagnose.SignExpiring || slices.ContainsFunc(view.latest().Health, isExpiring) {
+		return words + ", before unread records expire"
+	}
+	return words + ", or it will be an hour behind"
+}

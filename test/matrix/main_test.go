@@ -1,0 +1,12 @@
+package matrix
+
+import (
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/testgc"
+)
+
+func TestMain(m *testing.M) {
+	testgc.Relax()
+	m.Run()
+}
