@@ -46,8 +46,8 @@ func (w *Writer) Details(state incident.State) richtext.Message {
 
 	if common := state.Common(); len(common) > 0 {
 		var lines []richtext.Rich
-		for _, standing := range common[:min(len(common), groupsShown)] {
-			text := richtext.Clean(describeStanding(standing), MaxText)
+		for _, health := range common[:min(len(common), groupsShown)] {
+			text := richtext.Clean(describeHealth(health), MaxText)
 			lines = append(lines, richtext.Parted(text))
 		}
 		message.Details = append(message.Details, richtext.Detail{Title: "Group by group", Lines: lines})

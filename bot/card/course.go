@@ -43,7 +43,7 @@ func describeCourse(state incident.State) wording.Course {
 	course.Empty = lead.Sign.Kind == diagnose.SignUnread
 	course.MayBeJob = course.Empty && state.Mention.Reason == incident.QuietMayBeJob
 
-	isUnretired := func(standing incident.Standing) bool { return standing.Course.Ailed && !standing.Retired }
+	isUnretired := func(health incident.Standing) bool { return health.Course.Ailed && !health.Retired }
 	course.Retired = course.Ailed && !slices.ContainsFunc(state.Standings, isUnretired)
 	course.Excused = course.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
 	course.NewLevel = course.Retired && lead.Sign.Kind == diagnose.SignNewLevel
@@ -132,8 +132,8 @@ func fillOngoingTrouble(course *wording.Course, state incident.State, lead incid
 	course.BehindBrokers = lead.ByBroker && lead.Pending
 	course.BrokersReturned = course.BehindBrokers && !lead.BrokersDown
 
-	isNotWellYet := func(standing incident.Standing) bool {
-		return standing.Course.Ailed && standing.State != diagnose.Well
+	isNotWellYet := func(health incident.Standing) bool {
+		return health.Course.Ailed && health.State != diagnose.Well
 	}
 	allAreWell := !slices.ContainsFunc(state.Standings, isNotWellYet)
 	course.StillHangs = allAreWell && lead.LacksHungMember()
@@ -231,10 +231,10 @@ func describeLosses(state incident.State) wording.Losses {
 
 // findPresentSign returns what a card tells of a group whose diagnosis it doesn't show. An outage stands until progress
 // is measured, also while that diagnosis has no sign of it.
-func findPresentSign(standing incident.Standing) diagnose.Sign {
-	sign := standing.Sign
-	halt := standing.Course.Halt
-	traits := standing.Traits
+func findPresentSign(health incident.Standing) diagnose.Sign {
+	sign := health.Sign
+	halt := health.Course.Halt
+	traits := health.Traits
 
 	isOutageWithoutSign := sign.Kind == "" && halt.Kind != "" && traits.Lag > traits.Markers
 	if isOutageWithoutSign {
@@ -242,7 +242,7 @@ func findPresentSign(standing incident.Standing) diagnose.Sign {
 		case halt.Moves > 0 || traits.Moved.After(halt.At):
 			sign = diagnose.Sign{Kind: diagnose.SignBehind, Records: traits.Lag}
 		case traits.Members > 0 && !traits.Moved.IsZero():
-			sign = diagnose.Sign{Kind: diagnose.SignStalled, Records: traits.Lag, Since: standing.Course.Rested}
+			sign = diagnose.Sign{Kind: diagnose.SignStalled, Records: traits.Lag, Since: health.Course.Rested}
 		}
 	}
 

@@ -115,9 +115,9 @@ const troubleShown = 30
 // leadWithUnwell makes a gathering card tell of the subjects that were diagnosed as unwell, instead of its alerts.
 func (w *Writer) leadWithUnwell(message *richtext.Message, state incident.State) {
 	var unwell []incident.Standing
-	for _, standing := range state.Standings {
-		if standing.Course.Ailed && !standing.HasRecovered() {
-			unwell = append(unwell, standing)
+	for _, health := range state.Standings {
+		if health.Course.Ailed && !health.HasRecovered() {
+			unwell = append(unwell, health)
 		}
 	}
 
@@ -129,8 +129,8 @@ func (w *Writer) leadWithUnwell(message *richtext.Message, state incident.State)
 	worst := unwell[0]
 
 	var lines []richtext.Rich
-	for _, standing := range unwell {
-		lines = append(lines, wording.Marked(standing.Urgency, w.TagCluster(standing.Cluster)+standing.Headline))
+	for _, health := range unwell {
+		lines = append(lines, wording.Marked(health.Urgency, w.TagCluster(health.Cluster)+health.Headline))
 	}
 
 	title := richtext.Count(len(unwell), "more problem") + " without a thread"

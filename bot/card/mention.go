@@ -41,8 +41,8 @@ func describeMention(state incident.State) string {
 
 // describeOutage continues a sentence with how much of a group has stopped. It is empty for any other outage.
 func describeOutage(state incident.State, subject string) string {
-	i := slices.IndexFunc(state.Standings, func(standing incident.Standing) bool {
-		return standing.Subject.String() == subject && standing.HasStopped()
+	i := slices.IndexFunc(state.Standings, func(health incident.Standing) bool {
+		return health.Subject.String() == subject && health.HasStopped()
 	})
 	if i < 0 {
 		return ""

@@ -20,9 +20,9 @@ func (w *Writer) ReadUrgency(state incident.State) diagnose.Urgency {
 	}
 
 	worst := diagnose.UrgencyUnknown
-	for _, standing := range state.Standings {
-		if standing.State == diagnose.Unwell && standing.Urgency.Exceeds(worst) {
-			worst = standing.Urgency
+	for _, health := range state.Standings {
+		if health.State == diagnose.Unwell && health.Urgency.Exceeds(worst) {
+			worst = health.Urgency
 		}
 	}
 

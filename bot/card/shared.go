@@ -26,11 +26,11 @@ func fillCompany(course *wording.Course, state incident.State) []incident.Standi
 	}
 
 	var remaining []incident.Standing
-	for _, standing := range common {
-		if state.HasReleased(standing.Subject) {
-			course.Company.Recovered = append(course.Company.Recovered, standing.Subject.Name)
+	for _, health := range common {
+		if state.HasReleased(health.Subject) {
+			course.Company.Recovered = append(course.Company.Recovered, health.Subject.Name)
 		} else {
-			remaining = append(remaining, standing)
+			remaining = append(remaining, health)
 		}
 	}
 
@@ -83,22 +83,22 @@ func findShared(groups []incident.Standing, listValues func(incident.Traits) []s
 	return ""
 }
 
-// describeStanding says how one group of a card is doing. A group that reads again gets a sentence of its own,
+// describeHealth says how one group of a card is doing. A group that reads again gets a sentence of its own,
 // because its headline still tells of its trouble.
-func describeStanding(standing incident.Standing) string {
-	if standing.State != diagnose.Well || standing.Retired || standing.Course.Resumed.IsZero() {
-		return standing.Headline
+func describeHealth(health incident.Standing) string {
+	if health.State != diagnose.Well || health.Retired || health.Course.Resumed.IsZero() {
+		return health.Headline
 	}
-	return "Group " + standing.Subject.Name + " was reading again by " + say.Clock(standing.Course.Resumed)
+	return "Group " + health.Subject.Name + " was reading again by " + say.Clock(health.Course.Resumed)
 }
 
 // needsFollowUp reports whether a card of this group alone would keep a step after its recovery.
-func needsFollowUp(standing incident.Standing) bool {
-	entry, _ := diagnose.Lookup(standing.Class)
+func needsFollowUp(health incident.Standing) bool {
+	entry, _ := diagnose.Lookup(health.Class)
 	if entry.Family != diagnose.FamilyEvictionTrigger {
 		return false
 	}
 
-	isOwnCause := standing.Cause == standing.Subject.String() && !standing.ByBroker
-	return isOwnCause && standing.Urgency != diagnose.ActNow && !standing.Remedy
+	isOwnCause := health.Cause == health.Subject.String() && !health.ByBroker
+	return isOwnCause && health.Urgency != diagnose.ActNow && !health.Remedy
 }

@@ -72,10 +72,10 @@ func WordUnseen(message *richtext.Message, state incident.State) {
 		return
 	}
 
-	standing := incident.Standing{Headline: words.Headline + unseen.Cluster}
+	health := incident.Standing{Headline: words.Headline + unseen.Cluster}
 	isSameSubject := func(other incident.Standing) bool { return other.Subject == unseen.Subject }
 	if n := slices.IndexFunc(state.Standings, isSameSubject); n >= 0 {
-		standing = state.Standings[n]
+		health = state.Standings[n]
 	}
 
 	detail := richtext.Detail{Title: "Not visible"}
@@ -86,8 +86,8 @@ func WordUnseen(message *richtext.Message, state incident.State) {
 		detail.Lines = append(detail.Lines, richtext.T(nameAlert(other)+": "+SelfAlerts[other.Name]))
 	}
 
-	message.Text = standing.Headline + "."
-	message.Title = wording.Marked(cmp.Or(standing.Urgency, diagnose.Today), standing.Headline)
+	message.Text = health.Headline + "."
+	message.Title = wording.Marked(cmp.Or(health.Urgency, diagnose.Today), health.Headline)
 	message.Summary = richtext.T(words.summary)
 	message.Details = []richtext.Detail{detail}
 }

@@ -21,7 +21,7 @@ const (
 )
 
 // measureOthers diagnoses the subjects of an incident besides its lead. Only how they stand is kept.
-func (s *Scheduler) measureOthers(ctx context.Context, job Job) (standings []incident.Standing) {
+func (s *Scheduler) measureOthers(ctx context.Context, job Job) (healths []incident.Standing) {
 	start := time.Now()
 	measured := make([]*incident.Standing, len(job.Others)) // nil where one is left out
 	parallel := s.limitOthers()
@@ -36,20 +36,20 @@ func (s *Scheduler) measureOthers(ctx context.Context, job Job) (standings []inc
 		}
 
 		diagnoses.Go(func() error {
-			standing := s.measureOther(ctx, job, other)
-			measured[i] = &standing
+			health := s.measureOther(ctx, job, other)
+			measured[i] = &health
 			return nil
 		})
 	}
 	_ = diagnoses.Wait() // none returns an error
 
-	for _, standing := range measured {
-		if standing != nil {
-			standings = append(standings, *standing)
+	for _, health := range measured {
+		if health != nil {
+			healths = append(healths, *health)
 		}
 	}
 
-	return standings
+	return healths
 }
 
 // measureOther diagnoses one further subject. If that fails, its health is unknown.
@@ -65,15 +65,15 @@ func (s *Scheduler) measureOther(ctx context.Context, job Job, other incident.Ot
 
 	evidence, diagnosis, err := s.Diagnose(ctx, Job{Incident: job.Incident, Request: request, Earlier: narrowEarlier(job.Earlier, request.Target.Group)})
 
-	standing := incident.Standing{Subject: other.Subject, State: diagnose.HealthUnknown}
+	health := incident.Standing{Subject: other.Subject, State: diagnose.HealthUnknown}
 	if err == nil {
 		calls.Safely(s.Log, "assessing "+other.Subject.String(), func() {
-			standing = incident.Assess(diagnosis, other.Subject, incident.ReadTraits(evidence, s.Limits))
+			health = incident.Assess(diagnosis, other.Subject, incident.ReadTraits(evidence, s.Limits))
 		})
 	}
 
-	standing.Cluster = other.Cluster
-	return standing
+	health.Cluster = other.Cluster
+	return health
 }
 
 // makeRequestFor returns the request that diagnoses a further subject: in its own cluster, or else in the given one.

@@ -39,7 +39,7 @@ type Summary struct {
 	Headline   string              `json:"headline"`
 	Class      diagnose.Class      `json:"class,omitempty"`
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
-	State      Standing            `json:"state"`
+	State      Status              `json:"state"`
 	// PlannedBy is who had planned the work that covered all of its trouble; missing without such a plan.
 	PlannedBy string `json:"planned_by,omitempty"`
 	// Closed is missing unless somebody closed its card. State then still tells whether the trouble goes on.
@@ -228,7 +228,7 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 		return Summary{}, err
 	}
 
-	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner().Team, Times: st.Occurrence, State: standing(st)}
+	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner().Team, Times: st.Occurrence, State: statusOf(st)}
 	out.Began, out.Ended = st.Span()
 	if d := st.Dismissal; d != nil {
 		out.Closed = Closure{By: d.By, Order: d.Reason, At: d.At}

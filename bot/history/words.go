@@ -16,20 +16,20 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// Standing is how an incident stands, in words that people read.
-type Standing string
+// Status is how an incident stands, in words that people read.
+type Status string
 
 // The standings. Clients check `state` against this list, so it must not grow.
 const (
-	Firing     Standing = "firing"
-	Silenced   Standing = "silenced"
-	Partly     Standing = "partly over"
-	Over       Standing = "over"
-	NoNews     Standing = "no news"
-	EndUnknown Standing = "end unknown"
+	Firing     Status = "firing"
+	Silenced   Status = "silenced"
+	Partly     Status = "partly over"
+	Over       Status = "over"
+	NoNews     Status = "no news"
+	EndUnknown Status = "end unknown"
 )
 
-func standing(st incident.State) Standing {
+func statusOf(st incident.State) Status {
 	switch {
 	case st.Phase == incident.Resolved, st.Phase == incident.Closed && !st.Ended.IsZero():
 		return Over

@@ -66,16 +66,16 @@ func (s *Service) describePaged(
 		return wording.Root(s.Cards.View(state)), class, s.Config().ListTeamLinks(state)
 	}
 
-	standing := incident.Standing{Headline: say.Upper(page.Subject.String()), Class: diagnose.Undecided}
+	health := incident.Standing{Headline: say.Upper(page.Subject.String()), Class: diagnose.Undecided}
 	i := slices.IndexFunc(state.Standings, func(measured incident.Standing) bool {
 		return measured.Subject == page.Subject && measured.Cluster == page.Cluster
 	})
 	if i >= 0 {
-		standing = state.Standings[i]
+		health = state.Standings[i]
 	}
 
 	message := richtext.Message{
-		Title:   wording.Marked(diagnose.Today, standing.Headline),
+		Title:   wording.Marked(diagnose.Today, health.Headline),
 		Summary: richtext.T("Many incidents began at once, so this one has no diagnosis of its own yet."),
 	}
 	if page.Subject.Kind == card.SubjectUnseen {
@@ -83,7 +83,7 @@ func (s *Service) describePaged(
 	}
 
 	team := s.Config().FindTeamNamed(page.Team)
-	return message, standing.Class, team.FillLinks(page.Cluster, page.Subject, "")
+	return message, health.Class, team.FillLinks(page.Cluster, page.Subject, "")
 }
 
 // spellLinks returns a rich text as plain text, with each link's URL behind its words.

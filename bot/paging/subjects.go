@@ -48,12 +48,12 @@ func (s *Service) listSubjectsOf(state incident.State) (subjects []Subject) {
 		})
 	}
 
-	for _, standing := range state.Standings {
-		if !standing.IsUrgent() {
+	for _, health := range state.Standings {
+		if !health.IsUrgent() {
 			subjects = append(subjects, Subject{
-				Cluster:  nameCluster(standing.Cluster),
-				Subject:  standing.Subject,
-				Measured: standing.At,
+				Cluster:  nameCluster(health.Cluster),
+				Subject:  health.Subject,
+				Measured: health.At,
 			})
 		}
 	}

@@ -20,7 +20,7 @@ func ListEvidence(r history.Record) []Evidence {
 		return nil
 	}
 
-	stands := findStandingLook(r)
+	stands := findDecidingCheck(r)
 
 	var out []Evidence
 	for i, look := range r.Looks {
@@ -37,9 +37,9 @@ func ListEvidence(r history.Record) []Evidence {
 	return append(out, Evidence{Name: "evidence.json.gz", Look: r.Looks[stands]})
 }
 
-// findStandingLook returns the index of the look that named the incident's cause. Where that wasn't kept, it is the last
+// findDecidingCheck returns the index of the look that named the incident's cause. Where that wasn't kept, it is the last
 // one with that cause, or else the last of all.
-func findStandingLook(r history.Record) int {
+func findDecidingCheck(r history.Record) int {
 	if named := r.Incident.Diagnosis; named != nil {
 		isNamed := func(look history.Look) bool {
 			return look.Diagnosis.At.Equal(named.At) && look.Diagnosis.Primary().Class == r.Class

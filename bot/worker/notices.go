@@ -184,7 +184,7 @@ func (b *Batch) followUnseen(cluster string, notice relay.UnseenNotice) {
 	}
 
 	// What is lost from view counts as measured trouble, so that the usual rules decide on mentions.
-	standing := incident.Standing{
+	health := incident.Standing{
 		Cluster:  cluster,
 		Subject:  alert.Subject,
 		State:    diagnose.Unwell,
@@ -193,17 +193,17 @@ func (b *Batch) followUnseen(cluster string, notice relay.UnseenNotice) {
 	}
 	switch {
 	case !alert.Firing:
-		standing.State = diagnose.Well
-		standing.Urgency = diagnose.NothingToDo
-		standing.Settled = true
+		health.State = diagnose.Well
+		health.Urgency = diagnose.NothingToDo
+		health.Settled = true
 	case alert.Rank() == incident.WorstRank && !isMuted:
-		standing.Urgency = diagnose.ActNow
+		health.Urgency = diagnose.ActNow
 	}
 
 	alert.StartsAt = b.Now
 	state = b.Step(state, incident.Delivered{Alerts: []incident.Placed{{Alert: alert, Why: why}}})
 	b.Step(state, incident.Examined{
 		Diagnosed: incident.Diagnosed{Seq: state.SeenSeq + 1},
-		Others:    []incident.Standing{standing},
+		Others:    []incident.Standing{health},
 	})
 }

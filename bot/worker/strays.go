@@ -31,9 +31,9 @@ func (w *Worker) findElsewhere(state incident.State) incident.Elsewhere {
 // openForTrouble opens an incident for a trouble that another card's check has found. It is routed and bounded like
 // what the watcher reports.
 func (b *Batch) openForTrouble(cluster string, found incident.TroubleFound) {
-	standing := incident.Standing{Subject: found.Key.Subject, At: b.Now, Headline: found.Headline, Urgency: found.Urgency}
+	health := incident.Standing{Subject: found.Key.Subject, At: b.Now, Headline: found.Headline, Urgency: found.Urgency}
 
-	alert := relay.Trouble{Standing: standing}.AsAlert(b.w.applied.Config, cluster)
+	alert := relay.Trouble{Standing: health}.AsAlert(b.w.applied.Config, cluster)
 	alert.Trouble = found.Key
 	alert = alert.RoutedTo(cluster, alert.Owner())
 

@@ -110,13 +110,13 @@ func (c *collector) assess(ctx context.Context, subject incident.Subject) (troub
 	limits := diagnose.DefaultLimits()
 	target := diagnose.Target{Cluster: clusterName, Group: subject.Name}
 	evidence := c.runner.Collect(ctx, diagnose.Request{Target: target})
-	standing := incident.Assess(rules.Classify(evidence, limits), subject, incident.ReadTraits(evidence, limits))
+	health := incident.Assess(rules.Classify(evidence, limits), subject, incident.ReadTraits(evidence, limits))
 
-	trouble = relay.Trouble{Standing: standing, Signs: []diagnose.SignKind{standing.Sign.Kind}, Found: time.Now()}
+	trouble = relay.Trouble{Standing: health, Signs: []diagnose.SignKind{health.Sign.Kind}, Found: time.Now()}
 	if earlier, isKnown := c.troubles[subject.Name]; isKnown {
 		trouble.Found = earlier.Found
 	}
-	return trouble, standing.State == diagnose.Unwell
+	return trouble, health.State == diagnose.Unwell
 }
 
 func (c *collector) Reports() []relay.Report {

@@ -52,9 +52,9 @@ func (f brokerFault) patience() time.Duration {
 
 // brokerFinding is a finding about brokers that needs somebody, with its faults.
 type brokerFinding struct {
-	// standing is the cluster's, were this finding the only one.
-	standing incident.Standing
-	faults   []brokerFault
+	// health is the cluster's, were this finding the only one.
+	health incident.Standing
+	faults []brokerFault
 	// leads says that it is the first of its diagnosis, those about groups included.
 	leads bool
 }

@@ -93,8 +93,8 @@ type scanner struct {
 
 // suspectCase is one suspect with its latest diagnosis.
 type suspectCase struct {
-	suspect  watch.Suspect
-	standing incident.Standing
+	suspect watch.Suspect
+	health  incident.Standing
 	// signs are all that make it unwell, so that no alert ends because a worse one was added.
 	signs []diagnose.SignKind
 	// ratesChanged says that a diagnosis has explained its growing lag by a change of writes or reads.
@@ -358,7 +358,7 @@ func (l *scanner) keep(x assessment) {
 		c.due = x.Sign.Due
 	}
 
-	if c.standing.Evicted.IsZero() || c.firstEvicted.IsZero() {
+	if c.health.Evicted.IsZero() || c.firstEvicted.IsZero() {
 		c.firstEvicted = x.Evicted
 	}
 	if known := c.firstEvicted.Add(successorWait); known.After(now) && known.Before(c.due) {
@@ -376,12 +376,12 @@ func (l *scanner) keep(x assessment) {
 
 	switch {
 	case x.State == diagnose.Unwell:
-		c.standing = x.Standing
+		c.health = x.Standing
 		c.signs = x.signs
 		c.unwell = cmp.Or(c.unwell, now)
 		c.ratesChanged = c.ratesChanged || x.ratesChanged
 	case x.State == diagnose.Well || c.unwell.IsZero():
-		c.standing = x.Standing
+		c.health = x.Standing
 		c.unwell = time.Time{}
 		c.ratesChanged = false
 	}
@@ -418,7 +418,7 @@ func (l *scanner) reconsider(groups []string) {
 
 // listSigns names the case's trouble; none where it needs nobody.
 func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
-	x := c.standing
+	x := c.health
 
 	// Without its commits, a group that has just hung shows only as growing lag.
 	isMildLag := x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged
@@ -438,7 +438,7 @@ func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 
 // showsEviction leaves out the time for which its diagnosis was late. What may be a deploy waits for a successor.
 func (c *suspectCase) showsEviction(now time.Time) bool {
-	x := c.standing
+	x := c.health
 	outlastedTimer := x.Class.Trigger() == diagnose.PollInterval || x.Class == diagnose.JoinSyncRace
 	return now.Sub(x.Evicted) < evictionShown+c.waited && (outlastedTimer || x.At.Sub(c.firstEvicted) >= successorWait)
 }
@@ -451,8 +451,8 @@ func (l *scanner) report() relay.Report {
 
 	r := relay.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
-		if signs := c.listSigns(now); (len(signs) > 0 || c.standing.IsUnproven()) && sub != wholeCluster {
-			r.Troubles = append(r.Troubles, relay.Trouble{Standing: c.standing, Signs: signs, Found: cmp.Or(c.unwell, c.standing.Evicted)})
+		if signs := c.listSigns(now); (len(signs) > 0 || c.health.IsUnproven()) && sub != wholeCluster {
+			r.Troubles = append(r.Troubles, relay.Trouble{Standing: c.health, Signs: signs, Found: cmp.Or(c.unwell, c.health.Evicted)})
 		}
 	}
 

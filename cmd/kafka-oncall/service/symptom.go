@@ -22,7 +22,7 @@ type symptomState struct {
 }
 
 // isConfirmed reports whether the latest samples bear out that it has stopped. It counts as judged then.
-func (c *suspectCase) isConfirmed() bool { return c.suspect.Stopped && c.standing.HasStopped() }
+func (c *suspectCase) isConfirmed() bool { return c.suspect.Stopped && c.health.HasStopped() }
 
 // judgeBySamples judges the stopped groups whose diagnoses have failed, or were due in a round that had no time for all.
 func (l *scanner) judgeBySamples(round time.Time) {
@@ -41,7 +41,7 @@ func (l *scanner) judgeBySamples(round time.Time) {
 }
 
 func (c *suspectCase) needsSymptom(now time.Time) bool {
-	return c.suspect.Stopped && !c.standing.HasStopped() && !now.Before(c.symptom.excusedUntil)
+	return c.suspect.Stopped && !c.health.HasStopped() && !now.Before(c.symptom.excusedUntil)
 }
 
 func (l *scanner) judgeOneBySamples(sub incident.Subject) {
@@ -63,7 +63,7 @@ func (l *scanner) judgeOneBySamples(sub incident.Subject) {
 	defer l.mu.Unlock()
 
 	if c := l.cases[sub]; c != nil && x.HasStopped() {
-		c.standing = x.Standing
+		c.health = x.Standing
 		c.signs = x.signs
 		c.unwell = cmp.Or(c.unwell, now)
 		c.symptom.only = true
@@ -86,7 +86,7 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 }
 
 func (c *suspectCase) dropSymptom() {
-	c.standing = incident.Standing{Subject: c.standing.Subject}
+	c.health = incident.Standing{Subject: c.health.Subject}
 	c.signs = nil
 	c.unwell = time.Time{}
 	c.symptom.only = false

@@ -60,7 +60,7 @@ func (t faultTally) observe(x assessment) {
 			if was, reported := t.troubles[h.reportedAs]; !named && reported && !news && t.hasYoung(f) {
 				trouble.Standing = was.Standing // or the young fault would be reported without its wait
 			} else if !named {
-				trouble.Standing = f.standing
+				trouble.Standing = f.health
 				trouble.Subject = h.reportedAs
 				trouble.At = x.At
 			}

@@ -79,7 +79,7 @@ func (l *scanner) sortByUrgency(due []incident.Subject) []incident.Subject {
 			return 4, ""
 		case c.symptom.only: // its incident asks for the cause too
 			return 2, ""
-		case !c.owed.IsZero() && !c.tried, c.standing.Pending && c.blind == "":
+		case !c.owed.IsZero() && !c.tried, c.health.Pending && c.blind == "":
 			return 1, cmp.Or(c.suspect.Urgency, diagnose.UrgencyUnknown)
 		default:
 			return 3, ""

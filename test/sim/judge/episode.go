@@ -35,9 +35,9 @@ type episode struct {
 type outage struct {
 	// From is that record's arrival.
 	truth.Span
-	// standing are the seconds at which that is so, and reading hasn't picked up in the last minute. Once the
+	// stalled are the seconds at which that is so, and reading hasn't picked up in the last minute. Once the
 	// faults are mended, a partition that waits for its turn while the group catches up no longer counts.
-	standing []time.Duration
+	stalled []time.Duration
 	// isTotal says that the whole group read nothing.
 	isTotal bool
 }
@@ -98,7 +98,7 @@ func (e *episode) findOutages() (outages []*outage) {
 			outages = append(outages, o)
 		}
 		if o.To = at; stands {
-			o.standing = append(o.standing, at)
+			o.stalled = append(o.stalled, at)
 		}
 	}
 	return outages

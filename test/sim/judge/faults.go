@@ -114,7 +114,7 @@ func (h *hearing) findCalmCard(e *episode, o *outage) (_ card, at time.Duration,
 		cards = append(cards, slices.DeleteFunc(slices.Clone(t.cards), func(c card) bool { return !e.isOn(c) })...)
 	}
 	since := o.From + noticing
-	for _, at := range o.standing {
+	for _, at := range o.stalled {
 		var now card
 		peak := noCard
 		isBrokerDown := slices.ContainsFunc(e.faults, func(f draw.Event) bool { return f.Kind.LosesBroker() && at < f.End() })

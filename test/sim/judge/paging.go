@@ -228,7 +228,7 @@ func (p paging) isStopped(s Subject, at time.Duration) bool {
 	}
 
 	_, hasFault := p.findEpisode(g.Name, at)
-	return p.isStanding(g.Name, at) || hasFault && hasStopped(g, at, noticing)
+	return p.isStalled(g.Name, at) || hasFault && hasStopped(g, at, noticing)
 }
 
 // isEndExplained wants a reason that was true when the page ended. The list may take its time to show it.

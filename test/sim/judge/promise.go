@@ -144,9 +144,9 @@ func (h *hearing) findEpisode(group string, at time.Duration) (*episode, bool) {
 	return nil, false
 }
 
-func (h *hearing) isStanding(group string, at time.Duration) bool {
+func (h *hearing) isStalled(group string, at time.Duration) bool {
 	e, found := h.findEpisode(group, at)
-	return found && slices.ContainsFunc(e.outages, func(o *outage) bool { return slices.Contains(o.standing, at.Truncate(time.Second)) })
+	return found && slices.ContainsFunc(e.outages, func(o *outage) bool { return slices.Contains(o.stalled, at.Truncate(time.Second)) })
 }
 
 // hasStopped reports whether a group has read nothing for a while, although a record has waited for that long.

@@ -52,7 +52,7 @@ func (p promises) checkMuteIsListed(a truth.Action, list Message) {
 			continue
 		}
 		// A card that has ended or opened again is no longer muted.
-		if m.Kind == draw.Resolve && (!p.findCardAt(m.Thread, list.At+editDelay).isClosed || !p.isStanding(m.Group, list.At)) {
+		if m.Kind == draw.Resolve && (!p.findCardAt(m.Thread, list.At+editDelay).isClosed || !p.isStalled(m.Group, list.At)) {
 			continue
 		}
 		if m.Kind == draw.Silence && p.wasOutgrown(m, list.At) {

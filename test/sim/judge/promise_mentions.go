@@ -59,7 +59,7 @@ func (p promises) checkMentionIsRepeated(e *episode) {
 					due = max(due, m.To+nextCheck)
 				}
 			}
-			isOwed := i+1 < mostMentions && e.Has(last.At) && p.isStanding(e.group.Name, due-nextCheck) && p.isStanding(e.group.Name, due)
+			isOwed := i+1 < mostMentions && e.Has(last.At) && p.isStalled(e.group.Name, due-nextCheck) && p.isStalled(e.group.Name, due)
 			if c := p.findCardAt(last.Thread, due); isOwed && c.colour == red && e.isOn(c) &&
 				!t.hasMention(truth.Span{From: last.At + time.Second, To: due}) && !p.isDelayed(truth.Span{From: due - nextCheck, To: due}) {
 				p.fail(outageIsMentioned, []string{e.group.Name}, due, "nobody is on it, and the mention of %s isn't repeated", formatClock(last.At))
@@ -115,7 +115,7 @@ func (p promises) checkMuteEnds(m mute) {
 	isMutedAgain := slices.ContainsFunc(p.mutes, func(later mute) bool {
 		return later.From > m.From && later.Overlaps(after) && later.Kind != draw.Acknowledge && (later.Thread == m.Thread || later.Group == m.Group)
 	})
-	if !p.isStanding(m.Group, after.From) || !p.isStanding(m.Group, after.To) || !isRed(p.findCardAt(m.Thread, m.From)) || isMutedAgain || p.isDelayed(after) {
+	if !p.isStalled(m.Group, after.From) || !p.isStalled(m.Group, after.To) || !isRed(p.findCardAt(m.Thread, m.From)) || isMutedAgain || p.isDelayed(after) {
 		return
 	}
 	switch {

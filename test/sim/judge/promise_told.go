@@ -46,7 +46,7 @@ func (p promises) checkPlannedIsPlanned(t *thread) {
 // checkOverrunIsMentioned wants a mention when a plan ends in an outage. One that pages by alerts has to wait for those.
 func (p promises) checkOverrunIsMentioned(m mute) {
 	after := truth.Span{From: m.To, To: m.To + hindsight}
-	if !p.isStanding(m.Group, after.From) || !p.isStanding(m.Group, after.To) || p.isDelayed(after) {
+	if !p.isStalled(m.Group, after.From) || !p.isStalled(m.Group, after.To) || p.isDelayed(after) {
 		return
 	}
 	e, _ := p.findEpisode(m.Group, m.To)
