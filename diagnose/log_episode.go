@@ -3,8 +3,8 @@ package diagnose
 // ListEpisodes returns the finding's episodes, the oldest first, and none if its lines have no time.
 // Callers must not change them.
 func (f LogFinding) ListEpisodes() []LogEpisode {
-	if f.Course != nil && len(f.Course.Episodes) > 0 {
-		return f.Course.Episodes
+	if f.History != nil && len(f.History.Episodes) > 0 {
+		return f.History.Episodes
 	}
 	if f.First.IsZero() {
 		return nil

@@ -108,10 +108,10 @@ type LogFinding struct {
 	Last  time.Time `json:"last,omitzero"`
 	// Resumed is the first stamp after the lines' last long pause, zero without one.
 	Resumed time.Time `json:"resumed,omitzero"`
-	// Course tells when the lines came, if they paused. Read it with ListEpisodes.
-	Course *LogCourse `json:"course,omitempty"`
-	Count  int        `json:"count"`
-	Level  string     `json:"level,omitempty"`
+	// History tells when the lines came, if they paused. Read it with ListEpisodes.
+	History *LogHistory `json:"course,omitempty"`
+	Count   int         `json:"count"`
+	Level   string      `json:"level,omitempty"`
 
 	Group    string `json:"group,omitempty"`
 	Member   string `json:"member,omitempty"`
@@ -396,7 +396,7 @@ type LogEpisode struct {
 	High int64 `json:"high,omitempty"`
 }
 
-// LogCourse holds the latest episodes of a finding, the oldest first. Lines before them are only counted.
-type LogCourse struct {
+// LogHistory holds the latest episodes of a finding, the oldest first. Lines before them are only counted.
+type LogHistory struct {
 	Episodes []LogEpisode `json:"episodes"`
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// describeCourse returns what a card shows of an incident beyond its diagnosis.
-func describeCourse(state incident.State) wording.Course {
+// describeHealthHistory returns what a card shows of an incident beyond its diagnosis.
+func describeHealthHistory(state incident.State) wording.Course {
 	lead := state.LeadStanding()
-	course := wording.Course{
+	healthHistory := wording.Course{
 		Ailed:          state.Ailed(),
 		Flapping:       state.Flapping && state.IsAiling(),
 		Times:          state.CountTimes(),
@@ -31,65 +31,65 @@ func describeCourse(state incident.State) wording.Course {
 	}
 
 	if carried := state.CarriedBy(lead.Subject); !carried.Stopped.IsZero() {
-		course.Stopped = timeline.Earlier(carried.Stopped, cmp.Or(course.Stopped, carried.Stopped))
+		healthHistory.Stopped = timeline.Earlier(carried.Stopped, cmp.Or(healthHistory.Stopped, carried.Stopped))
 	}
 
 	if state.BrokerElsewhere {
-		course.BrokerElsewhere = true
-		course.Lead = state.Lead.Name
-		course.Partial = lead.Traits.Partial
+		healthHistory.BrokerElsewhere = true
+		healthHistory.Lead = state.Lead.Name
+		healthHistory.Partial = lead.Traits.Partial
 	}
 
-	course.Empty = lead.Sign.Kind == diagnose.SignUnread
-	course.MayBeJob = course.Empty && state.Mention.Reason == incident.QuietMayBeJob
+	healthHistory.Empty = lead.Sign.Kind == diagnose.SignUnread
+	healthHistory.MayBeJob = healthHistory.Empty && state.Mention.Reason == incident.QuietMayBeJob
 
 	isUnretired := func(health incident.Standing) bool { return health.Course.Ailed && !health.Retired }
-	course.Retired = course.Ailed && !slices.ContainsFunc(state.Standings, isUnretired)
-	course.Excused = course.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
-	course.NewLevel = course.Retired && lead.Sign.Kind == diagnose.SignNewLevel
+	healthHistory.Retired = healthHistory.Ailed && !slices.ContainsFunc(state.Standings, isUnretired)
+	healthHistory.Excused = healthHistory.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
+	healthHistory.NewLevel = healthHistory.Retired && lead.Sign.Kind == diagnose.SignNewLevel
 
 	switch {
 	case state.IsAiling():
-		fillOngoingTrouble(&course, state, lead)
-	case course.Ailed:
-		fillRecovery(&course, state, lead)
+		fillOngoingTrouble(&healthHistory, state, lead)
+	case healthHistory.Ailed:
+		fillRecovery(&healthHistory, state, lead)
 	}
 
 	if state.Dismissal != nil {
-		course.Closure = history.DescribeClosure(*state.Dismissal)
+		healthHistory.Closure = history.DescribeClosure(*state.Dismissal)
 	}
 
 	if back, all, ok := state.RollingRestart(); ok {
-		course.BrokersBack = back
-		course.Brokers = all
+		healthHistory.BrokersBack = back
+		healthHistory.Brokers = all
 	}
 
 	for _, alert := range state.ListUnexplainedAlerts() {
-		course.UnexplainedAlerts = append(course.UnexplainedAlerts, alert.Name)
+		healthHistory.UnexplainedAlerts = append(healthHistory.UnexplainedAlerts, alert.Name)
 	}
 
-	fillRollout(&course, state)
+	fillRollout(&healthHistory, state)
 
-	sharing := fillCompany(&course, state)
+	sharing := fillCompany(&healthHistory, state)
 	for _, group := range sharing {
-		course.Groups = append(course.Groups, describeStoppedGroup(group, lead))
+		healthHistory.Groups = append(healthHistory.Groups, describeStoppedGroup(group, lead))
 	}
 
 	switch {
 	case len(sharing) > 0:
-		course.Shared = describeShared(sharing)
-	case len(course.Company.Recovered) > 0:
-		course.OwnSince = timeline.EarliestKnown(course.Stopped, lead.Course.Onset)
+		healthHistory.Shared = describeShared(sharing)
+	case len(healthHistory.Company.Recovered) > 0:
+		healthHistory.OwnSince = timeline.EarliestKnown(healthHistory.Stopped, lead.Course.Onset)
 	case state.Displaced != nil:
-		course.OwnSince = changelog.ReadTime(state.Cause(), "since")
+		healthHistory.OwnSince = changelog.ReadTime(state.Cause(), "since")
 	}
 
-	return course
+	return healthHistory
 }
 
 // fillRollout adds to a course which brokers have got more cache slots, and which need them. While one does, no change
 // waits to be confirmed.
-func fillRollout(course *wording.Course, state incident.State) {
+func fillRollout(healthHistory *wording.Course, state incident.State) {
 	if !state.IsAiling() {
 		return
 	}
@@ -97,77 +97,77 @@ func fillRollout(course *wording.Course, state incident.State) {
 	for _, slots := range state.Slots {
 		switch {
 		case slots.NeedsMore():
-			course.BrokersToFix = append(course.BrokersToFix, slots.Broker.Name)
-			course.Fix = wording.Fix{}
+			healthHistory.BrokersToFix = append(healthHistory.BrokersToFix, slots.Broker.Name)
+			healthHistory.Fix = wording.Fix{}
 		case slots.HasFix(state.Slots):
-			course.BrokersFixed = append(course.BrokersFixed, slots.Broker.Name)
+			healthHistory.BrokersFixed = append(healthHistory.BrokersFixed, slots.Broker.Name)
 		}
 	}
 }
 
 // fillRecovery adds to a course when its trouble ended, and what is left of it.
-func fillRecovery(course *wording.Course, state incident.State, lead incident.Standing) {
-	course.Recovered = state.Gone
-	course.Resumed = lead.Course.Resumed
-	course.AckedUntil = state.AckedUntil()
+func fillRecovery(healthHistory *wording.Course, state incident.State, lead incident.Standing) {
+	healthHistory.Recovered = state.Gone
+	healthHistory.Resumed = lead.Course.Resumed
+	healthHistory.AckedUntil = state.AckedUntil()
 
 	if members := lead.Traits.Members; members > 0 && len(state.Common()) == 0 {
-		course.Missing = max(0, lead.Course.HungWith-members)
+		healthHistory.Missing = max(0, lead.Course.HungWith-members)
 	}
 
-	course.Losses.AwayAtEnd = lead.Course.MissingAtEnd
+	healthHistory.Losses.AwayAtEnd = lead.Course.MissingAtEnd
 
 	if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering && !lead.Course.CaughtUp {
-		course.Backlog = lead.Sign.Records
+		healthHistory.Backlog = lead.Sign.Records
 	}
 }
 
 // fillOngoingTrouble adds to a course how trouble stands that isn't over.
-func fillOngoingTrouble(course *wording.Course, state incident.State, lead incident.Standing) {
-	course.Blind = state.IsBlind()
-	course.BetweenFlaps = state.IsBetweenFlaps()
-	course.LastMeasured = wording.Figures(lead.Course.LastMeasured)
-	course.Losses = describeLosses(state)
+func fillOngoingTrouble(healthHistory *wording.Course, state incident.State, lead incident.Standing) {
+	healthHistory.Blind = state.IsBlind()
+	healthHistory.BetweenFlaps = state.IsBetweenFlaps()
+	healthHistory.LastMeasured = wording.Figures(lead.Course.LastMeasured)
+	healthHistory.Losses = describeLosses(state)
 
-	course.BehindBrokers = lead.ByBroker && lead.Pending
-	course.BrokersReturned = course.BehindBrokers && !lead.BrokersDown
+	healthHistory.BehindBrokers = lead.ByBroker && lead.Pending
+	healthHistory.BrokersReturned = healthHistory.BehindBrokers && !lead.BrokersDown
 
 	isNotWellYet := func(health incident.Standing) bool {
 		return health.Course.Ailed && health.State != diagnose.Well
 	}
 	allAreWell := !slices.ContainsFunc(state.Standings, isNotWellYet)
-	course.StillHangs = allAreWell && lead.LacksHungMember()
-	course.Well = course.BetweenFlaps || (allAreWell && !state.IsRefillingCache() && !course.StillHangs)
+	healthHistory.StillHangs = allAreWell && lead.LacksHungMember()
+	healthHistory.Well = healthHistory.BetweenFlaps || (allAreWell && !state.IsRefillingCache() && !healthHistory.StillHangs)
 
 	if halt := lead.Course.Halt; halt.Kind != "" {
-		course.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
-		course.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
+		healthHistory.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
+		healthHistory.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 	}
 
 	if state.Kept {
-		fillPresent(course, state, lead)
+		fillPresent(healthHistory, state, lead)
 	}
 }
 
 // fillPresent adds the lead's latest measurements to the course of a card that keeps an earlier diagnosis.
-func fillPresent(course *wording.Course, state incident.State, lead incident.Standing) {
-	course.Kept = true
-	course.Lead = lead.Subject.Name
-	course.Sign = findPresentSign(lead)
+func fillPresent(healthHistory *wording.Course, state incident.State, lead incident.Standing) {
+	healthHistory.Kept = true
+	healthHistory.Lead = lead.Subject.Name
+	healthHistory.Sign = findPresentSign(lead)
 
-	course.Lag = lead.Traits.Lag
-	course.LagUnknown = lead.Traits.LagUnknown
-	course.Wait = lead.Traits.Wait
-	course.Members = lead.Traits.Members
-	course.Measured = lead.Traits.Measured
-	course.Partial = lead.Traits.Partial
+	healthHistory.Lag = lead.Traits.Lag
+	healthHistory.LagUnknown = lead.Traits.LagUnknown
+	healthHistory.Wait = lead.Traits.Wait
+	healthHistory.Members = lead.Traits.Members
+	healthHistory.Measured = lead.Traits.Measured
+	healthHistory.Partial = lead.Traits.Partial
 
-	course.Unconfirmed = lead.IsUnconfirmed() && len(state.Common()) == 0
-	course.Looped = lead.Course.Period > 0
-	course.CatchUpBy = lead.CatchUpBy()
-	course.Outlasted = state.Present != nil
-	course.Relapsed = state.Diagnosis != nil && lead.Course.Relapsed.After(state.Diagnosis.At)
-	course.Restarted = (lead.Course.Restarted && state.Present == nil) || hasLeftSince(state.Advised(), lead.Traits)
+	healthHistory.Unconfirmed = lead.IsUnconfirmed() && len(state.Common()) == 0
+	healthHistory.Looped = lead.Course.Period > 0
+	healthHistory.CatchUpBy = lead.CatchUpBy()
+	healthHistory.Outlasted = state.Present != nil
+	healthHistory.Relapsed = state.Diagnosis != nil && lead.Course.Relapsed.After(state.Diagnosis.At)
+	healthHistory.Restarted = (lead.Course.Restarted && state.Present == nil) || hasLeftSince(state.Advised(), lead.Traits)
 }
 
 // describeFix returns what has fixed an incident's trouble, and since when. A shared card names no setting.

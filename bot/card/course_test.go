@@ -18,7 +18,7 @@ func TestCardWarnsOnceTheHungConsumerHasLeft(t *testing.T) {
 			Phase: incident.Firing, Lead: group, Kept: true, Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{hang}},
 			Standings: []incident.Standing{{Subject: group, Traits: incident.Traits{Left: []string{left}}, Course: incident.Course{Ailed: true}}},
 		}
-		if got := describeCourse(st).Restarted; got != want {
+		if got := describeHealthHistory(st).Restarted; got != want {
 			t.Errorf("after %q has left: %v, want %v", left, got, want)
 		}
 	}
@@ -32,7 +32,7 @@ func TestACrashLoopIsNotSaidToHaveEndedBeforeTheGroupWasWell(t *testing.T) {
 			Phase: incident.Firing, Lead: group, Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: class, Subject: group.String()}}},
 			Fix: incident.Fix{Mended: lastDated}, Standings: []incident.Standing{{Subject: group, Course: incident.Course{Ailed: true, WellSince: well}}},
 		}
-		if got := describeCourse(st).Fix.Mended; !got.Equal(want) {
+		if got := describeHealthHistory(st).Fix.Mended; !got.Equal(want) {
 			t.Errorf("%s: since %s, want %s", class, got, want)
 		}
 	}
@@ -51,7 +51,7 @@ func TestLagThatOutlastsAnEvictionTakesTheCard(t *testing.T) {
 	}
 	for _, present := range []*diagnose.Diagnosis{nil, found(diagnose.LagStableGroup)} {
 		st.Present = present
-		title := wording.Root(wording.View{Phase: wording.PhaseFiring, Diagnosis: st.Diagnosis, Course: describeCourse(st)}).Title.String()
+		title := wording.Root(wording.View{Phase: wording.PhaseFiring, Diagnosis: st.Diagnosis, Course: describeHealthHistory(st)}).Title.String()
 		_, isAwaited := findAwaitedStep(st)
 		if outlasts := present != nil; strings.Contains(title, "still behind") != outlasts || isAwaited == outlasts {
 			t.Errorf("outlasts it: %v; the title is %q, and the last step is awaited: %v", outlasts, title, isAwaited)
@@ -64,7 +64,7 @@ func TestSteadyLagIsNoBlindness(t *testing.T) {
 	for sign, want := range map[diagnose.SignKind]bool{"": true, diagnose.SignBehind: false} {
 		x := incident.Standing{Subject: group, State: diagnose.HealthUnknown, Sign: diagnose.Sign{Kind: sign}, Course: incident.Course{Ailed: true}}
 		st := incident.State{Phase: incident.Firing, Lead: group, Diagnosis: &diagnose.Diagnosis{}, Kept: true, Standings: []incident.Standing{x}}
-		if got := describeCourse(st).Blind; got != want {
+		if got := describeHealthHistory(st).Blind; got != want {
 			t.Errorf("with sign %q, blind is %t", sign, got)
 		}
 	}

@@ -11,24 +11,24 @@ import (
 
 // fillCompany adds to a course the groups that stopped, slowed or recovered along with its trouble. It returns the
 // groups that the card still shares, or nil if only one is left: the card is then that group's own.
-func fillCompany(course *wording.Course, state incident.State) []incident.Standing {
+func fillCompany(healthHistory *wording.Course, state incident.State) []incident.Standing {
 	common := state.Common()
 	if state.Kept && len(common) == 0 { // the diagnosis that tells of the rebalances isn't shown
-		course.Company.Rebalances = state.LeadStanding().Rebalances
+		healthHistory.Company.Rebalances = state.LeadStanding().Rebalances
 	}
 
 	for _, other := range state.Alongside {
 		if other.Stopped {
-			course.Company.Stopped = append(course.Company.Stopped, other.Group)
+			healthHistory.Company.Stopped = append(healthHistory.Company.Stopped, other.Group)
 		} else {
-			course.Company.Slowed = append(course.Company.Slowed, other.Group)
+			healthHistory.Company.Slowed = append(healthHistory.Company.Slowed, other.Group)
 		}
 	}
 
 	var remaining []incident.Standing
 	for _, health := range common {
 		if state.HasReleased(health.Subject) {
-			course.Company.Recovered = append(course.Company.Recovered, health.Subject.Name)
+			healthHistory.Company.Recovered = append(healthHistory.Company.Recovered, health.Subject.Name)
 		} else {
 			remaining = append(remaining, health)
 		}

@@ -40,7 +40,7 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 		Trouble:   state.Trouble,
 		Urgency:   state.Urgency,
 		Gone:      !state.Gone.IsZero(),
-		Course:    describeCourse(state),
+		Course:    describeHealthHistory(state),
 
 		LastLook: state.LastLook,
 		Watched:  state.Looking || !state.NextLook.IsZero(),

@@ -50,13 +50,13 @@ func JoinEpisodes(all []diagnose.LogEpisode, pause time.Duration) []diagnose.Log
 	return joined
 }
 
-// SetCourse gives a finding its episodes, which JoinEpisodes has returned.
-func SetCourse(f *diagnose.LogFinding, episodes []diagnose.LogEpisode) {
-	f.Course = nil
+// SetEpisodes gives a finding its episodes, which JoinEpisodes has returned.
+func SetEpisodes(f *diagnose.LogFinding, episodes []diagnose.LogEpisode) {
+	f.History = nil
 	f.Resumed = time.Time{}
 
 	if len(episodes) > 1 || (len(episodes) == 1 && episodes[0].Repeats > 0) {
-		f.Course = &diagnose.LogCourse{Episodes: slices.Clone(episodes)}
+		f.History = &diagnose.LogHistory{Episodes: slices.Clone(episodes)}
 	}
 	if len(episodes) > 1 {
 		f.Resumed = episodes[len(episodes)-1].First

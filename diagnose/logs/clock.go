@@ -137,9 +137,9 @@ func (c *clockOf) endToday(findings, outline []diagnose.LogFinding) {
 		f := &findings[i]
 		moveBack(&f.First, &f.Last, &f.Resumed)
 
-		if f.Course != nil {
-			for j := range f.Course.Episodes {
-				moveBack(&f.Course.Episodes[j].First, &f.Course.Episodes[j].Last)
+		if f.History != nil {
+			for j := range f.History.Episodes {
+				moveBack(&f.History.Episodes[j].First, &f.History.Episodes[j].Last)
 			}
 		}
 	}

@@ -234,7 +234,7 @@ func (k *keeper) list(numbers wordings) []diagnose.LogFinding {
 		for _, t := range s.tallies {
 			f := t.LogFinding
 			f.Wording = numbers.number(t.message)
-			SetCourse(&f, t.episodes)
+			SetEpisodes(&f, t.episodes)
 			all = append(all, f)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 
 type evidenceEdit func(*diagnose.Evidence)
 
-// setCourse gives a signal of every broker a value, which then rises steadily.
-func setCourse(signal diagnose.Signal, value, perSecond float64) evidenceEdit {
+// setEpisodes gives a signal of every broker a value, which then rises steadily.
+func setEpisodes(signal diagnose.Signal, value, perSecond float64) evidenceEdit {
 	return func(e *diagnose.Evidence) {
 		for _, b := range e.Brokers {
 			for _, s := range b.Signals[signal].Series {
@@ -56,18 +56,18 @@ func TestBrokerAndTopicFaults(t *testing.T) {
 		"queue":                {"broker-overloaded/one-handler", nil, "476 ms for request handlers"},
 		"busiest topic":        {"broker-overloaded/slow-follower", nil, "for followers (median RemoteTimeMs). Topic clicks-"},
 		"skew":                 {"broker-overloaded/slow-disk", edits{func(e *diagnose.Evidence) { e.Brokers[1].Leading = new(90) }}, "It leads 90 partitions"},
-		"idle, old percentile": {"broker-overloaded/slow-follower", edits{setCourse(diagnose.SignalProduceRequests, 900, 0), loadAlert}, ""},
-		"queue has gone":       {busy, edits{setCourse(diagnose.SignalProduceQueueP50, 2000, 0)}, ""},
-		"GC":                   {busy, edits{setCourse(diagnose.SignalBrokerGC, 0, 0.2)}, "Garbage collection takes 40 %"},
-		"network threads":      {busy, edits{setCourse(diagnose.SignalProduceResponseP50, 400, 0)}, "400 ms for network threads"},
-		"busy":                 {busy, edits{setCourse(diagnose.SignalHandlerIdle, 2e9, 0.2e9)}, ""},
-		"busy and alerted":     {busy, edits{setCourse(diagnose.SignalHandlerIdle, 2e9, 0.2e9), setCourse(diagnose.SignalProduceRequests, 0, 0), loadAlert}, "near its capacity"},
-		"beside a controller":  {busy, edits{setCourse(diagnose.SignalHandlerIdle, 100e9, 1.02e9), setCourse(diagnose.SignalProduceRequests, 0, 0)}, "98 % busy"},
-		"ratio for a count":    {busy, edits{setCourse(diagnose.SignalHandlerIdle, 0.99, 0)}, ""},
+		"idle, old percentile": {"broker-overloaded/slow-follower", edits{setEpisodes(diagnose.SignalProduceRequests, 900, 0), loadAlert}, ""},
+		"queue has gone":       {busy, edits{setEpisodes(diagnose.SignalProduceQueueP50, 2000, 0)}, ""},
+		"GC":                   {busy, edits{setEpisodes(diagnose.SignalBrokerGC, 0, 0.2)}, "Garbage collection takes 40 %"},
+		"network threads":      {busy, edits{setEpisodes(diagnose.SignalProduceResponseP50, 400, 0)}, "400 ms for network threads"},
+		"busy":                 {busy, edits{setEpisodes(diagnose.SignalHandlerIdle, 2e9, 0.2e9)}, ""},
+		"busy and alerted":     {busy, edits{setEpisodes(diagnose.SignalHandlerIdle, 2e9, 0.2e9), setEpisodes(diagnose.SignalProduceRequests, 0, 0), loadAlert}, "near its capacity"},
+		"beside a controller":  {busy, edits{setEpisodes(diagnose.SignalHandlerIdle, 100e9, 1.02e9), setEpisodes(diagnose.SignalProduceRequests, 0, 0)}, "98 % busy"},
+		"ratio for a count":    {busy, edits{setEpisodes(diagnose.SignalHandlerIdle, 0.99, 0)}, ""},
 
 		"follower":           {"isr-flapping/follower", edits{fireAlertOn("rate(kafka_server_replicamanager_isrshrinks_total[5m]) > 0")}, "Broker 3 keeps dropping out"},
 		"follower, unseen":   {"isr-flapping/follower", edits{noWatcher}, "ISRs keep shrinking"},
-		"leader":             {"isr-flapping/leader", edits{noWatcher, setCourse(diagnose.SignalProduceRequests, 0, 0)}, "Broker 2 keeps losing followers"},
+		"leader":             {"isr-flapping/leader", edits{noWatcher, setEpisodes(diagnose.SignalProduceRequests, 0, 0)}, "Broker 2 keeps losing followers"},
 		"leader, few drops":  {"isr-flapping/leader-few-drops", nil, "Broker 2 keeps losing followers"},
 		"crash loop":         {"isr-flapping/follower", edits{func(e *diagnose.Evidence) { e.Basics.Absent = []diagnose.AbsentBroker{{ID: 4}} }}, ""},
 		"flaps of a restart": {"isr-flapping/follower", edits{restarted}, ""},

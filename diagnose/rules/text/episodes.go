@@ -128,7 +128,7 @@ func (c Scope) keepWithin(spans []diagnose.LogEpisode, applies func(diagnose.Log
 
 // cutFinding returns a finding as if it had only some of its episodes.
 func cutFinding(f diagnose.LogFinding, episodes []diagnose.LogEpisode) diagnose.LogFinding {
-	logs.SetCourse(&f, episodes)
+	logs.SetEpisodes(&f, episodes)
 	f.First = episodes[0].First
 	f.Last = episodes[len(episodes)-1].Last
 	f.Low = episodes[0].Low

@@ -207,7 +207,7 @@ func (h *hearing) listFalsehoods(m Message) []falsehood {
 // findFalse returns a message's false sentences.
 func (h *hearing) findFalse(m Message, c card, now truth.Span) (found []falsehood) {
 	names := listNames(h.Run)
-	claims := slices.Concat(lagClaims, readingClaims, memberClaims, triggerClaims, courseClaims, changeClaims)
+	claims := slices.Concat(lagClaims, readingClaims, memberClaims, triggerClaims, historyClaims, changeClaims)
 	if m.IsPostmortem {
 		claims = slices.Concat(postmortemClaims, changeClaims)
 	}

@@ -14,7 +14,7 @@ import (
 // misdated is how far the bot's date of a beginning may be from the fault's first effects.
 const misdated = 3 * time.Minute
 
-var courseClaims = []claim{
+var historyClaims = []claim{
 	newClaim(`^· cluster .* · since {T}`, func(s statement) bool { return s.isBeginning(s.time(1)) }),
 	newClaim(`^· cluster .* · {T} to `, func(s statement) bool { return s.isBeginning(s.time(1)) }),
 	newClaim(`(?:eviction is due at|another eviction until) {T}`, func(s statement) bool { return s.time(1)+rounding >= s.now.From }),

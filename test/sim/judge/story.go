@@ -63,7 +63,7 @@ func JudgeStory(story truth.Story, record StoryRecord) StoryVerdict {
 	}
 	h.checkFound(record)
 
-	h.noteCourse(record.Alerts)
+	h.noteHistory(record.Alerts)
 	slices.SortStableFunc(h.verdict.Checks, func(a, b Check) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(h.notes, func(a, b note) int { return cmp.Compare(a.at, b.at) })
 	return StoryVerdict{Verdict: h.verdict, Story: story, notes: h.notes}

@@ -31,8 +31,8 @@ func (h *storyHearing) noteAnswer(s situation, answer card, source, outcome stri
 	h.notes = append(h.notes, note{s.at, text})
 }
 
-// noteCourse notes the events, the alerts, and each minute in which a cache lost sessions or counted errors.
-func (h *storyHearing) noteCourse(alerts []Firing) {
+// noteHistory notes the events, the alerts, and each minute in which a cache lost sessions or counted errors.
+func (h *storyHearing) noteHistory(alerts []Firing) {
 	for _, e := range h.Events {
 		h.notes = append(h.notes, note{e.At, "* " + e.String()})
 	}
