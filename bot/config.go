@@ -70,9 +70,9 @@ type Config struct {
 	Incident incident.Policy `yaml:"incident"`
 	// FirstVerdict is how long a new card waits for the first verdict before it is posted.
 	FirstVerdict time.Duration `yaml:"first_verdict"`
-	// LookTimeout bounds one diagnosis; Parallel is how many run at once.
-	LookTimeout time.Duration `yaml:"look_timeout"`
-	Parallel    int           `yaml:"parallel"`
+	// CheckTimeout bounds one diagnosis; Parallel is how many run at once.
+	CheckTimeout time.Duration `yaml:"look_timeout"`
+	Parallel     int           `yaml:"parallel"`
 	// JoinCommands is the time within which a person's repeated command joins the one under way.
 	JoinCommands time.Duration `yaml:"join_commands"`
 	// KeepEvidence is the number of evidence files kept per incident; Retention
@@ -105,7 +105,7 @@ func DefaultConfig() Config {
 		Incident:         incident.DefaultPolicy(),
 		FirstVerdict:     5 * time.Second,
 		Call:             routing.Call{Again: 15 * time.Minute},
-		LookTimeout:      15 * time.Second,
+		CheckTimeout:     15 * time.Second,
 		Parallel:         4,
 		JoinCommands:     15 * time.Second,
 		KeepEvidence:     20,
@@ -136,7 +136,7 @@ func (c Config) Validate() error {
 	if c.Parallel < 1 {
 		errs = append(errs, fmt.Errorf("parallel: %d diagnoses at once is not enough, use at least 1", c.Parallel))
 	}
-	if c.LookTimeout <= 0 {
+	if c.CheckTimeout <= 0 {
 		errs = append(errs, errors.New("look_timeout: must be above 0, for example 15s"))
 	}
 	if c.MaxNewThreads < 1 {

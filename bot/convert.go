@@ -35,7 +35,7 @@ func (c Config) toSettings() *routing.Settings {
 		MaxNewThreads:    c.MaxNewThreads,
 		MaxOpenIncidents: c.MaxOpenIncidents,
 		FirstVerdict:     c.FirstVerdict,
-		LookTimeout:      c.LookTimeout,
+		CheckTimeout:     c.CheckTimeout,
 		Parallel:         c.Parallel,
 		JoinCommands:     c.JoinCommands,
 		LateAfter:        c.LateAfter,

@@ -242,9 +242,9 @@ func TestEndToEndNoEditForATime(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(time.Minute)
 		root := func() *slackdouble.Message { return r.Double.Messages(slackdouble.DefaultChannel)[0] }
-		before, looks := root().Edits, len(r.Oracle.Requests())
+		before, checks := root().Edits, len(r.Oracle.Requests())
 		bottest.Pass(30 * time.Minute)
-		if more := len(r.Oracle.Requests()) - looks; root().Edits > before+1 || more < 3 {
+		if more := len(r.Oracle.Requests()) - checks; root().Edits > before+1 || more < 3 {
 			t.Errorf("%d edits before, %d after %d looks that found the same", before, root().Edits, more)
 		}
 		if _, err := r.Double.Click(slackdouble.DefaultUser, root().Channel, root().TS, "Done → next"); err != nil {

@@ -118,7 +118,7 @@ func TestTwoServersOverOneFile(t *testing.T) {
 
 func TestConfigProblemsAreNamed(t *testing.T) {
 	c := bot.DefaultConfig()
-	c.Parallel, c.LookTimeout, c.Store = 0, 0, ""
+	c.Parallel, c.CheckTimeout, c.Store = 0, 0, ""
 	c.Routes = []routing.Route{{Channel: "#x"}}
 	c.Clusters, c.LinkHosts, c.MaxNewThreads, c.MaxOpenIncidents = []routing.Cluster{{}}, []string{"https://wiki"}, 0, 0
 	c.Incident.Looks = []time.Duration{time.Minute, time.Second}

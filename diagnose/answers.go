@@ -78,8 +78,8 @@ type Diagnosis struct {
 	Connection Connection `json:"connection,omitzero"`
 	// Chart is the course that tells the story; only set where messages are made of it.
 	Chart *Chart `json:"chart,omitempty"`
-	// NextLookSeconds is when to look again, 0 = no need.
-	NextLookSeconds int `json:"next_look_seconds"`
+	// NextCheckSeconds is when to look again, 0 = no need.
+	NextCheckSeconds int `json:"next_look_seconds"`
 }
 
 // Primary returns the first finding.
@@ -462,9 +462,9 @@ type Outcome struct {
 	Decides      string
 	// Provisional: holds now, time must confirm.
 	Provisional bool
-	// NextLookSeconds is when time will have told, 0 = the default schedule.
-	NextLookSeconds int
-	Facts           []Fact
+	// NextCheckSeconds is when time will have told, 0 = the default schedule.
+	NextCheckSeconds int
+	Facts            []Fact
 	// Impact is what the rule knows beyond the subject's health.
 	Impact Impact
 	// Touched is what else the cause was seen to reach.
@@ -607,8 +607,8 @@ func beside(c Class, o Outcome) string {
 	return words + strings.Join(names, ", ") + "."
 }
 
-// DefaultNextLook is the first step of the bot's re-look schedule, in seconds.
-const DefaultNextLook = 60
+// DefaultNextCheck is the first step of the bot's re-look schedule, in seconds.
+const DefaultNextCheck = 60
 
 // BasisLogs is the basis of findings that rest on log text alone.
 const BasisLogs = "logs"

@@ -172,7 +172,7 @@ func lagging() diagnose.Diagnosis {
 func quietDiag() diagnose.Diagnosis {
 	d := diag(diagnose.Quiet, diagnose.Confirmed, "group orders", num("window_seconds", diagnose.UnitSeconds, 600))
 	d.Findings[0].Summary = "Checked and normal: 3 members stable, lag 12 records and not growing."
-	d.NextLookSeconds = 0
+	d.NextCheckSeconds = 0
 	return d
 }
 

@@ -114,7 +114,7 @@ func (b *playbook) newExampleDiagnosis(rule diagnose.Rule, now time.Time) diagno
 		finding.Facts = append(finding.Facts, diagnose.Fact{Name: name, Unit: diagnose.Unit(example.Unit), Number: example.Number, Text: example.Text})
 	}
 
-	return diagnose.Diagnosis{At: now, Target: diagnose.Target{Cluster: "example"}, NextLookSeconds: 60, Findings: []diagnose.Finding{finding}}
+	return diagnose.Diagnosis{At: now, Target: diagnose.Target{Cluster: "example"}, NextCheckSeconds: 60, Findings: []diagnose.Finding{finding}}
 }
 
 // newExampleFact makes up a value for a fact that `runbook.example` leaves out.

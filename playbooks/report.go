@@ -46,7 +46,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 			Group: orNull(r.Target.Group), Topic: orNull(r.Target.Topic),
 		},
 		Findings: []findingJSON{}, RuledOut: r.RuledOut, BlindSpots: []blindJSON{},
-		NextStep: r.NextStep, NextLook: r.NextLookSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
+		NextStep: r.NextStep, NextCheck: r.NextCheckSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
 		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut, FurthestBehind: r.FurthestBehind, Evictions: r.Evictions,
@@ -72,7 +72,7 @@ type reportJSON struct {
 	RuledOut        []diagnose.RuledOut      `json:"ruled_out"`
 	BlindSpots      []blindJSON              `json:"blind_spots"`
 	NextStep        *richtext.Step           `json:"next_step"`
-	NextLook        int                      `json:"next_look_seconds"`
+	NextCheck       int                      `json:"next_look_seconds"`
 	NotJudged       []diagnose.Class         `json:"not_judged"`
 	Blast           diagnose.Blast           `json:"blast_radius"`
 	Partitions      []diagnose.PartitionLine `json:"partitions,omitempty"`

@@ -74,7 +74,7 @@ func factsOf(d diagnose.Diagnosis) values {
 	text("basis", cmp.Or(f.Basis, "live"))
 	text("decides", say.Lower(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
 	text("alternatives", alternatives(f))
-	v["next_look_seconds"] = number(diagnose.UnitSeconds, float64(d.NextLookSeconds))
+	v["next_look_seconds"] = number(diagnose.UnitSeconds, float64(d.NextCheckSeconds))
 
 	switch s := diagnose.ParseSubject(f.Subject); s.Kind {
 	case diagnose.SubjectGroup, diagnose.SubjectTopic:

@@ -38,7 +38,7 @@ func (w *Writer) listCardButtons(state incident.State, view wording.View, offere
 		switch {
 		case button.Action == richtext.ActionMore:
 			more = append(more, button)
-		case button.Action == richtext.ActionLookAgain:
+		case button.Action == richtext.ActionCheckAgain:
 			spare = append(spare, button)
 		case hasAnswerRow && isStepAction(button):
 			answers = append(answers, button)

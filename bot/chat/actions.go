@@ -77,7 +77,7 @@ func listActions() []action {
 			underMore: card.WithdrawLabel, hint: card.WithdrawHint, shownIf: (*Chat).canWithdraw,
 		},
 		{
-			button: richtext.ActionLookAgain, right: routing.ToCheck, press: onCard((*batch).checkAgain),
+			button: richtext.ActionCheckAgain, right: routing.ToCheck, press: onCard((*batch).checkAgain),
 			underMore: "Check again", hint: "Read the evidence again now", shownIf: (*Chat).canCheck,
 		},
 		{

@@ -141,7 +141,7 @@ func (b *batch) answerView(ask worker.Ask) wording.View {
 		view.EndedIncidents = b.listJustEnded(ask)
 	}
 
-	if !ask.Logs && (ask.Look != "" || ask.Incident != "") {
+	if !ask.Logs && (ask.Job != "" || ask.Incident != "") {
 		shown := b.listShownIn(ask.Channel)
 		view.OpenIncidents = b.chat.ListOpenIncidents(context.Background(), shown, target, ask.Diagnosis)
 	}
@@ -196,7 +196,7 @@ func (b *batch) answerMessage(ask worker.Ask) richtext.Message {
 // hasSecondOpinion reports whether pasted lines and the cluster say different things. Lines that leave the cause open
 // add nothing once they were weighed, or the brokers were asked about their error.
 func hasSecondOpinion(ask worker.Ask) bool {
-	if ask.Logged == nil || ask.Look == "" || includesLog(ask) {
+	if ask.Logged == nil || ask.Job == "" || includesLog(ask) {
 		return false
 	}
 

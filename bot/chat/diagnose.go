@@ -135,8 +135,8 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	request := diagnose.NewRequest(ask.Target, query.Since)
 	request.ErrorName = findErrorName(*ask)
 
-	ask.Look = "ask " + ask.ID
-	job := check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Request: request, Log: b.offerLog(*ask, request)}
+	ask.Job = "ask " + ask.ID
+	job := check.Job{ID: ask.Job, Purpose: check.PurposeCommand, Request: request, Log: b.offerLog(*ask, request)}
 	job.Earlier = &diagnose.Earlier{}
 
 	if hasIncident && query.Since == 0 && state.Lead == incident.SubjectOf(ask.Target) { // both go by the same beginning and logs

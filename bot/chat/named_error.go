@@ -60,7 +60,7 @@ func (c typed) saysMoreThanTheError() bool {
 
 	answeredByDiagnosis := []question.Kind{
 		question.Why, question.Meaning, question.Suspect, question.Where, question.Status, question.Subject,
-		question.Else, question.Brokers, question.Next, question.LookAgain, question.Unknown,
+		question.Else, question.Brokers, question.Next, question.CheckAgain, question.Unknown,
 	}
 
 	return asksOtherThan(c.Text, answeredByDiagnosis)

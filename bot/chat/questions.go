@@ -58,13 +58,13 @@ func (b *batch) answerInThread(ctx context.Context, cmd slack.Command, state inc
 		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == kind })
 	}
 
-	if has(question.LookAgain) && b.checkRefusal != "" {
+	if has(question.CheckAgain) && b.checkRefusal != "" {
 		b.reply(cmd, card.Sentence(b.checkRefusal))
 		return
 	}
 
 	canCheck := state.Phase != incident.Closed && !state.Gathers() && state.Diagnosis != nil
-	wantsCheck := has(question.LookAgain) || has(question.Did)
+	wantsCheck := has(question.CheckAgain) || has(question.Did)
 	isOutdated := b.Now.Sub(state.LastLook) >= checkFreshFor && slices.ContainsFunc(asked, isAboutThePresent)
 
 	if canCheck && (wantsCheck || isOutdated) {
@@ -96,7 +96,7 @@ func (b *batch) answerAfterCheck(cmd slack.Command, state incident.State, asked 
 	ask.Incident = state.ID
 
 	for _, q := range asked {
-		if q.Kind == question.LookAgain {
+		if q.Kind == question.CheckAgain {
 			q.Kind = question.Status
 		}
 		ask.Questions = append(ask.Questions, q)

@@ -57,8 +57,8 @@ func (b *batch) takeShortcut(ctx context.Context, shortcut shared) {
 	}
 
 	ask.Key = shortcut.ID
-	ask.Look = "ask " + ask.ID
+	ask.Job = "ask " + ask.ID
 	b.KeepAsk(ask)
 	b.enqueueProgressNote(*ask)
-	b.AddJob(check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Logs: &shortcut.Shortcut, Pasted: shortcut.Pasted})
+	b.AddJob(check.Job{ID: ask.Job, Purpose: check.PurposeCommand, Logs: &shortcut.Shortcut, Pasted: shortcut.Pasted})
 }

@@ -11,7 +11,7 @@ import (
 func (s *Scheduler) askSender(ctx context.Context, job Job) {
 	result := Asked{Incident: job.Incident}
 	if s.Asker != nil {
-		callCtx, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
+		callCtx, cancel := context.WithTimeout(ctx, s.Config().CheckTimeout)
 		defer cancel()
 
 		answer, err := s.Asker.StillFiring(callCtx, job.Ask)

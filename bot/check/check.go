@@ -36,7 +36,7 @@ func New(deps Deps) *Scheduler {
 	return &Scheduler{
 		Deps: deps,
 		wake: env.NewSignal(),
-		pace: calls.NewPace(cfg.Parallel, cfg.LookTimeout/3),
+		pace: calls.NewPace(cfg.Parallel, cfg.CheckTimeout/3),
 	}
 }
 

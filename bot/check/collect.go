@@ -50,7 +50,7 @@ func (s *Scheduler) recallEvidence(job Job) (diagnose.Evidence, bool) {
 }
 
 // mustWait reports whether a repeated diagnosis has to stay in the store for now.
-func (s *Scheduler) mustWait(row store.Look, running int) bool {
+func (s *Scheduler) mustWait(row store.Job, running int) bool {
 	return row.Priority == Priority(purposeAgain) && !s.pace.Allows(running, time.Now())
 }
 
@@ -61,7 +61,7 @@ func (s *Scheduler) limitOthers() int {
 
 // chooseTimeout returns the time that a request's diagnosis may take.
 func (s *Scheduler) chooseTimeout(request diagnose.Request) time.Duration {
-	timeout := s.Config().LookTimeout
+	timeout := s.Config().CheckTimeout
 	if budgeter, ok := s.Collector.(env.Budgeter); ok {
 		timeout *= time.Duration(budgeter.CountBudgets(request))
 	}

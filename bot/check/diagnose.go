@@ -100,8 +100,8 @@ func (s *Scheduler) RecordDiagnosis(job Job, start time.Time, diagnosis diagnose
 			"took_ms", took.Milliseconds())
 	}
 
-	s.Metrics.LookSeconds.Observe(took.Seconds())
-	s.Metrics.Looks.WithLabelValues(job.Purpose, result).Inc()
+	s.Metrics.CheckSeconds.Observe(took.Seconds())
+	s.Metrics.Checks.WithLabelValues(job.Purpose, result).Inc()
 }
 
 // Diagnose collects a job's evidence and classifies it. A panic in a rule or a collector becomes an error.
@@ -159,7 +159,7 @@ func (s *Scheduler) packEvidence(job Job, evidence diagnose.Evidence, diagnosis 
 
 // storeVerdict replaces a job by its verdict in the inbox, and keeps the evidence. It does nothing if the job is gone.
 func (s *Scheduler) storeVerdict(ctx context.Context, tx *store.Tx, verdict Verdict, evidence store.Packed) error {
-	wasStored, err := tx.DropLook(ctx, verdict.Job.ID)
+	wasStored, err := tx.DropJob(ctx, verdict.Job.ID)
 	if err != nil || !wasStored {
 		return err
 	}

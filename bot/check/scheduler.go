@@ -41,7 +41,7 @@ func (s *Scheduler) startJobs(ctx context.Context, running map[string]bool, ende
 	}
 
 	// The running jobs are still in the store, so that many more rows are read.
-	rows, err := s.Store.Looks(ctx, s.Config().Parallel+len(running))
+	rows, err := s.Store.Jobs(ctx, s.Config().Parallel+len(running))
 	if err != nil {
 		s.Metrics.CountStoreError(err)
 		s.Log.Error("diagnoses to make could not be read", "error", err)
@@ -62,12 +62,12 @@ func (s *Scheduler) startJobs(ctx context.Context, running map[string]bool, ende
 }
 
 // runJob decodes a stored job and does it. One that panics is tried again, and at last set aside.
-func (s *Scheduler) runJob(ctx context.Context, row store.Look) {
+func (s *Scheduler) runJob(ctx context.Context, row store.Job) {
 	var job Job
 	if err := json.Unmarshal(row.Body, &job); err != nil {
 		s.Log.Error("a diagnosis to make could not be read and was dropped", "error", err)
 		s.commitResult(ctx, func(tx *store.Tx) error {
-			_, err := tx.DropLook(ctx, row.ID)
+			_, err := tx.DropJob(ctx, row.ID)
 			return err
 		})
 		return
@@ -103,7 +103,7 @@ func (s *Scheduler) setAside(ctx context.Context, job Job) {
 	case job.Expiry != nil:
 		finishJob(ctx, s, job, env.EventExpired, Expired{Incident: job.Incident, Order: *job.Expiry, Trouble: trouble})
 	default:
-		s.Metrics.Looks.WithLabelValues(job.Purpose, "failed").Inc()
+		s.Metrics.Checks.WithLabelValues(job.Purpose, "failed").Inc()
 		failed := Verdict{Job: job, Trouble: trouble, SetAside: true}
 		s.commitResult(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, failed, store.Packed{}) })
 	}
@@ -144,7 +144,7 @@ func (s *Scheduler) commitResult(ctx context.Context, write func(*store.Tx) erro
 // finishJob replaces a job by the event that tells what became of it.
 func finishJob[E Asked | Silenced | Expired](ctx context.Context, s *Scheduler, job Job, kind string, event E) {
 	s.commitResult(ctx, func(tx *store.Tx) error {
-		wasStored, err := tx.DropLook(ctx, job.ID)
+		wasStored, err := tx.DropJob(ctx, job.ID)
 		if err != nil || !wasStored {
 			return err
 		}

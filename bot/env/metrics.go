@@ -24,8 +24,8 @@ type Metrics struct {
 	Batches        prometheus.Histogram
 	Open           *prometheus.GaugeVec
 	Verdicts       *prometheus.CounterVec
-	Looks          *prometheus.CounterVec
-	LookSeconds    prometheus.Histogram
+	Checks         *prometheus.CounterVec
+	CheckSeconds   prometheus.Histogram
 	Posts          *prometheus.CounterVec
 	PostDelay      *prometheus.HistogramVec
 	RootSeconds    prometheus.Histogram
@@ -75,8 +75,8 @@ func NewMetrics(reg *prometheus.Registry, hasPagers bool) *Metrics {
 		),
 
 		Verdicts: newCounterVec("verdicts_total", "Verdicts by class and confidence.", "class", "confidence"),
-		Looks:    newCounterVec("looks_total", "Diagnoses by purpose and result.", "purpose", "result"),
-		LookSeconds: newHistogram("look_seconds", "Time a diagnosis took.",
+		Checks:   newCounterVec("looks_total", "Diagnoses by purpose and result.", "purpose", "result"),
+		CheckSeconds: newHistogram("look_seconds", "Time a diagnosis took.",
 			.1, .25, .5, 1, 2, 3, 5, 10, 15, 30),
 		VerdictSeconds: newHistogram("verdict_seconds", "From the webhook to the first verdict.",
 			.25, .5, 1, 2, 3, 5, 10, 20, 30, 60),
@@ -116,7 +116,7 @@ func (m *Metrics) All() []prometheus.Collector {
 	return []prometheus.Collector{
 		m.Alerts, m.Webhooks, m.WebhookSeconds, m.cuts,
 		m.storeErrors, m.Batches, m.Open,
-		m.Verdicts, m.Looks, m.LookSeconds,
+		m.Verdicts, m.Checks, m.CheckSeconds,
 		m.Posts, m.PostDelay, m.RootSeconds, m.VerdictSeconds, m.Duplicates, m.Fallbacks, m.Recreated,
 		m.Commands, m.Clicks, m.PagePosts,
 	}

@@ -22,7 +22,7 @@ type Cost struct{ Late, Twice, Lost string }
 // last one that named a cause said of it.
 func (r Record) Cost() Cost {
 	c := Cost{Late: r.late(), Twice: NotKnown, Lost: NotKnown}
-	for _, l := range slices.Backward(r.ListOwnLooks()) {
+	for _, l := range slices.Backward(r.ListOwnChecks()) {
 		f := l.Diagnosis.Primary()
 		if !f.Class.Decides() || f.Class != r.Class {
 			continue
@@ -43,7 +43,7 @@ func (r Record) late() string {
 	known := false
 	var at time.Time
 
-	for _, l := range r.ListOwnLooks() {
+	for _, l := range r.ListOwnChecks() {
 		waiting := l.Diagnosis.Blast.LagRecords
 		for _, p := range l.Diagnosis.Partitions {
 			oldest = max(oldest, p.BehindSeconds)

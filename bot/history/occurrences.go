@@ -76,10 +76,10 @@ func findLastVerdicts(story []incident.Entry) map[int]incident.Verdict {
 	return last
 }
 
-// ListOwnLooks leaves out the looks between two occurrences and after the last: they only checked that it was over,
+// ListOwnChecks leaves out the looks between two occurrences and after the last: they only checked that it was over,
 // and may have found other trouble. A first verdict counts, however late it came.
-func (r Record) ListOwnLooks() (own []Look) {
-	for i, l := range r.Looks {
+func (r Record) ListOwnChecks() (own []Check) {
+	for i, l := range r.Checks {
 		isOwn := len(r.Occurrences) == 0 || slices.ContainsFunc(r.Occurrences, func(o Occurrence) bool {
 			return !l.At.Before(o.Began) && (o.Ended.IsZero() || !l.At.After(o.Ended))
 		})

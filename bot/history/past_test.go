@@ -13,8 +13,8 @@ import (
 
 var seven = time.Date(2026, 12, 1, 7, 5, 0, 0, time.UTC)
 
-func look(class diagnose.Class, summary string, lag int64, groups ...string) Look {
-	return Look{At: seven, Diagnosis: diagnose.Diagnosis{
+func check(class diagnose.Class, summary string, lag int64, groups ...string) Check {
+	return Check{At: seven, Diagnosis: diagnose.Diagnosis{
 		Findings: []diagnose.Finding{{Class: class, Summary: summary}},
 		Blast:    diagnose.Blast{Groups: groups, LagRecords: lag},
 	}}
@@ -22,25 +22,25 @@ func look(class diagnose.Class, summary string, lag int64, groups ...string) Loo
 
 // Only what a look has seen or a rule has said is told of records.
 func TestCostIsNeverInvented(t *testing.T) {
-	gone := look(diagnose.RecordsExpiring, "Unread records are deleted.", 70, "mail")
+	gone := check(diagnose.RecordsExpiring, "Unread records are deleted.", 70, "mail")
 	gone.Diagnosis.Findings[0].Facts = []diagnose.Fact{{Name: "gone", Unit: diagnose.UnitCount, Number: 1200}}
 	gone.Diagnosis.Partitions = []diagnose.PartitionLine{{BehindSeconds: 540}}
 	for name, x := range map[string]struct {
-		class diagnose.Class
-		looks []Look
-		want  Cost
+		class  diagnose.Class
+		checks []Check
+		want   Cost
 	}{
 		"nothing was kept":       {"", nil, Cost{NotKnown, NotKnown, NotKnown}},
-		"lag could not be read":  {diagnose.Quiet, []Look{look(diagnose.Quiet, "No record is lost or late.", -1, "mail")}, Cost{NotKnown, NotKnown, NotKnown}},
-		"no group was looked at": {diagnose.BrokerDown, []Look{look(diagnose.BrokerDown, "", 0)}, Cost{NotKnown, NotKnown, NotKnown}},
-		"read twice": {diagnose.PollInterval, []Look{look(diagnose.PollInterval, "It is back. Uncommitted records may be processed twice.", 0, "mail")},
+		"lag could not be read":  {diagnose.Quiet, []Check{check(diagnose.Quiet, "No record is lost or late.", -1, "mail")}, Cost{NotKnown, NotKnown, NotKnown}},
+		"no group was looked at": {diagnose.BrokerDown, []Check{check(diagnose.BrokerDown, "", 0)}, Cost{NotKnown, NotKnown, NotKnown}},
+		"read twice": {diagnose.PollInterval, []Check{check(diagnose.PollInterval, "It is back. Uncommitted records may be processed twice.", 0, "mail")},
 			Cost{"No lag at any check.", "Uncommitted records may have been processed twice.", NotKnown}},
-		"deleted unread": {diagnose.RecordsExpiring, []Look{gone, look(diagnose.Quiet, "", 0, "mail")},
+		"deleted unread": {diagnose.RecordsExpiring, []Check{gone, check(diagnose.Quiet, "", 0, "mail")},
 			Cost{"Lag peaked at 70 records, at 2026-12-01T07:05:00Z. The longest delay was 9 minutes.", NotKnown, "1,200 records were deleted unread."}},
-		"a verdict that was withdrawn says nothing": {diagnose.Quiet, []Look{look(diagnose.PollInterval, "Records may be processed twice.", -1, "mail")},
+		"a verdict that was withdrawn says nothing": {diagnose.Quiet, []Check{check(diagnose.PollInterval, "Records may be processed twice.", -1, "mail")},
 			Cost{NotKnown, NotKnown, NotKnown}},
 	} {
-		r := Record{Summary: Summary{Class: x.class}, Looks: x.looks}
+		r := Record{Summary: Summary{Class: x.class}, Checks: x.checks}
 		if got := r.Cost(); got != x.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, x.want)
 		}

@@ -56,12 +56,12 @@ type Record struct {
 	Story    []incident.Entry
 	// Occurrences are oldest first.
 	Occurrences []Occurrence
-	// Looks are the kept diagnoses, oldest first.
-	Looks []Look
+	// Checks are the kept diagnoses, oldest first.
+	Checks []Check
 }
 
-// Look is one diagnosis with the evidence that it rests on, as JSON.
-type Look struct {
+// Check is one diagnosis with the evidence that it rests on, as JSON.
+type Check struct {
 	At        time.Time
 	Diagnosis diagnose.Diagnosis
 	Evidence  []byte
@@ -144,15 +144,15 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 	return readRecord(ctx, s, id, now, s.EvidenceOf)
 }
 
-// ReadWithoutEvidence is [Read] with [Look.Evidence] left empty. A large group's takes hundreds of megabytes in all.
+// ReadWithoutEvidence is [Read] with [Check.Evidence] left empty. A large group's takes hundreds of megabytes in all.
 func ReadWithoutEvidence(ctx context.Context, s *store.Store, id string, now time.Time) (r Record, ok bool, err error) {
 	return readRecord(ctx, s, id, now, s.DiagnosesOf)
 }
 
-// looksReader returns what is kept of an incident's diagnoses, oldest first.
-type looksReader func(ctx context.Context, incident string) ([]store.Evidence, error)
+// checksReader returns what is kept of an incident's diagnoses, oldest first.
+type checksReader func(ctx context.Context, incident string) ([]store.Evidence, error)
 
-func readRecord(ctx context.Context, s *store.Store, id string, now time.Time, readLooks looksReader) (r Record, ok bool, err error) {
+func readRecord(ctx context.Context, s *store.Store, id string, now time.Time, readChecks checksReader) (r Record, ok bool, err error) {
 	row, ok, err := s.Incident(ctx, id)
 	if err != nil || !ok {
 		return r, false, err
@@ -172,17 +172,17 @@ func readRecord(ctx context.Context, s *store.Store, id string, now time.Time, r
 		return r, false, err
 	}
 
-	kept, err := readLooks(ctx, id)
+	kept, err := readChecks(ctx, id)
 	if err != nil {
 		return r, false, err
 	}
 
 	for _, k := range kept {
-		l := Look{At: k.Taken, Evidence: k.Body, IsTurn: slices.Contains(r.Incident.Turns, k.ID)}
+		l := Check{At: k.Taken, Evidence: k.Body, IsTurn: slices.Contains(r.Incident.Turns, k.ID)}
 		if err := json.Unmarshal(k.Diagnosis, &l.Diagnosis); err != nil {
 			return r, false, fmt.Errorf("reading a diagnosis of %s: %w", id, err)
 		}
-		r.Looks = append(r.Looks, l)
+		r.Checks = append(r.Checks, l)
 	}
 
 	return r, true, nil

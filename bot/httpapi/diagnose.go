@@ -36,7 +36,7 @@ func (a *api) serveDiagnosis(w http.ResponseWriter, r *http.Request) (any, error
 	}
 
 	start := time.Now()
-	timeout := a.server.Config().LookTimeout
+	timeout := a.server.Config().CheckTimeout
 
 	// The HTTP server's write timeout may be shorter than a diagnosis. Not every writer has a deadline to move.
 	_ = http.NewResponseController(w).SetWriteDeadline(start.Add(timeout + retryAfter))

@@ -316,7 +316,7 @@ func TestRetiredGroupStaysQuietUntilItHasMembers(t *testing.T) {
 
 func TestFiguresAreEditedOnceAMinute(t *testing.T) {
 	w := newWorld(t, KindLag)
-	w.set("a", diagnose.SlowBatch, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.NextLookSeconds = 15 })
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.NextCheckSeconds = 15 })
 	w.step(delivery(w.alert("a")))
 	if w.pass(10 * m); len(w.edits) != 11 {
 		t.Errorf("%d edits in 10 minutes", len(w.edits))

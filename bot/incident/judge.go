@@ -47,7 +47,7 @@ func (e Examined) apply(m *move) {
 	m.outageAt = e.OutageAt
 	m.outageFrom = e.OutageFrom
 	state.EndedBefore = timeline.Later(e.EndedBefore, state.EndedBefore)
-	m.checkWithin(time.Duration(diagnosis.NextLookSeconds) * time.Second)
+	m.checkWithin(time.Duration(diagnosis.NextCheckSeconds) * time.Second)
 
 	if !state.Gathers() && !state.isAboutFormerLead(diagnosis) {
 		m.takeDiagnosis(diagnosis, e.Traits)

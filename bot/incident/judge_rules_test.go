@@ -189,8 +189,8 @@ func TestWhichDiagnosisReachesTheCard(t *testing.T) {
 			t.Errorf("outage at %v, next check by %v", c.outageAt, c.wantedChecks)
 		}
 	}, []verdictRow{
-		{"a skipped step rewords the card", same().with(func(c *verdictScene) { c.d.NextLookSeconds = 40 }), "edit"},
-		{"unless its diagnosis isn't shown", b().with(func(c *verdictScene) { c.d.NextLookSeconds, c.d.Target.Group = 40, "b" }), "!edit"},
+		{"a skipped step rewords the card", same().with(func(c *verdictScene) { c.d.NextCheckSeconds = 40 }), "edit"},
+		{"unless its diagnosis isn't shown", b().with(func(c *verdictScene) { c.d.NextCheckSeconds, c.d.Target.Group = 40, "b" }), "!edit"},
 	})
 }
 

@@ -35,7 +35,7 @@ func diagnosis(class diagnose.Class, conf diagnose.Confidence, next int) diagnos
 			Class: class, Headline: entry.Headline, Confidence: conf, Subject: "broker 3",
 			Citations: []diagnose.Citation{{Value: "observation of " + string(class)}},
 		}},
-		NextLookSeconds: next,
+		NextCheckSeconds: next,
 	}
 }
 

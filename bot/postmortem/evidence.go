@@ -9,57 +9,57 @@ import (
 
 // Evidence is a look with the name of its file in an export.
 type Evidence struct {
-	Name string
-	Look history.Look
+	Name  string
+	Check history.Check
 }
 
 // ListEvidence picks the looks that changed the card's cause or colour. The one behind the verdict
 // that stands comes last, and has the name that replay looks for in a folder.
 func ListEvidence(r history.Record) []Evidence {
-	if len(r.Looks) == 0 {
+	if len(r.Checks) == 0 {
 		return nil
 	}
 
 	stands := findDecidingCheck(r)
 
 	var out []Evidence
-	for i, look := range r.Looks {
+	for i, check := range r.Checks {
 		// Earlier releases noted no turns, so there a change of the diagnosis stands for one.
-		isNewVerdict := i < stands && (i == 0 || !sameVerdict(look, r.Looks[i-1])) && !sameVerdict(look, r.Looks[stands])
-		isTurn := look.IsTurn || (len(r.Incident.Turns) == 0 && isNewVerdict)
+		isNewVerdict := i < stands && (i == 0 || !sameVerdict(check, r.Checks[i-1])) && !sameVerdict(check, r.Checks[stands])
+		isTurn := check.IsTurn || (len(r.Incident.Turns) == 0 && isNewVerdict)
 
 		if isTurn && i != stands {
-			name := fmt.Sprintf("evidence-%s.json.gz", look.At.UTC().Format("20060102T150405Z"))
-			out = append(out, Evidence{Name: name, Look: look})
+			name := fmt.Sprintf("evidence-%s.json.gz", check.At.UTC().Format("20060102T150405Z"))
+			out = append(out, Evidence{Name: name, Check: check})
 		}
 	}
 
-	return append(out, Evidence{Name: "evidence.json.gz", Look: r.Looks[stands]})
+	return append(out, Evidence{Name: "evidence.json.gz", Check: r.Checks[stands]})
 }
 
 // findDecidingCheck returns the index of the look that named the incident's cause. Where that wasn't kept, it is the last
 // one with that cause, or else the last of all.
 func findDecidingCheck(r history.Record) int {
 	if named := r.Incident.Diagnosis; named != nil {
-		isNamed := func(look history.Look) bool {
-			return look.Diagnosis.At.Equal(named.At) && look.Diagnosis.Primary().Class == r.Class
+		isNamed := func(check history.Check) bool {
+			return check.Diagnosis.At.Equal(named.At) && check.Diagnosis.Primary().Class == r.Class
 		}
 
-		if i := slices.IndexFunc(r.Looks, isNamed); i >= 0 {
+		if i := slices.IndexFunc(r.Checks, isNamed); i >= 0 {
 			return i
 		}
 	}
 
-	for i, look := range slices.Backward(r.Looks) {
-		if f := look.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
+	for i, check := range slices.Backward(r.Checks) {
+		if f := check.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
 			return i
 		}
 	}
 
-	return len(r.Looks) - 1
+	return len(r.Checks) - 1
 }
 
-func sameVerdict(a, b history.Look) bool {
+func sameVerdict(a, b history.Check) bool {
 	x := a.Diagnosis.Primary()
 	y := b.Diagnosis.Primary()
 	return x.Class == y.Class && x.Confidence == y.Confidence && x.Subject == y.Subject

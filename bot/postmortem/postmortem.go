@@ -207,8 +207,8 @@ func (d draft) timeline() {
 
 // ListChanges lists what changed just before an incident began, oldest first. Later diagnoses may know more than the first.
 func ListChanges(r history.Record) (all []diagnose.Change) {
-	for _, l := range r.ListOwnLooks() {
-		began := timeline.EarliestKnown(r.Began, changelog.RecallOnset(&r.Looks[0].Diagnosis, l.Diagnosis))
+	for _, l := range r.ListOwnChecks() {
+		began := timeline.EarliestKnown(r.Began, changelog.RecallOnset(&r.Checks[0].Diagnosis, l.Diagnosis))
 		all = append(all, wording.JustBefore(l.Diagnosis, began)...)
 	}
 	slices.SortStableFunc(all, diagnose.Change.Compare)
@@ -265,7 +265,7 @@ func (d draft) evidence(files []Evidence) {
 	}
 
 	for _, f := range files {
-		d.line("- `%s`: %s, %s", f.Name, d.clock(f.Look.At), d.md(f.Look.Diagnosis.Primary().Headline))
+		d.line("- `%s`: %s, %s", f.Name, d.clock(f.Check.At), d.md(f.Check.Diagnosis.Primary().Headline))
 	}
 
 	d.line("\n`kafka-oncall replay %s` reproduces the diagnosis. Names in these files are made up, so that they can be shared.", files[len(files)-1].Name)

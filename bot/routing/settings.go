@@ -39,7 +39,7 @@ type Settings struct {
 	MaxOpenIncidents int
 
 	FirstVerdict time.Duration
-	LookTimeout  time.Duration
+	CheckTimeout time.Duration
 	Parallel     int
 	JoinCommands time.Duration
 	LateAfter    time.Duration

@@ -57,7 +57,7 @@ func burst() richtext.Message {
 		},
 		Avoid: richtext.Rich{span1("Don't raise the "), code("cache_slots"), span1(": the restart emptied the cache.")},
 		Buttons: []richtext.Button{
-			{Action: richtext.ActionLookAgain, Label: "Check again", Value: "inc-7f3a"},
+			{Action: richtext.ActionCheckAgain, Label: "Check again", Value: "inc-7f3a"},
 			{Action: richtext.ActionAcknowledge, Label: "Acknowledge", Value: "inc-7f3a"},
 		},
 		Footer: []richtext.Rich{{span1("restart burst · provisional · I'll check again at "), when("02:17")}},

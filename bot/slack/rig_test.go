@@ -76,7 +76,7 @@ func card() richtext.Message {
 		Subject: richtext.T("kafka-prod · broker 3"),
 		Summary: richtext.T("20 of 20 consumers each got one error and carried on."),
 		Buttons: []richtext.Button{
-			{Action: richtext.ActionLookAgain, Label: "Check again", Value: "inc-1"},
+			{Action: richtext.ActionCheckAgain, Label: "Check again", Value: "inc-1"},
 			{Action: richtext.ActionAcknowledge, Label: "Acknowledge", Value: "inc-1"},
 		},
 	}

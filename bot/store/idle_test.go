@@ -12,12 +12,12 @@ func TestPollsSeeEachCommitAndNothingElse(t *testing.T) {
 	wantEach := func(when string, n int) {
 		t.Helper()
 		items, inboxErr := s.Inbox(ctx, 9)
-		looks, looksErr := s.Looks(ctx, 9)
+		jobs, jobsErr := s.Jobs(ctx, 9)
 		timers, timersErr := s.Timers(ctx, 9)
 		lanes, lanesErr := s.Lanes(ctx, now)
 		_, due, dueErr := s.NextDue(ctx, now.Add(-time.Second))
-		got := []int{len(items), len(looks), len(timers), len(lanes), toInt(due)}
-		if err := errors.Join(inboxErr, looksErr, timersErr, lanesErr, dueErr); err != nil || slices.Min(got) != n || slices.Max(got) != n {
+		got := []int{len(items), len(jobs), len(timers), len(lanes), toInt(due)}
+		if err := errors.Join(inboxErr, jobsErr, timersErr, lanesErr, dueErr); err != nil || slices.Min(got) != n || slices.Max(got) != n {
 			t.Errorf("%s: %v rows, want %d each: %v", when, got, n, err)
 		}
 	}
@@ -25,7 +25,7 @@ func TestPollsSeeEachCommitAndNothingElse(t *testing.T) {
 	for committed, outcome := range []error{errors.New("rolled back"), nil} {
 		err := s.Update(ctx, "filling the queues", func(tx *Tx) error {
 			_, err := tx.Enqueue(ctx, Out{Lane: "a", Kind: KindRoot, Body: []byte("{}"), Due: now})
-			err = errors.Join(err, tx.Put(ctx, item("a")), tx.AddLook(ctx, Look{ID: "a", Due: now, Body: []byte("{}")}), tx.SetTimer(ctx, Timer{Incident: "a", Due: now}))
+			err = errors.Join(err, tx.Put(ctx, item("a")), tx.AddJob(ctx, Job{ID: "a", Due: now, Body: []byte("{}")}), tx.SetTimer(ctx, Timer{Incident: "a", Due: now}))
 			wantEach("during the transaction", 0)
 			return errors.Join(err, outcome)
 		})

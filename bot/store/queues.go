@@ -165,8 +165,8 @@ func (t *Tx) Take(ctx context.Context, ids ...int64) error {
 	return nil
 }
 
-// Look is a stored job of any kind: a diagnosis, or a request to Alertmanager.
-type Look struct {
+// Job is a stored job of any kind: a diagnosis, or a request to Alertmanager.
+type Job struct {
 	ID string
 	// Priority: lower goes first.
 	Priority int
@@ -174,32 +174,32 @@ type Look struct {
 	Body     []byte
 }
 
-// AddLook stores a job. The same id twice is one.
-func (t *Tx) AddLook(ctx context.Context, l Look) error {
+// AddJob stores a job. The same id twice is one.
+func (t *Tx) AddJob(ctx context.Context, l Job) error {
 	_, err := t.exec(ctx, "INSERT INTO look (id, priority, due, body) VALUES (?, ?, ?, ?) ON CONFLICT (id) DO NOTHING",
 		l.ID, l.Priority, l.Due.UnixMilli(), l.Body)
 	return err
 }
 
-// Looks returns the first n diagnoses to make, most urgent first.
-func (s *Store) Looks(ctx context.Context, n int) ([]Look, error) {
+// Jobs returns the first n diagnoses to make, most urgent first.
+func (s *Store) Jobs(ctx context.Context, n int) ([]Job, error) {
 	if s.isKnownEmpty(ctx, "look") {
 		return nil, nil
 	}
-	return all(ctx, s, "reading diagnoses to make", scanLook,
+	return all(ctx, s, "reading diagnoses to make", scanJob,
 		"SELECT id, priority, due, body FROM look ORDER BY priority, due, id LIMIT CAST(? AS bigint)", n)
 }
 
-func scanLook(scan func(...any) error) (Look, error) {
-	var l Look
+func scanJob(scan func(...any) error) (Job, error) {
+	var l Job
 	var due int64
 	err := scan(&l.ID, &l.Priority, &due, &l.Body)
 	l.Due = fromMilli(due)
 	return l, err
 }
 
-// DropLook removes a diagnosis and reports whether it was there.
-func (t *Tx) DropLook(ctx context.Context, id string) (bool, error) {
+// DropJob removes a diagnosis and reports whether it was there.
+func (t *Tx) DropJob(ctx context.Context, id string) (bool, error) {
 	n, err := t.exec(ctx, "DELETE FROM look WHERE id = ?", id)
 	return n > 0, err
 }

@@ -136,9 +136,9 @@ func TestTimers(t *testing.T) {
 	s := open(t, o)
 	now := time.UnixMilli(1_700_000_000_000).UTC()
 	old := Timer{"a", "look", 1, now}
-	look, news, other := Timer{"a", "look", 3, now.Add(time.Hour)}, Timer{"a", "news", 2, now.Add(time.Minute)}, Timer{"b", "look", 1, now.Add(time.Second)}
+	job, news, other := Timer{"a", "look", 3, now.Add(time.Hour)}, Timer{"a", "news", 2, now.Add(time.Minute)}, Timer{"b", "look", 1, now.Add(time.Second)}
 	err := s.Update(t.Context(), "setting", func(tx *Tx) error {
-		for _, m := range []Timer{old, news, look, other} {
+		for _, m := range []Timer{old, news, job, other} {
 			if err := tx.SetTimer(t.Context(), m); err != nil {
 				return err
 			}
@@ -150,14 +150,14 @@ func TestTimers(t *testing.T) {
 	}
 	_ = s.Close()
 	s = open(t, o)
-	wantTimers(t, s, other, news, look)
+	wantTimers(t, s, other, news, job)
 	err = s.Update(t.Context(), "dropping", func(tx *Tx) error {
 		return errors.Join(tx.DropTimer(t.Context(), old), tx.DropTimer(t.Context(), other))
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantTimers(t, s, news, look)
+	wantTimers(t, s, news, job)
 }
 
 func TestRolledBackUpdateChangesNothing(t *testing.T) {

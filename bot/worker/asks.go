@@ -34,8 +34,8 @@ type Ask struct {
 	Created time.Time `json:"created"`
 	// Incident is the open incident on the same subject, "" if there is none.
 	Incident string `json:"incident,omitempty"`
-	// Look is the id of the job that makes its own diagnosis; "" when it waits for the incident's.
-	Look string `json:"look,omitempty"`
+	// Job is the id of the job that makes its own diagnosis; "" when it waits for the incident's.
+	Job string `json:"look,omitempty"`
 	// Done says that the answer is out. Diagnosis and Trouble are what it said.
 	Done      bool                `json:"done,omitempty"`
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty"`
@@ -141,8 +141,8 @@ func (b *Batch) KeepAsk(ask *Ask) {
 func (b *Batch) ListWaitingFor(job check.Job) (asks []Ask) {
 	for _, id := range slices.Sorted(maps.Keys(b.w.waitingAsks)) {
 		ask := b.w.waitingAsks[id]
-		isOwnJob := ask.Look == job.ID
-		isIncidentsJob := ask.Look == "" && ask.Incident != "" && ask.Incident == job.Incident
+		isOwnJob := ask.Job == job.ID
+		isIncidentsJob := ask.Job == "" && ask.Incident != "" && ask.Incident == job.Incident
 
 		if isOwnJob || isIncidentsJob {
 			asks = append(asks, *ask)

@@ -166,7 +166,7 @@ func (b *Batch) rootDue(touched *touchedIncident, thread store.Thread) time.Time
 		return b.Now
 	case !state.Gathers() && !slices.ContainsFunc(state.Alerts, isUsersAlert):
 		// The bot's own alert says nothing that its verdict won't, and may belong on another card.
-		return state.Opened.Add(max(cfg.FirstVerdict, cfg.LookTimeout+check.OthersBudget))
+		return state.Opened.Add(max(cfg.FirstVerdict, cfg.CheckTimeout+check.OthersBudget))
 	default:
 		return state.Opened.Add(cfg.FirstVerdict)
 	}

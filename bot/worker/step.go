@@ -135,16 +135,16 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 }
 
 // makeCheckJob returns the job for an incident's next check.
-func (b *Batch) makeCheckJob(state incident.State, look incident.Look) check.Job {
-	request := askAboutSilence(look.Request, state)
+func (b *Batch) makeCheckJob(state incident.State, effect incident.Look) check.Job {
+	request := askAboutSilence(effect.Request, state)
 	request = askAboutConnectors(request, state)
 
 	return check.Job{
-		ID:            fmt.Sprintf("%s/%d", state.ID, look.Seq),
+		ID:            fmt.Sprintf("%s/%d", state.ID, effect.Seq),
 		Incident:      state.ID,
-		Seq:           look.Seq,
+		Seq:           effect.Seq,
 		Request:       request,
-		Purpose:       check.Purpose(look.First),
+		Purpose:       check.Purpose(effect.First),
 		Others:        state.Others(),
 		OnlyOthers:    state.Gathers(),
 		Lines:         state.ListGivenLines(),

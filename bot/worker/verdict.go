@@ -213,8 +213,8 @@ func (b *Batch) AddJob(job check.Job) {
 			return fmt.Errorf("encoding a diagnosis to make: %w", err)
 		}
 
-		row := store.Look{ID: job.ID, Priority: check.Priority(job.Purpose), Due: now, Body: body}
-		return tx.AddLook(ctx, row)
+		row := store.Job{ID: job.ID, Priority: check.Priority(job.Purpose), Due: now, Body: body}
+		return tx.AddJob(ctx, row)
 	})
 }
 

@@ -71,7 +71,7 @@ func upCommand() *cobra.Command {
 
 func runCommand() *cobra.Command {
 	var p lab.Params
-	var l lookFlags
+	var l checkFlags
 	cmd := &cobra.Command{
 		Use:   "run SCENARIO",
 		Short: "Break something on purpose; print the ground truth as JSON",
@@ -89,7 +89,7 @@ func runCommand() *cobra.Command {
 // recordCommand is run --record DIR --look.
 func recordCommand() *cobra.Command {
 	var p lab.Params
-	l := lookFlags{own: true}
+	l := checkFlags{own: true}
 	cmd := &cobra.Command{
 		Use:   "record DIR SCENARIO",
 		Short: "Break something, diagnose it and keep everything: run SCENARIO --record DIR --look",
@@ -116,7 +116,7 @@ Scenarios:
 }
 
 // playing adds the flags of a run to a command, and returns what it does.
-func playing(cmd *cobra.Command, p *lab.Params, l *lookFlags) func(cmd *cobra.Command, scenario string) error {
+func playing(cmd *cobra.Command, p *lab.Params, l *checkFlags) func(cmd *cobra.Command, scenario string) error {
 	var dir, name string
 	f := cmd.Flags()
 	f.StringVar(&dir, "dir", ".klab", "folder of run state and logs")
@@ -132,7 +132,7 @@ func playing(cmd *cobra.Command, p *lab.Params, l *lookFlags) func(cmd *cobra.Co
 			return err
 		}
 		defer c.Close()
-		p.Looker = l.looker()
+		p.Checker = l.looker()
 		truth, err := c.Run(cmd.Context(), scenario, *p)
 		if err != nil {
 			return err

@@ -70,7 +70,7 @@ func (f filing) file(out io.Writer, dir string) error {
 		return fmt.Errorf("truth.json: %w", err)
 	}
 	seen := 0
-	for _, l := range t.Looks {
+	for _, l := range t.Checks {
 		if l.Evidence == "" {
 			continue // a look that failed
 		}
@@ -88,7 +88,7 @@ func (f filing) file(out io.Writer, dir string) error {
 	return nil
 }
 
-func (f filing) fileCase(out io.Writer, dir string, t lab.Truth, l lab.Look) error {
+func (f filing) fileCase(out io.Writer, dir string, t lab.Truth, l lab.Check) error {
 	raw, err := packed(filepath.Join(dir, l.Evidence))
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func (f filing) fileCase(out io.Writer, dir string, t lab.Truth, l lab.Look) err
 }
 
 // caseFile is what replay --score reads beside the evidence.
-func (f filing) caseFile(run string, t lab.Truth, l lab.Look) ([]byte, error) {
+func (f filing) caseFile(run string, t lab.Truth, l lab.Check) ([]byte, error) {
 	meta, err := json.MarshalIndent(f.meta(run, t, l), "", "  ")
 	if err != nil {
 		return nil, fmt.Errorf("writing case.json: %w", err)
@@ -134,7 +134,7 @@ func runName(dir string, t lab.Truth) string {
 
 // meta is case.json. It has no primary: such a case is judged by the score alone,
 // so that nobody bends a rule to one run.
-func (f filing) meta(run string, t lab.Truth, l lab.Look) score.Meta {
+func (f filing) meta(run string, t lab.Truth, l lab.Check) score.Meta {
 	m := score.Meta{
 		Notes:      "Taken by our collectors in a run of kafka-lab on a real " + t.Version + " broker.",
 		Provenance: score.Recorded,

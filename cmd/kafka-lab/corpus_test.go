@@ -23,7 +23,7 @@ func recording(t *testing.T, truth lab.Truth) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, l := range truth.Looks {
+	for _, l := range truth.Checks {
 		if l.Evidence == "" {
 			continue
 		}
@@ -51,11 +51,11 @@ func recording(t *testing.T, truth lab.Truth) string {
 	return dir
 }
 
-func goneTruth(looks ...lab.Look) lab.Truth {
+func goneTruth(checks ...lab.Check) lab.Truth {
 	return lab.Truth{
 		Schema: lab.TruthSchema, Scenario: "process-gone", Class: "process-gone", ProvisionalClass: "session-timeout",
 		Version: "3.9.2", Protocol: "classic", Client: "java", Started: time.Unix(1796038975, 0),
-		Parameters: map[string]any{"session_timeout_ms": 8000}, Looks: looks,
+		Parameters: map[string]any{"session_timeout_ms": 8000}, Checks: checks,
 	}
 }
 
@@ -63,9 +63,9 @@ func goneTruth(looks ...lab.Look) lab.Truth {
 // again changes nothing.
 func TestCorpusFilesEachLook(t *testing.T) {
 	dir := recording(t, goneTruth(
-		lab.Look{Moment: lab.LookDuring, Evidence: "during/evidence.json.gz"},
-		lab.Look{Moment: lab.LookAfter, Evidence: "after/evidence.json.gz"},
-		lab.Look{Moment: lab.LookLater, Error: "the lab was gone"},
+		lab.Check{Moment: lab.CheckDuring, Evidence: "during/evidence.json.gz"},
+		lab.Check{Moment: lab.CheckAfter, Evidence: "after/evidence.json.gz"},
+		lab.Check{Moment: lab.CheckLater, Error: "the lab was gone"},
 	))
 	f := filing{into: t.TempDir(), set: score.HeldOut}
 	var out bytes.Buffer
@@ -99,11 +99,11 @@ func TestCorpusFilesEachLook(t *testing.T) {
 // Only the looks that were asked for are filed.
 func TestCorpusFilesChosenLooks(t *testing.T) {
 	dir := recording(t, goneTruth(
-		lab.Look{Moment: lab.LookDuring, Evidence: "during/evidence.json.gz"},
-		lab.Look{Moment: lab.LookAfter, Evidence: "after/evidence.json.gz"},
+		lab.Check{Moment: lab.CheckDuring, Evidence: "during/evidence.json.gz"},
+		lab.Check{Moment: lab.CheckAfter, Evidence: "after/evidence.json.gz"},
 	))
 	var out bytes.Buffer
-	f := filing{into: t.TempDir(), set: score.Tuned, moments: []string{lab.LookAfter}}
+	f := filing{into: t.TempDir(), set: score.Tuned, moments: []string{lab.CheckAfter}}
 	if err := f.file(&out, dir); err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +128,7 @@ func TestCorpusWantsLooks(t *testing.T) {
 // a run is counted apart. The watcher and clients' metrics only add to the rest.
 func TestARunWithoutADecidingSourceIsPartial(t *testing.T) {
 	for source, want := range map[string]string{lab.WithoutRequestMetrics: score.Partial, lab.WithoutOffsetsTopic: score.Partial, lab.WithoutWatcher: "", lab.WithoutClientMetrics: ""} {
-		if m := (filing{}).meta("run", lab.Truth{Class: "quiet", Without: []string{source}}, lab.Look{}); m.Telemetry != want {
+		if m := (filing{}).meta("run", lab.Truth{Class: "quiet", Without: []string{source}}, lab.Check{}); m.Telemetry != want {
 			t.Errorf("without %s: telemetry %q, want %q", source, m.Telemetry, want)
 		}
 	}

@@ -23,22 +23,22 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
-// lookFlags say who diagnoses during a run.
-type lookFlags struct {
+// checkFlags say who diagnoses during a run.
+type checkFlags struct {
 	own    bool
 	binary string
 }
 
-func (l *lookFlags) add(f *pflag.FlagSet) {
+func (l *checkFlags) add(f *pflag.FlagSet) {
 	f.BoolVar(&l.own, "look", false, "diagnose during the fault and just after with kafka-oncall's collectors, a watcher included; keeps evidence (in --record) and verdicts")
 	l.addBinary(f)
 }
 
-func (l *lookFlags) addBinary(f *pflag.FlagSet) {
+func (l *checkFlags) addBinary(f *pflag.FlagSet) {
 	f.StringVar(&l.binary, "oncall", "", "diagnose with this kafka-oncall binary instead; it has no watcher")
 }
 
-func (l *lookFlags) looker() func(context.Context, lab.Info, lab.Params) (lab.Looker, error) {
+func (l *checkFlags) looker() func(context.Context, lab.Info, lab.Params) (lab.Checker, error) {
 	switch {
 	case l.binary != "":
 		return lab.Binary(l.binary)
@@ -59,7 +59,7 @@ type observer struct {
 	ended   chan struct{}
 }
 
-func newObserver(ctx context.Context, i lab.Info, p lab.Params) (lab.Looker, error) {
+func newObserver(ctx context.Context, i lab.Info, p lab.Params) (lab.Checker, error) {
 	log := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 	kafka, err := collect.NewKafka(readkafka.Config{BootstrapServers: strings.Split(i.Bootstrap, ",")}, log)
 	if err != nil {
@@ -108,7 +108,7 @@ func (o *observer) Close() error {
 	return nil
 }
 
-func (o *observer) Look(ctx context.Context, t lab.Target, evidence string) ([]lab.Finding, error) {
+func (o *observer) Check(ctx context.Context, t lab.Target, evidence string) ([]lab.Finding, error) {
 	r := diagnose.Request{Target: diagnose.Target{Group: t.Group, Topic: t.Topic}, Scan: t == lab.Target{}}
 	if t.Group == "" && t.Broker != 0 {
 		id := int32(t.Broker)

@@ -62,7 +62,7 @@ func (r *clusterReader) startWatching(ctx context.Context) (stop func(), err err
 	firstSample, endSample := context.WithTimeout(ctx, shortestPause)
 	defer endSample()
 
-	watcher.Look(firstSample)
+	watcher.Sample(firstSample)
 
 	ctx, cancel := context.WithCancel(ctx)
 

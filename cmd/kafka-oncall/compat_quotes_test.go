@@ -44,8 +44,8 @@ func TestCompatQuotesAreNeverShownAgain(t *testing.T) {
 			classes = append(classes, record.Incident.Cause().Class)
 			wantNoQuote(t, "the incident", encodeJSON(t, []any{summary, record.Incident, record.Story}))
 
-			for _, look := range record.Looks {
-				wantSameDiagnosisWithoutQuotes(t, look)
+			for _, check := range record.Checks {
+				wantSameDiagnosisWithoutQuotes(t, check)
 			}
 
 			wantNoQuoteInExport(t, path, summary.ID)
@@ -72,17 +72,17 @@ func wantNoQuote(t *testing.T, what, text string) {
 	}
 }
 
-func wantSameDiagnosisWithoutQuotes(t *testing.T, look history.Look) {
+func wantSameDiagnosisWithoutQuotes(t *testing.T, check history.Check) {
 	t.Helper()
 
-	evidence, err := evidencefile.Decode(look.Evidence)
+	evidence, err := evidencefile.Decode(check.Evidence)
 	noError(t, err)
 
 	again := rules.Classify(evidence, diagnose.DefaultLimits())
-	wantNoQuote(t, "a check", encodeJSON(t, []any{look.Diagnosis, evidence, again}))
+	wantNoQuote(t, "a check", encodeJSON(t, []any{check.Diagnosis, evidence, again}))
 
-	if was, is := look.Diagnosis.Primary(), again.Primary(); was.Class != is.Class || was.Urgency != is.Urgency {
-		t.Errorf("the check of %s was %s (%s), and is %s (%s)", look.At.Format(time.TimeOnly), was.Class, was.Urgency, is.Class, is.Urgency)
+	if was, is := check.Diagnosis.Primary(), again.Primary(); was.Class != is.Class || was.Urgency != is.Urgency {
+		t.Errorf("the check of %s was %s (%s), and is %s (%s)", check.At.Format(time.TimeOnly), was.Class, was.Urgency, is.Class, is.Urgency)
 	}
 
 	assistant, err := talk(&recorded{evidence: evidence}, oneCluster)

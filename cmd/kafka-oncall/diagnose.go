@@ -198,7 +198,7 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 	}
 
 	var notKept error
-	look := func() (diagnose.Diagnosis, error) {
+	check := func() (diagnose.Diagnosis, error) {
 		e, err := a.read(ctx, col, cluster, request)
 		if len(f.logs) > 0 {
 			logs.Attach(&e, text, logSource(f.logs))
@@ -232,7 +232,7 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 		defer stopWatching()
 	}
 
-	d, err := keepLooking(ctx, f.watch, look, write)
+	d, err := keepChecking(ctx, f.watch, check, write)
 	if err != nil {
 		var e *exitError
 		if errors.As(err, &e) {

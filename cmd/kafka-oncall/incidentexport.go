@@ -170,9 +170,9 @@ type exportFile struct {
 func exportEvidence(r history.Record, names *evidencefile.Names) ([]exportFile, error) {
 	var out []exportFile
 	for _, e := range postmortem.ListEvidence(r) {
-		data, err := hidden(e.Look.Evidence, names)
+		data, err := hidden(e.Check.Evidence, names)
 		if err != nil {
-			return nil, fmt.Errorf("evidence of %s: %w", e.Look.At.Format("2006-01-02 15:04:05 MST"), err)
+			return nil, fmt.Errorf("evidence of %s: %w", e.Check.At.Format("2006-01-02 15:04:05 MST"), err)
 		}
 		out = append(out, exportFile{Name: e.Name, Data: data})
 	}

@@ -73,11 +73,11 @@ type assistant struct {
 	playbooks func() *playbooks.Set
 	sources   assistantSources
 	// looks are the newest diagnoses, so that a question about one makes no other.
-	mu    sync.Mutex
-	looks []oneLook
+	mu     sync.Mutex
+	checks []oneCheck
 }
 
-type oneLook struct {
+type oneCheck struct {
 	question diagnose.Question
 	at       time.Time
 	d        diagnose.Diagnosis
@@ -85,8 +85,8 @@ type oneLook struct {
 
 const (
 	// stillGood is how long questions about a diagnosis are answered from it.
-	stillGood = 5 * time.Minute
-	looksKept = 20
+	stillGood  = 5 * time.Minute
+	checksKept = 20
 	// pastMost bounds the incidents of an answer.
 	pastMost = 20
 )
@@ -108,7 +108,7 @@ func (a *app) newAssistant(f diagnoseFlags) (*assistant, error) {
 		return nil, asUsage(err)
 	}
 
-	from := &commandSources{a: a, configFile: cfg.File, looking: make(chan struct{}, 1), collectors: map[string]collector{}}
+	from := &commandSources{a: a, configFile: cfg.File, checking: make(chan struct{}, 1), collectors: map[string]collector{}}
 	return &assistant{a: a, flags: f, cfg: cfg, playbooks: func() *playbooks.Set { return set }, sources: from}, nil
 }
 
@@ -294,10 +294,10 @@ func unsettledLines(episodes []ledger.Episode) (out []unsettled) {
 // last is the newest diagnosis of a question, made now where there is none.
 func (s *assistant) last(ctx context.Context, q diagnose.Question) (diagnose.Diagnosis, error) {
 	s.mu.Lock()
-	i := slices.IndexFunc(s.looks, func(l oneLook) bool { return same(l.question, q) && s.a.now().Sub(l.at) < stillGood })
+	i := slices.IndexFunc(s.checks, func(l oneCheck) bool { return same(l.question, q) && s.a.now().Sub(l.at) < stillGood })
 	if i >= 0 {
 		defer s.mu.Unlock()
-		return s.looks[i].d, nil
+		return s.checks[i].d, nil
 	}
 
 	s.mu.Unlock()
@@ -333,8 +333,8 @@ func (s *assistant) runDiagnosis(ctx context.Context, q diagnose.Question) (diag
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	s.looks = slices.DeleteFunc(s.looks, func(l oneLook) bool { return same(l.question, q) })
-	s.looks = append([]oneLook{{q, s.a.now(), d}}, s.looks[:min(len(s.looks), looksKept-1)]...)
+	s.checks = slices.DeleteFunc(s.checks, func(l oneCheck) bool { return same(l.question, q) })
+	s.checks = append([]oneCheck{{q, s.a.now(), d}}, s.checks[:min(len(s.checks), checksKept-1)]...)
 
 	return d, nil
 }

@@ -202,8 +202,8 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 	}
 
 	a.lines("not_seen", unseen)
-	if d.NextLookSeconds > 0 {
-		a.set("look_again_after", say.Span(time.Duration(d.NextLookSeconds)*time.Second))
+	if d.NextCheckSeconds > 0 {
+		a.set("look_again_after", say.Span(time.Duration(d.NextCheckSeconds)*time.Second))
 	}
 
 	return a

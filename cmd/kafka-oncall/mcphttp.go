@@ -53,7 +53,7 @@ func (a *app) newMCPTransport(cfg config.Config, collect collectFunc, playbooks 
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// The server's own bound may be shorter than a diagnosis. Not every writer has one.
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(cfg.Server.LookTimeout + mcpGrace))
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(cfg.Server.CheckTimeout + mcpGrace))
 		transport.ServeHTTP(w, r)
 	})
 }
@@ -79,7 +79,7 @@ func (s *serverSources) guardCalls(next mcp.MethodHandler) mcp.MethodHandler {
 			}
 		}()
 
-		ctx, cancel := context.WithTimeout(ctx, s.cfg.Server.LookTimeout)
+		ctx, cancel := context.WithTimeout(ctx, s.cfg.Server.CheckTimeout)
 		defer cancel()
 
 		return next(ctx, method, r)

@@ -19,15 +19,15 @@ type assistantSources interface {
 type commandSources struct {
 	a          *app
 	configFile string
-	// looking has room for one: a diagnosis costs Kafka some dozens of requests.
-	looking    chan struct{}
+	// checking has room for one: a diagnosis costs Kafka some dozens of requests.
+	checking   chan struct{}
 	collectors map[string]collector
 }
 
 func (s *commandSources) readEvidence(ctx context.Context, cluster config.Cluster, r diagnose.Request) (e diagnose.Evidence, err error) {
 	select {
-	case s.looking <- struct{}{}:
-		defer func() { <-s.looking }()
+	case s.checking <- struct{}{}:
+		defer func() { <-s.checking }()
 	case <-ctx.Done():
 		return e, ctx.Err()
 	}

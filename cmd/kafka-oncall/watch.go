@@ -13,13 +13,13 @@ const (
 	longestPause  = time.Minute
 )
 
-// keepLooking looks once, and goes on for the given span, at the pace that the
+// keepChecking looks once, and goes on for the given span, at the pace that the
 // diagnosis asks for. It prints the first verdict and every change of class,
 // confidence, urgency or subject, and returns the last one. Ctrl-C ends it early with
 // what is known by then.
-func keepLooking(ctx context.Context, length time.Duration, look func() (diagnose.Diagnosis, error), write func(diagnose.Diagnosis) error) (diagnose.Diagnosis, error) {
+func keepChecking(ctx context.Context, length time.Duration, check func() (diagnose.Diagnosis, error), write func(diagnose.Diagnosis) error) (diagnose.Diagnosis, error) {
 	end := time.Now().Add(length)
-	d, err := look()
+	d, err := check()
 	if err != nil {
 		return d, err
 	}
@@ -34,7 +34,7 @@ func keepLooking(ctx context.Context, length time.Duration, look func() (diagnos
 			return d, nil
 		}
 
-		pause := min(max(time.Duration(d.NextLookSeconds)*time.Second, shortestPause), longestPause)
+		pause := min(max(time.Duration(d.NextCheckSeconds)*time.Second, shortestPause), longestPause)
 		if left-pause < shortestPause {
 			pause = left // the last look is at the end
 		}
@@ -45,7 +45,7 @@ func keepLooking(ctx context.Context, length time.Duration, look func() (diagnos
 		case <-time.After(pause):
 		}
 
-		next, err := look()
+		next, err := check()
 		if ctx.Err() != nil {
 			return d, nil
 		}

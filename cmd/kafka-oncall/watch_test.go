@@ -12,15 +12,15 @@ import (
 
 func TestWatchPrintsChangesAndEndsInTime(t *testing.T) {
 	verdict := func(c diagnose.Confidence, next int) diagnose.Diagnosis {
-		return diagnose.Diagnosis{NextLookSeconds: next, Findings: []diagnose.Finding{{Class: diagnose.RestartBurst, Confidence: c, Subject: "broker 3"}}}
+		return diagnose.Diagnosis{NextCheckSeconds: next, Findings: []diagnose.Finding{{Class: diagnose.RestartBurst, Confidence: c, Subject: "broker 3"}}}
 	}
 	synctest.Test(t, func(t *testing.T) {
-		looks, start := 0, time.Now()
+		checks, start := 0, time.Now()
 		var printed []diagnose.Confidence
-		d, err := keepLooking(t.Context(), 5*time.Minute,
+		d, err := keepChecking(t.Context(), 5*time.Minute,
 			func() (diagnose.Diagnosis, error) {
-				looks++
-				if looks < 4 {
+				checks++
+				if checks < 4 {
 					return verdict(diagnose.Provisional, 226), nil
 				}
 				return verdict(diagnose.Confirmed, 0), nil
@@ -36,8 +36,8 @@ func TestWatchPrintsChangesAndEndsInTime(t *testing.T) {
 			t.Errorf("printed %v, want the first verdict and its confirmation", printed)
 		}
 		// 3 looks a minute apart, then one every 10 s.
-		if took := time.Since(start); took > 5*time.Minute || looks != 1+3+12 {
-			t.Errorf("%d looks in %s", looks, took)
+		if took := time.Since(start); took > 5*time.Minute || checks != 1+3+12 {
+			t.Errorf("%d looks in %s", checks, took)
 		}
 	})
 }
@@ -46,13 +46,13 @@ func TestWatchPrintsChangesAndEndsInTime(t *testing.T) {
 func TestWatchForAShortTime(t *testing.T) {
 	for _, length := range []time.Duration{0, 5 * time.Second, 40 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			looks, start := 0, time.Now()
-			_, err := keepLooking(t.Context(), length, func() (diagnose.Diagnosis, error) {
-				looks++
-				return diagnose.Diagnosis{NextLookSeconds: 60, Findings: []diagnose.Finding{{Class: diagnose.Quiet}}}, nil
+			checks, start := 0, time.Now()
+			_, err := keepChecking(t.Context(), length, func() (diagnose.Diagnosis, error) {
+				checks++
+				return diagnose.Diagnosis{NextCheckSeconds: 60, Findings: []diagnose.Finding{{Class: diagnose.Quiet}}}, nil
 			}, func(diagnose.Diagnosis) error { return nil })
-			if took := time.Since(start); err != nil || took != length || looks != 1+min(1, int(length)) {
-				t.Errorf("%s: %d looks in %s, %v", length, looks, took, err)
+			if took := time.Since(start); err != nil || took != length || checks != 1+min(1, int(length)) {
+				t.Errorf("%s: %d looks in %s, %v", length, checks, took, err)
 			}
 		})
 	}
@@ -62,16 +62,16 @@ func TestWatchEndsWithWhatIsKnown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		known := diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: diagnose.Quiet}}}
-		looks := 0
-		d, err := keepLooking(ctx, time.Hour, func() (diagnose.Diagnosis, error) {
-			if looks++; looks == 2 {
+		checks := 0
+		d, err := keepChecking(ctx, time.Hour, func() (diagnose.Diagnosis, error) {
+			if checks++; checks == 2 {
 				stop()
 				return diagnose.Diagnosis{}, errors.New("stopped")
 			}
 			return known, nil
 		}, func(diagnose.Diagnosis) error { return nil })
-		if err != nil || d.Primary().Class != diagnose.Quiet || looks != 2 {
-			t.Errorf("after Ctrl-C: %v %v, %d looks", d.Primary().Class, err, looks)
+		if err != nil || d.Primary().Class != diagnose.Quiet || checks != 2 {
+			t.Errorf("after Ctrl-C: %v %v, %d looks", d.Primary().Class, err, checks)
 		}
 	})
 }

@@ -101,7 +101,7 @@ func TestDeniedGroupHidesNoOther(t *testing.T) {
 		for denied, g := range groups {
 			askAbout(t, r, denied) // kadm now knows its coordinator, and learns of the ACL only from the answer
 			g.Refuse(kerr.GroupAuthorizationFailed)
-			w.Look(t.Context())
+			w.Sample(t.Context())
 
 			for id := range groups {
 				want := diagnose.StatusOK

@@ -40,7 +40,7 @@ func watchFor(t *testing.T, w *Watcher, minutes int) {
 	t.Helper()
 	for range minutes {
 		time.Sleep(time.Minute)
-		w.Look(t.Context())
+		w.Sample(t.Context())
 	}
 }
 

@@ -36,7 +36,7 @@ func watchScripted(t *testing.T, o readkafka.Options, run func(context.Context))
 	}
 	go run(t.Context())
 	r := NewRunner(RunnerConfig{Cluster: "c", Kafka: k, Watcher: w}, log)
-	w.Look(t.Context())
+	w.Sample(t.Context())
 	time.Sleep(time.Second)
 	r.Collect(t.Context(), diagnose.Request{})
 	return r, w
@@ -117,7 +117,7 @@ func TestSharingHidesNothingOfAGroup(t *testing.T) {
 				func() { others[0].Start(); others[1].Start() },
 				func() { kafka.Lag(topics[draw.IntN(2)], 2) },
 				func() { kafka.Lag("own"); kafka.Lag("other") },
-				func() { w.Look(t.Context()) },
+				func() { w.Sample(t.Context()) },
 			}
 			for step := range 30 {
 				changes[draw.IntN(len(changes))]()
@@ -146,7 +146,7 @@ func TestHistoryThatIsAskedForOutlastsTheRest(t *testing.T) {
 			fetch(group)
 		}
 		w.inner.Follower().MaxMemory = 200_000 // for two or three partitions
-		w.Look(t.Context())
+		w.Sample(t.Context())
 		if newest, oldest := fetch(9), fetch(0); newest > whole/10 || oldest < whole/2 {
 			t.Errorf("of %d bytes, %d are read again for the group that was asked about last, and %d for the first", whole, newest, oldest)
 		}

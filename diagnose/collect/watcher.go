@@ -102,9 +102,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 	return w.inner.Run(ctx)
 }
 
-// Look does one round. Run calls it; the benches do without its pauses.
-func (w *Watcher) Look(ctx context.Context) {
-	w.inner.Look(ctx)
+// Sample does one round. Run calls it; the benches do without its pauses.
+func (w *Watcher) Sample(ctx context.Context) {
+	w.inner.Sample(ctx)
 }
 
 // ChangeLog is closed until whoever stores it opens it.

@@ -134,8 +134,8 @@ func TestQuietTakesTime(t *testing.T) {
 	young := synthetic.Restarted(3, synthetic.Ago(66*time.Second), synthetic.Ago(60*time.Second))
 	young.Slots, young.Sessions = 64, synthetic.Always(64)
 	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), young).Evidence(), diagnose.DefaultLimits())
-	if f := d.Primary(); f.Confidence == diagnose.Confirmed || d.NextLookSeconds == 0 {
-		t.Errorf("66 s after a start: %s, %s, next look in %d s: %s", f.Class, f.Confidence, d.NextLookSeconds, f.Summary)
+	if f := d.Primary(); f.Confidence == diagnose.Confirmed || d.NextCheckSeconds == 0 {
+		t.Errorf("66 s after a start: %s, %s, next look in %d s: %s", f.Class, f.Confidence, d.NextCheckSeconds, f.Summary)
 	}
 }
 

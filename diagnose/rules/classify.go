@@ -99,9 +99,9 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 
 	// Without a finding the answer is quiet or undecided. A firing alert gets its answer in step 10.
 	foundNothing := len(findings) == 0
-	nextLook := 0
+	nextCheck := 0
 	if foundNothing && !e.Trigger.Fires() {
-		findings, nextLook = judgeWithoutFindings(f, answers)
+		findings, nextCheck = judgeWithoutFindings(f, answers)
 	}
 
 	// Steps 3 to 7.
@@ -136,27 +136,27 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	partitions := cutPartitionLines(f.Facts, progress.Lines(f.Facts, findings[0]))
 
 	return diagnose.Diagnosis{
-		Schema:          diagnose.SchemaVersion,
-		At:              e.At,
-		Target:          e.Target,
-		ErrorName:       e.ErrorName,
-		ErrorNote:       errorNote,
-		HistoryFrom:     f.HistoryFrom(),
-		Health:          f.Health,
-		Survey:          e.Survey,
-		FurthestBehind:  listFurthestBehind(f.Facts),
-		Findings:        findings,
-		RuledOut:        answers.listRuledOut(findings),
-		BlindSpots:      answers.listBlindSpots(f, findings),
-		NotJudged:       []diagnose.Class{},
-		Blast:           measureBlast(f, findings[0]),
-		Partitions:      partitions.shown,
-		MorePartitions:  partitions.more,
-		MoreStandingOut: partitions.moreStandingOut,
-		Observations:    observations,
-		Topic:           summariseTopic(f.Facts),
-		NextLookSeconds: cmp.Or(nextLook, secondsToNextLook(findings, answers)),
-		Connection:      e.Cluster.Connection(),
+		Schema:           diagnose.SchemaVersion,
+		At:               e.At,
+		Target:           e.Target,
+		ErrorName:        e.ErrorName,
+		ErrorNote:        errorNote,
+		HistoryFrom:      f.HistoryFrom(),
+		Health:           f.Health,
+		Survey:           e.Survey,
+		FurthestBehind:   listFurthestBehind(f.Facts),
+		Findings:         findings,
+		RuledOut:         answers.listRuledOut(findings),
+		BlindSpots:       answers.listBlindSpots(f, findings),
+		NotJudged:        []diagnose.Class{},
+		Blast:            measureBlast(f, findings[0]),
+		Partitions:       partitions.shown,
+		MorePartitions:   partitions.more,
+		MoreStandingOut:  partitions.moreStandingOut,
+		Observations:     observations,
+		Topic:            summariseTopic(f.Facts),
+		NextCheckSeconds: cmp.Or(nextCheck, secondsToNextCheck(findings, answers)),
+		Connection:       e.Cluster.Connection(),
 	}
 }
 
@@ -166,15 +166,15 @@ func classifyUnknownSubject(f *groups.Membership, outcome diagnose.Outcome) diag
 	absent := diagnose.NewFinding(diagnose.Undecided, outcome, nil)
 
 	return diagnose.Diagnosis{
-		Schema:          diagnose.SchemaVersion,
-		At:              e.At,
-		Target:          e.Target,
-		Findings:        addBasicsToUnknownSubject(f, absent),
-		RuledOut:        []diagnose.RuledOut{},
-		BlindSpots:      []diagnose.BlindSpot{},
-		NotJudged:       []diagnose.Class{},
-		NextLookSeconds: diagnose.DefaultNextLook,
-		Connection:      e.Cluster.Connection(),
+		Schema:           diagnose.SchemaVersion,
+		At:               e.At,
+		Target:           e.Target,
+		Findings:         addBasicsToUnknownSubject(f, absent),
+		RuledOut:         []diagnose.RuledOut{},
+		BlindSpots:       []diagnose.BlindSpot{},
+		NotJudged:        []diagnose.Class{},
+		NextCheckSeconds: diagnose.DefaultNextCheck,
+		Connection:       e.Cluster.Connection(),
 	}
 }
 
@@ -301,28 +301,28 @@ func judgeWithoutFindings(f *groups.Membership, t tally) ([]diagnose.Finding, in
 		readsTopic := f.Evidence.Target.Topic != "" && h.Signs[0].Partition.Topic == f.Evidence.Target.Topic && !h.Signs[0].Due.IsZero()
 		if h.Subject == f.TargetSubject() || readsTopic {
 			o = describeSign(f.Facts, h.Subject, h.Signs[0])
-			return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, o, nil)}, o.NextLookSeconds
+			return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, o, nil)}, o.NextCheckSeconds
 		}
 	}
 
 	if o.Answer == diagnose.Yes {
-		return []diagnose.Finding{diagnose.NewFinding(diagnose.Quiet, o, nil)}, o.NextLookSeconds
+		return []diagnose.Finding{diagnose.NewFinding(diagnose.Quiet, o, nil)}, o.NextCheckSeconds
 	}
 
 	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, describeBlindAnswer(f, t, o), nil)}, 0
 }
 
-// secondsToNextLook is when the leading finding's rule wants to look again, by default in a minute; 0 for quiet.
-func secondsToNextLook(findings []diagnose.Finding, t tally) int {
+// secondsToNextCheck is when the leading finding's rule wants to look again, by default in a minute; 0 for quiet.
+func secondsToNextCheck(findings []diagnose.Finding, t tally) int {
 	if findings[0].Class == diagnose.Quiet {
 		return 0
 	}
 
-	next := diagnose.DefaultNextLook
+	next := diagnose.DefaultNextCheck
 	for _, answer := range t {
 		isLeading := answer.rule.Class == findings[0].Class && answer.Subject == findings[0].Subject
-		if isLeading && answer.Answer == diagnose.Yes && answer.NextLookSeconds > 0 {
-			next = answer.NextLookSeconds
+		if isLeading && answer.Answer == diagnose.Yes && answer.NextCheckSeconds > 0 {
+			next = answer.NextCheckSeconds
 		}
 	}
 

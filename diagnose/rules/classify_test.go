@@ -178,10 +178,10 @@ func TestBlindSpots(t *testing.T) {
 // TestNextLook: a provisional burst is looked at when time has told.
 func TestNextLook(t *testing.T) {
 	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Burst3(time.Minute, 20)).Evidence(), diagnose.DefaultLimits())
-	if n := d.NextLookSeconds; n < 180 || n > 260 {
+	if n := d.NextCheckSeconds; n < 180 || n > 260 {
 		t.Errorf("next look in %d s, want when two periods of 120 s are over", n)
 	}
-	if n := Classify(synthetic.World(synthetic.Stable(1)).Evidence(), diagnose.DefaultLimits()).NextLookSeconds; n != 0 {
+	if n := Classify(synthetic.World(synthetic.Stable(1)).Evidence(), diagnose.DefaultLimits()).NextCheckSeconds; n != 0 {
 		t.Errorf("quiet: next look in %d s", n)
 	}
 }

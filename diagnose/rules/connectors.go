@@ -17,7 +17,7 @@ func classifyConnectors(f *facts.Facts) diagnose.Diagnosis {
 	e := f.Evidence
 	d := diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{},
-		NextLookSeconds: diagnose.DefaultNextLook, Blast: diagnose.Blast{LagRecords: -1}, Connection: e.Cluster.Connection(),
+		NextCheckSeconds: diagnose.DefaultNextCheck, Blast: diagnose.Blast{LagRecords: -1}, Connection: e.Cluster.Connection(),
 	}
 
 	for _, name := range e.Connect.Asked {

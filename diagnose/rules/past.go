@@ -23,7 +23,7 @@ func tellAsPast(f *facts.Facts, diagnosis *diagnose.Diagnosis) {
 	lead := &diagnosis.Findings[0]
 	lead.Summary = describePastMoment(f, lead.Summary)
 
-	diagnosis.NextLookSeconds = 0 // asking again shows the same
+	diagnosis.NextCheckSeconds = 0 // asking again shows the same
 	diagnosis.BlindSpots = mergeAdminBlindSpots(f, diagnosis.BlindSpots)
 }
 

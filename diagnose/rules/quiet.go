@@ -292,8 +292,8 @@ func markUnderObservation(o *diagnose.Outcome, f *groups.Membership, watched tim
 		return
 	}
 	o.Provisional = true
-	o.NextLookSeconds = max(o.NextLookSeconds, int(left/time.Second))
-	o.Decides = "whether it stays so until " + say.Clock(f.At().Add(time.Duration(o.NextLookSeconds)*time.Second))
+	o.NextCheckSeconds = max(o.NextCheckSeconds, int(left/time.Second))
+	o.Decides = "whether it stays so until " + say.Clock(f.At().Add(time.Duration(o.NextCheckSeconds)*time.Second))
 }
 
 // listCheckedBasics names the basics that were read for this answer.

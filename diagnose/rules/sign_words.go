@@ -66,7 +66,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "watcher"))
 	case isPending:
 		o.Summary = say.Join(w.Detail, "I'll know by "+say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute))+" whether that is a problem.")
-		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
+		o.NextCheckSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
 	}
 

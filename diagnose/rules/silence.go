@@ -52,7 +52,7 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: nameReaders(f, []diagnose.Finding{found}),
 		Health: []diagnose.Health{{Subject: o.Subject, State: state, Urgency: found.Urgency, Signs: signs}}, Observations: listObservations(anomalies),
-		RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{}, NextLookSeconds: diagnose.DefaultNextLook,
+		RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{}, NextCheckSeconds: diagnose.DefaultNextCheck,
 		Blast: diagnose.Blast{LagRecords: -1}, Connection: e.Cluster.Connection(),
 	}
 }

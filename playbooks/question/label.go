@@ -11,7 +11,7 @@ var labels = map[Kind]string{
 	Where: "Where is it?", Meaning: "What does it mean?", Value: "What is SETTING?", Status: "How does it stand?", Next: "What now?",
 	Steps: "What are the steps?", Avoid: "What should I avoid?", Verify: "How do I check the step?", Rights: "What access do I need?",
 	Risk: "Is the step safe?", DoIt: "Can you do it?", Should: "What about REMEDY?", Silence: "Should I silence it?", Owner: "Who is on it?",
-	Notify: "Will you tell me?", Did: "I did something: check", LookAgain: "Check again", Help: "What can I ask?",
+	Notify: "Will you tell me?", Did: "I did something: check", CheckAgain: "Check again", Help: "What can I ask?",
 }
 
 // Label puts the question in a few words.

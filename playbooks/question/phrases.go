@@ -56,7 +56,7 @@ var openers = []phrase{
 // clearPhrases each say what is asked, wherever they stand. An earlier one takes its words
 // from the later ones.
 var clearPhrases = []phrase{
-	{LookAgain, Open, compile("(check|look|diagnose|scan) (it )?again|re-?check|refresh|(another|fresh) look|check now")},
+	{CheckAgain, Open, compile("(check|look|diagnose|scan) (it )?again|re-?check|refresh|(another|fresh) look|check now")},
 	{Notify, Open, compile("(ping|wake|page|notify|alert|call|warn|tell|let) (me|us) (up |know )?(if|when|once)( .*)?", "(will|would) you (remind|mention|tell|ping|wake|page|notify|alert|call|warn|let)( .*)?",
 		"keep (an eye|watching|checking|monitoring|me posted)|you (still )?(watching|monitoring|checking)|will i (get|be) (paged|pinged|notified|woken)( .*)?")},
 	{Avoid, Open, compile("(what|anything|something) ~ (not do|not to do|not touch|avoid|shouldnt|mustnt)|should WE not do|make (it|this|things) worse|donts|pitfalls|gotchas")},

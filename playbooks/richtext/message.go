@@ -127,7 +127,7 @@ type Action string
 // The actions.
 const (
 	ActionDone        Action = "step_done"
-	ActionLookAgain   Action = "look_again"
+	ActionCheckAgain  Action = "look_again"
 	ActionAcknowledge Action = "acknowledge"
 	ActionRelease     Action = "release"
 	// ActionMore tells one person more, and on request everything that is known.

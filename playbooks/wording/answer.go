@@ -86,8 +86,8 @@ func buildAnswerFooter(view View, cardFooter []richtext.Rich) []richtext.Rich {
 	lacks, _ := finding.Fact("lacks")
 	waitingHelps := mayChange && lacks.Text != "watcher"
 
-	if waitingHelps && diagnosis.NextLookSeconds > 0 && !view.Course.Ailed {
-		wait := time.Duration(diagnosis.NextLookSeconds) * time.Second
+	if waitingHelps && diagnosis.NextCheckSeconds > 0 && !view.Course.Ailed {
+		wait := time.Duration(diagnosis.NextCheckSeconds) * time.Second
 		line.addTime("ask again at ", at.Add(wait))
 	}
 

@@ -25,7 +25,7 @@ func listButtons(view View) []richtext.Button {
 		buttons = append(buttons, richtext.Button{Action: richtext.ActionJob, Label: "It's a job", Describe: "Say how often this group runs"})
 	}
 	if view.Phase != PhaseLooking || view.Trouble != "" {
-		buttons = append(buttons, richtext.Button{Action: richtext.ActionLookAgain, Label: "Check again", Describe: "Read the evidence again now"})
+		buttons = append(buttons, richtext.Button{Action: richtext.ActionCheckAgain, Label: "Check again", Describe: "Read the evidence again now"})
 	}
 	if view.Diagnosis != nil || view.Trouble != "" {
 		buttons = append(buttons, richtext.Button{Action: richtext.ActionMore, Label: "More", Describe: describeMore})

@@ -190,7 +190,7 @@ func (w *watching) look(b *testing.B) (sweep, whole time.Duration, requests int)
 	before := swept(b, w.registry)
 	w.count.take()
 	start := time.Now()
-	w.w.Look(b.Context())
+	w.w.Sample(b.Context())
 	whole = time.Since(start)
 	return time.Duration((swept(b, w.registry) - before) * float64(time.Second)), whole, w.count.take()
 }

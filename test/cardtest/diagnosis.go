@@ -30,7 +30,7 @@ func TimeFact(name string, t time.Time) diagnose.Fact {
 func Diagnose(c diagnose.Class, conf diagnose.Confidence, subject string, facts ...diagnose.Fact) diagnose.Diagnosis {
 	e, _ := diagnose.Lookup(c)
 	d := diagnose.Diagnosis{
-		Schema: 1, At: Now, Target: diagnose.Target{Cluster: "kafka-prod"}, NextLookSeconds: 60,
+		Schema: 1, At: Now, Target: diagnose.Target{Cluster: "kafka-prod"}, NextCheckSeconds: 60,
 		Findings: []diagnose.Finding{{
 			Class: c, Family: e.Family, Headline: e.Headline, Confidence: conf, Subject: subject, Facts: facts,
 			Citations: []diagnose.Citation{}, Alternatives: []diagnose.Alternative{},

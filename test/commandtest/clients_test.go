@@ -54,21 +54,21 @@ var clientLanes = [][]trial{{
 	}},
 }}
 
-// idleLooker only learns the address of a scenario's Connect worker.
-type idleLooker struct{}
+// idleChecker only learns the address of a scenario's Connect worker.
+type idleChecker struct{}
 
-func (idleLooker) Look(context.Context, lab.Target, string) ([]lab.Finding, error) { return nil, nil }
+func (idleChecker) Check(context.Context, lab.Target, string) ([]lab.Finding, error) { return nil, nil }
 
-func (idleLooker) Close() error { return nil }
+func (idleChecker) Close() error { return nil }
 
 // playScenario returns at an event of one of the lab's scenarios, which goes on until the stage stops.
 // Each effect that the brokers show counts as handled.
 func (s *stage) playScenario(name, until string, p lab.Params) {
 	reached := make(chan error, 10)
 	p.Topic, p.Hold, p.Record = s.topic, time.Hour, s.TempDir()
-	p.Looker = func(_ context.Context, info lab.Info, _ lab.Params) (lab.Looker, error) {
+	p.Checker = func(_ context.Context, info lab.Info, _ lab.Params) (lab.Checker, error) {
 		s.worker = info.Connect
-		return idleLooker{}, nil
+		return idleChecker{}, nil
 	}
 	p.OnEvent = func(event string, _ lab.Truth) {
 		if event == lab.EventEffect {

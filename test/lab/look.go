@@ -18,14 +18,14 @@ import (
 
 // Moments of a run at which kafka-oncall looks.
 const (
-	LookDuring = "during" // the brokers show the fault
-	LookSilent = "silent" // between two waves of evictions
-	LookAfter  = "after"  // the scenario is over, its clients still run; a broker that is down still is
-	LookLater  = "later"  // Params.Later after that
+	CheckDuring = "during" // the brokers show the fault
+	CheckSilent = "silent" // between two waves of evictions
+	CheckAfter  = "after"  // the scenario is over, its clients still run; a broker that is down still is
+	CheckLater  = "later"  // Params.Later after that
 )
 
-// Look is one diagnosis of the cluster while the lab had it broken.
-type Look struct {
+// Check is one diagnosis of the cluster while the lab had it broken.
+type Check struct {
 	Moment string    `json:"moment"`
 	At     time.Time `json:"at"`
 	// Evidence is the file that replays, relative to the recording.
@@ -43,14 +43,14 @@ type Finding struct {
 	Alternatives []string `json:"alternatives,omitempty"`
 }
 
-// looks runs diagnoses beside the scenario, so that none delays it.
-type looks struct {
+// checks runs diagnoses beside the scenario, so that none delays it.
+type checks struct {
 	wg   sync.WaitGroup
 	mu   sync.Mutex
-	done []Look
+	done []Check
 }
 
-func (l *looks) wait() []Look {
+func (l *checks) wait() []Check {
 	l.wg.Wait()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -70,30 +70,30 @@ func (r *run) startDiagnosis(ctx context.Context, moment string) {
 		return
 	}
 	t := *r.t
-	r.looks.wg.Go(func() {
+	r.checks.wg.Go(func() {
 		if sleep(ctx, r.c.scrapeDelay()) != nil {
 			return
 		}
 		l := r.diagnose(ctx, moment, t)
-		r.looks.mu.Lock()
-		r.looks.done = append(r.looks.done, l)
-		r.looks.mu.Unlock()
+		r.checks.mu.Lock()
+		r.checks.done = append(r.checks.done, l)
+		r.checks.mu.Unlock()
 		r.c.progress(l.words())
 	})
 }
 
-// lookIn looks after a while, at its own pace.
-func (r *run) lookIn(ctx context.Context, d time.Duration, moment string) {
-	r.looks.wg.Go(func() {
+// checkIn looks after a while, at its own pace.
+func (r *run) checkIn(ctx context.Context, d time.Duration, moment string) {
+	r.checks.wg.Go(func() {
 		if sleep(ctx, d) == nil {
 			r.startDiagnosis(ctx, moment)
 		}
 	})
 }
 
-// lookLater takes the last look, after everything that was started before is over.
-func (r *run) lookLater(ctx context.Context) error {
-	r.looks.wg.Wait()
+// checkLater takes the last look, after everything that was started before is over.
+func (r *run) checkLater(ctx context.Context) error {
+	r.checks.wg.Wait()
 	if r.p.Later <= 0 {
 		return nil
 	}
@@ -101,12 +101,12 @@ func (r *run) lookLater(ctx context.Context) error {
 	if err := sleep(ctx, r.p.Later); err != nil {
 		return err
 	}
-	r.startDiagnosis(ctx, LookLater)
-	r.looks.wg.Wait()
+	r.startDiagnosis(ctx, CheckLater)
+	r.checks.wg.Wait()
 	return nil
 }
 
-func (l Look) words() string {
+func (l Check) words() string {
 	if l.Error != "" {
 		return "look " + l.Moment + ": " + l.Error
 	}
@@ -117,17 +117,17 @@ func (l Look) words() string {
 	return "look " + l.Moment + ": " + cmp.Or(strings.Join(said, ", "), "nothing found")
 }
 
-// lookTimeout is more than kafka-oncall's own budget for reading.
-const lookTimeout = 45 * time.Second
+// checkTimeout is more than kafka-oncall's own budget for reading.
+const checkTimeout = 45 * time.Second
 
-func (r *run) diagnose(ctx context.Context, moment string, t Truth) Look {
-	l := Look{Moment: moment, At: now(), Evidence: filepath.Join(moment, "evidence.json.gz")}
+func (r *run) diagnose(ctx context.Context, moment string, t Truth) Check {
+	l := Check{Moment: moment, At: now(), Evidence: filepath.Join(moment, "evidence.json.gz")}
 	path := filepath.Join(r.p.Record, l.Evidence)
 	err := os.MkdirAll(filepath.Dir(path), 0o755)
 	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+		ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 		defer cancel()
-		l.Findings, err = r.looker.Look(ctx, t.target(), path)
+		l.Findings, err = r.looker.Check(ctx, t.target(), path)
 	}
 	if err != nil {
 		l.Error = err.Error()
@@ -156,16 +156,16 @@ func (t Truth) target() Target {
 	return Target{Broker: t.Subject.Broker}
 }
 
-// Looker diagnoses a lab and keeps the evidence in a file (.json.gz).
-type Looker interface {
-	Look(ctx context.Context, t Target, evidence string) ([]Finding, error)
+// Checker diagnoses a lab and keeps the evidence in a file (.json.gz).
+type Checker interface {
+	Check(ctx context.Context, t Target, evidence string) ([]Finding, error)
 	Close() error
 }
 
 // Binary is a Looker that runs a kafka-oncall binary for each look. It has no
 // memory: no watcher runs beside it.
-func Binary(path string) func(context.Context, Info, Params) (Looker, error) {
-	return func(_ context.Context, i Info, _ Params) (Looker, error) { return oncall{path, i}, nil }
+func Binary(path string) func(context.Context, Info, Params) (Checker, error) {
+	return func(_ context.Context, i Info, _ Params) (Checker, error) { return oncall{path, i}, nil }
 }
 
 type oncall struct {
@@ -175,7 +175,7 @@ type oncall struct {
 
 func (oncall) Close() error { return nil }
 
-func (b oncall) Look(ctx context.Context, t Target, evidence string) ([]Finding, error) {
+func (b oncall) Check(ctx context.Context, t Target, evidence string) ([]Finding, error) {
 	cmd := exec.CommandContext(ctx, b.path, DiagnoseArgs(b.info, t, evidence)...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs

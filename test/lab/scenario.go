@@ -43,10 +43,10 @@ type Params struct {
 	Group, Topic string
 	// Record is a folder that gets the raw material of the run; "" records nothing.
 	Record string
-	// Looker, with Record, diagnoses during the fault, just after and Later after
+	// Checker, with Record, diagnoses during the fault, just after and Later after
 	// that, and its evidence is kept. It is made before the clients start, so that
 	// a watcher can know the time before the fault; see Binary, too.
-	Looker func(context.Context, Info, Params) (Looker, error) `json:"-"`
+	Checker func(context.Context, Info, Params) (Checker, error) `json:"-"`
 	// Later is how long after the end a last look is taken; 0 takes none.
 	Later time.Duration
 	// Client is the library of the consumers in group scenarios: java (default),
@@ -153,8 +153,8 @@ type run struct {
 	p      Params
 	t      *Truth
 	watch  *watch
-	looks  looks
-	looker Looker
+	checks checks
+	looker Checker
 	repair func(context.Context) error // brings back what stays broken until it was looked at
 	worker worker
 	defers []func(context.Context) error // in no order
@@ -196,8 +196,8 @@ func (c *Cluster) Run(ctx context.Context, name string, p Params) (Truth, error)
 		info.Connect = "http://" + addr
 		r.worker = worker(info.Connect)
 	}
-	if p.Looker != nil {
-		if r.looker, err = p.Looker(ctx, info, p); err != nil {
+	if p.Checker != nil {
+		if r.looker, err = p.Checker(ctx, info, p); err != nil {
 			return Truth{}, fmt.Errorf("getting ready to look: %w", err)
 		}
 		defer func() { _ = r.looker.Close() }() // after clean, which waits for the looks
@@ -218,11 +218,11 @@ func (r *run) all(ctx context.Context, s Scenario) error {
 	if err := r.observe(ctx); err != nil {
 		return err
 	}
-	r.startDiagnosis(ctx, LookAfter)
-	if err := r.lookLater(ctx); err != nil {
+	r.startDiagnosis(ctx, CheckAfter)
+	if err := r.checkLater(ctx); err != nil {
 		return err
 	}
-	r.t.Looks = r.looks.wait()
+	r.t.Checks = r.checks.wait()
 	if err := r.repairFault(ctx); err != nil {
 		return err
 	}
@@ -244,7 +244,7 @@ func (c *Cluster) fits(s Scenario, p *Params) error {
 		return err
 	}
 	switch {
-	case (p.Looker != nil || p.Later != 0) && p.Record == "":
+	case (p.Checker != nil || p.Later != 0) && p.Record == "":
 		return fmt.Errorf("looks are kept in the recording: say --record DIR too")
 	case len(c.state.Brokers) < s.MinBrokers:
 		return fmt.Errorf("scenario %s needs %d brokers, lab %s has %d", s.Name, s.MinBrokers, c.state.Name, len(c.state.Brokers))
@@ -313,7 +313,7 @@ func (s Scenario) onVersion(version string, p Params) error {
 // clean undoes what the run started, all at once: closing a JVM takes a second.
 func (r *run) clean(ctx context.Context) error {
 	r.watch.end()
-	r.looks.wait()
+	r.checks.wait()
 	repaired := r.repairFault(ctx) // clients can only say goodbye to brokers that answer
 	errs := make([]error, len(r.defers))
 	var wg sync.WaitGroup
@@ -337,7 +337,7 @@ func (r *run) at(event, format string, args ...any) {
 		r.t.Fault = &t
 	case EventEffect:
 		r.t.Effect = &t
-		r.startDiagnosis(r.ctx, LookDuring)
+		r.startDiagnosis(r.ctx, CheckDuring)
 	case EventReturn:
 		r.t.Return = &t
 	}

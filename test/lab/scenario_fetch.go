@@ -287,7 +287,7 @@ func (r *run) waves(ctx context.Context) error {
 		if !silent && n >= 0.9*c {
 			// All born together fell together: nothing happens for more than a minute now.
 			silent = true
-			r.lookIn(ctx, 40*time.Second, LookSilent)
+			r.checkIn(ctx, 40*time.Second, CheckSilent)
 		}
 		return n >= 1.5*c, nil
 	})

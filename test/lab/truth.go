@@ -45,7 +45,7 @@ type Truth struct {
 	Expected   map[string]float64 `json:"expected,omitempty"` // counts by name, from the set-up
 	Observed   map[string]float64 `json:"observed,omitempty"` // the same counts, as the brokers had them
 	Timeline   []Moment           `json:"timeline"`
-	Looks      []Look             `json:"looks,omitempty"` // what kafka-oncall said, and where its evidence lies
+	Checks     []Check            `json:"looks,omitempty"` // what kafka-oncall said, and where its evidence lies
 }
 
 // Incident is a fault beside the one that a run is about.

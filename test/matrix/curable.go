@@ -54,7 +54,7 @@ func (p *Plan) planCures() error {
 		pair.Mechanism = pair.findMechanism()
 
 		sooner := pair.Episodes[0] - p.WarmUp - Seconds(i)*stagger
-		pair.LookAt -= sooner
+		pair.CheckAt -= sooner
 		pair.Episodes = pair.Episodes[:min(2, len(pair.Episodes))]
 		for j := range pair.Episodes {
 			pair.Episodes[j] -= sooner

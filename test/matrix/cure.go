@@ -69,7 +69,7 @@ func (c *curePlay) playPair(ctx context.Context, g *pairGroup) (Cure, error) {
 	stood := g.measureStandstill(func() {
 		var script sync.WaitGroup
 		script.Go(g.playEpisodes)
-		pair = c.look(g, c.dir)
+		pair = c.check(g, c.dir)
 		script.Wait()
 	})
 

@@ -142,9 +142,9 @@ func TestMatrixPlanKeepsItsBounds(t *testing.T) {
 				customIDs++
 			}
 
-			isBeforeFreeze := pair.LookAt < plan.Length-freezePhase
-			if isBeforeFreeze == (pair.Behaviour == frozenCoordinator) || pair.LookAt > plan.Length {
-				t.Errorf("seed %d: %s is looked at after %d s", seed, pair.Name(), pair.LookAt)
+			isBeforeFreeze := pair.CheckAt < plan.Length-freezePhase
+			if isBeforeFreeze == (pair.Behaviour == frozenCoordinator) || pair.CheckAt > plan.Length {
+				t.Errorf("seed %d: %s is looked at after %d s", seed, pair.Name(), pair.CheckAt)
 			}
 			if !pair.happensOnce() && len(pair.Episodes) < 2 {
 				t.Errorf("seed %d: the fault of %s doesn't recur", seed, pair.Name())

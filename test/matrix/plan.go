@@ -41,7 +41,7 @@ type Pair struct {
 	// Episodes are the moments of the fault, and each lasts for Lasts.
 	Episodes []Seconds `json:"episodes"`
 	Lasts    Seconds   `json:"lasts"`
-	LookAt   Seconds   `json:"look_at"`
+	CheckAt  Seconds   `json:"look_at"`
 
 	// Mechanism is set in a plan of cures.
 	Mechanism Mechanism `json:"mechanism,omitempty"`
@@ -54,7 +54,7 @@ func (p Pair) topic() string { return p.Group + ".in" }
 
 const (
 	// A person looks this long after the second eviction, or after the only one. Evictions may be 15 s off their plan.
-	soonestLook, latestLook Seconds = 45, 105
+	soonestCheck, latestCheck Seconds = 45, 105
 	// failOver is how long the controller takes to replace a frozen broker.
 	failOver Seconds = 12
 	// freezePhase ends the play. A frozen broker shows in every group's evidence, so all other looks come before it.
@@ -115,7 +115,7 @@ func (p *Plan) drawPairs(r *rand.Rand, kinds []PairKind, firstNumber int, wanted
 		if kind.Behaviour == frozenCoordinator {
 			pair.Lasts = freezeLasts
 			pair.Episodes = []Seconds{p.Length - freezePhase}
-			pair.LookAt = pair.Episodes[0] + pair.timeToEviction() + Between(r, soonestLook, latestLook)
+			pair.CheckAt = pair.Episodes[0] + pair.timeToEviction() + Between(r, soonestCheck, latestCheck)
 		} else {
 			fits = pair.drawMoments(r, p.WarmUp, p.Length-freezePhase-10)
 		}
@@ -239,15 +239,15 @@ func (p *Pair) drawMoments(r *rand.Rand, begin, end Seconds) bool {
 		}
 	}
 
-	lookAfter := offsets[min(1, len(offsets)-1)] + p.timeToEviction() + Between(r, soonestLook, latestLook)
-	if begin+lookAfter > end {
+	checkAfter := offsets[min(1, len(offsets)-1)] + p.timeToEviction() + Between(r, soonestCheck, latestCheck)
+	if begin+checkAfter > end {
 		return false
 	}
 
-	first := Between(r, begin, end-lookAfter)
-	p.LookAt = first + lookAfter
+	first := Between(r, begin, end-checkAfter)
+	p.CheckAt = first + checkAfter
 	for _, offset := range offsets {
-		if first+offset+p.Lasts < end || offset == 0 || first+offset < p.LookAt {
+		if first+offset+p.Lasts < end || offset == 0 || first+offset < p.CheckAt {
 			p.Episodes = append(p.Episodes, first+offset)
 		}
 	}

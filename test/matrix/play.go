@@ -198,16 +198,16 @@ func (m *matrixPlay) record(ctx context.Context, run *Run) error {
 	playing, stop := context.WithCancel(ctx)
 	defer stop()
 
-	looked := make(chan Pair, len(m.groups))
+	checked := make(chan Pair, len(m.groups))
 	for _, g := range m.groups {
 		context.AfterFunc(playing, func() { g.cancel(nil) })
 		scripts.Go(g.playEpisodes)
-		scripts.Go(func() { looked <- m.look(g, run.dir) })
+		scripts.Go(func() { checked <- m.check(g, run.dir) })
 	}
 	scripts.Go(func() { m.freezeCoordinator(playing) })
 
 	for range m.groups {
-		pair := <-looked
+		pair := <-checked
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -252,9 +252,9 @@ func (m *matrixPlay) freezeCoordinator(ctx context.Context) {
 	g.check("resuming the coordinator", broker.Signal(syscall.SIGCONT))
 }
 
-func (m *matrixPlay) look(g *pairGroup, record string) Pair {
-	if m.WaitUntil(g.ctx, g.LookAt) {
-		g.check("recording", m.keepLook(g, filepath.Join(record, g.Name())))
+func (m *matrixPlay) check(g *pairGroup, record string) Pair {
+	if m.WaitUntil(g.ctx, g.CheckAt) {
+		g.check("recording", m.keepCheck(g, filepath.Join(record, g.Name())))
 	}
 
 	pair := g.Pair
@@ -267,7 +267,7 @@ func (m *matrixPlay) look(g *pairGroup, record string) Pair {
 // libraryPaths are where the lab keeps the libraries. Stack traces show them.
 var libraryPaths = regexp.MustCompile(`/[^\s"(]*/(programs/[0-9a-f]{12}|librdkafka)/`)
 
-func (m *matrixPlay) keepLook(g *pairGroup, dir string) error {
+func (m *matrixPlay) keepCheck(g *pairGroup, dir string) error {
 	victim := g.victim.Load()
 	clientLog, err := os.ReadFile(victim.logPath())
 	if err != nil {

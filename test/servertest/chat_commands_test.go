@@ -209,8 +209,8 @@ func TestButtons(t *testing.T) {
 			url-k4: Already acknowledged by ana.
 		`)
 		looks := len(r.Oracle.Requests())
-		r.Click("k5", richtext.ActionLookAgain, "inc1.1")
-		r.Click("k6", richtext.ActionLookAgain, "nothing.0")
+		r.Click("k5", richtext.ActionCheckAgain, "inc1.1")
+		r.Click("k6", richtext.ActionCheckAgain, "nothing.0")
 		bottest.Pass(time.Second)
 		if n := len(r.Oracle.Requests()); n != looks+1 {
 			t.Errorf("%d looks, want one more than %d", n, looks)
@@ -362,7 +362,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 			t.Errorf("the card doesn't wait for the step: %s", got)
 		}
 
-		r.Click("k2", richtext.ActionLookAgain, bottest.FindButton(root.Post.Message, richtext.ActionLookAgain).Value)
+		r.Click("k2", richtext.ActionCheckAgain, bottest.FindButton(root.Post.Message, richtext.ActionCheckAgain).Value)
 		bottest.Pass(2 * time.Second)
 		if got := r.Answers(); !strings.HasPrefix(got, "url-k2: I'm checking") {
 			t.Errorf("told %q", got)

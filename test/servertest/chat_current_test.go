@@ -196,12 +196,12 @@ func TestTheExportKeepsTheChecksThatTurnedTheCard(t *testing.T) {
 		record := readRecord(t, d)
 		var classes []diagnose.Class
 		for _, file := range postmortem.ListEvidence(record) {
-			classes = append(classes, file.Look.Diagnosis.Primary().Class)
+			classes = append(classes, file.Check.Diagnosis.Primary().Class)
 		}
 
 		want := []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.CrashLoop, diagnose.Quiet, diagnose.Quiet, diagnose.CrashLoop}
-		if !slices.Equal(classes, want) || len(record.Looks) != d.Config.KeepEvidence {
-			t.Errorf("of %d kept checks, the export has %v, want %v", len(record.Looks), classes, want)
+		if !slices.Equal(classes, want) || len(record.Checks) != d.Config.KeepEvidence {
+			t.Errorf("of %d kept checks, the export has %v, want %v", len(record.Checks), classes, want)
 		}
 	})
 }

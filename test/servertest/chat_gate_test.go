@@ -52,7 +52,7 @@ var gatedActions = map[string]gated{
 	"button " + string(richtext.ActionWithdraw):     {group: mayMarkSteps},
 	"button " + string(richtext.ActionAcknowledge):  {group: mayAcknowledge},
 	"button " + string(richtext.ActionRelease):      {group: mayAcknowledge},
-	"button " + string(richtext.ActionLookAgain):    {group: mayCheck},
+	"button " + string(richtext.ActionCheckAgain):   {group: mayCheck},
 	"button " + string(richtext.ActionPasteLog):     {group: mayCheck},
 	"button " + string(richtext.ActionWrongVerdict): {group: mayCorrect},
 	"button " + string(richtext.ActionSilence):      {group: mayMute},

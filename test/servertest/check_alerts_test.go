@@ -64,7 +64,7 @@ func answerWith(r diagnose.Request, found []diagnose.Finding) diagnose.Diagnosis
 	}
 
 	health := []diagnose.Health{{Subject: subject, State: diagnose.Well}}
-	return diagnose.Diagnosis{Schema: 1, At: time.Now(), Findings: found, Health: health, NextLookSeconds: 60}
+	return diagnose.Diagnosis{Schema: 1, At: time.Now(), Findings: found, Health: health, NextCheckSeconds: 60}
 }
 
 func logAlert(summary string, labels map[string]string) bottest.Alert {

@@ -27,7 +27,7 @@ func (c Config) ForLocal(getenv func(string) string) Config {
 	}
 
 	local.Limits = c.Limits
-	local.Server.LookTimeout = c.Server.LookTimeout
+	local.Server.CheckTimeout = c.Server.CheckTimeout
 	local.Server.Parallel = c.Server.Parallel
 
 	local.Server.Labels = c.Server.Labels

@@ -97,11 +97,11 @@ func NewPlayer(r Recording, now func() time.Time) *Player {
 	return p
 }
 
-func (p *Player) enqueue(looks []diagnose.Evidence) {
-	for i := range looks {
-		evidencefile.Shift(&looks[i], p.by)
+func (p *Player) enqueue(checks []diagnose.Evidence) {
+	for i := range checks {
+		evidencefile.Shift(&checks[i], p.by)
 	}
-	p.left = looks
+	p.left = checks
 }
 
 // showDue goes on by one look at most, so that a bot that is late misses none.
@@ -142,16 +142,16 @@ func (p *Player) Collect(_ context.Context, r diagnose.Request) (diagnose.Eviden
 }
 
 // scopeToError returns what the collectors would have read for a question that names an error.
-func scopeToError(look diagnose.Evidence, r diagnose.Request) diagnose.Evidence {
-	look.ErrorName = r.ErrorName
+func scopeToError(check diagnose.Evidence, r diagnose.Request) diagnose.Evidence {
+	check.ErrorName = r.ErrorName
 
 	// They read a group's history for an error of fetch sessions only if the question names the group.
-	if r.ErrorName.IsAboutFetchSessions() && r.Target.Group != look.Target.Group {
-		look.Target = r.Target
-		look.Groups = nil
+	if r.ErrorName.IsAboutFetchSessions() && r.Target.Group != check.Target.Group {
+		check.Target = r.Target
+		check.Groups = nil
 	}
 
-	return look
+	return check
 }
 
 // Names lists what the recording holds, to match what people type against.

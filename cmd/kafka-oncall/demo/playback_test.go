@@ -16,11 +16,11 @@ import (
 func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begin, then := time.Now(), time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC)
-		look := func(controller int32, after time.Duration) diagnose.Evidence {
+		check := func(controller int32, after time.Duration) diagnose.Evidence {
 			return diagnose.Evidence{At: then.Add(after), Target: diagnose.Target{Group: "orders"}, Cluster: diagnose.Cluster{ControllerID: controller}}
 		}
 		p := NewPlayer(Recording{
-			Snapshots: []diagnose.Evidence{look(1, 0), look(2, 4*time.Minute)}, Fixed: []diagnose.Evidence{look(3, 9*time.Hour)},
+			Snapshots: []diagnose.Evidence{check(1, 0), check(2, 4*time.Minute)}, Fixed: []diagnose.Evidence{check(3, 9*time.Hour)},
 		}, time.Now)
 		see := func(want int32, at time.Duration) {
 			t.Helper()
@@ -45,7 +45,7 @@ func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 // However long somebody waits with the repair, the bot sees each look of the run, with its own time.
 func TestPlayerKeepsTheTimesOfEvictions(t *testing.T) {
 	then := time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC)
-	look := func(after time.Duration) diagnose.Evidence { return diagnose.Evidence{At: then.Add(after)} }
+	check := func(after time.Duration) diagnose.Evidence { return diagnose.Evidence{At: then.Add(after)} }
 	for wait, want := range map[time.Duration][3]time.Duration{
 		0:             {0, 2 * time.Minute, 6 * time.Minute},
 		3 * time.Hour: {2 * time.Minute, 6 * time.Minute, 6 * time.Minute},
@@ -53,7 +53,7 @@ func TestPlayerKeepsTheTimesOfEvictions(t *testing.T) {
 		begin := then.AddDate(0, 1, 0)
 		now := begin
 		p := NewPlayer(Recording{
-			Snapshots: []diagnose.Evidence{look(0)}, Fixed: []diagnose.Evidence{look(2 * time.Minute), look(6 * time.Minute)}, KeepsTimes: true,
+			Snapshots: []diagnose.Evidence{check(0)}, Fixed: []diagnose.Evidence{check(2 * time.Minute), check(6 * time.Minute)}, KeepsTimes: true,
 		}, func() time.Time { return now })
 		now = now.Add(wait)
 		p.Fix()

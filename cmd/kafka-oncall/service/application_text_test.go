@@ -179,7 +179,7 @@ func (c *company) wantNoMarkerShown() string {
 		record, _, err := history.Read(c.t.Context(), db, incident.ID, time.Now())
 		check(c.t, err)
 
-		for _, look := range record.Looks {
+		for _, look := range record.Checks {
 			c.wantNoMarkerIn("exported evidence", c.exportEvidence(look))
 		}
 
@@ -189,7 +189,7 @@ func (c *company) wantNoMarkerShown() string {
 	return shown.String()
 }
 
-func (c *company) exportEvidence(look history.Look) string {
+func (c *company) exportEvidence(look history.Check) string {
 	c.t.Helper()
 
 	evidence, err := evidencefile.Decode(look.Evidence)

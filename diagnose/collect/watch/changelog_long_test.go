@@ -24,7 +24,7 @@ func TestTheChangeLogOfALargeCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		go kafka.Run(t.Context())
-		w.Look(t.Context())
+		w.Sample(t.Context())
 		heap := func() int64 {
 			var m runtime.MemStats
 			synctest.Wait() // a reading that is under way holds memory too
@@ -35,7 +35,7 @@ func TestTheChangeLogOfALargeCluster(t *testing.T) {
 		}
 		runChangeLog(t, w)
 		time.Sleep(time.Minute)
-		w.Look(t.Context())
+		w.Sample(t.Context())
 		kafka.TakeUsage()
 		const minutes = 8
 		for minute := range minutes {

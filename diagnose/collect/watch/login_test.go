@@ -24,19 +24,19 @@ func TestRefusedLoginAtOneBrokerIsCalledThat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Look(f.Ctx())
+		w.Sample(f.Ctx())
 		var mended atomic.Bool
 		f.RefuseLogins(func(node int32) bool { return node == other && !mended.Load() })
 		for range 2 {
 			time.Sleep(2 * time.Minute) // idle connections close
-			w.Look(f.Ctx())
+			w.Sample(f.Ctx())
 		}
 		if c := w.Coverage(); c.Groups.Count(diagnose.GapLogin) != 1 || c.Brokers.Count(diagnose.GapLogin) != 1 || len(c.ListLost()) != 1 {
 			t.Errorf("while it is refused: %s", c.Describe())
 		}
 		mended.Store(true)
 		time.Sleep(time.Minute)
-		if w.Look(f.Ctx()); !w.Coverage().IsWhole() {
+		if w.Sample(f.Ctx()); !w.Coverage().IsWhole() {
 			t.Errorf("afterwards: %s", w.Coverage().Describe())
 		}
 		for _, once := range []string{"login is refused", "works again"} {

@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
 
-// Look does one round. Run calls it at every tick, and the benches call it without pauses.
-func (w *Watcher) Look(ctx context.Context) {
+// Sample does one round. Run calls it at every tick, and the benches call it without pauses.
+func (w *Watcher) Sample(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, w.poller.roundTimeout())
 	defer cancel()
 	defer w.noteClusterTrouble()

@@ -28,12 +28,12 @@ func TestALookAt20000Groups(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Look(f.Ctx()) // connections and versions are known from here on
+		w.Sample(f.Ctx()) // connections and versions are known from here on
 		time.Sleep(time.Minute)
 		f.Calls.Reset()
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		w.Look(f.Ctx())
+		w.Sample(f.Ctx())
 		runtime.ReadMemStats(&after)
 		if _, most := f.Calls.Total(); most > 10 {
 			t.Errorf("%d requests to one broker, want at most 10", most)

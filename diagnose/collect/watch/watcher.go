@@ -114,7 +114,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 	background.Go(func() { repeatEvery(ctx, DiversionSpan/2, w.readDiversions) })
 
 	for {
-		w.Look(ctx)
+		w.Sample(ctx)
 		notify(roundDone)
 
 		select {

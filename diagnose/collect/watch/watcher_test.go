@@ -276,11 +276,11 @@ func TestWatcherSurvivesAPanic(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Look(t.Context())
+		w.Sample(t.Context())
 		if m := w.Memory(time.Minute, time.Now()); m.Usable() {
 			t.Fatalf("the look did not fail: %+v", m.Reading)
 		}
-		w.Look(t.Context())
+		w.Sample(t.Context())
 		if m := w.Memory(time.Minute, time.Now()); !m.OK() {
 			t.Errorf("%+v", m.Reading)
 		}

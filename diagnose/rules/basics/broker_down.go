@@ -97,7 +97,7 @@ func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker, loo
 		o.Facts = append(o.Facts, diagnose.FactTime("back_by", backBy))
 		o.Headline += " and may be restarting"
 		o.Decides = "whether it is back by " + say.Clock(backBy)
-		o.NextLookSeconds = max(15, int(backBy.Sub(f.At())/time.Second)+1)
+		o.NextCheckSeconds = max(15, int(backBy.Sub(f.At())/time.Second)+1)
 	case o.Impact.Offline > 0:
 		o.Headline += "; " + say.Plural(o.Impact.Offline, "partition has", "partitions have") + " no leader"
 	case o.Impact.UnderMinISR > 0:

@@ -56,7 +56,7 @@ func describeMissingController(f *facts.Facts, seen string) diagnose.Outcome {
 	}
 
 	return diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "The cluster has no active controller", Past: "The cluster had no active controller", Urgency: diagnose.ActNow, Aside: f.Evidence.Target != diagnose.Target{Cluster: f.Evidence.Target.Cluster}, NextLookSeconds: diagnose.DefaultNextLook,
+		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "The cluster has no active controller", Past: "The cluster had no active controller", Urgency: diagnose.ActNow, Aside: f.Evidence.Target != diagnose.Target{Cluster: f.Evidence.Target.Cluster}, NextCheckSeconds: diagnose.DefaultNextCheck,
 		Summary:   "Reading and writing go on for now. But if a broker stops, its partitions get no new leader, and no topic can be changed.",
 		Citations: []diagnose.Citation{facts.Cite("basics.controllers", seen, c.Reading)},
 		Facts:     []diagnose.Fact{diagnose.FactText("missing", missing)},

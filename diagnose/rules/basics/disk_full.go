@@ -89,7 +89,7 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 
 	unnoticed := !down && !health.IsDiskFull(d) && f.Evidence.Target.Group != ""
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfBroker(d.Broker), Aside: !asksForBroker(f, d.Broker) || unnoticed, NextLookSeconds: 300,
+		Answer: diagnose.Yes, Subject: facts.OfBroker(d.Broker), Aside: !asksForBroker(f, d.Broker) || unnoticed, NextCheckSeconds: 300,
 		Headline: who + "'s disk is nearly full", Past: who + "'s disk was full, or nearly",
 		Summary: seen + ". The broker stops at the first write that fails.", Citations: []diagnose.Citation{facts.Cite(path, seen, d.Reading)},
 	}

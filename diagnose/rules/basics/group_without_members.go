@@ -201,7 +201,7 @@ func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diag
 // describeUnreadGroup words a group that has lag and no members. It is provisional while a restart could explain that.
 func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r diagnose.Reading) diagnose.Outcome {
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfGroup(u.Group), NextLookSeconds: diagnose.DefaultNextLook,
+		Answer: diagnose.Yes, Subject: facts.OfGroup(u.Group), NextCheckSeconds: diagnose.DefaultNextCheck,
 		Headline:  "Group " + u.Group + " has no consumers",
 		At:        u.Left,
 		Impact:    diagnose.Impact{Lag: u.Waiting},
@@ -233,7 +233,7 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		o.Provisional = true
 		o.Now += " If it is a restart, expect a consumer by " + say.Clock(u.Left.Add(timeline.MinStallTimeout)) + "."
 		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(timeline.MinStallTimeout))
-		o.NextLookSeconds = max(15, int((timeline.MinStallTimeout-gone)/time.Second)+1)
+		o.NextCheckSeconds = max(15, int((timeline.MinStallTimeout-gone)/time.Second)+1)
 	}
 
 	return o

@@ -55,9 +55,9 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "I can't reach Kafka at " + first.Address,
-		Past:            "I couldn't reach Kafka",
-		Summary:         say.Upper(first.Said) + ". " + cmp.Or(faultWords[first.Fault], "Either Kafka is down, or only I can't get through."),
-		NextLookSeconds: diagnose.DefaultNextLook,
+		Past:             "I couldn't reach Kafka",
+		Summary:          say.Upper(first.Said) + ". " + cmp.Or(faultWords[first.Fault], "Either Kafka is down, or only I can't get through."),
+		NextCheckSeconds: diagnose.DefaultNextCheck,
 		Facts: []diagnose.Fact{
 			diagnose.FactText("host", host), diagnose.FactText("port", port),
 			diagnose.FactText("look_at", locateAddressFault(first, host)),

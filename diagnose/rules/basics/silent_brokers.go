@@ -55,7 +55,7 @@ func judgeAdvertisedAddress(f *facts.Facts) []diagnose.Outcome {
 
 		if f.Evidence.GroupsReading.Usable() {
 			o.Provisional = true
-			o.NextLookSeconds = 15
+			o.NextCheckSeconds = 15
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.BrokerDown, Because: "a killed broker stays listed for a few seconds"}}
 			o.Decides = "whether the cluster still lists it in 15 seconds"
 		}
@@ -87,7 +87,7 @@ func describeSlowAnswers(f *facts.Facts, subject string) diagnose.Outcome {
 	took := fmt.Sprintf("%.1f s", float64(e.Cluster.DurationMS)/1000)
 
 	return diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: subject, Urgency: diagnose.Today, NextLookSeconds: diagnose.DefaultNextLook,
+		Answer: diagnose.Yes, Subject: subject, Urgency: diagnose.Today, NextCheckSeconds: diagnose.DefaultNextCheck,
 		Headline: say.Upper(subject) + " answers slowly", Past: say.Upper(subject) + " answered slowly",
 		Summary:   "Metadata took " + took + ", and other requests of mine timed out. What they would have shown is unknown.",
 		Citations: []diagnose.Citation{facts.Cite("cluster", "Metadata took "+took, e.Cluster.Reading)},

@@ -164,7 +164,7 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	holderMayStillExpire := s.facts.At().Sub(steps[0].At) < session+watcherInterval
 	if holderMayStillExpire {
 		outcome.Provisional = true
-		outcome.NextLookSeconds = int(session.Seconds()) + 15
+		outcome.NextCheckSeconds = int(session.Seconds()) + 15
 		outcome.Summary = "A process that was killed, and came back before its old session ran out, looks the same. It gets the id back soon."
 		outcome.Now = ""
 		outcome.Decides = fmt.Sprintf("Whether the holder is still a member %s after the first rejection: "+

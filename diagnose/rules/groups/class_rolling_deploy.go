@@ -245,7 +245,7 @@ func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace tim
 
 	outcome.NamesOpen = false
 	outcome.Provisional = true
-	outcome.NextLookSeconds = 60
+	outcome.NextCheckSeconds = 60
 	outcome.Decides = "Whether the member count is back at " + say.Count(before) + " within " + say.Span(grace) + "."
 }
 

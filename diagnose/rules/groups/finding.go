@@ -177,7 +177,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 
 	if w.rejoinsByItself && l.awaitsRejoin() && evictionLoop.period == 0 {
 		outcome.Provisional = true
-		outcome.NextLookSeconds = l.secondsToNextCheck()
+		outcome.NextCheckSeconds = l.secondsToNextCheck()
 	}
 
 	// The rest writes the card.

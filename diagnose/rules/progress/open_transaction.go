@@ -124,7 +124,7 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	default:
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", false), diagnose.FactTime("ends_at", ends))
 		o.Now = fmt.Sprintf("The transaction times out at %s.", say.Clock(ends))
-		o.NextLookSeconds = max(15, int(ends.Sub(now).Seconds())+15)
+		o.NextCheckSeconds = max(15, int(ends.Sub(now).Seconds())+15)
 	}
 
 	o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.transactions[%d]", i)), seen, t.g.Progress.TransactionsReading))

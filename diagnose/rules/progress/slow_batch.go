@@ -116,7 +116,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 			o.Now = "An eviction is due at " + say.Clock(at) + "."
 		}
 
-		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
+		o.NextCheckSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
 
 	return o

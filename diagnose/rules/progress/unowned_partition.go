@@ -170,7 +170,7 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 
 	o.Urgency = diagnose.Today
 	o.Provisional = true
-	o.NextLookSeconds = max(15, int(by.Sub(t.f.At()).Seconds())+1)
+	o.NextCheckSeconds = max(15, int(by.Sub(t.f.At()).Seconds())+1)
 	o.Decides = "whether a consumer has " + say.Fitting(len(rows), "it", "them") + " by " + say.Clock(by)
 	o.Facts = append(o.Facts, diagnose.FactTime("expected_by", by))
 }

@@ -92,7 +92,7 @@ func describeSaturation(broker *facts.Broker, cache cacheState) diagnose.Outcome
 		outcome.Provisional = true
 		outcome.Decides = fmt.Sprintf("no eviction for %s; seen for %s so far",
 			say.Span(needed), say.Span(watched))
-		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(needed-watched+broker.Scrapes.Every))
+		outcome.NextCheckSeconds = max(minNextCheckSeconds, wholeSeconds(needed-watched+broker.Scrapes.Every))
 	}
 
 	return outcome

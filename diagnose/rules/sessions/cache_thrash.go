@@ -119,7 +119,7 @@ func describeThrashing(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 		untilSecondWave := cache.secondWaveDue(broker).Sub(broker.Facts.At())
 		outcome.Provisional = true
 		outcome.Decides = fmt.Sprintf("a second wave of evictions, due within %d s", broker.Facts.Limits.WaveSeconds)
-		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(untilSecondWave))
+		outcome.NextCheckSeconds = max(minNextCheckSeconds, wholeSeconds(untilSecondWave))
 	}
 
 	if broker.SlotCount < 0 {
@@ -181,7 +181,7 @@ func describeTakeover(broker *facts.Broker, cache cacheState, outcome *diagnose.
 	outcome.Past = fmt.Sprintf(thrashedInTakeover, broker.ID)
 	outcome.Provisional = true
 	outcome.Decides = "whether the errors end once those partitions have moved back"
-	outcome.NextLookSeconds = diagnose.DefaultNextLook
+	outcome.NextCheckSeconds = diagnose.DefaultNextCheck
 
 	if cache.takeover.isOngoing() {
 		outcome.Headline = fmt.Sprintf("Broker %d's fetch session cache thrashes while it leads another broker's partitions", broker.ID)

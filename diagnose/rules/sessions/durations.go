@@ -6,8 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// minNextLookSeconds is the shortest wait that a provisional outcome asks for before the next check.
-const minNextLookSeconds = 15
+// minNextCheckSeconds is the shortest wait that a provisional outcome asks for before the next check.
+const minNextCheckSeconds = 15
 
 // wholeSeconds rounds a duration down to seconds.
 func wholeSeconds(d time.Duration) int { return int(d / time.Second) }

@@ -96,7 +96,7 @@ func markAsOver(broker *facts.Broker, outcome *diagnose.Outcome, lastSign time.T
 	outcome.Summary = "It ended at " + say.Clock(lastSign) + ", and hasn't come back in the " + say.Ago(quiet) + " since."
 	outcome.Urgency = diagnose.NothingToDo
 	outcome.Provisional = false
-	outcome.NextLookSeconds = 0
+	outcome.NextCheckSeconds = 0
 	outcome.Facts = append(outcome.Facts, diagnose.FactYes("over", true))
 }
 

@@ -102,7 +102,7 @@ func describeEpochErrors(broker *facts.Broker, errors, fetches float64) diagnose
 	if broker.Facts.At().Sub(firstError) < epochPeriod || broker.Young() {
 		outcome.Provisional = true
 		outcome.Decides = "whether the errors go on for another 10 min"
-		outcome.NextLookSeconds = wholeSeconds(epochPeriod)
+		outcome.NextCheckSeconds = wholeSeconds(epochPeriod)
 	}
 
 	if _, isAgeKnown := broker.Age(); !isAgeKnown {

@@ -126,7 +126,7 @@ func judgeFollowerChurn(broker *facts.Broker, cache cacheState) diagnose.Outcome
 		outcome.Provisional = true
 		outcome.Decides = fmt.Sprintf("no further eviction of a session in use for %d s: then it was one step",
 			broker.Facts.Limits.WaveSeconds)
-		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(untilSecondWave))
+		outcome.NextCheckSeconds = max(minNextCheckSeconds, wholeSeconds(untilSecondWave))
 	}
 
 	if haveFollowersSettled(broker, cache) {

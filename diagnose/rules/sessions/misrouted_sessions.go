@@ -262,7 +262,7 @@ func describeMisrouting(broker *facts.Broker, signs []diagnose.Citation) diagnos
 	if wasSeenOnce || broker.Young() {
 		outcome.Provisional = true
 		outcome.Decides = "whether it goes on: a restart moves leaders, and an address that changes its owner gives this once"
-		outcome.NextLookSeconds = wholeSeconds(2 * broker.Facts.Wave())
+		outcome.NextCheckSeconds = wholeSeconds(2 * broker.Facts.Wave())
 	}
 
 	return outcome

@@ -187,16 +187,16 @@ func judgeExpectedBurst(broker *facts.Broker, errors errorsSinceStart, age time.
 // describeExpectedBurst words a restart whose errors are still to come.
 func describeExpectedBurst(broker *facts.Broker, errors errorsSinceStart) diagnose.Outcome {
 	outcome := diagnose.Outcome{
-		Answer:          diagnose.Yes,
-		Provisional:     true,
-		NextLookSeconds: diagnose.DefaultNextLook,
-		Headline:        fmt.Sprintf("Broker %d restarted and leads no partition yet", broker.ID),
-		Past:            fmt.Sprintf("Broker %d restarted", broker.ID),
-		Summary:         "When its partitions return, each consumer may get one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost.",
-		Decides:         "the return of leadership (preferred leader election), and silence after it",
-		Citations:       citeBurst(broker, errors),
-		Facts:           burstFactValues(broker, errors, false),
-		Touched:         listTouchedByStart(broker),
+		Answer:           diagnose.Yes,
+		Provisional:      true,
+		NextCheckSeconds: diagnose.DefaultNextCheck,
+		Headline:         fmt.Sprintf("Broker %d restarted and leads no partition yet", broker.ID),
+		Past:             fmt.Sprintf("Broker %d restarted", broker.ID),
+		Summary:          "When its partitions return, each consumer may get one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost.",
+		Decides:          "the return of leadership (preferred leader election), and silence after it",
+		Citations:        citeBurst(broker, errors),
+		Facts:            burstFactValues(broker, errors, false),
+		Touched:          listTouchedByStart(broker),
 		Alternatives: []diagnose.Alternative{{
 			Class:   diagnose.Quiet,
 			Because: "there may be no error at all: after a kill hardly any client gets one, nor do clients without fetch sessions",
@@ -242,11 +242,11 @@ func describeBurst(broker *facts.Broker, errors errorsSinceStart, age time.Durat
 		silenceLeft := quietToEnd(broker) - silence
 		outcome.Decides = fmt.Sprintf("no new error until %s, which makes %s without one",
 			say.Clock(broker.Facts.At().Add(silenceLeft)), silenceNeeded)
-		outcome.NextLookSeconds = max(minNextLookSeconds, wholeSeconds(silenceLeft)+wholeSeconds(broker.Scrapes.Every)+1)
+		outcome.NextCheckSeconds = max(minNextCheckSeconds, wholeSeconds(silenceLeft)+wholeSeconds(broker.Scrapes.Every)+1)
 	default:
 		outcome.Decides = fmt.Sprintf("leadership at its earlier number (now %s of %s), then %s without a new error",
 			say.Count(leaders.Now), say.Count(max(leaders.Before, leaders.Now)), silenceNeeded)
-		outcome.NextLookSeconds = diagnose.DefaultNextLook
+		outcome.NextCheckSeconds = diagnose.DefaultNextCheck
 	}
 
 	return outcome
