@@ -183,7 +183,7 @@ func TestRateLimitHoldsOneChannelOnly(t *testing.T) {
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
 		`)
-		if got := bottest.TextOf(r.Slack.Roots()[1]); !strings.Contains(got, "40s late") {
+		if got := bottest.TextOf(r.Slack.Cards()[1]); !strings.Contains(got, "40s late") {
 			t.Errorf("the delay is not in the message: %s", got)
 		}
 	})
@@ -200,7 +200,7 @@ func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
 		r.Post(bottest.Webhook(a))
 		bottest.Pass(2 * time.Second)
 		acknowledge(r)
-		old := r.Slack.Roots()[0]
+		old := r.Slack.Cards()[0]
 		r.Slack.Set(func(s *bottest.TinySlack) {
 			for _, m := range s.Messages {
 				m.Deleted = true
@@ -214,7 +214,7 @@ func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
 			  Why I think so
 		`)
 		link := "https://acme.slack.com/archives/C-kafka/p" + strings.ReplaceAll(old.TS, ".", "")
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, link) {
+		if got := bottest.TextOf(r.Slack.Cards()[0]); !strings.Contains(got, link) {
 			t.Errorf("no link to %s: %s", link, got)
 		}
 		bottest.Pass(2 * time.Minute)
@@ -265,7 +265,7 @@ func TestFallbackChannel(t *testing.T) {
 				r.Slack.Set(func(*bottest.TinySlack) { archived = true })
 				r.Post(bottest.Webhook(a.Over()))
 				bottest.Pass(10 * time.Second)
-				root := r.Slack.Roots()[len(r.Slack.Roots())-1]
+				root := r.Slack.Cards()[len(r.Slack.Cards())-1]
 				if root.Channel != "C-fallback" || !strings.Contains(bottest.TextOf(root), "This belongs in #kafka") || !strings.Contains(bottest.TextOf(root), "Over") {
 					t.Errorf("%s: %s", root.Channel, bottest.TextOf(root))
 				}

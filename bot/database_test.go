@@ -164,7 +164,7 @@ func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(30 * time.Second)
-		root := r.Slack.Roots()[0]
+		root := r.Slack.Cards()[0]
 		card, seq := bottest.Title(root.Post.Message), root.Post.Seq
 		r.Slack.Set(func(s *bottest.TinySlack) {
 			late := root.Post
@@ -176,14 +176,14 @@ func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		for _, kind := range []string{store.KindRoot, store.KindEdit} {
+		for _, kind := range []string{store.KindCard, store.KindEdit} {
 			event := outbox.Overtaken{Thread: root.Post.IncidentID, Search: outbox.DuplicateSearch{Channel: root.Channel, Seq: seq, Kind: kind, Since: time.Now().Add(-time.Hour)}}
 			if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), env.EventOvertaken, event); err != nil {
 				t.Fatal(err)
 			}
 		}
 		bottest.Pass(2 * time.Minute)
-		if all := r.Slack.Roots(); len(all) != 1 || all[0].TS != root.TS || bottest.Title(all[0].Post.Message) != card {
+		if all := r.Slack.Cards(); len(all) != 1 || all[0].TS != root.TS || bottest.Title(all[0].Post.Message) != card {
 			t.Errorf("the thread is\n%s\nwant one root: %s", r.Slack.Thread(), card)
 		}
 	})
@@ -200,7 +200,7 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 		if got := bottest.ReadMetric(t, r, "kafka_oncall_outbox_oldest_seconds"); got < 39 {
 			t.Errorf("the oldest message has waited %v s, want 40", got)
 		}
-		if err := bot.EnvOf(r.Server).Store.Update(t.Context(), "testing", func(tx *store.Tx) error { return tx.DropKind(t.Context(), "inc1", store.KindRoot) }); err != nil {
+		if err := bot.EnvOf(r.Server).Store.Update(t.Context(), "testing", func(tx *store.Tx) error { return tx.DropKind(t.Context(), "inc1", store.KindCard) }); err != nil {
 			t.Fatal(err)
 		}
 		r.Stop()
@@ -208,14 +208,14 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 		r.Start()
 		defer r.Stop()
 		bottest.Pass(time.Second)
-		if n := len(r.Slack.Roots()); n != 1 {
+		if n := len(r.Slack.Cards()); n != 1 {
 			t.Fatalf("%d roots after the start", n)
 		}
 		if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), env.EventRepost, outbox.RepostEvent{Incident: "inc1"}); err != nil {
 			t.Fatal(err)
 		}
 		bottest.Pass(time.Second)
-		if roots := r.Slack.Roots(); len(roots) != 1 || !strings.Contains(bottest.TextOf(roots[0]), "40s late") {
+		if cards := r.Slack.Cards(); len(cards) != 1 || !strings.Contains(bottest.TextOf(cards[0]), "40s late") {
 			t.Errorf("after a second repost: %s", r.Slack.Thread())
 		}
 	})

@@ -10,7 +10,7 @@ import (
 func pressOnCard(t *testing.T, r *bottest.Rig, label string) {
 	t.Helper()
 
-	for _, button := range r.Slack.Roots()[0].Post.Message.Buttons {
+	for _, button := range r.Slack.Cards()[0].Post.Message.Buttons {
 		if button.Label == label {
 			r.Click(label, button.Action, button.Value)
 			bottest.Pass(2 * time.Second)

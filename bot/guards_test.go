@@ -40,7 +40,7 @@ func TestAJobThatPanicsIsSetAside(t *testing.T) {
 		ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)
 		bottest.Pass(3 * time.Minute)
 
-		thread := r.Slack.Roots()[0].TS
+		thread := r.Slack.Cards()[0].TS
 		r.Server.OnCommand(t.Context(), slack.Command{ID: "paste", ChannelID: "C-kafka", ThreadTS: thread, UserID: "U1", Text: log})
 		bottest.Pass(time.Minute)
 		if panics.Load() != 3 || !strings.Contains(r.Log.String(), "was set aside") {
@@ -54,7 +54,7 @@ func TestAJobThatPanicsIsSetAside(t *testing.T) {
 
 		ward.Mend("orders")
 		bottest.Pass(15 * time.Minute)
-		if card := bottest.Title(r.Slack.Roots()[0].Post.Message); panics.Load() != 3 || !strings.Contains(card, "🟢") {
+		if card := bottest.Title(r.Slack.Cards()[0].Post.Message); panics.Load() != 3 || !strings.Contains(card, "🟢") {
 			t.Errorf("after a restart there were %d panics, and the card is %s", panics.Load(), card)
 		}
 	})

@@ -141,7 +141,7 @@ func TestEarlierTroubleIsOneMessageWithoutAMention(t *testing.T) {
 		w.Mend("old-b")
 		bottest.Pass(5 * time.Minute)
 		r.WantThread("Unhealthy before I started: 2 problems\n")
-		if got := bottest.ReadMessage(r.Slack.Roots()[0].Post.Message); !strings.Contains(got, "old-a") || strings.Contains(got, "old-b") || len(r.Mentioned()) > 0 {
+		if got := bottest.ReadMessage(r.Slack.Cards()[0].Post.Message); !strings.Contains(got, "old-a") || strings.Contains(got, "old-b") || len(r.Mentioned()) > 0 {
 			t.Errorf("mentioned %v with\n%s", r.Mentioned(), got)
 		}
 	})
@@ -162,7 +162,7 @@ func TestCardOfLostGroupsLastsUntilTheyAreSeen(t *testing.T) {
 		r.Post(bottest.Webhook(rule.Over()))
 		bottest.Pass(25 * time.Minute) // Alertmanager is asked twice
 		r.WantOnlyCard("I can't see 1 of 10 groups in kafka-prod", "Group orders, since", "no answer in time", "CPU")
-		t.Log(bottest.ReadMessage(r.Slack.Roots()[0].Post.Message), r.Slack.Thread())
+		t.Log(bottest.ReadMessage(r.Slack.Cards()[0].Post.Message), r.Slack.Thread())
 
 		kill(r)
 		r.LoseGroups(diagnose.CoverageGap{Name: "orders", Reason: diagnose.GapTimeout})
@@ -173,7 +173,7 @@ func TestCardOfLostGroupsLastsUntilTheyAreSeen(t *testing.T) {
 		r.LoseGroups()
 		bottest.Pass(10 * time.Second)
 		r.WantOnlyCard("🟢", "no longer miss")
-		t.Log(bottest.ReadMessage(r.Slack.Roots()[0].Post.Message), r.Slack.Thread())
+		t.Log(bottest.ReadMessage(r.Slack.Cards()[0].Post.Message), r.Slack.Thread())
 		if len(r.Mentioned())+len(r.Oracle.Requests()) > 0 {
 			t.Errorf("mentioned %v, and diagnosed %v", r.Mentioned(), r.Oracle.Requests())
 		}

@@ -56,7 +56,7 @@ func TestATeamsStepReachesOnlyItsCardsAndAnswers(t *testing.T) {
 			next, _ := rig.Server.Playbooks().Next(ward.Diagnose(group), nil)
 
 			for what, text := range map[string]string{
-				"the card":           rig.Slack.Roots()[0].Post.Message.Next.String(),
+				"the card":           rig.Slack.Cards()[0].Post.Message.Next.String(),
 				"the answer":         rig.AnswerTo("group " + group).Next.String(),
 				"a diagnosis's step": next.View.Command,
 			} {

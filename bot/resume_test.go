@@ -147,7 +147,7 @@ func TestFullFile(t *testing.T) {
 		r.Start()
 		defer r.Stop()
 		bottest.Pass(time.Minute)
-		if n := len(r.Slack.Roots()); n != kept {
+		if n := len(r.Slack.Cards()); n != kept {
 			t.Errorf("%d roots for %d kept alerts", n, kept)
 		}
 	})
@@ -186,7 +186,7 @@ func TestRoutes(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Burst("1")))
 		bottest.Pass(2 * time.Second)
 		var got []string
-		for _, m := range r.Slack.Roots() {
+		for _, m := range r.Slack.Cards() {
 			got = append(got, m.Channel)
 		}
 		if len(got) != 3 || !strings.Contains(strings.Join(got, " "), "C-orders") || !strings.Contains(strings.Join(got, " "), "C-page") {
@@ -235,7 +235,7 @@ func TestHugeDelivery(t *testing.T) {
 			t.Fatal(code)
 		}
 		bottest.Pass(7 * time.Second)
-		if n := len(r.Slack.Roots()); n != 1 {
+		if n := len(r.Slack.Cards()); n != 1 {
 			t.Fatalf("%d roots", n)
 		}
 		if got := r.More(r.ListOpen()[0].ID); !strings.Contains(got, "Lag (1,500 alerts)") {
@@ -257,7 +257,7 @@ func TestErrorsStayInTheLog(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(6 * time.Second)
-		if got := bottest.TextOf(r.Slack.Roots()[0]) + r.Slack.Thread(); strings.Contains(got, "internal") || strings.Contains(got, "hunter2") {
+		if got := bottest.TextOf(r.Slack.Cards()[0]) + r.Slack.Thread(); strings.Contains(got, "internal") || strings.Contains(got, "hunter2") {
 			t.Error(got)
 		}
 	})
@@ -298,7 +298,7 @@ func TestAlertAfterDowntimeDoesNotReopenAnExpiredThread(t *testing.T) {
 		r.Begin()
 		defer r.Stop()
 		bottest.Pass(time.Minute)
-		if n := len(r.Slack.Roots()); n != 2 {
+		if n := len(r.Slack.Cards()); n != 2 {
 			t.Errorf("%d threads, want 2:\n%s", n, r.Slack.Thread())
 		}
 	})

@@ -32,7 +32,7 @@ func TestOneThreadFromFiringToResolved(t *testing.T) {
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
 		`)
-		root := r.Slack.Roots()[0]
+		root := r.Slack.Cards()[0]
 		if b := bottest.ButtonNames(root); b != "acknowledge look_again more" {
 			t.Errorf("buttons %q", b)
 		}
@@ -88,7 +88,7 @@ func TestHangingDiagnosisStillPosts(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(16 * time.Second)
 		r.WantThread("⚪ I couldn't look into KafkaFetchSessionErrors — Urgency unknown\n  No diagnosis\n")
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "no answer within 15s") {
+		if got := bottest.TextOf(r.Slack.Cards()[0]); !strings.Contains(got, "no answer within 15s") {
 			t.Error(got)
 		}
 	})
@@ -153,7 +153,7 @@ func TestGroupsThatLostMembersHaveTheirOwnThreads(t *testing.T) {
 			}
 			r.Deliver(bottest.Webhook(members...))
 			bottest.Pass(7 * time.Second)
-			if len(r.Slack.Roots()) != n {
+			if len(r.Slack.Cards()) != n {
 				t.Fatalf("want a root for each of %d groups:\n%s", n, r.Slack.Thread())
 			}
 		}
@@ -179,10 +179,10 @@ func TestRealPayloads(t *testing.T) {
 				postSample(r, version+"/webhook_max_alerts_firing.json")
 				postSample(r, version+"/webhook_group_by_all_firing.json")
 				bottest.Pass(2 * time.Second)
-				if n := len(r.Slack.Roots()); n != 1 {
+				if n := len(r.Slack.Cards()); n != 1 {
 					t.Fatalf("%d roots:\n%s", n, r.Slack.Thread())
 				}
-				root := r.Slack.Roots()[0]
+				root := r.Slack.Cards()[0]
 				id := r.ListOpen()[0].ID
 				if got := bottest.TextOf(root) + r.More(id); !strings.Contains(got, "(page)") || !strings.Contains(got, "(8 alerts)") || !strings.Contains(got, "demo") {
 					t.Error(got)
@@ -199,7 +199,7 @@ func TestRealPayloads(t *testing.T) {
 				postSample(r, version+"/webhook_fetch_session_resolved.json")
 				postSample(r, version+"/webhook_group_by_all_resolved.json")
 				bottest.Pass(2 * time.Second)
-				if n := len(r.Slack.Roots()); n != 2 {
+				if n := len(r.Slack.Cards()); n != 2 {
 					t.Fatalf("%d roots:\n%s", n, r.Slack.Thread())
 				}
 				if got := r.Slack.Thread(); strings.Count(got, "— Over\n") != 1 || strings.Contains(bottest.Title(root.Post.Message), "Over") {
@@ -227,7 +227,7 @@ func TestRefiredInTheSameThread(t *testing.T) {
 			  Why I think so
 			  It is back: A broker's restart — Nothing to do
 		`)
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "happened 2 times") {
+		if got := bottest.TextOf(r.Slack.Cards()[0]); !strings.Contains(got, "happened 2 times") {
 			t.Error(got)
 		}
 	})
@@ -246,10 +246,10 @@ func TestExplainedAlertsJoin(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Alert{Name: "KafkaRunningOutOfSpace", Labels: map[string]string{"broker_id": "2"}, Starts: time.Now()}))
 		r.Post(bottest.Webhook(bottest.Alert{Name: "KafkaGroupMemberLost", Labels: map[string]string{"group": "payments"}, Starts: time.Now()}))
 		bottest.Pass(12 * time.Second)
-		if n := len(r.Slack.Roots()); n != 3 {
+		if n := len(r.Slack.Cards()); n != 3 {
 			t.Fatalf("%d roots, want 3 (the full disk, and the group that the restart did not touch):\n%s", n, r.Slack.Thread())
 		}
-		if got := r.More(r.Slack.Roots()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "KafkaGroupRebalanceStorm") || !strings.Contains(got, "(3 alerts)") {
+		if got := r.More(r.Slack.Cards()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "KafkaGroupRebalanceStorm") || !strings.Contains(got, "(3 alerts)") {
 			t.Error(got)
 		}
 		for _, q := range r.Oracle.Requests() {
@@ -290,13 +290,13 @@ func TestSymptomsOfTheSameSecondShareAThread(t *testing.T) {
 				}
 				bottest.Pass(40 * time.Second)
 				r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
-				if got := r.More(r.Slack.Roots()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "(2 alerts)") {
+				if got := r.More(r.Slack.Cards()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "(2 alerts)") {
 					t.Error(got)
 				}
 				r.Post(bottest.Webhook(bottest.Burst("3").Over()))
 				r.Post(bottest.Webhook(symptom.Over()))
 				bottest.Pass(5 * time.Second)
-				if got := r.Slack.Thread(); !strings.HasPrefix(got, "🟢 A broker's restart — Over\n") || len(r.Slack.Roots()) != 1 {
+				if got := r.Slack.Thread(); !strings.HasPrefix(got, "🟢 A broker's restart — Over\n") || len(r.Slack.Cards()) != 1 {
 					t.Error(got)
 				}
 				if n := strings.Count(r.Log.String(), `msg="alert decided"`); n != 4 {
@@ -338,12 +338,12 @@ func TestTheWorstIsToldFirst(t *testing.T) {
 			r.Post(bottest.Webhook(a))
 		}
 		bottest.Pass(20 * time.Second)
-		for i, m := range r.Slack.Roots() {
+		for i, m := range r.Slack.Cards() {
 			if strings.Contains(m.Post.Message.Subject.String(), "payments") && i > 1 {
 				t.Errorf("the critical one came as number %d", i+1)
 			}
 		}
-		if n := len(r.Slack.Roots()); n != len(all) {
+		if n := len(r.Slack.Cards()); n != len(all) {
 			t.Errorf("%d roots for %d alerts", n, len(all))
 		}
 	})
@@ -376,7 +376,7 @@ func TestPeopleAreCalledForWhatCannotWait(t *testing.T) {
 		if n := called(r); n != 2 {
 			t.Fatalf("called %d times after 11 minutes, want 2", n)
 		}
-		r.Click("k1", richtext.ActionAcknowledge, r.Slack.Roots()[0].Post.Message.Buttons[0].Value)
+		r.Click("k1", richtext.ActionAcknowledge, r.Slack.Cards()[0].Post.Message.Buttons[0].Value)
 		bottest.Pass(time.Hour)
 		if n := called(r); n != 2 {
 			t.Errorf("called again although ana is on it: %d", n)

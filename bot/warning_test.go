@@ -40,7 +40,7 @@ func fireOnGroup(r *bottest.Rig, name, group string) bottest.Alert {
 
 // readCard holds Slack's lock, as the card may be edited again.
 func readCard(r *bottest.Rig) (words string) {
-	card := r.Slack.Roots()[0]
+	card := r.Slack.Cards()[0]
 	r.Slack.Set(func(*bottest.TinySlack) { words = bottest.AllWords(card.Post.Message) })
 
 	return words

@@ -46,7 +46,7 @@ func (s *Server) lead(ctx context.Context) {
 	// Step 7: the outbox posts the card, and later its edits and replies.
 	if !s.env.Config().WithoutSlack {
 		run(s.outbox.Run)
-		run(s.outbox.WatchRoots)
+		run(s.outbox.WatchCards)
 	}
 
 	// An outage that pages is posted to Alertmanager. That loop outlasts the lead, so startLoops runs it.

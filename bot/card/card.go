@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// Root returns an incident's card, which is the root message of its thread.
-func (w *Writer) Root(state incident.State) richtext.Message {
+// Card returns an incident's card, which is the root message of its thread.
+func (w *Writer) Card(state incident.State) richtext.Message {
 	if state.Gathers() {
 		return w.renderGatheringCard(state)
 	}

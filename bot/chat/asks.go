@@ -234,10 +234,10 @@ func (b *batch) describeIncidentLink(ask worker.Ask) richtext.Rich {
 	line := richtext.Rich{{Text: "This belongs to an incident"}}
 	thread, ok, err := b.chat.Store.Thread(context.Background(), ask.Incident)
 	if err == nil && ok {
-		if ask.Thread != "" && ask.Thread == thread.RootTS {
+		if ask.Thread != "" && ask.Thread == thread.CardTS {
 			return nil
 		}
-		if link := b.chat.Workspace.Permalink(thread.Channel, thread.RootTS); link != "" {
+		if link := b.chat.Workspace.Permalink(thread.Channel, thread.CardTS); link != "" {
 			return append(line, richtext.Span{Text: ": "}, richtext.Span{Text: "its thread", URL: link})
 		}
 	}

@@ -56,11 +56,11 @@ func (ch *Chat) sendFiles(ctx context.Context, request fileRequest) (problem, re
 	thread, posted, err := ch.Store.Thread(ctx, request.incident)
 	if request.thread != "" {
 		thread.Channel = request.channel
-		thread.RootTS = request.thread
+		thread.CardTS = request.thread
 		posted = true
 	}
 
-	hasThread := posted && err == nil && thread.RootTS != ""
+	hasThread := posted && err == nil && thread.CardTS != ""
 	refusal := ch.Gate.Check(ctx, routing.AccessRequest{Channel: request.channel, Incident: &state})
 
 	var files []slack.Upload
@@ -87,7 +87,7 @@ func (ch *Chat) sendFiles(ctx context.Context, request fileRequest) (problem, re
 		callCtx, cancel := context.WithTimeout(ctx, outbox.CallTimeout)
 		defer cancel()
 
-		err = ch.Uploader.Upload(callCtx, thread.Channel, thread.RootTS, files)
+		err = ch.Uploader.Upload(callCtx, thread.Channel, thread.CardTS, files)
 	}
 
 	if err != nil {

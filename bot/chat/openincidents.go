@@ -35,11 +35,11 @@ func (ch *Chat) ListOpenIncidents(
 			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", state.ID, "error", err)
 		}
 
-		if state.Diagnosis == nil && thread.RootTS == "" {
+		if state.Diagnosis == nil && thread.CardTS == "" {
 			continue // nobody has seen it, and its first verdict may drop it
 		}
 
-		listed.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
+		listed.URL = ch.Workspace.Permalink(thread.Channel, thread.CardTS)
 		open = append(open, listed)
 	}
 

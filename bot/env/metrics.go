@@ -28,7 +28,7 @@ type Metrics struct {
 	CheckSeconds   prometheus.Histogram
 	Posts          *prometheus.CounterVec
 	PostDelay      *prometheus.HistogramVec
-	RootSeconds    prometheus.Histogram
+	CardSeconds    prometheus.Histogram
 	VerdictSeconds prometheus.Histogram
 	Duplicates     prometheus.Counter
 	Fallbacks      prometheus.Counter
@@ -87,7 +87,7 @@ func NewMetrics(reg *prometheus.Registry, hasPagers bool) *Metrics {
 				.1, .5, 1, 2, 5, 10, 30, 60, 300, 900),
 			[]string{"kind"},
 		),
-		RootSeconds: newHistogram("root_seconds", "From the webhook to the posted root.",
+		CardSeconds: newHistogram("root_seconds", "From the webhook to the posted root.",
 			.5, 1, 2, 3, 4, 5, 6, 8, 10, 30, 60, 300),
 		Duplicates: newCounter("possible_duplicates_total",
 			"Messages sent again because their delivery could not be confirmed."),
@@ -117,7 +117,7 @@ func (m *Metrics) All() []prometheus.Collector {
 		m.Alerts, m.Webhooks, m.WebhookSeconds, m.cuts,
 		m.storeErrors, m.Batches, m.Open,
 		m.Verdicts, m.Checks, m.CheckSeconds,
-		m.Posts, m.PostDelay, m.RootSeconds, m.VerdictSeconds, m.Duplicates, m.Fallbacks, m.Recreated,
+		m.Posts, m.PostDelay, m.CardSeconds, m.VerdictSeconds, m.Duplicates, m.Fallbacks, m.Recreated,
 		m.Commands, m.Clicks, m.PagePosts,
 	}
 }

@@ -102,7 +102,7 @@ func (s *Sender) postAnswerInChannel(ctx context.Context, row store.Out, answer 
 		root := store.Out{
 			Lane:    PostLane(answer.Channel),
 			Thread:  threadID,
-			Kind:    store.KindRoot,
+			Kind:    store.KindCard,
 			Body:    body,
 			Created: s.Now(),
 			Due:     s.Now(),

@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
-// maxRoots bounds how often a deleted root is posted again.
-const maxRoots = 5
+// maxCards bounds how often a deleted root is posted again.
+const maxCards = 5
 
 // RepostEvent asks the worker to write an incident's messages again.
 type RepostEvent struct {
@@ -19,14 +19,14 @@ type RepostEvent struct {
 // handleDeletedMessage deals with a row whose message to edit, or whose root to reply to, was deleted.
 func (s *Sender) handleDeletedMessage(ctx context.Context, row store.Out, thread store.Thread) error {
 	switch row.Kind {
-	case store.KindRoot:
+	case store.KindCard:
 		return s.postpone(ctx, row, backoff(row.Attempt), false)
 	case store.KindEditDetails:
 		return s.repostDetails(ctx, row, thread)
 	}
 
 	keepRow := row.Kind != store.KindEdit
-	return s.repostRoot(ctx, row, thread, keepRow)
+	return s.repostCard(ctx, row, thread, keepRow)
 }
 
 // repostDetails turns an edit of deleted details into a new post. If the whole thread is gone, that post will find out.
@@ -62,25 +62,25 @@ func (s *Sender) repostDetails(ctx context.Context, row store.Out, thread store.
 	})
 }
 
-// repostRoot has a deleted root posted again, once for each deletion. keepRow says whether the row that found it
+// repostCard has a deleted root posted again, once for each deletion. keepRow says whether the row that found it
 // deleted follows into the new thread.
-func (s *Sender) repostRoot(ctx context.Context, row store.Out, thread store.Thread, keepRow bool) error {
+func (s *Sender) repostCard(ctx context.Context, row store.Out, thread store.Thread, keepRow bool) error {
 	return s.Store.Update(ctx, "replacing a deleted root", func(tx *store.Tx) error {
 		current, ok, err := tx.Thread(ctx, thread.ID)
 		if err != nil || !ok {
 			return err
 		}
 
-		isFirstToNotice := current.RootTS == thread.RootTS && current.RootTS != ""
+		isFirstToNotice := current.CardTS == thread.CardTS && current.CardTS != ""
 		if isFirstToNotice {
-			if current.Roots >= maxRoots {
+			if current.Cards >= maxCards {
 				s.Log.Error("the root was deleted again and again and is not posted any more", "incident_id", thread.ID)
 				return tx.Drop(ctx, row.Seq)
 			}
 
 			s.Metrics.Recreated.Inc()
 			s.Log.Warn("the root is gone and is posted again", "incident_id", thread.ID)
-			if err := s.requestRepost(ctx, tx, current, current.RootTS); err != nil {
+			if err := s.requestRepost(ctx, tx, current, current.CardTS); err != nil {
 				return err
 			}
 		}
@@ -112,13 +112,13 @@ func (s *Sender) handleReplyInChannel(ctx context.Context, row store.Out, thread
 	}
 
 	keepRow := removed && row.Kind == store.KindReply
-	return s.repostRoot(ctx, row, thread, keepRow)
+	return s.repostCard(ctx, row, thread, keepRow)
 }
 
 // requestRepost forgets a thread's messages and asks the worker to post them again, as only it knows the incident's state.
-func (s *Sender) requestRepost(ctx context.Context, tx *store.Tx, thread store.Thread, deletedRootTS string) error {
-	thread.Previous = deletedRootTS
-	thread.RootTS = ""
+func (s *Sender) requestRepost(ctx context.Context, tx *store.Tx, thread store.Thread, deletedCardTS string) error {
+	thread.Previous = deletedCardTS
+	thread.CardTS = ""
 	thread.DetailsTS = ""
 
 	if err := tx.SaveThread(ctx, thread); err != nil {

@@ -106,8 +106,8 @@ func (s *Sender) removeDuplicates(ctx context.Context, row store.Out) error {
 	}
 
 	post := slack.Post{Channel: search.Channel, IncidentID: row.Thread, Seq: search.Seq}
-	if search.Kind != store.KindRoot && !search.InChannel {
-		post.ThreadTS = thread.RootTS
+	if search.Kind != store.KindCard && !search.InChannel {
+		post.ThreadTS = thread.CardTS
 	}
 
 	callCtx, cancel := context.WithTimeout(ctx, CallTimeout)
@@ -127,8 +127,8 @@ func (s *Sender) removeDuplicates(ctx context.Context, row store.Out) error {
 	// An edit gives a message a new sequence number, so the copy in use may not be among those found.
 	var keepTS string
 	switch search.Kind {
-	case store.KindRoot:
-		keepTS = thread.RootTS
+	case store.KindCard:
+		keepTS = thread.CardTS
 	case store.KindDetails:
 		keepTS = thread.DetailsTS
 	}

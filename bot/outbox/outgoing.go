@@ -66,7 +66,7 @@ func KindLane(kind, channel string) string {
 func isEdit(kind string) bool { return kind == store.KindEdit || kind == store.KindEditDetails }
 
 // isCard reports whether a row of this kind posts or edits a thread's root.
-func isCard(kind string) bool { return kind == store.KindRoot || kind == store.KindEdit }
+func isCard(kind string) bool { return kind == store.KindCard || kind == store.KindEdit }
 
 // ReplyTo addresses an answer: to the person alone, or, since a mention has no
 // response URL, into its thread.
@@ -108,6 +108,6 @@ func Rank(state incident.State) int {
 
 // RenderCard returns an incident's card with its gist, which is booked once Slack has taken the card.
 func (s *Sender) RenderCard(state incident.State) Outgoing {
-	message := s.Cards.Root(state)
+	message := s.Cards.Card(state)
 	return Outgoing{Message: message, Gist: card.FindGist(state, message)}
 }

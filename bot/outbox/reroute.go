@@ -107,7 +107,7 @@ func (s *Sender) moveThread(ctx context.Context, tx *store.Tx, thread store.Thre
 	if destination != home {
 		thread.Reason = fmt.Sprintf("This belongs in %s, which does not take messages (unknown, archived, or the bot is not in it).", home)
 	}
-	if thread.RootTS != "" {
+	if thread.CardTS != "" {
 		return s.requestRepost(ctx, tx, thread, "")
 	}
 

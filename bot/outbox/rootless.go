@@ -8,26 +8,26 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
 
-// rootsEvery is how often incidents without a root are looked for.
-const rootsEvery = time.Minute
+// cardsEvery is how often incidents without a root are looked for.
+const cardsEvery = time.Minute
 
-// WatchRoots has a root posted for every open incident that lacks one. Slack may have refused it with an error that
+// WatchCards has a root posted for every open incident that lacks one. Slack may have refused it with an error that
 // we don't know, or an earlier release may have given it up.
-func (s *Sender) WatchRoots(ctx context.Context) {
+func (s *Sender) WatchCards(ctx context.Context) {
 	for !s.Loops.Stopping(ctx) {
-		err := s.restoreRoots(ctx)
+		err := s.restoreCards(ctx)
 		if err != nil && !s.Loops.Stopping(ctx) {
 			s.Metrics.CountStoreError(err)
 			s.Log.Error("missing roots could not be restored, trying again in a minute",
 				"reason", env.StoreReason(err), "error", err)
 		}
 
-		s.Loops.Sleep(ctx, rootsEvery, nil)
+		s.Loops.Sleep(ctx, cardsEvery, nil)
 	}
 }
 
-func (s *Sender) restoreRoots(ctx context.Context) error {
-	ids, err := s.Store.ListRootless(ctx, string(incident.Closed))
+func (s *Sender) restoreCards(ctx context.Context) error {
+	ids, err := s.Store.ListWithoutCard(ctx, string(incident.Closed))
 	if err != nil {
 		return err
 	}

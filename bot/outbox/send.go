@@ -193,9 +193,9 @@ func (s *Sender) sendMessage(ctx context.Context, row store.Out) error {
 
 // isTargetMissing reports whether the thread lacks the message that a row of this kind edits or replies to.
 func isTargetMissing(kind string, thread store.Thread) bool {
-	lacksRoot := kind != store.KindRoot && thread.RootTS == ""
+	lacksCard := kind != store.KindCard && thread.CardTS == ""
 	lacksDetails := kind == store.KindEditDetails && thread.DetailsTS == ""
-	return lacksRoot || lacksDetails
+	return lacksCard || lacksDetails
 }
 
 // composePost builds what is sent; ok is false when the row has nowhere to go any more.
@@ -223,12 +223,12 @@ func (s *Sender) composePost(ctx context.Context, row store.Out) (post slack.Pos
 	switch row.Kind {
 	case store.KindReply, store.KindDetails:
 		if !body.Unthreaded {
-			post.ThreadTS = thread.RootTS
+			post.ThreadTS = thread.CardTS
 		}
 	case store.KindEdit:
-		post.UpdateTS = thread.RootTS
+		post.UpdateTS = thread.CardTS
 	case store.KindEditDetails:
-		post.ThreadTS = thread.RootTS
+		post.ThreadTS = thread.CardTS
 		post.UpdateTS = thread.DetailsTS
 	}
 
@@ -241,7 +241,7 @@ func (s *Sender) composePost(ctx context.Context, row store.Out) (post slack.Pos
 
 // measureDelay returns how long a root has been due. It is 0 for other rows: a late edit isn't worth a note.
 func (s *Sender) measureDelay(row store.Out) time.Duration {
-	if row.Kind != store.KindRoot {
+	if row.Kind != store.KindCard {
 		return 0
 	}
 	return s.Now().Sub(row.Wanted)
@@ -264,7 +264,7 @@ func (s *Sender) recordSent(ctx context.Context, row store.Out, thread store.Thr
 			return err
 		}
 
-		hasMoved := current.RootTS != thread.RootTS || current.Lane != thread.Lane
+		hasMoved := current.CardTS != thread.CardTS || current.Lane != thread.Lane
 		if ok && !hasMoved {
 			s.noteInThread(&current, row, body, posted)
 			if err := tx.SaveThread(ctx, current); err != nil {
@@ -272,7 +272,7 @@ func (s *Sender) recordSent(ctx context.Context, row store.Out, thread store.Thr
 			}
 		}
 
-		s.observeRootDelay(row, body)
+		s.observeCardDelay(row, body)
 		return tx.Sent(ctx, row)
 	})
 }
@@ -280,10 +280,10 @@ func (s *Sender) recordSent(ctx context.Context, row store.Out, thread store.Thr
 // noteInThread updates a thread with a message that has arrived.
 func (s *Sender) noteInThread(thread *store.Thread, row store.Out, body Outgoing, posted slack.Posted) {
 	switch row.Kind {
-	case store.KindRoot:
-		thread.RootTS = posted.TS
+	case store.KindCard:
+		thread.CardTS = posted.TS
 		thread.Channel = posted.Channel
-		thread.Roots++
+		thread.Cards++
 		thread.Gist = body.Gist.Encode()
 		thread.Replaced = time.Time{}
 
@@ -302,10 +302,10 @@ func (s *Sender) noteInThread(thread *store.Thread, row store.Out, body Outgoing
 	}
 }
 
-// observeRootDelay measures the time from a webhook to its posted root.
-func (s *Sender) observeRootDelay(row store.Out, body Outgoing) {
-	if row.Kind == store.KindRoot && !body.Received.IsZero() {
-		s.Metrics.RootSeconds.Observe(s.Now().Sub(body.Received).Seconds())
+// observeCardDelay measures the time from a webhook to its posted root.
+func (s *Sender) observeCardDelay(row store.Out, body Outgoing) {
+	if row.Kind == store.KindCard && !body.Received.IsZero() {
+		s.Metrics.CardSeconds.Observe(s.Now().Sub(body.Received).Seconds())
 		s.Log.Info("root posted", "incident_id", row.Thread, "after_ms", s.Now().Sub(body.Received).Milliseconds())
 	}
 }

@@ -48,13 +48,13 @@ func newSender(t *testing.T, poster Poster) *Sender {
 func TestNothingIsPostedBesideAMissingRoot(t *testing.T) {
 	poster := &postRecorder{}
 	s := newSender(t, poster)
-	rootless := store.Thread{ID: "inc1", Lane: "#kafka", Channel: "C1", Roots: 1}
+	cardless := store.Thread{ID: "inc1", Lane: "#kafka", Channel: "C1", Cards: 1}
 
 	for _, kind := range []string{store.KindEdit, store.KindReply, store.KindEditDetails} {
-		row := store.Out{Lane: KindLane(kind, rootless.Lane), Thread: rootless.ID, Kind: kind, Body: []byte(`{"message":{"text":"late"}}`)}
+		row := store.Out{Lane: KindLane(kind, cardless.Lane), Thread: cardless.ID, Kind: kind, Body: []byte(`{"message":{"text":"late"}}`)}
 		err := s.Store.Update(t.Context(), "test", func(tx *store.Tx) (err error) {
 			row.Seq, err = tx.Enqueue(t.Context(), row)
-			return errors.Join(err, tx.SaveThread(t.Context(), rootless))
+			return errors.Join(err, tx.SaveThread(t.Context(), cardless))
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -47,7 +47,7 @@ func (s *Sender) unthread(ctx context.Context, row store.Out, thread store.Threa
 	body.Broadcast = false
 	body.Message.Footer = append(body.Message.Footer, richtext.Rich{
 		{Text: "This belongs to "},
-		{Text: "a card", URL: s.Workspace.Permalink(thread.Channel, thread.RootTS)},
+		{Text: "a card", URL: s.Workspace.Permalink(thread.Channel, thread.CardTS)},
 		{Text: " that takes no replies."},
 	})
 

@@ -206,7 +206,7 @@ func (s *Service) readLinks(ctx context.Context, pages []Alert, known threadLink
 
 		links[page.Thread] = known[page.Thread]
 		if thread, _, err := s.Store.Thread(ctx, page.Thread); err == nil {
-			links[page.Thread] = s.Workspace.Permalink(thread.Channel, thread.RootTS)
+			links[page.Thread] = s.Workspace.Permalink(thread.Channel, thread.CardTS)
 		}
 	}
 

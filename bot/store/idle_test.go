@@ -24,7 +24,7 @@ func TestPollsSeeEachCommitAndNothingElse(t *testing.T) {
 	wantEach("at first", 0)
 	for committed, outcome := range []error{errors.New("rolled back"), nil} {
 		err := s.Update(ctx, "filling the queues", func(tx *Tx) error {
-			_, err := tx.Enqueue(ctx, Out{Lane: "a", Kind: KindRoot, Body: []byte("{}"), Due: now})
+			_, err := tx.Enqueue(ctx, Out{Lane: "a", Kind: KindCard, Body: []byte("{}"), Due: now})
 			err = errors.Join(err, tx.Put(ctx, item("a")), tx.AddJob(ctx, Job{ID: "a", Due: now, Body: []byte("{}")}), tx.SetTimer(ctx, Timer{Incident: "a", Due: now}))
 			wantEach("during the transaction", 0)
 			return errors.Join(err, outcome)

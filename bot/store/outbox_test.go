@@ -54,14 +54,14 @@ func TestOutboxOrder(t *testing.T) {
 	s := open(t, place(t))
 	update(t, s, func(tx *Tx) error { return tx.SaveThread(t.Context(), Thread{ID: "a", Lane: "C"}) })
 	update(t, s, func(tx *Tx) error { return tx.SaveThread(t.Context(), Thread{ID: "b", Lane: "C"}) })
-	rootA := enqueue(t, s, "C", "a", KindRoot, t0.Add(5*time.Second))
+	cardA := enqueue(t, s, "C", "a", KindCard, t0.Add(5*time.Second))
 	enqueue(t, s, "C", "a", KindReply, t0)
 	enqueue(t, s, "C/e", "a", KindEdit, t0)
 	want(t, next(t, s, t0), "")
-	rootB := enqueue(t, s, "C", "b", KindRoot, t0)
+	cardB := enqueue(t, s, "C", "b", KindCard, t0)
 	want(t, next(t, s, t0), "C=b/root")
 
-	update(t, s, func(tx *Tx) error { return tx.Drop(t.Context(), rootB) })
+	update(t, s, func(tx *Tx) error { return tx.Drop(t.Context(), cardB) })
 	due, ok, err := s.NextDue(t.Context(), t0)
 	if err != nil || !ok || !due.Equal(t0.Add(5*time.Second)) {
 		t.Fatalf("next due %v %v %v", due, ok, err)
@@ -70,10 +70,10 @@ func TestOutboxOrder(t *testing.T) {
 	want(t, next(t, s, t0), "C=a/root")
 
 	update(t, s, func(tx *Tx) error {
-		if err := tx.Drop(t.Context(), rootA); err != nil {
+		if err := tx.Drop(t.Context(), cardA); err != nil {
 			return err
 		}
-		return tx.SaveThread(t.Context(), Thread{ID: "a", Lane: "C", Channel: "C1", RootTS: "1.0"})
+		return tx.SaveThread(t.Context(), Thread{ID: "a", Lane: "C", Channel: "C1", CardTS: "1.0"})
 	})
 	want(t, next(t, s, t0), "C=a/reply C/e=a/edit")
 	enqueue(t, s, "C/e", "a", KindEditDetails, t0)
@@ -81,14 +81,14 @@ func TestOutboxOrder(t *testing.T) {
 
 	// The root was deleted: a new one goes before everything that waits.
 	update(t, s, func(tx *Tx) error { return tx.SaveThread(t.Context(), Thread{ID: "a", Lane: "C"}) })
-	enqueue(t, s, "C", "a", KindRoot, t0)
+	enqueue(t, s, "C", "a", KindCard, t0)
 	want(t, next(t, s, t0), "C=a/root")
 }
 
 func TestMergeReplacesOnlyWhatIsSafe(t *testing.T) {
 	s := open(t, place(t))
 	ctx := t.Context()
-	update(t, s, func(tx *Tx) error { return tx.SaveThread(ctx, Thread{ID: "a", Lane: "C", RootTS: "1.0"}) })
+	update(t, s, func(tx *Tx) error { return tx.SaveThread(ctx, Thread{ID: "a", Lane: "C", CardTS: "1.0"}) })
 	merge := func(kind, body string) bool {
 		var ok bool
 		update(t, s, func(tx *Tx) (err error) { ok, err = tx.Merge(ctx, "a", kind, []byte(body), 1); return err })
@@ -114,12 +114,12 @@ func TestMergeReplacesOnlyWhatIsSafe(t *testing.T) {
 	update(t, s, func(tx *Tx) error { return tx.Sent(ctx, again) })
 	want(t, next(t, s, t0), "")
 
-	root := enqueue(t, s, "C", "a", KindRoot, t0)
-	if !merge(KindRoot, "with the verdict") {
+	card := enqueue(t, s, "C", "a", KindCard, t0)
+	if !merge(KindCard, "with the verdict") {
 		t.Fatal("a waiting root was not merged")
 	}
-	update(t, s, func(tx *Tx) (err error) { _, _, err = tx.Intend(ctx, root, t0); return err })
-	if merge(KindRoot, "too late") {
+	update(t, s, func(tx *Tx) (err error) { _, _, err = tx.Intend(ctx, card, t0); return err })
+	if merge(KindCard, "too late") {
 		t.Fatal("a root under way was changed")
 	}
 }

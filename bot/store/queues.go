@@ -248,7 +248,7 @@ func (t *Tx) DropTimer(ctx context.Context, m Timer) error {
 // The kinds of outgoing rows. A thread's root goes first; replies keep their
 // order; edits wait for what they edit and are merged while they wait.
 const (
-	KindRoot        = "root"
+	KindCard        = "root"
 	KindReply       = "reply"
 	KindDetails     = "details"
 	KindEdit        = "edit"

@@ -14,11 +14,11 @@ type Thread struct {
 	// Slack calls it.
 	Lane      string
 	Channel   string
-	RootTS    string
+	CardTS    string
 	DetailsTS string
-	// Roots counts the roots that were posted: more than one means that one
+	// Cards counts the roots that were posted: more than one means that one
 	// was deleted.
-	Roots int
+	Cards int
 	// Previous is the ts of the root before, "" if there was none.
 	Previous string
 	// Reason says why the thread is not in the channel it was meant for.
@@ -38,7 +38,7 @@ VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 ON CONFLICT (id) DO UPDATE SET lane = excluded.lane, channel = excluded.channel, root_ts = excluded.root_ts,
 details_ts = excluded.details_ts, roots = excluded.roots, previous = excluded.previous, reason = excluded.reason, late = excluded.late,
 gist = excluded.gist, replaced = excluded.replaced`,
-		h.ID, h.Lane, h.Channel, h.RootTS, h.DetailsTS, h.Roots, h.Previous, h.Reason, h.Late.Milliseconds(), h.Gist, toMilli(h.Replaced))
+		h.ID, h.Lane, h.Channel, h.CardTS, h.DetailsTS, h.Cards, h.Previous, h.Reason, h.Late.Milliseconds(), h.Gist, toMilli(h.Replaced))
 	return err
 }
 
@@ -47,7 +47,7 @@ const threadColumns = "SELECT id, lane, channel, root_ts, details_ts, roots, pre
 func scanThread(scan func(...any) error) (Thread, error) {
 	var h Thread
 	var late, replaced int64
-	err := scan(&h.ID, &h.Lane, &h.Channel, &h.RootTS, &h.DetailsTS, &h.Roots, &h.Previous, &h.Reason, &late, &h.Gist, &replaced)
+	err := scan(&h.ID, &h.Lane, &h.Channel, &h.CardTS, &h.DetailsTS, &h.Cards, &h.Previous, &h.Reason, &late, &h.Gist, &replaced)
 	h.Late, h.Replaced = time.Duration(late)*time.Millisecond, fromMilli(replaced)
 	return h, err
 }
@@ -68,8 +68,8 @@ func (s *Store) Thread(ctx context.Context, id string) (Thread, bool, error) {
 
 // ThreadAt returns the id of the thread under a message; ok is false when the
 // message is none of ours.
-func (s *Store) ThreadAt(ctx context.Context, channel, rootTS string) (string, bool, error) {
-	return first(ctx, s, "reading a thread", scanText, "SELECT id FROM thread WHERE channel = ? AND root_ts = ?", channel, rootTS)
+func (s *Store) ThreadAt(ctx context.Context, channel, cardTS string) (string, bool, error) {
+	return first(ctx, s, "reading a thread", scanText, "SELECT id FROM thread WHERE channel = ? AND root_ts = ?", channel, cardTS)
 }
 
 // Has reports whether a row of a kind waits for a thread.

@@ -24,8 +24,8 @@ func TestUpgradeMovesGistsToTheirThreads(t *testing.T) {
 	}
 	s = open(t, o)
 	for _, want := range []Thread{
-		{ID: "a", Lane: "l", Channel: "C1", RootTS: "1.1"},
-		{ID: "b", Lane: "l", Channel: "C1", RootTS: "1.10", Gist: gist, Replaced: fromMilli(1700000000000)},
+		{ID: "a", Lane: "l", Channel: "C1", CardTS: "1.1"},
+		{ID: "b", Lane: "l", Channel: "C1", CardTS: "1.10", Gist: gist, Replaced: fromMilli(1700000000000)},
 	} {
 		if got, _, err := s.Thread(t.Context(), want.ID); err != nil || got != want {
 			t.Errorf("got %+v, %v; want %+v", got, err, want)

@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// rootless says of a thread t that it has no root, and that none waits to be sent.
-const rootless = `t.root_ts = '' AND NOT EXISTS (SELECT 1 FROM outbox r WHERE r.thread = t.id AND r.kind = 'root')`
+// withoutCard says of a thread t that it has no root, and that none waits to be sent.
+const withoutCard = `t.root_ts = '' AND NOT EXISTS (SELECT 1 FROM outbox r WHERE r.thread = t.id AND r.kind = 'root')`
 
-// ListRootless returns the ids of incidents that are not closed and whose root was dropped.
-func (s *Store) ListRootless(ctx context.Context, closedPhase string) ([]string, error) {
+// ListWithoutCard returns the ids of incidents that are not closed and whose root was dropped.
+func (s *Store) ListWithoutCard(ctx context.Context, closedPhase string) ([]string, error) {
 	return all(ctx, s, "looking for incidents without a root", scanText,
-		"SELECT t.id FROM thread t JOIN incident i ON i.id = t.id WHERE i.phase <> ? AND "+rootless+" ORDER BY i.opened, t.id", closedPhase)
+		"SELECT t.id FROM thread t JOIN incident i ON i.id = t.id WHERE i.phase <> ? AND "+withoutCard+" ORDER BY i.opened, t.id", closedPhase)
 }
 
 // DropStranded removes rows that wait for a message that will never come: the root of a
@@ -24,7 +24,7 @@ func (s *Store) DropStranded(ctx context.Context, closedPhase string) error {
 	return s.Update(ctx, "dropping stranded messages", func(t *Tx) error {
 		_, err := t.exec(ctx, `DELETE FROM outbox WHERE seq IN (
 SELECT o.seq FROM outbox o JOIN thread t ON t.id = o.thread LEFT JOIN incident i ON i.id = t.id
-WHERE (o.kind <> 'respond' AND (i.id IS NULL OR i.phase = ?) AND `+rootless+`)
+WHERE (o.kind <> 'respond' AND (i.id IS NULL OR i.phase = ?) AND `+withoutCard+`)
 OR (o.kind = 'edit_details' AND t.details_ts = '' AND NOT EXISTS (SELECT 1 FROM outbox d WHERE d.thread = t.id AND d.kind = 'details')))`, closedPhase)
 		return err
 	})
@@ -45,5 +45,5 @@ func (s *Store) CountUndelivered(ctx context.Context, closedPhase string, before
 	}
 	return all(ctx, s, "counting undelivered threads", scanCount, `SELECT t.lane, count(*) FROM thread t JOIN incident i ON i.id = t.id
 WHERE t.id IN (SELECT thread FROM outbox WHERE wanted <= ? AND (kind = 'root' OR attempt > 0 AND kind <> 'respond'))
-OR (`+rootless+` AND i.phase <> ?) GROUP BY t.lane ORDER BY t.lane`, before.UnixMilli(), closedPhase)
+OR (`+withoutCard+` AND i.phase <> ?) GROUP BY t.lane ORDER BY t.lane`, before.UnixMilli(), closedPhase)
 }

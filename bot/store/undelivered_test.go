@@ -9,21 +9,21 @@ import (
 
 func TestThreadsWithoutRoot(t *testing.T) {
 	s, ctx := open(t, place(t)), t.Context()
-	for _, c := range []struct{ id, phase, root, waits string }{
+	for _, c := range []struct{ id, phase, card, waits string }{
 		{"dropped", "firing", "", KindReply},
-		{"waiting", "firing", "", KindRoot},
+		{"waiting", "firing", "", KindCard},
 		{"closed", "closed", "", KindReply},
 		{"posted", "firing", "1.1", KindEditDetails},
 	} {
 		update(t, s, func(tx *Tx) error {
 			return errors.Join(
 				tx.SaveIncident(ctx, Incident{ID: c.id, Phase: c.phase, Opened: t0, Changed: t0, Body: []byte("{}")}),
-				tx.SaveThread(ctx, Thread{ID: c.id, Lane: "C", RootTS: c.root}))
+				tx.SaveThread(ctx, Thread{ID: c.id, Lane: "C", CardTS: c.card}))
 		})
 		seq := enqueue(t, s, "C", c.id, c.waits, t0)
 		update(t, s, func(tx *Tx) error { return tx.Later(ctx, seq, t0.Add(time.Hour), false) })
 	}
-	want(t, fmt.Sprint(s.ListRootless(ctx, "closed")), "[dropped] <nil>")
+	want(t, fmt.Sprint(s.ListWithoutCard(ctx, "closed")), "[dropped] <nil>")
 	want(t, fmt.Sprint(s.CountUndelivered(ctx, "closed", t0.Add(-time.Second))), "[{C 1}] <nil>")
 	want(t, fmt.Sprint(s.CountUndelivered(ctx, "closed", t0)), "[{C 2}] <nil>")
 	if err := s.DropStranded(ctx, "closed"); err != nil {

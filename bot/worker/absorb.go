@@ -7,9 +7,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
 
-// withholdRootFor is how long a root is kept from being posted while its incident is being absorbed. It only matters if
+// withholdCardFor is how long a root is kept from being posted while its incident is being absorbed. It only matters if
 // the commit that absorbs the incident never happens.
-const withholdRootFor = 30 * time.Second
+const withholdCardFor = 30 * time.Second
 
 // absorbExplained moves other incidents into one whose fresh verdict explains them. That is only done while nobody has
 // seen them, because their roots still wait for their own verdicts.
@@ -25,13 +25,13 @@ func (b *Batch) absorbExplained(ctx context.Context, into incident.State) {
 
 		// An incident that is hidden, or was opened in this very batch, has no root to withhold yet.
 		touched, isTouched := b.touched[other.ID]
-		if (isTouched && touched.needsRoot) || other.Hidden {
+		if (isTouched && touched.needsCard) || other.Hidden {
 			into = b.absorbInto(into, other)
 			continue
 		}
 
 		// The root is withheld first, so that it can't go out before the commit.
-		isWithheld, err := b.w.Store.Withhold(ctx, other.ID, b.Now.Add(withholdRootFor))
+		isWithheld, err := b.w.Store.Withhold(ctx, other.ID, b.Now.Add(withholdCardFor))
 		if err != nil {
 			b.w.Log.Warn("an incident could not be absorbed", "incident_id", other.ID, "into", into.ID, "error", err)
 		}
@@ -69,13 +69,13 @@ func (b *Batch) mergeByCause(ctx context.Context, touched *touchedIncident) bool
 		return false
 	}
 
-	isWithheld, err := b.w.Store.Withhold(ctx, touched.state.ID, b.Now.Add(withholdRootFor))
+	isWithheld, err := b.w.Store.Withhold(ctx, touched.state.ID, b.Now.Add(withholdCardFor))
 	if err != nil {
 		b.w.Log.Warn("an incident could not be absorbed", "incident_id", touched.state.ID, "into", home.ID, "error", err)
 		return false
 	}
 
-	isUnseen := isWithheld || touched.needsRoot
+	isUnseen := isWithheld || touched.needsCard
 	b.absorbInto(home, touched.state)
 
 	// If a slow verdict has let the root go out, that root is edited to say where the alerts went.
@@ -97,7 +97,7 @@ func (b *Batch) absorbInto(home, other incident.State) incident.State {
 	b.takeStep(home, merged, nil, effects)
 
 	absorbed := b.touch(closed)
-	absorbed.needsRoot = false
+	absorbed.needsCard = false
 	absorbed.needsEdit = false
 	absorbed.needsDetails = false
 	absorbed.replies = nil

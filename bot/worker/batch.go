@@ -56,8 +56,8 @@ type Batch struct {
 type touchedIncident struct {
 	state incident.State
 
-	// needsRoot says that a new thread has to be opened with the card as its root.
-	needsRoot bool
+	// needsCard says that a new thread has to be opened with the card as its root.
+	needsCard bool
 	// needsEdit and needsDetails say that the card, and the reply with the evidence, have to show the new state.
 	needsEdit    bool
 	needsDetails bool
@@ -191,7 +191,7 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 
 	// Roots go out in the order in which they are written.
 	slices.SortStableFunc(b.touchedOrder, func(x, y string) int {
-		return rootOrder(b.touched[x].state) - rootOrder(b.touched[y].state)
+		return cardOrder(b.touched[x].state) - cardOrder(b.touched[y].state)
 	})
 	for _, id := range b.touchedOrder {
 		if err := b.saveIncident(ctx, tx, b.touched[id]); err != nil {
@@ -343,8 +343,8 @@ func (b *Batch) ReadClosed(ctx context.Context, id string) (state incident.State
 	return state, ok && err == nil
 }
 
-// rootOrder sorts the cards that only count alerts behind all others.
-func rootOrder(state incident.State) int {
+// cardOrder sorts the cards that only count alerts behind all others.
+func cardOrder(state incident.State) int {
 	if state.Gathers() {
 		return 1
 	}

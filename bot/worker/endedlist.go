@@ -33,7 +33,7 @@ func (b *Batch) addToEndedList(ctx context.Context, tx *store.Tx, lane string, s
 	}
 
 	threadID := "over " + lane
-	unsent, isUnsent, err := tx.Unsent(ctx, threadID, store.KindRoot)
+	unsent, isUnsent, err := tx.Unsent(ctx, threadID, store.KindCard)
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (b *Batch) addToEndedList(ctx context.Context, tx *store.Tx, lane string, s
 		return err
 	}
 
-	isMerged, err := tx.Merge(ctx, threadID, store.KindRoot, body, firstRank)
+	isMerged, err := tx.Merge(ctx, threadID, store.KindCard, body, firstRank)
 	if err != nil || isMerged {
 		return err
 	}
@@ -64,7 +64,7 @@ func (b *Batch) addToEndedList(ctx context.Context, tx *store.Tx, lane string, s
 	_, err = tx.Enqueue(ctx, store.Out{
 		Lane:    outbox.PostLane(lane),
 		Thread:  threadID,
-		Kind:    store.KindRoot,
+		Kind:    store.KindCard,
 		Body:    body,
 		Rank:    firstRank,
 		Created: b.Now,

@@ -113,7 +113,7 @@ func (b *Batch) PostToChannel(channel string, message richtext.Message) {
 		}
 
 		saveErr := tx.SaveThread(ctx, thread)
-		enqueueErr := b.enqueue(ctx, tx, thread, store.KindRoot, body, 1)
+		enqueueErr := b.enqueue(ctx, tx, thread, store.KindCard, body, 1)
 		return errors.Join(saveErr, enqueueErr)
 	})
 }

@@ -17,8 +17,8 @@ type reply struct {
 	message richtext.Message
 	// broadcast also shows it in the channel.
 	broadcast bool
-	// needsPostedRoot drops it while the root isn't posted, since the root will say the same.
-	needsPostedRoot bool
+	// needsPostedCard drops it while the root isn't posted, since the root will say the same.
+	needsPostedCard bool
 	// isEnding says that the incident has ended, and isHandover that it has a new owner.
 	isEnding   bool
 	isHandover bool
@@ -31,7 +31,7 @@ func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, touched *touc
 		return tx.Forget(ctx, state.ID)
 	}
 
-	if touched.needsRoot {
+	if touched.needsCard {
 		thread := store.Thread{ID: state.ID, Lane: b.w.Config().ChannelOf(state)}
 		if err := tx.SaveThread(ctx, thread); err != nil {
 			return err
@@ -50,14 +50,14 @@ func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, touched *touc
 		}
 	}
 
-	isRootWaiting, err := b.enqueueCard(ctx, tx, touched, thread)
+	isCardWaiting, err := b.enqueueCard(ctx, tx, touched, thread)
 	if err != nil {
 		return err
 	}
 
 	for _, reply := range touched.replies {
-		repeatsRoot := reply.needsPostedRoot && isRootWaiting
-		if repeatsRoot || reply.message.Text == "" {
+		repeatsCard := reply.needsPostedCard && isCardWaiting
+		if repeatsCard || reply.message.Text == "" {
 			continue
 		}
 
@@ -84,15 +84,15 @@ func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, touched *touc
 }
 
 // enqueueCard shows an incident's state in the root of its thread: as a new root, in place of a root that still waits,
-// or as an edit. isRootWaiting says that no attempt was made yet to post the root.
+// or as an edit. isCardWaiting says that no attempt was made yet to post the root.
 func (b *Batch) enqueueCard(
 	ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread,
-) (isRootWaiting bool, err error) {
+) (isCardWaiting bool, err error) {
 	state := touched.state
-	isPosted := thread.RootTS != ""
+	isPosted := thread.CardTS != ""
 
-	needsRoot := touched.needsRoot || (touched.needsRepost && !isPosted) // a repost may be asked for twice
-	if isPosted && !needsRoot && !touched.needsEdit {
+	needsCard := touched.needsCard || (touched.needsRepost && !isPosted) // a repost may be asked for twice
+	if isPosted && !needsCard && !touched.needsEdit {
 		return false, nil
 	}
 
@@ -104,22 +104,22 @@ func (b *Batch) enqueueCard(
 	}
 
 	if !isPosted {
-		isMerged, err := tx.Merge(ctx, state.ID, store.KindRoot, body, outbox.Rank(state))
+		isMerged, err := tx.Merge(ctx, state.ID, store.KindCard, body, outbox.Rank(state))
 		if err != nil {
 			return false, err
 		}
 		if isMerged {
-			return true, tx.Hasten(ctx, state.ID, b.rootDue(touched, thread))
+			return true, tx.Hasten(ctx, state.ID, b.cardDue(touched, thread))
 		}
 	}
 
-	if needsRoot {
-		isUnderWay, err := tx.Has(ctx, state.ID, store.KindRoot)
+	if needsCard {
+		isUnderWay, err := tx.Has(ctx, state.ID, store.KindCard)
 		if err != nil {
 			return false, err
 		}
 		if !isUnderWay {
-			return true, b.enqueueRoot(ctx, tx, touched, thread, body)
+			return true, b.enqueueFirstPost(ctx, tx, touched, thread, body)
 		}
 	}
 
@@ -130,7 +130,7 @@ func (b *Batch) enqueueCard(
 	return false, b.mergeOrEnqueue(ctx, tx, thread, store.KindEdit, body, outbox.Rank(state))
 }
 
-func (b *Batch) enqueueRoot(
+func (b *Batch) enqueueFirstPost(
 	ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread, body []byte,
 ) error {
 	// An edit that has waited for a root would put an older state over this one.
@@ -141,17 +141,17 @@ func (b *Batch) enqueueRoot(
 	_, err := tx.Enqueue(ctx, store.Out{
 		Lane:    outbox.PostLane(thread.Lane),
 		Thread:  thread.ID,
-		Kind:    store.KindRoot,
+		Kind:    store.KindCard,
 		Body:    body,
 		Rank:    outbox.Rank(touched.state),
 		Created: b.Now,
-		Due:     b.rootDue(touched, thread),
+		Due:     b.cardDue(touched, thread),
 	})
 	return err
 }
 
-// rootDue returns when a root is to be posted. It waits for the first verdict, but not for long.
-func (b *Batch) rootDue(touched *touchedIncident, thread store.Thread) time.Time {
+// cardDue returns when a root is to be posted. It waits for the first verdict, but not for long.
+func (b *Batch) cardDue(touched *touchedIncident, thread store.Thread) time.Time {
 	state := touched.state
 	cfg := b.w.Config()
 
@@ -160,7 +160,7 @@ func (b *Batch) rootDue(touched *touchedIncident, thread store.Thread) time.Time
 	isUsersAlert := func(alert incident.Alert) bool { return !alert.IsOwn() }
 
 	switch {
-	case touched.needsRepost && thread.Roots == 0:
+	case touched.needsRepost && thread.Cards == 0:
 		return state.Opened // nobody has seen it yet, so it is late by all that time
 	case touched.needsRepost || hasVerdict || !expectsVerdict:
 		return b.Now
@@ -236,7 +236,7 @@ func (w *Worker) wordReply(state incident.State, effect incident.Say) reply {
 	return reply{
 		message:         w.Cards.AddCluster(message, state.Cluster),
 		broadcast:       effect.Broadcast,
-		needsPostedRoot: effect.Late,
+		needsPostedCard: effect.Late,
 		isEnding:        effect.Line == incident.LineResolved,
 		isHandover:      effect.Line == incident.LineReassigned,
 	}
@@ -248,7 +248,7 @@ func (b *Batch) LinkTo(ctx context.Context, id string) string {
 	if err != nil || !ok {
 		return ""
 	}
-	return b.w.Workspace.Permalink(thread.Channel, thread.RootTS)
+	return b.w.Workspace.Permalink(thread.Channel, thread.CardTS)
 }
 
 // scheduleDuplicateSearch has the outbox look for copies of a message that was under way while another replica took over.
@@ -273,7 +273,7 @@ func (b *Batch) refreshMessages(ctx context.Context, event outbox.RepostEvent) {
 	b.w.Outbox.ForgetShown()
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		thread, ok, err := tx.Thread(ctx, state.ID)
-		if err != nil || !ok || thread.RootTS == "" {
+		if err != nil || !ok || thread.CardTS == "" {
 			return err
 		}
 
@@ -300,14 +300,14 @@ func (b *Batch) refreshMessages(ctx context.Context, event outbox.RepostEvent) {
 }
 
 // CountReplies counts the replies that this batch has for the incident of a thread.
-func (b *Batch) CountReplies(ctx context.Context, rootTS string) int {
-	if rootTS == "" {
+func (b *Batch) CountReplies(ctx context.Context, cardTS string) int {
+	if cardTS == "" {
 		return 0
 	}
 
 	for id, touched := range b.touched {
 		thread, ok, err := b.w.Store.Thread(ctx, id)
-		if err == nil && ok && thread.RootTS == rootTS {
+		if err == nil && ok && thread.CardTS == cardTS {
 			return len(touched.replies)
 		}
 	}

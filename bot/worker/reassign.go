@@ -74,7 +74,7 @@ func (b *Batch) reassign(ctx context.Context, state incident.State) {
 	switch {
 	case beganWithoutSlack:
 		touched := b.touch(state)
-		touched.needsRoot = true
+		touched.needsCard = true
 		touched.needsDetails = state.Diagnosis != nil
 	case isReload: // its playbook, layout or links may have changed
 		b.touch(state).needsEdit = true
@@ -128,15 +128,15 @@ func (b *Batch) dropRemovedClusters(state incident.State) incident.State {
 func (b *Batch) handOverThread(
 	ctx context.Context, tx *store.Tx, touched *touchedIncident, old store.Thread,
 ) (store.Thread, error) {
-	thread := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(touched.state), Roots: max(old.Roots, 1)}
+	thread := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(touched.state), Cards: max(old.Cards, 1)}
 	if thread.Lane == old.Lane {
 		return old, nil
 	}
 
-	wasPosted := old.RootTS != ""
+	wasPosted := old.CardTS != ""
 	if !wasPosted { // nobody has seen the card, so nobody needs to be told of its move
 		touched.replies = slices.DeleteFunc(touched.replies, func(r reply) bool { return r.isHandover })
-		thread.Roots = old.Roots
+		thread.Cards = old.Cards
 	}
 
 	touched.needsRepost = true

@@ -98,7 +98,7 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 
 	switch effect := effect.(type) {
 	case incident.OpenRoot:
-		touched.needsRoot = true
+		touched.needsCard = true
 	case incident.EditRoot:
 		touched.needsEdit = true
 	case incident.ShowDetails:

@@ -20,7 +20,7 @@ func BenchmarkFigures(b *testing.B) {
 	bin := build(b)
 	var t table
 	b.Run("WebhookAck", func(b *testing.B) { webhookAck(b, bin, &t) })
-	b.Run("WebhookToRoot", func(b *testing.B) { webhookToRoot(b, bin, &t) })
+	b.Run("WebhookToRoot", func(b *testing.B) { webhookToCard(b, bin, &t) })
 	b.Run("CommandAck", func(b *testing.B) { commandAck(b, bin, &t) })
 	b.Run("Sweep", func(b *testing.B) { watch(b, bin, &t) })
 	t.print(os.Stdout)

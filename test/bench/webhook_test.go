@@ -189,14 +189,14 @@ func decodeOnly(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// webhookToRoot is the time from Alertmanager's post to a root with the verdict
+// webhookToCard is the time from Alertmanager's post to a root with the verdict
 // in it. Each of five runs has a new bot, so that nothing is warm and Slack's
 // limit of one post a second plays no part. The peer posts one message.
-func webhookToRoot(b *testing.B, bin string, t *table) {
+func webhookToCard(b *testing.B, bin string, t *table) {
 	c := startLab(b, lab.Options{Brokers: 3})
 	_, err := c.Run(b.Context(), "restart-burst", lab.Params{OnEvent: func(event string, _ lab.Truth) {
 		if event == lab.EventReturn {
-			measureRoots(b, bin, c.Info(), t)
+			measureCards(b, bin, c.Info(), t)
 		}
 	}})
 	if err != nil {
@@ -204,7 +204,7 @@ func webhookToRoot(b *testing.B, bin string, t *table) {
 	}
 }
 
-func measureRoots(b *testing.B, bin string, cluster lab.Info, t *table) {
+func measureCards(b *testing.B, bin string, cluster lab.Info, t *table) {
 	var ours, peer []time.Duration
 	for n := range pickSize(5, 1) {
 		p := serve(b, bin, cluster.Name, strings.Split(cluster.Bootstrap, ","), cluster.Prometheus)

@@ -126,7 +126,7 @@ func TestGreenSharedCardSaysWhichGroupToFollowUp(t *testing.T) {
 		t.Run(strings.Join(c.evicted, "+"), func(t *testing.T) {
 			onSharedCard(t, func(t *testing.T, r *bottest.Rig, w *bottest.Ward) {
 				evict(r, w, c.evicted...)
-				card := r.Slack.Roots()[0]
+				card := r.Slack.Cards()[0]
 				wantWords(t, card.Post.Message, c.not, "🟢 2 groups are reading again", c.title, c.do)
 				if got := r.Ask("m1", card.TS, "what now?"); !strings.Contains(got, strings.TrimSuffix(c.do, ".")) {
 					t.Errorf("what now? %s", got)
@@ -148,7 +148,7 @@ func TestAnAnswerShowsItsOwnDiagnosisAndListsTheGreenCard(t *testing.T) {
 
 func TestSharedCardTellsEachGroup(t *testing.T) {
 	onSharedCard(t, func(t *testing.T, r *bottest.Rig, w *bottest.Ward) {
-		if got := r.Ask("m1", r.Slack.Roots()[0].TS, "what should I do about pay?"); !strings.Contains(got, "steps are for group orders, so ask /kafka-diagnose group pay") {
+		if got := r.Ask("m1", r.Slack.Cards()[0].TS, "what should I do about pay?"); !strings.Contains(got, "steps are for group orders, so ask /kafka-diagnose group pay") {
 			t.Errorf("asked about the other group: %s", got)
 		}
 		w.Mend("pay")

@@ -53,7 +53,7 @@ func TestAPastSpanTellsItsIncidents(t *testing.T) {
 				t.Errorf("%q is answered with\n%s", c.typed, got)
 			}
 		}
-		if got := r.Ask("m1", r.Slack.Roots()[1].TS, "what happened last night?"); !strings.HasPrefix(got, "[kafka-prod] The cluster: 1 incident") {
+		if got := r.Ask("m1", r.Slack.Cards()[1].TS, "what happened last night?"); !strings.HasPrefix(got, "[kafka-prod] The cluster: 1 incident") {
 			t.Errorf("in a thread:\n%s", got)
 		}
 		if asked := slices.DeleteFunc(r.Oracle.Requests()[looks:], func(q diagnose.Request) bool { return q.Trigger != nil }); len(asked) > 0 {

@@ -94,7 +94,7 @@ func TestCommandJoinsOpenIncident(t *testing.T) {
 		if got := bottest.TextOf(m); !strings.Contains(got, "https://acme.slack.com/archives/C-kafka/p") {
 			t.Errorf("no link to the thread: %s", got)
 		}
-		if n := len(r.Slack.Roots()); n != 1 {
+		if n := len(r.Slack.Cards()); n != 1 {
 			t.Errorf("%d roots", n)
 		}
 	})
@@ -181,7 +181,7 @@ func TestButtons(t *testing.T) {
 		r.Start()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Roots()[0]
+		root := r.Slack.Cards()[0]
 		if got := bottest.ButtonNames(root); got != "acknowledge step_done step_skipped look_again more" {
 			t.Fatalf("buttons %q", got)
 		}
@@ -355,7 +355,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
 
-		root := r.Slack.Roots()[0]
+		root := r.Slack.Cards()[0]
 		r.Click("k1", richtext.ActionDone, bottest.FindButton(root.Post.Message, richtext.ActionDone).Value)
 		bottest.Pass(time.Second)
 		if got := root.Post.Message.Next.String(); !strings.Contains(got, "your last step") {

@@ -19,7 +19,7 @@ func TestDoneMarksTheStepThatItsCardShowed(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Roots()[0]
+		root := r.Slack.Cards()[0]
 		steps := r.Server.Playbooks().Steps(*r.ListOpen()[0].Diagnosis)
 		card, named := strings.CutSuffix(bottest.FindButton(root.Post.Message, richtext.ActionDone).Value, "."+steps[0].ID)
 		if !named {

@@ -70,7 +70,7 @@ func TestHistoryNamesTheCauseThatTheCardHas(t *testing.T) {
 		r.Command("c1", "history group orders")
 		bottest.Pass(time.Second)
 		cause, _ := diagnose.Lookup(diagnose.PollInterval)
-		card, listed := bottest.TextOf(r.Slack.Roots()[0]), r.Slack.Answers[0].Message.Details[0].Lines
+		card, listed := bottest.TextOf(r.Slack.Cards()[0]), r.Slack.Answers[0].Message.Details[0].Lines
 		if !strings.Contains(card, "playbook: poll interval") || len(listed) != 1 || !strings.Contains(listed[0].String(), cause.Headline) {
 			t.Errorf("history has %v for the card\n%s", listed, card)
 		}

@@ -116,7 +116,7 @@ func TestAnotherSubjectInAThread(t *testing.T) {
 			"why is orders lagging?": "", "is data lost?": "", "is the pipeline ok": "", "what is UNKNOWN_MEMBER_ID": "", "what changed since 2am": "",
 		} {
 			before, got := len(r.Oracle.Requests()), ""
-			r.Server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: r.Slack.Roots()[0].TS, UserID: text, Text: text})
+			r.Server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: r.Slack.Cards()[0].TS, UserID: text, Text: text})
 			bottest.Pass(2 * time.Second)
 			for _, q := range r.Oracle.Requests()[before:] {
 				if q.Trigger == nil && q.Target.Group != "orders" {
@@ -136,7 +136,7 @@ func TestHelpByMentionIsNotCalledPrivate(t *testing.T) {
 		defer r.Stop()
 		r.Server.OnCommand(t.Context(), slack.Command{ID: "c1", ChannelID: "C-kafka", ThreadTS: "1.5", UserID: "U1", Text: "help"})
 		bottest.Pass(2 * time.Second)
-		if got := bottest.InWords(r.Slack.Roots()[0].Post.Message); !strings.Contains(got, "for all to see") || strings.Contains(got, "Only you") {
+		if got := bottest.InWords(r.Slack.Cards()[0].Post.Message); !strings.Contains(got, "for all to see") || strings.Contains(got, "Only you") {
 			t.Error(got)
 		}
 	})

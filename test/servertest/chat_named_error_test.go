@@ -33,7 +33,7 @@ func TestAnErrorInAThreadGetsItsOwnDiagnosis(t *testing.T) {
 			"is data lost? we get UNKNOWN_MEMBER_ID":         "UNKNOWN_MEMBER_ID in group orders",
 		} {
 			before := len(r.Oracle.Requests())
-			thread := r.Slack.Roots()[0].TS
+			thread := r.Slack.Cards()[0].TS
 			r.Server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: thread, UserID: text, Text: text})
 			bottest.Pass(3 * time.Second)
 

@@ -20,7 +20,7 @@ func TestQuestionsInAThread(t *testing.T) {
 		a := bottest.Burst("3")
 		r.Post(bottest.Webhook(a))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Roots()[0]
+		root := r.Slack.Cards()[0]
 		looks := len(r.Oracle.Requests())
 		step := root.Post.Message.Next.String()
 		for _, c := range []struct{ text, want string }{

@@ -140,7 +140,7 @@ func TestInAThreadThePlaybookIsTheIncidents(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Roots()[0].TS
+		root := r.Slack.Cards()[0].TS
 		for _, text := range []string{"playbook", "is there a runbook?", "playbook disk-full", "playbook KafkaDiskFull"} {
 			got := r.Ask(text, root, text)
 			if !strings.Contains(got, "If the disk is still filling up\n\n1. Next: Enlarge the disk of broker 3") || strings.Contains(got, "I/O errors") {
@@ -165,7 +165,7 @@ func TestAThreadKnowsTheMainCausesByName(t *testing.T) {
 			defer r.Stop()
 			r.Post(bottest.Webhook(bottest.Burst("3")))
 			bottest.Pass(2 * time.Second)
-			if got := r.Ask("q", r.Slack.Roots()[0].TS, question); !strings.Contains(got, bottest.NewDiagnosis(class, diagnose.Confirmed).Findings[0].Headline) {
+			if got := r.Ask("q", r.Slack.Cards()[0].TS, question); !strings.Contains(got, bottest.NewDiagnosis(class, diagnose.Confirmed).Findings[0].Headline) {
 				t.Errorf("%q is answered with\n%s", question, got)
 			}
 		})

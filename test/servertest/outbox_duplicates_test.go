@@ -49,7 +49,7 @@ func TestASecondCopyIsTakenAway(t *testing.T) {
 					}
 				})
 				bottest.Pass(2 * time.Minute)
-				roots := r.Slack.Roots()
+				roots := r.Slack.Cards()
 				if len(roots) != 1 {
 					t.Fatalf("%d roots are left:\n%s", len(roots), r.Slack.Thread())
 				}

@@ -51,7 +51,7 @@ func failOnBlocks(r *bottest.Real, fault slackdouble.Fault) {
 
 // listEvidenceReplies returns the replies that tell what the table shows.
 func listEvidenceReplies(r *bottest.Real) (replies []*slackdouble.Message) {
-	root := onlyRoot(r)
+	root := onlyCard(r)
 	for _, reply := range r.Double.Thread(root.Channel, root.TS)[1:] {
 		if strings.Contains(bottest.BlocksText(reply), "stalled-0") {
 			replies = append(replies, reply)
@@ -62,7 +62,7 @@ func listEvidenceReplies(r *bottest.Real) (replies []*slackdouble.Message) {
 }
 
 func countMentions(r *bottest.Real) int {
-	root := onlyRoot(r)
+	root := onlyCard(r)
 	return len(bottest.KeepMentions(r.Double.Thread(root.Channel, root.TS)))
 }
 
@@ -128,7 +128,7 @@ func TestAMentionArrivesAsTextIfAllBlocksMakeSlackFail(t *testing.T) {
 
 		bottest.Pass(75 * time.Second)
 
-		root := onlyRoot(r)
+		root := onlyCard(r)
 		mentions := 0
 		for _, message := range r.Double.Thread(root.Channel, root.TS) {
 			mentions += strings.Count(message.Text, "<@"+slackdouble.DefaultUser+">")
@@ -149,7 +149,7 @@ func TestACardIsWholeAfterSlackHasFailedForEveryMessage(t *testing.T) {
 
 		bottest.Pass(55 * time.Second)
 
-		if root := onlyRoot(r); len(root.Buttons()) == 0 {
+		if root := onlyCard(r); len(root.Buttons()) == 0 {
 			t.Errorf("the card has no buttons: %s", bottest.BlocksText(root))
 		}
 		if replies := listEvidenceReplies(r); len(replies) != 1 || !strings.Contains(bottest.BlocksText(replies[0]), tableBlock) {

@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
-// startWithUnclearRoot starts a server whose first root gets no clear answer, and whose history fails.
-func startWithUnclearRoot(t *testing.T, arrives bool, history error) *bottest.Rig {
+// startWithUnclearCard starts a server whose first root gets no clear answer, and whose history fails.
+func startWithUnclearCard(t *testing.T, arrives bool, history error) *bottest.Rig {
 	r, failed := bottest.NewRig(t), false
 	failOnce := func(p slack.Post) error {
 		if bottest.KindOfPost(p) != "root" || failed {
@@ -48,14 +48,14 @@ func TestAFailingSearchHoldsBackNoCard(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			bottest.InFakeTime(t, func(t *testing.T) {
-				r := startWithUnclearRoot(t, false, history)
+				r := startWithUnclearCard(t, false, history)
 				defer r.Stop()
 				bottest.Pass(30 * time.Second)
-				if len(r.Slack.Roots()) != 0 {
+				if len(r.Slack.Cards()) != 0 {
 					t.Fatal("it was posted again before the search had its time")
 				}
 				bottest.Pass(45 * time.Second)
-				if len(r.Slack.Roots()) != 1 || bottest.ReadMetric(t, r, "kafka_oncall_possible_duplicates_total") != 1 {
+				if len(r.Slack.Cards()) != 1 || bottest.ReadMetric(t, r, "kafka_oncall_possible_duplicates_total") != 1 {
 					t.Fatalf("want one card, counted as a possible duplicate:\n%s", r.Slack.Thread())
 				}
 			})
@@ -65,7 +65,7 @@ func TestAFailingSearchHoldsBackNoCard(t *testing.T) {
 
 func TestTheSearchForCopiesEnds(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
-		r := startWithUnclearRoot(t, false, &slack.RetryError{After: 10 * time.Minute, Err: errors.New("rate limited")})
+		r := startWithUnclearCard(t, false, &slack.RetryError{After: 10 * time.Minute, Err: errors.New("rate limited")})
 		defer r.Stop()
 		bottest.Pass(75 * time.Minute)
 		searches := countCalls(r.Slack, "copies")
@@ -78,15 +78,15 @@ func TestTheSearchForCopiesEnds(t *testing.T) {
 
 func TestACardThatWasPostedBlindlyIsThereOnce(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
-		r := startWithUnclearRoot(t, true, &slack.RetryError{After: 5 * time.Second, Ambiguous: true, Err: errors.New("status 500")})
+		r := startWithUnclearCard(t, true, &slack.RetryError{After: 5 * time.Second, Ambiguous: true, Err: errors.New("status 500")})
 		defer r.Stop()
 		bottest.Pass(5 * time.Minute)
-		if n := len(r.Slack.Roots()); n != 2 {
+		if n := len(r.Slack.Cards()); n != 2 {
 			t.Fatalf("%d cards while the history fails, want 2", n)
 		}
 		r.Slack.Set(func(s *bottest.TinySlack) { s.History = nil })
 		bottest.Pass(2 * time.Minute)
-		if len(r.Slack.Roots()) != 1 {
+		if len(r.Slack.Cards()) != 1 {
 			t.Errorf("want one card:\n%s", r.Slack.Thread())
 		}
 	})
@@ -100,14 +100,14 @@ func TestAnOutageOfSlackLeavesOneCard(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			bottest.InFakeTime(t, func(t *testing.T) {
-				r := startWithUnclearRoot(t, true, outage)
+				r := startWithUnclearCard(t, true, outage)
 				defer r.Stop()
 				bottest.Pass(30 * time.Second)
 				r.Slack.Set(func(s *bottest.TinySlack) { s.Before = func(slack.Post) error { return outage } })
 				bottest.Pass(5 * time.Minute)
 				r.Slack.Set(func(s *bottest.TinySlack) { s.Before, s.History = nil, nil })
 				bottest.Pass(20 * time.Second)
-				if len(r.Slack.Roots()) != 1 || countCalls(r.Slack, "reply") == 0 {
+				if len(r.Slack.Cards()) != 1 || countCalls(r.Slack, "reply") == 0 {
 					t.Errorf("want the first card, with its reply:\n%s", r.Slack.Thread())
 				}
 			})

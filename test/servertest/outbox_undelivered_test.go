@@ -31,7 +31,7 @@ func wantUndelivered(r *bottest.Rig, n int, words ...string) {
 	}
 }
 
-func onlyRoot(r *bottest.Real) *slackdouble.Message {
+func onlyCard(r *bottest.Real) *slackdouble.Message {
 	r.T.Helper()
 	var roots []*slackdouble.Message
 	for _, m := range r.Double.Messages(slackdouble.DefaultChannel) {
@@ -63,14 +63,14 @@ func TestRootArrivesWhenSlackIsBack(t *testing.T) {
 				wantUndelivered(r.Rig, 1, slackdouble.DefaultChannel, said)
 				bottest.Pass(2 * time.Minute)
 				wantUndelivered(r.Rig, 0)
-				if root := bottest.BlocksText(onlyRoot(r)); !strings.Contains(root, `"header"`) || !strings.Contains(root, "s late") {
+				if root := bottest.BlocksText(onlyCard(r)); !strings.Contains(root, `"header"`) || !strings.Contains(root, "s late") {
 					t.Errorf("the root is not whole, or doesn't say that it is late: %s", root)
 				}
 				r.Down()
 				r.Up()
 				r.Post(bottest.Webhook(a.Over()))
 				bottest.Pass(10 * time.Second)
-				if root := bottest.BlocksText(onlyRoot(r)); !strings.Contains(root, "Over") || !strings.Contains(root, "s late") {
+				if root := bottest.BlocksText(onlyCard(r)); !strings.Contains(root, "Over") || !strings.Contains(root, "s late") {
 					t.Errorf("after a restart and an edit: %s", root)
 				}
 			})
@@ -86,7 +86,7 @@ func TestReplacedAnswerDoublesNoRoot(t *testing.T) {
 		defer r.Close()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(30 * time.Second)
-		onlyRoot(r)
+		onlyCard(r)
 		wantUndelivered(r.Rig, 0)
 	})
 }
@@ -104,7 +104,7 @@ func TestFilteredCardArrivesAsOneLine(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(time.Minute)
-		if roots := r.Slack.Roots(); len(roots) != 1 || !strings.Contains(roots[0].Post.Message.Summary.String(), "broker 3") {
+		if roots := r.Slack.Cards(); len(roots) != 1 || !strings.Contains(roots[0].Post.Message.Summary.String(), "broker 3") {
 			t.Errorf("the channel shows %q", r.Slack.Thread())
 		}
 	})
@@ -135,7 +135,7 @@ func TestThreadWithoutChannelArrivesAfterAnyFix(t *testing.T) {
 				defer r.Stop()
 				bottest.Pass(outbox.ChannelPause)
 				wantUndelivered(r, 0)
-				roots := r.Slack.Roots()
+				roots := r.Slack.Cards()
 				if len(roots) != 1 || roots[0].Channel != open || strings.Contains(bottest.TextOf(roots[0]), "belongs in") != (fixed == "#fallback") {
 					t.Errorf("roots: %+v", roots)
 				}

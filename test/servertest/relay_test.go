@@ -62,7 +62,7 @@ func TestAlertJoinsTheWatchersThread(t *testing.T) {
 		r.Post(bottest.Webhook(a))
 		bottest.Pass(time.Minute)
 		r.WantThread(bottest.StoppedThread)
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "ConsumerLag") {
+		if got := bottest.TextOf(r.Slack.Cards()[0]); !strings.Contains(got, "ConsumerLag") {
 			t.Errorf("the card doesn't name the alert: %s", got)
 		}
 		r.Post(bottest.Webhook(a.Over()))
@@ -82,7 +82,7 @@ func TestAlertThatIsRoutedElsewhereReachesItsChannel(t *testing.T) {
 		bottest.Pass(time.Minute)
 		r.Post(bottest.Webhook(bottest.Lagging("orders")))
 		bottest.Pass(5 * time.Minute)
-		if roots := r.Slack.Roots(); len(roots) != 2 || roots[0].Channel != "C-kafka" || roots[1].Channel != "C-team" {
+		if roots := r.Slack.Cards(); len(roots) != 2 || roots[0].Channel != "C-kafka" || roots[1].Channel != "C-team" {
 			t.Errorf("want a thread in each channel:\n%s", r.Slack.Thread())
 		}
 	})
@@ -97,7 +97,7 @@ func TestReportedTroubleFollowsRoutes(t *testing.T) {
 		defer r.Stop()
 		w.Stop("pay", diagnose.StuckPartition, 0)
 		bottest.Pass(time.Minute)
-		if roots := r.Slack.Roots(); len(roots) != 1 || roots[0].Channel != "C-pay" || !slices.Equal(r.Mentioned(), []string{"S0PAYMENTS"}) {
+		if roots := r.Slack.Cards(); len(roots) != 1 || roots[0].Channel != "C-pay" || !slices.Equal(r.Mentioned(), []string{"S0PAYMENTS"}) {
 			t.Errorf("mentioned %v in\n%s", r.Mentioned(), r.Slack.Thread())
 		}
 	})
@@ -157,7 +157,7 @@ func TestUrgentTroubleBeyondTheBoundIsNamedAndMentioned(t *testing.T) {
 				t.Fatalf("%d mentions after %s stopped:\n%s", n, group, r.Slack.Thread())
 			}
 		}
-		roots := r.Slack.Roots()
+		roots := r.Slack.Cards()
 		if got := bottest.ReadMessage(roots[len(roots)-1].Post.Message); len(roots) != 2 || !strings.Contains(got, "Group pay has stopped") || !strings.Contains(got, "Group mail has stopped") {
 			t.Errorf("%d roots, the last is\n%s", len(roots), got)
 		}
@@ -178,7 +178,7 @@ func TestGroupsThatStopTogetherShareACardOnlyWithSomethingElse(t *testing.T) {
 			}
 			bottest.Pass(2 * time.Minute)
 			got := r.Slack.Thread()
-			if isShared := strings.HasPrefix(got, "🔴 2 groups stopped committing"); len(r.Slack.Roots()) != cards || isShared != (cards == 1) || len(r.Mentioned()) != cards {
+			if isShared := strings.HasPrefix(got, "🔴 2 groups stopped committing"); len(r.Slack.Cards()) != cards || isShared != (cards == 1) || len(r.Mentioned()) != cards {
 				t.Errorf("on host %q: mentioned %v in\n%s", host, r.Mentioned(), got)
 			}
 		})
@@ -247,7 +247,7 @@ func TestAlertAboutTheBotIsExplainedWithoutADiagnosis(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Alert{Name: "KafkaOncallChannelClosed", Starts: time.Now()}))
 		bottest.Pass(time.Minute)
-		roots := r.Slack.Roots()
+		roots := r.Slack.Cards()
 		if len(roots) != 1 || !strings.Contains(bottest.ReadMessage(roots[0].Post.Message), "/-/ready") || len(r.Oracle.Requests()) > 0 {
 			t.Errorf("%d diagnoses, and\n%s", len(r.Oracle.Requests()), r.Slack.Thread())
 		}

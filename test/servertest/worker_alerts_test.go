@@ -30,7 +30,7 @@ func TestEachAlertCanBeRead(t *testing.T) {
 		}
 		r.Post(bottest.Webhook(members...))
 		bottest.Pass(2 * time.Second)
-		r.Click("k1", richtext.ActionMore, r.Slack.Roots()[0].Post.Message.Buttons[0].Value+chat.Everything)
+		r.Click("k1", richtext.ActionMore, r.Slack.Cards()[0].Post.Message.Buttons[0].Value+chat.Everything)
 		bottest.Pass(time.Second)
 		more := bottest.TextOf(&bottest.Message{Post: slack.Post{Message: r.Slack.Answers[0].Message}})
 		for _, a := range members {
@@ -60,9 +60,9 @@ func TestMissingLabelsLeaveNoHoles(t *testing.T) {
 				}
 				r.Post(strings.Replace(body, missing, `"other":"label"`, 1))
 				bottest.Pass(6 * time.Second)
-				early := bottest.TextOf(r.Slack.Roots()[0])
+				early := bottest.TextOf(r.Slack.Cards()[0])
 				bottest.Pass(6 * time.Second)
-				for _, card := range []string{early, bottest.TextOf(r.Slack.Roots()[0]), bottest.TextOf(r.Slack.Messages[len(r.Slack.Messages)-1])} {
+				for _, card := range []string{early, bottest.TextOf(r.Slack.Cards()[0]), bottest.TextOf(r.Slack.Messages[len(r.Slack.Messages)-1])} {
 					for _, hole := range []string{"no value", "<nil>", "()", "%!", " · · ", ", ,", " ,", " . ", "group \""} {
 						if strings.Contains(card, hole) {
 							t.Errorf("%q stands in %s", hole, card)
@@ -88,7 +88,7 @@ func TestEachClusterHasItsName(t *testing.T) {
 				bottest.Pass(time.Second)
 			}
 		}
-		roots := r.Slack.Roots()
+		roots := r.Slack.Cards()
 		if len(roots) != 2 {
 			t.Fatalf("%d roots:\n%s", len(roots), r.Slack.Thread())
 		}

@@ -48,7 +48,7 @@ func TestAStormIsToldInOrder(t *testing.T) {
 			}
 		}
 		bottest.Pass(30 * time.Second)
-		known := r.Slack.Roots()
+		known := r.Slack.Cards()
 		for _, m := range known { // whoever is on it gets a reply at the end
 			r.Click(m.TS, richtext.ActionAcknowledge, m.Post.IncidentID+".0")
 		}

@@ -45,7 +45,7 @@ func TestUnknownClustersShareAThread(t *testing.T) {
 		}
 		r.Post(bottest.Webhook(append(members, bottest.Burst("3"))...))
 		bottest.Pass(20 * time.Second)
-		roots := r.Slack.Roots()
+		roots := r.Slack.Cards()
 		if len(roots) != 2 || !strings.HasPrefix(bottest.Title(roots[0].Post.Message), "🟢 A broker's restart") {
 			t.Fatalf("the thread is\n%s", r.Slack.Thread())
 		}
@@ -98,7 +98,7 @@ func TestClusterIsConfiguredLater(t *testing.T) {
 		r.Start()
 		defer r.Stop()
 		bottest.Pass(10 * time.Second)
-		if got := r.Slack.Thread(); !strings.HasPrefix(got, "Nothing left here\n") || len(r.Slack.Roots()) != 3 {
+		if got := r.Slack.Thread(); !strings.HasPrefix(got, "Nothing left here\n") || len(r.Slack.Cards()) != 3 {
 			t.Errorf("the thread is\n%s", got)
 		}
 	})
@@ -118,7 +118,7 @@ func TestTooManyThreads(t *testing.T) {
 			r.Post(bottest.Webhook(alerts[i]))
 		}
 		bottest.Pass(10 * time.Second)
-		roots := r.Slack.Roots()
+		roots := r.Slack.Cards()
 		if len(roots) != 4 {
 			t.Fatalf("the thread is\n%s", r.Slack.Thread())
 		}
@@ -135,7 +135,7 @@ func TestTooManyThreads(t *testing.T) {
 		bottest.Pass(10 * time.Minute)
 		r.Post(bottest.Webhook(alerts[9].Again()))
 		bottest.Pass(10 * time.Second)
-		if n := len(r.Slack.Roots()); n != 5 {
+		if n := len(r.Slack.Cards()); n != 5 {
 			t.Errorf("%d roots: an alert that comes back gets no thread of its own", n)
 		}
 	})
@@ -153,7 +153,7 @@ func TestTheWorstGetsAThread(t *testing.T) {
 		}
 		r.Post(bottest.Webhook(on("c6", "KafkaDown", "critical")))
 		bottest.Pass(10 * time.Second)
-		roots := r.Slack.Roots()
+		roots := r.Slack.Cards()
 		own := slices.ContainsFunc(roots[:len(roots)-1], func(m *bottest.Message) bool { return strings.Contains(bottest.TextOf(m), "KafkaDown") })
 		if rest := bottest.TextOf(roots[len(roots)-1]); len(roots) != 5 || !own || !strings.Contains(rest, "3 more alerts") {
 			t.Errorf("the thread is\n%s", r.Slack.Thread())

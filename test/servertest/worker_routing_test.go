@@ -37,7 +37,7 @@ func judgeAll(r *bottest.Rig, subject string, urgency diagnose.Urgency) {
 
 func TestOneCauseHasOneThreadPerChannel(t *testing.T) {
 	// A slow verdict lets the roots out; three of them then point to the first.
-	for took, wantRoots := range map[time.Duration]int{time.Second: 2, 7 * time.Second: 5} {
+	for took, wantCards := range map[time.Duration]int{time.Second: 2, 7 * time.Second: 5} {
 		bottest.InFakeTime(t, func(t *testing.T) {
 			r := bottest.NewRig(t)
 			r.Config.Call.Who = []string{"S0PLATFORM"}
@@ -59,7 +59,7 @@ func TestOneCauseHasOneThreadPerChannel(t *testing.T) {
 				}
 			}
 			slices.Sort(calls)
-			if len(r.Slack.Roots()) != wantRoots || moved != wantRoots-2 || !slices.Equal(calls, []string{"S0PAYMENTS", "S0PLATFORM"}) {
+			if len(r.Slack.Cards()) != wantCards || moved != wantCards-2 || !slices.Equal(calls, []string{"S0PAYMENTS", "S0PLATFORM"}) {
 				t.Errorf("verdicts after %s called %v:\n%s", took, calls, r.Slack.Thread())
 			}
 		})
@@ -72,7 +72,7 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 	for _, c := range []struct {
 		name, second string
 		groupAlert   bool
-		wantRoots    int
+		wantCards    int
 	}{{"another group", "billing", true, 2}, {"another group, no alert of its own", "billing", false, 2}, {"the same group", "orders", true, 1}, {"the same group, no alert of its own", "orders", false, 1}} {
 		bottest.InFakeTime(t, func(t *testing.T) {
 			r := bottest.NewRig(t)
@@ -97,10 +97,10 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 				}
 				bottest.Pass(3 * time.Minute)
 			}
-			roots := r.Slack.Roots()
-			if len(roots) != c.wantRoots || !strings.Contains(bottest.TextOf(roots[0]), "Group orders") || !strings.Contains(bottest.TextOf(roots[len(roots)-1]), "Group "+c.second) ||
-				strings.Count(r.Slack.Thread(), "— Over\n") != c.wantRoots || strings.Count(r.Slack.Thread(), "It is back") != 2-c.wantRoots {
-				t.Errorf("%s: want %d threads, and both losses ended:\n%s", c.name, c.wantRoots, r.Slack.Thread())
+			roots := r.Slack.Cards()
+			if len(roots) != c.wantCards || !strings.Contains(bottest.TextOf(roots[0]), "Group orders") || !strings.Contains(bottest.TextOf(roots[len(roots)-1]), "Group "+c.second) ||
+				strings.Count(r.Slack.Thread(), "— Over\n") != c.wantCards || strings.Count(r.Slack.Thread(), "It is back") != 2-c.wantCards {
+				t.Errorf("%s: want %d threads, and both losses ended:\n%s", c.name, c.wantCards, r.Slack.Thread())
 			}
 		})
 	}
@@ -117,7 +117,7 @@ func TestCoordinatorsCardJoinsThatOfTheGroupWhichItFindsLater(t *testing.T) {
 		w.Stop("orders", diagnose.GroupWithoutMembers, 2*time.Minute)
 		r.Post(bottest.Webhook(bottest.Alert{Name: "ConsumerLag", Labels: map[string]string{"group": "orders"}, Starts: time.Now()}))
 		bottest.Pass(5 * time.Minute)
-		if got := strings.Count(bottest.TextOf(r.Slack.Roots()[0])+bottest.TextOf(r.Slack.Roots()[1]), "🔴"); got != 1 {
+		if got := strings.Count(bottest.TextOf(r.Slack.Cards()[0])+bottest.TextOf(r.Slack.Cards()[1]), "🔴"); got != 1 {
 			t.Errorf("%d red cards:\n%s", got, r.Slack.Thread())
 		}
 	})
@@ -135,7 +135,7 @@ func TestUnrelatedAlertStaysOutOfAGreenThread(t *testing.T) {
 			r.Oracle.Set(diagnose.UnexplainedAlert, diagnose.Open)
 			r.Post(bottest.Webhook(bottest.Alert{Name: c.name, Labels: map[string]string{"group": c.group, "severity": c.severity}, Starts: time.Now()}))
 			bottest.Pass(2 * time.Second)
-			if asked := r.Oracle.Requests(); len(r.Slack.Roots()) != 2 || asked[1].Trigger.AlertName != c.name {
+			if asked := r.Oracle.Requests(); len(r.Slack.Cards()) != 2 || asked[1].Trigger.AlertName != c.name {
 				t.Errorf("%s was not diagnosed apart:\n%s", c.name, r.Slack.Thread())
 			}
 		})
@@ -156,7 +156,7 @@ func TestAlertThatOutlivesAnOutageIsDiagnosed(t *testing.T) {
 		r.Oracle.Set(diagnose.Quiet, diagnose.Confirmed)
 		r.Post(bottest.Webhook(down.Over()))
 		bottest.Pass(80 * time.Second)
-		if asked := r.Oracle.Requests(); len(r.Slack.Roots()) != 1 || len(asked) < 4 || asked[len(asked)-1].Target.Group != "mail" {
+		if asked := r.Oracle.Requests(); len(r.Slack.Cards()) != 1 || len(asked) < 4 || asked[len(asked)-1].Target.Group != "mail" {
 			t.Errorf("asked %+v", asked)
 		}
 	})
@@ -169,7 +169,7 @@ func TestGrafanaAlertGetsAThread(t *testing.T) {
 		body := bottest.Webhook(bottest.Alert{Name: "Orders are late", Labels: map[string]string{"consumergroup": "orders"}, Starts: time.Now()})
 		r.Post(strings.NewReplacer(`"version":"4"`, `"version":"1","orgId":1,"state":"alerting"`, `"labels"`, `"values":{"B":7},"labels"`).Replace(body))
 		bottest.Pass(2 * time.Second)
-		if len(r.Slack.Roots()) != 1 || r.Oracle.Requests()[0].Target.Group != "orders" {
+		if len(r.Slack.Cards()) != 1 || r.Oracle.Requests()[0].Target.Group != "orders" {
 			t.Fatal(r.Slack.Thread())
 		}
 		if sets, _ := r.NewCardWriter().ListMatchers(r.ListOpen()[0]); len(sets) > 0 {

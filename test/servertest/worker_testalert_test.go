@@ -26,7 +26,7 @@ func TestATestAlert(t *testing.T) {
 		test := aTest("abcd2345")
 		r.Post(bottest.Webhook(test))
 		bottest.Pass(time.Second)
-		got := r.Slack.Roots()[0].Post
+		got := r.Slack.Cards()[0].Post
 		if want := "🧪 Test alert: it has arrived\nThis is only a test. Nothing is wrong, and nobody is called. It ends by itself. It took 12 s to get here.\n"; bottest.ReadMessage(got.Message) != want || got.IncidentID != worker.TestIncident("abcd2345") {
 			t.Errorf("%s says\n%s", got.IncidentID, bottest.ReadMessage(got.Message))
 		}
@@ -37,7 +37,7 @@ func TestATestAlert(t *testing.T) {
 			🧪 Test alert: it's over
 			  🧪 Test alert: it's over
 		`)
-		if n := len(r.Oracle.Requests()); n != 0 || len(r.Slack.Roots()[0].Post.Message.Buttons) > 0 {
+		if n := len(r.Oracle.Requests()); n != 0 || len(r.Slack.Cards()[0].Post.Message.Buttons) > 0 {
 			t.Errorf("%d diagnoses of a test", n)
 		}
 	})

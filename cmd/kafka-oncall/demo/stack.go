@@ -258,8 +258,8 @@ func (t *stack) askInThread(ctx context.Context, root *slackdouble.Message, ques
 func (t *stack) verifyThread(ctx context.Context) error {
 	var last string
 	err := t.slack.Wait(ctx, "the diagnosis", func() bool {
-		if roots := t.slack.Messages(slackdouble.DefaultChannel); len(roots) > 0 {
-			last = roots[0].Terminal()
+		if cards := t.slack.Messages(slackdouble.DefaultChannel); len(cards) > 0 {
+			last = cards[0].Terminal()
 		}
 		return strings.Contains(last, "playbook: "+t.label())
 	})

@@ -97,12 +97,12 @@ func (r *Rig) LoseGroups(gaps ...diagnose.CoverageGap) {
 // WantOnlyCard wants the channel to have one card, with these words.
 func (r *Rig) WantOnlyCard(words ...string) {
 	r.T.Helper()
-	roots := r.Slack.Roots()
-	if len(roots) != 1 {
+	cards := r.Slack.Cards()
+	if len(cards) != 1 {
 		r.T.Fatalf("want one card:\n%s", r.Slack.Thread())
 	}
 	for _, w := range words {
-		if card := ReadMessage(roots[0].Post.Message); !strings.Contains(card, w) {
+		if card := ReadMessage(cards[0].Post.Message); !strings.Contains(card, w) {
 			r.T.Fatalf("the card lacks %q:\n%s", w, card)
 		}
 	}

@@ -189,8 +189,8 @@ func Title(m richtext.Message) string {
 	return m.Title.String()
 }
 
-// Roots returns the messages that begin a thread.
-func (s *TinySlack) Roots() []*Message {
+// Cards returns the messages that begin a thread.
+func (s *TinySlack) Cards() []*Message {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var out []*Message
