@@ -167,7 +167,7 @@ func (b *batch) carryOut(click slack.Click, wanted resolvedCommand) (richtext.Me
 	case wanted.Kind == intent.Silence:
 		end := b.Now.Add(wanted.For)
 		request := silenceRequest{id: click.ID, url: click.ResponseURL, by: by.String(), end: end, sets: wanted.Silences}
-		b.orderSilence(state, request)
+		b.requestSilence(state, request)
 
 		if isLocalSilence {
 			return by.announce("silenced " + b.chat.Cards.NameIncident(state) + " for " + say.Exactly(wanted.For) + "."), "ok"

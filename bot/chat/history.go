@@ -189,7 +189,7 @@ func (b *batch) describePastIncident(ctx context.Context, summary history.Summar
 	ended := summary.StateWords()
 	if summary.State == history.Over {
 		ended = "over after " + say.Ago(summary.Lasted())
-		if summary.Closed.Order != "" {
+		if summary.Closed.Command != "" {
 			ended = "closed by " + cleanName(summary.Closed.By) + ", " + ended
 		}
 	}

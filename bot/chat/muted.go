@@ -236,7 +236,7 @@ func (b *batch) undo(ctx context.Context, click pressed) string {
 	}
 
 	if mutes[i].isInAlertmanager {
-		b.orderExpiry(mutes[i].incident, click.Click)
+		b.requestExpiry(mutes[i].incident, click.Click)
 		return "ok"
 	}
 

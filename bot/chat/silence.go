@@ -163,7 +163,7 @@ func (b *batch) takeSilenceForm(state incident.State, submission slack.Submissio
 		return
 	}
 
-	b.orderSilence(state, silenceRequest{
+	b.requestSilence(state, silenceRequest{
 		id:      submission.ID,
 		url:     metadata.URL,
 		by:      nameOrID(submission.UserName, submission.UserID),
@@ -183,16 +183,16 @@ type silenceRequest struct {
 	sets []card.Matchers
 }
 
-// orderSilence begins a silence of the bot's own, or has Alertmanager asked for one.
-func (b *batch) orderSilence(state incident.State, request silenceRequest) {
+// requestSilence begins a silence of the bot's own, or has Alertmanager asked for one.
+func (b *batch) requestSilence(state incident.State, request silenceRequest) {
 	if len(request.sets) == 0 {
 		b.Step(state, incident.Silenced{By: request.by, Until: request.end})
 		return
 	}
 
-	silenceOrder := check.SilenceOrder{Form: request.id, URL: request.url}
+	toMake := check.SilenceRequest{Form: request.id, URL: request.url}
 	for _, set := range request.sets {
-		silenceOrder.Silences = append(silenceOrder.Silences, alertmanager.Silence{
+		toMake.Silences = append(toMake.Silences, alertmanager.Silence{
 			Matchers: set,
 			Ends:     request.end,
 			By:       request.by,
@@ -200,12 +200,12 @@ func (b *batch) orderSilence(state incident.State, request silenceRequest) {
 		})
 	}
 
-	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &silenceOrder})
+	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &toMake})
 }
 
 // takeSilenceResult records the silences that Alertmanager has made, and tells the person if any failed.
 func (b *batch) takeSilenceResult(result check.Silenced) {
-	silences := result.Order.Silences
+	silences := result.Request.Silences
 	state, ok := b.Incident(result.Incident)
 	if ok && result.Made > 0 {
 		b.Step(state, incident.SilencePosted{By: silences[0].By, Until: silences[0].Ends})
@@ -220,5 +220,5 @@ func (b *batch) takeSilenceResult(result check.Silenced) {
 		text = fmt.Sprintf("Only %d of %d silences were made. %s", result.Made, len(silences), result.Trouble)
 	}
 
-	b.tell(result.Order.Form+" trouble", result.Order.URL, text)
+	b.tell(result.Request.Form+" trouble", result.Request.URL, text)
 }

@@ -32,7 +32,7 @@ func (s *Scheduler) askSender(ctx context.Context, job Job) {
 // makeSilences posts a job's silences to Alertmanager, until one fails. After a crash between Alertmanager's answer and
 // the commit the same silences are made again, which is harmless: they end with the first ones.
 func (s *Scheduler) makeSilences(ctx context.Context, job Job) {
-	result := Silenced{Incident: job.Incident, Order: *job.Silence}
+	result := Silenced{Incident: job.Incident, Request: *job.Silence}
 	for _, silence := range job.Silence.Silences {
 		err := errors.New("no Alertmanager is configured")
 		if s.Silencer != nil {
@@ -65,7 +65,7 @@ func describeAlertmanagerError(err error) string {
 
 // expireSilences ends the silences that were made in Slack for a job's incident.
 func (s *Scheduler) expireSilences(ctx context.Context, job Job) {
-	result := Expired{Incident: job.Incident, Order: *job.Expiry}
+	result := Expired{Incident: job.Incident, Request: *job.Expiry}
 
 	err := errors.New("no Alertmanager is configured")
 	if expirer, ok := s.Silencer.(SilenceExpirer); ok {

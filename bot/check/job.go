@@ -25,8 +25,8 @@ type Job struct {
 	// Ask has the fingerprints of the alerts of which Alertmanager is asked whether they still fire.
 	Ask []string `json:"ask,omitempty"`
 	// Silence is set where Alertmanager has to make silences, and Expiry where it has to end them.
-	Silence *SilenceOrder `json:"silence,omitempty"`
-	Expiry  *ExpiryOrder  `json:"expiry,omitempty"`
+	Silence *SilenceRequest `json:"silence,omitempty"`
+	Expiry  *ExpiryRequest  `json:"expiry,omitempty"`
 	// SilencedUntil is the end of the bot's silence for the incident, which somebody may have expired in Alertmanager.
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 	// Logs is the message whose files are read instead of a cluster, and Pasted what that message's own text says.
@@ -104,34 +104,34 @@ type Asked struct {
 	incident.Asked
 }
 
-// SilenceOrder holds the silences to make.
-type SilenceOrder struct {
+// SilenceRequest holds the silences to make.
+type SilenceRequest struct {
 	Form     string                 `json:"form"`
 	URL      string                 `json:"url,omitempty"`
 	Silences []alertmanager.Silence `json:"silences"`
 }
 
-// Silenced is the result of a SilenceOrder.
+// Silenced is the result of a SilenceRequest.
 type Silenced struct {
-	Incident string       `json:"incident"`
-	Order    SilenceOrder `json:"order"`
-	Made     int          `json:"made"`
-	Trouble  string       `json:"trouble,omitempty"`
+	Incident string         `json:"incident"`
+	Request  SilenceRequest `json:"order"`
+	Made     int            `json:"made"`
+	Trouble  string         `json:"trouble,omitempty"`
 }
 
-// ExpiryOrder is somebody's press on Undo for a silence that Alertmanager holds. It is zero where nobody has
+// ExpiryRequest is somebody's press on Undo for a silence that Alertmanager holds. It is zero where nobody has
 // pressed, and the silence ends because the outage has outgrown it.
-type ExpiryOrder struct {
+type ExpiryRequest struct {
 	Click string `json:"click"`
 	URL   string `json:"url,omitempty"`
 	By    string `json:"by"`
 }
 
-// Expired is the result of an ExpiryOrder.
+// Expired is the result of an ExpiryRequest.
 type Expired struct {
-	Incident string      `json:"incident"`
-	Order    ExpiryOrder `json:"order"`
-	Trouble  string      `json:"trouble,omitempty"`
+	Incident string        `json:"incident"`
+	Request  ExpiryRequest `json:"order"`
+	Trouble  string        `json:"trouble,omitempty"`
 }
 
 // OfferedLog is a log on its way into an incident, or into the answer to a command. The latter has only lines.

@@ -99,9 +99,9 @@ func (s *Scheduler) setAside(ctx context.Context, job Job) {
 	case job.Purpose == PurposeAsk:
 		finishJob(ctx, s, job, env.EventAsked, Asked{Incident: job.Incident})
 	case job.Silence != nil:
-		finishJob(ctx, s, job, env.EventSilenced, Silenced{Incident: job.Incident, Order: *job.Silence, Trouble: trouble})
+		finishJob(ctx, s, job, env.EventSilenced, Silenced{Incident: job.Incident, Request: *job.Silence, Trouble: trouble})
 	case job.Expiry != nil:
-		finishJob(ctx, s, job, env.EventExpired, Expired{Incident: job.Incident, Order: *job.Expiry, Trouble: trouble})
+		finishJob(ctx, s, job, env.EventExpired, Expired{Incident: job.Incident, Request: *job.Expiry, Trouble: trouble})
 	default:
 		s.Metrics.Checks.WithLabelValues(job.Purpose, "failed").Inc()
 		failed := Verdict{Job: job, Trouble: trouble, SetAside: true}

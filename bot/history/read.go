@@ -231,7 +231,7 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner().Team, Times: st.Occurrence, State: statusOf(st)}
 	out.Began, out.Ended = st.Span()
 	if d := st.Dismissal; d != nil {
-		out.Closed = Closure{By: d.By, Order: d.Reason, At: d.At}
+		out.Closed = Closure{By: d.By, Command: d.Reason, At: d.At}
 	}
 
 	lasted := time.Duration(0)

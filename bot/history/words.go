@@ -48,14 +48,14 @@ func statusOf(st incident.State) Status {
 
 // Closure is the command by which somebody closed an incident's card.
 type Closure struct {
-	By    string                 `json:"by"`
-	Order incident.DismissReason `json:"order"`
-	At    time.Time              `json:"at"`
+	By      string                 `json:"by"`
+	Command incident.DismissReason `json:"order"`
+	At      time.Time              `json:"at"`
 }
 
 // StateWords is State for people, who care more that somebody closed the card than whether alerts go on.
 func (s Summary) StateWords() string {
-	if s.Closed.Order == "" || s.State == Over {
+	if s.Closed.Command == "" || s.State == Over {
 		return string(s.State)
 	}
 	return "closed by " + richtext.Clean(s.Closed.By, nameShown)

@@ -116,7 +116,7 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 		b.AddJob(check.Job{
 			ID:       fmt.Sprintf("%s/expiry/%d", state.ID, b.Now.UnixMilli()),
 			Incident: state.ID,
-			Expiry:   &check.ExpiryOrder{},
+			Expiry:   &check.ExpiryRequest{},
 			Purpose:  check.PurposeSilence,
 		})
 	case incident.AskSender:

@@ -93,7 +93,7 @@ func (g *pairGroup) restartMembers() {
 	const gracePeriod Seconds = 30
 
 	for _, m := range g.members {
-		g.tell(m, orderClose, 0, 0)
+		g.tell(m, commandClose, 0, 0)
 	}
 
 	deadline := g.play.Now() + gracePeriod

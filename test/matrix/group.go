@@ -163,7 +163,7 @@ func (g *pairGroup) describe() (state string, members int, err error) {
 	return groups[g.Group].State, len(groups[g.Group].Members), err
 }
 
-func (g *pairGroup) tell(m *member, o order, first, second time.Duration) {
+func (g *pairGroup) tell(m *member, o command, first, second time.Duration) {
 	if g.ctx.Err() == nil && m.proc.Alive() {
 		g.check("telling "+m.name+" to "+string(o), m.tell(o, first, second))
 	}
@@ -184,13 +184,13 @@ func (g *pairGroup) playEpisode() {
 	case slowBatch:
 		g.slowDownBatch()
 	case slowRecord:
-		g.inject(victim, orderStall, lasts)
+		g.inject(victim, commandStall, lasts)
 	case retries:
-		g.inject(victim, orderFail, lasts)
+		g.inject(victim, commandFail, lasts)
 	case hangsForGood:
-		g.inject(victim, orderStall, 24*time.Hour)
+		g.inject(victim, commandStall, 24*time.Hour)
 	case blockedLoop:
-		g.inject(victim, orderBlock, lasts)
+		g.inject(victim, commandBlock, lasts)
 
 	case frozen, frozenLong:
 		g.signal(victim, syscall.SIGSTOP)
@@ -208,10 +208,10 @@ func (g *pairGroup) playEpisode() {
 	case crashForGood:
 		g.signal(victim, syscall.SIGKILL)
 	case outOfMemory:
-		g.inject(victim, orderLeak, lasts)
+		g.inject(victim, commandLeak, lasts)
 		g.launch(victim)
 	case slowRestart:
-		g.inject(victim, orderClose, 0)
+		g.inject(victim, commandClose, 0)
 		victim.address = net.IPv4(127, 1, g.subnet, victim.address.To4()[3]+10)
 		g.launch(victim)
 
@@ -221,7 +221,7 @@ func (g *pairGroup) playEpisode() {
 	}
 }
 
-func (g *pairGroup) inject(m *member, o order, d time.Duration) {
+func (g *pairGroup) inject(m *member, o command, d time.Duration) {
 	g.tell(m, o, d, 0)
 	g.sleep(g.Lasts)
 }
@@ -233,7 +233,7 @@ func (g *pairGroup) slowDownBatch() {
 		slow = g.members
 	}
 	for _, m := range slow {
-		g.tell(m, orderSlow, time.Duration(g.RecordMS)*time.Millisecond, g.Lasts.Duration())
+		g.tell(m, commandSlow, time.Duration(g.RecordMS)*time.Millisecond, g.Lasts.Duration())
 	}
 
 	var burst []*kgo.Record
@@ -257,10 +257,10 @@ func (g *pairGroup) stallRebalance(victim *member) {
 	lasts := g.Lasts.Duration()
 	switch g.Behaviour {
 	case lateInHandler:
-		g.tell(victim, orderStall, lasts, 0)
+		g.tell(victim, commandStall, lasts, 0)
 		g.sleep(3) // until its next record
 	case lateInCallback:
-		g.tell(victim, orderRevoke, lasts, 0)
+		g.tell(victim, commandRevoke, lasts, 0)
 	case followerStalls:
 		victim.proxy.DelaySyncGroup(lasts)
 	default:
@@ -278,7 +278,7 @@ func (g *pairGroup) stallRebalance(victim *member) {
 		victim.proxy.DelaySyncGroup(0) // the one that is held stays held
 	}
 	g.sleep(g.Lasts - g.Session + 20)
-	g.tell(added, orderClose, 0, 0)
+	g.tell(added, commandClose, 0, 0)
 }
 
 // stallLeader gives all members the order, because no API says who leads. It takes it back once one has obeyed.
@@ -286,7 +286,7 @@ func (g *pairGroup) stallLeader(added *member) {
 	before := map[*member]int{}
 	for _, m := range g.members {
 		before[m] = m.countFaults()
-		g.tell(m, orderAssign, g.Lasts.Duration(), 0)
+		g.tell(m, commandAssign, g.Lasts.Duration(), 0)
 	}
 	g.launch(added)
 
@@ -299,6 +299,6 @@ func (g *pairGroup) stallLeader(added *member) {
 	}
 
 	for _, m := range g.members {
-		g.tell(m, orderAssign, 0, 0)
+		g.tell(m, commandAssign, 0, 0)
 	}
 }

@@ -23,18 +23,18 @@ import (
 // input. To the file REPORTS it appends "record PARTITION OFFSET" after each record, and "fault VERB" when an order
 // takes effect. So its log has nothing that a user's wouldn't.
 
-// order is a fault inside a member. All but orderSlow act once, and a time of 0 takes them back.
-type order string
+// command is a fault inside a member. All but commandSlow act once, and a time of 0 takes them back.
+type command string
 
 const (
-	orderSlow   order = "slow"   // each record takes the first time, until the second has passed
-	orderStall  order = "stall"  // the next record takes this long
-	orderBlock  order = "block"  // the same, and it blocks the event loop
-	orderFail   order = "fail"   // the next record fails for this long; in Spring it fails once
-	orderRevoke order = "revoke" // the next revoke callback takes this long
-	orderAssign order = "assign" // the next assignment takes this long
-	orderLeak   order = "leak"   // the next record exhausts the heap
-	orderClose  order = "close"
+	commandSlow   command = "slow"   // each record takes the first time, until the second has passed
+	commandStall  command = "stall"  // the next record takes this long
+	commandBlock  command = "block"  // the same, and it blocks the event loop
+	commandFail   command = "fail"   // the next record fails for this long; in Spring it fails once
+	commandRevoke command = "revoke" // the next revoke callback takes this long
+	commandAssign command = "assign" // the next assignment takes this long
+	commandLeak   command = "leak"   // the next record exhausts the heap
+	commandClose  command = "close"
 )
 
 var (
@@ -167,7 +167,7 @@ const reportsSuffix = ".reports"
 func (m *member) logPath() string     { return filepath.Join(m.dir, "client-"+m.name+".log") }
 func (m *member) reportsPath() string { return filepath.Join(m.dir, m.name+reportsSuffix) }
 
-func (m *member) tell(o order, first, second time.Duration) error {
+func (m *member) tell(o command, first, second time.Duration) error {
 	_, err := fmt.Fprintln(m.stdin, o, first.Milliseconds(), second.Milliseconds())
 	return err
 }
