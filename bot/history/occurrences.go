@@ -20,8 +20,8 @@ type Occurrence struct {
 	Cause incident.Verdict
 }
 
-// ListAilingGroups names, sorted, the groups that had trouble in an incident's current occurrence.
-func ListAilingGroups(st incident.State) (names []string) {
+// ListUnrecoveredGroups names, sorted, the groups that had trouble in an incident's current occurrence.
+func ListUnrecoveredGroups(st incident.State) (names []string) {
 	for _, x := range st.Standings {
 		if x.Course.Ailed && x.Subject.Kind == incident.SubjectGroup {
 			names = append(names, x.Subject.Name)
@@ -47,7 +47,7 @@ func readOccurrences(ctx context.Context, s *store.Store, r Record) ([]Occurrenc
 	for i, row := range rows {
 		o := Occurrence{Began: row.Started, Ended: row.Ended, Groups: groups[row.Number], Cause: incident.Verdict{Class: diagnose.Class(row.Class)}}
 		if row.Number == r.Incident.Occurrence {
-			o.Groups = ListAilingGroups(r.Incident)
+			o.Groups = ListUnrecoveredGroups(r.Incident)
 		}
 
 		if v := verdicts[row.Number]; v.Class == o.Cause.Class {

@@ -66,7 +66,7 @@ type endedOccurrence struct {
 // endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
 func (b *Batch) endOccurrence(state incident.State) {
 	state.Ended = cmp.Or(state.Ended, state.Gone, state.LeadStanding().Course.WellSince, b.Now)
-	b.ended = append(b.ended, endedOccurrence{makeOccurrence(state), history.ListAilingGroups(state)})
+	b.ended = append(b.ended, endedOccurrence{makeOccurrence(state), history.ListUnrecoveredGroups(state)})
 }
 
 // touch records an incident's state in the batch, so that it is stored with the commit.

@@ -209,10 +209,10 @@ func (p promises) checkCrashLoopIsNotGreen(e *episode) {
 func (p promises) checkRedEnds(t *thread) {
 	for _, c := range t.cards {
 		lately := truth.Span{From: c.until - noticing - nextCheck, To: c.until}
-		mayAil := func(group string) bool {
+		mayBeUnhealthy := func(group string) bool {
 			return slices.ContainsFunc(p.episodes[group], func(e *episode) bool { return e.Overlaps(lately) }) || hasWaited(p.groups[group], lately)
 		}
-		if c.colour == red && !c.isAboutBrokers() && !slices.ContainsFunc(c.groups, mayAil) && !p.isDelayed(lately) {
+		if c.colour == red && !c.isAboutBrokers() && !slices.ContainsFunc(c.groups, mayBeUnhealthy) && !p.isDelayed(lately) {
 			p.fail(channelIsBounded, c.groups, c.until, "the card is still red, %s after the recovery: %s", noticing+nextCheck, c.Lines[0])
 			return
 		}
