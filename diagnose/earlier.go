@@ -24,8 +24,8 @@ type EarlierGroup struct {
 	Losses []EarlierLoss `json:"losses,omitempty"`
 	// Began is when its trouble began. It is zero once that trouble is over.
 	Began time.Time `json:"began,omitzero"`
-	// LooksWell says that the last check found the group well, and that the recovery has yet to be confirmed.
-	LooksWell bool `json:"looks_well,omitempty"`
+	// LooksHealthy says that the last check found the group well, and that the recovery has yet to be confirmed.
+	LooksHealthy bool `json:"looks_well,omitempty"`
 	// RestartsDone are the moments at which somebody pressed Done on a step that needs a restart of its consumers.
 	RestartsDone []time.Time `json:"restarts_done,omitempty"`
 	// Recovered is when it was measured to be healthy again. It is zero while its incident goes on.

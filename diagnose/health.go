@@ -11,12 +11,12 @@ type HealthState string
 
 // The states of health.
 const (
-	// Well: it was measured, and does what it usually does.
-	Well HealthState = "well"
+	// Healthy: it was measured, and does what it usually does.
+	Healthy HealthState = "well"
 	// Recovering: it is behind, and catches up by itself.
 	Recovering HealthState = "recovering"
-	// Unwell: at least one sign needs a person.
-	Unwell HealthState = "unwell"
+	// Unhealthy: at least one sign needs a person.
+	Unhealthy HealthState = "unwell"
 	// HealthUnknown: it could not be measured, or it is too early to tell.
 	HealthUnknown HealthState = "unknown"
 )
@@ -125,7 +125,7 @@ func (d Diagnosis) LacksOffsets(subject string) bool {
 }
 
 // Healthy says that the subject was measured and needs nobody.
-func (h Health) Healthy() bool { return h.State == Well || h.State == Recovering }
+func (h Health) Healthy() bool { return h.State == Healthy || h.State == Recovering }
 
 // Sign is one measurement that stands out. Numbers that don't apply to its kind are zero.
 type Sign struct {

@@ -12,7 +12,7 @@ import (
 
 func TestAStallIsTheGroupsWhateverBeganIt(t *testing.T) {
 	d := diagnosisOf(t, "broker-down/lab-2.8.2-zookeeper")
-	stall := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unwell, Since: d.At}
+	stall := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unhealthy, Since: d.At}
 	v := wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d, Course: wording.Course{Ailed: true, Kept: true, Sign: stall, Lead: "orders"}}
 	if got := wording.Root(v).Title.String(); !strings.Contains(got, "Group orders has stopped committing") {
 		t.Error(got)
@@ -51,7 +51,7 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 	v := viewOfHang(t, "a")
 	f := &v.Diagnosis.Findings[0]
 	f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
-	v.Course = wording.Course{Ailed: true, Kept: true, Lag: 900, PeakLag: 900, Sign: diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900, PerMinute: 100}}
+	v.Course = wording.Course{Ailed: true, Kept: true, Lag: 900, PeakLag: 900, Sign: diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unhealthy, Records: 900, PerMinute: 100}}
 	for by, want := range map[time.Time]struct{ card, answer string }{
 		v.Diagnosis.At.Add(time.Minute): {"it may catch up", "Too early to tell"},
 		{}:                              {"Act within 40 minutes", "40 minutes at most"},

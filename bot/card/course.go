@@ -132,12 +132,12 @@ func fillOngoingTrouble(healthHistory *wording.Course, state incident.State, lea
 	healthHistory.BehindBrokers = lead.ByBroker && lead.Pending
 	healthHistory.BrokersReturned = healthHistory.BehindBrokers && !lead.BrokersDown
 
-	isNotWellYet := func(health incident.Standing) bool {
-		return health.Course.Ailed && health.State != diagnose.Well
+	isNotHealthyYet := func(health incident.Standing) bool {
+		return health.Course.Ailed && health.State != diagnose.Healthy
 	}
-	allAreWell := !slices.ContainsFunc(state.Standings, isNotWellYet)
-	healthHistory.StillHangs = allAreWell && lead.LacksHungMember()
-	healthHistory.Well = healthHistory.BetweenFlaps || (allAreWell && !state.IsRefillingCache() && !healthHistory.StillHangs)
+	allAreHealthy := !slices.ContainsFunc(state.Standings, isNotHealthyYet)
+	healthHistory.StillHangs = allAreHealthy && lead.LacksHungMember()
+	healthHistory.Well = healthHistory.BetweenFlaps || (allAreHealthy && !state.IsRefillingCache() && !healthHistory.StillHangs)
 
 	if halt := lead.Course.Halt; halt.Kind != "" {
 		healthHistory.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
@@ -203,9 +203,9 @@ func describeFix(state incident.State) wording.Fix {
 	}
 
 	// The loss of a member that never committed has no date, so members may have been lost until the group was well.
-	wellSince := state.LeadStanding().Course.WellSince
-	if state.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && wellSince.After(fix.Mended) {
-		fix.Mended = wellSince
+	healthySince := state.LeadStanding().Course.WellSince
+	if state.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && healthySince.After(fix.Mended) {
+		fix.Mended = healthySince
 	}
 
 	return fix

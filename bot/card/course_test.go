@@ -26,11 +26,11 @@ func TestCardWarnsOnceTheHungConsumerHasLeft(t *testing.T) {
 
 func TestACrashLoopIsNotSaidToHaveEndedBeforeTheGroupWasWell(t *testing.T) {
 	group, lastDated := incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}, time.Date(2026, 3, 4, 7, 2, 0, 0, time.UTC)
-	well := lastDated.Add(6 * time.Minute)
-	for class, want := range map[diagnose.Class]time.Time{diagnose.CrashLoop: well, diagnose.SessionTimeout: lastDated} {
+	healthy := lastDated.Add(6 * time.Minute)
+	for class, want := range map[diagnose.Class]time.Time{diagnose.CrashLoop: healthy, diagnose.SessionTimeout: lastDated} {
 		st := incident.State{
 			Phase: incident.Firing, Lead: group, Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: class, Subject: group.String()}}},
-			Fix: incident.Fix{Mended: lastDated}, Standings: []incident.Standing{{Subject: group, Course: incident.Course{Ailed: true, WellSince: well}}},
+			Fix: incident.Fix{Mended: lastDated}, Standings: []incident.Standing{{Subject: group, Course: incident.Course{Ailed: true, WellSince: healthy}}},
 		}
 		if got := describeHealthHistory(st).Fix.Mended; !got.Equal(want) {
 			t.Errorf("%s: since %s, want %s", class, got, want)
@@ -43,10 +43,10 @@ func TestLagThatOutlastsAnEvictionTakesTheCard(t *testing.T) {
 	found := func(c diagnose.Class) *diagnose.Diagnosis {
 		return &diagnose.Diagnosis{At: now, Findings: []diagnose.Finding{diagnose.NewFinding(c, diagnose.Outcome{Answer: diagnose.Yes, Subject: group.String()}, nil)}}
 	}
-	behind := diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900}
+	behind := diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unhealthy, Records: 900}
 	st := incident.State{
 		Phase: incident.Firing, Lead: group, Kept: true, Diagnosis: found(diagnose.PollInterval),
-		Standings: []incident.Standing{{Subject: group, At: now, State: diagnose.Unwell, Sign: behind, Course: incident.Course{Ailed: true}}},
+		Standings: []incident.Standing{{Subject: group, At: now, State: diagnose.Unhealthy, Sign: behind, Course: incident.Course{Ailed: true}}},
 		Done:      []incident.Done{{Class: diagnose.PollInterval, At: now, Wait: 30 * time.Minute}},
 	}
 	for _, present := range []*diagnose.Diagnosis{nil, found(diagnose.LagStableGroup)} {

@@ -38,7 +38,7 @@ func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
 	message.Summary = richtext.T(summary)
 	message.Details = listGatheredAlerts(alerts)
 
-	w.leadWithUnwell(&message, state)
+	w.leadWithUnhealthy(&message, state)
 	if len(alerts) > 0 && !state.IsAiling() {
 		worst := alerts[0]
 		message.Text += " Worst: " + nameAlert(worst) + ", " + nameLocation(worst.Cluster, worst.Subject) + "."
@@ -112,28 +112,28 @@ func listGatheredAlerts(alerts []incident.Alert) []richtext.Detail {
 // troubleShown is how many subjects in trouble a gathering incident names.
 const troubleShown = 30
 
-// leadWithUnwell makes a gathering card tell of the subjects that were diagnosed as unwell, instead of its alerts.
-func (w *Writer) leadWithUnwell(message *richtext.Message, state incident.State) {
-	var unwell []incident.Standing
+// leadWithUnhealthy makes a gathering card tell of the subjects that were diagnosed as unwell, instead of its alerts.
+func (w *Writer) leadWithUnhealthy(message *richtext.Message, state incident.State) {
+	var unhealthy []incident.Standing
 	for _, health := range state.Standings {
 		if health.Course.Ailed && !health.HasRecovered() {
-			unwell = append(unwell, health)
+			unhealthy = append(unhealthy, health)
 		}
 	}
 
-	if len(unwell) == 0 || !state.IsAiling() {
+	if len(unhealthy) == 0 || !state.IsAiling() {
 		return
 	}
 
-	slices.SortStableFunc(unwell, func(a, b incident.Standing) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
-	worst := unwell[0]
+	slices.SortStableFunc(unhealthy, func(a, b incident.Standing) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	worst := unhealthy[0]
 
 	var lines []richtext.Rich
-	for _, health := range unwell {
+	for _, health := range unhealthy {
 		lines = append(lines, wording.Marked(health.Urgency, w.TagCluster(health.Cluster)+health.Headline))
 	}
 
-	title := richtext.Count(len(unwell), "more problem") + " without a thread"
+	title := richtext.Count(len(unhealthy), "more problem") + " without a thread"
 	message.Title = wording.Marked(worst.Urgency, title)
 	message.Text = title + ". Worst: " + richtext.Clean(worst.Headline, MaxText) + "."
 	message.Details = []richtext.Detail{{Title: "Worst first", Lines: boundLines(lines)}}

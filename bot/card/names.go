@@ -21,7 +21,7 @@ func (w *Writer) ReadUrgency(state incident.State) diagnose.Urgency {
 
 	worst := diagnose.UrgencyUnknown
 	for _, health := range state.Standings {
-		if health.State == diagnose.Unwell && health.Urgency.Exceeds(worst) {
+		if health.State == diagnose.Unhealthy && health.Urgency.Exceeds(worst) {
 			worst = health.Urgency
 		}
 	}

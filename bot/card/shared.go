@@ -43,14 +43,14 @@ func fillCompany(healthHistory *wording.Course, state incident.State) []incident
 
 // describeStoppedGroup returns one group of a shared card.
 func describeStoppedGroup(group, lead incident.Standing) wording.StoppedGroup {
-	isWell := group.State == diagnose.Well
+	isHealthy := group.State == diagnose.Healthy
 
 	return wording.StoppedGroup{
 		Name:            group.Subject.Name,
 		Since:           group.Course.Stopped,
-		Well:            isWell,
+		Well:            isHealthy,
 		Urgent:          group.IsUrgent(),
-		Unsettled:       !isWell && !group.HasStopped(),
+		Unsettled:       !isHealthy && !group.HasStopped(),
 		Class:           group.Class,
 		Trigger:         group.Course.Trigger,
 		FollowUp:        needsFollowUp(group),
@@ -86,7 +86,7 @@ func findShared(groups []incident.Standing, listValues func(incident.Traits) []s
 // describeHealth says how one group of a card is doing. A group that reads again gets a sentence of its own,
 // because its headline still tells of its trouble.
 func describeHealth(health incident.Standing) string {
-	if health.State != diagnose.Well || health.Retired || health.Course.Resumed.IsZero() {
+	if health.State != diagnose.Healthy || health.Retired || health.Course.Resumed.IsZero() {
 		return health.Headline
 	}
 	return "Group " + health.Subject.Name + " was reading again by " + say.Clock(health.Course.Resumed)

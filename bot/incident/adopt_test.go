@@ -11,7 +11,7 @@ import (
 func alertOnCoordinator(w *world) {
 	w.brokers = func() diagnose.Diagnosis {
 		d := w.groups["a"]()
-		d.Target.Group, d.Health = "", append(d.Health, diagnose.Health{Subject: "broker 1", State: diagnose.Well})
+		d.Target.Group, d.Health = "", append(d.Health, diagnose.Health{Subject: "broker 1", State: diagnose.Healthy})
 		return d
 	}
 	a := fired("fp", Broker(1), w.now)

@@ -19,7 +19,7 @@ func (s *State) listAiling() []ailing {
 
 	var all []ailing
 	for _, standing := range s.Standings {
-		isHeldUp := standing.ByBroker && standing.State != diagnose.Well
+		isHeldUp := standing.ByBroker && standing.State != diagnose.Healthy
 		wasInTrouble := standing.Course.Ailed || isHeldUp
 		if !wasInTrouble || s.hasRecoveredAlone(standing) {
 			continue

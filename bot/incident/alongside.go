@@ -40,7 +40,7 @@ func (s *State) findBeginning() (Beginning, bool) {
 	}
 
 	lead := s.LeadStanding()
-	if lead.ByBroker || lead.State != diagnose.Unwell {
+	if lead.ByBroker || lead.State != diagnose.Unhealthy {
 		return Beginning{}, false
 	}
 	if lead.HasStopped() && lead.lacksOwnCause() {
@@ -159,7 +159,7 @@ func (s State) HasReleased(sub Subject) bool {
 	}
 
 	keepsCardOpen := func(other Standing) bool {
-		isWell := other.State == diagnose.Well && !other.Course.WellSince.IsZero()
+		isWell := other.State == diagnose.Healthy && !other.Course.WellSince.IsZero()
 		return !isWell || other.Course.WellSince.Sub(standing.Course.WellSince) > calmAfterEviction
 	}
 	return slices.ContainsFunc(s.listAiled(), keepsCardOpen)

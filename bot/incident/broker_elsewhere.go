@@ -70,7 +70,7 @@ func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits
 	own := listIndexes(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == group })
 
 	hasOwnTrouble := slices.ContainsFunc(own, func(i int) bool { return isTrouble(diagnosis.Findings[i]) })
-	isBesideTrouble := broker.Urgency != diagnose.ActNow && standing.Sign.State == diagnose.Unwell && hasOwnTrouble
+	isBesideTrouble := broker.Urgency != diagnose.ActNow && standing.Sign.State == diagnose.Unhealthy && hasOwnTrouble
 	isSpared := sparesGroup(broker, traits) && m.isBrokerElsewhere(broker) && state.cause().Class != diagnose.BrokerDown
 
 	switch {
@@ -78,7 +78,7 @@ func (m *move) leaveOutOfflineBroker(diagnosis diagnose.Diagnosis, traits Traits
 		return diagnosis
 	case len(own) > 0:
 		return leadWithOwn(diagnosis, own)
-	case state.Ailed() || standing.State != diagnose.Well:
+	case state.Ailed() || standing.State != diagnose.Healthy:
 		return diagnosis
 	}
 

@@ -59,7 +59,7 @@ func (w *world) wantFullCache(broker string) {
 	state := w.s.LeadStanding().State
 
 	isShown := f.Class.Is(diagnose.FullCache) && f.Subject == broker && !f.IsOver()
-	if !isShown || !w.s.IsAiling() || state == diagnose.Well {
+	if !isShown || !w.s.IsAiling() || state == diagnose.Healthy {
 		w.t.Fatalf("at %s the card shows %s of %s, ailing %v, %s; want the full cache of %s",
 			w.now.Sub(start), f.Class, f.Subject, w.s.IsAiling(), state, broker)
 	}
@@ -363,7 +363,7 @@ func TestFullCachesKeepTheRulesOrderShortOfAnOutage(t *testing.T) {
 			t.Errorf("beside churn that is %s, %s leads, want %s", urgency, got, want)
 		}
 
-		leading := Standing{State: diagnose.Unwell, Urgency: diagnose.CanWait}
+		leading := Standing{State: diagnose.Unhealthy, Urgency: diagnose.CanWait}
 		if got := leading.raiseToWorst(ranked, own).Urgency; got != urgency {
 			t.Errorf("beside churn that is %s, the card is %s", urgency, got)
 		}

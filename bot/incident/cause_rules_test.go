@@ -86,7 +86,7 @@ func TestWhichGroupsStoppedTogether(t *testing.T) {
 
 func TestOnlyACacheIsAwayWithItsBroker(t *testing.T) {
 	b := func(was diagnose.Class) *verdictScene {
-		return brokerVerdict(was, diagnose.DiskFull).health(diagnose.Well)
+		return brokerVerdict(was, diagnose.DiskFull).health(diagnose.Healthy)
 	}
 	checkVerdictMoves(t, func(c *verdictScene) {
 		c.elsewhere.OpensThreads = true

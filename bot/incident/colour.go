@@ -13,7 +13,7 @@ const shortestColour = 50 * time.Second
 // (green), 2 for Act now (red), and 1 for anything in between.
 func rankColour(standing Standing) int {
 	switch {
-	case standing.State == diagnose.Well:
+	case standing.State == diagnose.Healthy:
 		return 0
 	case standing.IsUrgent():
 		return 2

@@ -60,26 +60,26 @@ func (m *move) markConsequence(standing Standing) Standing {
 	if state.hasRecovered() && showsOnlyLoop {
 		known := state.recallAfterEnd(standing.Cluster, standing.Subject)
 		if !standing.hasEvictionSince(known) {
-			standing.State = diagnose.Well
+			standing.State = diagnose.Healthy
 			standing.Period = 0
 		}
 	}
 
-	isWellGroup := standing.Subject.isGroup() && standing.State == diagnose.Well
-	isUnwellByRestart := standing.Remedy && standing.State == diagnose.Unwell
+	isWellGroup := standing.Subject.isGroup() && standing.State == diagnose.Healthy
+	isUnwellByRestart := standing.Remedy && standing.State == diagnose.Unhealthy
 
 	switch {
 	case isWellGroup && standing.BrokersDown && state.isBrokerOutage(): // one group's recovery doesn't end the outage
 		standing.markPending()
-	case standing.ByBroker && standing.State != diagnose.Well:
+	case standing.ByBroker && standing.State != diagnose.Healthy:
 		standing.markPending()
 		standing.Urgency = diagnose.UrgencyUnknown
 		standing.Sign = diagnose.Sign{}
-	case !isUnwellByRestart, standing.Sign.State == diagnose.Unwell, standing.isLooping(): // keep the state
+	case !isUnwellByRestart, standing.Sign.State == diagnose.Unhealthy, standing.isLooping(): // keep the state
 	case standing.Sign.State == diagnose.HealthUnknown:
 		standing.markPending()
 	default:
-		standing.State = diagnose.Well
+		standing.State = diagnose.Healthy
 		standing.Urgency = diagnose.Today
 	}
 
@@ -256,7 +256,7 @@ const catchUpWindow = 5 * time.Minute
 // CatchUpBy returns when the bot can tell whether a group that reads again after a stop is catching up. Until then, the
 // measured rates still include the stop. It is zero after that time, and for a group that isn't merely behind.
 func (s Standing) CatchUpBy() time.Time {
-	isOnlyBehind := s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && !s.isLooping()
+	isOnlyBehind := s.State == diagnose.Unhealthy && s.Sign.Kind == diagnose.SignBehind && !s.isLooping()
 	deadline := s.Course.LastStopped.Add(catchUpWindow)
 
 	if !isOnlyBehind || !s.At.Before(deadline) {
@@ -274,7 +274,7 @@ func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
 	switch {
 	case staysEmpty && standing.wasEmptiedAfter(cause):
 		return true
-	case standing.State != diagnose.Unwell, standing.isLooping():
+	case standing.State != diagnose.Unhealthy, standing.isLooping():
 		return false
 	case !finding.Class.Decides(), cause.Class.IsSameCause(finding.Class), isNextStall(cause, finding, standing):
 		return false
@@ -350,7 +350,7 @@ func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	m := move{state: s, now: now}
 	standing := m.markConsequence(Assess(d, group, known.Traits))
 
-	showsNothingNew := standing.State == diagnose.Well && !standing.showsTrouble(known)
+	showsNothingNew := standing.State == diagnose.Healthy && !standing.showsTrouble(known)
 	showsRemedy := standing.Remedy && s.IsAiling()
 
 	return known.Course.Ailed && (showsNothingNew || showsRemedy)

@@ -84,7 +84,7 @@ func TestEffectsLeaveTheStateToHealth(t *testing.T) {
 		{"its own trouble", cut().outage(h), "unwell false act-now stalled"},
 		{"a restart of a healthy group", kill(""), "well false today "},
 		{"of one that can't be measured", kill("").standingState(diagnose.HealthUnknown), "unknown false act-now "},
-		{"of an unwell one", kill(diagnose.Unwell), "unwell false act-now "},
+		{"of an unwell one", kill(diagnose.Unhealthy), "unwell false act-now "},
 		{"during a loop", kill("").loops(), "unwell false act-now "},
 		{"too early to tell", kill(diagnose.HealthUnknown), "unknown true act-now "},
 	})
@@ -175,7 +175,7 @@ func TestWhatACardHasAccountedFor(t *testing.T) {
 	g := func(now diagnose.Class) *verdictScene { return groupVerdict(diagnose.SlowBatch, now).killed(0) }
 	kill := func() *verdictScene {
 		return g(diagnose.RollingDeploy).lost(m).with(func(c *verdictScene) {
-			c.d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unwell}}
+			c.d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unhealthy}}
 		})
 	}
 	checkVerdictRows(t, func(c *verdictScene) any { return c.state.Knows(c.d, start) }, []verdictRow{

@@ -100,7 +100,7 @@ func TestAHangRemembersItsMembers(t *testing.T) {
 	for class, want := range map[diagnose.Class]int{diagnose.SlowBatch: 3, diagnose.ProcessGone: 0} {
 		var before Standing
 		for _, members := range []int{3, 4, 2} {
-			x := Standing{State: diagnose.Unwell, Class: class, Sign: diagnose.Sign{Kind: diagnose.SignStalled}, Traits: Traits{Members: members}}
+			x := Standing{State: diagnose.Unhealthy, Class: class, Sign: diagnose.Sign{Kind: diagnose.SignStalled}, Traits: Traits{Members: members}}
 			before = x.continueCourse(before, start)
 		}
 		if got := before.Course.HungWith; got != want {

@@ -125,7 +125,7 @@ func (m *move) recordStanding(standing Standing) Standing {
 		standing.Course.Onset = standing.findOnsetAfter(state.EndedBefore)
 	}
 
-	if !standing.Course.Ailed && standing.State == diagnose.Well && standing.Traits.Measured {
+	if !standing.Course.Ailed && standing.State == diagnose.Healthy && standing.Traits.Measured {
 		standing.Course.WellBefore = m.now
 	}
 	if before.Course.Ailed && state.hasRecovered() && before.Sign.State != diagnose.Recovering {
@@ -133,7 +133,7 @@ func (m *move) recordStanding(standing Standing) Standing {
 	}
 
 	hasChanged := standing.State != before.State || standing.Sign.Kind != before.Sign.Kind
-	staysInLull := state.IsBetweenFlaps() && standing.State != diagnose.Unwell
+	staysInLull := state.IsBetweenFlaps() && standing.State != diagnose.Unhealthy
 	m.requestEditIf(standing.Course.Ailed && hasChanged && !staysInLull)
 
 	hasJustEased := standing.Course.Eased && !before.Course.Eased
@@ -141,7 +141,7 @@ func (m *move) recordStanding(standing Standing) Standing {
 		state.Known.forget(standing)
 	}
 
-	if standing.State == diagnose.Well && !before.Course.UnwellSince.IsZero() {
+	if standing.State == diagnose.Healthy && !before.Course.UnwellSince.IsZero() {
 		m.noteFlap(before.Course)
 	}
 
@@ -185,12 +185,12 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		course.OutageAt = now
 	}
 
-	wasWellAgain := before.State == diagnose.Well && before.Course.Ailed
+	wasWellAgain := before.State == diagnose.Healthy && before.Course.Ailed
 	if wasWellAgain && s.mayHaveStopped() && !before.isLooping() {
 		course.Relapsed = now
 	}
 
-	isFoundWell := s.State == diagnose.Well
+	isFoundWell := s.State == diagnose.Healthy
 
 	s.followHalt(before)
 	s.followBacklog(before)
@@ -209,7 +209,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 
 	if s.Traits.Measured {
 		course.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag, LagUnknown: s.Traits.LagUnknown}
-	} else if course.Ailed && before.Traits.Measured && before.State != diagnose.Well {
+	} else if course.Ailed && before.Traits.Measured && before.State != diagnose.Healthy {
 		course.HasGap = true
 	}
 
@@ -228,7 +228,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 // group that seems to have recovered counts as unknown while its records are overdue or its backlog grows. A group that
 // was catching up stays well for as long as its backlog shrinks.
 func (s *Standing) followBacklog(before Standing) {
-	seemsRecovered := s.Course.Ailed && s.State == diagnose.Well
+	seemsRecovered := s.Course.Ailed && s.State == diagnose.Healthy
 	mustRead := !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns
 	isLate := s.Traits.Overdue || s.hasLateBacklogGrown(before)
 
@@ -237,7 +237,7 @@ func (s *Standing) followBacklog(before Standing) {
 	}
 
 	if s.goesOnCatchingUp(before) {
-		s.State = diagnose.Well
+		s.State = diagnose.Healthy
 		s.Pending = false
 		s.Sign.State = diagnose.Recovering
 		s.Urgency = before.Urgency
@@ -262,7 +262,7 @@ func (s *Standing) noteTrouble(before Standing) {
 		course.Began = cmp.Or(course.Began, s.findBeginning())
 	}
 
-	if s.State == diagnose.Unwell && s.IsUrgent() {
+	if s.State == diagnose.Unhealthy && s.IsUrgent() {
 		course.Urgent = true
 	}
 	if s.IsUrgent() && course.Stopped.IsZero() { // urgent without a stop: a later stop counts as growth
@@ -315,7 +315,7 @@ func (s *Standing) keepEvictions(before Standing, hasEnded bool) {
 // group well.
 func (s Standing) hasLateBacklogGrown(before Standing) bool {
 	isLate := s.Sign.Kind == diagnose.SignBehind && s.Traits.Wait >= timeline.OutageWait
-	isComparable := before.State != diagnose.Well && before.Traits.Measured
+	isComparable := before.State != diagnose.Healthy && before.Traits.Measured
 	hasGrown := s.Traits.Lag > before.Traits.Lag && s.Traits.Wait >= before.Traits.Wait
 
 	return isLate && isComparable && hasGrown
@@ -324,7 +324,7 @@ func (s Standing) hasLateBacklogGrown(before Standing) bool {
 // goesOnCatchingUp reports whether a group that was catching up at the previous check has less lag again. A diagnosis
 // may still call such a group behind, because it averages rates over minutes in which the backlog was building up.
 func (s Standing) goesOnCatchingUp(before Standing) bool {
-	wasCatchingUp := before.Course.Ailed && before.State == diagnose.Well && before.Sign.State == diagnose.Recovering
+	wasCatchingUp := before.Course.Ailed && before.State == diagnose.Healthy && before.Sign.State == diagnose.Recovering
 	isOnlyBehind := s.Sign.Kind == diagnose.SignBehind && !s.IsUrgent() && !s.isLooping()
 	hasShrunk := !s.Traits.Partial && s.Traits.Lag > s.Traits.Markers && s.Traits.Lag < before.Traits.Lag
 
@@ -358,7 +358,7 @@ func (s *Standing) followHalt(before Standing) {
 		course.ExtentChanging = time.Time{}
 	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.HabitSeconds == 0):
 		s.Retired = true
-	case s.State == diagnose.Well, s.Sign.Kind == diagnose.SignBehind:
+	case s.State == diagnose.Healthy, s.Sign.Kind == diagnose.SignBehind:
 		s.markPending()
 		s.Sign = diagnose.Sign{}
 	}
@@ -459,9 +459,9 @@ const calmAfterEviction = 2 * time.Minute
 // 55 seconds of the first healthy check. before is the measurement of the previous check.
 func (s *Standing) countWells(before Standing) {
 	course := &s.Course
-	if s.State == diagnose.Unwell {
+	if s.State == diagnose.Unhealthy {
 		course.UnwellSince = cmp.Or(course.UnwellSince, s.At)
-	} else if s.State == diagnose.Well && !course.UnwellSince.IsZero() {
+	} else if s.State == diagnose.Healthy && !course.UnwellSince.IsZero() {
 		course.UnwellSince = time.Time{}
 		course.Improved = s.At
 	}
@@ -469,7 +469,7 @@ func (s *Standing) countWells(before Standing) {
 	lastEviction := timeline.Later(before.Evicted, s.Evicted)
 
 	switch {
-	case s.State != diagnose.Well, s.At.Sub(lastEviction) < calmAfterEviction:
+	case s.State != diagnose.Healthy, s.At.Sub(lastEviction) < calmAfterEviction:
 		course.WellSince = time.Time{}
 		course.Wells = 0
 	case course.Wells == 0, s.showsTrouble(before): // an eviction between two checks begins the count again

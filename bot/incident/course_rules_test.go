@@ -45,7 +45,7 @@ type twoChecks struct{ was, is Standing }
 func (c twoChecks) continued() Standing { return c.is.continueCourse(c.was, start) }
 
 func stalledStanding() Standing {
-	return Standing{Subject: measuredGroup, At: start, State: diagnose.Unwell, Class: diagnose.StuckPartition, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: at(-2 * m)}}
+	return Standing{Subject: measuredGroup, At: start, State: diagnose.Unhealthy, Class: diagnose.StuckPartition, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: at(-2 * m)}}
 }
 
 func TestRecordedMeasurementRewordsAndCountsRestarts(t *testing.T) {
@@ -72,7 +72,7 @@ func TestRecordedMeasurementRewordsAndCountsRestarts(t *testing.T) {
 	row("another state", out{true, 1, 1, 0}, func(c *in) { c.x.State = diagnose.HealthUnknown })
 	row("another sign", out{true, 1, 1, 0}, func(c *in) { c.x.Sign.Kind = diagnose.SignUnread })
 	row("another cause is a new outage", out{false, 1, 0, 0}, func(c *in) { c.x.Class = diagnose.CrashLoop })
-	row("a healthy group elsewhere", out{false, 2, 1, 0}, func(c *in) { c.x = Standing{Cluster: "x", Subject: measuredGroup, State: diagnose.Well} })
+	row("a healthy group elsewhere", out{false, 2, 1, 0}, func(c *in) { c.x = Standing{Cluster: "x", Subject: measuredGroup, State: diagnose.Healthy} })
 	row("a restart", out{true, 1, 1, 1}, func(c *in) { c.x.Traits.Restarted = []int32{1} })
 	row("a restart after the recovery", out{false, 1, 1, 0}, func(c *in) { c.x.Traits.Restarted, c.s.Gone = []int32{1}, start })
 	row("a restart that the lead didn't see", out{false, 1, 1, 0}, func(c *in) { c.x.Traits.Restarted, c.s.Lead = []int32{1}, measuredOther })
@@ -93,7 +93,7 @@ func TestGroupStopsAnewOnlyForAnotherCauseAfterReading(t *testing.T) {
 func TestCourseRemembersTheTrouble(t *testing.T) {
 	type in = twoChecks
 	row := varyOutcome(t, func() (in, Course) {
-		return in{is: Standing{State: diagnose.Unwell}}, Course{Ailed: true, Began: at(-5 * m), UnwellSince: start}
+		return in{is: Standing{State: diagnose.Unhealthy}}, Course{Ailed: true, Began: at(-5 * m), UnwellSince: start}
 	}, func(c in) Course { return c.continued().Course })
 	row("growing lag began five minutes ago", nil)
 	row("a higher lag", func(c *in, w *Course) { c.was.Course.PeakLag, c.is.Traits.Lag, w.PeakLag = 500, 620, 620 })
@@ -104,7 +104,7 @@ func TestCourseRemembersTheTrouble(t *testing.T) {
 	row("and a period before that", func(c *in, w *Course) { c.is.Evicted, c.is.Period, w.Period, w.Began = at(-m), m, m, at(-165*s) })
 	row("a known beginning stays", func(c *in, w *Course) { c.was.Course.Began, w.Began = at(-h), at(-h) })
 	row("only the first trouble is dated", func(c *in, w *Course) { c.was.Course.Ailed, w.Began = true, time.Time{} })
-	row("health is no trouble", func(c *in, w *Course) { c.is.State, *w = diagnose.Well, Course{WellSince: start, Wells: 1} })
+	row("health is no trouble", func(c *in, w *Course) { c.is.State, *w = diagnose.Healthy, Course{WellSince: start, Wells: 1} })
 	row("Act now", func(c *in, w *Course) { c.is.Urgency, w.Urgent, w.Extent = diagnose.ActNow, true, ExtentPart })
 	row("Act now for a broker", func(c *in, w *Course) {
 		c.is.Class, c.is.Urgency, w.Urgent, w.OutageAt, w.Extent = diagnose.BrokerDown, diagnose.ActNow, true, start, ExtentPart
@@ -182,19 +182,19 @@ func TestHaltedGroupDoesNotPassForWell(t *testing.T) {
 		pending, retired, resumed bool
 	}
 	row := varyInput(t, func() Standing {
-		return Standing{At: start, State: diagnose.Well, Traits: Traits{Offsets: []Offset{{End: 100}}}, Course: Course{Halt: Halt{Kind: diagnose.SignStalled, Offset: Offset{End: 100}}}}
+		return Standing{At: start, State: diagnose.Healthy, Traits: Traits{Offsets: []Offset{{End: 100}}}, Course: Course{Halt: Halt{Kind: diagnose.SignStalled, Offset: Offset{End: 100}}}}
 	}, func(x Standing) out {
 		x.followHalt(x)
 		return out{x.State, x.Sign.Kind, x.Pending, x.Retired, x.Course.Resumed.Equal(start)}
 	})
-	unknown, job := out{state: diagnose.HealthUnknown, pending: true}, out{state: diagnose.Well, sign: diagnose.SignBetweenRuns, retired: true}
+	unknown, job := out{state: diagnose.HealthUnknown, pending: true}, out{state: diagnose.Healthy, sign: diagnose.SignBetweenRuns, retired: true}
 	pause := diagnose.Sign{Kind: diagnose.SignBetweenRuns, HabitSeconds: 60}
 	row("well without progress", unknown, nil)
-	row("behind without progress", unknown, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unwell, diagnose.SignBehind })
-	row("unwell otherwise", out{state: diagnose.Unwell}, func(x *Standing) { x.State = diagnose.Unwell })
-	row("never halted", out{state: diagnose.Well}, func(x *Standing) { x.Course = Course{} })
-	row("retired", out{state: diagnose.Well, retired: true}, func(x *Standing) { x.Retired = true })
-	row("progress", out{state: diagnose.Well, resumed: true}, func(x *Standing) { x.Traits.Offsets[0].Committed = 100 })
+	row("behind without progress", unknown, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unhealthy, diagnose.SignBehind })
+	row("unwell otherwise", out{state: diagnose.Unhealthy}, func(x *Standing) { x.State = diagnose.Unhealthy })
+	row("never halted", out{state: diagnose.Healthy}, func(x *Standing) { x.Course = Course{} })
+	row("retired", out{state: diagnose.Healthy, retired: true}, func(x *Standing) { x.Retired = true })
+	row("progress", out{state: diagnose.Healthy, resumed: true}, func(x *Standing) { x.Traits.Offsets[0].Committed = 100 })
 	row("a learned pause", unknown, func(x *Standing) { x.Sign = pause })
 	row("an allowed pause", job, func(x *Standing) { x.Sign, x.Traits.Excused = pause, true })
 	row("a pause without a schedule", job, func(x *Standing) { x.Sign.Kind = diagnose.SignBetweenRuns })
@@ -209,7 +209,7 @@ func TestUrgencyHoldsThroughHaltsLoopsAndBlindness(t *testing.T) {
 	}
 	row := varyInput(t, func() in {
 		return in{Standing{Class: diagnose.CrashLoop, Cause: "a", Headline: "b", Urgency: diagnose.ActNow},
-			Standing{At: start, State: diagnose.Unwell, Class: diagnose.Quiet, Urgency: diagnose.CanWait, Course: Course{Ailed: true}}}
+			Standing{At: start, State: diagnose.Unhealthy, Class: diagnose.Quiet, Urgency: diagnose.CanWait, Course: Course{Ailed: true}}}
 	}, func(c in) out {
 		c.is.holdUrgency(c.was)
 		return out{c.is.Class, c.is.Cause + c.is.Headline, c.is.Urgency}
@@ -225,7 +225,7 @@ func TestUrgencyHoldsThroughHaltsLoopsAndBlindness(t *testing.T) {
 	row("a halt that wasn't urgent", falls, func(c *in) { c.is.Course.Halt.Kind, c.was.Urgency = diagnose.SignStalled, diagnose.Today })
 	row("a retired group", falls, func(c *in) { c.is.Course.Halt.Kind, c.is.Retired = diagnose.SignStalled, true })
 	row("a loop", holds, func(c *in) { c.is.Period = m })
-	row("a loop after health", falls, func(c *in) { c.is.Period, c.was.State = m, diagnose.Well })
+	row("a loop after health", falls, func(c *in) { c.is.Period, c.was.State = m, diagnose.Healthy })
 	outlasted := func(c *in) {
 		c.is.Period, c.is.Traits.Offsets, c.is.Course.Began, c.is.Course.Resumed = 9*m, []Offset{{}}, at(-6*m), at(-3*m)
 	}
@@ -241,13 +241,13 @@ func TestUrgencyHoldsThroughHaltsLoopsAndBlindness(t *testing.T) {
 func TestHealthyChecksAreCountedInARow(t *testing.T) {
 	type in = twoChecks
 	row := varyInput(t, func() in {
-		return in{is: Standing{At: start, State: diagnose.Well, Course: Course{UnwellSince: at(-h), WellSince: at(-m), Wells: 1}}}
+		return in{is: Standing{At: start, State: diagnose.Healthy, Course: Course{UnwellSince: at(-h), WellSince: at(-m), Wells: 1}}}
 	}, func(c in) Course { c.is.countWells(c.was); return c.is.Course })
 	first, second := Course{Improved: start, WellSince: start, Wells: 1}, Course{Improved: start, WellSince: at(-m), Wells: 2}
 	row("the second", second, nil)
 	row("the first, and it was never unwell", Course{WellSince: start, Wells: 1}, func(c *in) { c.is.Course = Course{} })
-	row("still unwell", Course{UnwellSince: at(-h)}, func(c *in) { c.is.State = diagnose.Unwell })
-	row("newly unwell", Course{UnwellSince: start}, func(c *in) { c.is.State, c.is.Course.UnwellSince = diagnose.Unwell, time.Time{} })
+	row("still unwell", Course{UnwellSince: at(-h)}, func(c *in) { c.is.State = diagnose.Unhealthy })
+	row("newly unwell", Course{UnwellSince: start}, func(c *in) { c.is.State, c.is.Course.UnwellSince = diagnose.Unhealthy, time.Time{} })
 	row("unmeasured", Course{UnwellSince: at(-h)}, func(c *in) { c.is.State = diagnose.HealthUnknown })
 	row("just evicted", Course{Improved: start}, func(c *in) { c.is.Evicted = at(-2*m + s) })
 	row("just evicted, by the check before", Course{Improved: start}, func(c *in) { c.was.Evicted = at(-2*m + s) })

@@ -269,11 +269,11 @@ func (s Standing) isBetterSince(at time.Time) bool {
 		return false
 	}
 
-	return s.State == diagnose.Well || (s.Course.Resumed.After(at) && !s.IsUrgent())
+	return s.State == diagnose.Healthy || (s.Course.Resumed.After(at) && !s.IsUrgent())
 }
 
 func (s Standing) fallsBehind() bool {
-	return s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
+	return s.State == diagnose.Unhealthy && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
 }
 
 // isUnsettledSince reports whether it is too early to say that a step done at the given time has failed. That is so if

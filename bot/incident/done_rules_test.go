@@ -60,7 +60,7 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 		passed []string
 	}
 	row := varyInput(t, func() in {
-		return in{State{Occurrence: 1}, Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Course: Course{Ailed: true, Stopped: at(-h), LastStopped: at(-s)}},
+		return in{State{Occurrence: 1}, Standing{Subject: measuredGroup, At: start, State: diagnose.Healthy, Course: Course{Ailed: true, Stopped: at(-h), LastStopped: at(-s)}},
 			Done{Class: diagnose.PollInterval, Step: "fix", At: at(-m), Wait: m, Occurrence: 1, Subject: measuredGroup}, diagnose.Diagnosis{At: start}, []string{"fix"}}
 	}, func(c in) string {
 		c.s.Standings, c.s.Done = []Standing{c.x}, []Done{c.step}
@@ -89,7 +89,7 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 	row("an intermittent fault", "untouched", func(c *in) { c.step.Wait = m + s })
 	loop := func(c *in) {
 		c.passed, c.step.At, c.step.Wait = nil, at(-2*m), h
-		c.x.State, c.x.Period, c.x.Course.Period, c.x.Evicted = diagnose.Unwell, 5*m, 5*m, start
+		c.x.State, c.x.Period, c.x.Course.Period, c.x.Evicted = diagnose.Unhealthy, 5*m, 5*m, start
 	}
 	row("the evictions go on", "no change", loop)
 	row("a session that ran out just after the step", "untouched", func(c *in) { loop(c); c.step.At = at(-90 * s) })
@@ -116,13 +116,13 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 	row("unmeasured, never unwell", "worked", func(c *in) { c.x.State, c.x.Course.Ailed = diagnose.HealthUnknown, false })
 	row("the same without its check", "no change", func(c *in) { c.x.State, c.x.Course.Ailed, c.passed = diagnose.HealthUnknown, false, nil })
 	row("still halted", "not fixed:", func(c *in) { c.x.Course.Halt.Kind = diagnose.SignStalled })
-	row("a member joined", "not fixed:the group has 1 member", func(c *in) { c.x.State, c.x.Traits.Members = diagnose.Unwell, 1 })
+	row("a member joined", "not fixed:the group has 1 member", func(c *in) { c.x.State, c.x.Traits.Members = diagnose.Unhealthy, 1 })
 	row("its cause is ruled out", "not fixed:polls", func(c *in) {
-		c.x.State, c.x.Traits.Members, c.d.RuledOut = diagnose.Unwell, 1, []diagnose.RuledOut{{Class: diagnose.PollInterval, Because: "polls"}}
+		c.x.State, c.x.Traits.Members, c.d.RuledOut = diagnose.Unhealthy, 1, []diagnose.RuledOut{{Class: diagnose.PollInterval, Because: "polls"}}
 	})
-	row("it reads again", "worked", func(c *in) { c.x.State, c.x.Course.Resumed = diagnose.Unwell, start })
-	row("it read before", "not fixed:", func(c *in) { c.x.State, c.x.Course.Resumed = diagnose.Unwell, c.step.At })
-	row("it reads, still Act now", "not fixed:", func(c *in) { c.x.State, c.x.Course.Resumed, c.x.Urgency = diagnose.Unwell, start, diagnose.ActNow })
+	row("it reads again", "worked", func(c *in) { c.x.State, c.x.Course.Resumed = diagnose.Unhealthy, start })
+	row("it read before", "not fixed:", func(c *in) { c.x.State, c.x.Course.Resumed = diagnose.Unhealthy, c.step.At })
+	row("it reads, still Act now", "not fixed:", func(c *in) { c.x.State, c.x.Course.Resumed, c.x.Urgency = diagnose.Unhealthy, start, diagnose.ActNow })
 }
 
 func TestNextCheckIsThatOfTheFirstPendingStep(t *testing.T) {
@@ -146,7 +146,7 @@ func TestStepGetsCreditOnlyForItsOwnEffect(t *testing.T) {
 		"progress minutes after its effect": {stoppedOnly: 3 * m},
 	} {
 		done := at(-5 * m)
-		x := Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Course: Course{Ailed: true, Stopped: at(-h), LastStopped: done.Add(c.stoppedOnly)}}
+		x := Standing{Subject: measuredGroup, At: start, State: diagnose.Healthy, Course: Course{Ailed: true, Stopped: at(-h), LastStopped: done.Add(c.stoppedOnly)}}
 		step := Done{Class: diagnose.SlowBatch, Step: "restart", At: done, Wait: m, Occurrence: 1, Subject: measuredGroup}
 		mv := &move{state: State{Occurrence: 1, Standings: []Standing{x}, Done: []Done{step}}, now: start}
 		mv.checkSteps(Examined{Diagnosed: Diagnosed{Diagnosis: diagnose.Diagnosis{At: start}, Worked: []string{"restart"}}, Unseen: c.unseen})

@@ -68,7 +68,7 @@ func (s *State) recallGroup(standing Standing) diagnose.EarlierGroup {
 
 	if group.Recovered.IsZero() {
 		group.Began, _ = s.Span()
-		group.LooksWell = standing.State == diagnose.Well
+		group.LooksHealthy = standing.State == diagnose.Healthy
 	}
 
 	if s.Advised() == nil || s.Advised().Primary().Subject != standing.Subject.String() {

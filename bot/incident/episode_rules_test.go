@@ -17,7 +17,7 @@ func TestEndOfOwnAlertOnUnmeasuredGroupIsNoRecovery(t *testing.T) {
 	row("recovered", false, func(st *State) { st.Gone = start })
 	row("somebody's own rule", false, func(st *State) { st.Alerts[0].Watcher = false })
 	row("an earlier occurrence", false, func(st *State) { st.Occurrence = 3 })
-	row("measured", false, func(st *State) { st.Standings[0].State = diagnose.Well })
+	row("measured", false, func(st *State) { st.Standings[0].State = diagnose.Healthy })
 }
 
 func TestUnbrokenTroubleEndsFlappingAfterHalfAnHour(t *testing.T) {
@@ -30,7 +30,7 @@ func TestUnbrokenTroubleEndsFlappingAfterHalfAnHour(t *testing.T) {
 	d := &diagnose.Diagnosis{}
 	row := varyOutcome(t, func() (State, out) {
 		return State{Occurrence: 4, Diagnosis: d, Lead: measuredGroup, Flapping: true, Relapses: 3, Calls: 2, RetiredBy: "ana",
-			Standings: []Standing{{Subject: measuredGroup, State: diagnose.Unwell, Course: Course{Ailed: true, UnwellSince: at(-30 * m)}}}}, out{reworded: true}
+			Standings: []Standing{{Subject: measuredGroup, State: diagnose.Unhealthy, Course: Course{Ailed: true, UnwellSince: at(-30 * m)}}}}, out{reworded: true}
 	}, func(st State) out {
 		mv := &move{state: st, now: start}
 		mv.followHealth(Examined{Diagnosed: Diagnosed{Diagnosis: *d}})

@@ -117,12 +117,12 @@ func (w *world) set(group string, class diagnose.Class, kind diagnose.SignKind, 
 		d.Target.Group, d.At = group, w.now
 		f := &d.Findings[0]
 		f.Subject, f.Family, f.Urgency = "group "+group, familyOf(class), diagnose.NothingToDo
-		h := diagnose.Health{Subject: f.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
+		h := diagnose.Health{Subject: f.Subject, State: diagnose.Healthy, Urgency: diagnose.NothingToDo}
 		if f.Family == diagnose.FamilyEvictionTrigger {
 			f.Urgency, f.Facts = diagnose.Today, []diagnose.Fact{diagnose.FactTime("dropped_at", since.Add(2*m))}
 		}
 		if kind != "" {
-			h.State, h.Urgency, f.Urgency = diagnose.Unwell, diagnose.ActNow, diagnose.ActNow
+			h.State, h.Urgency, f.Urgency = diagnose.Unhealthy, diagnose.ActNow, diagnose.ActNow
 			h.Signs = []diagnose.Sign{{Kind: kind, State: h.State, Urgency: h.Urgency, Since: since}}
 		}
 		d.Health = []diagnose.Health{h}
@@ -137,7 +137,7 @@ func (w *world) setBrokers(class diagnose.Class, conf diagnose.Confidence) {
 	w.brokers = func() diagnose.Diagnosis {
 		d := diagnosis(class, conf, 60)
 		e, _ := diagnose.Lookup(class)
-		d.Findings[0].Urgency, d.Health = e.Urgency, []diagnose.Health{{Subject: "cluster c", State: diagnose.Well}}
+		d.Findings[0].Urgency, d.Health = e.Urgency, []diagnose.Health{{Subject: "cluster c", State: diagnose.Healthy}}
 		return d
 	}
 }
@@ -494,9 +494,9 @@ func TestAlertThatIsNoRelapseLeavesTheCardToItsGroup(t *testing.T) {
 
 func TestGroupThatRelapsesKeepsTheLeadUntilItIsDiagnosed(t *testing.T) {
 	c := newSketch()
-	c.Gone, c.g().State = at(-m), diagnose.Well
+	c.Gone, c.g().State = at(-m), diagnose.Healthy
 	b := c.addAlert("b").Subject
-	if c.keepOrSplitOthers([]Standing{{Subject: b, State: diagnose.Unwell}}); c.Lead != b || !c.Again {
+	if c.keepOrSplitOthers([]Standing{{Subject: b, State: diagnose.Unhealthy}}); c.Lead != b || !c.Again {
 		t.Errorf("%s leads", c.Lead)
 	}
 }

@@ -61,7 +61,7 @@ func TestOldOffsetsDontKeepAGroupStopped(t *testing.T) {
 	topics[unread].MovedTo = "its-own"
 
 	cured := assess().continueCourse(stopped, evidence.At.Add(m))
-	if cured.State != diagnose.Well || !cured.isBetterSince(evidence.At) {
+	if cured.State != diagnose.Healthy || !cured.isBetterSince(evidence.At) {
 		t.Errorf("it is %s, with the halt %+v", cured.State, cured.Course.Halt)
 	}
 }

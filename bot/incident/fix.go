@@ -92,7 +92,7 @@ func (m *move) isFreeOfTrouble(diagnosis diagnose.Diagnosis) bool {
 
 	current := m.assessLead(diagnosis, lead.Traits)
 	hasOtherCard := slices.ContainsFunc(m.elsewhere.Keys, func(key Key) bool { return key.Subject == state.Lead })
-	isInDoubt := current.State == diagnose.Unwell || current.State == diagnose.HealthUnknown
+	isInDoubt := current.State == diagnose.Unhealthy || current.State == diagnose.HealthUnknown
 
 	return !hasOtherCard && !isInDoubt && !current.hasEvictionSince(lead)
 }

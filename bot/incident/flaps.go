@@ -73,7 +73,7 @@ func (m *move) takeStallsAsFlaps(standing Standing) Standing {
 		return standing
 	}
 
-	standing.State = diagnose.Well
+	standing.State = diagnose.Healthy
 	return standing
 }
 
@@ -116,7 +116,7 @@ func (m *move) reviewFlapping() {
 	began := cmp.Or(lead.Course.UnwellSince, m.now)
 	unwellFor := m.now.Sub(began)
 
-	isOutage := lead.State == diagnose.Unwell && lead.IsUrgent()
+	isOutage := lead.State == diagnose.Unhealthy && lead.IsUrgent()
 	isOtherOutage := isOutage && !state.Flaps.resemble(state.cause().Class, lead.Course.Extent, unwellFor)
 	if !isOtherOutage && unwellFor < flappingEndsAfter {
 		return
@@ -175,7 +175,7 @@ func (s State) CountTimes() int {
 // are healthy at the moment. The card stays open only because the trouble is expected back.
 func (s State) IsBetweenFlaps() bool {
 	isUnrecovered := func(x Standing) bool { return !x.HasRecovered() }
-	isUnwell := func(x Standing) bool { return x.State == diagnose.Unwell }
+	isUnwell := func(x Standing) bool { return x.State == diagnose.Unhealthy }
 
 	switch {
 	case !s.Flapping:

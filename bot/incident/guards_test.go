@@ -53,7 +53,7 @@ func (w *world) setFindings(fs ...diagnose.Finding) {
 	w.brokers = func() diagnose.Diagnosis {
 		d := diagnosis(fs[0].Class, diagnose.Confirmed, 60)
 		d.Findings = slices.Clone(fs)
-		d.Health = []diagnose.Health{{Subject: "cluster c", State: diagnose.Well}}
+		d.Health = []diagnose.Health{{Subject: "cluster c", State: diagnose.Healthy}}
 		return d
 	}
 }
@@ -125,7 +125,7 @@ func TestOutageDoesNotEndByPassingForAJob(t *testing.T) {
 	w := newWorld(t, KindLag)
 	restsSince := func(since time.Time) func(*diagnose.Diagnosis) {
 		return func(d *diagnose.Diagnosis) {
-			d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Well, Since: since, HabitSeconds: 300}}
+			d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Healthy, Since: since, HabitSeconds: 300}}
 		}
 	}
 	w.set("a", diagnose.GroupWithoutMembers, diagnose.SignUnread)

@@ -77,7 +77,7 @@ func (h Halt) follow(standing Standing) Halt {
 // a new stall would have shown.
 func (h Halt) isEndedByHealth(standing Standing) bool {
 	hasNotRun := standing.Sign.Kind == diagnose.SignBetweenRuns && standing.Sign.Since.Before(h.At)
-	isWell := standing.State == diagnose.Well && !hasNotRun
+	isWell := standing.State == diagnose.Healthy && !hasNotRun
 	staysOnlyBehind := standing.Sign.Kind == diagnose.SignBehind && standing.At.Sub(h.At) >= catchUpWindow
 
 	return isWell || staysOnlyBehind

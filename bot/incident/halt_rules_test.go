@@ -10,7 +10,7 @@ func TestHaltEndsByOffsets(t *testing.T) {
 	p := diagnose.TopicPartition{Topic: "t", Partition: 1}
 	row := varyOutcome(t, func() (Standing, Halt) {
 		halt := Halt{Kind: diagnose.SignStalled, At: at(-m), Offset: Offset{p, 100, 200}, Reached: 100}
-		return Standing{At: start, State: diagnose.Well, Traits: Traits{Offsets: []Offset{{p, 100, 900}, {End: 7}}}, Course: Course{Halt: halt}}, halt
+		return Standing{At: start, State: diagnose.Healthy, Traits: Traits{Offsets: []Offset{{p, 100, 900}, {End: 7}}}, Course: Course{Halt: halt}}, halt
 	}, func(x Standing) Halt { return x.Course.Halt.follow(x) })
 	commit := func(x *Standing, n int64) { x.Traits.Offsets[0].Committed = n }
 	row("no commit", nil)
@@ -44,19 +44,19 @@ func TestHaltEndsByOffsets(t *testing.T) {
 	})
 	row("it has stopped again", func(x *Standing, w *Halt) {
 		commit(x, 300)
-		x.State, x.Sign, x.Course.Halt.Moves = diagnose.Unwell, diagnose.Sign{Kind: diagnose.SignUnread, Partition: p}, 1
+		x.State, x.Sign, x.Course.Halt.Moves = diagnose.Unhealthy, diagnose.Sign{Kind: diagnose.SignUnread, Partition: p}, 1
 		*w = Halt{Kind: diagnose.SignUnread, At: start, Offset: Offset{p, 300, 900}, Summed: 1, Reached: 300}
 	})
 }
 
 func TestHaltEndsByHealthWithoutOffsets(t *testing.T) {
 	halt := Halt{Kind: diagnose.SignStalled, At: start, Reached: 100}
-	row := varyInput(t, func() Standing { return Standing{At: at(5 * m), State: diagnose.Well} }, halt.follow)
+	row := varyInput(t, func() Standing { return Standing{At: at(5 * m), State: diagnose.Healthy} }, halt.follow)
 	row("well", Halt{}, nil)
 	row("well with an old sign", Halt{}, func(x *Standing) { x.Sign.Since = at(-h) })
 	row("unmeasured", halt, func(x *Standing) { x.State = diagnose.HealthUnknown })
 	row("a job that hasn't run", halt, func(x *Standing) { x.Sign = diagnose.Sign{Kind: diagnose.SignBetweenRuns, Since: at(-s)} })
 	row("a job that has run", Halt{}, func(x *Standing) { x.Sign = diagnose.Sign{Kind: diagnose.SignBetweenRuns, Since: start} })
-	row("only behind for five minutes", Halt{}, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unwell, diagnose.SignBehind })
-	row("only behind for less", halt, func(x *Standing) { x.State, x.Sign.Kind, x.At = diagnose.Unwell, diagnose.SignBehind, at(5*m-s) })
+	row("only behind for five minutes", Halt{}, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unhealthy, diagnose.SignBehind })
+	row("only behind for less", halt, func(x *Standing) { x.State, x.Sign.Kind, x.At = diagnose.Unhealthy, diagnose.SignBehind, at(5*m-s) })
 }

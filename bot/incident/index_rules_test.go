@@ -54,7 +54,7 @@ func joinCause(s State) *diagnose.Finding { return &s.Diagnosis.Findings[0] }
 
 // joinStopped is a group whose consumers have hung since the start.
 func joinStopped(sub Subject) Standing {
-	return Standing{Subject: sub, At: start, State: diagnose.Unwell, Class: diagnose.SlowBatch, Cause: sub.String(),
+	return Standing{Subject: sub, At: start, State: diagnose.Unhealthy, Class: diagnose.SlowBatch, Cause: sub.String(),
 		Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: start}, Course: Course{Ailed: true, Stopped: start}, Traits: Traits{Hosts: []string{"10.0.0.1"}}}
 }
 

@@ -262,11 +262,11 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 
 	neverAiled := !standing.Course.Ailed
 	hasCause := cause.Class.Decides()
-	takesCard := standing.State == diagnose.Unwell &&
+	takesCard := standing.State == diagnose.Unhealthy &&
 		(!state.explainsAsConsequence(finding, before, standing) || state.isOutlastedBy(finding, standing))
 
 	switch {
-	case standing.Sign.Kind == diagnose.SignRepeatedStalls && standing.State == diagnose.Well:
+	case standing.Sign.Kind == diagnose.SignRepeatedStalls && standing.State == diagnose.Healthy:
 		m.beginLullBetweenStalls(diagnosis, standing)
 	case neverAiled && hasCause && state.findsOnlyTheEnd(finding):
 		state.Gone = m.now
@@ -276,16 +276,16 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 		// card stays as it is.
 	case followsAnswer(cause, finding, before, standing): // whoever answered sees the card change, and needs no reply
 		m.showVerdict(verdict{diagnosis, standing.Urgency})
-		m.shown = standing.State == diagnose.Unwell || standing.Course.Stopped.IsZero()
+		m.shown = standing.State == diagnose.Unhealthy || standing.Course.Stopped.IsZero()
 	case !neverAiled && state.isSymptomOf(finding, standing):
 		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
-		m.shown = standing.State == diagnose.Unwell || standing.Course.Stopped.IsZero()
+		m.shown = standing.State == diagnose.Unhealthy || standing.Course.Stopped.IsZero()
 	case neverAiled, takesCard && !m.needsSecondCheck(finding, standing):
 		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
 		m.shown = true
 	case takesCard:
 		m.awaitSecondCheck(diagnosis, standing)
-	case standing.State != diagnose.Well:
+	case standing.State != diagnose.Healthy:
 		m.keepCause(diagnosis, standing)
 	case isOwnEviction(cause, finding, standing) && !forgetsLoop(cause, finding): // it may add that the member is back
 		m.reviseVerdict(verdict{diagnosis, standing.Urgency})

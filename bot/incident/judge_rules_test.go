@@ -80,9 +80,9 @@ func verdictOn(sub Subject, about string, was, now diagnose.Class) *verdictScene
 		return diagnose.Diagnosis{At: start, Findings: []diagnose.Finding{f}}
 	}
 	c := &verdictScene{move: move{policy: DefaultPolicy(), now: start}, d: one(now, "new")}
-	c.x = Standing{Subject: sub, At: start, State: diagnose.Unwell, Class: now, Urgency: diagnose.Today}
+	c.x = Standing{Subject: sub, At: start, State: diagnose.Unhealthy, Class: now, Urgency: diagnose.Today}
 	c.state = State{ID: "i", Cluster: "c", Phase: Firing, Occurrence: 1, Since: at(-2 * h), LastLook: start, Subjects: []Subject{sub}, Diagnosis: new(one(was, "old"))}
-	c.state.Standings = []Standing{{Subject: sub, At: at(-m), State: diagnose.Unwell, Class: was, Urgency: diagnose.Today, Course: Course{Ailed: true}}}
+	c.state.Standings = []Standing{{Subject: sub, At: at(-m), State: diagnose.Unhealthy, Class: was, Urgency: diagnose.Today, Course: Course{Ailed: true}}}
 	return c
 }
 
@@ -108,7 +108,7 @@ func (c *verdictScene) wasUrgency(u diagnose.Urgency) *verdictScene        { c.w
 func (c *verdictScene) likely() *verdictScene                              { c.f().Confidence = diagnose.Likely; return c }
 func (c *verdictScene) unrelated() *verdictScene                           { c.f().Unrelated = true; return c }
 func (c *verdictScene) standingState(v diagnose.HealthState) *verdictScene { c.x.State = v; return c }
-func (c *verdictScene) well() *verdictScene                                { return c.standingState(diagnose.Well) }
+func (c *verdictScene) well() *verdictScene                                { return c.standingState(diagnose.Healthy) }
 func (c *verdictScene) sign(k diagnose.SignKind) *verdictScene             { c.x.Sign.Kind = k; return c }
 func (c *verdictScene) evicted(d time.Duration) *verdictScene              { c.x.Evicted = at(-d); return c }
 func (c *verdictScene) loops() *verdictScene                               { c.x.Period = 5 * m; return c }
@@ -135,13 +135,13 @@ func (c *verdictScene) health(v diagnose.HealthState) *verdictScene {
 
 // healthy makes it measure that as well, with nothing to do.
 func (c *verdictScene) healthy() *verdictScene {
-	return c.health(diagnose.Well).urgency(diagnose.NothingToDo)
+	return c.health(diagnose.Healthy).urgency(diagnose.NothingToDo)
 }
 
 // lost makes it find a group that is well after an eviction.
 func (c *verdictScene) lost(ago time.Duration) *verdictScene {
 	c.f().Facts = []diagnose.Fact{diagnose.FactTime("dropped_at", at(-ago))}
-	return c.health(diagnose.Well)
+	return c.health(diagnose.Healthy)
 }
 
 // fires adds an alert that any cause can explain.
@@ -158,7 +158,7 @@ func (c *verdictScene) firesOwn() *verdictScene {
 
 func TestWhichDiagnosisReachesTheCard(t *testing.T) {
 	b := func() *verdictScene {
-		return groupVerdict(diagnose.StuckPartition, diagnose.StuckPartition).health(diagnose.Well)
+		return groupVerdict(diagnose.StuckPartition, diagnose.StuckPartition).health(diagnose.Healthy)
 	}
 	same := func() *verdictScene { return b().with(func(c *verdictScene) { c.state.Diagnosis = new(c.d) }) }
 	instance := func(subjects ...Subject) *verdictScene {
@@ -176,7 +176,7 @@ func TestWhichDiagnosisReachesTheCard(t *testing.T) {
 		{"a former lead's is set aside", b().with(func(c *verdictScene) { c.d.Target.Group = "b" }), "checked !new kept"},
 		{"a first one counts whoever leads", b().undiagnosed().with(func(c *verdictScene) { c.d.Target.Group = "b" }), "new"},
 		{"one without a group counts", b().with(func(c *verdictScene) { c.d.Target.Group = "" }), "new"},
-		{"brokers have no former lead", brokerVerdict(diagnose.DiskFull, diagnose.DiskFull).health(diagnose.Well).with(func(c *verdictScene) { c.d.Target.Group = "b" }), "new"},
+		{"brokers have no former lead", brokerVerdict(diagnose.DiskFull, diagnose.DiskFull).health(diagnose.Healthy).with(func(c *verdictScene) { c.d.Target.Group = "b" }), "new"},
 		{"no trouble leaves no cause to keep", groupVerdict(diagnose.RollingDeploy, diagnose.Quiet).neverAiled().healthy(), "!kept !shown"},
 		{"an instance gets its broker", instance(host), "subjects=2"},
 		{"but only once", instance(host, Broker(1)), "subjects=2"},
@@ -198,26 +198,26 @@ func TestVerdictStaysOrGetsItsOwnCard(t *testing.T) {
 	g, b := groupVerdict, brokerVerdict
 	other := func() *verdictScene { return g(diagnose.SlowBatch, diagnose.OpenTransaction).about("group b") }
 	checkVerdictMoves(t, func(c *verdictScene) { c.judgeDiagnosis(c.d, Traits{}) }, []verdictRow{
-		{"the first verdict", g("", diagnose.CrashLoop).undiagnosed().health(diagnose.Well), "new shown first verdict late logged measured edit"},
-		{"a first verdict reopens for trouble", g("", diagnose.OpenTransaction).undiagnosed().health(diagnose.Well).over(), "open !relapse"},
-		{"only a card that is over", g("", diagnose.OpenTransaction).undiagnosed().health(diagnose.Well).gone(m), "!open"},
+		{"the first verdict", g("", diagnose.CrashLoop).undiagnosed().health(diagnose.Healthy), "new shown first verdict late logged measured edit"},
+		{"a first verdict reopens for trouble", g("", diagnose.OpenTransaction).undiagnosed().health(diagnose.Healthy).over(), "open !relapse"},
+		{"only a card that is over", g("", diagnose.OpenTransaction).undiagnosed().health(diagnose.Healthy).gone(m), "!open"},
 		{"an alert outlives the recovery beside a deploy", g(diagnose.SlowBatch, diagnose.RollingDeploy).healthy().gone(15 * m).fires("warning"), "split over"},
 		{"and not for health", g("", diagnose.Quiet).undiagnosed().healthy().over(), "!open"},
 		{"a first verdict names the group", b("", diagnose.CrashLoop).undiagnosed().kind(KindLag).about("group b"), "lead=b"},
-		{"another group's trouble moves out", other().health(diagnose.Well).fires("warning"), "split !new !measured"},
+		{"another group's trouble moves out", other().health(diagnose.Healthy).fires("warning"), "split !new !measured"},
 		{"another group's health stays aside", other().healthy().fires("warning"), "!split !new !measured !edit"},
 		{"a late alert is answered", other().healthy().gone(m).waking().firesOwn(), "!split !edit !waking"},
 		{"a wake without an alert edits nothing", other().healthy().waking(), "!edit !waking"},
-		{"another fault after the recovery moves out", g(diagnose.SlowBatch, diagnose.OpenTransaction).health(diagnose.Well).gone(m).fires("warning"), "split !new !relapse !measured"},
-		{"the same fault is a relapse", g(diagnose.SlowBatch, diagnose.SlowBatch).health(diagnose.Well).gone(m), "relapse"},
-		{"also between flaps", g(diagnose.SlowBatch, diagnose.SlowBatch).health(diagnose.Well).flapping().with(func(c *verdictScene) { c.lead().Course.Wells = 2 }), "relapse"},
-		{"a broker's outage after the recovery is none", g(diagnose.BrokerDown, diagnose.BrokerDown).health(diagnose.Well).gone(m).waking().fires("critical").with(func(c *verdictScene) { c.outageAt = start }), "split !relapse"},
-		{"before the recovery it stays on the card", g(diagnose.SlowBatch, diagnose.BrokerDown).health(diagnose.Well).fires("critical").with(func(c *verdictScene) { c.outageAt = start }), "!split measured"},
-		{"another fault of brokers clears the cause", b(diagnose.CacheThrash, diagnose.DiskFull).health(diagnose.Well).fires("warning"), "split !new measured state=well !over"},
-		{"after the end it leaves the card over", b(diagnose.CacheThrash, diagnose.DiskFull).health(diagnose.Well).gone(m).waking(), "over !waking"},
-		{"the same fault isn't cleared", b(diagnose.DiskFull, diagnose.DiskFull).health(diagnose.Well), "state=unwell new"},
-		{"an unexplained fault isn't cleared", b(diagnose.DiskFull, diagnose.Undecided).health(diagnose.Well), "state=unwell"},
-		{"Kafka out of reach is no recovery", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).health(diagnose.Well), "state=unknown"},
+		{"another fault after the recovery moves out", g(diagnose.SlowBatch, diagnose.OpenTransaction).health(diagnose.Healthy).gone(m).fires("warning"), "split !new !relapse !measured"},
+		{"the same fault is a relapse", g(diagnose.SlowBatch, diagnose.SlowBatch).health(diagnose.Healthy).gone(m), "relapse"},
+		{"also between flaps", g(diagnose.SlowBatch, diagnose.SlowBatch).health(diagnose.Healthy).flapping().with(func(c *verdictScene) { c.lead().Course.Wells = 2 }), "relapse"},
+		{"a broker's outage after the recovery is none", g(diagnose.BrokerDown, diagnose.BrokerDown).health(diagnose.Healthy).gone(m).waking().fires("critical").with(func(c *verdictScene) { c.outageAt = start }), "split !relapse"},
+		{"before the recovery it stays on the card", g(diagnose.SlowBatch, diagnose.BrokerDown).health(diagnose.Healthy).fires("critical").with(func(c *verdictScene) { c.outageAt = start }), "!split measured"},
+		{"another fault of brokers clears the cause", b(diagnose.CacheThrash, diagnose.DiskFull).health(diagnose.Healthy).fires("warning"), "split !new measured state=well !over"},
+		{"after the end it leaves the card over", b(diagnose.CacheThrash, diagnose.DiskFull).health(diagnose.Healthy).gone(m).waking(), "over !waking"},
+		{"the same fault isn't cleared", b(diagnose.DiskFull, diagnose.DiskFull).health(diagnose.Healthy), "state=unwell new"},
+		{"an unexplained fault isn't cleared", b(diagnose.DiskFull, diagnose.Undecided).health(diagnose.Healthy), "state=unwell"},
+		{"Kafka out of reach is no recovery", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).health(diagnose.Healthy), "state=unknown"},
 		{"a blind spot is no recovery", b(diagnose.DiskFull, diagnose.Quiet).healthy().blindTo(diagnose.DiskFull), "state=unknown"},
 		{"a blind spot on no cause hides nothing", b(diagnose.Undecided, diagnose.Quiet).healthy().blindTo(diagnose.Undecided), "state=well"},
 		{"a group goes by its own health", g(diagnose.SlowBatch, diagnose.Quiet).healthy().blindTo(diagnose.SlowBatch), "state=well"},
@@ -288,7 +288,7 @@ func TestOpenCardKeepsOrReplacesItsCause(t *testing.T) {
 }
 
 func TestRelapseOrLateAlertAfterTheEnd(t *testing.T) {
-	recovered := func(c *verdictScene) { c.lead().State = diagnose.Well }
+	recovered := func(c *verdictScene) { c.lead().State = diagnose.Healthy }
 	c := groupVerdict(diagnose.PollInterval, diagnose.Quiet).gone(h).well().fires("warning").firesOwn()
 	if c.judgeAfterEnd(c.d, c.x); c.state.Alerts[0].Firing || !c.state.Alerts[1].Firing {
 		t.Errorf("alerts %+v, want only the bot's own to stay on the card", c.state.Alerts)
@@ -315,7 +315,7 @@ func TestRelapseOrLateAlertAfterTheEnd(t *testing.T) {
 		{"unmeasured and as urgent", same().standingState(""), "!relapse"},
 		{"more urgent on another subject", same().standingState("").urgency(diagnose.ActNow).about("broker 1"), "!relapse"},
 		{"more urgent and measured well", same().well().urgency(diagnose.ActNow), "!relapse"},
-		{"an alert brings trouble to a harmless card", harmless(diagnose.CrashLoop).standingState(diagnose.Unwell).waking(), "relapse"},
+		{"an alert brings trouble to a harmless card", harmless(diagnose.CrashLoop).standingState(diagnose.Unhealthy).waking(), "relapse"},
 		{"an alert that health can't answer", quiet().standingState(diagnose.HealthUnknown).waking().fires("critical"), "relapse"},
 		{"an alert on a harmless card", harmless(diagnose.Quiet).waking().fires("critical"), "relapse"},
 		{"an alert on a healthy group moves", quiet().waking().fires("critical"), "!relapse split over edit !waking"},

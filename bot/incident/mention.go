@@ -447,7 +447,7 @@ func (e Acknowledged) apply(m *move) {
 
 	// Somebody may acknowledge just after the outage has passed, when the card is already calmer. They are answering
 	// the mention, so the acknowledgement holds for the outage that they were mentioned for.
-	hasJustPassed := state.LeadStanding().State == diagnose.Well && len(state.Known.Outages) == 0
+	hasJustPassed := state.LeadStanding().State == diagnose.Healthy && len(state.Known.Outages) == 0
 	if hasJustPassed && mentioned.Occurrence == state.Occurrence {
 		state.Known.Urgency = mentioned.Urgency
 		state.Known.Outages = mentioned.Outages

@@ -126,7 +126,7 @@ func (m *move) belongsOnCard(lead, before, other Standing) bool {
 	case (other.isLooping() || other.Backlog != diagnose.Unknown) && lead.differsInEvictions(other):
 		return false
 	case before.Course.Ailed && state.Lead.isGroup():
-		hasNewClass := other.State == diagnose.Unwell && other.Class != before.Class
+		hasNewClass := other.State == diagnose.Unhealthy && other.Class != before.Class
 		return !hasNewClass || other.lacksOwnCause() || other.Class.Is(diagnose.Symptom|diagnose.CutsOffClients)
 	case other.showsTrouble(before):
 		return !state.hasRecovered() && lead.stoppedWith(other)
@@ -178,7 +178,7 @@ func (m *move) passLead() {
 
 	ailed := state.listAiled()
 	i := slices.IndexFunc(ailed, func(x Standing) bool {
-		return hasLeadLeft || (lead.State == diagnose.Well && x.State == diagnose.Unwell)
+		return hasLeadLeft || (lead.State == diagnose.Healthy && x.State == diagnose.Unhealthy)
 	})
 	if i < 0 || !ailed[i].Subject.isGroup() {
 		return

@@ -43,7 +43,7 @@ func TestWhichOtherSubjectsALookMeasures(t *testing.T) {
 		{"none when closed", func() { s.Phase = Closed }, "[]"},
 		{"no broker", func() { s.Alerts[1].Subject = Broker(1) }, "[]"},
 		{"a gathered broker", func() { s.Kind, s.Alerts[1].Subject, s.Alerts[1].Cluster = KindRest, Broker(1), "test" }, "[{test broker 1}]"},
-		{"not a well one whose alert ended", func() { ended(Standing{State: diagnose.Well}) }, "[]"},
+		{"not a well one whose alert ended", func() { ended(Standing{State: diagnose.Healthy}) }, "[]"},
 		{"one that was unwell", func() { ended(joinStopped(joinBilling)) }, "[{ group billing}]"},
 		{"not for being unwell in another cluster", func() { ended(joinStopped(joinBilling)); s.Standings[0].Cluster = "test" }, "[]"},
 		{"one that is unknown", func() { ended(Standing{State: diagnose.HealthUnknown}) }, "[{ group billing}]"},
@@ -76,7 +76,7 @@ func TestWhichGroupsStayOnACard(t *testing.T) {
 	otherTimer := func() {
 		before, x.Class, s.Standings[0].Course.Trigger = joinStopped(joinBilling), diagnose.SessionTimeout, diagnose.PollInterval
 	}
-	well := func() { x.State = diagnose.Well }
+	well := func() { x.State = diagnose.Healthy }
 	own := func() { well(); s.Alerts[0].Watcher, s.Alerts[1].Watcher = true, true }
 	runJoinRows(t, func() { s, before, x = joinTwoGroups(), Standing{}, joinStopped(joinBilling) }, func() any {
 		return (&move{state: s, now: start}).belongsOnCard(s.LeadStanding(), before, x)
@@ -128,12 +128,12 @@ func TestWhatAnotherGroupsMeasurementDoesToACard(t *testing.T) {
 		{"a gathering keeps it", func() { x.Sign.Since, s.Kind = at(time.Hour), KindRest }, want("orders", false, 1, 2)},
 		{"it has left meanwhile", func() { x.Subject = joinMail }, want("orders", false, 1, 1)},
 		{"it leads by now", func() { x.Subject, s.Standings = joinOrders, nil }, want("orders", false, 1, 0)},
-		{"it takes over from a well lead", func() { s.Standings[0].State = diagnose.Well }, want("billing", true, 1, 2)},
+		{"it takes over from a well lead", func() { s.Standings[0].State = diagnose.Healthy }, want("billing", true, 1, 2)},
 		{"it relapses", func() {
-			s.Gone, s.Standings[0].State, x.Cause = start, diagnose.Well, "group orders"
-			s.Standings = append(s.Standings, Standing{Subject: joinBilling, At: start, State: diagnose.Well})
+			s.Gone, s.Standings[0].State, x.Cause = start, diagnose.Healthy, "group orders"
+			s.Standings = append(s.Standings, Standing{Subject: joinBilling, At: start, State: diagnose.Healthy})
 		}, want("billing", true, 1, 2)},
-		{"it stays well", func() { s.Gone, x.Cause, x.State = start, "group orders", diagnose.Well }, want("orders", false, 1, 2)},
+		{"it stays well", func() { s.Gone, x.Cause, x.State = start, "group orders", diagnose.Healthy }, want("orders", false, 1, 2)},
 		{"it reopens a gathering", func() { s.Gone, s.Kind, s.Lead = start, KindRest, Subject{} }, want("", false, 2, 1)},
 	})
 }
@@ -144,7 +144,7 @@ func TestWhenAnotherGroupTakesTheLead(t *testing.T) {
 	runJoinRows(t, func() {
 		s = joinTwoGroups()
 		s.Standings = append([]Standing{joinStopped(joinBilling)}, s.Standings...)
-		s.Standings[0].Urgency, s.Standings[1].State = diagnose.ActNow, diagnose.Well
+		s.Standings[0].Urgency, s.Standings[1].State = diagnose.ActNow, diagnose.Healthy
 	}, func() any {
 		m := move{state: s}
 		m.passLead()
@@ -154,7 +154,7 @@ func TestWhenAnotherGroupTakesTheLead(t *testing.T) {
 		{"the lead is unknown", func() { s.Standings[1].State = diagnose.HealthUnknown }, kept},
 		{"the other is unknown", func() { s.Standings[0].State = diagnose.HealthUnknown }, kept},
 		{"the other never ailed", func() { s.Standings[0].Course.Ailed = false }, kept},
-		{"the lead has left", func() { s.Standings[0].State, s.Standings = diagnose.Well, s.Standings[:1] }, passed},
+		{"the lead has left", func() { s.Standings[0].State, s.Standings = diagnose.Healthy, s.Standings[:1] }, passed},
 		{"the other is no group", func() { s.Standings[0].Subject = Broker(1) }, kept},
 		{"brokers lead", func() { s.Lead = Subject{} }, " false today"},
 		{"there is no verdict", func() { s.Diagnosis = nil }, "orders false "},

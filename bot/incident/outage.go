@@ -100,7 +100,7 @@ func (m *move) followsOutage(standing Standing) bool {
 		return false
 	}
 
-	return isRecent || standing.State == diagnose.Well
+	return isRecent || standing.State == diagnose.Healthy
 }
 
 // beganDuringOutage reports whether a consumer group stalled or had an eviction while brokers were down, or up to 90 s
@@ -154,7 +154,7 @@ func (s Standing) beganBefore(outage time.Time) bool {
 // A card keeps its headline against later findings only if its group has had trouble of its own. So without this, the
 // next restart of the consumers would replace the loss in the headline.
 func (m *move) adoptLoss(standing Standing) Standing {
-	isPastLoss := standing.ByBroker && standing.State == diagnose.Well
+	isPastLoss := standing.ByBroker && standing.State == diagnose.Healthy
 	if !isPastLoss || m.state.Ailed() {
 		return standing
 	}

@@ -20,7 +20,7 @@ func TestOutageAccountsOnlyForWhatBeganWithIt(t *testing.T) {
 		"its members had expired before":   {diagnose.Sign{Kind: diagnose.SignUnread, Since: left.Add(-20 * time.Second)}, left.Add(-20 * time.Second), false},
 	} {
 		m := &move{now: start, outageAt: at(-time.Minute), outageFrom: left}
-		x := Standing{Subject: joinOrders, State: diagnose.Unwell, Class: diagnose.SessionTimeout, Sign: c.sign, Evicted: c.evicted}
+		x := Standing{Subject: joinOrders, State: diagnose.Unhealthy, Class: diagnose.SessionTimeout, Sign: c.sign, Evicted: c.evicted}
 		if got := m.followsOutage(x); got != c.want {
 			t.Errorf("%s: follows the outage: %t", name, got)
 		}
@@ -40,7 +40,7 @@ func TestOutageAccountsForNothingThatCameLaterToAGroupThatItSpared(t *testing.T)
 		"not watched":                          {time.Time{}, left.Add(5 * time.Minute), true},
 	} {
 		m := &move{now: start, outageAt: at(-time.Minute), outageFrom: left}
-		x := Standing{Subject: joinOrders, State: diagnose.Unwell, Class: diagnose.SlowBatch, Traits: Traits{ServedSince: c.served},
+		x := Standing{Subject: joinOrders, State: diagnose.Unhealthy, Class: diagnose.SlowBatch, Traits: Traits{ServedSince: c.served},
 			Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: c.stalled}}
 		if got := m.followsOutage(x); got != c.want {
 			t.Errorf("%s: follows the outage: %t", name, got)

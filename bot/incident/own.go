@@ -35,7 +35,7 @@ func leadWithOwn(diagnosis diagnose.Diagnosis, own []int) diagnose.Diagnosis {
 func (s Standing) raiseToWorst(diagnosis diagnose.Diagnosis, own []int) Standing {
 	for _, i := range own {
 		finding := diagnosis.Findings[i]
-		if isTrouble(finding) && s.State == diagnose.Unwell && finding.Urgency.Exceeds(s.Urgency) {
+		if isTrouble(finding) && s.State == diagnose.Unhealthy && finding.Urgency.Exceeds(s.Urgency) {
 			s.Urgency = finding.Urgency
 		}
 	}

@@ -138,7 +138,7 @@ func (s *State) isUnwell() bool {
 		return true
 	}
 
-	isUnwell := func(x Standing) bool { return x.State == diagnose.Unwell }
+	isUnwell := func(x Standing) bool { return x.State == diagnose.Unhealthy }
 	return !s.hasRecovered() && slices.ContainsFunc(s.listAiled(), isUnwell)
 }
 

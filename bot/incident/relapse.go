@@ -23,7 +23,7 @@ func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	known := state.recallAfterEnd("", state.leadSubject())
 	isWorseUnmeasured := standing.State == "" && cause.Subject == finding.Subject && isMoreUrgent(cause, finding)
 	hasTrouble := standing.showsTrouble(known) || isWorseUnmeasured
-	isMeasuredWell := state.Ailed() && standing.State == diagnose.Well
+	isMeasuredWell := state.Ailed() && standing.State == diagnose.Healthy
 
 	wasWoken := state.Waking
 	isAlertUnanswered := state.hasUndiagnosedAlert() && !state.isEcho(finding, m.now)

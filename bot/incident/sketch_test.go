@@ -40,7 +40,7 @@ func (c sketch) addAlert(name string) *Alert {
 }
 
 func (c sketch) addGroup(name string) *Standing {
-	c.Standings = append(c.Standings, Standing{Subject: Subject{SubjectGroup, name}, At: at(-m), State: diagnose.Unwell, Urgency: diagnose.ActNow,
+	c.Standings = append(c.Standings, Standing{Subject: Subject{SubjectGroup, name}, At: at(-m), State: diagnose.Unhealthy, Urgency: diagnose.ActNow,
 		Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: at(-10 * m)}, Course: Course{Ailed: true}})
 	return &c.Standings[len(c.Standings)-1]
 }

@@ -111,23 +111,23 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 
 	switch {
 	case t.Deleted && !finding.Class.Decides():
-		standing.State = diagnose.Well
+		standing.State = diagnose.Healthy
 		standing.Retired = true
 	case len(d.Health) == 0: // State stays empty
 	case sub.Kind == SubjectGroup:
 		standing.assessGroup(d)
 	case len(d.Health[0].Signs) > 0 && d.Health[0].Signs[0].Kind == diagnose.SignNewLevel:
-		standing.State = diagnose.Well
+		standing.State = diagnose.Healthy
 		standing.Retired = true
 		standing.Sign = d.Health[0].Signs[0]
 	case isRestart(finding) && finding.Class != diagnose.RestartBurst:
 		standing.markPending()
 	case !isOfGroup(finding) && finding.Urgency.Exceeds(diagnose.UrgencyUnknown):
-		standing.State = diagnose.Unwell
+		standing.State = diagnose.Unhealthy
 	case slices.ContainsFunc(d.Health, isUnknownCluster):
 		standing.State = diagnose.HealthUnknown
 	default:
-		standing.State = diagnose.Well
+		standing.State = diagnose.Healthy
 	}
 
 	return standing
@@ -190,17 +190,17 @@ func (s *Standing) decideGroupState(health diagnose.Health, finding diagnose.Fin
 	hasHiddenHarm := isHarmful && !showsInOffsets && health.State != diagnose.Recovering
 
 	switch {
-	case s.Sign.State == diagnose.Unwell, s.isLooping():
-		s.State = diagnose.Unwell
+	case s.Sign.State == diagnose.Unhealthy, s.isLooping():
+		s.State = diagnose.Unhealthy
 	case s.Sign.State == diagnose.HealthUnknown && isUrgent && !s.Evicted.IsZero():
-		s.State = diagnose.Unwell // the last consumer was evicted, so this is no deploy's pause
+		s.State = diagnose.Unhealthy // the last consumer was evicted, so this is no deploy's pause
 	case s.Sign.State == diagnose.HealthUnknown, health.State == diagnose.HealthUnknown:
 		s.Pending = !s.Sign.Due.IsZero()
 	case (isUrgent || hasHiddenHarm) && finding.Class != diagnose.RollingDeploy:
-		s.State = diagnose.Unwell // the card must not be green while its finding isn't
+		s.State = diagnose.Unhealthy // the card must not be green while its finding isn't
 	case s.Traits.Partial && s.Sign.Kind == "": // a symptom may hide in the unreadable partitions
 	default:
-		s.State = diagnose.Well
+		s.State = diagnose.Healthy
 		s.Retired = s.Sign.Kind == diagnose.SignAbandoned
 	}
 }
@@ -249,7 +249,7 @@ func mayBe(finding diagnose.Finding, class diagnose.Class) bool {
 // HasStopped reports whether a check found that the group has stopped consuming: its committed offsets don't move, or
 // it has no consumers left. It is false while the pause is still too short for the group to count as unwell.
 func (s Standing) HasStopped() bool {
-	return s.State == diagnose.Unwell && s.mayHaveStopped()
+	return s.State == diagnose.Unhealthy && s.mayHaveStopped()
 }
 
 // IsUnproven reports whether a consumer group has unread records, but the bot can't say if they wait for too long,
@@ -298,7 +298,7 @@ func (s Standing) lag() int64 { return max(s.Traits.Lag, s.Sign.Lag()) }
 
 // IsUrgent reports whether the last check gave this consumer group or cluster the highest urgency, Act now, and didn't
 // measure it as healthy.
-func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.State != diagnose.Well }
+func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.State != diagnose.Healthy }
 
 // sameEviction is how far apart two timestamps may be and still mean the same eviction. The watcher only samples the
 // member list, so its dates are rough.
@@ -308,7 +308,7 @@ const sameEviction = 30 * time.Second
 // evicted since the previous measurement, which is passed as before. An eviction doesn't count if it happened only
 // because somebody restarted the consumers as a fix, or because brokers were down.
 func (s Standing) showsTrouble(before Standing) bool {
-	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isConsequence())
+	return s.State == diagnose.Unhealthy || (s.hasEvictionSince(before) && !s.isConsequence())
 }
 
 func (s Standing) hasEvictionSince(before Standing) bool {

@@ -26,12 +26,12 @@ func TestClusterIsAssessedByItsLeadingFinding(t *testing.T) {
 		pending, retired bool
 	}
 	row := varyInput(t, func() in {
-		return in{f: diagnose.Finding{Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait}, health: diagnose.Health{Subject: "broker 3", State: diagnose.Well}}
+		return in{f: diagnose.Finding{Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait}, health: diagnose.Health{Subject: "broker 3", State: diagnose.Healthy}}
 	}, func(c in) out {
 		x := Assess(c.diagnosis(), Subject{Kind: SubjectCluster}, c.traits)
 		return out{x.State, x.Pending, x.Retired}
 	})
-	well, unwell := out{state: diagnose.Well}, out{state: diagnose.Unwell}
+	well, unwell := out{state: diagnose.Healthy}, out{state: diagnose.Unhealthy}
 	row("a broker's trouble", unwell, nil)
 	row("a group's trouble", well, func(c *in) { c.f.Subject = "group a" })
 	row("no known urgency", well, func(c *in) { c.f.Urgency = diagnose.UrgencyUnknown })
@@ -41,7 +41,7 @@ func TestClusterIsAssessedByItsLeadingFinding(t *testing.T) {
 	row("an unmeasured group", well, func(c *in) {
 		c.f.Urgency, c.health = diagnose.NothingToDo, diagnose.Health{Subject: "group a", State: diagnose.HealthUnknown}
 	})
-	row("deleted", out{diagnose.Well, false, true}, func(c *in) { c.traits.Deleted, c.f.Class = true, diagnose.Quiet })
+	row("deleted", out{diagnose.Healthy, false, true}, func(c *in) { c.traits.Deleted, c.f.Class = true, diagnose.Quiet })
 	row("deleted with a cause", unwell, func(c *in) { c.traits.Deleted = true })
 	if x := Assess(diagnose.Diagnosis{}, measuredGroup, Traits{}); x.State != "" {
 		t.Errorf("no health was measured, and it is %s", x.State)
@@ -51,8 +51,8 @@ func TestClusterIsAssessedByItsLeadingFinding(t *testing.T) {
 func TestGroupIsAssessedByItsHealthAndItsFinding(t *testing.T) {
 	type in = assessedCase
 	row := varyOutcome(t, func() (in, Standing) {
-		return in{f: diagnose.Finding{Class: diagnose.StuckPartition, Subject: "group a", Headline: "x", Urgency: diagnose.NothingToDo}, health: diagnose.Health{Subject: "group a", State: diagnose.Well}, traits: Traits{Lag: 5}},
-			Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Headline: "x", Traits: Traits{Lag: 5}}
+		return in{f: diagnose.Finding{Class: diagnose.StuckPartition, Subject: "group a", Headline: "x", Urgency: diagnose.NothingToDo}, health: diagnose.Health{Subject: "group a", State: diagnose.Healthy}, traits: Traits{Lag: 5}},
+			Standing{Subject: measuredGroup, At: start, State: diagnose.Healthy, Headline: "x", Traits: Traits{Lag: 5}}
 	}, func(c in) Standing {
 		x := Assess(c.diagnosis(), measuredGroup, c.traits)
 		if x.Class != c.f.Class || x.Cause != c.f.Subject || x.Urgency != c.f.Urgency {
@@ -65,17 +65,20 @@ func TestGroupIsAssessedByItsHealthAndItsFinding(t *testing.T) {
 		c.health.Signs, w.Sign, w.State = append(c.health.Signs, x), x, x.State
 	}
 	evict := func(c *in, w *Standing) {
-		c.f.Class, c.health.Signs, w.Evicted, w.Lost = diagnose.CrashLoop, []diagnose.Sign{{Kind: diagnose.SignMembersLost, State: diagnose.Unwell, Since: start}}, start, start
+		c.f.Class, c.health.Signs, w.Evicted, w.Lost = diagnose.CrashLoop, []diagnose.Sign{{Kind: diagnose.SignMembersLost, State: diagnose.Unhealthy, Since: start}}, start, start
 		w.Onset = start
 	}
 	early := diagnose.Sign{Kind: diagnose.SignUnread, State: diagnose.HealthUnknown}
 	row("well", nil)
 	row("not measured", func(c *in, w *Standing) { c.health.Subject, w.State = "group b", diagnose.HealthUnknown })
 	row("unknown", func(c *in, w *Standing) { c.health.State, w.State = diagnose.HealthUnknown, diagnose.HealthUnknown })
-	row("half of it stalls", func(c *in, w *Standing) { sign(c, w, diagnose.Sign{State: diagnose.Unwell, Count: 2}) })
-	row("most of it stalls", func(c *in, w *Standing) { sign(c, w, diagnose.Sign{State: diagnose.Unwell, Count: 3}); w.Whole = true })
+	row("half of it stalls", func(c *in, w *Standing) { sign(c, w, diagnose.Sign{State: diagnose.Unhealthy, Count: 2}) })
+	row("most of it stalls", func(c *in, w *Standing) {
+		sign(c, w, diagnose.Sign{State: diagnose.Unhealthy, Count: 3})
+		w.Whole = true
+	})
 	row("abandoned", func(c *in, w *Standing) {
-		sign(c, w, diagnose.Sign{Kind: diagnose.SignAbandoned, State: diagnose.Well})
+		sign(c, w, diagnose.Sign{Kind: diagnose.SignAbandoned, State: diagnose.Healthy})
 		w.Retired = true
 	})
 	row("time will tell", func(c *in, w *Standing) {
@@ -89,12 +92,12 @@ func TestGroupIsAssessedByItsHealthAndItsFinding(t *testing.T) {
 	})
 	row("a loop", func(c *in, w *Standing) {
 		evict(c, w)
-		c.f.Facts, w.Period, w.State = []diagnose.Fact{diagnose.FactSeconds("loop_seconds", m)}, m, diagnose.Unwell
+		c.f.Facts, w.Period, w.State = []diagnose.Fact{diagnose.FactSeconds("loop_seconds", m)}, m, diagnose.Unhealthy
 	})
 	row("its last consumer was evicted", func(c *in, w *Standing) {
 		evict(c, w)
 		sign(c, w, early)
-		c.f.Urgency, w.State = diagnose.ActNow, diagnose.Unwell
+		c.f.Urgency, w.State = diagnose.ActNow, diagnose.Unhealthy
 	})
 	row("empty, not urgent", func(c *in, w *Standing) { evict(c, w); sign(c, w, early); c.f.Urgency = diagnose.Today })
 	row("empty, not evicted", func(c *in, w *Standing) { sign(c, w, early); c.f.Urgency = diagnose.ActNow })
@@ -102,12 +105,12 @@ func TestGroupIsAssessedByItsHealthAndItsFinding(t *testing.T) {
 		evict(c, w)
 		c.f.Urgency, c.health.State, w.State = diagnose.ActNow, diagnose.HealthUnknown, diagnose.HealthUnknown
 	})
-	row("hidden harm", func(c *in, w *Standing) { c.f.Urgency, w.State = diagnose.Today, diagnose.Unwell })
+	row("hidden harm", func(c *in, w *Standing) { c.f.Urgency, w.State = diagnose.Today, diagnose.Unhealthy })
 	row("what can wait is no harm", func(c *in, _ *Standing) { c.f.Urgency = diagnose.CanWait })
 	row("no known urgency", func(c *in, _ *Standing) { c.f.Urgency = diagnose.UrgencyUnknown })
 	row("catching up", func(c *in, _ *Standing) { c.f.Urgency, c.health.State = diagnose.Today, diagnose.Recovering })
 	row("catching up, Act now", func(c *in, w *Standing) {
-		c.f.Urgency, c.health.State, w.State = diagnose.ActNow, diagnose.Recovering, diagnose.Unwell
+		c.f.Urgency, c.health.State, w.State = diagnose.ActNow, diagnose.Recovering, diagnose.Unhealthy
 	})
 	row("harm that offsets would show", func(c *in, _ *Standing) { c.f.Urgency, c.f.Class = diagnose.Today, diagnose.CrashLoop })
 	row("undecided", func(c *in, _ *Standing) { c.f.Urgency, c.f.Class = diagnose.ActNow, diagnose.Undecided })
@@ -155,13 +158,13 @@ func TestEvictionIsTroubleOnceAndOnlyIfItsOwn(t *testing.T) {
 	row("the same one", false, func(x *Standing) { x.Evicted = at(30 * s) })
 	row("by a restart", false, func(x *Standing) { x.Remedy = true })
 	row("by a broker", false, func(x *Standing) { x.ByBroker = true })
-	row("unwell anyway", true, func(x *Standing) { *x = Standing{State: diagnose.Unwell, Remedy: true, ByBroker: true} })
+	row("unwell anyway", true, func(x *Standing) { *x = Standing{State: diagnose.Unhealthy, Remedy: true, ByBroker: true} })
 }
 
 func TestRecoveryIsAwaitedConfirmedAndLongAgo(t *testing.T) {
 	type out struct{ awaited, confirmed, longAgo bool }
 	row := varyInput(t, func() Standing {
-		return Standing{State: diagnose.Well, Course: Course{Ailed: true, Wells: 1, WellSince: at(-h)}}
+		return Standing{State: diagnose.Healthy, Course: Course{Ailed: true, Wells: 1, WellSince: at(-h)}}
 	},
 		func(x Standing) out { return out{x.mayBeRecovering(), x.HasRecovered(), x.hasLongRecovered(start)} })
 	row("well once", out{}, nil)

@@ -97,7 +97,7 @@ func TestTroubleFromBeforeTheWatchHidesNoNewReport(t *testing.T) {
 	beside := func(shown diagnose.Class, urgency diagnose.Urgency) *verdictScene {
 		scene := brokerVerdict(shown, diagnose.BrokerDown).wasUrgency(urgency).about("broker 2").unrelated()
 		scene.elsewhere = Elsewhere{HasEarlier: true, OpensThreads: true}
-		return scene.health(diagnose.Unwell).fires("warning")
+		return scene.health(diagnose.Unhealthy).fires("warning")
 	}
 	reported := func(c *verdictScene) {
 		c.state.Alerts = append(c.state.Alerts, Alert{Firing: true, Watcher: true, Kind: KindBroker, Subject: Broker(2)})

@@ -129,7 +129,7 @@ func (m *move) keepCause(diagnosis diagnose.Diagnosis, standing Standing) {
 		return
 	}
 
-	isCurrent := standing.State == diagnose.Unwell || !isOfGroup(cause)
+	isCurrent := standing.State == diagnose.Unhealthy || !isOfGroup(cause)
 	m.shown = isFound && isCurrent && !isCauseALoss
 }
 

@@ -59,15 +59,15 @@ func TestNoColourLastsOnlySeconds(t *testing.T) {
 	w.step(LookAsked{})
 	w.lagBy("", 80, 41)
 	w.pass(10 * s)
-	if w.step(LookAsked{}); w.s.LeadStanding().State != diagnose.Unwell {
+	if w.step(LookAsked{}); w.s.LeadStanding().State != diagnose.Unhealthy {
 		t.Fatal("worse news had to wait")
 	}
 	w.set("a", diagnose.Quiet, "")
 	w.pass(10 * s)
-	if w.step(LookAsked{}); w.s.LeadStanding().State != diagnose.Unwell {
+	if w.step(LookAsked{}); w.s.LeadStanding().State != diagnose.Unhealthy {
 		t.Error("it was orange for 10 s")
 	}
-	if w.pass(shortestColour); w.s.LeadStanding().State != diagnose.Well {
+	if w.pass(shortestColour); w.s.LeadStanding().State != diagnose.Healthy {
 		t.Error("it stays orange")
 	}
 }
@@ -94,7 +94,7 @@ func TestABacklogThatDrainsIsYellowUntilItsRecordsAreYoung(t *testing.T) {
 			w.set("a", diagnose.Undecided, diagnose.SignBehind, behind)
 		}
 		w.traits.Lag -= 1000
-		if w.pass(m); w.s.LeadStanding().State != diagnose.Well || !w.s.IsAiling() {
+		if w.pass(m); w.s.LeadStanding().State != diagnose.Healthy || !w.s.IsAiling() {
 			t.Fatalf("at a lag of %d it is %s, and ailing: %t", w.traits.Lag, w.s.LeadStanding().State, w.s.IsAiling())
 		}
 	}

@@ -40,7 +40,7 @@ func (s *State) listHeld() []Trouble {
 
 	cause := s.cause()
 	sight := sightPresent
-	if s.hasRecovered() || s.LeadStanding().State == diagnose.Well {
+	if s.hasRecovered() || s.LeadStanding().State == diagnose.Healthy {
 		sight = sightAbsent
 	}
 
@@ -226,11 +226,11 @@ func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOw
 	case isOwn && isTrouble(finding) && kindOf(finding) != troubleCache: // the card's own trouble goes on
 	case s.awaitsBrokerOfCache(diagnosis, traits), !isTrouble(finding) && s.isAmidRestart(diagnosis):
 		standing.markPending()
-	case isOwn && standing.State != diagnose.Well: // a cache is full, or a restart is under way
+	case isOwn && standing.State != diagnose.Healthy: // a cache is full, or a restart is under way
 	case isUnseen:
 		standing.State = diagnose.HealthUnknown
-	case standing.State == diagnose.Unwell: // only because of another card's trouble
-		standing.State = diagnose.Well
+	case standing.State == diagnose.Unhealthy: // only because of another card's trouble
+		standing.State = diagnose.Healthy
 	}
 
 	return standing

@@ -17,7 +17,7 @@ func (s *State) readAppearance() appearance {
 		return appearance{cause: causeOf(finding), hasRecovered: true}
 	}
 
-	if s.Kept && s.LeadStanding().State == diagnose.Well {
+	if s.Kept && s.LeadStanding().State == diagnose.Healthy {
 		return appearance{cause: causeOf(finding), looksBetter: true}
 	}
 

@@ -92,9 +92,9 @@ func (e Event) ListUnseen() []*UnseenNotice {
 type Notice struct {
 	Alert incident.Alert `json:"alert"`
 	// At is when it was diagnosed, Evicted when it last had a member evicted.
-	At      time.Time `json:"at"`
-	Evicted time.Time `json:"evicted,omitzero"`
-	Unwell  bool      `json:"unwell,omitempty"`
+	At        time.Time `json:"at"`
+	Evicted   time.Time `json:"evicted,omitzero"`
+	Unhealthy bool      `json:"unwell,omitempty"`
 	// Earlier says that it is older than the watch, and no news.
 	Earlier bool           `json:"earlier,omitempty"`
 	Muted   incident.Muted `json:"muted,omitzero"`
@@ -233,12 +233,12 @@ func (relay reportRelay) diff(cfg *routing.Settings, report Report, in reportCon
 		hasOtherSilence := !muted.Until.Equal(relay.muted[subject].Until)
 		if isNew || hasOtherSilence {
 			event.Notices = append(event.Notices, Notice{
-				Alert:   alert,
-				At:      trouble.At,
-				Evicted: trouble.Evicted,
-				Unwell:  trouble.State == diagnose.Unwell,
-				Earlier: isOld,
-				Muted:   muted,
+				Alert:     alert,
+				At:        trouble.At,
+				Evicted:   trouble.Evicted,
+				Unhealthy: trouble.State == diagnose.Unhealthy,
+				Earlier:   isOld,
+				Muted:     muted,
 			})
 		}
 	}

@@ -23,7 +23,7 @@ func TestARestartDoesNotMakeYoungTroubleOld(t *testing.T) {
 		"it has grown for hours":             {now.Add(-24 * time.Hour), 300, true},
 	} {
 		x := Trouble{Found: now, Standing: incident.Standing{
-			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}, At: now, State: diagnose.Unwell, Urgency: diagnose.Today,
+			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}, At: now, State: diagnose.Unhealthy, Urgency: diagnose.Today,
 			Sign: diagnose.Sign{Kind: diagnose.SignBehind, Records: 100 * c.minutes, PerMinute: 100},
 		}}
 		cfg := &routing.Settings{}
@@ -39,7 +39,7 @@ func TestARestartDoesNotMakeYoungTroubleOld(t *testing.T) {
 func TestBrokerTroubleSoonAfterTheStartIsNews(t *testing.T) {
 	began := time.Now()
 	x := Trouble{Found: began.Add(200 * time.Second)}
-	x.Standing = incident.Standing{Subject: incident.Subject{Kind: incident.SubjectCluster}, State: diagnose.Unwell, Urgency: diagnose.Today}
+	x.Standing = incident.Standing{Subject: incident.Subject{Kind: incident.SubjectCluster}, State: diagnose.Unhealthy, Urgency: diagnose.Today}
 	if x.isEarlier(Report{Began: began, Complete: true, Completed: began.Add(185 * time.Second)}) {
 		t.Error("a broker that went away 200 s after the start counts as earlier trouble")
 	}
@@ -50,7 +50,7 @@ func TestLagThatBeganToGrowAfterTheStartIsNews(t *testing.T) {
 	for records, earlier := range map[int64]bool{600: false, 900: true} {
 		x := Trouble{Found: began.Add(3 * time.Minute)}
 		x.Standing = incident.Standing{
-			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "search"}, At: began.Add(5 * time.Minute), State: diagnose.Unwell, Urgency: diagnose.Today,
+			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "search"}, At: began.Add(5 * time.Minute), State: diagnose.Unhealthy, Urgency: diagnose.Today,
 			Sign: diagnose.Sign{Kind: diagnose.SignBehind, Records: records, PerMinute: 150},
 		}
 		if got := x.isEarlier(Report{Began: began, Complete: true, Completed: began.Add(185 * time.Second)}); got != earlier {

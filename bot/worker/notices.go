@@ -82,7 +82,7 @@ func (b *Batch) placeNotice(placements []*placement, cluster string, notice rela
 
 // findTroubleTime returns when the watcher saw a subject unwell, or else when it last had a member evicted.
 func findTroubleTime(notice relay.Notice) time.Time {
-	if notice.Unwell {
+	if notice.Unhealthy {
 		return cmp.Or(notice.At, notice.Evicted)
 	}
 	return notice.Evicted
@@ -187,13 +187,13 @@ func (b *Batch) followUnseen(cluster string, notice relay.UnseenNotice) {
 	health := incident.Standing{
 		Cluster:  cluster,
 		Subject:  alert.Subject,
-		State:    diagnose.Unwell,
+		State:    diagnose.Unhealthy,
 		Urgency:  diagnose.Today,
 		Headline: notice.Headline,
 	}
 	switch {
 	case !alert.Firing:
-		health.State = diagnose.Well
+		health.State = diagnose.Healthy
 		health.Urgency = diagnose.NothingToDo
 		health.Settled = true
 	case alert.Rank() == incident.WorstRank && !isMuted:

@@ -12,10 +12,10 @@ func TestExitCodeZeroNeedsHealth(t *testing.T) {
 		urgency        diagnose.Urgency
 		unjudged, want int
 	}{
-		{diagnose.Well, diagnose.NothingToDo, 0, exitQuiet},
+		{diagnose.Healthy, diagnose.NothingToDo, 0, exitQuiet},
 		{diagnose.Recovering, diagnose.NothingToDo, 0, exitQuiet},
 		{diagnose.HealthUnknown, diagnose.UrgencyUnknown, 0, exitUndecided},
-		{diagnose.Well, diagnose.UrgencyUnknown, 3, exitUndecided},
+		{diagnose.Healthy, diagnose.UrgencyUnknown, 3, exitUndecided},
 	} {
 		d := diagnose.Diagnosis{
 			Findings: []diagnose.Finding{{Class: diagnose.Quiet, Urgency: c.urgency}},

@@ -48,7 +48,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	}}
 	compared := []diagnose.Comparison{{Aspect: diagnose.AspectACLs, Reading: diagnose.Reading{Status: diagnose.StatusPartial, AsOf: now, Error: "some"}, Since: now}}
 	d.Changes = &diagnose.ChangeReport{Changes: diagnose.Changes{From: now, List: changes, Omitted: 1, Compared: compared}, To: now, Onset: now, JustBefore: changes}
-	stop := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unwell, Urgency: diagnose.ActNow, BrokersServed: true, SameMembers: true, Pattern: diagnose.PatternSwings, UnprovenSince: now}
+	stop := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unhealthy, Urgency: diagnose.ActNow, BrokersServed: true, SameMembers: true, Pattern: diagnose.PatternSwings, UnprovenSince: now}
 	d.Health = append(d.Health, diagnose.Health{Subject: "group pay", State: stop.State, Urgency: stop.Urgency, Signs: []diagnose.Sign{stop}})
 	if err := render.JSON(&late, d, told.set); err != nil {
 		t.Fatal(err)

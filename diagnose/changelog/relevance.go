@@ -63,7 +63,7 @@ func findSignOnset(d diagnose.Diagnosis) time.Time {
 	for _, health := range d.Health {
 		for _, sign := range health.Signs {
 			isOtherTrouble := isOfProgress && sign.Kind == diagnose.SignMembersLost
-			if health.Subject == finding.Subject && sign.State == diagnose.Unwell && !isOtherTrouble {
+			if health.Subject == finding.Subject && sign.State == diagnose.Unhealthy && !isOtherTrouble {
 				return sign.Since
 			}
 		}

@@ -69,9 +69,9 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 			}
 			<-done
 			time.Sleep(time.Minute)
-			unwell, _ := testutil.GatherAndCount(reg, "kafka_oncall_group_unwell")
-			if got := w.Suspects().Groups; unwell != 1 || len(got) != 1 || got[0].Sign != diagnose.SignStalled {
-				t.Errorf("timestamps shifted by %s: %d groups are unwell, and the watcher suspects %+v", shift, unwell, got)
+			unhealthy, _ := testutil.GatherAndCount(reg, "kafka_oncall_group_unwell")
+			if got := w.Suspects().Groups; unhealthy != 1 || len(got) != 1 || got[0].Sign != diagnose.SignStalled {
+				t.Errorf("timestamps shifted by %s: %d groups are unwell, and the watcher suspects %+v", shift, unhealthy, got)
 			}
 		})
 	}

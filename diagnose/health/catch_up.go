@@ -19,8 +19,8 @@ func (g *group) noteQueuedPartitions(behind []diagnose.Sign) []diagnose.Sign {
 		return behind
 	}
 
-	looksWell := g.f.Evidence.EarlierOf(g.ID).LooksWell
-	isKnownTrouble := (g.alerted() || g.hasOpenIncident()) && !looksWell
+	looksHealthy := g.f.Evidence.EarlierOf(g.ID).LooksHealthy
+	isKnownTrouble := (g.alerted() || g.hasOpenIncident()) && !looksHealthy
 	waitSign := g.newWaitSign(diagnose.Today, queued, g.MeasureWait())
 
 	var sign diagnose.Sign

@@ -109,7 +109,7 @@ func countSign(kind diagnose.SignKind, urgency diagnose.Urgency, count int) []di
 		return nil
 	}
 
-	return []diagnose.Sign{{Kind: kind, State: diagnose.Unwell, Urgency: urgency, Count: count}}
+	return []diagnose.Sign{{Kind: kind, State: diagnose.Unhealthy, Urgency: urgency, Count: count}}
 }
 
 func measureController(f *facts.Facts) []diagnose.Sign {

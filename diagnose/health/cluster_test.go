@@ -38,18 +38,18 @@ func TestClusterFailingRequests(t *testing.T) {
 		from, until         time.Duration
 		want                diagnose.HealthState
 	}{
-		{"denied fetches", "Fetch", "TOPIC_AUTHORIZATION_FAILED", 60, 3 * m, 0, diagnose.Unwell},
-		{"a code of the future", "EndTxn", "NOT_INVENTED_YET", 12, 3 * m, 0, diagnose.Unwell},
-		{"failing all day", "Produce", "UNKNOWN_SERVER_ERROR", 600, 24 * time.Hour, 0, diagnose.Unwell},
-		{"a trickle all day", "Metadata", "TOPIC_AUTHORIZATION_FAILED", 12, 24 * time.Hour, 0, diagnose.Well},
-		{"a failover just now", "FindCoordinator", "COORDINATOR_NOT_AVAILABLE", 6000, m / 2, 0, diagnose.Well},
-		{"over", "Fetch", "TOPIC_AUTHORIZATION_FAILED", 60, 8 * m, 2 * m, diagnose.Well},
-		{"deploys", "Heartbeat", "REBALANCE_IN_PROGRESS", 6000, 3 * m, 0, diagnose.Well},
-		{"transactions", "AddPartitionsToTxn", "CONCURRENT_TRANSACTIONS", 6000, 3 * m, 0, diagnose.Well},
-		{"monitoring", "DescribeLogDirs", "CLUSTER_AUTHORIZATION_FAILED", 60, 3 * m, 0, diagnose.Well},
+		{"denied fetches", "Fetch", "TOPIC_AUTHORIZATION_FAILED", 60, 3 * m, 0, diagnose.Unhealthy},
+		{"a code of the future", "EndTxn", "NOT_INVENTED_YET", 12, 3 * m, 0, diagnose.Unhealthy},
+		{"failing all day", "Produce", "UNKNOWN_SERVER_ERROR", 600, 24 * time.Hour, 0, diagnose.Unhealthy},
+		{"a trickle all day", "Metadata", "TOPIC_AUTHORIZATION_FAILED", 12, 24 * time.Hour, 0, diagnose.Healthy},
+		{"a failover just now", "FindCoordinator", "COORDINATOR_NOT_AVAILABLE", 6000, m / 2, 0, diagnose.Healthy},
+		{"over", "Fetch", "TOPIC_AUTHORIZATION_FAILED", 60, 8 * m, 2 * m, diagnose.Healthy},
+		{"deploys", "Heartbeat", "REBALANCE_IN_PROGRESS", 6000, 3 * m, 0, diagnose.Healthy},
+		{"transactions", "AddPartitionsToTxn", "CONCURRENT_TRANSACTIONS", 6000, 3 * m, 0, diagnose.Healthy},
+		{"monitoring", "DescribeLogDirs", "CLUSTER_AUTHORIZATION_FAILED", 60, 3 * m, 0, diagnose.Healthy},
 	} {
 		got := measureCluster(failingBroker(c.request, c.code, c.perMinute, c.from, c.until))
-		if len(got) != 2 || got[0].State != diagnose.Well || got[1].State != c.want {
+		if len(got) != 2 || got[0].State != diagnose.Healthy || got[1].State != c.want {
 			t.Fatalf("%s: %+v, want the broker %s", c.name, got, c.want)
 		}
 		if s, ok := got[1].Sign(diagnose.SignRequestErrors); ok && (s.Request != c.request || s.Error != c.code || int(s.PerMinute+0.5) != int(c.perMinute)) {
@@ -70,7 +70,7 @@ func TestClusterSignsOfTheCorpus(t *testing.T) {
 			t.Errorf("%s: %+v, want %s", c.Name, all[0], want[c.Primary])
 		}
 		for _, h := range all {
-			if c.Primary == diagnose.Quiet && h.State == diagnose.Unwell || c.Primary == diagnose.DiskFull && all[0].Healthy() {
+			if c.Primary == diagnose.Quiet && h.State == diagnose.Unhealthy || c.Primary == diagnose.DiskFull && all[0].Healthy() {
 				t.Errorf("%s: %+v", c.Name, h)
 			}
 		}

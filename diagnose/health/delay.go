@@ -42,7 +42,7 @@ func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 	}
 
 	for i, sign := range signs {
-		if sign.State != diagnose.Unwell || g.MaxLag > 0 {
+		if sign.State != diagnose.Unhealthy || g.MaxLag > 0 {
 			continue
 		}
 

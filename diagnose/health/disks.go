@@ -36,7 +36,7 @@ func measureDisks(f *facts.Facts, asked func(id int32) bool) []diagnose.Sign {
 // MeasureDisk returns the sign of a log directory that has failed or is short of space.
 // Due is when it will be full, where its pace says so.
 func MeasureDisk(disk diagnose.Disk) (diagnose.Sign, bool) {
-	sign := diagnose.Sign{Kind: diagnose.SignDisk, State: diagnose.Unwell, Urgency: diagnose.ActNow, Count: 1}
+	sign := diagnose.Sign{Kind: diagnose.SignDisk, State: diagnose.Unhealthy, Urgency: diagnose.ActNow, Count: 1}
 
 	left, filling := FullIn(disk)
 	if filling && isPaceKnown(disk) && disk.Before.Foretells(disk) {

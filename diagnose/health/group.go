@@ -317,11 +317,11 @@ func withUrgency(sign diagnose.Sign, urgency diagnose.Urgency) diagnose.Sign {
 
 	switch urgency {
 	case diagnose.NothingToDo:
-		sign.State = diagnose.Well
+		sign.State = diagnose.Healthy
 	case diagnose.UrgencyUnknown:
 		sign.State = diagnose.HealthUnknown
 	default:
-		sign.State = diagnose.Unwell
+		sign.State = diagnose.Unhealthy
 	}
 
 	return sign

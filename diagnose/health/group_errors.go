@@ -165,7 +165,7 @@ func listEpisodes(f *facts.Facts, g *diagnose.Group) []episode {
 
 	var episodes []episode
 
-	if stall, _ := health.Sign(diagnose.SignStalled); stall.State == diagnose.Unwell {
+	if stall, _ := health.Sign(diagnose.SignStalled); stall.State == diagnose.Unhealthy {
 		topic := stall.Partition.Topic
 		othersMove := slices.ContainsFunc(past.Partitions, func(p timeline.Partition) bool {
 			return p.Topic == topic && p.Still.After(stall.Since.Add(onsetSlack))
@@ -181,7 +181,7 @@ func listEpisodes(f *facts.Facts, g *diagnose.Group) []episode {
 		episodes = append(episodes, episode{GroupTrouble: trouble, onsetEnd: past.Started})
 	}
 
-	if health.State == diagnose.Unwell && !past.Shrank.To.IsZero() {
+	if health.State == diagnose.Unhealthy && !past.Shrank.To.IsZero() {
 		trouble := facts.GroupTrouble{Trouble: facts.Shrunk, Began: past.Shrank.From}
 		episodes = append(episodes, episode{GroupTrouble: trouble, onsetEnd: past.Shrank.To})
 	}

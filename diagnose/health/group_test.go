@@ -256,7 +256,7 @@ func TestADroppedTopicIsNoBacklogInTheTotal(t *testing.T) {
 		g.Lag = append(g.Lag, diagnose.LagPoint{At: ago(int(age)), Total: 603 - age, EndTotal: 10_603 - 2*age, CommittedTotal: 10_000 - age})
 	}
 	g.Progress.Partitions[1].Oldest = time.Time{} // nor does it date records
-	if h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g); h.State != diagnose.Well {
+	if h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g); h.State != diagnose.Healthy {
 		t.Errorf("%+v", h)
 	}
 }
@@ -300,7 +300,7 @@ func TestStallIsPartialWhileTheGroupConsumesElsewhere(t *testing.T) {
 	} {
 		g := groupOf([]int{86400}, stopped(300), c.other)
 		e := diagnose.Evidence{At: askedAt, Groups: []diagnose.Group{g}}
-		if s, _ := Group(facts.New(&e, diagnose.DefaultLimits()), &g).Sign(diagnose.SignStalled); s.State != diagnose.Unwell || s.Partial != c.want {
+		if s, _ := Group(facts.New(&e, diagnose.DefaultLimits()), &g).Sign(diagnose.SignStalled); s.State != diagnose.Unhealthy || s.Partial != c.want {
 			t.Errorf("%s: %+v", name, s)
 		}
 	}

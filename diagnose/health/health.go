@@ -33,7 +33,7 @@ func Measure(f *facts.Facts) []diagnose.Health {
 func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.Health {
 	slices.SortStableFunc(signs, func(a, b diagnose.Sign) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 
-	health := diagnose.Health{Subject: subject, State: diagnose.Well, Urgency: diagnose.NothingToDo, Signs: signs}
+	health := diagnose.Health{Subject: subject, State: diagnose.Healthy, Urgency: diagnose.NothingToDo, Signs: signs}
 	if len(signs) > 0 {
 		health.State = signs[0].State
 		health.Urgency = signs[0].Urgency

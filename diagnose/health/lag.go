@@ -251,20 +251,20 @@ func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
 		return behind
 	}
 
-	isUnwell := len(behind) > 0 && behind[0].State == diagnose.Unwell
+	isUnhealthy := len(behind) > 0 && behind[0].State == diagnose.Unhealthy
 	wait := g.MeasureWait()
 
 	// A partition that is an outage already has the sign of a stall.
 	starved := slices.DeleteFunc(g.ListStarved(), timeline.Partition.IsOutage)
 	if len(starved) > 0 {
-		if isUnwell {
+		if isUnhealthy {
 			return []diagnose.Sign{withUrgency(behind[0], diagnose.ActNow)}
 		}
 
 		return []diagnose.Sign{g.newWaitSign(diagnose.ActNow, starved, wait)}
 	}
 
-	mayBeBurst := isUnwell && wait > 0 && g.KeepsGrowing() == diagnose.No
+	mayBeBurst := isUnhealthy && wait > 0 && g.KeepsGrowing() == diagnose.No
 	if mayBeBurst && !g.alerted() {
 		return []diagnose.Sign{g.deferSign(behind[0], g.now.Add(timeline.OutageWait-wait))}
 	}

@@ -9,7 +9,7 @@ import (
 
 // allowForOutage leaves a sign open if an outage of the brokers accounts for it, until the group has had time to reconnect.
 func (g *group) allowForOutage(sign diagnose.Sign) diagnose.Sign {
-	if sign.State != diagnose.Unwell {
+	if sign.State != diagnose.Unhealthy {
 		return sign
 	}
 

@@ -24,7 +24,7 @@ func MeasurePresent(f *facts.Facts, group *diagnose.Group) GroupStatus {
 
 	lastCommit := findLastCommit(f, group)
 	state, _ := facts.State(group)
-	shouldCommit := len(state.Members) > 0 || groupHealth.State == diagnose.Unwell
+	shouldCommit := len(state.Members) > 0 || groupHealth.State == diagnose.Unhealthy
 
 	if stall, isStalled := groupHealth.Sign(diagnose.SignStalled); isStalled {
 		now.Stall = StallOf(stall)

@@ -187,7 +187,7 @@ func measureRequestErrors(broker *facts.Broker, errs RequestErrors) (_ diagnose.
 
 	sign := diagnose.Sign{
 		Kind:      diagnose.SignRequestErrors,
-		State:     diagnose.Unwell,
+		State:     diagnose.Unhealthy,
 		Urgency:   diagnose.Today,
 		Request:   errs.Request,
 		Error:     errs.Error,

@@ -30,7 +30,7 @@ func TestAFreshHangIsNotBehind(t *testing.T) {
 }
 
 func TestConsumersThatAreJustBackHaveNoPaceYet(t *testing.T) {
-	for backFor, want := range map[int]diagnose.HealthState{59: diagnose.HealthUnknown, 60: diagnose.Unwell} {
+	for backFor, want := range map[int]diagnose.HealthState{59: diagnose.HealthUnknown, 60: diagnose.Unhealthy} {
 		g := groupOf([]int{86400, backFor + 1, backFor}, flowing(9000, 10, 5))
 		h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g)
 		if len(h.Signs) != 1 || h.Signs[0].Kind != diagnose.SignBehind || h.State != want {

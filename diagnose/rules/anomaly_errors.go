@@ -66,7 +66,7 @@ func mayConcern(f *facts.Facts, x health.LastingError) bool {
 	if x.Request == "Produce" || x.Request == "Metadata" {
 		return isTopicQuestion(f)
 	}
-	return slices.ContainsFunc(f.GroupsAsked(), func(g *diagnose.Group) bool { return f.HealthOf(facts.OfGroup(g.ID)).State == diagnose.Unwell })
+	return slices.ContainsFunc(f.GroupsAsked(), func(g *diagnose.Group) bool { return f.HealthOf(facts.OfGroup(g.ID)).State == diagnose.Unhealthy })
 }
 
 func describeLastingError(b *facts.Broker, x health.LastingError) anomaly {

@@ -51,7 +51,7 @@ func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnos
 	failed := slices.IndexFunc(c.Failed, func(x diagnose.FailedConnector) bool { return x.Name == name })
 	paused := slices.IndexFunc(c.Paused, func(x diagnose.PausedConnector) bool { return x.Name == name })
 	class := diagnose.Undecided
-	state := diagnose.Unwell
+	state := diagnose.Unhealthy
 	var o diagnose.Outcome
 
 	switch {
@@ -73,7 +73,7 @@ func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnos
 		}
 	default:
 		class = diagnose.Quiet
-		state = diagnose.Well
+		state = diagnose.Healthy
 		o = diagnose.Outcome{Answer: diagnose.Yes, Headline: title + " is neither failed nor paused", Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	}
 

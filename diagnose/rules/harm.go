@@ -30,7 +30,7 @@ func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		switch {
 		case c.Class == diagnose.UnownedPartition && c.Urgency == diagnose.CanWait: // only old offsets are left
 		case c.Class == diagnose.SlowBatch && t.Rebalancing && t.IsOverdue(): // nobody works off that backlog until the rebalance ends
-		case ((c.Class.Is(diagnose.Hangs) && c.Class.Decides()) || c.Class == diagnose.UnownedPartition) && h.State != diagnose.Unwell:
+		case ((c.Class.Is(diagnose.Hangs) && c.Class.Decides()) || c.Class == diagnose.UnownedPartition) && h.State != diagnose.Unhealthy:
 			found[i].Urgency = diagnose.UrgencyUnknown
 		case c.Urgency != diagnose.ActNow, isLoopWithWork:
 		case mayPass && !c.Class.Empties():

@@ -14,7 +14,7 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 	for _, h := range f.Health {
 		carried := diagnose.NothingToDo
 		for _, s := range h.Signs {
-			if s.State != diagnose.Unwell || s.Kind == diagnose.SignRepeatedStalls { // see addRepeatedStalls
+			if s.State != diagnose.Unhealthy || s.Kind == diagnose.SignRepeatedStalls { // see addRepeatedStalls
 				continue
 			}
 
@@ -110,7 +110,7 @@ func shareSign(f *facts.Facts, rules []facts.Rule, c, other diagnose.Finding) bo
 		return false
 	}
 	return slices.ContainsFunc(f.HealthOf(c.Subject).Signs, func(s diagnose.Sign) bool {
-		return s.State == diagnose.Unwell && s.Kind != diagnose.SignMembersLost && canProduce(f, rules, c, c.Subject, s) && canProduce(f, rules, other, c.Subject, s)
+		return s.State == diagnose.Unhealthy && s.Kind != diagnose.SignMembersLost && canProduce(f, rules, c, c.Subject, s) && canProduce(f, rules, other, c.Subject, s)
 	})
 }
 
@@ -173,7 +173,7 @@ func findLeastUrgency(f *facts.Facts) (least diagnose.Urgency, worst diagnose.He
 		// A question about a broker or a topic includes its groups, not the rest of the cluster.
 		included := asksWholeCluster || f.SubjectGroup(h.Subject) != nil
 		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
-		troubled := h.State == diagnose.Unwell || pending
+		troubled := h.State == diagnose.Unhealthy || pending
 		asked := h.Subject == f.TargetSubject() || (included && troubled)
 
 		if asked && h.Urgency.Exceeds(least) {

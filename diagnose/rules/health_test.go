@@ -22,7 +22,7 @@ func measureHealth(e diagnose.Evidence) (*groups.Membership, diagnose.Health) {
 // TestHealthProperties holds that health depends on no rule, on no exact moment and on no
 // record's timestamp.
 func TestHealthProperties(t *testing.T) {
-	unwell, dated := 0, 0
+	unhealthy, dated := 0, 0
 	for _, c := range evidencetest.Corpus(t) {
 		e := c.Ev.Sorted()
 		f, h := measureHealth(e)
@@ -31,10 +31,10 @@ func TestHealthProperties(t *testing.T) {
 		if _, then := measureHealth(later); c.Provenance == "recorded" && then.State != h.State {
 			t.Errorf("%s is %s, and %s a second later", c.Name, h.State, then.State)
 		}
-		if h.State != diagnose.Unwell {
+		if h.State != diagnose.Unhealthy {
 			continue
 		}
-		unwell++
+		unhealthy++
 		// A rule that doesn't hold changes nothing by its absence.
 		for _, found := range judgeAll(f, allRules(f)).listFindings() {
 			rest := slices.DeleteFunc(allRules(f), func(r facts.Rule) bool { return r.Class == found.Class })
@@ -47,13 +47,13 @@ func TestHealthProperties(t *testing.T) {
 		}
 		dated++
 		for _, by := range []time.Duration{-time.Hour, -3 * time.Minute, -90 * time.Second, time.Hour} {
-			if _, then := measureHealth(shiftRecordTimestamps(e, by)); then.State == diagnose.Well {
+			if _, then := measureHealth(shiftRecordTimestamps(e, by)); then.State == diagnose.Healthy {
 				t.Errorf("%s is well with timestamps shifted by %s", c.Name, by)
 			}
 		}
 	}
-	if unwell < sample.Size(50, 1) || dated < sample.Size(15, 1) {
-		t.Errorf("only %d unwell cases, %d with partitions", unwell, dated)
+	if unhealthy < sample.Size(50, 1) || dated < sample.Size(15, 1) {
+		t.Errorf("only %d unwell cases, %d with partitions", unhealthy, dated)
 	}
 }
 

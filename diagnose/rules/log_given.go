@@ -21,7 +21,7 @@ func findLastGiven(e *diagnose.Evidence) (at time.Time) {
 // It keeps the symptom's urgency, and ends with it. What a log says of lost members is weighed with each loss instead.
 func leadWithGivenLog(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 	symptom, h := found[0], f.HealthOf(found[0].Subject)
-	if f.SubjectGroup(symptom.Subject) == nil || !symptom.LeavesCauseOpen() || h.State != diagnose.Unwell || findLastGiven(f.Evidence).Before(h.Signs[0].Since) {
+	if f.SubjectGroup(symptom.Subject) == nil || !symptom.LeavesCauseOpen() || h.State != diagnose.Unhealthy || findLastGiven(f.Evidence).Before(h.Signs[0].Since) {
 		return found
 	}
 

@@ -131,7 +131,7 @@ func TestOnlyAHarmfulCauseStandsAboveAnUnexplainedSign(t *testing.T) {
 
 func TestRivalsForOneSignAreNotConfirmed(t *testing.T) {
 	f := facts.New(&diagnose.Evidence{}, diagnose.DefaultLimits())
-	f.Health = []diagnose.Health{{Subject: "group a", Signs: []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unwell}}}}
+	f.Health = []diagnose.Health{{Subject: "group a", Signs: []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unhealthy}}}}
 	for other, want := range map[diagnose.Class]diagnose.Confidence{diagnose.ThrottledClient: diagnose.Likely, diagnose.UnownedPartition: diagnose.Confirmed} {
 		got := doubtRivals(f, declared(), []diagnose.Finding{finding(diagnose.HotPartition, "group a", diagnose.Today), finding(other, "group a", diagnose.Today)})
 		if got[0].Confidence != want || got[1].Confidence != want {

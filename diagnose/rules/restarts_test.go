@@ -163,7 +163,7 @@ func TestALoopSaysThatNoConsumerIsLeft(t *testing.T) {
 
 // Both groups read more slowly than records arrive, in batches of 90 s.
 func TestASlowBatchExcusesNoLag(t *testing.T) {
-	for name, want := range map[string]diagnose.HealthState{"first-slow-batch": diagnose.Unwell, "scale-up-too-small": diagnose.HealthUnknown} {
+	for name, want := range map[string]diagnose.HealthState{"first-slow-batch": diagnose.Unhealthy, "scale-up-too-small": diagnose.HealthUnknown} {
 		d := classifyRecording(t, name, asRecorded)
 		i := slices.IndexFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == "group "+d.Target.Group })
 		if got := d.Health[i].State; got != want {

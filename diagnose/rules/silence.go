@@ -15,7 +15,7 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 	e := f.Evidence
 	s := f.Evidence.Silence
 	class := diagnose.Quiet
-	state := diagnose.Well
+	state := diagnose.Healthy
 	o := diagnose.Outcome{Answer: diagnose.Yes, Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	fallen := slices.IndexFunc(s.Fallen, func(t diagnose.FallenTopic) bool { return t.Topic == e.Target.Topic })
 	var signs []diagnose.Sign
@@ -24,10 +24,10 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 	switch i := slices.IndexFunc(s.Silent, func(t diagnose.SilentTopic) bool { return t.Topic == e.Target.Topic }); {
 	case i >= 0:
 		class = diagnose.TopicSilent
-		state = diagnose.Unwell
+		state = diagnose.Unhealthy
 		o = basics.DescribeReportedSilence(f, s.Silent[i])
 	case fallen >= 0:
-		state = diagnose.Unwell
+		state = diagnose.Unhealthy
 		anomalies = []anomaly{describeReportedFall(f, s.Fallen[fallen])}
 	case len(s.Unread) > 0 || len(s.Written)+len(s.Settled) == 0:
 		class = diagnose.Undecided
@@ -38,7 +38,7 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 		}
 	case len(s.Settled) > 0:
 		o.Headline = "Writes to topic " + e.Target.Topic + " stay at their new level"
-		signs = []diagnose.Sign{{Kind: diagnose.SignNewLevel, State: diagnose.Well, Urgency: diagnose.NothingToDo, Since: s.Settled[0].Since}}
+		signs = []diagnose.Sign{{Kind: diagnose.SignNewLevel, State: diagnose.Healthy, Urgency: diagnose.NothingToDo, Since: s.Settled[0].Since}}
 	default:
 		o.Headline = say.Fitting(len(s.Written), "Topic ", "Topics ") + say.Some(s.Written, len(s.Written)) + say.Fitting(len(s.Written), " gets", " get") + " writes again"
 	}

@@ -16,11 +16,11 @@ func TestOnlyAGrowingLagBecomesUrgent(t *testing.T) {
 		sign diagnose.Sign
 		want time.Duration
 	}{
-		"twice as much is written": {behind(diagnose.Unwell, 120), 110 * time.Minute},
-		"level":                    {behind(diagnose.Unwell, 0), 0},
+		"twice as much is written": {behind(diagnose.Unhealthy, 120), 110 * time.Minute},
+		"level":                    {behind(diagnose.Unhealthy, 0), 0},
 		"shrinking":                {behind(diagnose.Recovering, -60), 0},
 		"no rates":                 {behind(diagnose.HealthUnknown, 0), 0},
-		"stopped":                  {diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unwell, BehindSeconds: 300}, 0},
+		"stopped":                  {diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unhealthy, BehindSeconds: 300}, 0},
 	} {
 		if got := FindUrgentIn(c.sign); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)

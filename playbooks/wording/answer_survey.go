@@ -63,7 +63,7 @@ func newSurvey(view View) survey {
 		}
 
 		switch health.State {
-		case diagnose.Unwell: // the group has no finding of its own, because the cause is a broker's
+		case diagnose.Unhealthy: // the group has no finding of its own, because the cause is a broker's
 			headline := say.Upper(health.Subject) + " " + describeGroupSign(health.Signs[0])
 			groups.troubled = append(groups.troubled, diagnose.Finding{Urgency: health.Urgency, Headline: headline})
 		case diagnose.Recovering:
@@ -107,7 +107,7 @@ func findOpenTrouble(view View, subject string) (_ OpenIncident, found bool) {
 // that are back. It stands in for a recovery where no incident has measured one, as in the terminal.
 func hasRegainedMembers(diagnosis diagnose.Diagnosis, group string) bool {
 	isWell := slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool {
-		return h.Subject == group && h.State == diagnose.Well && len(h.Signs) == 0
+		return h.Subject == group && h.State == diagnose.Healthy && len(h.Signs) == 0
 	})
 
 	hasLastingTrouble := slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {

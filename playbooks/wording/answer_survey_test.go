@@ -40,7 +40,9 @@ func TestClusterAnswerListsGroupsWorstFirst(t *testing.T) {
 func TestAnswerBeginsWithItsSubject(t *testing.T) {
 	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted", Urgency: diagnose.NothingToDo}
 	down := diagnose.Finding{Class: diagnose.BrokerDown, Subject: "broker 1", Headline: "Broker 1 is offline", Urgency: diagnose.ActNow}
-	well := func(subject string) diagnose.Health { return diagnose.Health{Subject: subject, State: diagnose.Well} }
+	well := func(subject string) diagnose.Health {
+		return diagnose.Health{Subject: subject, State: diagnose.Healthy}
+	}
 	topic, readers := diagnose.Target{Topic: "payments"}, []diagnose.Health{well("group a"), well("group b")}
 	for _, c := range []struct {
 		target diagnose.Target
@@ -85,7 +87,7 @@ func TestClusterAnswerCountsOnlyGroupsThatAreStillInTrouble(t *testing.T) {
 		diagnosis := diagnose.Diagnosis{
 			Target: diagnose.Target{Cluster: "prod"},
 			Survey: diagnose.Survey{Groups: 2},
-			Health: []diagnose.Health{{Subject: "group pay", State: diagnose.Well}, {Subject: "group ship", State: diagnose.HealthUnknown}},
+			Health: []diagnose.Health{{Subject: "group pay", State: diagnose.Healthy}, {Subject: "group ship", State: diagnose.HealthUnknown}},
 			Findings: []diagnose.Finding{{
 				Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Urgency: diagnose.Today,
 				Subject: "group pay", Headline: "Group pay lost a consumer", Facts: c.facts,

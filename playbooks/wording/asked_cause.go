@@ -202,7 +202,7 @@ func (a answerer) answerBrokers() reply {
 			continue
 		case health.Healthy():
 			isAnyWell = true
-		case health.State == diagnose.Unwell:
+		case health.State == diagnose.Unhealthy:
 			unwell = append(unwell, health.Subject)
 		default:
 			isAnyUnknown = true

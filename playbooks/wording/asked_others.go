@@ -122,7 +122,7 @@ func (a answerer) answerSubject() reply {
 		return a.answerStatus()
 	case hasIncident:
 		return reply{lead: slices.Concat(richtext.T(who+" has an incident of its own: "), linkIncident(incident))}
-	case isMeasured && health.State == diagnose.Unwell && !a.isOver():
+	case isMeasured && health.State == diagnose.Unhealthy && !a.isOver():
 		return replyWith(who, "wasn't healthy either at", say.Clock(a.view.Diagnosis.At)+".")
 	case slices.Contains(a.listReached(), name) || a.isOwn(a.About):
 		return replyWith(who, "is part of this incident.", a.headline())

@@ -181,7 +181,7 @@ func (c Course) isAboutLead(finding diagnose.Finding) bool { return finding.Subj
 
 // isStopped reports whether the latest check found that the group consumes nothing.
 func (c Course) isStopped() bool {
-	return c.Sign.State == diagnose.Unwell && (c.Sign.Kind == diagnose.SignStalled || c.Sign.Kind == diagnose.SignUnread)
+	return c.Sign.State == diagnose.Unhealthy && (c.Sign.Kind == diagnose.SignStalled || c.Sign.Kind == diagnose.SignUnread)
 }
 
 // restsSinceHalt reports whether the group has read no more than a record a partition since it stopped.

@@ -98,7 +98,7 @@ func (c *collector) diagnoseSuspects(ctx context.Context) {
 
 		troubles := map[string]relay.Trouble{}
 		for _, subject := range subjects {
-			if trouble, isUnwell := c.assess(ctx, subject); isUnwell {
+			if trouble, isUnhealthy := c.assess(ctx, subject); isUnhealthy {
 				troubles[subject.Name] = trouble
 			}
 		}
@@ -106,7 +106,7 @@ func (c *collector) diagnoseSuspects(ctx context.Context) {
 	}
 }
 
-func (c *collector) assess(ctx context.Context, subject incident.Subject) (trouble relay.Trouble, isUnwell bool) {
+func (c *collector) assess(ctx context.Context, subject incident.Subject) (trouble relay.Trouble, isUnhealthy bool) {
 	limits := diagnose.DefaultLimits()
 	target := diagnose.Target{Cluster: clusterName, Group: subject.Name}
 	evidence := c.runner.Collect(ctx, diagnose.Request{Target: target})
@@ -116,7 +116,7 @@ func (c *collector) assess(ctx context.Context, subject incident.Subject) (troub
 	if earlier, isKnown := c.troubles[subject.Name]; isKnown {
 		trouble.Found = earlier.Found
 	}
-	return trouble, health.State == diagnose.Unwell
+	return trouble, health.State == diagnose.Unhealthy
 }
 
 func (c *collector) Reports() []relay.Report {

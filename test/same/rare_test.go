@@ -48,7 +48,7 @@ func playTopic(o *office) {
 	silent := relay.Trouble{Found: time.Now(), Standing: incident.Standing{
 		Subject:  incident.Subject{Kind: incident.SubjectTopic, Name: "mails"},
 		At:       time.Now(),
-		State:    diagnose.Unwell,
+		State:    diagnose.Unhealthy,
 		Sign:     diagnose.Sign{Since: since},
 		Class:    diagnose.TopicSilent,
 		Urgency:  diagnose.Today,

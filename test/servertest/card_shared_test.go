@@ -57,12 +57,12 @@ func TestPostmortemTellsEachOccurrence(t *testing.T) {
 func evict(r *bottest.Rig, w *bottest.Ward, groups ...string) {
 	w.Mend("orders")
 	w.Mend("pay")
-	lost := diagnose.Sign{Kind: diagnose.SignMembersLost, State: diagnose.Unwell, Urgency: diagnose.Today, Since: time.Now()}
+	lost := diagnose.Sign{Kind: diagnose.SignMembersLost, State: diagnose.Unhealthy, Urgency: diagnose.Today, Since: time.Now()}
 	diagnoseGroup := func(group string) diagnose.Diagnosis {
 		w.Mu.Lock()
 		defer w.Mu.Unlock()
 		d := w.Diagnose(group)
-		if _, stopped := w.Unwell[group]; stopped || !slices.Contains(groups, group) {
+		if _, stopped := w.Unhealthy[group]; stopped || !slices.Contains(groups, group) {
 			return d
 		}
 		f := bottest.NewDiagnosis(diagnose.PollInterval, diagnose.Likely).Primary()

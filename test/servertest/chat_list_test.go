@@ -15,9 +15,9 @@ func TestListIsAHandover(t *testing.T) {
 		d.OverrideOracle.Groups = []string{"orders", "slow"}
 		d.Ward.Stop("slow", diagnose.GroupWithoutMembers, 3*time.Minute)
 		d.Ward.Mu.Lock()
-		slow := d.Ward.Unwell["slow"]
+		slow := d.Ward.Unhealthy["slow"]
 		slow.Sign.Urgency = diagnose.Today
-		d.Ward.Unwell["slow"] = slow
+		d.Ward.Unhealthy["slow"] = slow
 		d.Ward.Mu.Unlock()
 		bottest.Pass(5 * time.Minute)
 		d.Ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)

@@ -63,7 +63,7 @@ func answerWith(r diagnose.Request, found []diagnose.Finding) diagnose.Diagnosis
 		found = append(found, findingOn(diagnose.Quiet, subject, "No problem found"))
 	}
 
-	health := []diagnose.Health{{Subject: subject, State: diagnose.Well}}
+	health := []diagnose.Health{{Subject: subject, State: diagnose.Healthy}}
 	return diagnose.Diagnosis{Schema: 1, At: time.Now(), Findings: found, Health: health, NextCheckSeconds: 60}
 }
 

@@ -335,14 +335,14 @@ func (s *Clusters) Reports() (all []relay.Report) {
 // describeSilentTopic needs no diagnosis: its incident makes one before anything is posted.
 func describeSilentTopic(t watch.SilentTopic) relay.Trouble {
 	return relay.Trouble{Found: t.Found, Standing: incident.Standing{
-		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unwell, Sign: diagnose.Sign{Since: t.Since},
+		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unhealthy, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.TopicSilent, Urgency: diagnose.Today, Headline: "Topic " + t.Topic + " gets no writes",
 	}}
 }
 
 func describeFallenTopic(t watch.FallenTopic) relay.Trouble {
 	return relay.Trouble{Found: t.Found, Fall: t.FallenTopic, Standing: incident.Standing{
-		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unwell, Sign: diagnose.Sign{Since: t.Since},
+		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unhealthy, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.Anomaly, Urgency: diagnose.Today, Headline: "Writes to topic " + t.Topic + " fell",
 	}}
 }
@@ -350,7 +350,7 @@ func describeFallenTopic(t watch.FallenTopic) relay.Trouble {
 // describeStoppedConnector needs no diagnosis either.
 func describeStoppedConnector(c watch.StoppedConnector) relay.Trouble {
 	x := incident.Standing{
-		Subject: incident.Subject{Kind: incident.SubjectConnector, Name: c.Name}, At: c.At, State: diagnose.Unwell,
+		Subject: incident.Subject{Kind: incident.SubjectConnector, Name: c.Name}, At: c.At, State: diagnose.Unhealthy,
 		Class: diagnose.ConnectTaskFailed, Urgency: diagnose.Today, Headline: "Connector " + c.Name + " has failed",
 	}
 

@@ -20,7 +20,7 @@ const overdueAfter = time.Minute
 // findBlindness returns why a diagnosis that left its subject's health open could not read it; "" if it is open for
 // another reason, such as that it is too early to tell.
 func findBlindness(e diagnose.Evidence, x assessment) diagnose.GapReason {
-	if x.State == diagnose.Well || x.State == diagnose.Unwell {
+	if x.State == diagnose.Healthy || x.State == diagnose.Unhealthy {
 		return ""
 	}
 
@@ -116,13 +116,13 @@ func (l *scanner) readSteadyHealth(group string, since time.Time) diagnose.Healt
 
 	suspected := l.cases[incident.Subject{Kind: incident.SubjectGroup, Name: group}]
 	if suspected == nil {
-		return diagnose.Well
+		return diagnose.Healthy
 	}
 
 	sign := suspected.suspect.Sign
 	standsStill := sign == diagnose.SignStalled || sign == diagnose.SignUnread
 	if standsStill && suspected.changed.Before(since) {
-		return diagnose.Unwell
+		return diagnose.Unhealthy
 	}
 
 	return diagnose.HealthUnknown

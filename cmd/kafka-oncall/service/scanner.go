@@ -100,7 +100,7 @@ type suspectCase struct {
 	// ratesChanged says that a diagnosis has explained its growing lag by a change of writes or reads.
 	ratesChanged bool
 	// changed is when the watcher last saw something else, unwell since when diagnoses say so.
-	changed, unwell, due time.Time
+	changed, unhealthy, due time.Time
 	// blind is why its diagnoses have read too little since blindSince. wasJudged says that one, or the samples, did before.
 	blind      diagnose.GapReason
 	blindSince time.Time
@@ -217,7 +217,7 @@ func (l *scanner) listDue(seen watch.Suspicion, now time.Time) (due []incident.S
 			c.dropSymptom()
 		}
 
-		if !suspected && c.unwell.IsZero() && !c.showsEviction(now) && (sub == wholeCluster || !c.awaitsTurn(now)) {
+		if !suspected && c.unhealthy.IsZero() && !c.showsEviction(now) && (sub == wholeCluster || !c.awaitsTurn(now)) {
 			delete(l.cases, sub)
 			continue
 		}
@@ -313,7 +313,7 @@ func assessGroup(d diagnose.Diagnosis, sub incident.Subject, t incident.Traits) 
 		}
 
 		for _, s := range h.Signs {
-			if h.Subject == sub.String() && s.State == diagnose.Unwell && s.Kind != diagnose.SignMembersLost && s.Kind != diagnose.SignBehind {
+			if h.Subject == sub.String() && s.State == diagnose.Unhealthy && s.Kind != diagnose.SignMembersLost && s.Kind != diagnose.SignBehind {
 				x.signs = append(x.signs, s.Kind)
 			}
 		}
@@ -334,7 +334,7 @@ func (l *scanner) keep(x assessment) {
 		return
 	}
 
-	if x.State == diagnose.Unwell && c.unwell.IsZero() {
+	if x.State == diagnose.Unhealthy && c.unhealthy.IsZero() {
 		c.changed = now
 	}
 
@@ -375,14 +375,14 @@ func (l *scanner) keep(x assessment) {
 	}
 
 	switch {
-	case x.State == diagnose.Unwell:
+	case x.State == diagnose.Unhealthy:
 		c.health = x.Standing
 		c.signs = x.signs
-		c.unwell = cmp.Or(c.unwell, now)
+		c.unhealthy = cmp.Or(c.unhealthy, now)
 		c.ratesChanged = c.ratesChanged || x.ratesChanged
-	case x.State == diagnose.Well || c.unwell.IsZero():
+	case x.State == diagnose.Healthy || c.unhealthy.IsZero():
 		c.health = x.Standing
-		c.unwell = time.Time{}
+		c.unhealthy = time.Time{}
 		c.ratesChanged = false
 	}
 }
@@ -425,7 +425,7 @@ func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	isLagWithoutSign := x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup
 	passing := isMildLag || isLagWithoutSign
 
-	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
+	if !c.unhealthy.IsZero() && (!passing || x.At.Sub(c.unhealthy) >= lasting) && (x.Sign.State == diagnose.Unhealthy || x.Evicted.IsZero()) {
 		signs = slices.Compact(slices.Sorted(slices.Values(append([]diagnose.SignKind{cmp.Or(x.Sign.Kind, "other")}, c.signs...))))
 	}
 
@@ -452,7 +452,7 @@ func (l *scanner) report() relay.Report {
 	r := relay.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
 		if signs := c.listSigns(now); (len(signs) > 0 || c.health.IsUnproven()) && sub != wholeCluster {
-			r.Troubles = append(r.Troubles, relay.Trouble{Standing: c.health, Signs: signs, Found: cmp.Or(c.unwell, c.health.Evicted)})
+			r.Troubles = append(r.Troubles, relay.Trouble{Standing: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
 		}
 	}
 

@@ -52,7 +52,7 @@ func (l *scanner) chooseDeployWindow(sub incident.Subject) time.Duration {
 // isHarmlessDeploy reports whether a diagnosis has read all that it needs, and found a deploy of a healthy group.
 func (x assessment) isHarmlessDeploy() bool {
 	hasReadAll := x.blind == "" && !x.mayMissEviction
-	isWell := x.State == diagnose.Well && !x.Pending && x.Evicted.IsZero()
+	isHealthy := x.State == diagnose.Healthy && !x.Pending && x.Evicted.IsZero()
 
-	return hasReadAll && isWell && x.Class == diagnose.RollingDeploy
+	return hasReadAll && isHealthy && x.Class == diagnose.RollingDeploy
 }

@@ -35,7 +35,7 @@ func (l *scanner) noteWarmth(now time.Time) {
 // hasUndecided reports whether something that was found has yet to last, or to be read. The scanner is locked.
 func (l *scanner) hasUndecided(now time.Time) bool {
 	for sub, c := range l.cases {
-		if sub != wholeCluster && (!c.unwell.IsZero() || c.health.Pending || c.blind != "") && len(c.listSigns(now)) == 0 {
+		if sub != wholeCluster && (!c.unhealthy.IsZero() || c.health.Pending || c.blind != "") && len(c.listSigns(now)) == 0 {
 			return true
 		}
 	}

@@ -65,7 +65,7 @@ func (l *scanner) judgeOneBySamples(sub incident.Subject) {
 	if c := l.cases[sub]; c != nil && x.HasStopped() {
 		c.health = x.Standing
 		c.signs = x.signs
-		c.unwell = cmp.Or(c.unwell, now)
+		c.unhealthy = cmp.Or(c.unhealthy, now)
 		c.symptom.only = true
 	}
 }
@@ -75,7 +75,7 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 	if x.blind != "" {
 		return
 	}
-	if c.symptom.only && x.State != diagnose.Unwell {
+	if c.symptom.only && x.State != diagnose.Unhealthy {
 		c.dropSymptom()
 	}
 
@@ -88,16 +88,16 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 func (c *suspectCase) dropSymptom() {
 	c.health = incident.Standing{Subject: c.health.Subject}
 	c.signs = nil
-	c.unwell = time.Time{}
+	c.unhealthy = time.Time{}
 	c.symptom.only = false
 }
 
 // findTrouble reports whether a group is in trouble, and whether only its samples say so.
-func (l *scanner) findTrouble(sub incident.Subject) (unwell, bySamples bool) {
+func (l *scanner) findTrouble(sub incident.Subject) (unhealthy, bySamples bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.cases[sub]
-	return c != nil && !c.unwell.IsZero(), c != nil && c.symptom.only
+	return c != nil && !c.unhealthy.IsZero(), c != nil && c.symptom.only
 }
 
 func groupOf(r diagnose.Request) incident.Subject {
@@ -106,7 +106,7 @@ func groupOf(r diagnose.Request) incident.Subject {
 
 // recallIfLate returns the samples of a stopped group while full diagnoses are slow or wait.
 func (l *scanner) recallIfLate(r diagnose.Request) (diagnose.Evidence, bool) {
-	if unwell, bySamples := l.findTrouble(groupOf(r)); !bySamples && (!unwell || !l.pace.IsSlow()) {
+	if unhealthy, bySamples := l.findTrouble(groupOf(r)); !bySamples && (!unhealthy || !l.pace.IsSlow()) {
 		return diagnose.Evidence{}, false
 	}
 	return l.recall(r)
@@ -114,7 +114,7 @@ func (l *scanner) recallIfLate(r diagnose.Request) (diagnose.Evidence, bool) {
 
 // replaceBlind returns the samples of a stopped group in place of evidence that has read too little to judge it.
 func (l *scanner) replaceBlind(r diagnose.Request, e diagnose.Evidence) diagnose.Evidence {
-	if unwell, _ := l.findTrouble(groupOf(r)); unwell {
+	if unhealthy, _ := l.findTrouble(groupOf(r)); unhealthy {
 		if samples, stopped := l.recall(r); stopped && l.assess(e, groupOf(r)).blind != "" {
 			return samples
 		}

@@ -42,7 +42,7 @@ func newFaultTally() faultTally {
 
 // observe takes in a diagnosis of the cluster.
 func (t faultTally) observe(x assessment) {
-	if x.State != diagnose.Well && x.State != diagnose.Unwell && !x.Pending { // it saw too little to end a spell
+	if x.State != diagnose.Healthy && x.State != diagnose.Unhealthy && !x.Pending { // it saw too little to end a spell
 		return
 	}
 
@@ -96,7 +96,7 @@ func (t faultTally) extendSpells(x assessment) {
 			h.spells[len(h.spells)-1].to = x.At
 		case shown[fault]:
 			h.spells = append(h.spells, spell{x.At, x.At})
-		case x.State == diagnose.Well:
+		case x.State == diagnose.Healthy:
 			h.found = time.Time{}
 		}
 

@@ -218,14 +218,14 @@ func TestEvictionThatIsFoundLateIsReported(t *testing.T) {
 	e := makeStopped(l.request(group))
 	e.Groups[0].History.Status, e.Groups[0].Lag[0].Total = diagnose.StatusTimeout, 0
 	hasty := l.assess(e, group)
-	if hasty.State != diagnose.Well {
+	if hasty.State != diagnose.Healthy {
 		t.Fatalf("without lag and commits: %+v", hasty)
 	}
 	l.keep(hasty)
 	now = now.Add(2 * evictionShown)
 	for _, sub := range l.listDue(watch.Suspicion{}, now) {
 		var x assessment
-		x.Subject, x.State, x.Evicted = sub, diagnose.Well, evicted
+		x.Subject, x.State, x.Evicted = sub, diagnose.Healthy, evicted
 		l.keep(x)
 	}
 	for _, want := range []int{1, 0} {

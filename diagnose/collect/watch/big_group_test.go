@@ -92,7 +92,7 @@ func TestAnExcuseOutlastsAJudgementThatWasUnderWay(t *testing.T) {
 	due[0].health = watch.measureHealth(due[0])
 
 	group := watch.groups.byID["big"]
-	group.health = &diagnose.Health{State: diagnose.Well} // as an override does
+	group.health = &diagnose.Health{State: diagnose.Healthy} // as an override does
 	watch.noteJudgements(due)
 
 	if due[0].health.Healthy() || !group.isExcused() {

@@ -84,7 +84,7 @@ func (gs *watchedGroups) noteJudgement(judged judgement) {
 
 	switch {
 	case gs.overrides.isIgnored(group.id, at):
-		group.health = &diagnose.Health{State: diagnose.Well}
+		group.health = &diagnose.Health{State: diagnose.Healthy}
 	case !wasExcusedMeanwhile:
 		group.health = judged.health
 	}

@@ -379,7 +379,7 @@ func (gs *watchedGroups) excuseByOverrides(changed []string) {
 		isBetweenRuns := override.IsJob() && !group.hasMembers()
 
 		if override.Ignores(gs.cfg.Now()) || isBetweenRuns {
-			group.health = &diagnose.Health{State: diagnose.Well}
+			group.health = &diagnose.Health{State: diagnose.Healthy}
 		}
 	}
 }
@@ -397,7 +397,7 @@ func (gs *watchedGroups) comparePolicies(before GroupPolicies) (changed []string
 
 		changed = append(changed, id)
 		if current.Ignore {
-			group.health = &diagnose.Health{State: diagnose.Well}
+			group.health = &diagnose.Health{State: diagnose.Healthy}
 		}
 	}
 

@@ -36,10 +36,10 @@ type basicsMetrics struct {
 	cacheSlots  *prometheus.Desc
 	cacheDemand *prometheus.Desc
 
-	unread  *prometheus.Desc
-	still   *prometheus.Desc
-	unwell  *prometheus.Desc
-	timeLag *prometheus.Desc
+	unread    *prometheus.Desc
+	still     *prometheus.Desc
+	unhealthy *prometheus.Desc
+	timeLag   *prometheus.Desc
 }
 
 func newBasicsMetrics(w *Watcher) *basicsMetrics {
@@ -62,7 +62,7 @@ func newBasicsMetrics(w *Watcher) *basicsMetrics {
 		cacheSlots:      desc("fetch_session_slots", "Size of a broker's fetch session cache: max.incremental.fetch.session.cache.slots. It needs DescribeConfigs on the cluster.", "broker"),
 		cacheDemand:     desc("fetch_session_demand", "Group members and replica fetchers that read from a broker, without those known to use no fetch session. Consumers outside groups are not counted.", "broker"),
 		unread:          desc("group_unread_records", "Lag of a group without members. Only groups that consumed within a day, the 100 largest.", "group"),
-		unwell:          desc("group_unwell", "1 for a group that is unwell by its lag, with its worst sign. The 100 most urgent.", "group", "sign", "urgency"),
+		unhealthy:       desc("group_unwell", "1 for a group that is unwell by its lag, with its worst sign. The 100 most urgent.", "group", "sign", "urgency"),
 		timeLag:         desc("group_lag_seconds", "Age of the oldest record that a group has not committed, estimated from samples of end offsets. Absent while it is unknown. The 2,000 largest.", "group"),
 		still:           desc("group_still_seconds", "For how long the slowest partition of a group with members has had lag and not moved. Only from two lag samples on, the 100 longest.", "group"),
 	}
@@ -74,7 +74,7 @@ func (m *basicsMetrics) Describe(ch chan<- *prometheus.Desc) {
 		m.reachable, m.brokerUp, m.leaderless, m.underReplicated, m.belowMin, m.controller, m.lateControllers,
 		m.diskTotal, m.diskUsable, m.diskFailed,
 		m.cacheSlots, m.cacheDemand,
-		m.unread, m.still, m.unwell, m.timeLag,
+		m.unread, m.still, m.unhealthy, m.timeLag,
 	}
 
 	for _, desc := range descs {
@@ -200,7 +200,7 @@ func (m *basicsMetrics) collectGroups(gauges gaugeSink) {
 		return m.w.groups.measureTimeLag(group, now)
 	})
 
-	m.collectUnwell(gauges)
+	m.collectUnhealthy(gauges)
 }
 
 // collectLargest serves one gauge for the groups with the largest values. measure reports false for a group that has
@@ -229,22 +229,22 @@ func (m *basicsMetrics) collectLargest(
 	}
 }
 
-// collectUnwell serves the worst sign of each unwell group.
-func (m *basicsMetrics) collectUnwell(gauges gaugeSink) {
-	var unwell []*watchedGroup
+// collectUnhealthy serves the worst sign of each unwell group.
+func (m *basicsMetrics) collectUnhealthy(gauges gaugeSink) {
+	var unhealthy []*watchedGroup
 	for _, group := range m.w.groups.byID {
-		if group.health != nil && group.health.State == diagnose.Unwell && group.missed == 0 {
-			unwell = append(unwell, group)
+		if group.health != nil && group.health.State == diagnose.Unhealthy && group.missed == 0 {
+			unhealthy = append(unhealthy, group)
 		}
 	}
 
-	slices.SortFunc(unwell, func(a, b *watchedGroup) int {
+	slices.SortFunc(unhealthy, func(a, b *watchedGroup) int {
 		return cmp.Or(diagnose.ByUrgency(a.health.Urgency, b.health.Urgency), cmp.Compare(a.id, b.id))
 	})
 
-	for _, group := range unwell[:min(maxGroupSeries, len(unwell))] {
+	for _, group := range unhealthy[:min(maxGroupSeries, len(unhealthy))] {
 		worst := group.health.Signs[0]
-		gauges.add(m.unwell, 1, group.id, string(worst.Kind), string(group.health.Urgency))
+		gauges.add(m.unhealthy, 1, group.id, string(worst.Kind), string(group.health.Urgency))
 	}
 }
 

@@ -13,7 +13,7 @@ func TestUnwellGroupsThatShareALabelFailNoScrape(t *testing.T) {
 	watcher := newIdleWatcher(t, Config{})
 	watcher.brokers.basics = watchedBasics{asked: true, reachable: true}
 
-	health := &diagnose.Health{State: diagnose.Unwell, Signs: []diagnose.Sign{{Kind: diagnose.SignStalled}}}
+	health := &diagnose.Health{State: diagnose.Unhealthy, Signs: []diagnose.Sign{{Kind: diagnose.SignStalled}}}
 	for _, id := range []string{"orders\xfe", "orders\xff", "billing"} {
 		watcher.groups.byID[id] = &watchedGroup{id: id, health: health}
 	}

@@ -154,8 +154,8 @@ func (g *watchedGroup) hasStoppedMember() bool {
 
 // showsReading reports whether fresh samples show that a group commits wherever records wait, and isn't falling behind.
 func (gs *watchedGroups) showsReading(group *watchedGroup, now time.Time) bool {
-	isWell := group.health == nil || group.health.Healthy()
-	return group.steady.streak > 0 && isWell && gs.areSamplesCurrent(group, now)
+	isHealthy := group.health == nil || group.health.Healthy()
+	return group.steady.streak > 0 && isHealthy && gs.areSamplesCurrent(group, now)
 }
 
 // LastSample is the last sample of a group, as evidence.

@@ -111,7 +111,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	u, path, how := gatherUnreadGroup(f, g, waiting)
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	sign, _ := h.Sign(diagnose.SignUnread)
-	excused := len(h.Signs) > 0 && h.Signs[0].State == diagnose.Well // even where a partition could not be read
+	excused := len(h.Signs) > 0 && h.Signs[0].State == diagnose.Healthy // even where a partition could not be read
 	skipped := f.Evidence.Target.Group == "" && !isStoppedService(u, f.At())
 
 	switch {

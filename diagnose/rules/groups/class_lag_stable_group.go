@@ -128,12 +128,12 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 
 	mostLagIsStalled := 2*stalled.Records > trend.Last.Total
 	hasCommitted := trend.Last.CommittedTotal > trend.First.CommittedTotal
-	if stalled.State == diagnose.Unwell && mostLagIsStalled && hasCommitted {
+	if stalled.State == diagnose.Unhealthy && mostLagIsStalled && hasCommitted {
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
 	}
 
 	lately := f.checkStabilitySince(group, f.At().Add(-timeline.ShortestTrend))
-	fallsBehind := behind.State == diagnose.Unwell && behind.PerMinute > 0 && group.Progress.Usable()
+	fallsBehind := behind.State == diagnose.Unhealthy && behind.PerMinute > 0 && group.Progress.Usable()
 	isConsuming := diagnose.GroupStateOf(state).IsConsuming()
 	isStableLately := len(state.Members) > 0 && isConsuming && !lately.Changed
 
@@ -148,7 +148,7 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 	isSeenBriefly := trend.Span < timeline.ShortestTrend
 
 	switch {
-	case stalled.State == diagnose.Unwell && trend.Last.Total < minGrowth:
+	case stalled.State == diagnose.Unhealthy && trend.Last.Total < minGrowth:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")
 	case group.LagReading.Status == diagnose.StatusEmpty:
 		return diagnose.Excluded("the group has committed nothing, so there is no lag to measure")

@@ -56,5 +56,5 @@ func (s *groupHistory) wereReplacedOnceEach() bool {
 }
 
 func (s *groupHistory) isMeasuredWell() bool {
-	return s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Well
+	return s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Healthy
 }

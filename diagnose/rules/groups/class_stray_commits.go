@@ -124,7 +124,7 @@ func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broke
 	hasOffsets := group != nil && group.Progress.Usable()
 
 	switch {
-	case unread.State == diagnose.Unwell:
+	case unread.State == diagnose.Unhealthy:
 		return unknownWithoutLogs("the rejected commits didn't begin with the group's trouble")
 	case hasOffsets && !f.hasSingleGroup(broker.ID) && !f.AlertMeasure().Has(alertrule.RequestErrors):
 		return diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it",

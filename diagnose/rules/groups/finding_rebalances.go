@@ -15,7 +15,7 @@ import (
 func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	signs := f.HealthOf(c.Subject).Signs
 	i := slices.IndexFunc(signs, func(sign diagnose.Sign) bool {
-		return sign.State == diagnose.Unwell && (sign.Kind == diagnose.SignStalled || sign.Kind == diagnose.SignBehind)
+		return sign.State == diagnose.Unhealthy && (sign.Kind == diagnose.SignStalled || sign.Kind == diagnose.SignBehind)
 	})
 	if i < 0 || !isAboutProgress(c.Class) || f.History(g) == nil {
 		return

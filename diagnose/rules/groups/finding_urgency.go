@@ -59,7 +59,7 @@ func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
 // isHarmlessSilentRestart reports whether all the group's losses are one deploy of software that closes without a
 // LeaveGroup request, such as Kafka Streams, and the group shows no trouble afterwards.
 func (s *groupHistory) isHarmlessSilentRestart() bool {
-	return s.restartedSilently && s.facts.HealthOf(facts.OfGroup(s.group.ID)).State != diagnose.Unwell
+	return s.restartedSilently && s.facts.HealthOf(facts.OfGroup(s.group.ID)).State != diagnose.Unhealthy
 }
 
 // deployKind is what explains the normal closes of a group's members, such as a deploy or the end of a job's run.

@@ -282,7 +282,7 @@ type memberChange struct {
 // Package health makes these measurements.
 func (s *groupHistory) findSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	sign, found := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(kind)
-	return sign, found && sign.State == diagnose.Unwell
+	return sign, found && sign.State == diagnose.Unhealthy
 }
 
 // hasStoppedAsWhole reports whether the whole group has stopped committing, and not just some of its partitions.
@@ -301,7 +301,7 @@ func (s *groupHistory) isRebalancing() bool {
 func (s *groupHistory) isBetweenRuns() bool {
 	groupHealth := s.facts.HealthOf(facts.OfGroup(s.group.ID))
 
-	return s.countMembers() == 0 && groupHealth.State == diagnose.Well && len(groupHealth.Signs) > 0
+	return s.countMembers() == 0 && groupHealth.State == diagnose.Healthy && len(groupHealth.Signs) > 0
 }
 
 // watchedSince reports whether the bot's watcher, which keeps polling Kafka for the members of all groups, has been

@@ -149,7 +149,7 @@ func (r row) isFallingBehind(limit int64) bool {
 // lagThreshold returns the lag from which a partition counts as falling behind. It is lower than the configured limit if
 // health finds the group behind with few records.
 func (t *table) lagThreshold() int64 {
-	if s, _ := t.health.Sign(diagnose.SignBehind); s.State == diagnose.Unwell {
+	if s, _ := t.health.Sign(diagnose.SignBehind); s.State == diagnose.Unhealthy {
 		return min(t.f.Limits.LagGrowthRecords, s.Records/int64(2*s.Count))
 	}
 	return t.f.Limits.LagGrowthRecords

@@ -134,7 +134,7 @@ func addProgress(read *truth.Diagnosis, diagnosis diagnose.Diagnosis) {
 		}
 	}
 
-	worst := diagnose.Sign{State: diagnose.Well}
+	worst := diagnose.Sign{State: diagnose.Healthy}
 	isOfProgress := func(sign diagnose.Sign) bool { return sign.Kind != diagnose.SignMembersLost }
 	if i := slices.IndexFunc(health.Signs, isOfProgress); i >= 0 {
 		worst = health.Signs[i]
@@ -144,7 +144,7 @@ func addProgress(read *truth.Diagnosis, diagnosis diagnose.Diagnosis) {
 	read.IsOnlyBehind = worst.Kind == diagnose.SignBehind
 
 	switch {
-	case worst.State == diagnose.Unwell:
+	case worst.State == diagnose.Unhealthy:
 		read.Troubles[progress] = truth.Present
 	case worst.State == diagnose.HealthUnknown, health.State == diagnose.HealthUnknown:
 		read.Troubles[progress] = truth.Unseen

@@ -16,8 +16,8 @@ var start = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 func TestEveryFindingOnBrokersCountsWhateverItsRank(t *testing.T) {
 	diagnosis := diagnose.Diagnosis{
 		Health: []diagnose.Health{
-			{Subject: "broker 1", State: diagnose.Well},
-			{Subject: "broker 2", State: diagnose.Unwell, Signs: []diagnose.Sign{{Kind: diagnose.SignUnreachable}}},
+			{Subject: "broker 1", State: diagnose.Healthy},
+			{Subject: "broker 2", State: diagnose.Unhealthy, Signs: []diagnose.Sign{{Kind: diagnose.SignUnreachable}}},
 		},
 		Findings: []diagnose.Finding{
 			{Class: diagnose.BrokerDown, Subject: "broker 2", Urgency: diagnose.CanWait},
@@ -54,7 +54,7 @@ func TestALoopLastsUntilItsLastEviction(t *testing.T) {
 		return diagnose.Diagnosis{
 			At:       start.Add(minute * time.Minute),
 			Target:   diagnose.Target{Group: "orders"},
-			Health:   []diagnose.Health{{Subject: "group orders", State: diagnose.Well}},
+			Health:   []diagnose.Health{{Subject: "group orders", State: diagnose.Healthy}},
 			Findings: []diagnose.Finding{{Class: diagnose.SessionTimeout, Subject: "group orders", Urgency: diagnose.Today, Facts: facts}},
 		}
 	}

@@ -23,14 +23,14 @@ type ailment struct {
 
 // Ward is a cluster whose groups can be made unwell. Diagnoses and the watcher's reports agree.
 type Ward struct {
-	Mu     sync.Mutex
-	Began  time.Time
-	Unwell map[string]ailment
+	Mu        sync.Mutex
+	Began     time.Time
+	Unhealthy map[string]ailment
 }
 
 // NewWard has the oracle measure the health of groups, and report those that are unwell.
 func NewWard(o *Oracle) *Ward {
-	w := &Ward{Began: time.Now(), Unwell: map[string]ailment{}}
+	w := &Ward{Began: time.Now(), Unhealthy: map[string]ailment{}}
 	o.Change(func(o *Oracle) {
 		o.Watcher = w.report
 		o.Say = func(_ context.Context, q diagnose.Request) (diagnose.Diagnosis, error) {
@@ -44,33 +44,33 @@ func NewWard(o *Oracle) *Ward {
 
 // Stop makes a group need somebody now. It has consumed nothing for that long.
 func (w *Ward) Stop(group string, class diagnose.Class, ago time.Duration) {
-	sign := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unwell, Urgency: diagnose.ActNow, Since: time.Now().Add(-ago), Records: 900}
+	sign := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.Unhealthy, Urgency: diagnose.ActNow, Since: time.Now().Add(-ago), Records: 900}
 	if class == diagnose.GroupWithoutMembers {
 		sign.Kind = diagnose.SignUnread
 	}
 	sign.Partition.Topic = group + "-in"
 	w.Mu.Lock()
 	defer w.Mu.Unlock()
-	w.Unwell[group] = ailment{class, sign, time.Now()}
+	w.Unhealthy[group] = ailment{class, sign, time.Now()}
 }
 
 // Mend lets a group recover.
 func (w *Ward) Mend(group string) {
 	w.Mu.Lock()
 	defer w.Mu.Unlock()
-	delete(w.Unwell, group)
+	delete(w.Unhealthy, group)
 }
 
 // Diagnose answers a question that names no group with one that is unwell, as a scan does.
 func (w *Ward) Diagnose(group string) diagnose.Diagnosis {
-	if group == "" && len(w.Unwell) > 0 {
-		group = slices.Min(slices.Collect(maps.Keys(w.Unwell)))
+	if group == "" && len(w.Unhealthy) > 0 {
+		group = slices.Min(slices.Collect(maps.Keys(w.Unhealthy)))
 	}
-	d, h := NewDiagnosis(diagnose.Quiet, diagnose.Confirmed), diagnose.Health{Subject: "group " + group, State: diagnose.Well, Urgency: diagnose.NothingToDo}
-	if a, ok := w.Unwell[group]; ok {
+	d, h := NewDiagnosis(diagnose.Quiet, diagnose.Confirmed), diagnose.Health{Subject: "group " + group, State: diagnose.Healthy, Urgency: diagnose.NothingToDo}
+	if a, ok := w.Unhealthy[group]; ok {
 		d = NewDiagnosis(a.class, diagnose.Likely)
 		d.Findings[0].Headline = "Group " + group + " has stopped"
-		h.State, h.Urgency, h.Signs = diagnose.Unwell, a.Sign.Urgency, []diagnose.Sign{a.Sign}
+		h.State, h.Urgency, h.Signs = diagnose.Unhealthy, a.Sign.Urgency, []diagnose.Sign{a.Sign}
 	}
 	if group == "" {
 		h.Subject = "cluster kafka-prod"
@@ -85,8 +85,8 @@ func (w *Ward) report() []relay.Report {
 	w.Mu.Lock()
 	defer w.Mu.Unlock()
 	r := relay.Report{Cluster: "kafka-prod", Began: w.Began, Complete: true}
-	for _, group := range slices.Sorted(maps.Keys(w.Unwell)) {
-		t := relay.Trouble{Found: w.Unwell[group].found}
+	for _, group := range slices.Sorted(maps.Keys(w.Unhealthy)) {
+		t := relay.Trouble{Found: w.Unhealthy[group].found}
 		t.Standing = incident.Assess(w.Diagnose(group), incident.Subject{Kind: incident.SubjectGroup, Name: group}, incident.Traits{})
 		t.At = t.Found.Add(time.Since(t.Found).Truncate(30 * time.Second))
 		r.Troubles = append(r.Troubles, t)
