@@ -39,7 +39,7 @@ type ChangeLogKeeper interface {
 // Remembering is what a Collector may also be: it hands over what has unsettled consumer
 // groups since the last call.
 type Remembering interface {
-	Spells() []ledger.Episode
+	TakeEpisodes() []ledger.Episode
 }
 
 // OverrideTaker is what a Collector may also be: it judges groups by what people have said of them.

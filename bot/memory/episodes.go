@@ -90,7 +90,7 @@ func (b *episodeBuffer) discard(collector env.Collector) {
 func (b *episodeBuffer) takeFrom(collector env.Collector) {
 	source, ok := collector.(env.Remembering)
 	if ok && len(b.unwritten) < maxUnwritten {
-		b.unwritten = append(source.Spells(), b.unwritten...)
+		b.unwritten = append(source.TakeEpisodes(), b.unwritten...)
 	}
 }
 

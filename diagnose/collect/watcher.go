@@ -170,9 +170,9 @@ func (w *Watcher) RestoreHabits(schedules []ledger.Schedule) {
 	w.inner.RestoreSchedules(schedules)
 }
 
-// Spells hands over what has unsettled groups since the last call.
-func (w *Watcher) Spells() []ledger.Episode {
-	return w.inner.Spells()
+// TakeEpisodes hands over what has unsettled groups since the last call.
+func (w *Watcher) TakeEpisodes() []ledger.Episode {
+	return w.inner.TakeEpisodes()
 }
 
 // LastRead returns when a group was last seen with a member, or to commit. It is zero for one that never was.

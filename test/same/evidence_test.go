@@ -72,7 +72,7 @@ func (s *survey) after(wait time.Duration, targets ...diagnose.Target) {
 	writeDump(s.t, moment+"watcher.json", formatJSON(map[string]any{
 		"suspects": s.watcher.Suspects(),
 		"coverage": readCoverage(s.watcher),
-		"spells":   sortByJSON(s.watcher.Spells()),
+		"spells":   sortByJSON(s.watcher.TakeEpisodes()),
 		"habits":   sortByJSON(s.watcher.TakeHabits()),
 		"silent":   s.watcher.SilentTopics(),
 		"fallen":   s.watcher.FallenTopics(),

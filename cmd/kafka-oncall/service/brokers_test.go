@@ -87,7 +87,7 @@ func TestOldTroubleHidesNoBrokersFailure(t *testing.T) {
 				}
 				ch.wantThread(t, 1, list)
 
-				time.Sleep(spellsWithin)
+				time.Sleep(episodesWithin)
 				brokers[2].Stop()
 				time.Sleep(5 * time.Minute)
 				if th := ch.wantThread(t, 2, "offline"); !strings.HasPrefix(th.first, "Broker 2 is") && !strings.HasPrefix(th.first, "Brokers 2 and 5") {

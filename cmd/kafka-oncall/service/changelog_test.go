@@ -100,7 +100,7 @@ func (c *lastPosts) Send(ctx context.Context, p slack.Post) (slack.Posted, error
 	return c.channel.Send(ctx, p)
 }
 
-func (a *lastAnswer) spell() string {
+func (a *lastAnswer) faultEpisode() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	text := a.m.Summary.String() + a.m.Before.String()
@@ -149,13 +149,13 @@ func TestTheChannelTellsWhatChanged(t *testing.T) {
 		kafka.setRetention("172800000")
 		run(2)
 		const before, since = "topic events got max.message.bytes=2000000; it had the default.", "retention.ms=172800000; it had the default"
-		if card := posts.card.spell(); !strings.Contains(card, "Just before: at about") || !strings.Contains(card, before) || strings.Contains(card, since) {
+		if card := posts.card.faultEpisode(); !strings.Contains(card, "Just before: at about") || !strings.Contains(card, before) || strings.Contains(card, since) {
 			t.Errorf("the card says: %s", card)
 		}
 		s.Server.OnCommand(t.Context(), slack.Command{ID: "q", ChannelID: "C0000000001", ThreadTS: "0", MessageTS: "9", Text: "what changed", Question: true})
 		time.Sleep(5 * time.Second)
 		for _, want := range []string{before, since, "went from 1 to 0 members", "topic settings", "Not compared: members"} {
-			if got := posts.reply.spell(); !strings.Contains(got, want) {
+			if got := posts.reply.faultEpisode(); !strings.Contains(got, want) {
 				t.Errorf("the answer lacks %q: %s", want, got)
 			}
 		}
@@ -191,7 +191,7 @@ func TestWhatChangedInAnySpanWithinRetention(t *testing.T) {
 		} {
 			s.Server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C0000000001", ResponseURL: "answer", Text: text})
 			time.Sleep(3 * time.Second)
-			got := answer.spell()
+			got := answer.faultEpisode()
 			if strings.Count(got, old) > 1 || [2]bool{strings.Contains(got, old), strings.Contains(got, recent)} != want || !strings.Contains(got, "Compared:") {
 				t.Errorf("%s: want the old and the recent change %v:%s", text, want, got)
 			}

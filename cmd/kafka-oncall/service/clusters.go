@@ -279,10 +279,10 @@ func (s *Clusters) Names(ctx context.Context, cluster string) diagnose.Names {
 	return names
 }
 
-// Spells hands over what has unsettled consumer groups since the last call.
-func (s *Clusters) Spells() (all []ledger.Episode) {
+// TakeEpisodes hands over what has unsettled consumer groups since the last call.
+func (s *Clusters) TakeEpisodes() (all []ledger.Episode) {
 	for _, name := range s.names {
-		all = append(all, s.byName[name].watcher.Spells()...)
+		all = append(all, s.byName[name].watcher.TakeEpisodes()...)
 	}
 	return all
 }

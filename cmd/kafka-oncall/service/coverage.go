@@ -91,7 +91,7 @@ func (f brokerFault) hides(reason diagnose.GapReason) bool {
 // outage explains no later gap.
 func (t faultTally) explains(gap diagnose.CoverageGap, now time.Time) bool {
 	for fault, h := range t.byFault {
-		last := h.spells[len(h.spells)-1]
+		last := h.episodes[len(h.episodes)-1]
 		if fault.hides(gap.Reason) && gap.Since.Sub(last.from) < diagnose.CoverageLostAfter && (h.open || now.Sub(last.to) < diagnose.CoverageLostAfter) {
 			return true
 		}

@@ -194,7 +194,7 @@ func TestOutageExplainsOnlyTheGapsThatBeganWithIt(t *testing.T) {
 	} {
 		l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), nil)
 		l.sampled.Groups.Unseen = []diagnose.CoverageGap{{Name: "orders", Reason: diagnose.GapPartitions, Since: now.Add(-diagnose.CoverageLostAfter)}}
-		l.faults.byFault[brokerFault{diagnose.BrokerUnresponsive, incident.Broker(2), c.grade}] = &faultHistory{spells: []spell{{now.Add(-c.began), now}}, open: true}
+		l.faults.byFault[brokerFault{diagnose.BrokerUnresponsive, incident.Broker(2), c.grade}] = &faultHistory{episodes: []faultEpisode{{now.Add(-c.began), now}}, open: true}
 		if got := l.report().Coverage.CountUnexplained(); got != c.lost {
 			t.Errorf("%s: %d groups are lost", name, got)
 		}

@@ -20,10 +20,10 @@ func (c *company) wantRinging(want ...string) {
 	c.t.Helper()
 
 	var got []string
-	for _, spell := range c.pager.ListSpells() {
-		isPage := spell.Labels["alertname"] == routing.PageAlert && spell.Labels["severity"] == "critical"
-		if isPage && spell.Until.After(time.Now()) && c.pager.hasNotifiedOf(spell.Labels) {
-			got = append(got, spell.Labels["group"])
+	for _, faultEpisode := range c.pager.ListSpells() {
+		isPage := faultEpisode.Labels["alertname"] == routing.PageAlert && faultEpisode.Labels["severity"] == "critical"
+		if isPage && faultEpisode.Until.After(time.Now()) && c.pager.hasNotifiedOf(faultEpisode.Labels) {
+			got = append(got, faultEpisode.Labels["group"])
 		}
 	}
 

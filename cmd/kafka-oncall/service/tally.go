@@ -10,10 +10,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// From the spellsAddUp-th spell of a fault within spellsWithin, their lengths add up. An upgrade restarts each broker twice.
+// From the episodesAddUp-th spell of a fault within episodesWithin, their lengths add up. An upgrade restarts each broker twice.
 const (
-	spellsAddUp  = 3
-	spellsWithin = 15 * time.Minute
+	episodesAddUp  = 3
+	episodesWithin = 15 * time.Minute
 )
 
 // faultTally times the faults of a cluster's brokers, and keeps those that count as troubles. An old fault hides no new
@@ -24,8 +24,8 @@ type faultTally struct {
 }
 
 type faultHistory struct {
-	// spells reach from the first to the last diagnosis that showed the fault, oldest first.
-	spells []spell
+	// episodes reach from the first to the last diagnosis that showed the fault, oldest first.
+	episodes []faultEpisode
 	// open says that the last diagnosis showed it.
 	open bool
 	// found is when the spell began with which it came to count, and reportedAs the subject that it got then. Both last
@@ -34,7 +34,7 @@ type faultHistory struct {
 	reportedAs incident.Subject
 }
 
-type spell struct{ from, to time.Time }
+type faultEpisode struct{ from, to time.Time }
 
 func newFaultTally() faultTally {
 	return faultTally{map[brokerFault]*faultHistory{}, map[incident.Subject]relay.Trouble{}}
@@ -46,7 +46,7 @@ func (t faultTally) observe(x assessment) {
 		return
 	}
 
-	t.extendSpells(x)
+	t.extendEpisodes(x)
 	current := map[incident.Subject]relay.Trouble{}
 	for _, f := range x.findings {
 		news := t.countFaults(f, x)
@@ -80,7 +80,7 @@ func (t faultTally) observe(x assessment) {
 	maps.Copy(t.troubles, current)
 }
 
-func (t faultTally) extendSpells(x assessment) {
+func (t faultTally) extendEpisodes(x assessment) {
 	shown := map[brokerFault]bool{}
 	for _, f := range x.findings {
 		for _, fault := range f.faults {
@@ -93,15 +93,15 @@ func (t faultTally) extendSpells(x assessment) {
 	for fault, h := range t.byFault {
 		switch {
 		case shown[fault] && h.open:
-			h.spells[len(h.spells)-1].to = x.At
+			h.episodes[len(h.episodes)-1].to = x.At
 		case shown[fault]:
-			h.spells = append(h.spells, spell{x.At, x.At})
+			h.episodes = append(h.episodes, faultEpisode{x.At, x.At})
 		case x.State == diagnose.Healthy:
 			h.found = time.Time{}
 		}
 
 		h.open = shown[fault]
-		if h.spells = slices.DeleteFunc(h.spells, func(s spell) bool { return x.At.Sub(s.to) > spellsWithin }); len(h.spells) == 0 {
+		if h.episodes = slices.DeleteFunc(h.episodes, func(s faultEpisode) bool { return x.At.Sub(s.to) > episodesWithin }); len(h.episodes) == 0 {
 			delete(t.byFault, fault)
 		}
 	}
@@ -115,7 +115,7 @@ func (t faultTally) countFaults(f brokerFinding, x assessment) (news bool) {
 			continue
 		}
 
-		h.found = h.spells[len(h.spells)-1].from
+		h.found = h.episodes[len(h.episodes)-1].from
 		h.reportedAs = wholeCluster
 		news = true
 
@@ -139,12 +139,12 @@ func (t faultTally) hasYoung(f brokerFinding) bool {
 
 // measure is how long the fault has lasted.
 func (h *faultHistory) measure() (total time.Duration) {
-	spells := h.spells
-	if len(spells) < spellsAddUp {
-		spells = spells[len(spells)-1:]
+	episodes := h.episodes
+	if len(episodes) < episodesAddUp {
+		episodes = episodes[len(episodes)-1:]
 	}
 
-	for _, s := range spells {
+	for _, s := range episodes {
 		total += s.to.Sub(s.from)
 	}
 

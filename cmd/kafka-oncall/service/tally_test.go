@@ -79,7 +79,7 @@ func TestEachBrokerHasAClockOfItsOwn(t *testing.T) {
 		}
 		delete(h, 9)
 		last := h.add(r, 9, from, 5, 50*time.Second, lasting-scanEvery)
-		if at := h.play(end); at < h[9][spellsAddUp-1][0] || at > last {
+		if at := h.play(end); at < h[9][episodesAddUp-1][0] || at > last {
 			t.Fatalf("seed %d: five spells were reported after %s: %v", seed, at, h)
 		}
 	}

@@ -22,13 +22,13 @@ func TestEpisodesOfAWatcher(t *testing.T) {
 		f.WaitStable("orders", 2)
 		w := f.watch(Config{})
 		time.Sleep(2 * time.Minute)
-		if got := w.Spells(); len(got) != 0 {
+		if got := w.TakeEpisodes(); len(got) != 0 {
 			t.Errorf("before anything has happened: %+v", got)
 		}
 		dead := time.Now()
 		victim.Close()
 		time.Sleep(2 * time.Minute)
-		got := w.Spells()
+		got := w.TakeEpisodes()
 		if len(got) != 1 {
 			t.Fatalf("after a loss: %+v", got)
 		}
@@ -37,11 +37,11 @@ func TestEpisodesOfAWatcher(t *testing.T) {
 			s.From.Before(dead) || s.To.Sub(dead) > 70*time.Second {
 			t.Errorf("after a loss at %s: %+v", dead, s)
 		}
-		if again := w.Spells(); len(again) != 0 {
+		if again := w.TakeEpisodes(); len(again) != 0 {
 			t.Errorf("handed over twice: %+v", again)
 		}
 		time.Sleep(4 * time.Minute) // nothing was committed for 8 minutes
-		got = w.Spells()
+		got = w.TakeEpisodes()
 		if len(got) != 1 || got[0].Still == nil || got[0].Still.Topic != "t" || got[0].Still.Lasted() < 6*time.Minute || got[0].Rebalances != 0 {
 			t.Errorf("while it stands still: %+v", got)
 		}

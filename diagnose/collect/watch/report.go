@@ -39,8 +39,8 @@ func (w *Watcher) Coverage() diagnose.Coverage {
 	return report
 }
 
-// Spells hands over the groups' episodes since the last call: their losses, rebalances and standstills.
-func (w *Watcher) Spells() []ledger.Episode {
+// TakeEpisodes hands over the groups' episodes since the last call: their losses, rebalances and standstills.
+func (w *Watcher) TakeEpisodes() []ledger.Episode {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 

@@ -33,8 +33,8 @@ func (a audit) checkAll(questions []question) {
 		return
 	}
 
-	for _, spell := range a.listSpells() {
-		a.checkSpell(spell)
+	for _, foundTrouble := range a.listFoundTroubles() {
+		a.checkFoundTrouble(foundTrouble)
 	}
 
 	for i := range a.Groups {

@@ -20,16 +20,16 @@ const (
 	evictionShown = 3 * time.Minute
 )
 
-// spell is a span in which every diagnosis found a trouble that had outlasted its wait.
-type spell struct {
+// foundTrouble is a span in which every diagnosis found a trouble that had outlasted its wait.
+type foundTrouble struct {
 	truth.Span
 	trouble truth.Trouble
 }
 
-func (a audit) listSpells() []*spell {
-	var spells []*spell
+func (a audit) listFoundTroubles() []*foundTrouble {
+	var troubles []*foundTrouble
 	presentSince := map[truth.Trouble]time.Duration{}
-	current := map[truth.Trouble]*spell{}
+	current := map[truth.Trouble]*foundTrouble{}
 
 	for _, diagnosis := range a.Diagnoses {
 		for trouble, presence := range diagnosis.Troubles {
@@ -46,17 +46,17 @@ func (a audit) listSpells() []*spell {
 			case current[trouble] != nil:
 				current[trouble].To = diagnosis.At
 			case diagnosis.At-presentSince[trouble] >= wait:
-				current[trouble] = &spell{truth.Span{From: diagnosis.At, To: diagnosis.At}, trouble}
-				spells = append(spells, current[trouble])
+				current[trouble] = &foundTrouble{truth.Span{From: diagnosis.At, To: diagnosis.At}, trouble}
+				troubles = append(troubles, current[trouble])
 			}
 		}
 	}
 
-	return spells
+	return troubles
 }
 
-// checkSpell fails a trouble that is on no card, or on several, for longer than a card takes to follow a check.
-func (a audit) checkSpell(s *spell) {
+// checkFoundTrouble fails a trouble that is on no card, or on several, for longer than a card takes to follow a check.
+func (a audit) checkFoundTrouble(s *foundTrouble) {
 	if s.To-s.From <= nextCheck {
 		return
 	}

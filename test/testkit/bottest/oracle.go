@@ -139,8 +139,8 @@ func (o *Oracle) Reports() []relay.Report {
 	return reports()
 }
 
-// Spells is what groups did.
-func (o *Oracle) Spells() []ledger.Episode {
+// TakeEpisodes is what groups did.
+func (o *Oracle) TakeEpisodes() []ledger.Episode {
 	o.Mu.Lock()
 	defer o.Mu.Unlock()
 	out := o.episodes
