@@ -331,8 +331,8 @@ type Group struct {
 	// group or topic that is asked about, and the reading is nil where it has none.
 	DiversionsReading *Reading    `json:"diversions_reading,omitempty"`
 	Diversions        []Diversion `json:"diversions,omitempty"`
-	// Habit is the schedule that a server has learned for it, across restarts.
-	Habit Schedule `json:"habit,omitzero"`
+	// Schedule is the schedule that a server has learned for it, across restarts.
+	Schedule Schedule `json:"habit,omitzero"`
 	// Outages are the last times that the watcher saw the brokers fail it, oldest first.
 	Outages []GroupOutage `json:"outages,omitempty"`
 	// StoppedWith counts the other groups that the watcher saw stop committing when this one did. It is 0 where they

@@ -163,8 +163,8 @@ type Sign struct {
 	BehindSeconds int `json:"behind_seconds,omitempty"`
 	// PerMinute is the growth of the lag, negative while it shrinks, or the rate of errors.
 	PerMinute float64 `json:"per_minute,omitempty"`
-	// HabitSeconds is the group's usual pause between commits, or between runs.
-	HabitSeconds int `json:"habit_seconds,omitempty"`
+	// UsualPauseSeconds is the group's usual pause between commits, or between runs.
+	UsualPauseSeconds int `json:"habit_seconds,omitempty"`
 	// UnprovenSince is set where a wait is left open because a server hasn't seen the group work since then.
 	UnprovenSince time.Time `json:"unproven_since,omitzero"`
 	// Request and Error name failing requests: Fetch, TOPIC_AUTHORIZATION_FAILED.

@@ -94,7 +94,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	}
 
 	message := richtext.Message{Text: title, Title: boldText(title), Subject: asked.describeReading()}
-	if schedule, ok := history.Habit(episodes, b.Now); ok && target.Group != "" {
+	if schedule, ok := history.FindRepeatedLoss(episodes, b.Now); ok && target.Group != "" {
 		message.Summary = richtext.Parted(cleanName(schedule.String()))
 	} else if repeats != "" {
 		message.Summary = richtext.Parted(repeats)

@@ -22,8 +22,8 @@ type Collector interface {
 // ScheduleLearner is what a Collector may also be: it learns the groups' schedules, and the server
 // keeps them across restarts.
 type ScheduleLearner interface {
-	TakeHabits() []ledger.Schedule
-	RestoreHabits([]ledger.Schedule)
+	TakeSchedules() []ledger.Schedule
+	RestoreSchedules([]ledger.Schedule)
 }
 
 // Ignorer is what a Collector may also be: it knows whether a group is ignored.

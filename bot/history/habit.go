@@ -28,10 +28,10 @@ const (
 // Lately is how far back it is worth a word that something comes again.
 const Lately = 7 * 24 * time.Hour
 
-// Habit finds out whether always the same consumer was lost alone, as far back as [Lately].
+// FindRepeatedLoss finds out whether always the same consumer was lost alone, as far back as [Lately].
 // Episodes are one group's, the newest first. Those that lost several, as a deploy does, don't
 // count; a single one of another consumer means that there is no habit.
-func Habit(episodes []ledger.Episode, now time.Time) (a Again, ok bool) {
+func FindRepeatedLoss(episodes []ledger.Episode, now time.Time) (a Again, ok bool) {
 	var began []time.Time
 	for i, x := range episodes {
 		if now.Sub(x.From) > Lately {

@@ -44,7 +44,7 @@ func TestHabit(t *testing.T) {
 		{"nothing", nil, ""},
 	} {
 		got := ""
-		if h, ok := Habit(tc.episodes, time.Date(2026, 12, 9, 3, 0, 0, 0, time.UTC)); ok {
+		if h, ok := FindRepeatedLoss(tc.episodes, time.Date(2026, 12, 9, 3, 0, 0, 0, time.UTC)); ok {
 			got = h.String()
 		}
 		if got != tc.want {

@@ -356,7 +356,7 @@ func (s *Standing) followHalt(before Standing) {
 	case !course.Halt.isActive():
 		course.Resumed = s.At
 		course.ExtentChanging = time.Time{}
-	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.HabitSeconds == 0):
+	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.UsualPauseSeconds == 0):
 		s.Retired = true
 	case s.State == diagnose.Healthy, s.Sign.Kind == diagnose.SignBehind:
 		s.markPending()

@@ -188,7 +188,7 @@ func TestHaltedGroupDoesNotPassForWell(t *testing.T) {
 		return out{x.State, x.Sign.Kind, x.Pending, x.Retired, x.Course.Resumed.Equal(start)}
 	})
 	unknown, job := out{state: diagnose.HealthUnknown, pending: true}, out{state: diagnose.Healthy, sign: diagnose.SignBetweenRuns, retired: true}
-	pause := diagnose.Sign{Kind: diagnose.SignBetweenRuns, HabitSeconds: 60}
+	pause := diagnose.Sign{Kind: diagnose.SignBetweenRuns, UsualPauseSeconds: 60}
 	row("well without progress", unknown, nil)
 	row("behind without progress", unknown, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unhealthy, diagnose.SignBehind })
 	row("unwell otherwise", out{state: diagnose.Unhealthy}, func(x *Standing) { x.State = diagnose.Unhealthy })

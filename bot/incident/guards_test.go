@@ -125,7 +125,7 @@ func TestOutageDoesNotEndByPassingForAJob(t *testing.T) {
 	w := newWorld(t, KindLag)
 	restsSince := func(since time.Time) func(*diagnose.Diagnosis) {
 		return func(d *diagnose.Diagnosis) {
-			d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Healthy, Since: since, HabitSeconds: 300}}
+			d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Healthy, Since: since, UsualPauseSeconds: 300}}
 		}
 	}
 	w.set("a", diagnose.GroupWithoutMembers, diagnose.SignUnread)

@@ -95,7 +95,7 @@ func TestGroupThatMayPauseClosesWithoutReadingAgain(t *testing.T) {
 	w.stop(diagnose.GroupWithoutMembers, diagnose.SignUnread)
 	w.traits.Excused = true
 	w.set("a", diagnose.Quiet, "", func(d *diagnose.Diagnosis) {
-		d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Healthy, Since: start.Add(-2 * m), HabitSeconds: 300}}
+		d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Healthy, Since: start.Add(-2 * m), UsualPauseSeconds: 300}}
 	})
 	if w.pass(2 * m); w.s.Stage() != StageOver || !w.s.LeadStanding().Retired {
 		t.Errorf("it is %s: %+v", w.s.Stage(), w.s.LeadStanding())

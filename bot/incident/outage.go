@@ -143,7 +143,7 @@ func (s Standing) beganBefore(outage time.Time) bool {
 	if (s.Sign.Kind == diagnose.SignUnread && !s.Evicted.IsZero()) || s.Sign.Since.IsZero() {
 		return s.Evicted.Before(outage)
 	}
-	stallTimeout := timeline.Partition{Pause: time.Duration(s.Sign.HabitSeconds) * time.Second}.StallTimeout()
+	stallTimeout := timeline.Partition{Pause: time.Duration(s.Sign.UsualPauseSeconds) * time.Second}.StallTimeout()
 	return s.Sign.Since.Add(stallTimeout / 2).Before(outage)
 }
 

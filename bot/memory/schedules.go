@@ -58,7 +58,7 @@ func (h *scheduleSync) restore(ctx context.Context, learner env.ScheduleLearner)
 		schedules = append(schedules, schedule)
 	}
 
-	learner.RestoreHabits(schedules)
+	learner.RestoreSchedules(schedules)
 	h.restored = true
 	h.unsaved = map[[2]string]ledger.Schedule{}
 
@@ -66,7 +66,7 @@ func (h *scheduleSync) restore(ctx context.Context, learner env.ScheduleLearner)
 }
 
 func (h *scheduleSync) save(ctx context.Context, learner env.ScheduleLearner) error {
-	for _, schedule := range learner.TakeHabits() {
+	for _, schedule := range learner.TakeSchedules() {
 		h.unsaved[[2]string{schedule.Cluster, schedule.Group}] = schedule
 	}
 

@@ -92,9 +92,9 @@ are in this machine's time zone.`,
 type historyOutput struct {
 	// Subject is what it is about: "group orders".
 	Subject string `json:"subject"`
-	// Habit says that always the same consumer is lost, if that is so.
-	Habit     string            `json:"habit,omitempty"`
-	Incidents []history.Summary `json:"incidents"`
+	// RepeatedLoss says that always the same consumer is lost, if that is so.
+	RepeatedLoss string            `json:"habit,omitempty"`
+	Incidents    []history.Summary `json:"incidents"`
 	// Unsettled are the times in which groups did not settle, the last ended first.
 	Unsettled []ledger.Episode `json:"unsettled"`
 }
@@ -126,8 +126,8 @@ func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, 
 		return h, err
 	}
 
-	if habit, ok := history.Habit(h.Unsettled, now); ok && t.Group != "" {
-		h.Habit = habit.String()
+	if repeatedLoss, ok := history.FindRepeatedLoss(h.Unsettled, now); ok && t.Group != "" {
+		h.RepeatedLoss = repeatedLoss.String()
 	}
 
 	return h, nil
@@ -147,8 +147,8 @@ func (a *app) printHistory(h historyOutput) error {
 	w := render.Terminal{Zone: zone}
 	p.Line("%s: %s", richtext.Clean(say.Upper(h.Subject), 300), sums(h))
 
-	if h.Habit != "" {
-		p.Wrapped("", w.Text(richtext.Parted(richtext.Clean(h.Habit, 500))))
+	if h.RepeatedLoss != "" {
+		p.Wrapped("", w.Text(richtext.Parted(richtext.Clean(h.RepeatedLoss, 500))))
 	}
 	if len(h.Incidents) > 0 {
 		p.Line("\nIncidents")

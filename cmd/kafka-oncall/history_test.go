@@ -78,7 +78,7 @@ func TestHistory(t *testing.T) {
 
 	var h historyOutput
 	r := run("--group", "payments", "-o", "json")
-	if err := json.Unmarshal([]byte(r.stdout), &h); err != nil || len(h.Unsettled) != 5 || h.Unsettled[0].Lost[0].Host != "10.2.7.31" || h.Habit == "" {
+	if err := json.Unmarshal([]byte(r.stdout), &h); err != nil || len(h.Unsettled) != 5 || h.Unsettled[0].Lost[0].Host != "10.2.7.31" || h.RepeatedLoss == "" {
 		t.Errorf("%v: %+v", err, r)
 	}
 	if r := run("--group", "a", "--broker", "3"); r.code != exitUsage {

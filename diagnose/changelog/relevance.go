@@ -78,7 +78,7 @@ func findMissedCommit(d diagnose.Diagnosis) time.Time {
 	for _, health := range d.Health {
 		stall, _ := health.Sign(diagnose.SignStalled)
 		if health.Subject == d.Primary().Subject && !stall.Since.IsZero() {
-			return stall.Since.Add(time.Duration(stall.HabitSeconds) * time.Second)
+			return stall.Since.Add(time.Duration(stall.UsualPauseSeconds) * time.Second)
 		}
 	}
 

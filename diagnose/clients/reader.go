@@ -30,7 +30,7 @@ func RecognizeReader(g *diagnose.Group) diagnose.Reader {
 
 	reader := matchSigns(g)
 	if outlivesItsMembers(g, ReaderProfileOf(reader.Kind)) { // they say nothing of who commits now
-		return matchSigns(&diagnose.Group{ID: g.ID, Kind: g.Kind, Progress: g.Progress, Habit: g.Habit})
+		return matchSigns(&diagnose.Group{ID: g.ID, Kind: g.Kind, Progress: g.Progress, Schedule: g.Schedule})
 	}
 
 	return reader
@@ -157,7 +157,7 @@ func outlivesItsMembers(g *diagnose.Group, members ReaderProfile) bool {
 
 // commitsWithoutJoining wants a pace: offsets that a tool has set have none.
 func commitsWithoutJoining(g *diagnose.Group) bool {
-	return hasNeverJoined(g) && (g.Habit.CommitPauseSeconds > 0 || g.Habit.CommitsRegularly ||
+	return hasNeverJoined(g) && (g.Schedule.CommitPauseSeconds > 0 || g.Schedule.CommitsRegularly ||
 		slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.PauseSeconds > 0 }))
 }
 

@@ -179,7 +179,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 			g.ProtocolType = mem.ProtocolType
 			g.Snapshots = mem.Snapshots
 			g.Lag = mem.Lag
-			g.Habit = mem.Schedule
+			g.Schedule = mem.Schedule
 			committed = mem.Committed
 			g.Outages = mem.Outages
 			g.StoppedWith = mem.StoppedWith

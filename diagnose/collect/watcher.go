@@ -160,13 +160,13 @@ func (w *Watcher) IsIgnored(group string) bool {
 	return w.unwrap().IsIgnored(group)
 }
 
-// TakeHabits hands over the schedules that changed since the last call, to be stored.
-func (w *Watcher) TakeHabits() (out []ledger.Schedule) {
+// TakeSchedules hands over the schedules that changed since the last call, to be stored.
+func (w *Watcher) TakeSchedules() (out []ledger.Schedule) {
 	return w.inner.TakeSchedules()
 }
 
-// RestoreHabits takes back the stored schedules of its cluster.
-func (w *Watcher) RestoreHabits(schedules []ledger.Schedule) {
+// RestoreSchedules takes back the stored schedules of its cluster.
+func (w *Watcher) RestoreSchedules(schedules []ledger.Schedule) {
 	w.inner.RestoreSchedules(schedules)
 }
 

@@ -37,7 +37,7 @@ func haveHiddenDelays(parts []timeline.Partition) bool {
 // allowForDelay leaves a backlog open that is no older than its topic's name announces. Where the delay is hidden, a
 // backlog's age wakes nobody. A delay that the group was seen to keep is no sign at all.
 func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
-	if g.Habit.DelaySeconds > 0 && g.MaxLag == 0 && !slices.ContainsFunc(g.parts, g.outlastsDelay) {
+	if g.Schedule.DelaySeconds > 0 && g.MaxLag == 0 && !slices.ContainsFunc(g.parts, g.outlastsDelay) {
 		return nil
 	}
 

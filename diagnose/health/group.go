@@ -65,15 +65,15 @@ func newGroup(f *facts.Facts, of *diagnose.Group) *group {
 // dropPausesSeenOnce leaves the group only the pauses that it was seen to repeat. A single one may have been the very
 // trouble that the user's alert is there for.
 func (g *group) dropPausesSeenOnce() {
-	habit := g.Habit
-	if habit.CommitPauseOnceSeconds == 0 && habit.RunPauseOnceSeconds == 0 && habit.DelaySeconds == 0 {
+	usualWait := g.Schedule
+	if usualWait.CommitPauseOnceSeconds == 0 && usualWait.RunPauseOnceSeconds == 0 && usualWait.DelaySeconds == 0 {
 		return
 	}
 
 	strict := *g.Group
-	strict.Habit.CommitPauseSeconds -= habit.CommitPauseOnceSeconds
-	strict.Habit.RunPauseSeconds -= habit.RunPauseOnceSeconds
-	strict.Habit.DelaySeconds = 0
+	strict.Schedule.CommitPauseSeconds -= usualWait.CommitPauseOnceSeconds
+	strict.Schedule.RunPauseSeconds -= usualWait.RunPauseOnceSeconds
+	strict.Schedule.DelaySeconds = 0
 
 	g.dropsSinglePauses = true
 	g.Group = &strict
@@ -134,7 +134,7 @@ func (g *group) fallBackOnTotal(total timeline.Partition) []timeline.Partition {
 		total.Pause = 0
 	}
 
-	total.Pause = max(total.Pause, seconds(g.Habit.CommitPauseSeconds))
+	total.Pause = max(total.Pause, seconds(g.Schedule.CommitPauseSeconds))
 	for i := range g.parts {
 		g.parts[i].Pause = total.Pause
 	}
@@ -194,10 +194,10 @@ func (g *group) mayHaveUnreadSchedule() bool {
 		return false
 	}
 
-	habit := g.Habit
-	hasEnded := habit.Brief || habit.InSeries || habit.Replaced
+	usualWait := g.Schedule
+	hasEnded := usualWait.Brief || usualWait.InSeries || usualWait.Replaced
 
-	return habit.CommitPauseSeconds == 0 && habit.RunPauseSeconds == 0 && !hasEnded
+	return usualWait.CommitPauseSeconds == 0 && usualWait.RunPauseSeconds == 0 && !hasEnded
 }
 
 // completeSigns adjusts each sign for what holds of the whole group: outages, its total lag, and being a standby.
@@ -280,10 +280,10 @@ func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts 
 	worst := slices.MinFunc(parts, func(a, b timeline.Partition) int { return a.RestingSince.Compare(b.RestingSince) })
 
 	sign := diagnose.Sign{
-		Kind:         kind,
-		Partition:    worst.TopicPartition,
-		Since:        worst.RestingSince,
-		HabitSeconds: int(worst.Pause.Seconds()),
+		Kind:              kind,
+		Partition:         worst.TopicPartition,
+		Since:             worst.RestingSince,
+		UsualPauseSeconds: int(worst.Pause.Seconds()),
 	}
 
 	for _, p := range parts {

@@ -84,7 +84,7 @@ func TestGroup(t *testing.T) {
 		}))
 	}
 	visitor := groupOf([]int{390, 300}, stopped(300))
-	visitor.Habit.Brief = true
+	visitor.Schedule.Brief = true
 	console := groupOf([]int{660, 300}, stopped(300))
 	console.History.Records[0].Members[0].ClientID = "console-consumer"
 	expiring := groupOf(job, stopped(200))

@@ -139,11 +139,11 @@ func (g *group) findBacklog(parts []timeline.Partition) (_ diagnose.Sign, isBehi
 	awaitsPace := waiting.worst.AwaitsPace()
 
 	sign := diagnose.Sign{
-		Kind:         diagnose.SignBehind,
-		Partition:    waiting.worst.TopicPartition,
-		HabitSeconds: int(waiting.worst.Pause.Seconds()),
-		Records:      waiting.records,
-		Count:        waiting.partitions,
+		Kind:              diagnose.SignBehind,
+		Partition:         waiting.worst.TopicPartition,
+		UsualPauseSeconds: int(waiting.worst.Pause.Seconds()),
+		Records:           waiting.records,
+		Count:             waiting.partitions,
 	}
 
 	isYoung := waiting.age < waiting.allowedAge/2 && !awaitsPace
@@ -236,7 +236,7 @@ func (g *group) judgeByPace(sign diagnose.Sign, waiting backlog) (_ diagnose.Sig
 // allowLag returns how far behind a partition may be. A schedule of rare commits explains lag; a slow batch only explains
 // a pause.
 func (g *group) allowLag(p timeline.Partition) time.Duration {
-	if schedule := max(p.PauseSeconds, g.Habit.CommitPauseSeconds); schedule > 0 {
+	if schedule := max(p.PauseSeconds, g.Schedule.CommitPauseSeconds); schedule > 0 {
 		p.Pause = min(p.Pause, seconds(schedule))
 	}
 

@@ -47,5 +47,5 @@ func isApartFromGap(sign diagnose.Sign, gap diagnose.WatchGap) bool {
 
 // findStallTimeout returns how long records may wait without a commit, by the usual pause that a sign states.
 func findStallTimeout(sign diagnose.Sign) time.Duration {
-	return timeline.Partition{Pause: seconds(sign.HabitSeconds)}.StallTimeout()
+	return timeline.Partition{Pause: seconds(sign.UsualPauseSeconds)}.StallTimeout()
 }

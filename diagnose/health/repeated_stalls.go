@@ -35,11 +35,11 @@ func (g *group) findRepeatedStalls(others []diagnose.Sign) []diagnose.Sign {
 	}
 
 	sign := diagnose.Sign{
-		Kind:         diagnose.SignRepeatedStalls,
-		Since:        since,
-		Count:        len(repeated.Stalls),
-		Partition:    repeated.Partition.TopicPartition,
-		HabitSeconds: repeated.Partition.PauseSeconds,
+		Kind:              diagnose.SignRepeatedStalls,
+		Since:             since,
+		Count:             len(repeated.Stalls),
+		Partition:         repeated.Partition.TopicPartition,
+		UsualPauseSeconds: repeated.Partition.PauseSeconds,
 	}
 
 	return []diagnose.Sign{withUrgency(sign, diagnose.Today)}

@@ -28,7 +28,7 @@ const (
 // seen the group work yet.
 func HoldBack(f *facts.Facts, of *diagnose.Group) (_ diagnose.Health, isHeld bool) {
 	measured := f.HealthOf(facts.OfGroup(of.ID))
-	if of.Habit.UnprovenSince.IsZero() || of.MaxLagSeconds > 0 || isReported(f.Evidence, of.ID) {
+	if of.Schedule.UnprovenSince.IsZero() || of.MaxLagSeconds > 0 || isReported(f.Evidence, of.ID) {
 		return measured, false
 	}
 
@@ -39,17 +39,17 @@ func HoldBack(f *facts.Facts, of *diagnose.Group) (_ diagnose.Health, isHeld boo
 
 	g := newGroup(f, of)
 
-	if len(measured.Signs) == 0 || !g.mayBeHabit(measured.Signs[0]) {
+	if len(measured.Signs) == 0 || !g.mayBeUsualWait(measured.Signs[0]) {
 		return measured, false
 	}
 
 	sign := withUrgency(measured.Signs[0], diagnose.UrgencyUnknown)
-	sign.UnprovenSince = of.Habit.UnprovenSince
+	sign.UnprovenSince = of.Schedule.UnprovenSince
 	sign.Due = cmp.Or(sign.Since, sign.UnprovenSince).Add(unprovenCommitWait) // a backlog has no date
 
 	if g.Count == 0 {
 		sign.Kind = diagnose.SignUnread
-		sign.Since = timeline.EarliestKnown(sign.Since, of.Habit.IdleSince) // records are dated ever more roughly as they age
+		sign.Since = timeline.EarliestKnown(sign.Since, of.Schedule.IdleSince) // records are dated ever more roughly as they age
 		sign.Due = sign.Since.Add(unprovenRunWait)
 
 		if sign.Since.Before(sign.UnprovenSince.Add(-lateStop)) {
@@ -70,8 +70,8 @@ func isReported(evidence *diagnose.Evidence, group string) bool {
 	return evidence.Target.Group == group && (evidence.Trigger.Fires() || hasCard)
 }
 
-// mayBeHabit reports whether a sign is a wait that is, or will become, trouble only if the group is a service.
-func (g *group) mayBeHabit(sign diagnose.Sign) bool {
+// mayBeUsualWait reports whether a sign is a wait that is, or will become, trouble only if the group is a service.
+func (g *group) mayBeUsualWait(sign diagnose.Sign) bool {
 	staysOpen := sign.State == diagnose.HealthUnknown && sign.Due.IsZero() && !g.assignsItself()
 
 	switch {
@@ -82,22 +82,22 @@ func (g *group) mayBeHabit(sign diagnose.Sign) bool {
 	case g.Count > 0:
 		return sign.Kind == diagnose.SignStalled && g.mayBeSink()
 	case g.assignsItself():
-		return g.Habit.MayBeJob && !g.showsCommitPace()
+		return g.Schedule.MayBeJob && !g.showsCommitPace()
 	}
 
 	stopped := g.describeStop(nil, sign.Since)
 	run := stopped.lastRun
 
 	// The offsets topic may show the work that the watcher has missed.
-	hasServedUntilLately := !run.From.IsZero() && run.To.Sub(run.From) >= serviceStay && run.To.After(g.Habit.UnprovenSince)
+	hasServedUntilLately := !run.From.IsZero() && run.To.Sub(run.From) >= serviceStay && run.To.After(g.Schedule.UnprovenSince)
 	hasMissedRun := g.role.IsJob() && g.History.Usable() && len(stopped.runs) > 1
 
-	return g.Habit.MayBeJob && !hasServedUntilLately && !hasMissedRun && !stopped.failed
+	return g.Schedule.MayBeJob && !hasServedUntilLately && !hasMissedRun && !stopped.failed
 }
 
 // mayBeSink reports whether offsets rest in a group of which nothing shows how often it commits.
 func (g *group) mayBeSink() bool {
-	return g.Habit.MayCommitRarely && !g.showsCommitPace() && slices.ContainsFunc(g.parts, timeline.Partition.Resting)
+	return g.Schedule.MayCommitRarely && !g.showsCommitPace() && slices.ContainsFunc(g.parts, timeline.Partition.Resting)
 }
 
 // mayHoldRecords reports whether a backlog may be a delay that isn't learned yet: it is no outage, about as large as
@@ -109,7 +109,7 @@ func (g *group) mayHoldRecords(sign diagnose.Sign) bool {
 	growsFast := growthInOneWait > float64(sign.Records/4+timeline.FewMarkers)
 	isMild := sign.State != diagnose.Recovering && sign.Urgency != diagnose.ActNow
 
-	return g.Habit.DelaySeconds == 0 && isMild && !hasGrown && !growsFast
+	return g.Schedule.DelaySeconds == 0 && isMild && !hasGrown && !growsFast
 }
 
 // showsCommitPace reports whether the offsets topic shows how often the group commits.

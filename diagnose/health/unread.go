@@ -124,15 +124,15 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 
 	case g.MaxLag > 0, isBetweenRuns:
 		sign.Kind = diagnose.SignBetweenRuns
-		sign.HabitSeconds = int(pause.Seconds())
+		sign.UsualPauseSeconds = int(pause.Seconds())
 
 		return withUrgency(sign, diagnose.NothingToDo)
 
-	case isAbandoned, g.Habit.Replaced:
+	case isAbandoned, g.Schedule.Replaced:
 		sign.Kind = diagnose.SignAbandoned
 		return withUrgency(sign, diagnose.NothingToDo)
 
-	case g.assignsItself() && sign.HabitSeconds == 0:
+	case g.assignsItself() && sign.UsualPauseSeconds == 0:
 		// A tool has set the offsets, or the reader's earlier commits were compacted.
 		return withUrgency(sign, diagnose.UrgencyUnknown)
 
@@ -160,7 +160,7 @@ func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 	due := stopped.since.Add(timeline.MinStallTimeout)
 	if stopped.firstWait.IsZero() {
 		// The records may have come since the watcher's last sample, as a burst does for which KEDA starts a pod.
-		if g.Habit.StartsOnDemand {
+		if g.Schedule.StartsOnDemand {
 			return timeline.Later(due, g.unreadEntry().Oldest.Add(timeline.MinStallTimeout))
 		}
 
@@ -189,7 +189,7 @@ func (g *group) findJobPause(lastRun timeline.Run) time.Duration {
 	if g.role.IsScheduled {
 		return g.role.Pause
 	}
-	if g.Habit.StartsOnDemand { // its pauses are the topic's
+	if g.Schedule.StartsOnDemand { // its pauses are the topic's
 		return 0
 	}
 
@@ -213,7 +213,7 @@ func (g *group) hasBrokenItsPace(stopped stop, idle time.Duration) bool {
 
 // missesCheckpoints is like [group.hasBrokenItsPace], by the watcher's samples instead of the offsets topic.
 func (g *group) missesCheckpoints(stopped stop) bool {
-	if !g.Habit.CommitsRegularly || !g.assignsItself() || g.kind.Standby || g.MaxLag > 0 {
+	if !g.Schedule.CommitsRegularly || !g.assignsItself() || g.kind.Standby || g.MaxLag > 0 {
 		return false
 	}
 
@@ -225,7 +225,7 @@ func (g *group) missesCheckpoints(stopped stop) bool {
 func (g *group) wasBrief(stopped stop) bool {
 	watcher := g.f.Evidence.Watcher
 	sawItBegin := watcher.Usable() && watcher.Since.Before(stopped.lastRun.From)
-	if isBrief := g.Habit.Brief || g.Habit.InSeries; isBrief || sawItBegin {
+	if isBrief := g.Schedule.Brief || g.Schedule.InSeries; isBrief || sawItBegin {
 		return isBrief
 	}
 

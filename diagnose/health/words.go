@@ -189,18 +189,18 @@ func describeUnproven(who string, sign diagnose.Sign) Words {
 	}
 }
 
-// DescribeHabit says how long a group was seen to let records wait. It begins with a space, and is empty without such
+// DescribeUsualWait says how long a group was seen to let records wait. It begins with a space, and is empty without such
 // a habit.
-func DescribeHabit(g *diagnose.Group) string {
+func DescribeUsualWait(g *diagnose.Group) string {
 	state, _ := facts.State(g)
 
-	switch habit := g.Habit; {
-	case habit.DelaySeconds > 0:
-		return " I have seen it hold each record for about " + say.Span(seconds(habit.DelaySeconds)) + "."
-	case habit.RunPauseSeconds > habit.CommitPauseSeconds && len(state.Members) == 0:
-		return " I expect pauses of up to " + say.Span(seconds(habit.RunPauseSeconds)) + "."
-	case habit.CommitPauseSeconds > 0:
-		return " I have seen it wait up to " + say.Span(seconds(habit.CommitPauseSeconds)) + " between commits."
+	switch usualWait := g.Schedule; {
+	case usualWait.DelaySeconds > 0:
+		return " I have seen it hold each record for about " + say.Span(seconds(usualWait.DelaySeconds)) + "."
+	case usualWait.RunPauseSeconds > usualWait.CommitPauseSeconds && len(state.Members) == 0:
+		return " I expect pauses of up to " + say.Span(seconds(usualWait.RunPauseSeconds)) + "."
+	case usualWait.CommitPauseSeconds > 0:
+		return " I have seen it wait up to " + say.Span(seconds(usualWait.CommitPauseSeconds)) + " between commits."
 	}
 
 	return ""
@@ -208,11 +208,11 @@ func DescribeHabit(g *diagnose.Group) string {
 
 // describeSchedule ends a sentence with a sign's usual pause. It is empty without such a pause.
 func describeSchedule(beginning string, sign diagnose.Sign) string {
-	if sign.HabitSeconds == 0 {
+	if sign.UsualPauseSeconds == 0 {
 		return ""
 	}
 
-	return beginning + " " + say.Span(seconds(sign.HabitSeconds)) + "."
+	return beginning + " " + say.Span(seconds(sign.UsualPauseSeconds)) + "."
 }
 
 // MayBeMarkers says that a stall is unknown since its lag is small and doesn't grow.

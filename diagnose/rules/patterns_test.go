@@ -61,7 +61,7 @@ func TestWhatIsMeantToHappenIsNoPattern(t *testing.T) {
 		recording string
 		change    func(*diagnose.Evidence)
 	}{
-		"a job":                       {"probe-restarts", func(e *diagnose.Evidence) { e.Groups[0].Habit.RunPauseSeconds = 600 }},
+		"a job":                       {"probe-restarts", func(e *diagnose.Evidence) { e.Groups[0].Schedule.RunPauseSeconds = 600 }},
 		"restarts that the card knew": {"probe-restarts", pressDoneAtEachRestart},
 		"scaling that held up nothing": {"autoscaler", func(e *diagnose.Evidence) {
 			for i := range e.Groups[0].Progress.Partitions {

@@ -92,7 +92,7 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 		o.Headline = w.Headline
 		o.Summary = w.Detail
 	} else if g := f.SubjectGroup(o.Subject); g != nil {
-		o.Summary += health.DescribeHabit(g)
+		o.Summary += health.DescribeUsualWait(g)
 	}
 
 	if g := f.SubjectGroup(o.Subject); g != nil && timeline.Of(f, g).HasLongQueue() {

@@ -70,8 +70,8 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
 	}
 
-	if g := f.SubjectGroup(subject); g != nil && g.Habit.DelaySeconds > 0 {
-		o.Summary += health.DescribeHabit(g)
+	if g := f.SubjectGroup(subject); g != nil && g.Schedule.DelaySeconds > 0 {
+		o.Summary += health.DescribeUsualWait(g)
 	}
 
 	describeForReader(f, s, w, &o)

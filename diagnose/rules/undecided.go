@@ -232,7 +232,7 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	switch g, target := f.Group(f.Evidence.Target.Group), f.Evidence.Target; {
 	case g != nil && f.HealthOf(o.Subject).Healthy():
 		o.Headline, o.Summary = say.Upper(o.Subject)+" looks fine as far as I can see", joinSentences([]string{describeGroup(f)})
-		o.Summary += health.DescribeHabit(g)
+		o.Summary += health.DescribeUsualWait(g)
 	case target == diagnose.Target{Cluster: target.Cluster} && o.Summary != "":
 		o.Headline = say.Upper(describeBasics(f))
 		o.Summary = ""

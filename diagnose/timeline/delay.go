@@ -32,7 +32,7 @@ func markDelays(partitions []Partition, group *diagnose.Group) {
 			hidesDelay[partition.Topic] = clients.HidesRetryDelay(group, partition.Topic)
 		}
 
-		partitions[i].Delay = cmp.Or(clients.RetryDelay(partition.Topic), fromSeconds(group.Habit.DelaySeconds))
+		partitions[i].Delay = cmp.Or(clients.RetryDelay(partition.Topic), fromSeconds(group.Schedule.DelaySeconds))
 		partitions[i].HiddenDelay = hidesDelay[partition.Topic]
 	}
 }

@@ -185,7 +185,7 @@ func (t *Timeline) BrokeItsPace(partition Partition) bool {
 	// Commits that reach back to where the history begins are only the last of more.
 	firstCommit := commitTimes[0]
 	if firstCommit.Sub(t.group.Progress.Since) <= partition.Pause {
-		return len(commitTimes) > 1 || t.group.Habit.CommitPauseSeconds > 0
+		return len(commitTimes) > 1 || t.group.Schedule.CommitPauseSeconds > 0
 	}
 
 	keptPaceFor := partition.Still.Sub(firstCommit)

@@ -107,7 +107,7 @@ func (t *Timeline) measurePartitions() []Partition {
 	// Each of these uses what those before it have set.
 	markDelays(partitions, group)
 	limitPausesByWait(partitions, group, t.now)
-	dropTopicPauses(partitions, group.Habit)
+	dropTopicPauses(partitions, group.Schedule)
 	t.markQueued(partitions)
 	markLongBatches(partitions, t.now)
 	t.markDeclaredBatches(partitions)

@@ -32,7 +32,7 @@ func (t *Timeline) findUsualPause(progress diagnose.PartitionProgress) time.Dura
 // findMeasuredPause returns the longer of the pause that a partition's commits show and the one that the watcher has
 // learned for the group.
 func (t *Timeline) findMeasuredPause(progress diagnose.PartitionProgress) time.Duration {
-	return fromSeconds(max(progress.PauseSeconds, t.group.Habit.CommitPauseSeconds))
+	return fromSeconds(max(progress.PauseSeconds, t.group.Schedule.CommitPauseSeconds))
 }
 
 // limitPausesByWait cuts the partitions' pauses down to how long records used to wait for their commit. The rest of a
@@ -47,7 +47,7 @@ func limitPausesByWait(partitions []Partition, group *diagnose.Group, now time.T
 	}
 
 	wait, known := measureUsualWait(withComparableLag(group).Lag, usualUntil)
-	learned := fromSeconds(group.Habit.CommitPauseSeconds)
+	learned := fromSeconds(group.Schedule.CommitPauseSeconds)
 	commitsWithin := max(wait, learned) + sampleInterval
 
 	if (!known && learned == 0) || commitsWithin >= OutageWait {

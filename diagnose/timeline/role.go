@@ -61,7 +61,7 @@ func (r Role) IsJob() bool { return r.Pause > 0 }
 
 // FindRole tells a job from a service. unread has the last stay of an empty group, if that was looked up.
 func (t *Timeline) FindRole(unread diagnose.UnreadGroup) Role {
-	schedule := t.group.Habit
+	schedule := t.group.Schedule
 	if schedule.RunPauseSeconds > 0 {
 		return Role{Pause: fromSeconds(schedule.RunPauseSeconds), IsScheduled: true}
 	}

@@ -63,7 +63,7 @@ func (p Partition) Resting() bool {
 	stallTimeout := max(MinStallTimeout, UsualPauses*p.Pause)
 
 	// Only a consumer that was seen to let records wait earns more than the shortest stall timeout.
-	if p.mayPauseForRecords() && p.timeline.group.Habit.CommitPauseSeconds == 0 {
+	if p.mayPauseForRecords() && p.timeline.group.Schedule.CommitPauseSeconds == 0 {
 		stallTimeout = MinStallTimeout
 	}
 

@@ -73,7 +73,7 @@ func (s *survey) after(wait time.Duration, targets ...diagnose.Target) {
 		"suspects": s.watcher.Suspects(),
 		"coverage": readCoverage(s.watcher),
 		"spells":   sortByJSON(s.watcher.TakeEpisodes()),
-		"habits":   sortByJSON(s.watcher.TakeHabits()),
+		"habits":   sortByJSON(s.watcher.TakeSchedules()),
 		"silent":   s.watcher.SilentTopics(),
 		"fallen":   s.watcher.FallenTopics(),
 		"names":    readNames(ctx, s.watching),

@@ -365,18 +365,18 @@ func describeStoppedConnector(c watch.StoppedConnector) relay.Trouble {
 	return relay.Trouble{Found: c.Since, Standing: x}
 }
 
-// TakeHabits hands over the schedules that changed since the last call.
-func (s *Clusters) TakeHabits() (all []ledger.Schedule) {
+// TakeSchedules hands over the schedules that changed since the last call.
+func (s *Clusters) TakeSchedules() (all []ledger.Schedule) {
 	for _, one := range s.byName {
-		all = append(all, one.watcher.TakeHabits()...)
+		all = append(all, one.watcher.TakeSchedules()...)
 	}
 	return all
 }
 
-// RestoreHabits gives stored schedules back to the watchers.
-func (s *Clusters) RestoreHabits(schedules []ledger.Schedule) {
+// RestoreSchedules gives stored schedules back to the watchers.
+func (s *Clusters) RestoreSchedules(schedules []ledger.Schedule) {
 	for _, one := range s.byName {
-		one.watcher.RestoreHabits(schedules)
+		one.watcher.RestoreSchedules(schedules)
 	}
 }
 

@@ -94,8 +94,8 @@ func (gs *watchedGroups) countStoppedWith(id string, at time.Time) int {
 	stop := gs.commonStops[id]
 	learner := gs.schedules[id]
 
-	isHabit := learner != nil && at.Sub(learner.PausedWithOthers) < commonPauseKept
-	if isHabit || at.Before(stop.since) {
+	isScheduled := learner != nil && at.Sub(learner.PausedWithOthers) < commonPauseKept
+	if isScheduled || at.Before(stop.since) {
 		return 0
 	}
 

@@ -126,7 +126,7 @@ func (gs *watchedGroups) copySamples(group *watchedGroup, commits []sweep.Commit
 		LagReading:    group.lagReading,
 		Lag:           group.listLagPoints(time.Time{}, now),
 		Progress:      diagnose.Progress{Reading: group.lagReading},
-		Habit:         gs.scheduleOf(group.id),
+		Schedule:      gs.scheduleOf(group.id),
 	}
 
 	return groupSamples{

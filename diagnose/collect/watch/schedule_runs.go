@@ -98,8 +98,8 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 	haveRecordsWaited := !l.runs.waitingSince.IsZero() && l.runs.waitingSince.Before(l.last.at)
 	startsOnDemand := !haveRecordsWaited && length >= timeline.OutageWait && sample.due() > l.Committed
 
-	isNoHabit := l.endedWithEviction() || l.isService() || l.Failed || sample.planned
-	teaches := haveRecordsWaited && length >= timeline.MinStallTimeout && !isNoHabit
+	isUnscheduled := l.endedWithEviction() || l.isService() || l.Failed || sample.planned
+	teaches := haveRecordsWaited && length >= timeline.MinStallTimeout && !isUnscheduled
 
 	// A job that exits without a LeaveGroup seems to be evicted too, so its pauses must still be able to show it.
 	mayHaveExited := l.LastRun < offsetstopic.DefaultWindow && length < night

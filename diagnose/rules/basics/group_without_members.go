@@ -125,7 +125,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 
 	// Without the offsets topic, only the group's health dates a stop that is older than the watcher's snapshots.
 	stopped := cmp.Or(u.Left, sign.Since)
-	pause := time.Duration(g.Habit.RunPauseSeconds) * time.Second
+	pause := time.Duration(g.Schedule.RunPauseSeconds) * time.Second
 	isOverdue := pause > 0 && !stopped.IsZero() && f.At().Sub(stopped) > pause
 
 	if isOverdue && sign.Kind != "" {
@@ -136,7 +136,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 
 	o.Summary += health.DescribeBriefLife(f, g)
 
-	earlierRunsUnknown := !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0
+	earlierRunsUnknown := !g.History.OK() && g.Schedule.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0
 	if earlierRunsUnknown && len(o.Missing) == 0 && !o.Provisional {
 		o.Missing = append(o.Missing, "whether it is a job between two runs: its earlier runs couldn't be read")
 	}

@@ -408,7 +408,7 @@ func (p loop) batchesFinish() bool {
 		return partition.TopicPartition == behind.Partition && partition.Still.After(restarted)
 	})
 
-	return behind.PerMinute < 0 && behind.HabitSeconds > 0 && movedSinceRestart
+	return behind.PerMinute < 0 && behind.UsualPauseSeconds > 0 && movedSinceRestart
 }
 
 // declareLoopEffects tells the rule for a cause that repeats, such as a poll timeout, which other findings it explains.

@@ -73,7 +73,7 @@ func (p loop) writeEndlessBatchCard(outcome *diagnose.Outcome, l *loss) {
 func (p loop) writeCatchingUpCard(outcome *diagnose.Outcome, l *loss) {
 	past := l.history
 	behind, _ := past.facts.HealthOf(facts.OfGroup(past.group.ID)).Sign(diagnose.SignBehind)
-	batchTime := time.Duration(behind.HabitSeconds) * time.Second
+	batchTime := time.Duration(behind.UsualPauseSeconds) * time.Second
 
 	outcome.Headline = past.title() +
 		l.fillPlaceholders(" is catching up; its batches now finish within max.poll.interval.ms ({poll})")

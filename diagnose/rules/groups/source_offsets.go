@@ -109,7 +109,7 @@ func (p *commitPace) add(usual time.Duration) {
 }
 
 func (s *groupHistory) findKnownCommitPause() commitPace {
-	learned := time.Duration(s.group.Habit.CommitPauseSeconds) * time.Second
+	learned := time.Duration(s.group.Schedule.CommitPauseSeconds) * time.Second
 
 	return commitPace{expected: max(learned, s.readerKind().CommitInterval)}
 }
