@@ -34,10 +34,10 @@ const (
 	FamilyRestartBurst    Family = "restart-burst"
 	FamilySustainedThrash Family = "sustained-thrashing"
 	FamilyEvictionTrigger Family = "eviction-trigger"
-	// FamilyStandstill is what stands still although nobody was lost.
-	FamilyStandstill Family = "standstill"
-	FamilyOther      Family = "other"
-	FamilyNone       Family = "none"
+	// FamilyStall is what stands still although nobody was lost.
+	FamilyStall Family = "standstill"
+	FamilyOther Family = "other"
+	FamilyNone  Family = "none"
 )
 
 // The classes. Each has an entry in the catalogue and a rule.
@@ -204,27 +204,27 @@ func Catalogue() []Entry {
 		{NearEviction, FamilyOther, "Close to an eviction", "a poll took over half of max.poll.interval.ms, or a GC pause over a third of the session timeout", 37, CanWait, alertrule.Membership},
 
 		// A group's progress.
-		{CrashLoop, FamilyStandstill, "Consumer crash loop", "each consumer of a partition dies at the same offset, often at a poison pill", 67, ActNow, alertrule.Consumers},
-		{OffsetOutOfRange, FamilyStandstill, "Offsets out of range", "the committed offset is past the log end offset or below the log start offset (OFFSET_OUT_OF_RANGE)", 66, ActNow, alertrule.OfGroup | alertrule.RequestErrors},
+		{CrashLoop, FamilyStall, "Consumer crash loop", "each consumer of a partition dies at the same offset, often at a poison pill", 67, ActNow, alertrule.Consumers},
+		{OffsetOutOfRange, FamilyStall, "Offsets out of range", "the committed offset is past the log end offset or below the log start offset (OFFSET_OUT_OF_RANGE)", 66, ActNow, alertrule.OfGroup | alertrule.RequestErrors},
 		{OffsetRewound, FamilyOther, "Rewound offsets", "the group committed a lower offset than before, and reads records again", 60, Today, alertrule.Lag | alertrule.Rewind},
-		{StuckPartition, FamilyStandstill, "A stuck partition", "its consumer is alive, lag grows, and the committed offset doesn't move", 61, ActNow, alertrule.Lag},
-		{SlowBatch, FamilyStandstill, "A consumer hangs in one batch", "every partition of one consumer is stuck while its heartbeats go on", 59, Today, alertrule.Consumers},
-		{UnownedPartition, FamilyStandstill, "An unassigned partition", "the group has consumers, and this partition is assigned to none of them", 63, ActNow, alertrule.Lag},
-		{OpenTransaction, FamilyStandstill, "An open or hanging transaction", "an open transaction holds back the last stable offset, and with it read_committed consumers", 62, ActNow, alertrule.Lag},
-		{HotPartition, FamilyStandstill, "A hot partition", "one partition gets most records, so more consumers can't help", 58, Today, alertrule.Lag},
-		{ThrottledClient, FamilyStandstill, "Quota throttling", "the broker throttles consumers that reach their quota", 57, Today, alertrule.Lag},
-		{RecordsExpiring, FamilyStandstill, "Unread records are deleted", "the group lags so far that retention deletes records that it hasn't read", 56, ActNow, alertrule.Lag},
-		{StreamsNotReady, FamilyStandstill, "A Streams application can't start", "a topic that the application needs is missing or has the wrong number of partitions", 64, ActNow, alertrule.Consumers},
-		{ConnectTaskFailed, FamilyStandstill, "A failed Connect task", "a task of Kafka Connect or MirrorMaker 2 is FAILED, and stays so until it is restarted", 73, ActNow, alertrule.Connect | alertrule.Consumers | alertrule.Silence},
-		{ShareLockShort, FamilyStandstill, "A share group redelivers records", "a batch takes longer than the record lock lasts (share.record.lock.duration.ms)", 55, Today, alertrule.Lag},
+		{StuckPartition, FamilyStall, "A stuck partition", "its consumer is alive, lag grows, and the committed offset doesn't move", 61, ActNow, alertrule.Lag},
+		{SlowBatch, FamilyStall, "A consumer hangs in one batch", "every partition of one consumer is stuck while its heartbeats go on", 59, Today, alertrule.Consumers},
+		{UnownedPartition, FamilyStall, "An unassigned partition", "the group has consumers, and this partition is assigned to none of them", 63, ActNow, alertrule.Lag},
+		{OpenTransaction, FamilyStall, "An open or hanging transaction", "an open transaction holds back the last stable offset, and with it read_committed consumers", 62, ActNow, alertrule.Lag},
+		{HotPartition, FamilyStall, "A hot partition", "one partition gets most records, so more consumers can't help", 58, Today, alertrule.Lag},
+		{ThrottledClient, FamilyStall, "Quota throttling", "the broker throttles consumers that reach their quota", 57, Today, alertrule.Lag},
+		{RecordsExpiring, FamilyStall, "Unread records are deleted", "the group lags so far that retention deletes records that it hasn't read", 56, ActNow, alertrule.Lag},
+		{StreamsNotReady, FamilyStall, "A Streams application can't start", "a topic that the application needs is missing or has the wrong number of partitions", 64, ActNow, alertrule.Consumers},
+		{ConnectTaskFailed, FamilyStall, "A failed Connect task", "a task of Kafka Connect or MirrorMaker 2 is FAILED, and stays so until it is restarted", 73, ActNow, alertrule.Connect | alertrule.Consumers | alertrule.Silence},
+		{ShareLockShort, FamilyStall, "A share group redelivers records", "a batch takes longer than the record lock lasts (share.record.lock.duration.ms)", 55, Today, alertrule.Lag},
 		{LagStableGroup, FamilyOther, "Slow consumers", "the group is Stable, and lag grows because it has consumers that are too slow for the writes", 52, Today, alertrule.Lag},
 
 		// Errors of clients and brokers.
-		{AccessDenied, FamilyStandstill, "A missing ACL", "a broker denies a client's requests (TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED)", 71, ActNow, alertrule.Clients},
-		{LoginFailed, FamilyStandstill, "Failed logins", "a client's SASL login or TLS handshake fails", 70, ActNow, alertrule.Clients},
+		{AccessDenied, FamilyStall, "A missing ACL", "a broker denies a client's requests (TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED)", 71, ActNow, alertrule.Clients},
+		{LoginFailed, FamilyStall, "Failed logins", "a client's SASL login or TLS handshake fails", 70, ActNow, alertrule.Clients},
 		{WritesRejected, FamilyOther, "Rejected writes", "a broker rejects Produce requests, for example with MESSAGE_TOO_LARGE", 82, Today, alertrule.RequestErrors | alertrule.Silence | alertrule.Connect},
-		{TopicMissing, FamilyStandstill, "A missing topic", "a client's topic doesn't exist or is hidden from it (UNKNOWN_TOPIC_OR_PARTITION)", 44, Today, alertrule.Clients},
-		{LimitReached, FamilyStandstill, "A limit is reached", "a group is full, a process is out of file descriptors, or a size or timeout limit is too low", 43, Today, alertrule.Clients},
+		{TopicMissing, FamilyStall, "A missing topic", "a client's topic doesn't exist or is hidden from it (UNKNOWN_TOPIC_OR_PARTITION)", 44, Today, alertrule.Clients},
+		{LimitReached, FamilyStall, "A limit is reached", "a group is full, a process is out of file descriptors, or a size or timeout limit is too low", 43, Today, alertrule.Clients},
 		{ClientMisconfigured, FamilyOther, "A client setting that can't work", "the brokers lack what a client asks for, or another process has its state.dir or transactional.id", 54, Today, alertrule.Clients},
 		{ApplicationError, FamilyOther, "An error in the application", "a consumer or Connect task fails at a record (a poison pill), or an exception has ended it", 53, ActNow, alertrule.Consumers | alertrule.Connect},
 		{BrokerError, FamilyOther, "An error in a broker's setup or storage", "a broker logs that it can't start or go on, for example with another cluster id or a locked log directory", 84, ActNow, alertrule.LogDir | alertrule.Outage},

@@ -41,7 +41,7 @@ const (
 
 var familyNatures = map[Family]Nature{
 	FamilyBasics:          Continuous,
-	FamilyStandstill:      Continuous,
+	FamilyStall:           Continuous,
 	FamilyEvictionTrigger: StopsGroup | TellsLosses,
 	FamilySustainedThrash: FullCache,
 	FamilyNone:            Symptom,

@@ -315,7 +315,7 @@ func TestWhenAnEvictionExplainsItsCoordinatorsAlert(t *testing.T) {
 		{"it is cited, and another is the coordinator", func() { cite("broker 12", "brokers[1].errors") }, false},
 		{"it is not about members", func() { a.Kind = KindFetch }, false},
 		{"it is not about a broker", func() { a.Subject.Kind = SubjectTopic }, false},
-		{"the finding is no eviction", func() { joinCause(s).Family = diagnose.FamilyStandstill }, false},
+		{"the finding is no eviction", func() { joinCause(s).Family = diagnose.FamilyStall }, false},
 		{"the finding names no group", func() { joinCause(s).Subject = "cluster" }, false},
 	})
 }

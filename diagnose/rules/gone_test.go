@@ -92,7 +92,7 @@ func TestVerdictsOutliveTheirClients(t *testing.T) {
 		waits := was.Confidence == diagnose.Provisional && (group || was.Class != diagnose.RestartBurst || seen.Number == 0)
 		rejected := group && was.Class == diagnose.ClientMisconfigured // only while its clients retry
 		warns := was.Class == diagnose.CacheNearLimit || was.Class == diagnose.NearEviction
-		if !was.Class.Decides() || rejected || warns || was.Class == diagnose.LagStableGroup || was.Class == diagnose.Anomaly || churns || was.Family == diagnose.FamilyStandstill || waits {
+		if !was.Class.Decides() || rejected || warns || was.Class == diagnose.LagStableGroup || was.Class == diagnose.Anomaly || churns || was.Family == diagnose.FamilyStall || waits {
 			continue
 		}
 		// Java clients close their sessions; nobody closes those that were left behind.

@@ -100,7 +100,7 @@ func describePresent(f *facts.Facts, finding diagnose.Finding) string {
 		now.Stall.Worst = diagnose.TopicPartition{}
 	}
 
-	namesPartitions := finding.Family == diagnose.FamilyStandstill || finding.Class == diagnose.SlowBatch
+	namesPartitions := finding.Family == diagnose.FamilyStall || finding.Class == diagnose.SlowBatch
 	now.Stall.IsNamed = namesPartitions && now.Stall.Worst.Topic != "" && !timeline.Of(f, group).Rebalancing
 	words := now.String()
 

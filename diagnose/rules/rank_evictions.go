@@ -92,7 +92,7 @@ func supersedesEviction(f, eviction diagnose.Finding) bool {
 		return !eviction.Urgency.Exceeds(f.Urgency)
 	case f.Urgency != eviction.Urgency, relevanceOf(f) != relevanceOf(eviction):
 		return false
-	case f.Family == diagnose.FamilyStandstill, f.Class == diagnose.LagStableGroup: // it still holds the group back
+	case f.Family == diagnose.FamilyStall, f.Class == diagnose.LagStableGroup: // it still holds the group back
 		return true
 	case f.Family != diagnose.FamilyEvictionTrigger:
 		return false

@@ -127,7 +127,7 @@ func (g *pairGroup) playAgain(committed kadm.OffsetResponses) aftermath {
 
 	var after aftermath
 	var ends kadm.ListedOffsets
-	after.stoodAfter = g.measureStandstill(func() {
+	after.stoodAfter = g.measureStall(func() {
 		shift := g.play.Now() + 10 - episodes[0]
 		for _, at := range episodes {
 			g.play.WaitUntil(g.ctx, at+shift)

@@ -66,7 +66,7 @@ func PlayCures(ctx context.Context, p Plan, o Options) ([]Cure, error) {
 
 func (c *curePlay) playPair(ctx context.Context, g *pairGroup) (Cure, error) {
 	var pair Pair
-	stood := g.measureStandstill(func() {
+	stood := g.measureStall(func() {
 		var script sync.WaitGroup
 		script.Go(g.playEpisodes)
 		pair = c.check(g, c.dir)

@@ -102,7 +102,7 @@ func TestOutcomes(t *testing.T) {
 }
 
 func TestRepeatedRecordEndsNoStandstill(t *testing.T) {
-	seen := newStandstills()
+	seen := newStalls()
 	seen.observe("record 0 5\nrecord 1 5\n", 0)
 	seen.observe("record 0 5\nrecord 1 6\n", 20)
 	seen.observe("record 0 6\nrecord 1 7\n", 30)

@@ -8,18 +8,18 @@ import (
 	"strings"
 )
 
-// standstills finds the longest time for which no new record of some partition was processed. Each gets one every 2 s.
-type standstills struct {
+// stalls finds the longest time for which no new record of some partition was processed. Each gets one every 2 s.
+type stalls struct {
 	highest map[int32]int64
 	movedAt map[int32]Seconds
 	longest Seconds
 }
 
-func newStandstills() *standstills {
-	return &standstills{highest: map[int32]int64{}, movedAt: map[int32]Seconds{}}
+func newStalls() *stalls {
+	return &stalls{highest: map[int32]int64{}, movedAt: map[int32]Seconds{}}
 }
 
-func (s *standstills) observe(reports string, now Seconds) {
+func (s *stalls) observe(reports string, now Seconds) {
 	for _, at := range s.movedAt {
 		s.longest = max(s.longest, now-at)
 	}
@@ -36,13 +36,13 @@ func (s *standstills) observe(reports string, now Seconds) {
 	}
 }
 
-// measureStandstill returns the longest one while play runs.
-func (g *pairGroup) measureStandstill(play func()) Seconds {
+// measureStall returns the longest one while play runs.
+func (g *pairGroup) measureStall(play func()) Seconds {
 	playing, stop := context.WithCancel(g.ctx)
 	longest := make(chan Seconds)
 
 	go func() {
-		seen := newStandstills()
+		seen := newStalls()
 		for Sleep(playing, ProduceEvery) {
 			seen.observe(g.readAllReports(), g.play.Now())
 		}

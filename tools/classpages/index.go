@@ -62,7 +62,7 @@ func writeIndex(set *playbooks.Set) string {
 // familyOrder begins with the main causes.
 var familyOrder = []diagnose.Family{
 	diagnose.FamilyRestartBurst, diagnose.FamilySustainedThrash, diagnose.FamilyEvictionTrigger,
-	diagnose.FamilyStandstill, diagnose.FamilyBasics, diagnose.FamilyOther, diagnose.FamilyNone,
+	diagnose.FamilyStall, diagnose.FamilyBasics, diagnose.FamilyOther, diagnose.FamilyNone,
 }
 
 // writeTerms lists the terms of one kind, each with where the commands would lead.

@@ -20,7 +20,7 @@ import (
 // families are the families as people on call speak of them.
 var families = map[diagnose.Family]string{
 	diagnose.FamilyBasics: "basics", diagnose.FamilyRestartBurst: "restart burst", diagnose.FamilySustainedThrash: "sustained thrashing",
-	diagnose.FamilyEvictionTrigger: "eviction trigger", diagnose.FamilyStandstill: "stalled consumers", diagnose.FamilyOther: "other", diagnose.FamilyNone: "no cause",
+	diagnose.FamilyEvictionTrigger: "eviction trigger", diagnose.FamilyStall: "stalled consumers", diagnose.FamilyOther: "other", diagnose.FamilyNone: "no cause",
 }
 
 // Generate returns the pages by their file names.

@@ -10,9 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// standstillAfter is how long a partition has to stand still to be remembered: Kafka's default of
+// stallAfter is how long a partition has to stand still to be remembered: Kafka's default of
 // max.poll.interval.ms. A consumer may take that long over a batch.
-const standstillAfter = 5 * time.Minute
+const stallAfter = 5 * time.Minute
 
 // episodes sums up the losses, rebalances and standstills of a cluster's groups until somebody fetches them. It has
 // one episode for each group.
@@ -38,14 +38,14 @@ func (e episodes) noteChange(episode ledger.Episode, previous, current diagnose.
 	}
 }
 
-// noteStandstill takes the partition of a group that has stood still longest.
-func (e episodes) noteStandstill(episode ledger.Episode, partition diagnose.TopicPartition, lasted time.Duration, now time.Time) {
-	if lasted < standstillAfter {
+// noteStall takes the partition of a group that has stood still longest.
+func (e episodes) noteStall(episode ledger.Episode, partition diagnose.TopicPartition, lasted time.Duration, now time.Time) {
+	if lasted < stallAfter {
 		return
 	}
 
 	// The episode reaches back a little, so that it continues the one that was remembered a moment ago.
-	episode.From = now.Add(-standstillAfter)
+	episode.From = now.Add(-stallAfter)
 	episode.To = now
 	episode.Still = &ledger.Still{
 		Topic:     partition.Topic,

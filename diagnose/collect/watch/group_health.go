@@ -92,7 +92,7 @@ func (gs *watchedGroups) noteJudgement(judged judgement) {
 	group.noteSteadiness(judged.sample, judged.previous, gs.cfg.lagSampleInterval())
 
 	partition, rest := group.findLongestRest(at)
-	gs.episodes.noteStandstill(gs.newEpisode(group), partition, rest, at)
+	gs.episodes.noteStall(gs.newEpisode(group), partition, rest, at)
 }
 
 // groupSamples is what the memory held of a group at one moment. It needs no lock: the lists that it shares with the

@@ -39,7 +39,7 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 // group rebalanced, since the others have their own counts.
 func isAboutProgress(c diagnose.Class) bool {
 	entry, _ := diagnose.Lookup(c)
-	return entry.Family == diagnose.FamilyStandstill || c.Is(diagnose.Hangs|diagnose.Lags)
+	return entry.Family == diagnose.FamilyStall || c.Is(diagnose.Hangs|diagnose.Lags)
 }
 
 // RebalanceFacts declares the playbook value "rebalances": how often a group has rebalanced since it stalled or fell

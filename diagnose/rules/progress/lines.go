@@ -25,7 +25,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	}
 
 	// A lost member's partitions are in its scope, and may be fine.
-	ofPartitions := about.Family == diagnose.FamilyStandstill || about.Class == diagnose.OffsetRewound
+	ofPartitions := about.Family == diagnose.FamilyStall || about.Class == diagnose.OffsetRewound
 	memberless := len(t.st.Members) == 0 && clients.ProfileReader(g).NeverJoins
 	var out []diagnose.PartitionLine
 	owners := map[string]string{}

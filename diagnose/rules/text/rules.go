@@ -62,7 +62,7 @@ var fetchRules = []rule{
 	{
 		class: diagnose.RequestFailed, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: []diagnose.LogKind{diagnose.LogWrongAddress},
 		when: func(c Scope) bool {
-			return c.fetchesFail() && c.ofKinds(diagnose.LogNoConnection).measureStandstill(retryWithin) == 0
+			return c.fetchesFail() && c.ofKinds(diagnose.LogNoConnection).measureStall(retryWithin) == 0
 		},
 		recurs:   true,
 		headline: "Fetches from {where} keep failing", urgency: diagnose.ActNow,
@@ -491,9 +491,9 @@ func (r rule) describeOutcome(c Scope) diagnose.Outcome {
 		c.addRebalanceReason(&o)
 	}
 
-	if lasted := c.ofKinds(r.of...).measureStandstill(retryWithin); r.stalls && lasted > 0 {
+	if lasted := c.ofKinds(r.of...).measureStall(retryWithin); r.stalls && lasted > 0 {
 		if o.Urgency = diagnose.ActNow; !strings.Contains(r.says, "{time}") {
-			o.Summary += describeStandstill(lasted)
+			o.Summary += describeStall(lasted)
 		}
 	}
 

@@ -9,23 +9,23 @@ import (
 )
 
 const (
-	// standstillAfter is how long an error may keep a client from working before somebody is
+	// stallAfter is how long an error may keep a client from working before somebody is
 	// woken. Restarts and deploys are over by then.
-	standstillAfter = 10 * time.Minute
+	stallAfter = 10 * time.Minute
 	// retryWithin is the mean distance of the lines of a request that keeps failing. Idle
 	// connections break too, but only after four minutes or more.
 	retryWithin = 3 * time.Minute
 )
 
-// measureStandstill returns for how long the scope's lines have repeated without a pause. It is 0 if that is under 10
+// measureStall returns for how long the scope's lines have repeated without a pause. It is 0 if that is under 10
 // minutes, if they ended long before the log does, or if on average they are further apart than every.
-func (c Scope) measureStandstill(every time.Duration) time.Duration {
+func (c Scope) measureStall(every time.Duration) time.Duration {
 	latest := c.findLatestEpisode(logs.CausePause)
 	lasted := latest.Last.Sub(latest.First)
 
 	isSparse := lasted > time.Duration(latest.Count)*every
 	isOver := c.S.E.LogText.To.Sub(latest.Last) > staleAfter
-	if lasted < standstillAfter || isSparse || isOver {
+	if lasted < stallAfter || isSparse || isOver {
 		return 0
 	}
 
@@ -38,12 +38,12 @@ func (c Scope) ofKinds(kinds ...diagnose.LogKind) Scope {
 	return c
 }
 
-func describeStandstill(lasted time.Duration) string {
+func describeStall(lasted time.Duration) string {
 	return " It has gone on for " + say.Span(lasted) + "."
 }
 
-// raiseStandstill makes an error urgent that has long kept a client from working, in any of its wordings.
-func (s *Log) raiseStandstill(l *errorLines) {
+// raiseStall makes an error urgent that has long kept a client from working, in any of its wordings.
+func (s *Log) raiseStall(l *errorLines) {
 	if l.over || l.Urgency == diagnose.ActNow || (!l.Stalls && !l.fatal) {
 		return
 	}
@@ -58,11 +58,11 @@ func (s *Log) raiseStandstill(l *errorLines) {
 		c = s.selectAskedLines().Where(func(f diagnose.LogFinding) bool { return f.Kind == l.Kind && f.Cause == l.ID })
 	}
 
-	if lasted := c.measureStandstill(every); lasted > 0 {
+	if lasted := c.measureStall(every); lasted > 0 {
 		l.Urgency = diagnose.ActNow
 		l.Transient = false
 		l.stalled = true
-		l.Means += describeStandstill(lasted)
+		l.Means += describeStall(lasted)
 	}
 }
 
@@ -75,12 +75,12 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 			isOwn := f.Client == c.S.All[i].Client && !f.IsFromOtherProcess(c.S.All[i])
 			return isOwn && f.Kind == c.S.All[i].Kind && f.By != "broker"
 		})
-		lasted = max(lasted, own.measureStandstill(logs.CausePause))
+		lasted = max(lasted, own.measureStall(logs.CausePause))
 	}
 
 	for i, f := range found {
 		if lasted > 0 && f.Class != diagnose.RollingDeploy {
-			found[i].Urgency, found[i].Summary = diagnose.ActNow, f.Summary+describeStandstill(lasted)
+			found[i].Urgency, found[i].Summary = diagnose.ActNow, f.Summary+describeStall(lasted)
 		}
 	}
 
@@ -91,12 +91,12 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 // A later epoch shows that the fetches before it did.
 func (c Scope) fetchesFail() bool {
 	first := c.Where(func(f diagnose.LogFinding) bool { return f.Reason != diagnose.LogInLaterEpoch })
-	return first.ofKinds(diagnose.LogFetchTransport).measureStandstill(retryWithin) > 0
+	return first.ofKinds(diagnose.LogFetchTransport).measureStall(retryWithin) > 0
 }
 
 // fetchesKeepBreaking says that fetches failed for longer than a restart takes.
 func (c Scope) fetchesKeepBreaking() bool {
 	n := c.countLines(diagnose.LogFetchTransport)
 	lasted := c.measureDuration(diagnose.LogFetchTransport)
-	return n >= persistentCount/2 && lasted >= standstillAfter/2 && lasted <= time.Duration(n)*retryWithin
+	return n >= persistentCount/2 && lasted >= stallAfter/2 && lasted <= time.Duration(n)*retryWithin
 }

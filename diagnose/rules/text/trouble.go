@@ -151,7 +151,7 @@ func (s *Log) listTroubles() []*errorLines {
 		l.first, l.last = Scope{S: s, at: l.at}.findTimeSpan(l.Kind)
 		l.latest = Scope{S: s, at: l.at}.findLatestEpisode(episodePause)
 		s.weighTrouble(l)
-		s.raiseStandstill(l)
+		s.raiseStall(l)
 	}
 
 	slices.SortStableFunc(all, func(a, b *errorLines) int {

@@ -132,7 +132,7 @@ func findPace(g *truth.Group, at time.Duration) pace {
 		return upToDate
 	case countRead(g.Partitions, minute) == 0:
 		return stoppedAsWhole
-	case hasStandstill(g, truth.Span{From: at, To: at}):
+	case hasStall(g, truth.Span{From: at, To: at}):
 		return partlyStopped
 	case countUnprocessed(g, at) < countUnprocessed(g, minute.From):
 		return catchingUp

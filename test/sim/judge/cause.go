@@ -121,13 +121,13 @@ func (e *episode) showsSymptom(c card) bool {
 	case "":
 		return true
 	case "stuck-partition":
-		return hasStandstill(g, e.Span)
+		return hasStall(g, e.Span)
 	case "unowned-partition", "group-without-members":
-		return hasStandstill(g, e.Span) || slices.ContainsFunc(g.Events, func(deploy draw.Event) bool {
+		return hasStall(g, e.Span) || slices.ContainsFunc(g.Events, func(deploy draw.Event) bool {
 			return (deploy.Kind == draw.StopAndStart || deploy.Kind == draw.RollingDeploy) && e.Has(deploy.At) && deploy.At <= c.At
 		})
 	case "slow-batch": // it says that a consumer makes no progress, which a slow one does
-		return hasStandstill(g, e.Span) && slices.ContainsFunc(e.faults, func(f draw.Event) bool {
+		return hasStall(g, e.Span) && slices.ContainsFunc(e.faults, func(f draw.Event) bool {
 			return !slices.Contains(causes[f.Kind], "lag-stable-group") || f.Work >= time.Minute
 		})
 	case "lag-stable-group":

@@ -180,8 +180,8 @@ func listRestarts(g *truth.Group) (restarts []draw.Event) {
 	return restarts
 }
 
-// hasStandstill reports whether a partition has read nothing for a minute while a record waited, at some time in a span.
-func hasStandstill(g *truth.Group, s truth.Span) bool {
+// hasStall reports whether a partition has read nothing for a minute while a record waited, at some time in a span.
+func hasStall(g *truth.Group, s truth.Span) bool {
 	for at := s.From; at <= s.To; at += 5 * time.Second {
 		for _, p := range g.Partitions {
 			if p.MeasureAge(p.Processed.At(at), at) >= time.Minute && p.Processed.Count(truth.Span{From: at - time.Minute, To: at}) == 0 {
