@@ -20,12 +20,12 @@ func TestARiseOfWritesStaysTheCause(t *testing.T) {
 	sample.NeedsAll(t)
 
 	even, skewed := []float64{0.25, 0.25, 0.25, 0.25}, []float64{0.7, 0.1, 0.1, 0.1}
-	restart := []draw.Mishap{{Kind: draw.BotRestart, At: troubleAt + 6*time.Minute, Lasts: 10 * time.Second}}
+	restart := []draw.BotFailure{{Kind: draw.BotRestart, At: troubleAt + 6*time.Minute, Lasts: 10 * time.Second}}
 
 	for name, c := range map[string]struct {
 		shares  []float64
 		after   time.Duration
-		mishaps []draw.Mishap
+		mishaps []draw.BotFailure
 	}{
 		"on the minute":            {even, 0, nil},
 		"with an old skew":         {skewed, 20 * time.Second, nil},
@@ -33,7 +33,7 @@ func TestARiseOfWritesStaysTheCause(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			scenario := newPlainGroups(1)
-			scenario.Mishaps = c.mishaps
+			scenario.BotFailures = c.mishaps
 			scenario.Groups[0].Shares = c.shares
 			scenario.Groups[0].Events = []draw.Event{{Kind: draw.WritesRise, At: troubleAt + c.after, Lasts: 20 * time.Minute, Rate: 400}}
 
@@ -89,8 +89,8 @@ func TestADeploysHarmlessLossDoesNotDateALaterStop(t *testing.T) {
 func TestAJobThatEndsInAGapGetsNoCard(t *testing.T) {
 	sample.NeedsAll(t)
 
-	scenario := draw.New(9801).WithMishaps().Keep("pricing30")
-	scenario.Mishaps = slices.DeleteFunc(scenario.Mishaps, func(m draw.Mishap) bool { return m.Kind == draw.StrayAlerts })
+	scenario := draw.New(9801).WithBotFailures().Keep("pricing30")
+	scenario.BotFailures = slices.DeleteFunc(scenario.BotFailures, func(m draw.BotFailure) bool { return m.Kind == draw.StrayAlerts })
 	if job := scenario.Groups[0]; !job.IsJob || job.Protocol != draw.KIP848 {
 		t.Fatalf("the seed no longer draws a KIP-848 job: %s", job)
 	}
@@ -102,8 +102,8 @@ func TestJustBeforeNamesOnlyWhatCanCauseTheTrouble(t *testing.T) {
 	sample.NeedsAll(t)
 
 	for name, scenario := range map[string]draw.Scenario{
-		"a job's usual start":       draw.New(9801).WithMishaps().Keep("search25"),
-		"a deploy early in a gap":   draw.New(9802).WithMishaps().Keep("fraud36"),
+		"a job's usual start":       draw.New(9801).WithBotFailures().Keep("search25"),
+		"a deploy early in a gap":   draw.New(9802).WithBotFailures().Keep("fraud36"),
 		"writes that rise in waves": draw.New(9801).Keep("shipping13"),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -148,7 +148,7 @@ func TestAStrayAlertDoesNotDateALaterTrouble(t *testing.T) {
 		"while it is too early to tell": draw.New(9922),
 	} {
 		t.Run(name, func(t *testing.T) {
-			run, messages := simulate(t, scenario.WithResponders().WithMishaps().Keep("mailer10"), byAlerts)
+			run, messages := simulate(t, scenario.WithResponders().WithBotFailures().Keep("mailer10"), byAlerts)
 
 			for _, failure := range judge.Judge(run, messages).ListFailures() {
 				if failure.Bar == judge.FalseStatements {

@@ -191,7 +191,7 @@ func TestSimulatorKeepsWhatMishapsTaught(t *testing.T) {
 		"a roll of static members":         {9924, "shipping05", judge.FalseStatements},
 	} {
 		t.Run(name, func(t *testing.T) {
-			wantBarMet(t, draw.New(c.seed).WithResponders().WithMishaps(), c.group, c.bar)
+			wantBarMet(t, draw.New(c.seed).WithResponders().WithBotFailures(), c.group, c.bar)
 		})
 	}
 }
@@ -206,7 +206,7 @@ func TestSimulatorReopensACardOnlyForItsTrouble(t *testing.T) {
 	})
 
 	t.Run("a hang after a static member was replaced", func(t *testing.T) {
-		wantBarMet(t, draw.New(9802).WithResponders().WithMishaps(), "billing00", judge.EndedCardsRest)
+		wantBarMet(t, draw.New(9802).WithResponders().WithBotFailures(), "billing00", judge.EndedCardsRest)
 	})
 }
 

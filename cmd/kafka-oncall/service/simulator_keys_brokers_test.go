@@ -217,7 +217,7 @@ func TestKeysAGroupBehindADeadBrokerGetsOneMention(t *testing.T) {
 }
 
 func TestKeysAHealthyGroupsCardLeavesADeadBrokerToItsOwner(t *testing.T) {
-	threads := playThreads(t, draw.New(9922).WithMishaps().Keep("shipping37", "search17"), byAlerts)
+	threads := playThreads(t, draw.New(9922).WithBotFailures().Keep("shipping37", "search17"), byAlerts)
 
 	findOnlyThread(t, threads, "Broker 2 is offline").wantMention(true)
 	findOnlyThread(t, threads, "no problem in group shipping37").wantMention(false)
@@ -225,7 +225,7 @@ func TestKeysAHealthyGroupsCardLeavesADeadBrokerToItsOwner(t *testing.T) {
 
 // The broker holds up only shipping37, while the consumers of ledger27 crash.
 func TestKeysADeadBrokerDoesNotHideAnotherTeamsOutage(t *testing.T) {
-	threads := playThreads(t, draw.New(9925).WithMishaps().Keep("shipping37", "ledger27"), byWatcher)
+	threads := playThreads(t, draw.New(9925).WithBotFailures().Keep("shipping37", "ledger27"), byWatcher)
 
 	findOnlyThread(t, threads, "Broker 2 is offline").wantMention(true)
 

@@ -64,7 +64,7 @@ func TestKeysAJobsCardClosesWithItsLagAlert(t *testing.T) {
 	for at := time.Duration(0); at < draw.End; at += 15 * minute {
 		job.Events = append(job.Events, draw.Event{Kind: draw.JobRun, At: at, Lasts: 3 * minute})
 	}
-	scenario.Mishaps = []draw.Mishap{{Kind: draw.StrayAlerts, At: troubleAt + 6*minute, Lasts: 3 * minute}}
+	scenario.BotFailures = []draw.BotFailure{{Kind: draw.StrayAlerts, At: troubleAt + 6*minute, Lasts: 3 * minute}}
 
 	threads := playThreads(t, scenario, byWatcher)
 
@@ -85,7 +85,7 @@ func TestKeysAGroupThatFallsBehindIsNotFixed(t *testing.T) {
 
 func TestKeysABlindCheckChangesOnlyTheTense(t *testing.T) {
 	scenario := newTroubledGroup(draw.Event{Kind: draw.TooSlow, Work: 400 * time.Millisecond, Lasts: 30 * minute})
-	scenario.Mishaps = []draw.Mishap{{Kind: draw.EvidenceGap, At: troubleAt + 12*minute, Lasts: 4 * minute}}
+	scenario.BotFailures = []draw.BotFailure{{Kind: draw.EvidenceGap, At: troubleAt + 12*minute, Lasts: 4 * minute}}
 
 	lag := playThreads(t, scenario, byWatcher)[0]
 
@@ -115,7 +115,7 @@ func TestKeysAnUnseenOutageHasATrueReasonForNoPage(t *testing.T) {
 	sample.NeedsAll(t)
 
 	for _, groups := range [][]string{{"shipping05"}, {"shipping05", "billing00"}} {
-		run, messages := simulate(t, draw.New(9922).WithMishaps().Keep(groups...), byAlerts)
+		run, messages := simulate(t, draw.New(9922).WithBotFailures().Keep(groups...), byAlerts)
 
 		for _, failure := range judge.Judge(run, messages).ListFailures() {
 			if failure.Bar == judge.PagedOutages {

@@ -32,7 +32,7 @@ func TestSimulatorKeepsThePromises(t *testing.T) {
 	for seed, groups := range map[uint64]int{1: 6, 2: 6} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			sample.SkipLong(t)
-			scenario := draw.New(seed).WithResponders().WithMishaps()
+			scenario := draw.New(seed).WithResponders().WithBotFailures()
 			scenario.Groups = slices.DeleteFunc(scenario.Groups, func(g draw.Group) bool { return len(g.Acts) == 0 })[:sample.Size(groups, 1)]
 			run, messages := simulate(t, scenario, chooseOpener(seed))
 			if !slices.ContainsFunc(run.Actions, func(a truth.Action) bool { return a.Thread != "" }) {
@@ -53,7 +53,7 @@ type simulatedBot struct {
 	cfg     config.Config
 	kafka   inMemoryKafka
 	start   time.Time
-	mishaps []draw.Mishap
+	mishaps []draw.BotFailure
 
 	diagnoses diagnosisLog
 
@@ -130,9 +130,9 @@ func (b *simulatedBot) postStrayAlerts(alert strayAlert, groups []draw.Group) {
 	}
 }
 
-func (b *simulatedBot) has(kind draw.MishapKind) bool {
+func (b *simulatedBot) has(kind draw.BotFailureKind) bool {
 	now := time.Since(b.start)
-	return slices.ContainsFunc(b.mishaps, func(m draw.Mishap) bool { return m.Kind == kind && m.At <= now && now < m.End() })
+	return slices.ContainsFunc(b.mishaps, func(m draw.BotFailure) bool { return m.Kind == kind && m.At <= now && now < m.End() })
 }
 
 // ServeHTTP does the mishaps to webhooks. A request waits for a server that is down, as one that is retried does.

@@ -75,7 +75,7 @@ func listWordyScenarios() map[string]draw.Scenario {
 		draw.Event{Kind: draw.TooSlow, Work: 400 * time.Millisecond, Lasts: 30 * minute},
 		draw.Event{Kind: draw.Freezes, At: 18 * minute, Lasts: 3 * minute, Member: 1, Count: 1, Pause: 80 * time.Second},
 	)
-	unseen.Mishaps = []draw.Mishap{{Kind: draw.EvidenceGap, At: troubleAt + 12*minute, Lasts: 4 * minute}}
+	unseen.BotFailures = []draw.BotFailure{{Kind: draw.EvidenceGap, At: troubleAt + 12*minute, Lasts: 4 * minute}}
 
 	afterOutage := newTroubledGroup(draw.Event{Kind: draw.AllDead, At: 3 * minute, Lasts: 15 * minute})
 	afterOutage.BrokerEvents = []draw.Event{{Kind: draw.BrokerOutage, Broker: 2, At: troubleAt, Lasts: 2 * minute}}

@@ -35,12 +35,12 @@ const (
 // simulate plays a scenario, and lets a server with teams and a pager watch it in fake time.
 func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, messages []judge.Message) {
 	t.Helper()
-	scenario.Mishaps = slices.DeleteFunc(slices.Clone(scenario.Mishaps), func(m draw.Mishap) bool { return m.Kind.IsOfDelivery() && by != byAlerts })
+	scenario.BotFailures = slices.DeleteFunc(slices.Clone(scenario.BotFailures), func(m draw.BotFailure) bool { return m.Kind.IsOfDelivery() && by != byAlerts })
 	cluster, run := model.Play(scenario)
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		bot, slack := serveTrace(t, cluster, by)
-		bot.mishaps = scenario.Mishaps
+		bot.mishaps = scenario.BotFailures
 		ctx, cancel := context.WithDeadline(t.Context(), start.Add(draw.End))
 		defer cancel()
 		var playing sync.WaitGroup

@@ -99,7 +99,7 @@ func playAndTell(t *testing.T, seed uint64) seedResult {
 		scenario = scenario.WithResponders()
 	}
 	if *mishapsFlag {
-		scenario = scenario.WithMishaps()
+		scenario = scenario.WithBotFailures()
 	}
 	if *groupFlag != "" {
 		if scenario = scenario.Keep(*groupFlag); len(scenario.Groups) == 0 {

@@ -28,8 +28,8 @@ type Scenario struct {
 	Groups []Group
 	// BrokerEvents never overlap.
 	BrokerEvents []Event
-	// Mishaps are in order of time. Only [Scenario.WithMishaps] draws any.
-	Mishaps []Mishap
+	// BotFailures are in order of time. Only [Scenario.WithBotFailures] draws any.
+	BotFailures []BotFailure
 	// HidesOffsetsTopic leaves the bot with Describe rights. No seed draws it.
 	HidesOffsetsTopic bool
 }

@@ -40,7 +40,7 @@ func (h *hearing) hasFault(c card, at time.Duration) bool {
 			return true
 		}
 	}
-	if h.comesOfMishap(c, at) || h.isOfAlertedJob(c, at) {
+	if h.comesOfBotFailure(c, at) || h.isOfAlertedJob(c, at) {
 		return true
 	}
 

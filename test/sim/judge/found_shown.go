@@ -123,7 +123,7 @@ func (a audit) needsNoCard(trouble truth.Trouble, span truth.Span) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(a.Mishaps, func(m draw.Mishap) bool {
+	return slices.ContainsFunc(a.BotFailures, func(m draw.BotFailure) bool {
 		// Reaching no broker is a trouble of its own, which its gap doesn't excuse.
 		isHidden := m.Kind == draw.EvidenceGap && trouble.Subject != truth.Subject{}
 		isLate := m.Kind == draw.BotRestart || m.Kind == draw.LateAlerts

@@ -127,7 +127,7 @@ func TestAnIgnoredGroupNeedsNoCard(t *testing.T) {
 
 func TestAGapChangesOnlyACardsWords(t *testing.T) {
 	run := newStalledRun()
-	run.Mishaps = []draw.Mishap{{Kind: draw.EvidenceGap, At: faultAt + 5*minute, Lasts: 5 * minute}}
+	run.BotFailures = []draw.BotFailure{{Kind: draw.EvidenceGap, At: faultAt + 5*minute, Lasts: 5 * minute}}
 	opened := post(0, "🔴 Group orders01 hangs", "slow batch")
 
 	wantBrokenRules(t, run, []Message{opened, edit(6*minute, "🔴 Group orders01 hung", "slow batch")})

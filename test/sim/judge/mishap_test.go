@@ -23,7 +23,7 @@ func TestWhichCardsAMishapExcuses(t *testing.T) {
 	only := func(headline, playbook string) []Message { return []Message{post(2*minute, headline, playbook)} }
 
 	for name, c := range map[string]struct {
-		mishap     draw.MishapKind
+		botFailure draw.BotFailureKind
 		group      truth.Group
 		transcript []Message
 		bar        Bar
@@ -41,7 +41,7 @@ func TestWhichCardsAMishapExcuses(t *testing.T) {
 				t.Error("it passes without the mishap")
 			}
 
-			run.Mishaps = []draw.Mishap{{Kind: c.mishap, At: faultAt - 10*minute, Lasts: 15 * minute}}
+			run.BotFailures = []draw.BotFailure{{Kind: c.botFailure, At: faultAt - 10*minute, Lasts: 15 * minute}}
 			if fails := slices.Contains(listFailedBars(Judge(run, c.transcript)), c.bar); fails == c.isExcused {
 				t.Errorf("it fails with the mishap: %t", fails)
 			}

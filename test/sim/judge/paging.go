@@ -137,7 +137,7 @@ func (p paging) listMeasuredOutages(s Subject) (outages []truth.Span) {
 }
 
 func (p paging) isBotDown(at time.Duration) bool {
-	return slices.ContainsFunc(p.Mishaps, func(m draw.Mishap) bool {
+	return slices.ContainsFunc(p.BotFailures, func(m draw.BotFailure) bool {
 		return m.Kind == draw.BotRestart && m.At <= at && at < m.End()
 	})
 }

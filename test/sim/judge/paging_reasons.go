@@ -97,7 +97,7 @@ func (p paging) hasUsersAlert(s Subject, at time.Duration) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(p.Mishaps, func(m draw.Mishap) bool {
+	return slices.ContainsFunc(p.BotFailures, func(m draw.BotFailure) bool {
 		return m.Kind == draw.StrayAlerts && m.At <= at && at < m.End()
 	})
 }
@@ -111,7 +111,7 @@ func (p paging) awaitsProgress(s Subject, at time.Duration) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(p.Mishaps, func(m draw.Mishap) bool {
+	return slices.ContainsFunc(p.BotFailures, func(m draw.BotFailure) bool {
 		hasEnded := m.Kind == draw.StrayAlerts && m.End() <= at
 		return hasEnded && (at < m.End()+grace || !p.isStopped(s, at))
 	})

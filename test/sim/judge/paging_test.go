@@ -92,11 +92,11 @@ func TestAMeasuredOutageNeedsAPageInTime(t *testing.T) {
 		"another team's page":   {func(r *pagedRun) { r.page(mailerSubject, redFrom, redEnds)["team"] = "finance" }, true},
 		"another group's label": {func(r *pagedRun) { r.page(mailerSubject, redFrom, redEnds)["group"] = "billing00" }, true},
 		"late, as the bot was down": {func(r *pagedRun) {
-			r.Mishaps = []draw.Mishap{{Kind: draw.BotRestart, At: faultAt + 3*minute, Lasts: minute}}
+			r.BotFailures = []draw.BotFailure{{Kind: draw.BotRestart, At: faultAt + 3*minute, Lasts: minute}}
 			r.page(mailerSubject, 5*minute, redEnds)
 		}, false},
 		"late, as the bot reached no broker": {func(r *pagedRun) {
-			r.Mishaps = []draw.Mishap{{Kind: draw.EvidenceGap, At: faultAt + 3*minute, Lasts: minute}}
+			r.BotFailures = []draw.BotFailure{{Kind: draw.EvidenceGap, At: faultAt + 3*minute, Lasts: minute}}
 			r.page(mailerSubject, 5*minute, redEnds)
 		}, true},
 		"in time for the card, and late for the series": {func(r *pagedRun) {
@@ -132,7 +132,7 @@ func TestOnlyATrueReasonCounts(t *testing.T) {
 		"silenced until 02:03": func(r *pagedRun) { r.act(draw.Silence, mailer, 3*minute, time.Hour) },
 		"it may be a job":      func(r *pagedRun) { r.Groups[0].IsJob = true },
 		"your alert KafkaConsumerGroupLag covers it": func(r *pagedRun) {
-			r.Mishaps = []draw.Mishap{{Kind: draw.StrayAlerts, At: faultAt, Lasts: faultLasts}}
+			r.BotFailures = []draw.BotFailure{{Kind: draw.StrayAlerts, At: faultAt, Lasts: faultLasts}}
 		},
 		"an outage of the brokers explains it": func(r *pagedRun) {
 			r.failBroker()
@@ -167,10 +167,10 @@ func TestAReasonThatIsNearlyTrueIsNone(t *testing.T) {
 			r.act(draw.Silence, "ledger11", minute, time.Hour)
 		}},
 		"an alert that has resolved": {"your alert KafkaConsumerGroupLag covers it", func(r *pagedRun) {
-			r.Mishaps = []draw.Mishap{{Kind: draw.StrayAlerts, At: faultAt, Lasts: 10 * minute}}
+			r.BotFailures = []draw.BotFailure{{Kind: draw.StrayAlerts, At: faultAt, Lasts: 10 * minute}}
 		}},
 		"a shipped alert": {"your alert KafkaGroupUnread covers it", func(r *pagedRun) {
-			r.Mishaps = []draw.Mishap{{Kind: draw.StrayAlerts, At: faultAt, Lasts: faultLasts}}
+			r.BotFailures = []draw.BotFailure{{Kind: draw.StrayAlerts, At: faultAt, Lasts: faultLasts}}
 		}},
 		"a broker without a page": {"an outage of the brokers explains it", (*pagedRun).failBroker},
 		"a broker that the group doesn't need": {"an outage of the brokers explains it", func(r *pagedRun) {

@@ -34,7 +34,7 @@ func JudgePlainAlert(run truth.Run) Verdict {
 			}
 		}
 	}
-	run.Actions, run.Mishaps, run.Paging = nil, nil, truth.Paging{} // they concern the bot
+	run.Actions, run.BotFailures, run.Paging = nil, nil, truth.Paging{} // they concern the bot
 	run.Diagnoses = nil
 	v := Judge(run, transcript)
 

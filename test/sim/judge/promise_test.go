@@ -15,11 +15,11 @@ import (
 
 // promiseStory is a run of one group.
 type promiseStory struct {
-	group      truth.Group
-	actions    []truth.Action
-	transcript []Message
-	mishaps    []draw.Mishap
-	staysRed   bool
+	group       truth.Group
+	actions     []truth.Action
+	transcript  []Message
+	botFailures []draw.BotFailure
+	staysRed    bool
 }
 
 // with returns the story with more messages.
@@ -39,7 +39,7 @@ func (s promiseStory) listBroken() (details []string) {
 		s = s.with(edit(24*minute, "🟢 Group orders01", ""))
 	}
 	slices.SortStableFunc(s.transcript, func(a, b Message) int { return int(a.At - b.At) })
-	for _, c := range Judge(truth.Run{Groups: []truth.Group{s.group}, Actions: s.actions, Mishaps: s.mishaps}, s.transcript).Checks {
+	for _, c := range Judge(truth.Run{Groups: []truth.Group{s.group}, Actions: s.actions, BotFailures: s.botFailures}, s.transcript).Checks {
 		if c.Bar == BrokenPromises {
 			details = append(details, c.Detail)
 		}
@@ -93,7 +93,7 @@ func TestPromises(t *testing.T) {
 		crashing.group.Losses = append(crashing.group.Losses, truth.Loss{At: faultAt + after, Reason: truth.Died})
 	}
 	cutOff := acked
-	cutOff.mishaps = []draw.Mishap{{Kind: draw.EvidenceGap, At: faultAt + faultLasts, Lasts: 5 * minute}}
+	cutOff.botFailures = []draw.BotFailure{{Kind: draw.EvidenceGap, At: faultAt + faultLasts, Lasts: 5 * minute}}
 	leftRed := acked
 	leftRed.staysRed = true
 	moreThreads := func(n int) (cards []Message) {
@@ -184,7 +184,7 @@ func TestWhatAMishapExcuses(t *testing.T) {
 	blind := []Message{post(3*minute, "🔴 I can't reach Kafka", ""), mention(3 * minute)}
 	hung, well := newGroup("orders01", draw.OneHung, stopped), newGroup("orders01", "", healthy)
 	for name, c := range map[string]struct {
-		kind       draw.MishapKind
+		kind       draw.BotFailureKind
 		group      truth.Group
 		transcript []Message
 		bar        Bar
@@ -198,7 +198,7 @@ func TestWhatAMishapExcuses(t *testing.T) {
 		"but no alarming one":              {draw.StrayAlerts, well, []Message{post(0, "🟠 Group orders01", "")}, FalseThreads, true},
 		"a restart is no reason to say so": {draw.BotRestart, well, blind, FalseMentions, true},
 	} {
-		run := truth.Run{Groups: []truth.Group{c.group}, Mishaps: []draw.Mishap{{Kind: c.kind, At: faultAt, Lasts: 6 * minute}}}
+		run := truth.Run{Groups: []truth.Group{c.group}, BotFailures: []draw.BotFailure{{Kind: c.kind, At: faultAt, Lasts: 6 * minute}}}
 		if failed := listFailedBars(Judge(run, c.transcript)); slices.Contains(failed, c.bar) != c.fails {
 			t.Errorf("%s: it fails %v; want %t for %q", name, failed, c.fails, c.bar)
 		}

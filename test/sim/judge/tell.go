@@ -53,7 +53,7 @@ func (h *hearing) tellTruth(g *truth.Group) (all []passage) {
 			all = append(all, passage{e.At, "truth", e.String()})
 		}
 	}
-	for _, m := range h.Mishaps {
+	for _, m := range h.BotFailures {
 		all = append(all, passage{m.At, "MISHAP", m.String()})
 	}
 	for _, a := range h.Actions {

@@ -24,7 +24,7 @@ const (
 
 // Play returns what Kafka shows of a scenario, and what really happened.
 func Play(s draw.Scenario) (*trace.Cluster, truth.Run) {
-	cluster, run := &trace.Cluster{Brokers: draw.Brokers}, truth.Run{Seed: s.Seed, BrokerEvents: s.BrokerEvents, Mishaps: s.Mishaps}
+	cluster, run := &trace.Cluster{Brokers: draw.Brokers}, truth.Run{Seed: s.Seed, BrokerEvents: s.BrokerEvents, BotFailures: s.BotFailures}
 	cluster.HidesOffsetsTopic = s.HidesOffsetsTopic
 
 	for _, e := range s.BrokerEvents {
@@ -34,7 +34,7 @@ func Play(s draw.Scenario) (*trace.Cluster, truth.Run) {
 		}
 		cluster.Absences = append(cluster.Absences, a)
 	}
-	for _, m := range s.Mishaps {
+	for _, m := range s.BotFailures {
 		if m.Kind == draw.EvidenceGap {
 			cluster.Gaps = append(cluster.Gaps, trace.Gap{From: m.At, To: m.End()})
 		}

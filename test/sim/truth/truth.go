@@ -15,7 +15,7 @@ import (
 type Run struct {
 	Seed         uint64
 	BrokerEvents []draw.Event
-	Mishaps      []draw.Mishap
+	BotFailures  []draw.BotFailure
 	Groups       []Group
 	// Actions are in order of time.
 	Actions []Action
