@@ -139,9 +139,9 @@ func fillOngoingTrouble(healthHistory *wording.Course, state incident.State, lea
 	healthHistory.StillHangs = allAreHealthy && lead.LacksHungMember()
 	healthHistory.Well = healthHistory.BetweenFlaps || (allAreHealthy && !state.IsRefillingCache() && !healthHistory.StillHangs)
 
-	if halt := lead.Course.Halt; halt.Kind != "" {
+	if stalledOffsets := lead.Course.Halt; stalledOffsets.Kind != "" {
 		healthHistory.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
-		healthHistory.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
+		healthHistory.Moving = stalledOffsets.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 	}
 
 	if state.Kept {
@@ -233,13 +233,13 @@ func describeLosses(state incident.State) wording.Losses {
 // is measured, also while that diagnosis has no sign of it.
 func findPresentSign(health incident.Standing) diagnose.Sign {
 	sign := health.Sign
-	halt := health.Course.Halt
+	stalledOffsets := health.Course.Halt
 	traits := health.Traits
 
-	isOutageWithoutSign := sign.Kind == "" && halt.Kind != "" && traits.Lag > traits.Markers
+	isOutageWithoutSign := sign.Kind == "" && stalledOffsets.Kind != "" && traits.Lag > traits.Markers
 	if isOutageWithoutSign {
 		switch {
-		case halt.Moves > 0 || traits.Moved.After(halt.At):
+		case stalledOffsets.Moves > 0 || traits.Moved.After(stalledOffsets.At):
 			sign = diagnose.Sign{Kind: diagnose.SignBehind, Records: traits.Lag}
 		case traits.Members > 0 && !traits.Moved.IsZero():
 			sign = diagnose.Sign{Kind: diagnose.SignStalled, Records: traits.Lag, Since: health.Course.Rested}
