@@ -33,7 +33,7 @@ type Ignorer interface {
 
 // ChangeLogKeeper is what a Collector may also be: it has a change log for each cluster, which the server stores.
 type ChangeLogKeeper interface {
-	Journals() map[string]*changelog.ChangeLog
+	ChangeLogs() map[string]*changelog.ChangeLog
 }
 
 // Remembering is what a Collector may also be: it hands over what has unsettled consumer

@@ -27,7 +27,7 @@ const (
 
 func (m *ChangeLogs) listChangeLogs() map[string]*changelog.ChangeLog {
 	if keeper, ok := m.Collector.(env.ChangeLogKeeper); ok {
-		return keeper.Journals()
+		return keeper.ChangeLogs()
 	}
 	return nil
 }

@@ -157,7 +157,7 @@ func (c *collector) Names(ctx context.Context, _ string) diagnose.Names {
 	return readNames(ctx, c.runner)
 }
 
-func (c *collector) Journals() map[string]*changelog.ChangeLog {
+func (c *collector) ChangeLogs() map[string]*changelog.ChangeLog {
 	return map[string]*changelog.ChangeLog{clusterName: c.ChangeLog()}
 }
 

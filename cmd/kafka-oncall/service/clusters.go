@@ -380,8 +380,8 @@ func (s *Clusters) RestoreSchedules(schedules []ledger.Schedule) {
 	}
 }
 
-// Journals returns each cluster's change log, for the server to open and store.
-func (s *Clusters) Journals() map[string]*changelog.ChangeLog {
+// ChangeLogs returns each cluster's change log, for the server to open and store.
+func (s *Clusters) ChangeLogs() map[string]*changelog.ChangeLog {
 	all := map[string]*changelog.ChangeLog{}
 	for name, one := range s.byName {
 		all[name] = one.watcher.ChangeLog()

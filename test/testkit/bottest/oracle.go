@@ -87,8 +87,8 @@ func NewChronicler(o *Oracle) Chronicler {
 	return Chronicler{NamingOracle{o, names}, &changelog.ChangeLog{}}
 }
 
-// Journals hands the change log to the bot.
-func (c Chronicler) Journals() map[string]*changelog.ChangeLog {
+// ChangeLogs hands the change log to the bot.
+func (c Chronicler) ChangeLogs() map[string]*changelog.ChangeLog {
 	return map[string]*changelog.ChangeLog{"kafka-prod": c.ChangeLog}
 }
 
