@@ -70,7 +70,7 @@ func describeHealthHistory(state incident.State) wording.Course {
 
 	fillRollout(&healthHistory, state)
 
-	sharing := fillCompany(&healthHistory, state)
+	sharing := fillConcurrentGroups(&healthHistory, state)
 	for _, group := range sharing {
 		healthHistory.Groups = append(healthHistory.Groups, describeStoppedGroup(group, lead))
 	}

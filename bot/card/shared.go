@@ -9,9 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// fillCompany adds to a course the groups that stopped, slowed or recovered along with its trouble. It returns the
+// fillConcurrentGroups adds to a course the groups that stopped, slowed or recovered along with its trouble. It returns the
 // groups that the card still shares, or nil if only one is left: the card is then that group's own.
-func fillCompany(healthHistory *wording.Course, state incident.State) []incident.Standing {
+func fillConcurrentGroups(healthHistory *wording.Course, state incident.State) []incident.Standing {
 	common := state.Common()
 	if state.Kept && len(common) == 0 { // the diagnosis that tells of the rebalances isn't shown
 		healthHistory.Company.Rebalances = state.LeadStanding().Rebalances

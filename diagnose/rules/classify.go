@@ -130,7 +130,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	observations = append(observations, addLastReadings(f.Facts, findings)...)
 	addCoordinators(f.Facts, findings)
 	findings = addImpact(f.Facts, findings)
-	findings = addCompany(f, findings)
+	findings = addConcurrentEvents(f, findings)
 	findings = nameReaders(f.Facts, findings)
 
 	partitions := cutPartitionLines(f.Facts, progress.Lines(f.Facts, findings[0]))
@@ -463,7 +463,7 @@ func Rules() []diagnose.Rule {
 func declareRules() []facts.Rule {
 	rules := slices.Concat(basics.Rules(), sessions.Rules(), progress.Rules(), groups.Rules(nil), []facts.Rule{anomalyRule(), {Rule: quietRule()}, {Rule: unexplainedAlertRule()}, {Rule: undecidedRule()}})
 	for i := range rules {
-		declareCompany(&rules[i].Rule)
+		declareConcurrentEvents(&rules[i].Rule)
 	}
 	slices.SortStableFunc(rules, func(a, b facts.Rule) int { return diagnose.ByCatalogue(a.Class, b.Class) })
 	return rules

@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// addCompany tells with each finding what sets its partitions apart, and what began with it. No verdict changes.
-func addCompany(f *groups.Membership, found []diagnose.Finding) []diagnose.Finding {
+// addConcurrentEvents tells with each finding what sets its partitions apart, and what began with it. No verdict changes.
+func addConcurrentEvents(f *groups.Membership, found []diagnose.Finding) []diagnose.Finding {
 	for i := range found {
 		c := &found[i]
 		if c.Class.Is(diagnose.CutsOffClients) {
@@ -31,8 +31,8 @@ func addCompany(f *groups.Membership, found []diagnose.Finding) []diagnose.Findi
 	return found
 }
 
-// declareCompany adds to a rule the facts that [addCompany] gives its findings.
-func declareCompany(r *diagnose.Rule) {
+// declareConcurrentEvents adds to a rule the facts that [addConcurrentEvents] gives its findings.
+func declareConcurrentEvents(r *diagnose.Rule) {
 	r.Provides = append(slices.Clip(r.Provides), groups.RebalanceFacts(r.Class)...)
 	if r.Class.Is(diagnose.Hangs) || r.Class == diagnose.LagStableGroup {
 		r.Provides = slices.Concat(r.Provides, progress.SiblingFacts())
