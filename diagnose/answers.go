@@ -64,8 +64,8 @@ type Diagnosis struct {
 	MoreStandingOut int `json:"more_standing_out,omitempty"`
 	// Changes is what changed around the subject of the first finding; nil where the evidence has none.
 	Changes *ChangeReport `json:"changes,omitempty"`
-	// Bearing is evidence on the subject of a first finding that is only a symptom. No rule rests on it.
-	Bearing []Citation `json:"bearing,omitempty"`
+	// RelatedEvidence is evidence on the subject of a first finding that is only a symptom. No rule rests on it.
+	RelatedEvidence []Citation `json:"bearing,omitempty"`
 	// Observations are what differs from its own past, whether or not a finding explains it.
 	Observations []Observation `json:"observations,omitempty"`
 	// Evictions has a count for each group in question that has had an eviction lately, or a restart amid trouble.

@@ -47,7 +47,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		},
 		Findings: []findingJSON{}, RuledOut: r.RuledOut, BlindSpots: []blindJSON{},
 		NextStep: r.NextStep, NextCheck: r.NextCheckSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
-		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
+		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, RelatedEvidence: r.RelatedEvidence,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
 		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut, FurthestBehind: r.FurthestBehind, Evictions: r.Evictions,
 	}
@@ -83,7 +83,7 @@ type reportJSON struct {
 	Survey          diagnose.Survey          `json:"survey,omitzero"`
 	FurthestBehind  []diagnose.GroupLag      `json:"furthest_behind,omitempty"`
 	Changes         *diagnose.ChangeReport   `json:"changes,omitempty"`
-	Bearing         []diagnose.Citation      `json:"bearing,omitempty"`
+	RelatedEvidence []diagnose.Citation      `json:"bearing,omitempty"`
 
 	Observations []diagnose.Observation `json:"observations,omitempty"`
 	Evictions    []diagnose.Evictions   `json:"evictions,omitempty"`

@@ -188,7 +188,7 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 
 	a.set("changes", richtext.Clean(wording.ChangeLine(d).String(), 600))
 	a.cite(f, 5)
-	for _, c := range d.Bearing {
+	for _, c := range d.RelatedEvidence {
 		a.lines("may_matter", []string{c.Value})
 	}
 

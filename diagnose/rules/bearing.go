@@ -14,12 +14,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// maxBearing bounds what is shown beside a symptom.
-const maxBearing = 2
+// maxRelatedEvidence bounds what is shown beside a symptom.
+const maxRelatedEvidence = 2
 
-// listBearing cites what may bear on a harmful symptom whose cause is open, although no rule rests on it:
+// listRelatedEvidence cites what may bear on a harmful symptom whose cause is open, although no rule rests on it:
 // the brokers' errors that began with it, and its group's quotas.
-func listBearing(f *facts.Facts, diagnosis diagnose.Diagnosis) []diagnose.Citation {
+func listRelatedEvidence(f *facts.Facts, diagnosis diagnose.Diagnosis) []diagnose.Citation {
 	lead := diagnosis.Primary()
 	if !lead.Urgency.Exceeds(diagnose.CanWait) || !lead.LeavesCauseOpen() {
 		return nil
@@ -40,7 +40,7 @@ func listBearing(f *facts.Facts, diagnosis diagnose.Diagnosis) []diagnose.Citati
 		citations = append(citations, citeQuotas(group, clients)...)
 	}
 
-	return citations[:min(len(citations), maxBearing)]
+	return citations[:min(len(citations), maxRelatedEvidence)]
 }
 
 // citeErrorsSince cites each error code that began with a trouble once, unless a finding is about it. Producers' errors stop no group.

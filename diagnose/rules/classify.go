@@ -37,7 +37,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	noteLogGaps(&diagnosis.Findings[0], e.LogText.Gaps)
 
 	diagnosis.Changes = changelog.Report(&e, diagnosis)
-	diagnosis.Bearing = listBearing(f.Facts, diagnosis)
+	diagnosis.RelatedEvidence = listRelatedEvidence(f.Facts, diagnosis)
 
 	// Ruling out RollingDeploy only says that the trouble was no mere deploy, or none with a LeaveGroup.
 	// Beside a deploy that did happen, it would read as a contradiction.

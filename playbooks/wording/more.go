@@ -93,7 +93,7 @@ func listAllDetails(view View) []richtext.Detail {
 	}
 
 	sections.addList(TitleWhy, sourcedCitationLines(finding.Citations))
-	sections.addList(titleBearing, sourcedCitationLines(diagnosis.Bearing))
+	sections.addList(titleBearing, sourcedCitationLines(diagnosis.RelatedEvidence))
 	sections.addList(TitleWhyNot, ruledOutLines(listExcluded(diagnosis)))
 	sections.addList(titleUnseen, append(sentenceLines(finding.Missing), blindSpotLines(diagnosis)...))
 	sections.addList("What it means", meaningLines(view, finding))

@@ -143,7 +143,7 @@ func explainVerdict(view View) []richtext.Detail {
 	}
 
 	sections.addList(TitleWhy, reasons)
-	sections.addList(titleBearing, citationLines(diagnosis.Bearing))
+	sections.addList(titleBearing, citationLines(diagnosis.RelatedEvidence))
 
 	for _, excluded := range exclusions {
 		sections.addLine("Not", richtext.T(excluded.name+": "+excluded.because))
