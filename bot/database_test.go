@@ -96,7 +96,7 @@ func TestOverridesOutliveARestartAndExpire(t *testing.T) {
 		restartAfter := func(wait time.Duration, want ...string) {
 			t.Helper()
 			d.Down()
-			d.OverrideOracle.SetLessons(nil)
+			d.OverrideOracle.SetOverrides(nil)
 			bottest.Pass(wait)
 			if d.Up(); !slices.Equal(d.OverrideOracle.ListOverrides(), want) {
 				t.Fatalf("after %s the overrides are %q, want %q", wait, d.OverrideOracle.ListOverrides(), want)

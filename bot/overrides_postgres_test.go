@@ -23,7 +23,7 @@ type replica struct {
 	holds   chan int
 }
 
-func (r *replica) SetLessons(all []ledger.Override) { r.holds <- len(all) }
+func (r *replica) SetOverrides(all []ledger.Override) { r.holds <- len(all) }
 
 func (r *replica) Respond(_ ctxT, _ string, m richtext.Message, _ slack.ResponseOptions) error {
 	r.answers <- m

@@ -44,7 +44,7 @@ type Remembering interface {
 
 // OverrideTaker is what a Collector may also be: it judges groups by what people have said of them.
 type OverrideTaker interface {
-	SetLessons(all []ledger.Override)
+	SetOverrides(all []ledger.Override)
 	// IsConfigured reports whether the configuration has a rule for a group. That wins over an override.
 	IsConfigured(cluster, group string) bool
 }

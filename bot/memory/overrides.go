@@ -100,7 +100,7 @@ func (m *Overrides) Apply(ctx context.Context) {
 		overrides[i] = override.Override
 	}
 
-	taker.SetLessons(overrides)
+	taker.SetOverrides(overrides)
 }
 
 // Follow applies the overrides again and again. It runs on every replica, since one that stands by also serves the

@@ -161,7 +161,7 @@ func (c *collector) ChangeLogs() map[string]*changelog.ChangeLog {
 	return map[string]*changelog.ChangeLog{clusterName: c.ChangeLog()}
 }
 
-func (c *collector) SetLessons(all []ledger.Override) {
+func (c *collector) SetOverrides(all []ledger.Override) {
 	c.Watcher.SetOverrides(all)
 }
 

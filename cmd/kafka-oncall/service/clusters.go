@@ -389,8 +389,8 @@ func (s *Clusters) ChangeLogs() map[string]*changelog.ChangeLog {
 	return all
 }
 
-// SetLessons gives the watchers what people have said of groups.
-func (s *Clusters) SetLessons(all []ledger.Override) {
+// SetOverrides gives the watchers what people have said of groups.
+func (s *Clusters) SetOverrides(all []ledger.Override) {
 	for _, one := range s.byName {
 		one.scanner.forget(one.watcher.SetOverrides(all))
 	}

@@ -37,11 +37,11 @@ func (a *lastAnswer) Respond(_ context.Context, _ string, m richtext.Message, _ 
 // shortDays makes a job's day last an hour: even an idle server costs CPU for each minute.
 type shortDays struct{ *Clusters }
 
-func (s shortDays) SetLessons(all []ledger.Override) {
+func (s shortDays) SetOverrides(all []ledger.Override) {
 	for i := range all {
 		all[i].Period /= 24
 	}
-	s.Clusters.SetLessons(all)
+	s.Clusters.SetOverrides(all)
 }
 
 // overrideSite is a server whose group "nightly-x" has just lost its only consumer, and is reported for it.

@@ -30,8 +30,8 @@ func (p *OverrideOracle) Names(context.Context, string) diagnose.Names {
 	return diagnose.Names{Groups: p.Groups, Topics: map[string]int{}}
 }
 
-// SetLessons takes what the bot hands over.
-func (p *OverrideOracle) SetLessons(all []ledger.Override) {
+// SetOverrides takes what the bot hands over.
+func (p *OverrideOracle) SetOverrides(all []ledger.Override) {
 	p.state.Lock()
 	defer p.state.Unlock()
 	p.overrides = all
