@@ -45,8 +45,8 @@ func storeChanges(t *testing.T) (configFile string) {
 			}
 			topics[topic], settings[topic] = changelog.Snapshot{}, changelog.Snapshot{Values: []changelog.Value{{Kind: diagnose.ChangeSetting, Key: "compression.type", Text: value}}}
 		}
-		j.Observe(changelog.Reading{Aspect: diagnose.AspectTopics, Extent: changelog.All, Began: at, Ended: at, Sheets: topics})
-		j.Observe(changelog.Reading{Aspect: diagnose.AspectTopicSettings, Began: at, Ended: at, Sheets: settings})
+		j.Observe(changelog.Reading{Aspect: diagnose.AspectTopics, Extent: changelog.All, Began: at, Ended: at, Snapshots: topics})
+		j.Observe(changelog.Reading{Aspect: diagnose.AspectTopicSettings, Began: at, Ended: at, Snapshots: settings})
 		c, err := j.Checkpoint()
 		noError(t, err)
 		page, err := json.Marshal(c.Changes)

@@ -33,8 +33,8 @@ type Reading struct {
 	Aspect       diagnose.Aspect
 	Extent       Extent
 	Began, Ended time.Time
-	// Sheets are the snapshots, which the change log takes over. The field keeps its released name.
-	Sheets map[diagnose.Entity]Snapshot
+	// Snapshots are the snapshots, which the change log takes over. The field keeps its released name.
+	Snapshots map[diagnose.Entity]Snapshot
 	// Unread exist, and nothing more is known of them. Gone are known not to exist.
 	Unread, Gone []diagnose.Entity
 }
@@ -94,7 +94,7 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 	}
 
 	fits := b.admitAll(r)
-	for of, snapshot := range r.Sheets {
+	for of, snapshot := range r.Snapshots {
 		if e := b.entries[of]; e != nil && r.Began.After(e.Ended) {
 			before := e.Members
 			from, found := b.replace(e, snapshot.sorted(), r)
@@ -159,7 +159,7 @@ func (b *baseline) admitAll(r Reading) (fits bool) {
 		}
 	}
 
-	for of, s := range r.Sheets {
+	for of, s := range r.Snapshots {
 		admit(of, s)
 	}
 

@@ -19,7 +19,7 @@ func readGroup(j *ChangeLog, minute int, topic string, members ...string) {
 		s.Values = []Value{{Kind: diagnose.ChangeSubscription, Item: topic, Text: Present}}
 	}
 	at := minutes(minute)
-	j.Observe(Reading{Aspect: diagnose.AspectGroups, Extent: Visible, Began: at, Ended: at, Sheets: map[diagnose.Entity]Snapshot{Group("g"): s}})
+	j.Observe(Reading{Aspect: diagnose.AspectGroups, Extent: Visible, Began: at, Ended: at, Snapshots: map[diagnose.Entity]Snapshot{Group("g"): s}})
 }
 
 func minutes(n int) time.Time { return t0.Add(time.Duration(n) * time.Minute) }
@@ -95,7 +95,7 @@ func TestDatedChangesAreRecordedOnce(t *testing.T) {
 
 func TestATopicThatWentDuringALongDowntimeIsAskedFor(t *testing.T) {
 	j, back := New(), t0.Add(30*time.Hour)
-	j.Observe(Reading{Aspect: diagnose.AspectTopics, Extent: Visible, Began: t0, Ended: t0, Sheets: map[diagnose.Entity]Snapshot{Topic("t"): {}}})
+	j.Observe(Reading{Aspect: diagnose.AspectTopics, Extent: Visible, Began: t0, Ended: t0, Snapshots: map[diagnose.Entity]Snapshot{Topic("t"): {}}})
 	j.Observe(Reading{Aspect: diagnose.AspectTopics, Extent: Visible, Began: back, Ended: back})
 	for _, at := range []time.Time{back.Add(time.Minute), back.Add(2 * time.Minute)} {
 		if missing := j.ListMissing(diagnose.AspectTopics, at, time.Minute); len(missing) != 1 {

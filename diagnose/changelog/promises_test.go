@@ -93,7 +93,7 @@ func (h *simulation) change() {
 // ask makes the readings that a broker would answer now.
 func (h *simulation) ask() (topics, settings, quotas, deletions Reading) {
 	begin := func(a diagnose.Aspect, e Extent) Reading {
-		return Reading{Aspect: a, Extent: e, Began: h.now(), Sheets: map[diagnose.Entity]Snapshot{}}
+		return Reading{Aspect: a, Extent: e, Began: h.now(), Snapshots: map[diagnose.Entity]Snapshot{}}
 	}
 	topics, settings = begin(diagnose.AspectTopics, Visible), begin(diagnose.AspectTopicSettings, Some)
 	quotas, deletions = begin(diagnose.AspectQuotas, All), begin(diagnose.AspectTopics, Some)
@@ -106,10 +106,10 @@ func (h *simulation) ask() (topics, settings, quotas, deletions Reading) {
 	}
 	for _, name := range h.names {
 		if w[quota(name)] != "" {
-			quotas.Sheets[quota(name).of] = snapshot(quota(name))
+			quotas.Snapshots[quota(name).of] = snapshot(quota(name))
 		}
 		if w[exists(name)] != "" && !h.hidden[name] {
-			topics.Sheets[Topic(name)], settings.Sheets[Topic(name)] = snapshot(partitions(name)), snapshot(retention(name))
+			topics.Snapshots[Topic(name)], settings.Snapshots[Topic(name)] = snapshot(partitions(name)), snapshot(retention(name))
 		}
 	}
 	for _, of := range h.j.ListMissing(diagnose.AspectTopics, h.now(), 0) {
@@ -249,9 +249,9 @@ func TestMemoryIsBoundedAndSaysSo(t *testing.T) {
 	sample.SkipLong(t)
 	j := New()
 	list := func(second, n int, text string) time.Time {
-		r := Reading{Aspect: diagnose.AspectQuotas, Extent: All, Began: t0.Add(time.Duration(second) * time.Second), Sheets: map[diagnose.Entity]Snapshot{}}
+		r := Reading{Aspect: diagnose.AspectQuotas, Extent: All, Began: t0.Add(time.Duration(second) * time.Second), Snapshots: map[diagnose.Entity]Snapshot{}}
 		for i := range n {
-			r.Sheets[quota(fmt.Sprint(i)).of] = Snapshot{Values: []Value{{Kind: diagnose.ChangeSetting, Text: text}}}
+			r.Snapshots[quota(fmt.Sprint(i)).of] = Snapshot{Values: []Value{{Kind: diagnose.ChangeSetting, Text: text}}}
 		}
 		r.Ended = r.Began
 		j.Observe(r)

@@ -135,7 +135,7 @@ func TestADeployStaysApartFromWhatBecameOfItsMembers(t *testing.T) {
 		for id := range strings.FieldsSeq(ids) {
 			s.AddMember(id, "/h")
 		}
-		j.Observe(Reading{Aspect: diagnose.AspectGroups, Began: minutes(i), Ended: minutes(i), Sheets: map[diagnose.Entity]Snapshot{Group("g"): s}})
+		j.Observe(Reading{Aspect: diagnose.AspectGroups, Began: minutes(i), Ended: minutes(i), Snapshots: map[diagnose.Entity]Snapshot{Group("g"): s}})
 	}
 	all := j.List(t0, minutes(9), everything)
 	if len(all) != 2 || !IsDeploy(all[0]) || all[0].After != "2" || all[0].Left != 2 || all[1].After != "0" {
@@ -180,7 +180,7 @@ func TestAHostOnWhichAMemberComesBackIsNotNew(t *testing.T) {
 		snapshots[0].AddMember("old", "/a")
 		snapshots[2].AddMember("new", host)
 		for i, s := range snapshots {
-			j.Observe(Reading{Aspect: diagnose.AspectGroups, Began: minutes(i), Ended: minutes(i), Sheets: map[diagnose.Entity]Snapshot{Group("g"): s}})
+			j.Observe(Reading{Aspect: diagnose.AspectGroups, Began: minutes(i), Ended: minutes(i), Snapshots: map[diagnose.Entity]Snapshot{Group("g"): s}})
 		}
 		if all := j.List(t0, minutes(9), everything); len(all) != 1 || len(all[0].Names) != want {
 			t.Errorf("%s: %+v", host, all)

@@ -100,28 +100,28 @@ func (r *ChangeLogReader) noteTopology(topo *cluster.Topology, now time.Time) {
 	r.ChangeLog.Identify(topo.ClusterID)
 
 	r.ChangeLog.Observe(changelog.Reading{
-		Aspect: diagnose.AspectBrokers,
-		Extent: changelog.All,
-		Began:  topo.At,
-		Ended:  now,
-		Sheets: describeBrokers(topo),
+		Aspect:    diagnose.AspectBrokers,
+		Extent:    changelog.All,
+		Began:     topo.At,
+		Ended:     now,
+		Snapshots: describeBrokers(topo),
 	})
 
 	r.ChangeLog.Observe(changelog.Reading{
-		Aspect: diagnose.AspectTopics,
-		Extent: changelog.Visible,
-		Began:  topo.At,
-		Ended:  now,
-		Sheets: describeTopics(topo),
+		Aspect:    diagnose.AspectTopics,
+		Extent:    changelog.Visible,
+		Began:     topo.At,
+		Ended:     now,
+		Snapshots: describeTopics(topo),
 	})
 }
 
 func (r *ChangeLogReader) noteGroups(swept *sweep.Sweep, listsAll bool, now time.Time) {
 	reading := changelog.Reading{
-		Aspect: diagnose.AspectGroups,
-		Began:  swept.At,
-		Ended:  now,
-		Sheets: map[diagnose.Entity]changelog.Snapshot{},
+		Aspect:    diagnose.AspectGroups,
+		Began:     swept.At,
+		Ended:     now,
+		Snapshots: map[diagnose.Entity]changelog.Snapshot{},
 	}
 
 	if listsAll && len(swept.Answered()) == len(swept.Brokers) {
@@ -136,7 +136,7 @@ func (r *ChangeLogReader) noteGroups(swept *sweep.Sweep, listsAll bool, now time
 		isForming := state.IsRebalancing() && !r.ChangeLog.HasRead(diagnose.AspectGroups, entity)
 
 		if group.Reading.OK() && state != diagnose.GroupDead && !isForming {
-			reading.Sheets[entity] = describeGroup(group)
+			reading.Snapshots[entity] = describeGroup(group)
 		} else {
 			reading.Unread = append(reading.Unread, entity)
 		}
@@ -258,7 +258,7 @@ func (r *ChangeLogReader) describeConfigs(ctx context.Context, broker int32, asp
 		}
 	}
 
-	r.ChangeLog.Observe(changelog.Reading{Aspect: aspect, Began: began, Ended: r.now(), Sheets: snapshots})
+	r.ChangeLog.Observe(changelog.Reading{Aspect: aspect, Began: began, Ended: r.now(), Snapshots: snapshots})
 
 	return nil
 }
@@ -340,11 +340,11 @@ func (r *ChangeLogReader) readQuotas(ctx context.Context, pause time.Duration) {
 	}
 
 	r.ChangeLog.Observe(changelog.Reading{
-		Aspect: diagnose.AspectQuotas,
-		Extent: changelog.All,
-		Began:  began,
-		Ended:  r.now(),
-		Sheets: describeQuotas(quotas),
+		Aspect:    diagnose.AspectQuotas,
+		Extent:    changelog.All,
+		Began:     began,
+		Ended:     r.now(),
+		Snapshots: describeQuotas(quotas),
 	})
 }
 
@@ -366,10 +366,10 @@ func (r *ChangeLogReader) readACLs(ctx context.Context, pause time.Duration) {
 
 	r.acls.Store(int64(len(acls)))
 	r.ChangeLog.Observe(changelog.Reading{
-		Aspect: diagnose.AspectACLs,
-		Extent: changelog.All,
-		Began:  began,
-		Ended:  r.now(),
-		Sheets: describeACLs(acls),
+		Aspect:    diagnose.AspectACLs,
+		Extent:    changelog.All,
+		Began:     began,
+		Ended:     r.now(),
+		Snapshots: describeACLs(acls),
 	})
 }

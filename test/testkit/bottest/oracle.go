@@ -98,7 +98,7 @@ func (c Chronicler) ReadTopics(partitions map[string]int) time.Time {
 	for name, n := range partitions {
 		snapshots[changelog.Topic(name)] = changelog.Snapshot{Values: []changelog.Value{{Kind: diagnose.ChangePartitions, Text: fmt.Sprint(n)}}}
 	}
-	c.ChangeLog.Observe(changelog.Reading{Aspect: diagnose.AspectTopics, Extent: changelog.All, Began: now, Ended: now, Sheets: snapshots})
+	c.ChangeLog.Observe(changelog.Reading{Aspect: diagnose.AspectTopics, Extent: changelog.All, Began: now, Ended: now, Snapshots: snapshots})
 	return now
 }
 
