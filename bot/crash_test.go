@@ -14,7 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-// story is one incident with a root, edits, replies and details: fire, acknowledge,
+// story is one incident with a card, edits, replies and details: fire, acknowledge,
 // upgrade, resolve.
 func story(t *testing.T, r *bottest.Rig) {
 	t.Helper()
@@ -189,7 +189,7 @@ func TestRateLimitHoldsOneChannelOnly(t *testing.T) {
 	})
 }
 
-// A deleted root is noticed by the edit or by a reply that
+// A deleted card is noticed by the edit or by a reply that
 // went astray, and posted again once, with a link; nothing is left in the
 // channel.
 func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
@@ -224,7 +224,7 @@ func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
 	})
 }
 
-// Replies belong to the root, not to the reply before them.
+// Replies belong to the card, not to the reply before them.
 func TestADeletedReplyBreaksNothing(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t).Start()

@@ -154,7 +154,7 @@ func TestARestlessGroupIsSummedUp(t *testing.T) {
 	})
 }
 
-// A replica that was paused while it sent something says so when it wakes up: its second root
+// A replica that was paused while it sent something says so when it wakes up: its second card
 // goes, and its old card becomes the present one again.
 func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
@@ -189,7 +189,7 @@ func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 	})
 }
 
-// Earlier releases dropped the root's row and left the thread's other rows waiting.
+// Earlier releases dropped the card's row and left the thread's other rows waiting.
 func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)

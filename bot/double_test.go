@@ -172,7 +172,7 @@ func TestEndToEndChoice(t *testing.T) {
 }
 
 // What the double can do to us at once: an accepted post whose answer is lost,
-// a 429, a deleted root. One root, nothing lost, no complaint.
+// a 429, a deleted card. One card, nothing lost, no complaint.
 func TestEndToEndFaults(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewReal(t)

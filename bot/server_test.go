@@ -216,7 +216,7 @@ func TestSilenceIsAskedAbout(t *testing.T) {
 	})
 }
 
-// A rule that breaks costs one look, not the process.
+// A rule that breaks costs one check, not the process.
 func TestBrokenDiagnosis(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)

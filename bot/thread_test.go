@@ -19,7 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
-// One root for the whole life; it is edited, also at the end, of which nobody
+// One card for the whole life; it is edited, also at the end, of which nobody
 // is notified. Looks that change nothing edit the reply with the reasons.
 func TestOneThreadFromFiringToResolved(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
@@ -56,7 +56,7 @@ func TestOneThreadFromFiringToResolved(t *testing.T) {
 	})
 }
 
-// The root waits for the first verdict at most 5 s.
+// The card waits for the first verdict at most 5 s.
 func TestSlowVerdictIsAnEditAndAReply(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
@@ -77,7 +77,7 @@ func TestSlowVerdictIsAnEditAndAReply(t *testing.T) {
 	})
 }
 
-// A source that hangs does not hold the root up, and the card says
+// A source that hangs does not hold the card up, and the card says
 // what is the matter.
 func TestHangingDiagnosisStillPosts(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
@@ -111,7 +111,7 @@ func TestUpgradeIsBroadcast(t *testing.T) {
 	})
 }
 
-// 50 concurrent deliveries of the same group give one root.
+// 50 concurrent deliveries of the same group give one card.
 func TestConcurrentDeliveriesGiveOneRoot(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t).Start()
@@ -166,7 +166,7 @@ func TestGroupsThatLostMembersHaveTheirOwnThreads(t *testing.T) {
 }
 
 // Real payloads, three receivers with group keys of their own: one
-// root whose counts follow.
+// card whose counts follow.
 func TestRealPayloads(t *testing.T) {
 	for _, version := range []string{"0.25", "0.35"} {
 		t.Run(version, func(t *testing.T) {

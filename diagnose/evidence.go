@@ -377,7 +377,7 @@ type Schedule struct {
 	InSeries bool `json:"in_series,omitempty"`
 }
 
-// Seen says that the evidence holds a trace of the group: a look, a record, a commit.
+// Seen says that the evidence holds a trace of the group: a check, a record, a commit.
 func (g Group) Seen() bool {
 	return len(g.Snapshots)+len(g.History.Records)+len(g.History.Commits) > 0
 }

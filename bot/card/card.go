@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// Card returns an incident's card, which is the root message of its thread.
+// Card returns an incident's card, which is the first message of its thread.
 func (w *Writer) Card(state incident.State) richtext.Message {
 	if state.Gathers() {
 		return w.renderGatheringCard(state)

@@ -112,7 +112,7 @@ func listGatheredAlerts(alerts []incident.Alert) []richtext.Detail {
 // troubleShown is how many subjects in trouble a gathering incident names.
 const troubleShown = 30
 
-// leadWithUnhealthy makes a gathering card tell of the subjects that were diagnosed as unwell, instead of its alerts.
+// leadWithUnhealthy makes a gathering card tell of the subjects that were diagnosed as unhealthy, instead of its alerts.
 func (w *Writer) leadWithUnhealthy(message *richtext.Message, state incident.State) {
 	var unhealthy []incident.Standing
 	for _, health := range state.Standings {
@@ -162,7 +162,7 @@ func boundLines(lines []richtext.Rich) []richtext.Rich {
 	return lines
 }
 
-// renderEarlierCard returns the one message about what was unwell before the watcher began, and about the groups that
+// renderEarlierCard returns the one message about what was unhealthy before the watcher began, and about the groups that
 // it hasn't seen work yet.
 func renderEarlierCard(state incident.State) richtext.Message {
 	var lines []richtext.Rich

@@ -18,7 +18,7 @@ const NotKnown = "not known"
 // out that no look has seen or no rule has said.
 type Cost struct{ Late, Twice, Lost string }
 
-// Cost reads it from the kept looks: records that waited from all, the rest from what the
+// Cost reads it from the kept checks: records that waited from all, the rest from what the
 // last one that named a cause said of it.
 func (r Record) Cost() Cost {
 	c := Cost{Late: r.late(), Twice: NotKnown, Lost: NotKnown}

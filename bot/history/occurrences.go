@@ -76,7 +76,7 @@ func findLastVerdicts(story []incident.Entry) map[int]incident.Verdict {
 	return last
 }
 
-// ListOwnChecks leaves out the looks between two occurrences and after the last: they only checked that it was over,
+// ListOwnChecks leaves out the checks between two occurrences and after the last: they only checked that it was over,
 // and may have found other trouble. A first verdict counts, however late it came.
 func (r Record) ListOwnChecks() (own []Check) {
 	for i, l := range r.Checks {

@@ -20,7 +20,7 @@ func check(class diagnose.Class, summary string, lag int64, groups ...string) Ch
 	}}
 }
 
-// Only what a look has seen or a rule has said is told of records.
+// Only what a check has seen or a rule has said is told of records.
 func TestCostIsNeverInvented(t *testing.T) {
 	gone := check(diagnose.RecordsExpiring, "Unread records are deleted.", 70, "mail")
 	gone.Diagnosis.Findings[0].Facts = []diagnose.Fact{{Name: "gone", Unit: diagnose.UnitCount, Number: 1200}}

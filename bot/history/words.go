@@ -19,7 +19,7 @@ import (
 // Status is how an incident stands, in words that people read.
 type Status string
 
-// The standings. Clients check `state` against this list, so it must not grow.
+// The statuses. Clients check `state` against this list, so it must not grow.
 const (
 	Firing     Status = "firing"
 	Silenced   Status = "silenced"

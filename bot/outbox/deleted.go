@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
-// maxCards bounds how often a deleted root is posted again.
+// maxCards bounds how often a deleted card is posted again.
 const maxCards = 5
 
 // RepostEvent asks the worker to write an incident's messages again.
@@ -16,7 +16,7 @@ type RepostEvent struct {
 	Incident string `json:"incident"`
 }
 
-// handleDeletedMessage deals with a row whose message to edit, or whose root to reply to, was deleted.
+// handleDeletedMessage deals with a row whose message to edit, or whose card to reply to, was deleted.
 func (s *Sender) handleDeletedMessage(ctx context.Context, row store.Out, thread store.Thread) error {
 	switch row.Kind {
 	case store.KindCard:
@@ -62,7 +62,7 @@ func (s *Sender) repostDetails(ctx context.Context, row store.Out, thread store.
 	})
 }
 
-// repostCard has a deleted root posted again, once for each deletion. keepRow says whether the row that found it
+// repostCard has a deleted card posted again, once for each deletion. keepRow says whether the row that found it
 // deleted follows into the new thread.
 func (s *Sender) repostCard(ctx context.Context, row store.Out, thread store.Thread, keepRow bool) error {
 	return s.Store.Update(ctx, "replacing a deleted root", func(tx *store.Tx) error {
@@ -93,7 +93,7 @@ func (s *Sender) repostCard(ctx context.Context, row store.Out, thread store.Thr
 	})
 }
 
-// handleReplyInChannel deals with a reply that landed in the channel because its root is gone. If the poster can
+// handleReplyInChannel deals with a reply that landed in the channel because its card is gone. If the poster can
 // delete it, it follows into the new thread. Otherwise it stays where everybody can read it. It is never sent to the
 // same place again.
 func (s *Sender) handleReplyInChannel(ctx context.Context, row store.Out, thread store.Thread, posted slack.Posted) error {

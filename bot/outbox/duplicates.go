@@ -82,7 +82,7 @@ func ScheduleDuplicateSearch(ctx context.Context, tx *store.Tx, thread string, s
 	return err
 }
 
-// removeDuplicates works a row that searches for copies of a message, and deletes all but one. Of a root or of the
+// removeDuplicates works a row that searches for copies of a message, and deletes all but one. Of a card or of the
 // details it keeps the copy that the thread uses, and of a reply the first.
 func (s *Sender) removeDuplicates(ctx context.Context, row store.Out) error {
 	thread, hasThread, err := s.Store.Thread(ctx, row.Thread)

@@ -31,7 +31,7 @@ type Outgoing struct {
 	Instead string `json:"instead,omitempty"`
 	// Over names what has ended, in a message that lists it.
 	Over []string `json:"over,omitempty"`
-	// Received is when the webhook came, for the time to the root.
+	// Received is when the webhook came, for the time to the card.
 	Received time.Time `json:"received,omitzero"`
 	// Gist is set for a card.
 	Gist card.Gist `json:"gist,omitzero"`
@@ -65,7 +65,7 @@ func KindLane(kind, channel string) string {
 // isEdit reports whether a row of this kind changes a message that Slack already has.
 func isEdit(kind string) bool { return kind == store.KindEdit || kind == store.KindEditDetails }
 
-// isCard reports whether a row of this kind posts or edits a thread's root.
+// isCard reports whether a row of this kind posts or edits a thread's card.
 func isCard(kind string) bool { return kind == store.KindCard || kind == store.KindEdit }
 
 // ReplyTo addresses an answer: to the person alone, or, since a mention has no

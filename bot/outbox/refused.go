@@ -49,7 +49,7 @@ func (s *Sender) handleSendError(ctx context.Context, row store.Out, thread stor
 }
 
 // retryShortened deals with a payload that Slack refuses. The text alone is tried once; after that the row is dropped,
-// and an error is logged. WatchCards brings back the root of an open incident.
+// and an error is logged. WatchCards brings back the card of an open incident.
 func (s *Sender) retryShortened(ctx context.Context, row store.Out, cause error) error {
 	var body Outgoing
 	if err := json.Unmarshal(row.Body, &body); err != nil {

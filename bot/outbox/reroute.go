@@ -92,7 +92,7 @@ func (s *Sender) findHomeChannel(ctx context.Context, thread store.Thread) (stri
 	return s.Config().Channel, nil
 }
 
-// moveThread sends a thread's waiting rows to another channel, and has its root posted there again if it had one.
+// moveThread sends a thread's waiting rows to another channel, and has its card posted there again if it had one.
 func (s *Sender) moveThread(ctx context.Context, tx *store.Tx, thread store.Thread, destination, home string) error {
 	for _, lane := range []func(string) string{PostLane, editLane} {
 		if err := tx.MoveLane(ctx, thread.ID, lane(thread.Lane), lane(destination)); err != nil {

@@ -239,7 +239,7 @@ func (s *Sender) composePost(ctx context.Context, row store.Out) (post slack.Pos
 	return post, thread, true, nil
 }
 
-// measureDelay returns how long a root has been due. It is 0 for other rows: a late edit isn't worth a note.
+// measureDelay returns how long a card has been due. It is 0 for other rows: a late edit isn't worth a note.
 func (s *Sender) measureDelay(row store.Out) time.Duration {
 	if row.Kind != store.KindCard {
 		return 0
@@ -302,7 +302,7 @@ func (s *Sender) noteInThread(thread *store.Thread, row store.Out, body Outgoing
 	}
 }
 
-// observeCardDelay measures the time from a webhook to its posted root.
+// observeCardDelay measures the time from a webhook to its posted card.
 func (s *Sender) observeCardDelay(row store.Out, body Outgoing) {
 	if row.Kind == store.KindCard && !body.Received.IsZero() {
 		s.Metrics.CardSeconds.Observe(s.Now().Sub(body.Received).Seconds())

@@ -43,8 +43,8 @@ func newSender(t *testing.T, poster Poster) *Sender {
 	return New(Deps{Env: e, Workspace: NewWorkspace(WorkspaceDeps{Env: e}), Poster: poster})
 }
 
-// One lane finds the root gone while another has picked a row for it: that row posts nothing
-// into the channel, and waits for the new root.
+// One lane finds the card gone while another has picked a row for it: that row posts nothing
+// into the channel, and waits for the new card.
 func TestNothingIsPostedBesideAMissingRoot(t *testing.T) {
 	poster := &postRecorder{}
 	s := newSender(t, poster)

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// isThreaded reports whether a row is to be posted under its root.
+// isThreaded reports whether a row is to be posted under its card.
 func isThreaded(row store.Out) bool {
 	switch row.Kind {
 	case store.KindDetails:

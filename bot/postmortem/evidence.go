@@ -7,13 +7,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
 )
 
-// Evidence is a look with the name of its file in an export.
+// Evidence is a check with the name of its file in an export.
 type Evidence struct {
 	Name  string
 	Check history.Check
 }
 
-// ListEvidence picks the looks that changed the card's cause or colour. The one behind the verdict
+// ListEvidence picks the checks that changed the card's cause or colour. The one behind the verdict
 // that stands comes last, and has the name that replay looks for in a folder.
 func ListEvidence(r history.Record) []Evidence {
 	if len(r.Checks) == 0 {
@@ -37,7 +37,7 @@ func ListEvidence(r history.Record) []Evidence {
 	return append(out, Evidence{Name: "evidence.json.gz", Check: r.Checks[stands]})
 }
 
-// findDecidingCheck returns the index of the look that named the incident's cause. Where that wasn't kept, it is the last
+// findDecidingCheck returns the index of the check that named the incident's cause. Where that wasn't kept, it is the last
 // one with that cause, or else the last of all.
 func findDecidingCheck(r history.Record) int {
 	if named := r.Incident.Diagnosis; named != nil {

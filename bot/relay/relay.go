@@ -51,7 +51,7 @@ type Report struct {
 	Coverage diagnose.Coverage
 }
 
-// Trouble is a subject that a diagnosis has found unwell or with an evicted member, or a group with lag that the watcher
+// Trouble is a subject that a diagnosis has found unhealthy or with an evicted member, or a group with lag that the watcher
 // hasn't seen work yet.
 type Trouble struct {
 	incident.Standing

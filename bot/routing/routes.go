@@ -134,7 +134,7 @@ func (c Config) ChannelFor(cluster string, alert incident.Alert) string {
 	return c.findRoute(cluster, alert).Channel
 }
 
-// ChannelOf is where a new incident's root goes.
+// ChannelOf is where a new incident's card goes.
 func (c Config) ChannelOf(state incident.State) string {
 	switch {
 	case state.Gathers():

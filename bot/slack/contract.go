@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// Post is one thing to say: a new root (ThreadTS and UpdateTS empty), a reply
+// Post is one thing to say: a new card (ThreadTS and UpdateTS empty), a reply
 // (ThreadTS set), or an edit (UpdateTS set).
 type Post struct {
 	Channel  string `json:"channel"`
@@ -34,7 +34,7 @@ type Post struct {
 type Posted struct {
 	Channel string `json:"channel"`
 	TS      string `json:"ts"`
-	// Threaded is false when a reply landed in the channel because its root is
+	// Threaded is false when a reply landed in the channel because its card is
 	// gone.
 	Threaded bool `json:"threaded"`
 }
@@ -62,7 +62,7 @@ var ErrUnreachable = errors.New("no connection to Slack could be made")
 
 // Errors that a retry does not fix. They wrap Slack's own error word.
 var (
-	// ErrGone: the message to edit, or the root to reply to, does not exist.
+	// ErrGone: the message to edit, or the card to reply to, does not exist.
 	ErrGone = errors.New("slack: the message is gone")
 	// ErrChannel: the channel is unknown, archived, or the bot is not in it.
 	ErrChannel = errors.New("slack: the channel cannot be posted to")

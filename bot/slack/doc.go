@@ -17,7 +17,7 @@
 //     there already: ask [Sender.Find] before posting again. Find's [ErrNoHistory]
 //     says that it cannot know.
 //   - [ErrGone], [ErrChannel], [ErrAuth], [ErrRefused]: trying again does not help.
-//   - a [Posted] reply with Threaded false: the root is gone, and the reply landed
+//   - a [Posted] reply with Threaded false: the card is gone, and the reply landed
 //     in the channel.
 //
 // [Responder] answers commands and clicks through their response URL, which works

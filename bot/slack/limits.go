@@ -34,7 +34,7 @@ const (
 // What Slack shows of buttons: it folds the rest of a row away, and may cut a label.
 const shownInRow, shownOfLabel = 5, 30
 
-// Bounds of our own, so that the root fits one phone screen. What is never
+// Bounds of our own, so that the card fits one phone screen. What is never
 // dropped adds up to less than MaxTotal, so there is always room for it:
 // notice, title, subject, summary, what to do, buttons, footers.
 const (

@@ -28,7 +28,7 @@ func findPlace(p interaction) place {
 	if thread != cmp.Or(p.Message.TS, p.Container.MessageTS) {
 		return place{thread: thread, channelToo: p.Message.Subtype == slackapi.MsgSubTypeThreadBroadcast}
 	}
-	// A root's message always names its thread. Its container may do so in the channel too, where
+	// A card's message always names its thread. Its container may do so in the channel too, where
 	// nothing hints at a private answer in the thread.
 	return place{thread: p.Container.ThreadTS, channelToo: true}
 }

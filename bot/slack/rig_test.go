@@ -59,7 +59,7 @@ func (r *rig) clean(t *testing.T) {
 
 func (r *rig) sender() *Sender { return NewSender(r.cfg, r.log, nil) }
 
-// root is a post of an incident's root, reply one into its thread.
+// root is a post of an incident's card, reply one into its thread.
 func root(seq int64) Post {
 	return Post{Channel: channel, IncidentID: "inc-1", Seq: seq, Message: card()}
 }
@@ -68,7 +68,7 @@ func reply(ts string, seq int64) Post {
 	return Post{Channel: channel, ThreadTS: ts, IncidentID: "inc-1", Seq: seq, Message: richtext.Message{Text: "Over: no error for 10 min."}}
 }
 
-// card is a root as an incident shows it.
+// card is a message as an incident shows it.
 func card() richtext.Message {
 	return richtext.Message{
 		Text:    "Restart burst, probably harmless: broker 3 of kafka-prod. Next: wait.",

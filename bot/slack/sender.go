@@ -302,7 +302,7 @@ func refusedBlocks(err error) bool {
 const methodDelete = "chat.delete"
 
 // Delete removes a message of the bot: a reply that Slack put into the channel,
-// because its root is gone. A message that is gone already is ErrGone.
+// because its card is gone. A message that is gone already is ErrGone.
 func (s *Sender) Delete(ctx context.Context, channel, ts string) error {
 	if err := s.enter(ctx, methodDelete, "waiting to delete a message"); err != nil {
 		return err

@@ -206,7 +206,7 @@ func (s *Store) watchInbox() {
 		err := s.read.QueryRowContext(ctx, "SELECT count(*) FROM inbox").Scan(&n)
 		cancel()
 
-		// Where this process has changed the inbox meanwhile, the next look counts.
+		// Where this process has changed the inbox meanwhile, the next check counts.
 		if err == nil && s.waiting.CompareAndSwap(before, n) && n > 0 {
 			s.signal()
 		}

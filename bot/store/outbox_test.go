@@ -79,7 +79,7 @@ func TestOutboxOrder(t *testing.T) {
 	enqueue(t, s, "C/e", "a", KindEditDetails, t0)
 	want(t, next(t, s, t0), "C=a/reply C/e=a/edit")
 
-	// The root was deleted: a new one goes before everything that waits.
+	// The card was deleted: a new one goes before everything that waits.
 	update(t, s, func(tx *Tx) error { return tx.SaveThread(t.Context(), Thread{ID: "a", Lane: "C"}) })
 	enqueue(t, s, "C", "a", KindCard, t0)
 	want(t, next(t, s, t0), "C=a/root")

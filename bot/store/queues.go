@@ -245,7 +245,7 @@ func (t *Tx) DropTimer(ctx context.Context, m Timer) error {
 	return err
 }
 
-// The kinds of outgoing rows. A thread's root goes first; replies keep their
+// The kinds of outgoing rows. A thread's card goes first; replies keep their
 // order; edits wait for what they edit and are merged while they wait.
 const (
 	KindCard        = "root"

@@ -16,18 +16,18 @@ type Thread struct {
 	Channel   string
 	CardTS    string
 	DetailsTS string
-	// Cards counts the roots that were posted: more than one means that one
+	// Cards counts the cards that were posted: more than one means that one
 	// was deleted.
 	Cards int
-	// Previous is the ts of the root before, "" if there was none.
+	// Previous is the ts of the card before, "" if there was none.
 	Previous string
 	// Reason says why the thread is not in the channel it was meant for.
 	Reason string
-	// Late is how long Slack did not take the root.
+	// Late is how long Slack did not take the card.
 	Late time.Duration
 	// Gist is what its newest card says, as JSON; "" if that isn't known.
 	Gist string
-	// Replaced is when that card was posted as a reply, since the root could not be edited.
+	// Replaced is when that card was posted as a reply, since the first one could not be edited.
 	Replaced time.Time
 }
 
@@ -103,14 +103,14 @@ WHERE thread = ? AND kind = ? AND (attempt = 0 OR kind IN ('edit', 'edit_details
 	return n > 0, err
 }
 
-// Hasten makes a thread's waiting root due earlier, unless an attempt was made to post it. It never postpones one.
+// Hasten makes a thread's waiting card due earlier, unless an attempt was made to post it. It never postpones one.
 func (t *Tx) Hasten(ctx context.Context, thread string, due time.Time) error {
 	_, err := t.exec(ctx, "UPDATE outbox SET due = ?, wanted = ? WHERE thread = ? AND kind = 'root' AND attempt = 0 AND due > ?",
 		due.UnixMilli(), due.UnixMilli(), thread, due.UnixMilli())
 	return err
 }
 
-// Withhold puts a root off that was not attempted yet and reports whether there
+// Withhold puts a card off that was not attempted yet and reports whether there
 // is one. Withholding twice is the same as once.
 func (s *Store) Withhold(ctx context.Context, thread string, until time.Time) (held bool, err error) {
 	err = s.Update(ctx, "withholding a root", func(t *Tx) error {

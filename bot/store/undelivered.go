@@ -5,17 +5,17 @@ import (
 	"time"
 )
 
-// withoutCard says of a thread t that it has no root, and that none waits to be sent.
+// withoutCard says of a thread t that it has no card, and that none waits to be sent.
 const withoutCard = `t.root_ts = '' AND NOT EXISTS (SELECT 1 FROM outbox r WHERE r.thread = t.id AND r.kind = 'root')`
 
-// ListWithoutCard returns the ids of incidents that are not closed and whose root was dropped.
+// ListWithoutCard returns the ids of incidents that are not closed and whose card was dropped.
 func (s *Store) ListWithoutCard(ctx context.Context, closedPhase string) ([]string, error) {
 	return all(ctx, s, "looking for incidents without a root", scanText,
 		"SELECT t.id FROM thread t JOIN incident i ON i.id = t.id WHERE i.phase <> ? AND "+withoutCard+" ORDER BY i.opened, t.id", closedPhase)
 }
 
-// DropStranded removes rows that wait for a message that will never come: the root of a
-// closed incident, or details that were dropped. The latter hold up the root's edits.
+// DropStranded removes rows that wait for a message that will never come: the card of a
+// closed incident, or details that were dropped. The latter hold up the card's edits.
 func (s *Store) DropStranded(ctx context.Context, closedPhase string) error {
 	if s.isKnownEmpty(ctx, "outbox") {
 		return nil
@@ -36,7 +36,7 @@ type Undelivered struct {
 	Incidents int
 }
 
-// CountUndelivered counts by channel the incidents that have no root, or a message that was
+// CountUndelivered counts by channel the incidents that have no card, or a message that was
 // tried in vain, although it was due before the given time.
 func (s *Store) CountUndelivered(ctx context.Context, closedPhase string, before time.Time) ([]Undelivered, error) {
 	scanCount := func(scan func(...any) error) (u Undelivered, err error) {

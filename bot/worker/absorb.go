@@ -7,12 +7,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
 
-// withholdCardFor is how long a root is kept from being posted while its incident is being absorbed. It only matters if
+// withholdCardFor is how long a card is kept from being posted while its incident is being absorbed. It only matters if
 // the commit that absorbs the incident never happens.
 const withholdCardFor = 30 * time.Second
 
 // absorbExplained moves other incidents into one whose fresh verdict explains them. That is only done while nobody has
-// seen them, because their roots still wait for their own verdicts.
+// seen them, because their cards still wait for their own verdicts.
 func (b *Batch) absorbExplained(ctx context.Context, into incident.State) {
 	for _, other := range b.w.index.All() {
 		if current, ok := b.Incident(other.ID); ok {
@@ -23,14 +23,14 @@ func (b *Batch) absorbExplained(ctx context.Context, into incident.State) {
 			continue
 		}
 
-		// An incident that is hidden, or was opened in this very batch, has no root to withhold yet.
+		// An incident that is hidden, or was opened in this very batch, has no card to withhold yet.
 		touched, isTouched := b.touched[other.ID]
 		if (isTouched && touched.needsCard) || other.Hidden {
 			into = b.absorbInto(into, other)
 			continue
 		}
 
-		// The root is withheld first, so that it can't go out before the commit.
+		// The card is withheld first, so that it can't go out before the commit.
 		isWithheld, err := b.w.Store.Withhold(ctx, other.ID, b.Now.Add(withholdCardFor))
 		if err != nil {
 			b.w.Log.Warn("an incident could not be absorbed", "incident_id", other.ID, "into", into.ID, "error", err)
@@ -78,7 +78,7 @@ func (b *Batch) mergeByCause(ctx context.Context, touched *touchedIncident) bool
 	isUnseen := isWithheld || touched.needsCard
 	b.absorbInto(home, touched.state)
 
-	// If a slow verdict has let the root go out, that root is edited to say where the alerts went.
+	// If a slow verdict has let the card go out, that card is edited to say where the alerts went.
 	touched.isAbsorbed = isUnseen
 	touched.needsEdit = !isUnseen
 

@@ -56,7 +56,7 @@ type Batch struct {
 type touchedIncident struct {
 	state incident.State
 
-	// needsCard says that a new thread has to be opened with the card as its root.
+	// needsCard says that a new thread has to be opened with the card.
 	needsCard bool
 	// needsEdit and needsDetails say that the card, and the reply with the evidence, have to show the new state.
 	needsEdit    bool

@@ -17,7 +17,7 @@ type reply struct {
 	message richtext.Message
 	// broadcast also shows it in the channel.
 	broadcast bool
-	// needsPostedCard drops it while the root isn't posted, since the root will say the same.
+	// needsPostedCard drops it while the card isn't posted, since the card will say the same.
 	needsPostedCard bool
 	// isEnding says that the incident has ended, and isHandover that it has a new owner.
 	isEnding   bool
@@ -83,8 +83,8 @@ func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, touched *touc
 	return nil
 }
 
-// enqueueCard shows an incident's state in the root of its thread: as a new root, in place of a root that still waits,
-// or as an edit. isCardWaiting says that no attempt was made yet to post the root.
+// enqueueCard shows an incident's state on its card: as a new post, in place of one that still waits,
+// or as an edit. isCardWaiting says that no attempt was made yet to post the card.
 func (b *Batch) enqueueCard(
 	ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread,
 ) (isCardWaiting bool, err error) {
@@ -133,7 +133,7 @@ func (b *Batch) enqueueCard(
 func (b *Batch) enqueueFirstPost(
 	ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread, body []byte,
 ) error {
-	// An edit that has waited for a root would put an older state over this one.
+	// An edit that has waited for a card would put an older state over this one.
 	if err := tx.DropKind(ctx, thread.ID, store.KindEdit); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (b *Batch) enqueueFirstPost(
 	return err
 }
 
-// cardDue returns when a root is to be posted. It waits for the first verdict, but not for long.
+// cardDue returns when a card is to be posted. It waits for the first verdict, but not for long.
 func (b *Batch) cardDue(touched *touchedIncident, thread store.Thread) time.Time {
 	state := touched.state
 	cfg := b.w.Config()

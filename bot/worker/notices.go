@@ -80,7 +80,7 @@ func (b *Batch) placeNotice(placements []*placement, cluster string, notice rela
 	}
 }
 
-// findTroubleTime returns when the watcher saw a subject unwell, or else when it last had a member evicted.
+// findTroubleTime returns when the watcher saw a subject unhealthy, or else when it last had a member evicted.
 func findTroubleTime(notice relay.Notice) time.Time {
 	if notice.Unhealthy {
 		return cmp.Or(notice.At, notice.Evicted)

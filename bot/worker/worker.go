@@ -32,7 +32,7 @@ type Chat interface {
 // Sampler is an optional interface of a Collector. It samples groups all the time, so that an incident needs fewer
 // diagnoses while nothing changes.
 type Sampler interface {
-	// ReadSteadyHealth returns Well for a group that is in view and doesn't stand out, Unwell for one that has stood
+	// ReadSteadyHealth returns Well for a group that is in view and doesn't stand out, Unhealthy for one that has stood
 	// still since a moment, and otherwise HealthUnknown.
 	ReadSteadyHealth(cluster, group string, since time.Time) diagnose.HealthState
 }

@@ -59,7 +59,7 @@ func goneTruth(checks ...lab.Check) lab.Truth {
 	}
 }
 
-// A recording becomes one case a look, which the score can read; to file it
+// A recording becomes one case a check, which the score can read; to file it
 // again changes nothing.
 func TestCorpusFilesEachLook(t *testing.T) {
 	dir := recording(t, goneTruth(
@@ -96,7 +96,7 @@ func TestCorpusFilesEachLook(t *testing.T) {
 	}
 }
 
-// Only the looks that were asked for are filed.
+// Only the checks that were asked for are filed.
 func TestCorpusFilesChosenLooks(t *testing.T) {
 	dir := recording(t, goneTruth(
 		lab.Check{Moment: lab.CheckDuring, Evidence: "during/evidence.json.gz"},
@@ -112,7 +112,7 @@ func TestCorpusFilesChosenLooks(t *testing.T) {
 	}
 }
 
-// Without a look there is nothing to judge, which is said.
+// Without a check there is nothing to judge, which is said.
 func TestCorpusWantsLooks(t *testing.T) {
 	f := filing{into: t.TempDir(), set: score.Tuned}
 	err := f.file(&bytes.Buffer{}, recording(t, goneTruth()))

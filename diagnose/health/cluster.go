@@ -103,7 +103,7 @@ func listAskedBrokers(f *facts.Facts) []int32 {
 	return slices.Compact(ids)
 }
 
-// countSign is the sign of a number of things that are unwell. There is none for 0.
+// countSign is the sign of a number of things that are unhealthy. There is none for 0.
 func countSign(kind diagnose.SignKind, urgency diagnose.Urgency, count int) []diagnose.Sign {
 	if count == 0 {
 		return nil

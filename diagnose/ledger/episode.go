@@ -194,7 +194,7 @@ func pickCause(earlier, later diagnose.Class) diagnose.Class {
 	return later
 }
 
-// longer picks the standstill that lasted longer. The same one, seen again, goes on.
+// longer picks the stall that lasted longer. The same one, seen again, goes on.
 func longer(a, b *Still) *Still {
 	switch {
 	case a == nil:

@@ -79,7 +79,7 @@ func TestEpisodes(t *testing.T) {
 	}
 }
 
-// The same standstill is seen every minute; another one only counts if it is longer.
+// The same stall is seen every minute; another one only counts if it is longer.
 func TestStandstill(t *testing.T) {
 	still := func(p int32, since, until int) Episode {
 		return Episode{From: at(until), To: at(until), Events: Events{Still: &Still{Topic: "t", Partition: p, Since: at(since), Until: at(until)}}}

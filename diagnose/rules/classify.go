@@ -290,7 +290,7 @@ func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom di
 }
 
 // judgeWithoutFindings answers quiet or undecided when no rule found anything, and returns the seconds until the
-// next look.
+// next check.
 func judgeWithoutFindings(f *groups.Membership, t tally) ([]diagnose.Finding, int) {
 	o := judgeQuiet(f, t)
 	for _, h := range f.Health {

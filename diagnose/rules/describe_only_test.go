@@ -161,7 +161,7 @@ func TestABrokersRestartComesJustBeforeEvictionsWithUnknownTimers(t *testing.T) 
 	}
 }
 
-// An exporter saw a cron job's last run end, before the watcher's first look.
+// An exporter saw a cron job's last run end, before the watcher's first check.
 func TestAJobBetweenItsRunsHasLostNoConsumer(t *testing.T) {
 	lead := classifyRecording(t, "job-after-restart", asRecorded).Primary()
 

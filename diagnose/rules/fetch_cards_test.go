@@ -88,7 +88,7 @@ func TestTurnoverWithAFewLive(t *testing.T) {
 	}
 }
 
-// A look while the follower is down does not see its restarts. The brokers that
+// A check while the follower is down does not see its restarts. The brokers that
 // started together with this one are not it, and what its partitions lacked leads to
 // the broker that went.
 func TestChurnWhileTheFollowerIsDown(t *testing.T) {

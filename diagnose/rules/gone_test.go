@@ -11,7 +11,7 @@ import (
 )
 
 // clientsGone is the same broker evidence two minutes later, with every client
-// ended right after the first look: who was there is left in the samples of before.
+// ended right after the first check: who was there is left in the samples of before.
 // Java clients close their sessions; left says that nobody closes these.
 func clientsGone(e diagnose.Evidence, left bool) diagnose.Evidence {
 	const later = 2 * time.Minute
@@ -81,7 +81,7 @@ func groupsGone(e diagnose.Evidence) diagnose.Evidence {
 
 // A verdict about what happened does not change because its clients have ended
 // since: who was there at the time counts. A likely one may become what it named as
-// an alternative. Lag, anomalies, standstills, rebalances and warnings are about now, and
+// an alternative. Lag, anomalies, stalls, rebalances and warnings are about now, and
 // what is provisional waits for time to pass.
 func TestVerdictsOutliveTheirClients(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {

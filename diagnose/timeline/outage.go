@@ -89,13 +89,13 @@ func outlastsFailover(outage diagnose.GroupOutage) bool {
 	return outage.To.Sub(outage.From) >= shortestOutage
 }
 
-// FindOutageBehind returns the outage that accounts for a standstill since a moment. A standstill is dated by the last
+// FindOutageBehind returns the outage that accounts for a stall since a moment. A stall is dated by the last
 // commit, which precedes an outage by up to half of the group's stall timeout.
 func (t *Timeline) FindOutageBehind(since time.Time, stallTimeout time.Duration) (diagnose.GroupOutage, bool) {
 	for _, outage := range t.ListOutages() {
 		explained := Span{From: outage.From.Add(-stallTimeout / 2), To: outage.To}
 
-		// While one leader was away the group's other partitions were served, so the standstill must have begun with it.
+		// While one leader was away the group's other partitions were served, so the stall must have begun with it.
 		if outage.Of == diagnose.OutageOfLeader {
 			explained.To = outage.From.Add(stallTimeout / 2)
 		}

@@ -157,7 +157,7 @@ func (c *cost) text() string {
 	return fmt.Sprintf("p50 %.0f ms, worst %.0f ms (n=%d), %.1f requests", ms(quantile(c.took, 50)), ms(quantile(c.took, 100)), len(c.took), float64(c.requests)/float64(len(c.took)))
 }
 
-// watching is a watcher whose clock goes on by a minute at each look: each describes all
+// watching is a watcher whose clock goes on by a minute at each check: each describes all
 // groups and reads all lag.
 type watching struct {
 	w        *collect.Watcher

@@ -189,7 +189,7 @@ func decodeOnly(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// webhookToCard is the time from Alertmanager's post to a root with the verdict
+// webhookToCard is the time from Alertmanager's post to a card with the verdict
 // in it. Each of five runs has a new bot, so that nothing is warm and Slack's
 // limit of one post a second plays no part. The peer posts one message.
 func webhookToCard(b *testing.B, bin string, t *table) {

@@ -47,7 +47,7 @@ type Params struct {
 	// that, and its evidence is kept. It is made before the clients start, so that
 	// a watcher can know the time before the fault; see Binary, too.
 	Checker func(context.Context, Info, Params) (Checker, error) `json:"-"`
-	// Later is how long after the end a last look is taken; 0 takes none.
+	// Later is how long after the end a last check is taken; 0 takes none.
 	Later time.Duration
 	// Client is the library of the consumers in group scenarios: java (default),
 	// librdkafka or franz-go.

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// basicScenarios break what everything else stands on. The fault stays until the looks
+// basicScenarios break what everything else stands on. The fault stays until the checks
 // are over: people on call ask while the broker is dead.
 func basicScenarios() []Scenario {
 	return []Scenario{
@@ -36,7 +36,7 @@ const (
 	underReplicatedKey = "partitions_lacking_a_copy"
 )
 
-// faultSettles is how long a fault is left alone before the looks of its end.
+// faultSettles is how long a fault is left alone before the checks of its end.
 const faultSettles = 20 * time.Second
 
 func playBrokerDown(ctx context.Context, r *run) error {

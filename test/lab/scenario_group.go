@@ -452,7 +452,7 @@ func playProcessGone(ctx context.Context, r *run) error {
 		return err
 	}
 	r.note("the survivor has all partitions")
-	// A process that stands still may stay away for so long: later looks know better.
+	// A process that stands still may stay away for so long: later checks know better.
 	return sleep(ctx, 2*r.p.timeouts().session+3*time.Second)
 }
 

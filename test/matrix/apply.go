@@ -21,7 +21,7 @@ type aftermath struct {
 	stoodBefore, stoodAfter Seconds
 }
 
-// judge calls a longer standstill worse only if the evictions go on: a member that is kept has its partitions wait for it.
+// judge calls a longer stall worse only if the evictions go on: a member that is kept has its partitions wait for it.
 func (a aftermath) judge() (Outcome, error) {
 	const jitter Seconds = 15 // of heartbeats, joins and starts
 	uncured := errors.Join(a.evictions, a.lag)
@@ -37,7 +37,7 @@ func (a aftermath) judge() (Outcome, error) {
 	return notCured, uncured
 }
 
-// tryChange applies a cure's change, plays the fault again, and notes the standstill.
+// tryChange applies a cure's change, plays the fault again, and notes the stall.
 func (g *pairGroup) tryChange(cure *Cure, tools lab.Tools) (Outcome, error) {
 	if cure.isEmpty() {
 		return notCured, errors.New("the card names no setting, command or code that applies")

@@ -42,7 +42,7 @@ func (k PairKind) findMechanism() Mechanism {
 
 func (k PairKind) hasNoCureToTry() bool { return k.findMechanism() == "" }
 
-// planCures starts the faults soon after the warm-up, and keeps the episodes before the look.
+// planCures starts the faults soon after the warm-up, and keeps the episodes before the check.
 func (p *Plan) planCures() error {
 	const stagger Seconds = 4 // some episodes start a JVM
 

@@ -32,7 +32,7 @@ type Cure struct {
 	StepID    string    `json:"step_id"`
 	Change
 
-	// The longest standstills of a partition under the fault.
+	// The longest stalls of a partition under the fault.
 	StoodBefore Seconds `json:"stood_before"`
 	StoodAfter  Seconds `json:"stood_after,omitempty"`
 

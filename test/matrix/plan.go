@@ -230,7 +230,7 @@ func (p *Pair) drawLength(r *rand.Rand) {
 	}
 }
 
-// drawMoments reports whether the look fits in before the end.
+// drawMoments reports whether the check fits in before the end.
 func (p *Pair) drawMoments(r *rand.Rand, begin, end Seconds) bool {
 	offsets := []Seconds{0}
 	if !p.happensOnce() {

@@ -189,7 +189,7 @@ func (m *matrixPlay) startGroups(ctx context.Context) {
 	wg.Wait()
 }
 
-// record saves the list of pairs after each look, so that a play can be scored while it goes on.
+// record saves the list of pairs after each check, so that a play can be scored while it goes on.
 func (m *matrixPlay) record(ctx context.Context, run *Run) error {
 	run.Start = m.Start
 

@@ -32,7 +32,7 @@ type Run struct {
 	logs map[string]pairLogs
 }
 
-// pairLogs end at the look. The client's begins with the first episode, and the coordinator's with the group.
+// pairLogs end at the check. The client's begins with the first episode, and the coordinator's with the group.
 type pairLogs struct{ client, coordinator string }
 
 // Load reads what Play has recorded so far.

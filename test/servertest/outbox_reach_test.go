@@ -108,7 +108,7 @@ func TestMentionLeavesALockedThreadOnce(t *testing.T) {
 	})
 }
 
-// listReplacements returns the cards that stand in a thread for its root.
+// listReplacements returns the cards that stand in a thread for its first message.
 func listReplacements(r *bottest.Real, root *slackdouble.Message, want int, after string) []*slackdouble.Message {
 	r.T.Helper()
 	cards := slices.DeleteFunc(r.Double.Thread(root.Channel, root.TS), func(m *slackdouble.Message) bool {

@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
 
-// startWithUnclearCard starts a server whose first root gets no clear answer, and whose history fails.
+// startWithUnclearCard starts a server whose first card gets no clear answer, and whose history fails.
 func startWithUnclearCard(t *testing.T, arrives bool, history error) *bottest.Rig {
 	r, failed := bottest.NewRig(t), false
 	failOnce := func(p slack.Post) error {

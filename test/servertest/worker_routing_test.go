@@ -36,7 +36,7 @@ func judgeAll(r *bottest.Rig, subject string, urgency diagnose.Urgency) {
 }
 
 func TestOneCauseHasOneThreadPerChannel(t *testing.T) {
-	// A slow verdict lets the roots out; three of them then point to the first.
+	// A slow verdict lets the cards out; three of them then point to the first.
 	for took, wantCards := range map[time.Duration]int{time.Second: 2, 7 * time.Second: 5} {
 		bottest.InFakeTime(t, func(t *testing.T) {
 			r := bottest.NewRig(t)

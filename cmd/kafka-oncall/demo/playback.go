@@ -26,7 +26,7 @@ var embedded embed.FS
 // Recording is an incident as it was seen, look by look.
 type Recording struct {
 	// Snapshots are those while it lasted, Fixed those after it was repaired. There is at
-	// least one look.
+	// least one check.
 	Snapshots, Fixed []diagnose.Evidence
 	// KeepsTimes leaves Fixed at its distance from Snapshots, however late the repair comes.
 	KeepsTimes bool
@@ -75,12 +75,12 @@ func load(name, pattern string) ([]diagnose.Evidence, error) {
 	return out, nil
 }
 
-// Player plays a recording to whoever collects evidence. Its first look is at once.
+// Player plays a recording to whoever collects evidence. Its first check is at once.
 type Player struct {
 	now func() time.Time
 
 	mu sync.Mutex
-	// left are the looks still to come. Each is due at its own time.
+	// left are the checks still to come. Each is due at its own time.
 	left  []diagnose.Evidence
 	shown diagnose.Evidence
 	// fixed follow a repair. by is how far the recording's times were moved.
@@ -129,7 +129,7 @@ func (p *Player) Fix() {
 	p.fixed = nil
 }
 
-// Collect returns the look that is due. Nothing else was recorded, and so other
+// Collect returns the check that is due. Nothing else was recorded, and so other
 // questions get an error that says what to ask about.
 func (p *Player) Collect(_ context.Context, r diagnose.Request) (diagnose.Evidence, error) {
 	p.mu.Lock()

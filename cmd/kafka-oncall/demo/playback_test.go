@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A recording from long ago is seen as if it happened now: one look after another, and
+// A recording from long ago is seen as if it happened now: one check after another, and
 // what came after the repair only when somebody has repaired it.
 func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -42,7 +42,7 @@ func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 	})
 }
 
-// However long somebody waits with the repair, the bot sees each look of the run, with its own time.
+// However long somebody waits with the repair, the bot sees each check of the run, with its own time.
 func TestPlayerKeepsTheTimesOfEvictions(t *testing.T) {
 	then := time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC)
 	check := func(after time.Duration) diagnose.Evidence { return diagnose.Evidence{At: then.Add(after)} }

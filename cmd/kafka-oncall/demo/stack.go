@@ -53,7 +53,7 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 		return nil, err
 	}
 
-	// Moved to the moment of the repair, the evictions that later looks remember would pass for new ones.
+	// Moved to the moment of the repair, the evictions that later checks remember would pass for new ones.
 	rec.KeepsTimes = p.expect.Trigger() != ""
 	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: NewClock(beginsAgo, catchesUpWithin, p.repairTakes+p.heals+confirmsWithin)}
 	t.onAlert = func(time.Time, string) {}

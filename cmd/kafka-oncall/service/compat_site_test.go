@@ -251,7 +251,7 @@ func (s *outageSite) pressInAnswer(words string) (found bool) {
 	return false
 }
 
-// listMessages returns the channel's first root and its replies.
+// listMessages returns the channel's first card and its replies.
 func (s *outageSite) listMessages() []*slackdouble.Message {
 	all := s.slack.Messages(slackdouble.DefaultChannel)
 	if len(all) == 0 {

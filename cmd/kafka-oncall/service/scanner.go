@@ -95,11 +95,11 @@ type scanner struct {
 type suspectCase struct {
 	suspect watch.Suspect
 	health  incident.Standing
-	// signs are all that make it unwell, so that no alert ends because a worse one was added.
+	// signs are all that make it unhealthy, so that no alert ends because a worse one was added.
 	signs []diagnose.SignKind
 	// ratesChanged says that a diagnosis has explained its growing lag by a change of writes or reads.
 	ratesChanged bool
-	// changed is when the watcher last saw something else, unwell since when diagnoses say so.
+	// changed is when the watcher last saw something else, unhealthy since when diagnoses say so.
 	changed, unhealthy, due time.Time
 	// blind is why its diagnoses have read too little since blindSince. wasJudged says that one, or the samples, did before.
 	blind      diagnose.GapReason

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// From the episodesAddUp-th spell of a fault within episodesWithin, their lengths add up. An upgrade restarts each broker twice.
+// From the episodesAddUp-th episode of a fault within episodesWithin, their lengths add up. An upgrade restarts each broker twice.
 const (
 	episodesAddUp  = 3
 	episodesWithin = 15 * time.Minute
@@ -28,7 +28,7 @@ type faultHistory struct {
 	episodes []faultEpisode
 	// open says that the last diagnosis showed it.
 	open bool
-	// found is when the spell began with which it came to count, and reportedAs the subject that it got then. Both last
+	// found is when the episode began with which it came to count, and reportedAs the subject that it got then. Both last
 	// until the cluster is well: a restart hides an old fault for a while.
 	found      time.Time
 	reportedAs incident.Subject
@@ -42,7 +42,7 @@ func newFaultTally() faultTally {
 
 // observe takes in a diagnosis of the cluster.
 func (t faultTally) observe(x assessment) {
-	if x.State != diagnose.Healthy && x.State != diagnose.Unhealthy && !x.Pending { // it saw too little to end a spell
+	if x.State != diagnose.Healthy && x.State != diagnose.Unhealthy && !x.Pending { // it saw too little to end an episode
 		return
 	}
 

@@ -242,7 +242,7 @@ func (f fault) explains(th thread) bool {
 	return !th.opened.Before(f.from) && !th.opened.After(f.to) && slices.ContainsFunc(f.groups, func(id string) bool { return !th.named[id].IsZero() })
 }
 
-// checkThreads allows one thread for each fault, one for each job, and one on what was unwell before the start.
+// checkThreads allows one thread for each fault, one for each job, and one on what was unhealthy before the start.
 func (w *week) checkThreads(t *testing.T, threads []thread) {
 	for _, f := range w.faults {
 		own := slices.DeleteFunc(slices.Clone(threads), func(th thread) bool { return !f.explains(th) })

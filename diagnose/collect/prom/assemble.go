@@ -237,7 +237,7 @@ func (r raw) whyUnplaced(out *diagnose.Reading, info BrokerInfo) {
 	}
 }
 
-// silence is how long before the look the broker was scraped last, 0 while it
+// silence is how long before the check the broker was scraped last, 0 while it
 // is scraped as usual.
 func (r raw) silence(ts []*target, l queryScope) time.Duration {
 	var newest time.Time

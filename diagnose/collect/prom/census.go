@@ -64,7 +64,7 @@ func clientListener(m model.Metric) bool {
 	return !internalListener.MatchString(listener)
 }
 
-// countConnections asks for the connections at the moment of the look, which are a
+// countConnections asks for the connections at the moment of the check, which are a
 // gauge, and for the most that was seen in the range: a library whose last
 // connection was closed has no series any more (Kafka's Selector, IntGaugeSuite).
 func (p *Client) countConnections(ctx context.Context, d dialect, l queryScope) census {

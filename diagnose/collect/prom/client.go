@@ -309,7 +309,7 @@ func (p *Client) forget() {
 	p.dialect = nil
 }
 
-// raw is what one look got.
+// raw is what one check got.
 type raw struct {
 	dialect dialect
 	batches []batch

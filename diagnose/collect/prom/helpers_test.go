@@ -47,7 +47,7 @@ type lab struct {
 func newLab(t *testing.T) lab { return lab{t: t, st: promstore.New()} }
 
 // put adds a series with a value every 15 s from `from` to `to`, both counted
-// back from the look.
+// back from the check.
 func (l lab) put(series string, from, to time.Duration, v float64) {
 	l.t.Helper()
 	sel, err := parseSelector(series)

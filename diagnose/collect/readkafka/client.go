@@ -126,7 +126,7 @@ func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {
 		kgo.RequestTimeoutOverhead(cfg.RequestTimeout + time.Second),
 		kgo.RetryTimeout(cfg.RequestTimeout),
 		// One retry covers a connection that the broker closed while idle;
-		// anything more is the caller's decision at its next look.
+		// anything more is the caller's decision at its next check.
 		kgo.RequestRetries(1),
 		// The client's own metadata refresh retries for ever, and must not flood brokers that refuse its login.
 		kgo.RetryBackoffFn(func(fails int) time.Duration { return 100 * time.Millisecond << min(max(fails-1, 0), 8) }),

@@ -14,7 +14,7 @@ import (
 // max.poll.interval.ms. A consumer may take that long over a batch.
 const stallAfter = 5 * time.Minute
 
-// episodes sums up the losses, rebalances and standstills of a cluster's groups until somebody fetches them. It has
+// episodes sums up the losses, rebalances and stalls of a cluster's groups until somebody fetches them. It has
 // one episode for each group.
 type episodes map[string]ledger.Episode
 

@@ -39,7 +39,7 @@ func (w *Watcher) Coverage() diagnose.Coverage {
 	return report
 }
 
-// TakeEpisodes hands over the groups' episodes since the last call: their losses, rebalances and standstills.
+// TakeEpisodes hands over the groups' episodes since the last call: their losses, rebalances and stalls.
 func (w *Watcher) TakeEpisodes() []ledger.Episode {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -229,7 +229,7 @@ func (m *basicsMetrics) collectLargest(
 	}
 }
 
-// collectUnhealthy serves the worst sign of each unwell group.
+// collectUnhealthy serves the worst sign of each unhealthy group.
 func (m *basicsMetrics) collectUnhealthy(gauges gaugeSink) {
 	var unhealthy []*watchedGroup
 	for _, group := range m.w.groups.byID {

@@ -116,7 +116,7 @@ func (a audit) shows(c card, trouble truth.Trouble) bool {
 	return truth.BrokerKinds[string(c.class)] == trouble.Kind
 }
 
-// needsNoCard reports whether a command, the bot's start or a mishap excuses the lack of a card at some time in a span.
+// needsNoCard reports whether a command, the bot's start or a bot failure excuses the lack of a card at some time in a span.
 func (a audit) needsNoCard(trouble truth.Trouble, span truth.Span) bool {
 	lately := truth.Span{From: span.From - noticing, To: span.To}
 	if a.isIgnored(trouble.Group, lately) || a.isPlanned(trouble.Group, lately) {

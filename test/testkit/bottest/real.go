@@ -198,7 +198,7 @@ func (r *Real) Close() {
 	}
 }
 
-// Shown prints the channel: roots by their text, replies indented.
+// Shown prints the channel: cards by their text, replies indented.
 func (r *Real) Shown() string {
 	var b strings.Builder
 	for _, m := range r.Double.Messages(slackdouble.DefaultChannel) {

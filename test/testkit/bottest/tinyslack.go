@@ -157,7 +157,7 @@ func (s *TinySlack) Respond(_ context.Context, url string, m richtext.Message, o
 	return nil
 }
 
-// Thread prints the messages that are there: roots, and their replies indented.
+// Thread prints the messages that are there: cards, and their replies indented.
 func (s *TinySlack) Thread() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

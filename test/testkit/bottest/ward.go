@@ -21,14 +21,14 @@ type ailment struct {
 	found time.Time
 }
 
-// Ward is a cluster whose groups can be made unwell. Diagnoses and the watcher's reports agree.
+// Ward is a cluster whose groups can be made unhealthy. Diagnoses and the watcher's reports agree.
 type Ward struct {
 	Mu        sync.Mutex
 	Began     time.Time
 	Unhealthy map[string]ailment
 }
 
-// NewWard has the oracle measure the health of groups, and report those that are unwell.
+// NewWard has the oracle measure the health of groups, and report those that are unhealthy.
 func NewWard(o *Oracle) *Ward {
 	w := &Ward{Began: time.Now(), Unhealthy: map[string]ailment{}}
 	o.Change(func(o *Oracle) {
@@ -61,7 +61,7 @@ func (w *Ward) Mend(group string) {
 	delete(w.Unhealthy, group)
 }
 
-// Diagnose answers a question that names no group with one that is unwell, as a scan does.
+// Diagnose answers a question that names no group with one that is unhealthy, as a scan does.
 func (w *Ward) Diagnose(group string) diagnose.Diagnosis {
 	if group == "" && len(w.Unhealthy) > 0 {
 		group = slices.Min(slices.Collect(maps.Keys(w.Unhealthy)))

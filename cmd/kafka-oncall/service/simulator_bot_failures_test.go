@@ -58,7 +58,7 @@ type simulatedBot struct {
 	diagnoses diagnosisLog
 
 	pager *amdouble.Pager
-	// route takes alerts to the server, by way of the pager and then the mishaps.
+	// route takes alerts to the server, by way of the pager and then the bot failures.
 	route *amdouble.Route
 
 	// running holds the server while it is up and nobody uses it. Fake time stands still for a mutex, but not for a channel.
@@ -135,7 +135,7 @@ func (b *simulatedBot) has(kind draw.BotFailureKind) bool {
 	return slices.ContainsFunc(b.mishaps, func(m draw.BotFailure) bool { return m.Kind == kind && m.At <= now && now < m.End() })
 }
 
-// ServeHTTP does the mishaps to webhooks. A request waits for a server that is down, as one that is retried does.
+// ServeHTTP does the bot failures to webhooks. A request waits for a server that is down, as one that is retried does.
 func (b *simulatedBot) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var hook struct{ Status string }
 	body, err := io.ReadAll(r.Body)

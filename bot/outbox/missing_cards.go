@@ -8,10 +8,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
 
-// cardsEvery is how often incidents without a root are looked for.
+// cardsEvery is how often incidents without a card are looked for.
 const cardsEvery = time.Minute
 
-// WatchCards has a root posted for every open incident that lacks one. Slack may have refused it with an error that
+// WatchCards has a card posted for every open incident that lacks one. Slack may have refused it with an error that
 // we don't know, or an earlier release may have given it up.
 func (s *Sender) WatchCards(ctx context.Context) {
 	for !s.Loops.Stopping(ctx) {

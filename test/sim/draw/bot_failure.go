@@ -11,7 +11,7 @@ import (
 // BotFailureKind is what goes wrong for the bot. The groups notice none of it.
 type BotFailureKind string
 
-// The mishaps.
+// The bot failures.
 const (
 	BotRestart BotFailureKind = "the bot is down"
 	// EvidenceGap refuses and ends the bot's connections to every broker.
@@ -25,7 +25,7 @@ const (
 	StrayAlerts BotFailureKind = "lag alerts fire on every fifth group"
 )
 
-// IsOfDelivery tells the mishaps that take the shipped rules' alerts, which a bot with only the watcher doesn't get.
+// IsOfDelivery tells the bot failures that take the shipped rules' alerts, which a bot with only the watcher doesn't get.
 func (k BotFailureKind) IsOfDelivery() bool {
 	return k == LateAlerts || k == RepeatedAlerts || k == LostResolves
 }
@@ -36,7 +36,7 @@ const StrayAlertName = "KafkaConsumerGroupLag"
 // HasStrayAlert reports whether [StrayAlerts] name the group.
 func (g Group) HasStrayAlert() bool { return g.Number%5 == 0 }
 
-// AlertDelay is how late an alert or its copy comes in a mishap.
+// AlertDelay is how late an alert or its copy comes in a bot failure.
 const AlertDelay = 2 * time.Minute
 
 // BotFailure is something that goes wrong for the bot, for a time.
@@ -45,12 +45,12 @@ type BotFailure struct {
 	At, Lasts time.Duration
 }
 
-// End is when the mishap is over.
+// End is when the bot failure is over.
 func (m BotFailure) End() time.Duration { return m.At + m.Lasts }
 
 func (m BotFailure) String() string { return fmt.Sprintf("%s for %s", m.Kind, m.Lasts) }
 
-// WithBotFailures returns the scenario with one mishap of each kind, while most faults last. All else stays as it is.
+// WithBotFailures returns the scenario with one bot failure of each kind, while most faults last. All else stays as it is.
 func (s Scenario) WithBotFailures() Scenario {
 	d := newDice(s.Seed, math.MaxUint64-1)
 	s.BotFailures = []BotFailure{

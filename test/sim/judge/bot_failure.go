@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/sim/truth"
 )
 
-// isDelayed reports whether a mishap may have kept the bot from knowing of trouble at some time in a span.
+// isDelayed reports whether a bot failure may have kept the bot from knowing of trouble at some time in a span.
 // Alerts that come twice, never end or have no reason excuse nothing.
 func (h *hearing) isDelayed(s truth.Span) bool {
 	return slices.ContainsFunc(h.BotFailures, func(m draw.BotFailure) bool {

@@ -58,7 +58,7 @@ func (l *checks) wait() []Check {
 	return l.done
 }
 
-// scrapeDelay lets Prometheus have one more scrape before a look.
+// scrapeDelay lets Prometheus have one more scrape before a check.
 func (c *Cluster) scrapeDelay() time.Duration {
 	return max(c.state.ScrapeInterval, time.Second) + 500*time.Millisecond
 }
@@ -91,7 +91,7 @@ func (r *run) checkIn(ctx context.Context, d time.Duration, moment string) {
 	})
 }
 
-// checkLater takes the last look, after everything that was started before is over.
+// checkLater takes the last check, after everything that was started before is over.
 func (r *run) checkLater(ctx context.Context) error {
 	r.checks.wg.Wait()
 	if r.p.Later <= 0 {
@@ -162,7 +162,7 @@ type Checker interface {
 	Close() error
 }
 
-// Binary is a Looker that runs a kafka-oncall binary for each look. It has no
+// Binary is a Looker that runs a kafka-oncall binary for each check. It has no
 // memory: no watcher runs beside it.
 func Binary(path string) func(context.Context, Info, Params) (Checker, error) {
 	return func(_ context.Context, i Info, _ Params) (Checker, error) { return oncall{path, i}, nil }
