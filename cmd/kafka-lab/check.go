@@ -16,7 +16,10 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/score"
@@ -65,7 +68,7 @@ func newObserver(ctx context.Context, i lab.Info, p lab.Params) (lab.Checker, er
 	if err != nil {
 		return nil, fmt.Errorf("set up Kafka: %w", err)
 	}
-	prom, err := collect.NewPrometheus(collect.PrometheusConfig{URL: i.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", i.Name)}, log)
+	prom, err := prom.New(prom.Config{URL: i.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", i.Name)}, log)
 	if err != nil {
 		kafka.Close()
 		return nil, fmt.Errorf("set up Prometheus: %w", err)
@@ -74,7 +77,7 @@ func newObserver(ctx context.Context, i lab.Info, p lab.Params) (lab.Checker, er
 	ctx, o.stop = context.WithCancel(ctx)
 	cfg := collect.RunnerConfig{Cluster: i.Name, Kafka: kafka, Prometheus: prom, Budget: 20 * time.Second}
 	if i.Connect != "" {
-		if cfg.Connect, err = collect.NewConnect(collect.ConnectConfig{URL: i.Connect}); err != nil {
+		if cfg.Connect, err = connect.New(connect.Config{URL: i.Connect}); err != nil {
 			kafka.Close()
 			return nil, fmt.Errorf("set up Connect: %w", err)
 		}
@@ -95,10 +98,10 @@ func newObserver(ctx context.Context, i lab.Info, p lab.Params) (lab.Checker, er
 
 // watching gives the watcher's pace: its defaults go with Kafka's session timeout
 // of 45 s, and the lab's shortest is 6 s.
-func watching(cluster string, session time.Duration) collect.WatcherConfig {
+func watching(cluster string, session time.Duration) watch.Config {
 	share := min(1, max(session, 6*time.Second).Seconds()/45)
 	pace := func(usual time.Duration) time.Duration { return time.Duration(share * float64(usual)) }
-	return collect.WatcherConfig{Cluster: cluster, Interval: max(2*time.Second, pace(10*time.Second)), FullInterval: pace(time.Minute), LagInterval: max(10*time.Second, pace(time.Minute))}
+	return watch.Config{Cluster: cluster, Interval: max(2*time.Second, pace(10*time.Second)), FullInterval: pace(time.Minute), LagInterval: max(10*time.Second, pace(time.Minute))}
 }
 
 func (o *observer) Close() error {

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -208,7 +209,7 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 	return site, r.Kafka, err
 }
 
-func api(name, key, url string, h collect.HTTPClient) preflight.API {
+func api(name, key, url string, h source.HTTPClient) preflight.API {
 	client, err := config.NewHTTPClient(h)
 	if err != nil {
 		url = "" // the configuration's own check says why

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 // collector reads evidence. clusterReader is the real one.
@@ -43,7 +44,7 @@ type clusterReader struct {
 
 // startWatching runs the server's watcher, so that each later diagnosis knows how offsets and members have changed.
 func (r *clusterReader) startWatching(ctx context.Context) (stop func(), err error) {
-	watcher, err := collect.NewWatcher(collect.WatcherConfig{
+	watcher, err := collect.NewWatcher(watch.Config{
 		Cluster:      r.cluster.Name,
 		Interval:     r.cluster.Watch.Interval,
 		FullInterval: r.cluster.Watch.Full,

@@ -17,7 +17,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
@@ -256,7 +257,7 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 }
 
 // metricsMissing says why a Prometheus that was named tells nothing; empty where it does.
-func metricsMissing(c collect.PrometheusConfig, m diagnose.MetricsSource) string {
+func metricsMissing(c prom.Config, m diagnose.MetricsSource) string {
 	switch {
 	case c.URL == "" || m.Status == diagnose.StatusOK || m.Status == diagnose.StatusPartial:
 		return ""
@@ -430,12 +431,12 @@ func direct(f diagnoseFlags) (config.Cluster, error) {
 
 	c := config.Cluster{
 		Name: f.cluster, Kafka: kafka,
-		Prometheus: collect.PrometheusConfig{URL: f.prometheus, Selector: f.selector, ExternalURL: f.prometheus}, Budget: f.budget,
+		Prometheus: prom.Config{URL: f.prometheus, Selector: f.selector, ExternalURL: f.prometheus}, Budget: f.budget,
 		History: config.History{MaxMB: int(f.historyMB)},
 	}
 
 	if c.Connect.URL = f.connect; f.connect != "" {
-		if _, err := collect.NewConnect(c.Connect); err != nil {
+		if _, err := connect.New(c.Connect); err != nil {
 			return c, usage("--connect %w", err)
 		}
 	}

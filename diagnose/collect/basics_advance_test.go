@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
@@ -34,9 +35,9 @@ func forEachRoute(t *testing.T, test func(t *testing.T, tr *traffic, r *Runner, 
 			t.Run(fmt.Sprintf("%s, watched %v", broken, watched), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					tr := newTraffic(t)
-					var w *Watcher
+					var w *watch.Watcher
 					if watched {
-						w = tr.watch(WatcherConfig{})
+						w = tr.watch(watch.Config{})
 					}
 					test(t, tr, tr.runner(nil, w), broken)
 				})

@@ -22,15 +22,15 @@ const maxMetricsAge = 30 * time.Second
 type metricsRequest struct {
 	at        time.Time
 	reach     time.Duration
-	brokers   []BrokerInfo
+	brokers   []prom.BrokerInfo
 	isRoutine bool
 }
 
 // metricsReading is one reading of all brokers. Its result is read-only: evidence gets copies.
 type metricsReading struct {
 	at      time.Time
-	brokers []BrokerInfo
-	result  PrometheusResult
+	brokers []prom.BrokerInfo
+	result  prom.Result
 }
 
 func (r metricsReading) serves(request metricsRequest) bool {
@@ -60,7 +60,7 @@ func newSharedMetrics(now func() time.Time, budget time.Duration) *sharedMetrics
 }
 
 // read returns a kept reading that serves the request, or else makes one. A failure isn't kept.
-func (s *sharedMetrics) read(ctx context.Context, source metricsReader, request metricsRequest) PrometheusResult {
+func (s *sharedMetrics) read(ctx context.Context, source metricsReader, request metricsRequest) prom.Result {
 	if kept, found := s.find(request); found {
 		return kept
 	}
@@ -106,7 +106,7 @@ func (s *sharedMetrics) awaitTurn(ctx context.Context, request metricsRequest) (
 	}
 }
 
-func (s *sharedMetrics) find(request metricsRequest) (_ PrometheusResult, found bool) {
+func (s *sharedMetrics) find(request metricsRequest) (_ prom.Result, found bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/promstore"
@@ -49,7 +50,7 @@ func newScrapedBroker(t *testing.T) *scrapedBroker {
 	}))
 	t.Cleanup(server.Close)
 
-	prometheus, err := NewPrometheus(PrometheusConfig{URL: server.URL}, kafkatest.Quiet())
+	prometheus, err := prom.New(prom.Config{URL: server.URL}, kafkatest.Quiet())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +153,7 @@ type slowMetrics struct {
 	readings   atomic.Int32
 }
 
-func (m *slowMetrics) Brokers(ctx context.Context, at time.Time, _ time.Duration, _ []BrokerInfo) (result PrometheusResult) {
+func (m *slowMetrics) Brokers(ctx context.Context, at time.Time, _ time.Duration, _ []prom.BrokerInfo) (result prom.Result) {
 	takes := 300 * time.Millisecond
 	if m.readings.Add(1) == 1 {
 		takes = m.firstTakes
@@ -178,14 +179,14 @@ func TestRequestsBehindAReadingUnderWay(t *testing.T) {
 		"alerts share the next":     {time.Second / 2, time.Minute, metricsRequest{}, 2},
 		"its caller gives up":       {time.Hour, time.Second, metricsRequest{isRoutine: true}, 2},
 		"it hangs":                  {time.Hour, time.Minute, metricsRequest{isRoutine: true}, 4},
-		"a broker has joined since": {time.Second, time.Minute, metricsRequest{isRoutine: true, brokers: []BrokerInfo{{ID: 2}}}, 2},
+		"a broker has joined since": {time.Second, time.Minute, metricsRequest{isRoutine: true, brokers: []prom.BrokerInfo{{ID: 2}}}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				source := &slowMetrics{firstTakes: tc.firstTakes}
 				shared := newSharedMetrics(time.Now, defaultBudget)
 
-				read := func(request metricsRequest, timeout time.Duration) PrometheusResult {
+				read := func(request metricsRequest, timeout time.Duration) prom.Result {
 					ctx, cancel := context.WithTimeout(t.Context(), timeout)
 					defer cancel()
 

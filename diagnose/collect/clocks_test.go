@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
@@ -22,7 +23,7 @@ func TestAgesDoNotDependOnTheBotsClock(t *testing.T) {
 				now := func() time.Time { return time.Now().Add(botAhead) }
 				tr := newTraffic(t)
 				a := tr.start("billing")
-				r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: tr.k, Watcher: tr.watch(WatcherConfig{Now: now}), Now: now}, kafkatest.Quiet())
+				r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: tr.k, Watcher: tr.watch(watch.Config{Now: now}), Now: now}, kafkatest.Quiet())
 				expect := func(when string, urgent bool) {
 					t.Helper()
 					if f := tr.diagnose(r, a.group).Primary(); (f.Urgency == diagnose.ActNow) != urgent {

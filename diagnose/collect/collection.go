@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/sweep"
 )
@@ -39,7 +40,7 @@ type collection struct {
 
 	facts      probe.Facts
 	sweep      sweepResult
-	prom       PrometheusResult
+	prom       prom.Result
 	alert      diagnose.Alert
 	clients    clientsResult
 	exported   diagnose.ExportedGroups
@@ -238,28 +239,28 @@ func (c *collection) readTopology(ctx context.Context) {
 // kafkaDown reports that the admin API is not worth asking.
 func (c *collection) kafkaDown() bool { return !c.topoRead.OK() }
 
-func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResult] {
+func (c *collection) beginPrometheus(ctx context.Context) section[prom.Result] {
 	p := c.r.metrics
 	if p == nil {
-		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: readkafka.ReadingSkipped("no Prometheus is configured")}})
+		return never(prom.Result{Source: diagnose.MetricsSource{Reading: readkafka.ReadingSkipped("no Prometheus is configured")}})
 	}
 
-	var known []BrokerInfo
+	var known []prom.BrokerInfo
 	if c.topo != nil {
 		for _, b := range c.topo.Brokers {
 			if c.q.past { // today's counts would match another broker's series
 				b.Leading = nil
 				b.Replicas = nil
 			}
-			known = append(known, BrokerInfo(b))
+			known = append(known, prom.BrokerInfo(b))
 		}
 	}
 
-	fail := func(f readkafka.Failure) PrometheusResult {
-		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.Reading("prometheus", c.now())}}
+	fail := func(f readkafka.Failure) prom.Result {
+		return prom.Result{Source: diagnose.MetricsSource{Reading: f.Reading("prometheus", c.now())}}
 	}
 
-	return begin(c.r, "prometheus", fail, func() PrometheusResult {
+	return begin(c.r, "prometheus", fail, func() prom.Result {
 		// No other collection has a use for a past moment or an unusually long window.
 		if c.q.past || c.q.Window > max(c.r.cfg.Window, maxAlertWindow) {
 			return p.Brokers(ctx, c.q.At, c.q.metricsRange, known)
@@ -317,9 +318,9 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 		defer cancel()
 
-		out := c.r.cfg.Connect.read(ctx, c.q.Target.Topic, groups, listed)
+		out := readConnect(ctx, c.r.cfg.Connect, c.q.Target.Topic, groups, listed)
 		if asked := c.q.Connectors; asked != nil {
-			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.watcher.ListReaders)
+			out.Outputs = listOutputs(ctx, c.r.cfg.Connect, out, asked.Names, c.r.watcher.ListReaders)
 		}
 
 		out.Source = connect.Source

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
@@ -18,7 +19,7 @@ func TestADiagnosisReadsItsSubjectAgain(t *testing.T) {
 		f := guarded(t, kafkatest.ChangeLogRights)
 		f.Member("orders", "t", kgo.ClientID("billing"))
 		f.WaitStable("orders", 2)
-		w, ask := f.watch(WatcherConfig{}), diagnose.Request{Target: diagnose.Target{Group: "orders"}}
+		w, ask := f.watch(watch.Config{}), diagnose.Request{Target: diagnose.Target{Group: "orders"}}
 		if err := w.ChangeLog().Open(nil, nil, time.Now()); err != nil {
 			t.Fatal(err)
 		}

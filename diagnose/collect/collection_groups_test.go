@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 )
 
@@ -30,9 +31,9 @@ func TestDiagnosisReadsItsGroupThroughKadm(t *testing.T) {
 				f.Member("orders", "t")
 				f.WaitStable("orders", 1)
 
-				var w *Watcher
+				var w *watch.Watcher
 				if setup.watcher {
-					w = f.watch(WatcherConfig{})
+					w = f.watch(watch.Config{})
 					time.Sleep(time.Minute + time.Second)
 				}
 
@@ -64,13 +65,13 @@ func TestNoLookupCreatesAnInternalTopic(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
 		f.Commit("deleted", "t", 4, 0)
 
-		w := f.watch(WatcherConfig{})
+		w := f.watch(watch.Config{})
 		time.Sleep(time.Minute)
 		if _, err := kadm.NewClient(f.Admin).DeleteGroup(f.Ctx(), "deleted"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(15 * time.Second)
-		if !w.inner.HasGroup("deleted") {
+		if !w.HasGroup("deleted") {
 			t.Fatal("the watcher has forgotten the group, so its memory can't mislead")
 		}
 

@@ -40,7 +40,7 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 				time.Sleep(time.Duration(1+draw.IntN(12)) * time.Minute)
 			}
 			r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, func(context.Context) {})
-			w.inner.Follower().Tails = &offsetstopic.Tails{}
+			w.Follower().Tails = &offsetstopic.Tails{}
 			watchFor(t, w, 3)
 			for step := range 2 {
 				changes[draw.IntN(len(changes))]()

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
@@ -36,7 +37,7 @@ func newBusyPartition(t *testing.T, uncompacted time.Duration) (*scriptedkafka.L
 }
 
 // watchFor takes a sample each minute.
-func watchFor(t *testing.T, w *Watcher, minutes int) {
+func watchFor(t *testing.T, w *watch.Watcher, minutes int) {
 	t.Helper()
 	for range minutes {
 		time.Sleep(time.Minute)
@@ -72,7 +73,7 @@ func TestAStableGroupCostsItsWindowHoweverLongTheLog(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			kafka, g := newBusyPartition(t, uncompacted)
 			r, w := watchScripted(t, readkafka.Options{Dialer: kafka.Dial}, kafka.Run)
-			w.inner.Follower().Tails = &offsetstopic.Tails{}
+			w.Follower().Tails = &offsetstopic.Tails{}
 			watchFor(t, w, 1)
 			g.Leave(2)
 			watchFor(t, w, 2)
@@ -110,11 +111,11 @@ func TestGroupsAreJudgedWhereverTheirRecordsAre(t *testing.T) {
 				tr := newTraffic(t, kfake.ClusterID(x.clusterID))
 				tr.place = x.place
 				healthy, hung := tr.start("billing"), tr.start("shipping")
-				w := tr.watch(WatcherConfig{})
+				w := tr.watch(watch.Config{})
 				tr.run(3 * time.Minute)
 				hung.hung = true
 				tr.run(5 * time.Minute)
-				for _, w := range []*Watcher{nil, w} {
+				for _, w := range []*watch.Watcher{nil, w} {
 					r := tr.runner(nil, w)
 					e := tr.collect(r, diagnose.Request{Target: diagnose.Target{Group: healthy.group}})
 					if g := e.Groups[0]; g.History.CompleteFrom.IsZero() == x.found || g.Progress.Since.IsZero() == x.found {

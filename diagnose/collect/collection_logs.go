@@ -29,7 +29,7 @@ func (c *collection) beginLogs(ctx context.Context, losses <-chan []loki.Loss) s
 	}
 
 	fail := func(f readkafka.Failure) loki.Result { return loki.Result{Reading: f.Reading(loki.Source, c.now())} }
-	return begin(c.r, "logs", fail, func() loki.Result { return l.client.Read(ctx, c.q.Request, awaitLosses, c.now) })
+	return begin(c.r, "logs", fail, func() loki.Result { return l.Read(ctx, c.q.Request, awaitLosses, c.now) })
 }
 
 // listLossesForLogs returns the members that the groups lost in the window, with their pods, the latest first.

@@ -26,7 +26,7 @@ func TestLokiLearnsThePodsOfLostMembers(t *testing.T) {
 		{At: ago(5), Members: members[:1]},
 	}
 
-	c := &collection{r: &Runner{cfg: RunnerConfig{Loki: &Loki{}}}, groups: []diagnose.Group{group}}
+	c := &collection{r: &Runner{cfg: RunnerConfig{Loki: &loki.Client{}}}, groups: []diagnose.Group{group}}
 	c.q.At, c.q.Window = now, 10*time.Minute
 	c.pods.pods = []diagnose.Pod{{Namespace: "shop", Name: "mail-1", IP: "10.0.0.2", FirstSeen: ago(20), LastSeen: now}}
 	c.watcher.Losses = []diagnose.Loss{{Group: "mail", Host: "/10.0.0.9", By: ago(2)}, {Group: "other", Host: "/10.0.0.2", By: ago(1)}}
@@ -58,7 +58,7 @@ func TestADiagnosisReadsTheLostMembersPod(t *testing.T) {
 	defer server.Close()
 
 	synctest.Test(t, func(t *testing.T) {
-		logs, err := NewLoki(LokiConfig{URL: server.URL, Queries: []string{`{namespace="{{member_namespace}}", pod="{{member_pod}}"}`}})
+		logs, err := loki.New(loki.Config{URL: server.URL, Queries: []string{`{namespace="{{member_namespace}}", pod="{{member_pod}}"}`}})
 		if err != nil {
 			t.Fatal(err)
 		}

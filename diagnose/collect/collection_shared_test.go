@@ -16,13 +16,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
 // watchScripted returns a runner whose watcher has seen the cluster, and which has read all of it once, as a server has.
-func watchScripted(t *testing.T, o readkafka.Options, run func(context.Context)) (*Runner, *Watcher) {
+func watchScripted(t *testing.T, o readkafka.Options, run func(context.Context)) (*Runner, *watch.Watcher) {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
 	k, err := NewKafkaWith(readkafka.Config{BootstrapServers: []string{"127.0.0.1:9092"}}, log, o)
@@ -30,7 +31,7 @@ func watchScripted(t *testing.T, o readkafka.Options, run func(context.Context))
 		t.Fatal(err)
 	}
 	t.Cleanup(k.Close)
-	w, err := NewWatcher(WatcherConfig{FollowRate: -1}, k, log)
+	w, err := NewWatcher(watch.Config{FollowRate: -1}, k, log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,7 +146,7 @@ func TestHistoryThatIsAskedForOutlastsTheRest(t *testing.T) {
 		for group := range 10 {
 			fetch(group)
 		}
-		w.inner.Follower().MaxMemory = 200_000 // for two or three partitions
+		w.Follower().MaxMemory = 200_000 // for two or three partitions
 		w.Sample(t.Context())
 		if newest, oldest := fetch(9), fetch(0); newest > whole/10 || oldest < whole/2 {
 			t.Errorf("of %d bytes, %d are read again for the group that was asked about last, and %d for the first", whole, newest, oldest)

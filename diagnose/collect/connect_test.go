@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
 )
 
 func TestASinkIsMatchedToItsGroup(t *testing.T) {
@@ -13,7 +14,7 @@ func TestASinkIsMatchedToItsGroup(t *testing.T) {
 		_, _ = w.Write([]byte(`{"s3-1":{"status":{"type":"sink","connector":{"state":"FAILED"}}}}`))
 	}))
 	defer worker.Close()
-	c, err := NewConnect(ConnectConfig{URL: worker.URL})
+	c, err := connect.New(connect.Config{URL: worker.URL})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,8 +2,8 @@
 // package diagnose, and only cmd knows it.
 //
 //	k, err := collect.NewKafka(cfg.Kafka, log)            // reads only, by construction
-//	p, err := collect.NewPrometheus(cfg.Prometheus, log)  // may be nil
-//	w, err := collect.NewWatcher(collect.WatcherConfig{Cluster: name}, k, log)
+//	p, err := prom.New(cfg.Prometheus, log)  // may be nil
+//	w, err := collect.NewWatcher(watch.Config{Cluster: name}, k, log)
 //	r := collect.NewRunner(collect.RunnerConfig{Cluster: name, Kafka: k, Prometheus: p, Watcher: w}, log)
 //	e := r.Collect(ctx, diagnose.Request{Target: t})      // never fails
 //

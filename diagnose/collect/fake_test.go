@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
@@ -28,7 +29,7 @@ func guarded(t *testing.T, rights []kafkatest.Right) *fakeKafka {
 }
 
 // watch starts a watcher that ends with the test.
-func (f *fakeKafka) watch(cfg WatcherConfig) *Watcher {
+func (f *fakeKafka) watch(cfg watch.Config) *watch.Watcher {
 	f.T.Helper()
 	cfg.Cluster = "c1"
 	w, err := NewWatcher(cfg, f.k, kafkatest.Quiet())

@@ -44,7 +44,7 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	}
 
 	if p := r.cfg.Prometheus; p != nil {
-		p.client.FillInventory(ctx, r.cfg.Now(), r.cfg.Cluster, instances, &out)
+		p.FillInventory(ctx, r.cfg.Now(), r.cfg.Cluster, instances, &out)
 	}
 
 	for id, names := range out.Brokers {

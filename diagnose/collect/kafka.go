@@ -54,3 +54,8 @@ func (k *Kafka) readers() watch.Readers {
 	}
 	return watch.Readers{Client: &k.client, Sweeper: &k.sweeper, Offsets: &k.offsets, Prober: &k.prober}
 }
+
+// NewWatcher prepares a watcher of a cluster, and registers its metrics. Its Run starts it.
+func NewWatcher(cfg watch.Config, k *Kafka, log *slog.Logger) (*watch.Watcher, error) {
+	return watch.New(cfg, k.readers(), log)
+}

@@ -23,6 +23,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
@@ -98,7 +99,7 @@ func TestOnlyReadsReachTheBrokers(t *testing.T) {
 		f.Member("orders", "t")
 		f.WaitStable("orders", 1)
 		log.Record("orders", time.Now().Add(-time.Minute), 3, "a", "b")
-		w := f.watch(WatcherConfig{})
+		w := f.watch(watch.Config{})
 		time.Sleep(3 * time.Minute)
 		r, broker := f.runner(nil, w), int32(1)
 		for _, target := range []diagnose.Target{{Group: "orders"}, {Topic: "no-such-topic"}, {Broker: &broker}, {}} {

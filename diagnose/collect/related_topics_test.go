@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
@@ -69,7 +70,7 @@ func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
 				f.Member("shared", "orders")
 				secondService := f.Member("shared", "letters")
 				f.WaitStable("shared", 2)
-				watcher := f.watch(WatcherConfig{})
+				watcher := f.watch(watch.Config{})
 				time.Sleep(2 * time.Minute)
 
 				secondService.Close()

@@ -12,8 +12,11 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
@@ -25,13 +28,13 @@ type RunnerConfig struct {
 	Cluster string
 	Kafka   *Kafka
 	// Prometheus may be nil: metrics are then "skipped".
-	Prometheus *Prometheus
+	Prometheus *prom.Client
 	// Loki may be nil: logs are then "skipped".
-	Loki *Loki
+	Loki *loki.Client
 	// Connect may be nil: connectors are then not judged.
-	Connect *Connect
+	Connect *connect.Client
 	// Watcher may be nil (one-shot command): the brokers know how the group stood minutes ago.
-	Watcher *Watcher
+	Watcher *watch.Watcher
 	// Window is the span to judge when the request names none; default 10 min,
 	// never under 1 min. The fetch-session rules judge at least 6 min whatever it
 	// is (three waves of 120 s); samples reach back that far.
@@ -78,9 +81,9 @@ type Runner struct {
 	reads singleflight.Group
 }
 
-// metricsReader is what the runner needs of [Prometheus]: its six questions.
+// metricsReader is what the runner needs of [prom.Client]: its six questions.
 type metricsReader interface {
-	Brokers(ctx context.Context, at time.Time, rng time.Duration, known []BrokerInfo) PrometheusResult
+	Brokers(ctx context.Context, at time.Time, rng time.Duration, known []prom.BrokerInfo) prom.Result
 	Clients(ctx context.Context, at time.Time, rng time.Duration, clientIDs []string) (diagnose.Reading, []diagnose.Client)
 	Groups(ctx context.Context, at time.Time, rng time.Duration, ids []string) diagnose.ExportedGroups
 	ShareLocks(ctx context.Context, at time.Time, rng time.Duration, group string) diagnose.ShareLocks
@@ -105,7 +108,7 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	r := &Runner{
 		cfg:       cfg,
 		log:       log.With("component", "collect"),
-		watcher:   cfg.Watcher.unwrap(),
+		watcher:   cfg.Watcher,
 		logMemory: probe.NewLogMemory(),
 		policies:  cfg.Groups,
 

@@ -14,5 +14,5 @@ func (r *Runner) AlertRules(ctx context.Context) ([]diagnose.AlertRule, diagnose
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
-	return r.cfg.Prometheus.client.AlertRules(ctx, r.cfg.Now())
+	return r.cfg.Prometheus.AlertRules(ctx, r.cfg.Now())
 }

@@ -18,26 +18,28 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
 // fakeMetrics stands in for Prometheus, whose sockets cannot run on a fake
 // clock.
 type fakeMetrics struct {
-	brokers func(ctx context.Context, known []BrokerInfo) PrometheusResult
+	brokers func(ctx context.Context, known []prom.BrokerInfo) prom.Result
 	asked   []string // client ids
 	hosts   []string
 	rng     time.Duration
 }
 
-func (m *fakeMetrics) Brokers(ctx context.Context, at time.Time, rng time.Duration, known []BrokerInfo) PrometheusResult {
+func (m *fakeMetrics) Brokers(ctx context.Context, at time.Time, rng time.Duration, known []prom.BrokerInfo) prom.Result {
 	m.rng = rng
 	if m.brokers != nil {
 		return m.brokers(ctx, known)
 	}
 	r := readkafka.ReadingOK("prometheus", at)
-	out := PrometheusResult{Source: diagnose.MetricsSource{Reading: r}, Connections: map[int32]int{}}
+	out := prom.Result{Source: diagnose.MetricsSource{Reading: r}, Connections: map[int32]int{}}
 	for _, b := range known {
 		out.Brokers = append(out.Brokers, diagnose.Broker{ID: b.ID, Identity: r, SoftwareReading: r, SoftwareGoneReading: r})
 		out.Connections[b.ID] = 40 + int(b.ID)
@@ -67,7 +69,7 @@ func (m *fakeMetrics) Alert(_ context.Context, at time.Time, _ time.Duration, t 
 	return diagnose.Alert{Reading: readkafka.ReadingOK("prometheus: rules", at), Expression: "rule of " + t.AlertName}
 }
 
-func (f *fakeKafka) runner(m metricsReader, w *Watcher) *Runner {
+func (f *fakeKafka) runner(m metricsReader, w *watch.Watcher) *Runner {
 	r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: f.k, Watcher: w}, kafkatest.Quiet())
 	r.metrics = m
 	return r
@@ -272,7 +274,7 @@ func TestCollectScansACoordinator(t *testing.T) {
 		if len(e.Groups) != 1 || e.Groups[0].ID != "orders" || !e.Groups[0].History.Baseline {
 			t.Errorf("groups %+v, want the one that lost a member", e.Groups)
 		}
-		w := f.watch(WatcherConfig{Keep: time.Hour})
+		w := f.watch(watch.Config{Keep: time.Hour})
 		victim := f.Member("orders", "t")
 		f.WaitStable("orders", 2)
 		time.Sleep(11 * time.Minute)
@@ -298,13 +300,13 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 	}{
 		{"nothing broken", func(*fakeKafka, *fakeMetrics) {}, nil},
 		{"prometheus hangs", func(_ *fakeKafka, m *fakeMetrics) {
-			m.brokers = func(ctx context.Context, _ []BrokerInfo) PrometheusResult {
+			m.brokers = func(ctx context.Context, _ []prom.BrokerInfo) prom.Result {
 				time.Sleep(time.Minute) // heeds no context
-				return PrometheusResult{}
+				return prom.Result{}
 			}
 		}, map[string]diagnose.Status{"metrics": diagnose.StatusTimeout}},
 		{"prometheus panics", func(_ *fakeKafka, m *fakeMetrics) {
-			m.brokers = func(context.Context, []BrokerInfo) PrometheusResult { panic("bug") }
+			m.brokers = func(context.Context, []prom.BrokerInfo) prom.Result { panic("bug") }
 		}, map[string]diagnose.Status{"metrics": diagnose.StatusFailed}},
 		{"settings refused", func(f *fakeKafka, _ *fakeMetrics) {
 			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.ClusterAuthorizationFailed, Count: -1})
@@ -356,7 +358,7 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 func TestCollectWithoutKafka(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
-		w := f.watch(WatcherConfig{})
+		w := f.watch(watch.Config{})
 		m := &fakeMetrics{}
 		r := f.runner(m, w)
 		time.Sleep(2 * time.Minute)

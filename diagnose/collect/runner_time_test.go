@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
@@ -18,7 +19,7 @@ import (
 func TestCollectThePast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
-		w := f.watch(WatcherConfig{})
+		w := f.watch(watch.Config{})
 		victim := f.Member("orders", "t")
 		f.WaitStable("orders", 2)
 		time.Sleep(5 * time.Minute)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
@@ -22,7 +23,7 @@ func (tr *traffic) closeOffsetsTopic() {
 func TestSilentBrokerIsNotWaitedForAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := newTraffic(t)
-		r, a := tr.runner(nil, tr.watch(WatcherConfig{})), tr.start(tr.nameOn(0))
+		r, a := tr.runner(nil, tr.watch(watch.Config{})), tr.start(tr.nameOn(0))
 		ask := diagnose.Request{Target: diagnose.Target{Group: a.group}}
 		tr.run(3 * time.Minute)
 		tr.SetRoute(2, kafkatest.RouteHangs)
@@ -47,7 +48,7 @@ func TestSamplesDateTroubleWithinARound(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tr := newTraffic(t)
 				tr.closeOffsetsTopic()
-				w := tr.watch(WatcherConfig{})
+				w := tr.watch(watch.Config{})
 				r, hung, left := tr.runner(nil, w), tr.start(tr.nameOn(0)), tr.start(tr.nameOn(1))
 				tr.run(4*time.Minute + phase)
 				tr.SetRoute(2, kafkatest.RouteHangs)
@@ -83,7 +84,7 @@ func TestForbiddenGroupIsUnseenSinceItsLastDescription(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := newTraffic(t)
 		tr.start(tr.nameOn(0))
-		w := tr.watch(WatcherConfig{})
+		w := tr.watch(watch.Config{})
 		tr.run(2*time.Minute + 5*time.Second)
 		tr.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Err: kerr.GroupAuthorizationFailed, Count: -1})
 		deniedAt := time.Now()

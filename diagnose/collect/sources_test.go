@@ -13,19 +13,20 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/promstore"
 )
 
-func readBrokerMetrics(t *testing.T, h http.Handler, cfg PrometheusConfig) diagnose.MetricsSource {
+func readBrokerMetrics(t *testing.T, h http.Handler, cfg prom.Config) diagnose.MetricsSource {
 	t.Helper()
 	srv := httptest.NewServer(h)
 	defer srv.Close()
 	cfg.URL = srv.URL
-	p, err := NewPrometheus(cfg, slog.New(slog.DiscardHandler))
+	p, err := prom.New(cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return p.Brokers(t.Context(), time.Now(), time.Minute, []BrokerInfo{{ID: 1}}).Source
+	return p.Brokers(t.Context(), time.Now(), time.Minute, []prom.BrokerInfo{{ID: 1}}).Source
 }
 
 // The standard HTTP block, decoded by the strict YAML decoder the configuration
@@ -47,7 +48,7 @@ overrides:
   sessions: my_sessions
 broker_id: {label: instance, pattern: '^b(\d+)$'}
 `
-	var cfg PrometheusConfig
+	var cfg prom.Config
 	if err := yaml.UnmarshalWithOptions([]byte(text), &cfg, yaml.Strict()); err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +72,7 @@ broker_id: {label: instance, pattern: '^b(\d+)$'}
 
 func TestConfigRefusesUnknownKeys(t *testing.T) {
 	for _, text := range []string{"url: http://p\nselektor: x\n", "url: http://p\nhttp_client:\n  basic_aut: {}\n"} {
-		var cfg PrometheusConfig
+		var cfg prom.Config
 		err := yaml.UnmarshalWithOptions([]byte(text), &cfg, yaml.Strict())
 		if err == nil || !strings.Contains(err.Error(), "selektor") && !strings.Contains(err.Error(), "basic_aut") {
 			t.Errorf("%q: %v", text, err)
@@ -80,7 +81,7 @@ func TestConfigRefusesUnknownKeys(t *testing.T) {
 }
 
 func TestMissingSecretFileIsReported(t *testing.T) {
-	var cfg PrometheusConfig
+	var cfg prom.Config
 	if err := yaml.Unmarshal([]byte("http_client: {authorization: {credentials_file: /nonexistent/token}}"), &cfg); err != nil {
 		t.Fatal(err)
 	}

@@ -51,7 +51,7 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 			f.Member("orders", "t", kgo.DisableAutoCommit())
 			f.WaitStable("orders", 1)
 			reg := prometheus.NewRegistry()
-			w, producer, done := f.watch(WatcherConfig{Registerer: reg}), f.NewKgo(), make(chan struct{})
+			w, producer, done := f.watch(watch.Config{Registerer: reg}), f.NewKgo(), make(chan struct{})
 			go func() {
 				defer close(done)
 				for range 200 {

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/kafkatest"
 )
 
@@ -22,9 +23,9 @@ func TestWatcherBoundsGroups(t *testing.T) {
 			f.Commit(g, "t", 1, 0)
 		}
 		reg := prometheus.NewRegistry()
-		w := f.watch(WatcherConfig{MaxGroups: 15, Registerer: reg})
+		w := f.watch(watch.Config{MaxGroups: 15, Registerer: reg})
 		time.Sleep(time.Minute)
-		m := w.inner.Memory(time.Hour, time.Now())
+		m := w.Memory(time.Hour, time.Now())
 		if m.Status != diagnose.StatusPartial || !strings.Contains(m.Error, "5 groups") {
 			t.Errorf("reading %+v", m.Reading)
 		}
@@ -48,11 +49,11 @@ kafka_oncall_watcher_groups_unwatched{cluster="c1"} 5
 func TestTwoWatchersShareARegistry(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	for _, c := range []string{"a", "b"} {
-		if _, err := NewWatcher(WatcherConfig{Cluster: c, Registerer: reg}, nil, kafkatest.Quiet()); err != nil {
+		if _, err := NewWatcher(watch.Config{Cluster: c, Registerer: reg}, nil, kafkatest.Quiet()); err != nil {
 			t.Errorf("cluster %s: %v", c, err)
 		}
 	}
-	if _, err := NewWatcher(WatcherConfig{Cluster: "a", Registerer: reg}, nil, kafkatest.Quiet()); err == nil {
+	if _, err := NewWatcher(watch.Config{Cluster: "a", Registerer: reg}, nil, kafkatest.Quiet()); err == nil {
 		t.Error("the same cluster twice was accepted")
 	}
 }
@@ -75,7 +76,7 @@ func TestWatcherServesTheBasics(t *testing.T) {
 		cl := f.Member("orders", "t")
 		f.WaitStable("orders", 1)
 		reg := prometheus.NewRegistry()
-		w := f.watch(WatcherConfig{Registerer: reg})
+		w := f.watch(watch.Config{Registerer: reg})
 		time.Sleep(2 * time.Minute)
 		cl.Close()
 		f.Commit("orders", "t", 2, 2)

@@ -22,7 +22,7 @@ func BenchmarkFigures(b *testing.B) {
 	b.Run("WebhookAck", func(b *testing.B) { webhookAck(b, bin, &t) })
 	b.Run("WebhookToRoot", func(b *testing.B) { webhookToCard(b, bin, &t) })
 	b.Run("CommandAck", func(b *testing.B) { commandAck(b, bin, &t) })
-	b.Run("Sweep", func(b *testing.B) { watch(b, bin, &t) })
+	b.Run("Sweep", func(b *testing.B) { measureWatching(b, bin, &t) })
 	t.print(os.Stdout)
 }
 

@@ -54,7 +54,7 @@ func BenchmarkCommonOutage(b *testing.B) {
 	fmt.Println(card)
 }
 
-// startScripted serves groups like those of watch. The busy ones read topics that get records; the others have no lag.
+// startScripted serves groups like those of measureWatching. The busy ones read topics that get records; the others have no lag.
 func startScripted(b *testing.B, groups, busyGroups int) (bootstrap string, busy []*scriptedkafka.Group) {
 	ln, port := listen(b)
 	kafka := scriptedkafka.New("127.0.0.1", port, 50)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/promstore"
 	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
@@ -62,9 +63,9 @@ func startLab(b *testing.B, o lab.Options) *lab.Cluster {
 	return c
 }
 
-// watch is what watching costs as the groups of a real broker become more. Each group has
+// measureWatching reports what watching costs as the groups of a real broker become more. Each group has
 // a live member that holds the 12 partitions of a topic, and has committed on all of them.
-func watch(b *testing.B, bin string, t *table) {
+func measureWatching(b *testing.B, bin string, t *table) {
 	c := startLab(b, lab.Options{HeapMB: 1024, ScrapeInterval: 15 * time.Second})
 	for n := range topics {
 		if err := c.CreateTopic(b.Context(), topic(n), partitions, 1); err != nil {
@@ -160,7 +161,7 @@ func (c *cost) text() string {
 // watching is a watcher whose clock goes on by a minute at each check: each describes all
 // groups and reads all lag.
 type watching struct {
-	w        *collect.Watcher
+	w        *watch.Watcher
 	registry *prometheus.Registry
 	count    *calls
 	skew     time.Duration
@@ -168,7 +169,7 @@ type watching struct {
 
 func newWatch(b *testing.B, bootstrap string) *watching {
 	w := &watching{registry: prometheus.NewRegistry(), count: &calls{}}
-	w.w, _ = collect.NewWatcher(collect.WatcherConfig{
+	w.w, _ = collect.NewWatcher(watch.Config{
 		Cluster: "c", Interval: time.Minute, FullInterval: time.Second, LagInterval: time.Second, Registerer: w.registry, FollowRate: -1,
 		Now: func() time.Time { return time.Now().Add(w.skew) },
 	}, client(b, bootstrap, w.count), slog.New(slog.DiscardHandler))

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
 	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
@@ -164,7 +164,7 @@ func playConnect(how string) func(*stage) {
 		s.target = diagnose.Target{Topic: s.topic}
 		s.playScenario("connect-task-failed", lab.EventEffect, lab.Params{How: how})
 		var err error
-		s.config.Connect, err = collect.NewConnect(collect.ConnectConfig{URL: s.worker})
+		s.config.Connect, err = connect.New(connect.Config{URL: s.worker})
 		check(s.T, err)
 	}
 }

@@ -19,7 +19,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -99,9 +101,9 @@ func startSite(t *testing.T, o lab.Options, due time.Duration) *site {
 	s.config.Kafka, err = collect.NewKafka(readkafka.Config{BootstrapServers: strings.Split(info.Bootstrap, ",")}, log)
 	check(t, err)
 	t.Cleanup(s.config.Kafka.Close)
-	s.config.Prometheus, err = collect.NewPrometheus(collect.PrometheusConfig{URL: info.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", o.Name)}, log)
+	s.config.Prometheus, err = prom.New(prom.Config{URL: info.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", o.Name)}, log)
 	check(t, err)
-	s.config.Watcher, err = collect.NewWatcher(collect.WatcherConfig{Cluster: o.Name, LagInterval: askEvery}, s.config.Kafka, log)
+	s.config.Watcher, err = collect.NewWatcher(watch.Config{Cluster: o.Name, LagInterval: askEvery}, s.config.Kafka, log)
 	check(t, err)
 	var watching sync.WaitGroup
 	watching.Go(func() { _ = s.config.Watcher.Run(t.Context()) })

@@ -11,7 +11,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
 
@@ -34,8 +36,8 @@ func (m *matrixPlay) watch(ctx context.Context, access Access, background *sync.
 
 	var err error
 	if access == fullAccess {
-		prometheus := collect.PrometheusConfig{URL: info.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", info.Name)}
-		if config.Prometheus, err = collect.NewPrometheus(prometheus, log); err != nil {
+		prometheus := prom.Config{URL: info.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", info.Name)}
+		if config.Prometheus, err = prom.New(prometheus, log); err != nil {
 			return nil, err
 		}
 	} else {
@@ -48,7 +50,7 @@ func (m *matrixPlay) watch(ctx context.Context, access Access, background *sync.
 	}
 	context.AfterFunc(ctx, config.Kafka.Close)
 
-	watcher, err := collect.NewWatcher(collect.WatcherConfig{Cluster: info.Name, WatchTopics: true}, config.Kafka, log)
+	watcher, err := collect.NewWatcher(watch.Config{Cluster: info.Name, WatchTopics: true}, config.Kafka, log)
 	if err != nil {
 		return nil, err
 	}

@@ -23,7 +23,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -104,7 +106,7 @@ func (s *stage) startCollectors(t *testing.T, login readkafka.Config, watches bo
 	info, log := s.Info(), slog.New(slog.DiscardHandler)
 	kafka, err := collect.NewKafka(login, log)
 	check(t, err)
-	prom, err := collect.NewPrometheus(collect.PrometheusConfig{URL: info.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", info.Name)}, log)
+	prom, err := prom.New(prom.Config{URL: info.Prometheus, Selector: fmt.Sprintf("{cluster=%q}", info.Name)}, log)
 	check(t, err)
 	t.Cleanup(kafka.Close)
 	config := collect.RunnerConfig{Cluster: info.Name, Kafka: kafka, Prometheus: prom, Budget: 30 * time.Second}
@@ -112,7 +114,7 @@ func (s *stage) startCollectors(t *testing.T, login readkafka.Config, watches bo
 		return collect.NewRunner(config, log)
 	}
 	// Its pace is scaled like the consumers' timeouts.
-	config.Watcher, err = collect.NewWatcher(collect.WatcherConfig{Cluster: info.Name, Interval: 3 * time.Second, FullInterval: 15 * time.Second, LagInterval: 15 * time.Second}, kafka, log)
+	config.Watcher, err = collect.NewWatcher(watch.Config{Cluster: info.Name, Interval: 3 * time.Second, FullInterval: 15 * time.Second, LagInterval: 15 * time.Second}, kafka, log)
 	check(t, err)
 	var running sync.WaitGroup
 	running.Go(func() { _ = config.Watcher.Run(t.Context()) })

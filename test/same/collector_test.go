@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
@@ -31,7 +32,7 @@ func delay(key string) {
 // collector gives the bot a real watcher and runner, with all that a env.Collector may also be.
 // The program's own collector has no exported way to dial in memory.
 type collector struct {
-	*collect.Watcher
+	*watch.Watcher
 
 	runner *collect.Runner
 	calls  *transcript

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 	"github.com/kafka-oncall/kafka-oncall/test/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/test/sim/model"
@@ -50,14 +51,14 @@ type survey struct {
 	t        *testing.T
 	name     string
 	registry *prometheus.Registry
-	watcher  *collect.Watcher
+	watcher  *watch.Watcher
 	watching *collect.Runner
 	dial     dialer
 }
 
 func startSurvey(t *testing.T, name string, dial dialer) *survey {
 	s := &survey{t: t, name: name, dial: dial, registry: prometheus.NewRegistry()}
-	s.watcher, s.watching = watch(t, dial, s.registry)
+	s.watcher, s.watching = startWatcher(t, dial, s.registry)
 	return s
 }
 

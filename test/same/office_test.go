@@ -69,7 +69,7 @@ func openOffice(t *testing.T, name string, workspace slackdouble.Options) *offic
 	t.Cleanup(o.slack.Close)
 
 	o.collector = &collector{calls: &o.events, began: time.Now()}
-	o.collector.Watcher, o.collector.runner = watch(t, o.Dial, nil)
+	o.collector.Watcher, o.collector.runner = startWatcher(t, o.Dial, nil)
 	runUntilCleanup(t, o.collector.diagnoseSuspects)
 
 	prepareDatabase(t, o.config.Store)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 )
 
 // The product leaves the order of some lists to a map, or to which broker answers first. These functions fix it.
@@ -24,7 +25,7 @@ func sortEvidence(evidence diagnose.Evidence) diagnose.Evidence {
 	return evidence
 }
 
-func readCoverage(watcher *collect.Watcher) diagnose.Coverage {
+func readCoverage(watcher *watch.Watcher) diagnose.Coverage {
 	seen := watcher.Coverage()
 	seen.Groups.Unseen = sortByJSON(seen.Groups.Unseen)
 	seen.Brokers.Unseen = sortByJSON(seen.Brokers.Unseen)

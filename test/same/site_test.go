@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
 )
 
@@ -91,13 +92,13 @@ func connect(t *testing.T, dial dialer) *collect.Kafka {
 	return kafka
 }
 
-// watch runs a watcher until the test ends, and returns it with a runner that uses it.
-func watch(t *testing.T, dial dialer, registry prometheus.Registerer) (*collect.Watcher, *collect.Runner) {
+// startWatcher runs a watcher until the test ends, and returns it with a runner that uses it.
+func startWatcher(t *testing.T, dial dialer, registry prometheus.Registerer) (*watch.Watcher, *collect.Runner) {
 	log := slog.New(slog.DiscardHandler)
 	kafka := connect(t, dial)
 	t.Cleanup(kafka.Close)
 
-	watcher, err := collect.NewWatcher(collect.WatcherConfig{
+	watcher, err := collect.NewWatcher(watch.Config{
 		Cluster:     clusterName,
 		FollowRate:  200_000,
 		WatchTopics: true,

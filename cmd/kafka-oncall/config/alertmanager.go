@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
@@ -22,8 +22,8 @@ type alertmanagerConfig struct {
 	// such an incident stays "unknown", and there is no button to silence.
 	URL string `yaml:"url"`
 	// URLs are all instances of one Alertmanager cluster.
-	URLs []string           `yaml:"urls"`
-	HTTP collect.HTTPClient `yaml:"http_client"`
+	URLs []string          `yaml:"urls"`
+	HTTP source.HTTPClient `yaml:"http_client"`
 	// SigV4 signs requests for Amazon's managed Alertmanager. A workspace's own URL needs none.
 	SigV4 calls.AWSConfig `yaml:"sigv4"`
 	// PostIncidents posts the bot's incidents as alerts.
@@ -156,7 +156,7 @@ func (c alertmanagerConfig) NewClient(address string) (*http.Client, error) {
 }
 
 // NewHTTPClient builds a client that follows no redirect.
-func NewHTTPClient(c collect.HTTPClient) (*http.Client, error) {
+func NewHTTPClient(c source.HTTPClient) (*http.Client, error) {
 	transport, err := c.NewRoundTripper()
 	if err != nil {
 		return nil, err

@@ -21,6 +21,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
@@ -150,12 +153,12 @@ func (k *checker) cluster(field string, c Cluster) {
 	}
 
 	if c.Connect.URL != "" {
-		_, err := collect.NewConnect(c.Connect)
+		_, err := connect.New(c.Connect)
 		k.errs(field+".connect", err)
 	}
 
 	if c.Loki.URL != "" || len(c.Loki.Queries) > 0 {
-		_, err := collect.NewLoki(c.Loki)
+		_, err := loki.New(c.Loki)
 		k.errs(field+".loki", err)
 	}
 
@@ -166,7 +169,7 @@ func (k *checker) cluster(field string, c Cluster) {
 		return
 	}
 
-	_, err := collect.NewPrometheus(c.Prometheus, slog.New(slog.DiscardHandler))
+	_, err := prom.New(c.Prometheus, slog.New(slog.DiscardHandler))
 	k.errs(field+".prometheus", err)
 }
 

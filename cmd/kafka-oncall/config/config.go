@@ -12,7 +12,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -80,13 +82,13 @@ type apiConfig struct {
 // Cluster is one Kafka cluster.
 type Cluster struct {
 	// Name is the cluster's name in alerts and messages.
-	Name       string                   `yaml:"name"`
-	Kafka      readkafka.Config         `yaml:"kafka"`
-	Prometheus collect.PrometheusConfig `yaml:"prometheus"`
+	Name       string           `yaml:"name"`
+	Kafka      readkafka.Config `yaml:"kafka"`
+	Prometheus prom.Config      `yaml:"prometheus"`
 	// Loki is where logs are; without a url they are not read.
-	Loki collect.LokiConfig `yaml:"loki"`
+	Loki loki.Config `yaml:"loki"`
 	// Connect is where Kafka Connect answers; without a url it is not asked.
-	Connect collect.ConnectConfig `yaml:"connect"`
+	Connect connect.Config `yaml:"connect"`
 	// Window is the span to judge, at least 1 min; fetch sessions are always
 	// judged over at least 6 min.
 	Window time.Duration `yaml:"window"`
@@ -115,7 +117,7 @@ type History struct {
 	FollowKBPerSecond int `yaml:"follow_kb_per_second"`
 }
 
-// FollowRate is the value for [collect.WatcherConfig].
+// FollowRate is the value for [watch.Config].
 func (h History) FollowRate() int64 {
 	if h.OnDemand {
 		return -1

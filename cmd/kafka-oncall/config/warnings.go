@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -19,7 +19,7 @@ import (
 // as a whole.
 func (c Config) Warnings() []strictyaml.Problem {
 	k := &checker{doc: c.Doc, teamsDoc: c.teamsDoc, problems: c.ListSlips()}
-	http := func(field string, h collect.HTTPClient) {
+	http := func(field string, h source.HTTPClient) {
 		for _, file := range h.ListSecretFiles() {
 			if data, err := textfile.ReadRaw(file, textfile.MaxSecret); err == nil && textfile.HasBOM(data) {
 				k.add(field+".http_client", "%s starts with a byte order mark, which is sent as part of the secret: save it as UTF-8 without one", file)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -156,7 +155,7 @@ func TestStallsThatAddUpGetACard(t *testing.T) {
 func TestLastingErrorBecomesATroubleUntilItEnds(t *testing.T) {
 	now, failing := synthetic.T0, true
 	l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), func() time.Time { return now })
-	l.override = new(collect.Watcher).Override
+	l.override = new(watch.Watcher).Override
 	l.collect = func(context.Context, diagnose.Request) diagnose.Evidence {
 		e := synthetic.World(synthetic.Stable(3)).Evidence()
 		if e.Target.Broker = nil; failing {

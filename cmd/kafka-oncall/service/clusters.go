@@ -22,6 +22,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
@@ -45,7 +48,7 @@ type cluster struct {
 	name    string
 	kafka   *collect.Kafka
 	runner  *collect.Runner
-	watcher *collect.Watcher
+	watcher *watch.Watcher
 	scanner *scanner
 	// instances maps scrape targets to broker ids, as the last diagnosis found them.
 	mu        sync.Mutex
@@ -95,7 +98,7 @@ func openCluster(c config.Cluster, registry prometheus.Registerer, log *slog.Log
 		return nil, err
 	}
 
-	r.Watcher, err = collect.NewWatcher(collect.WatcherConfig{
+	r.Watcher, err = collect.NewWatcher(watch.Config{
 		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Groups: c.Groups, Registerer: registry, Now: now,
 		FollowRate: c.History.FollowRate(), WatchTopics: c.Watch.OpenThreads, Topics: c.Topics, Connect: r.Connect,
 	}, r.Kafka, log)
@@ -464,21 +467,21 @@ func RunnerConfig(c config.Cluster, log *slog.Logger, now func() time.Time) (col
 
 	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, HistoryBytes: int64(c.History.MaxMB) * 1e6, Groups: c.Groups, Now: now}
 	if c.Prometheus.URL != "" {
-		if r.Prometheus, err = collect.NewPrometheus(c.Prometheus, log); err != nil {
+		if r.Prometheus, err = prom.New(c.Prometheus, log); err != nil {
 			kafka.Close()
 			return collect.RunnerConfig{}, fmt.Errorf("set up Prometheus of cluster %s: %w", c.Name, err)
 		}
 	}
 
 	if c.Connect.URL != "" {
-		if r.Connect, err = collect.NewConnect(c.Connect); err != nil {
+		if r.Connect, err = connect.New(c.Connect); err != nil {
 			kafka.Close()
 			return collect.RunnerConfig{}, fmt.Errorf("set up Connect of cluster %s: %w", c.Name, err)
 		}
 	}
 
 	if c.Loki.URL != "" {
-		if r.Loki, err = collect.NewLoki(c.Loki); err != nil {
+		if r.Loki, err = loki.New(c.Loki); err != nil {
 			kafka.Close()
 			return collect.RunnerConfig{}, fmt.Errorf("set up Loki of cluster %s: %w", c.Name, err)
 		}

@@ -13,8 +13,6 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/prometheus/common/config"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
@@ -32,18 +30,26 @@ type Client struct {
 	http *http.Client
 }
 
-// New checks the configuration, and does not connect.
-func New(address string, cfg config.HTTPClientConfig) (*Client, error) {
-	if address == "" {
+// Config says where a cluster's Kafka Connect is. The zero value means: nowhere.
+type Config struct {
+	// URL is the REST API of any worker, with path prefix if there is one.
+	URL string `yaml:"url"`
+	// HTTP is the same client block as Prometheus'.
+	HTTP source.HTTPClient `yaml:"http_client"`
+}
+
+// New checks the configuration, and does not connect. Its error names the wrong key.
+func New(cfg Config) (*Client, error) {
+	if cfg.URL == "" {
 		return nil, errors.New("url: missing; give the address of a worker, for example http://connect:8083")
 	}
 
-	base, err := source.CheckURL("url", address, true)
+	base, err := source.CheckURL("url", cfg.URL, true)
 	if err != nil {
 		return nil, err
 	}
 
-	client, _, err := source.NewHTTPClient(cfg, maxBody)
+	client, _, err := source.NewHTTPClient(cfg.HTTP, maxBody)
 	if err != nil {
 		return nil, err
 	}

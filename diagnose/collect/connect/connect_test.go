@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/prometheus/common/config"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -26,7 +24,7 @@ func serve(t *testing.T, code int, pages map[string]string) *Client {
 		_, _ = w.Write([]byte(page))
 	}))
 	t.Cleanup(server.Close)
-	c, err := New(server.URL+"/api/", config.HTTPClientConfig{})
+	c, err := New(Config{URL: server.URL + "/api/"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,20 +17,28 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/common/config"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
-// Config is collect.LokiConfig, which documents the fields.
+// Config says where a cluster's logs are. The zero value means: nowhere.
 type Config struct {
-	URL          string
-	HTTP         config.HTTPClientConfig
-	Queries      []string
-	MaxLines     int
-	MaxBodyBytes int64
+	// URL is the Loki API's base, with path prefix if there is one.
+	URL string `yaml:"url"`
+	// HTTP is the same client block as Prometheus'; a tenant goes into
+	// http_headers (X-Scope-OrgID).
+	HTTP source.HTTPClient `yaml:"http_client"`
+	// Queries are LogQL log queries, at most five. In double-quoted strings
+	// {{group}}, {{broker}}, {{pod}} and {{cluster}} stand for the question's
+	// values, escaped; {{group_re}} and so on for use in a regular expression. A
+	// query whose value the question does not have is left out. One with
+	// {{member_pod}} or {{member_namespace}} runs for each pod that lost a member.
+	Queries []string `yaml:"queries"`
+	// MaxLines bounds each query's lines; 0 = 5000, the default limit of Loki.
+	MaxLines int `yaml:"max_lines"`
+	// MaxBodyBytes bounds one answer; 0 = 16 MiB.
+	MaxBodyBytes int64 `yaml:"max_body_bytes"`
 }
 
 const (

@@ -104,8 +104,8 @@ func (f fetch) isOfNamesake(line entry) bool {
 	return slices.ContainsFunc(f.losses(), hasName) && !slices.ContainsFunc(f.losses(), isItsPod)
 }
 
-// Try runs each query over the span of a usual diagnosis, with a made-up name for each placeholder.
-func (l *Client) Try(ctx context.Context, now time.Time) []diagnose.Reading {
+// TryQueries runs each query over the span of a usual diagnosis, with a made-up name for each placeholder.
+func (l *Client) TryQueries(ctx context.Context, now time.Time) []diagnose.Reading {
 	values := map[string]string{}
 	for _, name := range placeholders {
 		values[name] = "kafka-oncall-check"

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/prometheus/common/config"
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -21,21 +20,47 @@ import (
 // scraped every 15 s gives about 10 MB for 20 minutes.
 const DefaultMaxBodyBytes = 64 << 20
 
-// Config is collect.PrometheusConfig, which documents the fields.
+// Config says where a cluster's metrics are and how to tell its
+// series from those of other clusters.
 type Config struct {
-	URL            string
-	ExternalURL    string
-	HTTP           config.HTTPClientConfig
-	SigV4          calls.AWSConfig
-	Selector       string
-	BrokerID       BrokerIDConfig
-	Dialect        string
-	Overrides      map[diagnose.Signal]string
-	MaxBodyBytes   int64
-	ClientSelector string
-	GroupSelector  string
-	PodSelector    string
+	// URL is the Prometheus API's base, with path prefix if there is one.
+	URL string `yaml:"url"`
+	// ExternalURL is the base for links that people open; empty = no links.
+	ExternalURL string `yaml:"external_url"`
+	// HTTP is Prometheus' standard client block: basic_auth, authorization,
+	// oauth2, tls_config, proxy, http_headers, each secret also as a file.
+	HTTP source.HTTPClient `yaml:"http_client"`
+	// SigV4 signs requests for Amazon's managed Prometheus. A workspace's own URL needs none.
+	SigV4 calls.AWSConfig `yaml:"sigv4"`
+	// Selector holds the PromQL matchers of this cluster's series, for example
+	// {cluster="kafka-prod"}. Mandatory as soon as two clusters answer.
+	Selector string `yaml:"selector"`
+	// BrokerID says how to read the broker id off a series; optional.
+	BrokerID BrokerIDConfig `yaml:"broker_id"`
+	// Dialect names the exporter configuration, for a cluster where it is not
+	// recognised or where two are in use; empty = found by itself. The names are
+	// those that a verdict gives: jmx-none, jmx-examples, strimzi, confluent, …
+	Dialect string `yaml:"dialect"`
+	// Overrides replaces the dialect's selector of a signal by another one,
+	// without the cluster's matchers, which are added. Each override costs one
+	// query more.
+	Overrides map[diagnose.Signal]string `yaml:"overrides"`
+	// MaxBodyBytes bounds one answer, in bytes; 0 = DefaultMaxBodyBytes.
+	MaxBodyBytes int64 `yaml:"max_body_bytes"`
+	// ClientSelector holds matchers for consumers' own metrics, which usually
+	// carry other labels than the brokers'; empty = none.
+	ClientSelector string `yaml:"client_selector"`
+	// GroupSelector holds matchers for group exporters (kminion, kafka_exporter);
+	// empty = those of Selector.
+	GroupSelector string `yaml:"group_selector"`
+	// PodSelector holds matchers for kube-state-metrics and cAdvisor; needed
+	// where one Prometheus sees several Kubernetes clusters; empty = none.
+	PodSelector string `yaml:"pod_selector"`
 }
+
+// SetDirectory makes relative file names in the HTTP block relative to dir, the
+// configuration file's folder.
+func (c *Config) SetDirectory(dir string) { c.HTTP.SetDirectory(dir) }
 
 // BrokerIDConfig reads broker ids off a label that this site uses for it.
 type BrokerIDConfig struct {
@@ -56,7 +81,7 @@ type settings struct {
 	overrides       map[diagnose.Signal]selector
 	maxBody         int64
 	dialect         *dialect // nil = to be found
-	http            config.HTTPClientConfig
+	http            source.HTTPClient
 }
 
 // check reports everything that is wrong with the configuration, each error

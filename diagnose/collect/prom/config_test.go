@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 )
 
 func TestConfigErrorsNameTheKey(t *testing.T) {
@@ -79,7 +80,7 @@ func TestSecretsFollowNoRedirectToAnotherHost(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			p, err := New(Config{URL: first.URL, HTTP: *block}, discard())
+			p, err := New(Config{URL: first.URL, HTTP: source.HTTPClient{HTTPClientConfig: *block}}, discard())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -88,7 +89,7 @@ func TestSecretsFollowNoRedirectToAnotherHost(t *testing.T) {
 				t.Errorf("Prometheus: %d requests behind the redirect, want %d", arrived, c.want)
 			}
 			arrived = 0
-			l, err := loki.New(loki.Config{URL: first.URL, HTTP: *block, Queries: []string{`{app="kafka"}`}})
+			l, err := loki.New(loki.Config{URL: first.URL, HTTP: source.HTTPClient{HTTPClientConfig: *block}, Queries: []string{`{app="kafka"}`}})
 			if err != nil {
 				t.Fatal(err)
 			}

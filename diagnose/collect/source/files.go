@@ -12,12 +12,12 @@ import (
 )
 
 // NewRoundTripper is Prometheus' transport for an http_client block, with a limit on the files that the block names.
-func NewRoundTripper(cfg config.HTTPClientConfig) (http.RoundTripper, error) {
-	if err := CheckFileSizes(cfg); err != nil {
+func (cfg HTTPClient) NewRoundTripper() (http.RoundTripper, error) {
+	if err := cfg.CheckFileSizes(); err != nil {
 		return nil, err
 	}
 
-	next, err := config.NewRoundTripperFromConfig(cfg, "kafka-oncall")
+	next, err := config.NewRoundTripperFromConfig(cfg.HTTPClientConfig, "kafka-oncall")
 	if err != nil {
 		return nil, err
 	}
@@ -28,12 +28,12 @@ func NewRoundTripper(cfg config.HTTPClientConfig) (http.RoundTripper, error) {
 // fileChecker checks the files before each request, because Prometheus' transport reads them anew each time.
 type fileChecker struct {
 	next http.RoundTripper
-	cfg  config.HTTPClientConfig
+	cfg  HTTPClient
 }
 
 // RoundTrip implements [http.RoundTripper].
 func (c *fileChecker) RoundTrip(req *http.Request) (*http.Response, error) {
-	if err := CheckFileSizes(c.cfg); err != nil {
+	if err := c.cfg.CheckFileSizes(); err != nil {
 		if req.Body != nil {
 			_ = req.Body.Close() // a RoundTripper has to, even if it fails
 		}
@@ -44,15 +44,15 @@ func (c *fileChecker) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 // CheckFileSizes refuses an http_client block that names too large a file. Prometheus' transport would read it whole.
-func CheckFileSizes(cfg config.HTTPClientConfig) error {
+func (cfg HTTPClient) CheckFileSizes() error {
 	return cmp.Or(
-		textfile.CheckSizes(textfile.MaxSecret, ListSecretFiles(cfg)...),
+		textfile.CheckSizes(textfile.MaxSecret, cfg.ListSecretFiles()...),
 		textfile.CheckSizes(textfile.MaxCertificates, listCertificateFiles(cfg)...),
 	)
 }
 
 // ListSecretFiles names the files whose content Prometheus' transport sends, byte for byte.
-func ListSecretFiles(cfg config.HTTPClientConfig) []string {
+func (cfg HTTPClient) ListSecretFiles() []string {
 	files := []string{cfg.BearerTokenFile}
 	if cfg.BasicAuth != nil {
 		files = append(files, cfg.BasicAuth.UsernameFile, cfg.BasicAuth.PasswordFile)
@@ -74,7 +74,7 @@ func ListSecretFiles(cfg config.HTTPClientConfig) []string {
 	return dropUnset(files)
 }
 
-func listCertificateFiles(cfg config.HTTPClientConfig) []string {
+func listCertificateFiles(cfg HTTPClient) []string {
 	files := []string{cfg.TLSConfig.CAFile, cfg.TLSConfig.CertFile, cfg.TLSConfig.KeyFile}
 	if oauth := cfg.OAuth2; oauth != nil {
 		files = append(files, oauth.ClientCertificateKeyFile, oauth.TLSConfig.CAFile, oauth.TLSConfig.CertFile, oauth.TLSConfig.KeyFile)

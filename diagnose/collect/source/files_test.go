@@ -18,7 +18,7 @@ func TestAFileThatGrowsLaterIsRefused(t *testing.T) {
 	defer server.Close()
 
 	token := filepath.Join(t.TempDir(), "token")
-	transport, err := NewRoundTripper(config.HTTPClientConfig{BearerTokenFile: token})
+	transport, err := HTTPClient{config.HTTPClientConfig{BearerTokenFile: token}}.NewRoundTripper()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,12 +22,12 @@ type Transport struct {
 }
 
 // NewHTTPClient is the client for Prometheus and for Loki.
-func NewHTTPClient(cfg config.HTTPClientConfig, maxBody int64) (*http.Client, *Transport, error) {
+func NewHTTPClient(cfg HTTPClient, maxBody int64) (*http.Client, *Transport, error) {
 	if cfg.String() == (config.HTTPClientConfig{}).String() {
-		cfg = config.DefaultHTTPClientConfig
+		cfg.HTTPClientConfig = config.DefaultHTTPClientConfig
 	}
 
-	rt, err := NewRoundTripper(cfg)
+	rt, err := cfg.NewRoundTripper()
 	if err != nil {
 		return nil, nil, fmt.Errorf("http_client: %w", err)
 	}

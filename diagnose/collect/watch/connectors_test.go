@@ -7,8 +7,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/prometheus/common/config"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/connect"
 )
@@ -17,7 +15,7 @@ func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
 	var answer atomic.Pointer[string]
 	worker := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(*answer.Load())) }))
 	defer worker.Close()
-	c, err := connect.New(worker.URL, config.HTTPClientConfig{})
+	c, err := connect.New(connect.Config{URL: worker.URL})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,8 +12,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
 )
 
-// Watcher is the memory of one cluster, and the rounds that fill it. It is safe for concurrent use, but only one
-// goroutine may do rounds.
+// Watcher remembers what the groups of one cluster did in the last hour. A
+// diagnosis starts a minute or two after the event and the admin API only knows
+// the present; this is the memory in between. It starts empty after a restart
+// and says from when on it has watched.
+//
+// Every interval it lists the groups of each broker and describes those that
+// are new, not settled, listed in another state than last time, or have rebalanced by the offsets topic; every full
+// interval it describes all of them, and every lag interval it reads the lag.
+// One failing broker costs only the groups it coordinates.
+//
+// It is safe for concurrent use, but only one goroutine may do rounds.
 type Watcher struct {
 	cfg     Config
 	readers Readers
