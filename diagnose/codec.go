@@ -278,7 +278,7 @@ func orNull(s string) *string {
 }
 
 // Sorted returns the evidence with every list in its documented order and all
-// times in UTC, so that paths into it ([Evidence.Lookup]) and the diagnosis do
+// times in UTC, so that paths into it (see [PathOfGroup]) and the diagnosis do
 // not depend on the order in which collectors finished. Lists that are already
 // in order are shared with the receiver, which is never changed.
 func (e Evidence) Sorted() Evidence {

@@ -119,38 +119,3 @@ func TestTargetIsNullNotEmpty(t *testing.T) {
 		t.Errorf("%s, want %s", b, want)
 	}
 }
-
-func TestLookup(t *testing.T) {
-	yes := true
-	e := Evidence{
-		Cluster: Cluster{ShardedCache: &yes},
-		Brokers: []Broker{
-			{ID: 3, Slots: Setting{Value: "1000"}, Signals: map[Signal]Metric{SignalErrors70: {}}, Settings: map[string]Setting{"num.replica.fetchers": {Value: "2"}}},
-			{ID: 30},
-		},
-		Groups: []Group{
-			{ID: "orders", Lag: []LagPoint{{Total: 7}}, History: GroupHistory{Records: []GroupRecord{{Generation: 4}}}},
-			{ID: "odd].lag", Coordinator: 2},
-		},
-		Clients: []Client{{ClientID: "c1", Signals: map[Signal]Metric{SignalPollMax: {}}}},
-		Watcher: Watcher{Losses: []Loss{{Group: "orders"}}},
-	}
-	for _, path := range []string{
-		"brokers[3]", "brokers[30]", "brokers[3].slots", "brokers[3].slots.value", "brokers[3].errors.fetch_session_id_not_found",
-		"brokers[3].demand", "brokers[3].settings.num.replica.fetchers", "brokers[3].signals.errors.fetch_session_id_not_found",
-		"groups[orders].lag", "groups[orders].lag[0].total", "groups[orders].history.records[0].generation", "groups[odd].lag].coordinator",
-		"clients[c1].client.time_between_poll_max_ms", "watcher.losses[0]", "watcher.status", "cluster.sharded_cache", "cluster.status", "window_seconds",
-	} {
-		if _, ok := e.Lookup(path); !ok {
-			t.Errorf("%s is not found", path)
-		}
-	}
-	for _, path := range []string{
-		"", "brokers", "brokers[4]", "brokers[x]", "brokers[3].evictions", "brokers[3]slots", "brokers[3].leading", "groups[none]", "groups[orders].lag[1]",
-		"groups[orders].lag[-1]", "groups[orders].lag[x]", "clients[c2]", "watcher.losses[9]", "watcher.losses[0].group.x", "cluster.nothing", "target.broker", "..", "[0]",
-	} {
-		if v, ok := e.Lookup(path); ok && path != "brokers" {
-			t.Errorf("%s resolves to %v", path, v)
-		}
-	}
-}

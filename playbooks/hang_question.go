@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // A consumer that doesn't hang needn't be slow: its application may have stopped calling poll(), and a longer limit then
@@ -69,7 +70,7 @@ func (b *playbook) addHangChoices(filled *richtext.Step, facts values) {
 	traits := richtext.TraitsOf(filled)
 
 	for _, sign := range []eviction.HangSign{eviction.SignHung, eviction.SignSlow, eviction.SignNotPolling} {
-		choice, _ := LookupChoice(joinChoiceID(filled.ID, sign))
+		choice, _ := wording.LookupChoice(joinChoiceID(filled.ID, sign))
 		traits.Was = append(slices.Clone(traits.Was), choice.ID)
 
 		if isOffered {

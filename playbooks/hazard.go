@@ -154,10 +154,6 @@ func findHazard(class diagnose.Class, command string) hazard {
 	return hazard{}
 }
 
-// Undo says how to go back after a step that changes a setting or touches data, with values in braces.
-// It is empty for other steps.
-func (p Playbook) Undo(s StepDef) string { return findHazard(p.Class, s.Command).undo }
-
 // fillNote words the effect and the way back.
 func (h hazard) fillNote(v values) (richtext.Rich, error) {
 	var note richtext.Rich

@@ -26,17 +26,10 @@ const (
 var logSigns = []logSign{signPollTimeout, signSyncRejected, signRestart, signFailedRequests, signGap}
 
 func (sign logSign) toChoice() richtext.Choice {
-	choice, _ := LookupChoice(logQuestionID + richtext.ChoiceMark + string(sign))
+	choice, _ := wording.LookupChoice(logQuestionID + richtext.ChoiceMark + string(sign))
 
 	return choice
 }
-
-// LookupChoice returns the choice with an id, whether or not a step offers it now.
-func LookupChoice(id string) (_ richtext.Choice, found bool) { return wording.LookupChoice(id) }
-
-// QuoteAnswer words the answer that is stored under a step's id, to follow the name of who gave it: "said that" and what
-// was found, or for a [richtext.Choice] about the log the label that was pressed.
-func QuoteAnswer(stepID, found string) string { return wording.QuoteAnswer(stepID, found) }
 
 // isOfSession reports whether the sign is one of the reasons for which a session runs out.
 func (sign logSign) isOfSession() bool {

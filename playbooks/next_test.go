@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -190,7 +191,7 @@ func TestCommandsQuoteOutsideText(t *testing.T) {
 		t.Errorf("command %q, want the end %q", s.View.Command, want)
 	}
 	for in, want := range map[string]string{"orders": "orders", "": "''", "-rf": "'-rf'", "a b": "'a b'", "a\nb": "ab", "`id`": "'`id`'"} {
-		if got := ShellQuote(in); got != want {
+		if got := say.ShellQuote(in); got != want {
 			t.Errorf("ShellQuote(%q) = %s, want %s", in, got, want)
 		}
 	}

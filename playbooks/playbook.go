@@ -157,20 +157,6 @@ func (s StepDef) Variants() []Variant {
 	return append(slices.Clone(s.Libraries), *s.KIP848)
 }
 
-// Place says for people where a variant holds: with java, kafka-python.
-func (v Variant) Place() string {
-	if len(v.For) == 0 {
-		return "in a KIP-848 group"
-	}
-
-	names := make([]string, len(v.For))
-	for i, lib := range v.For {
-		names[i] = string(lib)
-	}
-
-	return "with " + strings.Join(names, ", ")
-}
-
 // Words are the texts of the variant in one paragraph, as its file says them.
 func (v Variant) Words() string {
 	var parts []string

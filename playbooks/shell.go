@@ -12,31 +12,11 @@ import (
 const maxArgument = 255
 
 var (
-	// plainWord means the same to a shell with and without quotes around it.
-	plainWord = regexp.MustCompile(`^[\w.:/@][\w.:/@-]*$`)
 	// reparsed finds what makes quotes useless: a second shell, a here-document, a comment, a substitution.
 	reparsed = regexp.MustCompile(`(?:^|[\s/;|&(])(?:ssh|eval|watch|su|xargs|(?:ba|z|da)?sh)\s|<<|#|\$[('{]|[$\\]$`)
 	// closedQuotes matches shell text that ends outside of quotes.
 	closedQuotes = regexp.MustCompile(`(?s)^(?:[^'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*$`)
 )
-
-// ShellQuote makes a text from outside one inert word of a POSIX shell. Control
-// characters are dropped: a pasted line break would run what stands before it.
-// Use [QuoteArgument] for a name, which has to arrive unchanged.
-func ShellQuote(s string) string {
-	s = strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f || r == '\u2028' || r == '\u2029' {
-			return -1
-		}
-		return r
-	}, s)
-
-	if plainWord.MatchString(s) {
-		return s
-	}
-
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
 
 // QuoteArgument quotes a name for a command that people copy. ok is false if the name may
 // not arrive as it is, and then no command must be shown: chat and Markdown rewrite backticks,
@@ -46,7 +26,7 @@ func QuoteArgument(name string) (quoted string, ok bool) {
 	if name == "" || name[0] == '-' || len(name) > maxArgument || strings.Contains(name, "  ") || strings.ContainsFunc(name, isFragile) {
 		return "", false
 	}
-	return ShellQuote(name), true
+	return say.ShellQuote(name), true
 }
 
 // isFragile includes the marks of a name that was shortened or quoted for display: … “ ”.
@@ -67,5 +47,5 @@ func quoteAfter(before, name string) (string, bool) {
 // survivesProse reports whether a name may stand in a command inside a sentence. Sentences
 // are wrapped and cut, which no quoting survives, and times in them are reworded.
 func survivesProse(name string) bool {
-	return len(name) <= maxArgument && plainWord.MatchString(name) && len(say.Moments(name)) == 0
+	return len(name) <= maxArgument && say.ShellQuote(name) == name && len(say.Moments(name)) == 0
 }

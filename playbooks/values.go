@@ -157,9 +157,3 @@ func (v values) env() map[string]any {
 
 	return env
 }
-
-// Seconds writes a duration the way one says it: 640 ms, 8.1 s, 2 min 10 s, 3 h 5 min.
-func Seconds(n float64) string { return richtext.Seconds(n) }
-
-// Bytes writes an amount of memory the way one says it: 51.2 MB.
-func Bytes(n float64) string { return say.Bytes(n) }

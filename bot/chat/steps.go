@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // markStep marks the step that the button was made for as done, skipped or answered.
@@ -20,7 +20,7 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 	number, named, _ := strings.Cut(rest, ".")
 	shown := incident.FindAskingStep(named)
 
-	choice, isChoice := playbooks.LookupChoice(named)
+	choice, isChoice := wording.LookupChoice(named)
 	if isChoice != (click.Action == richtext.ActionChoice) {
 		b.tell(click.ID, click.ResponseURL, "I don't know that answer, so I marked nothing.")
 		return "repeated"

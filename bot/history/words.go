@@ -11,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
@@ -208,7 +207,7 @@ func DescribeAnswer(d incident.Done) string {
 	if d.Answer == diagnose.Unknown {
 		return "Couldn't tell whether " + d.Found
 	}
-	return say.Upper(playbooks.QuoteAnswer(d.Step, d.Found))
+	return say.Upper(wording.QuoteAnswer(d.Step, d.Found))
 }
 
 // NamePlan is "planned work", with what its author said of it.

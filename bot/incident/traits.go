@@ -256,7 +256,7 @@ func hasReturnedSinceLastScrape(f *facts.Facts, broker *facts.Broker) bool {
 }
 
 func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
-	described, isDescribed := facts.State(&group)
+	described, isDescribed := diagnose.LatestState(&group)
 	t.Measured = isDescribed && group.Progress.OK()
 	t.Streams = group.Protocol == "streams"
 	t.Members = len(described.Members)

@@ -16,7 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -169,5 +169,5 @@ func quoted(s string) string {
 	if !isPrintable(s) {
 		return s
 	}
-	return playbooks.ShellQuote(s)
+	return say.ShellQuote(s)
 }

@@ -186,7 +186,7 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 
 	site := preflight.Site{
 		Name: c.Name, Key: key, Cluster: collect.NewRunner(r, log),
-		Admin:      "--bootstrap-server " + playbooks.ShellQuote(strings.Join(c.Kafka.BootstrapServers, ",")),
+		Admin:      "--bootstrap-server " + say.ShellQuote(strings.Join(c.Kafka.BootstrapServers, ",")),
 		Prometheus: api("Prometheus", strings.TrimPrefix(key+".prometheus", "."), c.Prometheus.URL, c.Prometheus.HTTP),
 		Loki:       api("Loki", key+".loki", c.Loki.URL, c.Loki.HTTP),
 		Connect:    api("Kafka Connect", key+".connect", c.Connect.URL, c.Connect.HTTP),

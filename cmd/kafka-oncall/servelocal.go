@@ -17,7 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/local"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/service"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // The webhook's port is fixed, so that a receiver outlasts a restart. It isn't 8080, where a real bot may listen.
@@ -57,7 +57,7 @@ func refuseLocalFlags(flags *pflag.FlagSet) error {
 // suggestLocal returns the command to try, with the brokers that were named.
 func suggestLocal(kafka kafkaFlags) string {
 	servers := cmp.Or(strings.Join(kafka.bootstrap, ","), "localhost:9092")
-	return "kafka-oncall serve --local --bootstrap-server " + playbooks.ShellQuote(servers)
+	return "kafka-oncall serve --local --bootstrap-server " + say.ShellQuote(servers)
 }
 
 func (f localFlags) validate() error {

@@ -33,7 +33,7 @@ type Reading struct {
 	Aspect       diagnose.Aspect
 	Extent       Extent
 	Began, Ended time.Time
-	// Snapshots are the snapshots, which the change log takes over. The field keeps its released name.
+	// Snapshots become the change log's own, so the caller must not change them afterwards.
 	Snapshots map[diagnose.Entity]Snapshot
 	// Unread exist, and nothing more is known of them. Gone are known not to exist.
 	Unread, Gone []diagnose.Entity

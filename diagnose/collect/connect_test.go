@@ -30,7 +30,7 @@ func TestASinkIsMatchedToItsGroup(t *testing.T) {
 		{diagnose.Group{ID: "orders"}, false, false, ""},
 	} {
 		groups := []diagnose.Group{tc.group}
-		got := c.read(t.Context(), "", groups, func(string) bool { return tc.listed })
+		got := readConnect(t.Context(), c, "", groups, func(string) bool { return tc.listed })
 		asked := concernsConnect(diagnose.Target{Group: tc.group.ID}, groups)
 		if len(got.Failed) != 1 || got.Failed[0].Group != tc.want || asked != tc.asked {
 			t.Errorf("%s: asked %t, %+v", tc.group.ID, asked, got)

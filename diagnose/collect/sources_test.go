@@ -52,7 +52,7 @@ broker_id: {label: instance, pattern: '^b(\d+)$'}
 	if err := yaml.UnmarshalWithOptions([]byte(text), &cfg, yaml.Strict()); err != nil {
 		t.Fatal(err)
 	}
-	cfg.SetDirectory(dir)
+	cfg.HTTP.SetDirectory(dir)
 	srv := promstore.NewServer(promstore.New(), time.Now)
 	var got http.Header
 	r := readBrokerMetrics(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

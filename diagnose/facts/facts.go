@@ -167,7 +167,7 @@ func (f *Facts) GroupsAsked() []*diagnose.Group {
 
 // tellsOfBroker reports whether a broker coordinates a group that is more than a closed console consumer.
 func tellsOfBroker(group *diagnose.Group, broker int32) bool {
-	state, isDescribed := State(group)
+	state, isDescribed := diagnose.LatestState(group)
 	isClosedConsole := isDescribed && len(state.Members) == 0 && clients.ProfileReader(group).ByHand
 
 	return group.Coordinator == broker && !isClosedConsole
@@ -244,26 +244,8 @@ func Restated(c diagnose.Citation) diagnose.Citation {
 	return c
 }
 
-// StateDead is what DescribeGroups says of a group that its coordinator does not
-// hold.
-const StateDead = "Dead"
-
-// Unlisted says that the group was seen and its coordinator no longer lists it: the
-// snapshots are of the past.
-func Unlisted(g *diagnose.Group) bool { return diagnose.IsUnlisted(g) }
-
 // Until is the last moment for which the snapshot is known to hold.
 func Until(s diagnose.GroupSnapshot) time.Time { return timeline.Later(s.At, s.Until) }
-
-// State returns the group's present snapshot; a group that is no longer listed is
-// Dead and has no members.
-func State(g *diagnose.Group) (diagnose.GroupSnapshot, bool) { return diagnose.LatestState(g) }
-
-// Consuming says that a group in this state consumes: a classic group that is Stable, or a
-// KIP-848 group, whose members read on while it reconciles.
-func Consuming(state string) bool {
-	return diagnose.GroupState(state).IsConsuming()
-}
 
 // GroupPast is all that the rules about brokers know of a group's members. The rules
 // about groups work it out; nothing else ties the two.

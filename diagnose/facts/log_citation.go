@@ -3,7 +3,6 @@ package facts
 import (
 	"cmp"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -46,8 +45,7 @@ func NamePlace(line diagnose.LogFinding) string {
 // writeLokiCommand returns a command that prints a line, and the stack trace below it.
 func writeLokiCommand(place diagnose.LogPlace) string {
 	from := place.At.UTC()
-	query := "'" + strings.ReplaceAll(place.Query, "'", `'\''`) + "'"
 
 	return "logcli query --forward --limit=200 --from=" + from.Format(time.RFC3339Nano) +
-		" --to=" + from.Add(time.Second).Format(time.RFC3339Nano) + " " + query
+		" --to=" + from.Add(time.Second).Format(time.RFC3339Nano) + " " + say.ShellQuote(place.Query)
 }

@@ -13,7 +13,7 @@ import (
 
 // holdsOnlyRetryTopics goes by the members' assignments, for a group whose lag is known only as a sum.
 func (g *group) holdsOnlyRetryTopics() bool {
-	state, _ := facts.State(g.Group)
+	state, _ := diagnose.LatestState(g.Group)
 
 	var held []diagnose.TopicPartition
 	for _, member := range state.Members {

@@ -90,7 +90,7 @@ func (g *group) dropPausesSeenOnce() {
 // Group measures a group from its own commits, end offsets and membership.
 func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	subject := facts.OfGroup(of.ID)
-	if _, described := facts.State(of); !described || !of.Usable() {
+	if _, described := diagnose.LatestState(of); !described || !of.Usable() {
 		return FromSigns(subject, nil, false)
 	}
 

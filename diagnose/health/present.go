@@ -23,7 +23,7 @@ func MeasurePresent(f *facts.Facts, group *diagnose.Group) GroupStatus {
 	}
 
 	lastCommit := findLastCommit(f, group)
-	state, _ := facts.State(group)
+	state, _ := diagnose.LatestState(group)
 	shouldCommit := len(state.Members) > 0 || groupHealth.State == diagnose.Unhealthy
 
 	if stall, isStalled := groupHealth.Sign(diagnose.SignStalled); isStalled {

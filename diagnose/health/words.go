@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -192,7 +191,7 @@ func describeUnproven(who string, sign diagnose.Sign) Words {
 // DescribeUsualWait says how long a group was seen to let records wait. It begins with a space, and is empty without such
 // a habit.
 func DescribeUsualWait(g *diagnose.Group) string {
-	state, _ := facts.State(g)
+	state, _ := diagnose.LatestState(g)
 
 	switch usualWait := g.Schedule; {
 	case usualWait.DelaySeconds > 0:

@@ -230,7 +230,7 @@ func holdsPromises(t *testing.T, d diagnose.Diagnosis, e diagnose.Evidence) {
 			t.Errorf("a finding without basis, subject or what decides: %+v", f)
 		}
 		for _, c := range f.Citations {
-			if _, ok := e.Lookup(c.Path); !ok {
+			if !evidencetest.HasPath(e, c.Path) {
 				t.Errorf("%s cites %s, which is not there", f.Class, c.Path)
 			}
 		}

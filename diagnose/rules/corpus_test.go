@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
@@ -74,7 +73,7 @@ func TestNobodyTakesOverDuringARebalance(t *testing.T) {
 		if len(c.Ev.Groups) != 1 {
 			continue
 		}
-		if state, _ := facts.State(&c.Ev.Groups[0]); state.State != "PreparingRebalance" {
+		if state, _ := diagnose.LatestState(&c.Ev.Groups[0]); state.State != "PreparingRebalance" {
 			continue
 		}
 		rebalancing++

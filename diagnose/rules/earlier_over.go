@@ -96,7 +96,7 @@ func countMembers(f *facts.Facts, id string) (_ int, isKnown bool) {
 		return 0, false
 	}
 
-	state, isKnown := facts.State(group)
+	state, isKnown := diagnose.LatestState(group)
 	return len(state.Members), isKnown
 }
 

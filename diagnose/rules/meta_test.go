@@ -240,7 +240,7 @@ func checkFinding(t *testing.T, e diagnose.Evidence, f diagnose.Finding) {
 		t.Errorf("%s lacks a summary, subject or confidence: %+v", f.Class, f)
 	}
 	for _, c := range f.Citations {
-		if _, ok := e.Lookup(c.Path); !ok {
+		if !evidencetest.HasPath(e, c.Path) {
 			t.Errorf("%s cites %s, which is not in the evidence", f.Class, c.Path)
 		}
 		if c.Value == "" {

@@ -76,7 +76,7 @@ func describePastGroup(f *facts.Facts) string {
 	}
 
 	members := "I found no record of its members."
-	if state, known := facts.State(g); known {
+	if state, known := diagnose.LatestState(g); known {
 		members = "It had " + say.Plural(len(state.Members), "member", "members") + "."
 	}
 

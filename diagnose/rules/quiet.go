@@ -214,7 +214,7 @@ func describeGroup(f *groups.Membership) string {
 		return ""
 	}
 
-	st, _ := facts.State(g)
+	st, _ := diagnose.LatestState(g)
 	words := "it has " + say.Plural(len(st.Members), "consumer", "consumers")
 	if len(st.Members) == 0 {
 		words = "it has no members"

@@ -35,7 +35,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		}
 
 		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
-			state, _ := facts.State(g)
+			state, _ := diagnose.LatestState(g)
 			if o.Decides = "the log and a thread dump of " + facts.NameMember(owner, state.Members); owner.Host != "" {
 				o.Decides += " on " + diagnose.MemberAddress(owner.Host)
 			}
@@ -99,7 +99,7 @@ func citePartition(g *diagnose.Group, index int) diagnose.Citation {
 }
 
 func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, bool) {
-	state, _ := facts.State(g)
+	state, _ := diagnose.LatestState(g)
 	for _, m := range state.Members {
 		if slices.Contains(m.Partitions, tp) {
 			return m, true
@@ -111,7 +111,7 @@ func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, 
 
 // citeGroup describes a group's present state and lag.
 func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
-	st, ok := facts.State(g)
+	st, ok := diagnose.LatestState(g)
 	if !ok {
 		return nil
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/test/lab"
 )
@@ -94,7 +95,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 func fillByHand(command string, facts []diagnose.Fact) string {
 	edits := []string{`"$BOOTSTRAP"`, `"$BOOTSTRAP" --command-config admin.properties`}
 	for _, fact := range facts {
-		word := playbooks.ShellQuote(fact.Text)
+		word := say.ShellQuote(fact.Text)
 		if fact.Unit == diagnose.UnitCount {
 			word = fmt.Sprintf("%.0f", fact.Number)
 		}

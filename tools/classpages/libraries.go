@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // libraryTable has a row for each client library.
@@ -91,7 +91,7 @@ func describeRebalanceTimeout(p clients.Profile) string {
 }
 
 func describeSetting(name string, byDefault time.Duration) string {
-	return "`" + name + "` (default " + playbooks.Seconds(byDefault.Seconds()) + ")"
+	return "`" + name + "` (default " + richtext.Seconds(byDefault.Seconds()) + ")"
 }
 
 func describeSessionLimits(p clients.Profile) string {

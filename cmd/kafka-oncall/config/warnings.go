@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -40,7 +41,7 @@ func (c Config) Warnings() []strictyaml.Problem {
 
 	if c.PlaybooksDir != "" {
 		if _, ws := c.lintFolder(); len(ws) > 0 {
-			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint -c %s", richtext.Count(len(ws), "warning"), playbooks.ShellQuote(c.File))
+			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint -c %s", richtext.Count(len(ws), "warning"), say.ShellQuote(c.File))
 		}
 	}
 

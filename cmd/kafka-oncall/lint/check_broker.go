@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -88,7 +88,7 @@ const anyHeap = 32e9
 func roundUp8(n int64) int64 { return int64(kafkaconfig.RoundSlots(float64(n))) }
 
 func heap(sessions float64) string {
-	return playbooks.Bytes(kafkaconfig.CacheBytes(sessions, kafkaconfig.PartitionsAssumed))
+	return say.Bytes(kafkaconfig.CacheBytes(sessions, kafkaconfig.PartitionsAssumed))
 }
 
 // groupBounds looks at who may join: clients send 45 s (10 s before 3.0).

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -349,7 +348,7 @@ func span(seconds float64) string {
 	digits := func(n float64) string { return strconv.FormatFloat(n, 'g', 4, 64) }
 	switch {
 	case seconds <= 0 || seconds >= 0.9999:
-		return playbooks.Seconds(seconds)
+		return richtext.Seconds(seconds)
 	case seconds < 1e-3:
 		return digits(seconds*1e6) + " µs"
 	default:

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -213,5 +212,5 @@ func millis(n int64) string {
 		return fmt.Sprintf("%d ms", n)
 	}
 
-	return playbooks.Seconds(float64(n) / 1000)
+	return richtext.Seconds(float64(n) / 1000)
 }

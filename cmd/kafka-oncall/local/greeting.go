@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // greeting is what the terminal shows once the bot runs.
@@ -88,15 +88,15 @@ func (g greeting) printGaps(out *render.Printer) {
 
 // formatCurl returns a command whose alert has the bot check the first cluster.
 func (g greeting) formatCurl() string {
-	command := "curl -sS --noproxy '*' " + playbooks.ShellQuote(g.formatWebhookURL("127.0.0.1"))
+	command := "curl -sS --noproxy '*' " + say.ShellQuote(g.formatWebhookURL("127.0.0.1"))
 	if file := g.findTokenFile(); file != "" {
-		command += ` -H "Authorization: Bearer $(cat ` + playbooks.ShellQuote(file) + `)"`
+		command += ` -H "Authorization: Bearer $(cat ` + say.ShellQuote(file) + `)"`
 	}
 
 	clusterLabel := cmp.Or(cmp.Or(g.cfg.Server.Labels.Cluster...), "cluster")
 	body := fmt.Sprintf(`{"alerts":[{"labels":{"alertname":"MyFirstAlert",%q:%q}}]}`, clusterLabel, g.cfg.Clusters[0].Name)
 
-	return command + " -d " + playbooks.ShellQuote(body)
+	return command + " -d " + say.ShellQuote(body)
 }
 
 func (g greeting) printReceiver(out *render.Printer) {

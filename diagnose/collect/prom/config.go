@@ -58,10 +58,6 @@ type Config struct {
 	PodSelector string `yaml:"pod_selector"`
 }
 
-// SetDirectory makes relative file names in the HTTP block relative to dir, the
-// configuration file's folder.
-func (c *Config) SetDirectory(dir string) { c.HTTP.SetDirectory(dir) }
-
 // BrokerIDConfig reads broker ids off a label that this site uses for it.
 type BrokerIDConfig struct {
 	// Label is the label to look at, for example "instance".

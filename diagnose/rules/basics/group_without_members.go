@@ -89,7 +89,7 @@ func isStoppedService(u diagnose.UnreadGroup, now time.Time) bool {
 
 // judgeUnread judges a group whose members, lag and history were read.
 func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
-	st, described := facts.State(g)
+	st, described := diagnose.LatestState(g)
 	lag, lagRead := diagnose.LastLag(g)
 	switch {
 	case !g.Usable() || !described:

@@ -27,7 +27,7 @@ func limitReachedRule() facts.Rule {
 func judgeFullGroups(f *facts.Facts) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
-		st, ok := facts.State(g)
+		st, ok := diagnose.LatestState(g)
 		b := f.Broker(g.Coordinator)
 		if !ok || !g.Reading.OK() || b == nil || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue

@@ -42,7 +42,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			continue
 		}
 
-		st, ok := facts.State(g)
+		st, ok := diagnose.LatestState(g)
 		if !ok || !g.Reading.OK() || diagnose.GroupStateOf(st) != diagnose.GroupStable || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue
 		}

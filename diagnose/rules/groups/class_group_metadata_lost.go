@@ -137,7 +137,7 @@ func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
 // been empty, and have left a tombstone.
 func (s *groupHistory) findVanishedGroup() *stateLoss {
 	group := s.group
-	if !facts.Unlisted(group) || group.History.Status != diagnose.StatusEmpty {
+	if !diagnose.IsUnlisted(group) || group.History.Status != diagnose.StatusEmpty {
 		return nil
 	}
 

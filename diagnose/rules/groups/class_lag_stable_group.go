@@ -111,7 +111,7 @@ func (f *Membership) measureLagTrend(group *diagnose.Group) (lagTrend, bool) {
 // stay the same and keep consuming. The answer is No if the offsets have stopped altogether or members came and went,
 // since other rules explain that.
 func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
-	state, isDescribed := facts.State(group)
+	state, isDescribed := diagnose.LatestState(group)
 	if !group.Usable() || !isDescribed {
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
 	}

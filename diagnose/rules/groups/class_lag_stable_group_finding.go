@@ -11,7 +11,7 @@ import (
 )
 
 func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membership stability, shift timeline.Shift) diagnose.Outcome {
-	state, _ := facts.State(group)
+	state, _ := diagnose.LatestState(group)
 	stateWords := fmt.Sprintf("%s, %s", state.State, say.Plural(len(state.Members), "member", "members"))
 
 	outcome := diagnose.Outcome{
@@ -189,7 +189,7 @@ func buildGrowingLagSymptom(f *Membership, group *diagnose.Group, trend lagTrend
 		Citations: []diagnose.Citation{cite},
 	}
 
-	state, isDescribed := facts.State(group)
+	state, isDescribed := diagnose.LatestState(group)
 	judged := judgeLag(f, group)
 
 	switch {

@@ -230,7 +230,7 @@ func shareSetting(group *diagnose.Group, name string, fallback int) int {
 // hasSingleConsumer reports whether the partition is assigned to exactly one member of a share group, in which several
 // members may read the same partition.
 func hasSingleConsumer(group *diagnose.Group, partition diagnose.TopicPartition) bool {
-	state, _ := facts.State(group)
+	state, _ := diagnose.LatestState(group)
 	consumers := 0
 	for _, member := range state.Members {
 		if slices.Contains(member.Partitions, partition) {

@@ -45,7 +45,7 @@ func judgeStreams(f *Membership) []diagnose.Outcome {
 
 // judgeNotReady answers whether a missing or mismatched topic keeps a Streams application from starting.
 func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
-	state, described := facts.State(group)
+	state, described := diagnose.LatestState(group)
 	if !group.Usable() || !described {
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
 	}

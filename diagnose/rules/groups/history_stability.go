@@ -36,7 +36,7 @@ func (f *Membership) checkStabilitySince(group *diagnose.Group, from time.Time) 
 	}
 	unchanged := func(by diagnose.Citation) stability { return stability{Known: true, By: by} }
 
-	if facts.Unlisted(group) {
+	if diagnose.IsUnlisted(group) {
 		words := "no broker lists the group at " + say.Clock(group.AsOf)
 		return changed(facts.Cite(diagnose.PathOfGroup(group.ID, "status"), words, group.Reading))
 	}

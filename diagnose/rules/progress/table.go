@@ -65,7 +65,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		t.health = health.Group(f, g)
 	}
 
-	state, described := facts.State(g)
+	state, described := diagnose.LatestState(g)
 	t.st = state
 	if described && len(state.Members) > 0 {
 		t.settled = diagnose.GroupStateOf(state).IsConsuming()

@@ -540,8 +540,12 @@ func (c Scope) findOldBrokerFact() []diagnose.Fact {
 	var v facts.Values
 	for _, i := range c.Only(diagnose.LogSoftwareVersion) {
 		f := c.S.All[i]
+
 		var major, minor int
-		if n, _ := fmt.Sscanf(f.Version, "%d.%d", &major, &minor); f.By == "broker" && n == 2 && (major < 2 || (major == 2 && minor < 5)) {
+		_, err := fmt.Sscanf(f.Version, "%d.%d", &major, &minor)
+		lacksFix := err == nil && (major < 2 || (major == 2 && minor < 5))
+
+		if f.By == "broker" && lacksFix {
 			v.Text("broker_version", f.Version)
 			break
 		}

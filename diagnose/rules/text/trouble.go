@@ -116,9 +116,6 @@ func (c Scope) wasRejectedAfter(since time.Time) bool {
 	}).Has(diagnose.LogMemberUnknown, diagnose.LogHeartbeatUnknown)
 }
 
-// Trouble is what the log's errors say by themselves, the worst first.
-func (s *Log) Trouble() []diagnose.Finding { return s.Order(nil) }
-
 // listTroubles gathers error lines that say the same. Known errors come before others, and
 // causes before what follows from them.
 func (s *Log) listTroubles() []*errorLines {

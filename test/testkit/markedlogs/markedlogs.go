@@ -6,12 +6,13 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // Marker stands for a password or a customer's data. It is too long to come up by chance in a random id.
@@ -43,7 +44,7 @@ type Log struct {
 func List(tb testing.TB) []Log {
 	tb.Helper()
 
-	repository := os.DirFS(findRoot(tb))
+	repository := os.DirFS(evidencetest.RepoPath("."))
 	var all []Log
 
 	err := fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -83,21 +84,6 @@ func List(tb testing.TB) []Log {
 	}
 
 	return all
-}
-
-func findRoot(tb testing.TB) string {
-	tb.Helper()
-
-	dir, err := os.Getwd()
-	for err == nil && dir != filepath.Dir(dir) {
-		if _, missing := os.Stat(filepath.Join(dir, "go.mod")); missing == nil {
-			return dir
-		}
-		dir = filepath.Dir(dir)
-	}
-
-	tb.Fatalf("no go.mod above the test's folder: %v", err)
-	return ""
 }
 
 var (
