@@ -28,18 +28,8 @@ type Config struct {
 	Store string `yaml:"store"`
 	// StorePassword is the password for PostgreSQL.
 	StorePassword secret.Text `yaml:"-"`
-	// Channel gets what no route names; Fallback gets what its channel refuses.
-	Channel  string `yaml:"channel"`
-	Fallback string `yaml:"fallback_channel"`
-	// WithoutSlack says that incidents go only to Alertmanager.
-	WithoutSlack bool `yaml:"-"`
-	// Teams are tried in order, before Routes.
-	Teams []routing.Team `yaml:"teams"`
-	// Routes are tried in order.
-	Routes []routing.Route `yaml:"routes"`
-	// Clusters are the configured clusters, for commands; the caller sets them
-	// from its own list of clusters.
-	Clusters []routing.Cluster `yaml:"-"`
+	// Config says where things go.
+	routing.Config `yaml:",inline"`
 	// WorkspaceURL makes links to messages, for example https://acme.slack.com. "" asks Slack.
 	WorkspaceURL string `yaml:"workspace_url"`
 	// Card is the user's own layout of an incident's card; see playbooks.ParseLayout.
@@ -60,10 +50,6 @@ type Config struct {
 	// APITokens are the bearer tokens that may ask over HTTP; none = nobody may.
 	APITokens []secret.Text       `yaml:"-"`
 	Bounds    alertmanager.Bounds `yaml:"bounds"`
-	// Labels is the mapping from alert labels to subjects.
-	Labels alertmanager.Mapping `yaml:"labels"`
-	// Call names who is notified where somebody has to act now.
-	Call routing.Call `yaml:"call"`
 	// Rights say who may press which button.
 	Rights routing.Rights `yaml:"rights"`
 	// Incident holds the times of an incident's life.
@@ -101,10 +87,9 @@ func DefaultConfig() Config {
 		Listen:           ":8080",
 		Store:            "kafka-oncall.db",
 		Bounds:           alertmanager.DefaultBounds(),
-		Labels:           alertmanager.DefaultMapping(),
+		Config:           routing.Config{Labels: alertmanager.DefaultMapping(), Call: routing.Call{Again: 15 * time.Minute}},
 		Incident:         incident.DefaultPolicy(),
 		FirstVerdict:     5 * time.Second,
-		Call:             routing.Call{Again: 15 * time.Minute},
 		CheckTimeout:     15 * time.Second,
 		Parallel:         4,
 		JoinCommands:     15 * time.Second,

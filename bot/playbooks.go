@@ -13,9 +13,8 @@ func (c Config) PlaybookSite() playbooks.Site {
 		site.Teams[team.Name] = team.Commands
 	}
 
-	routes := c.toRouting()
 	site.FindTeam = func(diagnosis diagnose.Diagnosis) string {
-		return routes.FindOwner(diagnosis.Target.Cluster, findAdvisedSubject(diagnosis)).Team
+		return c.FindOwner(diagnosis.Target.Cluster, findAdvisedSubject(diagnosis)).Team
 	}
 
 	return site

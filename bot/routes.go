@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
@@ -36,15 +35,4 @@ func validateCall(key string, who []string) (errs []error) {
 		}
 	}
 	return errs
-}
-
-// Channels returns the channels that alerts may go to.
-func (c Config) Channels() []string { return c.toRouting().Channels() }
-
-// Audiences says who is mentioned in which channel. The fallback channel may get any thread.
-func (c Config) Audiences() []slack.Audience { return c.toRouting().Audiences() }
-
-// FindOwner returns who gets an outage that the watcher finds.
-func (c Config) FindOwner(cluster string, sub incident.Subject) incident.Owner {
-	return c.toRouting().FindOwner(cluster, sub)
 }

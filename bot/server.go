@@ -78,7 +78,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, fmt.Errorf("checking labels.broker_pod: %w", err)
 	}
 
-	clusterNames := cfg.toRouting().ListClusterNames()
+	clusterNames := cfg.ListClusterNames()
 	mapping = mapping.WithClusters(clusterNames, deps.Inventory)
 
 	log, clusters := env.NewClusterLog(deps.Log)

@@ -63,7 +63,7 @@ func (c Config) validateTeam(key string, team routing.Team, earlier []routing.Te
 	}
 
 	for i, name := range team.Clusters {
-		known := c.toRouting().ListClusterNames()
+		known := c.ListClusterNames()
 		if !slices.Contains(known, name) {
 			hint := say.DidYouMean(name, known)
 			problem := fmt.Sprintf("there is no cluster %q%s; there are: %s", name, hint, strings.Join(known, ", "))

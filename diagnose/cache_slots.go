@@ -1,10 +1,8 @@
 package diagnose
 
-// This file says which findings call for a larger fetch session cache, so that an incident and a single
-// diagnosis count the same brokers.
-
 // NeedsMoreCacheSlots reports whether a finding is a cache that its clients outgrow. More slots don't help against a leak, and
-// one wave of evictions proves nothing unless the clients were counted.
+// one wave of evictions proves nothing unless the clients were counted. Incidents and single diagnoses both ask it, so
+// that they count the same brokers.
 func NeedsMoreCacheSlots(finding Finding) bool {
 	goesOn := !finding.IsOver() && !finding.IsEnding()
 	if !finding.Class.Is(FullCache) || !goesOn || finding.Aside {

@@ -13,7 +13,7 @@ type GapReason string
 
 // The reasons.
 const (
-	// GapLogin says that a broker refuses the password, token or client certificate, Credentials that the bot can't load them.
+	// GapLogin says that a broker refuses the password, token or client certificate, GapCredentials that the bot can't load them.
 	GapLogin       GapReason = "login"
 	GapCredentials GapReason = "credentials"
 	GapUnreachable GapReason = "unreachable"

@@ -1,7 +1,5 @@
 package diagnose
 
-// This file names the states that Kafka reports for a group, and says what each of them means.
-
 // GroupState is a group's state, as Kafka spells it. It is empty where a broker or a source gives none.
 type GroupState string
 

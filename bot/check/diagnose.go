@@ -177,7 +177,7 @@ func (s *Scheduler) storeVerdict(ctx context.Context, tx *store.Tx, verdict Verd
 		return nil
 	}
 
-	return tx.AddEvidenceKeeping(ctx, evidence, s.Config().KeepEvidence, verdict.Job.Turns)
+	return tx.AddEvidence(ctx, evidence, s.Config().KeepEvidence, verdict.Job.Turns)
 }
 
 // ExplainFailure says why a diagnosis has failed, in a sentence that may be shown to people.

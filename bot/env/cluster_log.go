@@ -20,7 +20,7 @@ type incidentCluster struct {
 	closed bool
 }
 
-// NewClusterLog wraps a log, and returns with it the Clusters from which it learns each incident's cluster.
+// NewClusterLog wraps a log, and returns with it the ClusterLog from which it learns each incident's cluster.
 func NewClusterLog(log *slog.Logger) (*slog.Logger, *ClusterLog) {
 	clusters := &ClusterLog{byID: map[string]incidentCluster{}}
 	return slog.New(handler{log.Handler(), clusters}), clusters

@@ -19,7 +19,7 @@ const (
 	EventVerdict = "verdict"
 	EventAsked   = "asked"
 	EventRepost  = "repost"
-	// EventForm is a filled-in form, and Silenced Alertmanager's answer to the silences of one.
+	// EventForm is a filled-in form, and EventSilenced Alertmanager's answer to the silences of one.
 	EventForm     = "form"
 	EventSilenced = "silenced"
 	EventExpired  = "expired"
@@ -33,7 +33,7 @@ const (
 	EventPageSilence = "page_silence"
 	// EventGivenCommands is a slash command or a message that holds commands such as "ack".
 	EventGivenCommands = "orders"
-	// EventExpected is what somebody says is expected, and Resumed a retired group that reads again.
+	// EventExpected is what somebody says is expected, and EventResumed a retired group that reads again.
 	EventExpected = "expected"
 	EventResumed  = "resumed"
 )

@@ -69,7 +69,7 @@ func (f *failures) clearIfQuiet() bool {
 	return true
 }
 
-// StoreHealthDeps are a Monitor's neighbours.
+// StoreHealthDeps are a StoreHealth's neighbours.
 type StoreHealthDeps struct {
 	Log     *slog.Logger
 	Metrics *Metrics
@@ -85,7 +85,7 @@ type StoreHealth struct {
 	failures failures
 }
 
-// NewStoreHealth returns a Monitor that knows of no failure.
+// NewStoreHealth returns a StoreHealth that knows of no failure.
 func NewStoreHealth(deps StoreHealthDeps) *StoreHealth { return &StoreHealth{StoreHealthDeps: deps} }
 
 // NoteFailedWrite counts a write that failed, and makes the server unready if the database is to blame.

@@ -7,8 +7,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// This file answers the small questions about an incident or a target that several parts of the bot ask.
-
 // SubjectOf returns a target as an incident's subject.
 func SubjectOf(target diagnose.Target) Subject {
 	switch {

@@ -14,7 +14,7 @@ import (
 // This file keeps asking Slack what the bot must know before an alert comes: whether it is reachable and takes
 // the token, which channels are closed, whom a mention reaches, and where links lead.
 
-// WorkspaceDeps are a Monitor's neighbours.
+// WorkspaceDeps are a Workspace's neighbours.
 type WorkspaceDeps struct {
 	env.Env
 	// Slack is nil where the bot can't ask Slack about itself, and Audiences where it can't ask whom a mention reaches.
@@ -36,7 +36,7 @@ type Workspace struct {
 	lastAnswered atomic.Pointer[time.Time]
 }
 
-// NewWorkspace returns a Monitor that has not asked yet.
+// NewWorkspace returns a Workspace that has not asked yet.
 func NewWorkspace(deps WorkspaceDeps) *Workspace {
 	return &Workspace{WorkspaceDeps: deps, wake: env.NewSignal()}
 }

@@ -30,7 +30,7 @@ func TestPagesAreFollowedThroughTheRoutes(t *testing.T) {
 }
 
 func TestOwnersAndIdlePatternsAreReported(t *testing.T) {
-	cfg := bot.Config{Channel: "C1", Teams: []routing.Team{{Name: "shop", Channel: "C2", Groups: []string{"orders*", "cart"}}}, Routes: []routing.Route{{Match: map[string]string{"group": "gone"}, Channel: "C3"}}}
+	cfg := bot.Config{Config: routing.Config{Channel: "C1", Teams: []routing.Team{{Name: "shop", Channel: "C2", Groups: []string{"orders*", "cart"}}}, Routes: []routing.Route{{Match: map[string]string{"group": "gone"}, Channel: "C3"}}}}
 	f, names := &findings{}, diagnose.Names{Groups: []string{"orders", "orders-eu", "stray"}}
 	f.reportOwners(cfg, "prod", names.Groups)
 	f.reportIdlePatterns(cfg, map[string]diagnose.Names{"prod": names})

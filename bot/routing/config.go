@@ -11,17 +11,24 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
 )
 
-// Config is the part of bot.Config that says where things go. The fields mean what they do there.
+// Config is the part of the configuration that says where things go.
 type Config struct {
-	Channel      string
-	Fallback     string
-	WithoutSlack bool
-
-	Teams    []Team
-	Routes   []Route
-	Clusters []Cluster
-	Call     Call
-	Labels   alertmanager.Mapping
+	// Channel gets what no route names; Fallback gets what its channel refuses.
+	Channel  string `yaml:"channel"`
+	Fallback string `yaml:"fallback_channel"`
+	// WithoutSlack says that incidents go only to Alertmanager.
+	WithoutSlack bool `yaml:"-"`
+	// Teams are tried in order, before Routes.
+	Teams []Team `yaml:"teams"`
+	// Routes are tried in order.
+	Routes []Route `yaml:"routes"`
+	// Clusters are the configured clusters, for commands; the caller sets them
+	// from its own list of clusters.
+	Clusters []Cluster `yaml:"-"`
+	// Labels is the mapping from alert labels to subjects.
+	Labels alertmanager.Mapping `yaml:"labels"`
+	// Call names who is notified where somebody has to act now.
+	Call Call `yaml:"call"`
 }
 
 // Call says who is notified of what can't wait, and how soon again if nobody has pressed Acknowledge, 0 = only once.

@@ -33,15 +33,9 @@ func Pack(e Evidence) (Packed, error) {
 	return Packed{e, body}, err
 }
 
-// AddEvidence stores evidence and keeps the first and the newest keep-1 of the
-// incident.
-func (t *Tx) AddEvidence(ctx context.Context, p Packed, keep int) error {
-	return t.AddEvidenceKeeping(ctx, p, keep, nil)
-}
-
-// AddEvidenceKeeping is [Tx.AddEvidence] for an incident that prefers some of its evidence, by id, to newer pieces.
-// It keeps no more than keep in all.
-func (t *Tx) AddEvidenceKeeping(ctx context.Context, p Packed, keep int, preferred []string) error {
+// AddEvidence stores evidence. The incident keeps no more than keep pieces: its first, then those whose ids are
+// preferred, and then the newest.
+func (t *Tx) AddEvidence(ctx context.Context, p Packed, keep int, preferred []string) error {
 	e := p.e
 	if _, err := t.exec(ctx, `INSERT INTO evidence (id, incident, taken, diagnosis, body) VALUES (?, ?, ?, ?, ?)
 ON CONFLICT (id) DO NOTHING`, e.ID, e.Incident, e.Taken.UnixMilli(), e.Diagnosis, p.body); err != nil {

@@ -140,7 +140,7 @@ func TestEvidenceIsBoundedAndKeepsTheFirst(t *testing.T) {
 			return tx.AddEvidence(t.Context(), packed(t, Evidence{
 				ID: string(rune('a' + i)), Incident: "i", Taken: t0.Add(time.Duration(i) * time.Minute),
 				Diagnosis: []byte("{}"), Body: []byte(strings.Repeat("x", 1000)),
-			}), 3)
+			}), 3, nil)
 		})
 	}
 	got, err := s.EvidenceOf(t.Context(), "i")
@@ -154,7 +154,7 @@ func TestPreferredEvidenceOutlastsNewerPieces(t *testing.T) {
 	for i := range 10 {
 		piece := Evidence{ID: string(rune('a' + i)), Incident: "i", Taken: t0.Add(time.Duration(i) * time.Minute), Diagnosis: []byte("{}")}
 		update(t, s, func(tx *Tx) error {
-			return tx.AddEvidenceKeeping(t.Context(), packed(t, piece), 4, []string{"b", "c", "e"})
+			return tx.AddEvidence(t.Context(), packed(t, piece), 4, []string{"b", "c", "e"})
 		})
 	}
 
@@ -177,7 +177,7 @@ func TestCleanKeepsOpenIncidents(t *testing.T) {
 			if err := tx.SaveIncident(ctx, i); err != nil {
 				return err
 			}
-			if err := tx.AddEvidence(ctx, packed(t, Evidence{ID: i.ID, Incident: i.ID, Taken: t0, Diagnosis: []byte("{}")}), 5); err != nil {
+			if err := tx.AddEvidence(ctx, packed(t, Evidence{ID: i.ID, Incident: i.ID, Taken: t0, Diagnosis: []byte("{}")}), 5, nil); err != nil {
 				return err
 			}
 		}

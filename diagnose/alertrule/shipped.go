@@ -6,7 +6,7 @@ package alertrule
 // ShippedLabel is on every shipped alert. Copies from earlier releases lack it.
 const ShippedLabel = "kafka_oncall_rule"
 
-// The values of Label.
+// The values of ShippedLabel.
 const (
 	// ReadsBot marks a rule whose expression reads one of the bot's own metrics.
 	ReadsBot = "bot"

@@ -80,7 +80,7 @@ func CountSessions(consumers, followers, surge float64) float64 {
 	return finite(consumers)*(1+finite(surge)) + 2*finite(followers)
 }
 
-// WantSlots is Sessions with room for uneven parts.
+// WantSlots is [CountSessions] with room for uneven parts.
 func WantSlots(sessions float64) float64 {
 	sessions = finite(sessions)
 	return sessions * SkewFor(sessions)

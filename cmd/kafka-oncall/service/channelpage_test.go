@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -17,10 +16,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/test/fakes/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
-
-var update = flag.Bool("update", false, "write the thread in docs/slack.md, and the simulator's recorded scores and verdicts")
 
 // reader is a Poster that notes what somebody who follows one thread sees.
 type reader struct {
@@ -141,7 +139,7 @@ func TestChannelPageShowsARealThread(t *testing.T) {
 	if !found {
 		t.Fatalf("%s has no text block for:\n%s", page, thread)
 	}
-	if *update {
+	if evidencetest.ShouldUpdate() {
 		check(t, os.WriteFile(page, []byte(before+"```text\n"+thread+"\n```"+after), 0o644))
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/test/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/test/sim/judge"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
@@ -41,7 +42,7 @@ func playFixedSet(t *testing.T) {
 			scenario.Groups = scenario.Groups[:c.groups]
 			verdict := judge.Judge(simulate(t, scenario, c.by))
 			got, file := newRecordedScore(verdict), filepath.Join("testdata", "simulator", name+".json")
-			if *update {
+			if evidencetest.ShouldUpdate() {
 				text, err := json.MarshalIndent(got, "", "  ")
 				check(t, err)
 				check(t, os.WriteFile(file, append(text, '\n'), 0o600))

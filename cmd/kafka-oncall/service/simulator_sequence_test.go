@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/test/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/test/sim/model"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
@@ -42,7 +43,7 @@ func TestVerdictSequences(t *testing.T) {
 				}
 			})
 			file := filepath.Join("testdata", "simulator", name+".golden.txt")
-			if *update {
+			if evidencetest.ShouldUpdate() {
 				check(t, os.WriteFile(file, []byte(text.String()), 0o600))
 			}
 			want, err := os.ReadFile(file)

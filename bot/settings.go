@@ -6,23 +6,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
-func (c Config) toRouting() routing.Config {
-	return routing.Config{
-		Channel:      c.Channel,
-		Fallback:     c.Fallback,
-		WithoutSlack: c.WithoutSlack,
-		Teams:        c.Teams,
-		Routes:       c.Routes,
-		Clusters:     c.Clusters,
-		Call:         c.Call,
-		Labels:       c.Labels,
-	}
-}
-
 // toSettings leaves out what is built from the configuration: the playbooks, the layout and the mapping.
 func (c Config) toSettings() *routing.Settings {
 	return &routing.Settings{
-		Config:           c.toRouting(),
+		Config:           c.Config,
 		Rights:           c.Rights,
 		WorkspaceURL:     c.WorkspaceURL,
 		Links:            paging.RedirectRunbooks(c.Links, c.RunbookURL),
