@@ -98,7 +98,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 		var wg source.Group
 		wg.Go(func() { out.Stored = k.prober.ReadLargestTopics(ctx, c.topo, disks, target.Broker) })
 		if p != nil {
-			wg.Go(func() { out.TrafficReading, out.Traffic = p.Traffic(ctx, c.q.At, prom.Result(c.prom)) })
+			wg.Go(func() { out.TrafficReading, out.Traffic = p.Traffic(ctx, c.q.At, c.prom) })
 		}
 
 		if w := &out.Writes; c.topo.Topics[target.Topic] != nil && !c.q.past {
@@ -106,7 +106,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 			w.Overdue = slices.ContainsFunc(c.r.watcher.SilentTopics(), func(s watch.SilentTopic) bool { return s.Topic == target.Topic })
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
 				var m prom.WriteMeters
-				w.MetersReading, m = p.Writes(ctx, c.q.At, prom.Result(c.prom), target.Topic)
+				w.MetersReading, m = p.Writes(ctx, c.q.At, c.prom, target.Topic)
 				w.Accepted = m.Accepted
 				w.Rejected = m.Oversized || m.Failed
 				w.Oversized = m.Oversized

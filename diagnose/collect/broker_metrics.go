@@ -75,7 +75,7 @@ func (s *sharedMetrics) read(ctx context.Context, source metricsReader, request 
 	// The reading is of the present, so that it serves all who have waited meanwhile.
 	at := s.now().UTC().Truncate(time.Millisecond)
 	result := source.Brokers(ctx, at, request.reach, request.brokers)
-	if !prom.Result(result).HasFailure() {
+	if !result.HasFailure() {
 		s.keep(request.reach, metricsReading{at: at, brokers: request.brokers, result: result})
 		return result
 	}

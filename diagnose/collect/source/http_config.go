@@ -20,7 +20,7 @@ var quotedValue = regexp.MustCompile("`[^`]*`")
 
 // UnmarshalYAML reads the block with the decoder it was written for. Unknown
 // fields are errors; their line numbers count from the block's first line.
-func (h *HTTPClient) UnmarshalYAML(b []byte) error {
+func (cfg *HTTPClient) UnmarshalYAML(b []byte) error {
 	c, err := config.LoadHTTPConfig(string(b))
 	if err != nil && strings.Contains(err.Error(), "field sigv4 not found") {
 		return errors.New("http_client: sigv4 belongs beside url, as prometheus.sigv4 or alertmanager.sigv4")
@@ -31,6 +31,6 @@ func (h *HTTPClient) UnmarshalYAML(b []byte) error {
 		return fmt.Errorf("http_client: %s", quotedValue.ReplaceAllString(err.Error(), "a value"))
 	}
 
-	h.HTTPClientConfig = *c
+	cfg.HTTPClientConfig = *c
 	return nil
 }
