@@ -39,7 +39,7 @@ var layers = []patterns{
 	{"diagnose/collect"},
 
 	// The rules.
-	{"diagnose/rules/text"},
+	{"diagnose/rules/text", "diagnose/rules/lost"},
 	{"diagnose/rules/basics", "diagnose/rules/sessions", "diagnose/rules/progress", "diagnose/rules/groups"},
 	{"diagnose/rules"},
 	{"diagnose/score"},
