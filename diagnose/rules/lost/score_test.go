@@ -84,3 +84,36 @@ func isAboutLosses(f diagnose.Finding) bool {
 	_, hasDrop := f.Fact("dropped_at")
 	return hasDrop || truthtest.NamesTrigger(f.Class) || f.Class == diagnose.RollingDeploy
 }
+
+// People answer a card's question by its open causes, so the true one must be among them.
+func TestTheTrueCauseStaysOpen(t *testing.T) {
+	var unnamed, excluded int
+
+	for _, c := range truthtest.List(t) {
+		evidence := c.Read(t).Sorted()
+		f := facts.New(&evidence, diagnose.DefaultLimits())
+		if strings.HasPrefix(string(c.Truth), "=") || len(f.GroupsAsked()) == 0 {
+			continue
+		}
+
+		isTrue := func(row lost.Row) bool { return c.Truth.Grade(diagnose.Finding{Class: row.Cause}) == truthtest.Right }
+
+		verdict, found := lost.Judge(f, f.GroupsAsked()[0])
+		if !found || isTrue(*verdict.Lead.Row) {
+			continue
+		}
+
+		unnamed++
+		if !slices.ContainsFunc(verdict.Lead.ListOpenCauses(), isTrue) {
+			excluded++
+			if c.Set != truthtest.HeldOut {
+				t.Logf("%s/%s: %s is excluded", c.Set, c.Name, c.Truth)
+			}
+		}
+	}
+
+	t.Logf("of %d true causes that aren't named, %d are excluded", unnamed, excluded)
+	if 10*excluded > unnamed {
+		t.Error("that is more than a tenth")
+	}
+}
