@@ -167,7 +167,7 @@ type Partitions struct {
 	// BelowMin have fewer copies in sync than min.insync.replicas: writes with
 	// acks=all are refused.
 	BelowMin int `json:"below_min"`
-	// Since is from when on some partition has been faulty at every check of the
+	// Since is from when on some partition has been faulty at every sample of the
 	// watcher; zero when unknown.
 	Since time.Time `json:"since,omitzero"`
 	// MinReading says whether min.insync.replicas could be read.
@@ -206,7 +206,7 @@ type Disk struct {
 	Usable int64 `json:"usable"`
 	// Failed says that the broker gave this directory up after an I/O error.
 	Failed bool `json:"failed,omitempty"`
-	// Before is an earlier check of the watcher, for the pace; nil without one.
+	// Before is an earlier sample of the watcher, for the pace; nil without one.
 	Before *DiskPoint `json:"before,omitempty"`
 }
 

@@ -20,7 +20,7 @@
 //   - renamed.go: the earlier ids of steps, which incidents have stored.
 //   - lint*.go, settings.go: their mistakes.
 //   - next.go, branch.go, question.go, outcomes.go: choosing a step. worked.go and effect.go judge it afterwards.
-//   - shared_steps.go, poll_check.go, readerstep.go, changestep.go: the steps that no playbook holds.
+//   - shared_steps.go, readerstep.go, changestep.go: the steps that no playbook holds.
 //   - group_steps.go, logstep.go, missing_offsets.go, process_check.go, late_poll.go, hang_question.go, longer_timeout.go: particular steps.
 //   - values.go, scope.go, *_facts.go: the facts that steps go by.
 //   - fill.go, template.go, unnamed.go, command.go, shell.go, diff.go, hazard.go, library.go, spring.go: putting values into a step.

@@ -17,7 +17,7 @@ type Standing struct {
 	Cluster string    `json:"cluster,omitempty"`
 	Subject Subject   `json:"subject"`
 	At      time.Time `json:"at"`
-	// State is Unwell, Well or HealthUnknown, and empty where the diagnosis measures no health.
+	// State is Unhealthy, Healthy or HealthUnknown, and empty where the diagnosis measures no health.
 	State diagnose.HealthState `json:"state,omitempty"`
 	// Pending says that State is unknown only for now, and that a later check will tell. A group may have paused too
 	// briefly to count as stalled, for example.

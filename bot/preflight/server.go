@@ -16,7 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// bot is a running server, as it answers on its own address.
+// running is a server, as it answers on its own address.
 type running struct {
 	ready   string
 	metrics scrape

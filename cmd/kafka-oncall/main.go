@@ -4,8 +4,8 @@
 // named, 20 it cannot be told yet. All commands: 1 could not run, 2 bad usage
 // or configuration.
 //
-// To read on: root.go lists the commands, one file each; config.go is the
-// configuration file; collector.go builds the clients; card.go prints a
+// To read on: root.go lists the commands, one file each; package config reads the
+// configuration file; collector.go builds the clients; package render prints a
 // diagnosis.
 package main
 

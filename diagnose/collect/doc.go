@@ -12,13 +12,12 @@
 // text without addresses, and a hint about the missing ACL or exporter rule.
 //
 // This package decides what a question needs, and puts the evidence together: see runner.go and collection.go.
-// The reading is done by the packages under internal. Those for Kafka import only the ones before them:
+// The reading is done by the packages below it. Those for Kafka import only the ones before them:
 //
-//   - readkafka: a client that can only read
-//   - outcome: how a read went, in words
+//   - readkafka: a client that can only read, and how a read went
 //   - cluster: brokers, topics and leaders
 //   - sweep: all groups in a handful of requests per broker
-//   - history: the offsets topic, newest first
+//   - offsetstopic: the offsets topic, newest first
 //   - probe: settings, disks, controllers, and why a group is late
 //   - watch: the last hour
 //

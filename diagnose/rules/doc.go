@@ -7,11 +7,11 @@
 //
 //   - basics: brokers, partitions, disks, controllers, and groups that nobody reads
 //   - sessions: what the brokers' fetch session caches show
-//   - groups: who left a consumer group and why, weighed by one table (clues.go)
+//   - groups: who left a consumer group and why, weighed by one table (clues_*.go)
 //   - progress: why a group's partitions stall, lag or lose records
 //   - text: what log lines say where there is nothing else
 //
-// They share package facts, the signs that diagnose/health has measured, and two
+// They share package facts, the signs that package health has measured, and two
 // tables: diagnose/logs (errors that mean something alone) and diagnose/alertrule (what an
 // alert measures). A finding's [diagnose.Scope] holds the partitions and members that its
 // words and facts are about.

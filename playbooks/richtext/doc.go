@@ -1,8 +1,5 @@
 // Package richtext holds what a message is made of, and small tools for its text. It knows no incident and no playbook.
 //
-// Package playbooks has an alias for most types here, so their exported fields and methods are public. What only our
-// own code needs of them is a function, such as [TraitsOf].
-//
 // # The files
 //
 //   - message.go, title.go: [Message], with its spans, details, buttons and title.
@@ -10,4 +7,5 @@
 //   - snippets.go: the commands and diffs that people copy.
 //   - text.go, clean.go: joining sentences, and bounding text from outside.
 //   - value.go, moment.go, link.go, terms.go: how numbers, times, links and Kafka's terms are written.
+//   - markdown.go: a text as Markdown.
 package richtext

@@ -1,8 +1,6 @@
 // Package wording words the cards, the replies in their threads, and the answers to questions.
 //
 // It turns a [View] into a [richtext.Message], and loads no playbook: package playbooks puts the steps into the view first.
-// That package has an alias for many types here, so their exported fields and methods are public. What only playbooks
-// needs of them is a function, such as [SetPrevention].
 //
 // # The files
 //
@@ -15,7 +13,7 @@
 //   - asked*.go: the answers to questions in a thread.
 //   - alerts.go, change*.go, evidence.go, harm*.go, members.go, partitions.go, suspects.go: what several messages say.
 //   - shared_steps.go: the ids of the steps that no playbook holds.
-//   - lists.go, limits.go, richtext.go: small tools.
+//   - lists.go, limits.go: small tools.
 //
 // Tests that need a real playbook, and the golden files, are in package playbooks.
 package wording

@@ -162,7 +162,7 @@ type Checker interface {
 	Close() error
 }
 
-// Binary is a Looker that runs a kafka-oncall binary for each check. It has no
+// Binary is a Checker that runs a kafka-oncall binary for each check. It has no
 // memory: no watcher runs beside it.
 func Binary(path string) func(context.Context, Info, Params) (Checker, error) {
 	return func(_ context.Context, i Info, _ Params) (Checker, error) { return oncall{path, i}, nil }

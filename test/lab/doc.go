@@ -21,7 +21,7 @@
 // (rawMember) that do what no library would, hundreds of fetch sessions (driver),
 // and a proxy that understands Kafka's frames and can fall silent or balance.
 //
-// Params.Record keeps a run's raw material; with Params.Looker the cluster
+// Params.Record keeps a run's raw material; with Params.Checker the cluster
 // is diagnosed during and after the fault, and evidence and verdicts are kept beside
 // the truth.
 //

@@ -40,7 +40,7 @@ type Info struct {
 	ScrapeInterval   time.Duration `json:"scrape_interval,omitempty"`
 	OwnScrapes       bool          `json:"own_scrapes,omitempty"`
 	NoRequestMetrics bool          `json:"no_request_metrics,omitempty"`
-	// Connect is the REST address of a scenario's worker; only its Looker gets it.
+	// Connect is the REST address of a scenario's worker; only its Checker gets it.
 	Connect string `json:"connect,omitempty"`
 }
 

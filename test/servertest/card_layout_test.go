@@ -10,7 +10,7 @@ import (
 )
 
 // Teams may lay out the card their own way. A layout with a mistake, or one that Slack
-// refuses, costs its checks and not the alert.
+// refuses, costs its looks and not the alert.
 func TestOwnLayout(t *testing.T) {
 	for name, x := range map[string]struct {
 		card    string

@@ -14,8 +14,8 @@
 //
 // It is pure: no files, no clock. To read on: [Parse] reads a file and names
 // its kind (kind.go, settings.go), keys.go holds every key that Kafka 2.4 to
-// 4.4 and librdkafka 2.16 define (keys.tsv, from their own definitions by
-// gen/gen.sh), and each check is one function in a file named after what it
-// looks at. The arithmetic is that of package kafkaconfig, which the playbooks use
+// 4.4 and librdkafka 2.16 define (from package kafkaconfig, which
+// has their own definitions), and each check is one function in a file named after what it
+// looks at. The arithmetic is from there too, which the playbooks use
 // as well. docs/maintainers/specification.md lists the checks for people.
 package lint

@@ -23,9 +23,9 @@ func TestARiseOfWritesStaysTheCause(t *testing.T) {
 	restart := []draw.BotFailure{{Kind: draw.BotRestart, At: troubleAt + 6*time.Minute, Lasts: 10 * time.Second}}
 
 	for name, c := range map[string]struct {
-		shares  []float64
-		after   time.Duration
-		mishaps []draw.BotFailure
+		shares      []float64
+		after       time.Duration
+		botFailures []draw.BotFailure
 	}{
 		"on the minute":            {even, 0, nil},
 		"with an old skew":         {skewed, 20 * time.Second, nil},
@@ -33,7 +33,7 @@ func TestARiseOfWritesStaysTheCause(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			scenario := newPlainGroups(1)
-			scenario.BotFailures = c.mishaps
+			scenario.BotFailures = c.botFailures
 			scenario.Groups[0].Shares = c.shares
 			scenario.Groups[0].Events = []draw.Event{{Kind: draw.WritesRise, At: troubleAt + c.after, Lasts: 20 * time.Minute, Rate: 400}}
 

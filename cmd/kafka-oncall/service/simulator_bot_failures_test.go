@@ -49,11 +49,11 @@ func TestSimulatorKeepsThePromises(t *testing.T) {
 
 // simulatedBot is a server that can restart, with the alerts' way to it.
 type simulatedBot struct {
-	t       *testing.T
-	cfg     config.Config
-	kafka   inMemoryKafka
-	start   time.Time
-	mishaps []draw.BotFailure
+	t           *testing.T
+	cfg         config.Config
+	kafka       inMemoryKafka
+	start       time.Time
+	botFailures []draw.BotFailure
 
 	diagnoses diagnosisLog
 
@@ -81,7 +81,7 @@ func (b *simulatedBot) connectPager(deps *bot.Deps) {
 
 // playRestarts returns when the last restart is over.
 func (b *simulatedBot) playRestarts() {
-	for _, m := range b.mishaps {
+	for _, m := range b.botFailures {
 		if m.Kind == draw.BotRestart {
 			time.Sleep(time.Until(b.start.Add(m.At)))
 			s := <-b.running
@@ -95,7 +95,7 @@ func (b *simulatedBot) playRestarts() {
 
 // playStrayAlerts returns when the last of them has ended.
 func (b *simulatedBot) playStrayAlerts(groups []draw.Group) {
-	for _, m := range b.mishaps {
+	for _, m := range b.botFailures {
 		if m.Kind == draw.StrayAlerts {
 			alert := strayAlert{Status: "firing", StartsAt: b.start.Add(m.At)}
 			time.Sleep(time.Until(alert.StartsAt))
@@ -132,7 +132,7 @@ func (b *simulatedBot) postStrayAlerts(alert strayAlert, groups []draw.Group) {
 
 func (b *simulatedBot) has(kind draw.BotFailureKind) bool {
 	now := time.Since(b.start)
-	return slices.ContainsFunc(b.mishaps, func(m draw.BotFailure) bool { return m.Kind == kind && m.At <= now && now < m.End() })
+	return slices.ContainsFunc(b.botFailures, func(m draw.BotFailure) bool { return m.Kind == kind && m.At <= now && now < m.End() })
 }
 
 // ServeHTTP does the bot failures to webhooks. A request waits for a server that is down, as one that is retried does.

@@ -178,7 +178,7 @@ func TestSimulatorKeepsStatementsTrue(t *testing.T) {
 	}
 }
 
-func TestSimulatorKeepsWhatMishapsTaught(t *testing.T) {
+func TestSimulatorKeepsWhatBotFailuresTaught(t *testing.T) {
 	for name, c := range map[string]pastMiss{
 		"a deploy as a backlog ends":       {9924, "audit39", judge.GreenIsMeasured},
 		"a deploy during a partial stall":  {9924, "shipping13", judge.FalseStatements},

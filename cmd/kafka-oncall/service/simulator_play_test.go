@@ -40,7 +40,7 @@ func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, m
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		bot, slack := serveTrace(t, cluster, by)
-		bot.mishaps = scenario.BotFailures
+		bot.botFailures = scenario.BotFailures
 		ctx, cancel := context.WithDeadline(t.Context(), start.Add(draw.End))
 		defer cancel()
 		var playing sync.WaitGroup

@@ -34,7 +34,7 @@ func TestWeek(t *testing.T) {
 	})
 }
 
-// Groups that stop together are one thread soon after their patience. ./bench measures that among 20,000.
+// Groups that stop together are one thread soon after their patience. test/bench measures that among 20,000.
 func TestGroupsThatStopTogetherAreOneThread(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -345,7 +345,7 @@ const parallel = 3
 // read sends the plan's queries and the census.
 func (p *Client) read(ctx context.Context, d dialect, l queryScope) raw {
 	r := raw{dialect: d}
-	r.batches, _ = plan(d, p.set.overrides) // checked by NewPrometheus
+	r.batches, _ = plan(d, p.set.overrides) // checked by New
 	r.answers = make([]answer, len(r.batches))
 	slots := make(chan struct{}, parallel)
 	var wg source.Group

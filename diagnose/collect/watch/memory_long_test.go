@@ -20,7 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-// Storms must not eat the memory: 2,000 groups that change at every check.
+// Storms must not eat the memory: 2,000 groups that change at every round.
 func TestWatcherMemoryInAStorm(t *testing.T) {
 	sample.NeedsAll(t)
 	w := newIdleWatcher(t, Config{})

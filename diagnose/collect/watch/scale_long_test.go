@@ -16,7 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-// What a check costs is counted, since time differs from machine to machine: the requests
+// What a round costs is counted, since time differs from machine to machine: the requests
 // to a broker, and the allocations for a group with one member and 12 partitions.
 func TestALookAt20000Groups(t *testing.T) {
 	sample.NeedsAll(t)

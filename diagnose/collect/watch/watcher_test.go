@@ -261,7 +261,7 @@ func TestWatcherTakesAnyGroupName(t *testing.T) {
 	})
 }
 
-// A panic in one check, here in a goroutine below it, costs that look only.
+// A panic in one round, here in a goroutine below it, costs that round only.
 func TestWatcherSurvivesAPanic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))

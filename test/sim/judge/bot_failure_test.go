@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/sim/truth"
 )
 
-func TestWhichCardsAMishapExcuses(t *testing.T) {
+func TestWhichCardsABotFailureExcuses(t *testing.T) {
 	hung := newGroup("orders01", draw.OneHung, stopped)
 	job := newGroup("orders01", "", healthy)
 	job.IsJob = true
@@ -38,12 +38,12 @@ func TestWhichCardsAMishapExcuses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			run := truth.Run{Groups: []truth.Group{c.group}}
 			if !slices.Contains(listFailedBars(Judge(run, c.transcript)), c.bar) {
-				t.Error("it passes without the mishap")
+				t.Error("it passes without the failure")
 			}
 
 			run.BotFailures = []draw.BotFailure{{Kind: c.botFailure, At: faultAt - 10*minute, Lasts: 15 * minute}}
 			if fails := slices.Contains(listFailedBars(Judge(run, c.transcript)), c.bar); fails == c.isExcused {
-				t.Errorf("it fails with the mishap: %t", fails)
+				t.Errorf("it fails with the failure: %t", fails)
 			}
 		})
 	}

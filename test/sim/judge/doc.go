@@ -12,7 +12,7 @@
 //   - found*.go: cards that disagree with the bot's own diagnoses
 //   - promise*.go: the promises of docs/slack.md
 //   - paging*.go: outages with neither a page nor a true reason
-//   - answered.go and bot failure.go: what a responder's action or the bot's own failure excuses
+//   - answered.go and bot_failure.go: what a responder's action or the bot's own failure excuses
 //   - story*.go: answers about fetch session caches
 //
 // A true trigger isn't always the right cause: a session timeout is the cause of a freeze, but only a symptom of a

@@ -179,7 +179,7 @@ func TestPromises(t *testing.T) {
 	}
 }
 
-func TestWhatAMishapExcuses(t *testing.T) {
+func TestWhatABotFailureExcuses(t *testing.T) {
 	late := []Message{post(9*minute, "🔴 Group orders01", "slow batch"), mention(9 * minute)}
 	blind := []Message{post(3*minute, "🔴 I can't reach Kafka", ""), mention(3 * minute)}
 	hung, well := newGroup("orders01", draw.OneHung, stopped), newGroup("orders01", "", healthy)
