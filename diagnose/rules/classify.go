@@ -188,8 +188,9 @@ func orderFindings(f *groups.Membership, rules []facts.Rule, answers tally, find
 	findings = placeRecoveredLosses(findings)
 	noteHealthyTarget(f, answers, findings)
 
-	// Step 6: the first finding must be as urgent as the health.
+	// Step 6: the first finding must be as urgent as the health, and explain it.
 	findings = leadByHealth(f.Facts, findings)
+	findings = leadByPresentHarm(f.Facts, rules, findings)
 
 	// Step 7: competing causes aren't confirmed.
 	findings = doubtRivals(f.Facts, rules, findings)

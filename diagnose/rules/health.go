@@ -158,6 +158,35 @@ func leadByHealth(f *facts.Facts, findings []diagnose.Finding) []diagnose.Findin
 	return slices.Concat(findings[i:i+1], findings[:i], findings[i+1:])
 }
 
+// leadByPresentHarm puts first the finding that explains why a group is unhealthy now, if the first finding is about
+// members that the group lost, and explains none of its signs. For example, a coordinator's restart stays in the window
+// for minutes after the group has got over it, and its class is more severe than that of a rewind which goes on.
+func leadByPresentHarm(f *facts.Facts, rules []facts.Rule, findings []diagnose.Finding) []diagnose.Finding {
+	lead := findings[0]
+	_, health := findLeastUrgency(f)
+
+	doesHarm := func(finding diagnose.Finding) bool {
+		return slices.ContainsFunc(health.Signs, func(sign diagnose.Sign) bool {
+			return sign.State == diagnose.Unhealthy && canProduce(f, rules, finding, health.Subject, sign)
+		})
+	}
+
+	isAboutGroup := f.SubjectGroup(health.Subject) != nil && (lead.Subject == health.Subject || lead.Reaches(health.Subject))
+	isLoss := !lead.Dropout().At.IsZero()
+	if !isAboutGroup || !isLoss || doesHarm(lead) {
+		return findings
+	}
+
+	i := slices.IndexFunc(findings, func(other diagnose.Finding) bool {
+		return isHarmfulCause(other) && !lead.Urgency.Exceeds(other.Urgency) && doesHarm(other)
+	})
+	if i < 0 {
+		return findings
+	}
+
+	return slices.Concat(findings[i:i+1], findings[:i], findings[i+1:])
+}
+
 // findLeastUrgency returns the urgency that the health of what was asked about demands, and the health that
 // demands it, if one does.
 func findLeastUrgency(f *facts.Facts) (least diagnose.Urgency, worst diagnose.Health) {
