@@ -9,8 +9,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// churnRebalances is how many rebalances short-lived members must cause in the window.
-const churnRebalances = 8
+const (
+	// churnRebalances is how many rebalances short-lived members must cause in the window.
+	churnRebalances = 8
+	// shortestCalm is the least time without a short-lived member after which their rebalances count as over.
+	shortestCalm = time.Minute
+)
 
 // findChurn finds rebalances that keep coming, because members keep coming and going, or a client asks for them.
 func (g *group) findChurn() []diagnose.Sign {
@@ -46,8 +50,15 @@ func (g *group) listShortLivedChurn() []time.Time {
 		return nil
 	}
 
-	isOver := g.now.Sub(departures[len(departures)-1]) > timeline.MinStallTimeout
-	if isOver {
+	var longestPause time.Duration
+	for i := 1; i < len(departures); i++ {
+		longestPause = max(longestPause, departures[i].Sub(departures[i-1]))
+	}
+
+	// The faster members came and went, the sooner a calm shows that this has ended. Three of the longest pauses allow
+	// for a restart policy that doubles its delay.
+	calmNeeded := min(max(3*longestPause, shortestCalm), timeline.MinStallTimeout)
+	if g.now.Sub(departures[len(departures)-1]) > calmNeeded {
 		return nil
 	}
 

@@ -14,3 +14,10 @@ func TestARewindLeadsAfterACoordinatorsRestart(t *testing.T) {
 		t.Errorf("%s leads %d findings, want the rewind and then the coordinator", findings[0].Class, len(findings))
 	}
 }
+
+// Consumers crashed on a record every few seconds, until it was skipped. The last one left 117 s before the check.
+func TestShortLivedMembersAreOverAfterACalm(t *testing.T) {
+	if lead := classifyRecording(t, "cured-roll-back", asRecorded).Primary(); lead.Urgency != diagnose.NothingToDo {
+		t.Errorf("%s is %s: %s", lead.Class, lead.Urgency, lead.Headline)
+	}
+}
