@@ -21,3 +21,12 @@ func TestShortLivedMembersAreOverAfterACalm(t *testing.T) {
 		t.Errorf("%s is %s: %s", lead.Class, lead.Urgency, lead.Headline)
 	}
 }
+
+// A process has two consumers for two topics, with one group.instance.id. Each topic is unread half of the time.
+func TestASharedInstanceIDExplainsAnUnreadTopic(t *testing.T) {
+	findings := classifyRecording(t, "one-id-twice", asRecorded).Findings
+
+	if lead := findings[0]; len(findings) != 1 || lead.Class != diagnose.DuplicateStaticID || lead.Urgency != diagnose.ActNow {
+		t.Errorf("%s (%s) leads %d findings", lead.Class, lead.Urgency, len(findings))
+	}
+}

@@ -15,7 +15,9 @@ steps:
     safety: look
     if: always
     when: has(new_host)
-    text: The id last changed hands at {taken_over_at} ({takeovers} in all).
+    text: >-
+      The id last changed hands at {taken_over_at} ({takeovers} in all). If both hosts are the same, look also for two
+      consumers in one process.
     avoid: &notmore
       remedy: restart-consumer, restart-group
       text: Don't just restart them.
@@ -60,7 +62,8 @@ steps:
     safety: change-client
     text: >-
       Take the id from something that only one running process has, such as its host name or the ordinal of its StatefulSet
-      pod. In a Kubernetes Deployment with several replicas, don't set `group.instance.id` at all.
+      pod. If a process has several consumers, add a suffix for each. In a Kubernetes Deployment with several replicas,
+      don't set `group.instance.id` at all.
     avoid:
       text: Don't use a random id for each start.
       why: A restarted consumer would join as a new member, and the old member would stay listed for a session timeout.

@@ -22,7 +22,7 @@ func duplicateStaticIDRule() diagnose.Rule {
 			"membership before the window is known",
 		},
 		Source:   "KIP-345, KIP-848; measured: classic, the old process dies on 82, on a commit (once per partition) or on a heartbeat, whichever comes first; KIP-848, the newcomer dies on 111 and the holder is untouched. A benign static restart leaves the same records and no error",
-		Explains: []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
+		Explains: []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.UnownedPartition},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			{Name: "instance_id", Unit: diagnose.UnitText, Meaning: "the group.instance.id, where it is visible which", Optional: true},

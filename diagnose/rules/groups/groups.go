@@ -248,7 +248,7 @@ func Rules(m *Membership) []facts.Rule {
 
 	rules := []facts.Rule{
 		{Rule: strayCommitsRule(), Judge: bind(judgeStrayCommits), Covers: strayCommitsCover, Signs: unread},
-		{Rule: duplicateStaticIDRule(), Judge: bind(judgeDuplicateIDs), Signs: slices.Concat(lost, lagging)},
+		{Rule: duplicateStaticIDRule(), Judge: bind(judgeDuplicateIDs), Signs: slices.Concat(lost, stopped)},
 		{Rule: crashLoopRule(), Judge: bind(judgeCrashLoops), Signs: slices.Concat(lost, stopped)},
 		{Rule: streamsNotReadyRule(), Judge: bind(judgeStreams), Signs: stopped},
 		{Rule: shareLockShortRule(), Judge: bind(judgeShareLocks), Signs: lagging},
