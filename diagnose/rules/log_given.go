@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
@@ -20,18 +21,28 @@ func findLastGiven(e *diagnose.Evidence) (at time.Time) {
 // leadWithGivenLog puts the error of a given log before a symptom that was already measured when the log was given.
 // It keeps the symptom's urgency, and ends with it. What a log says of lost members is weighed with each loss instead.
 func leadWithGivenLog(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
-	symptom, h := found[0], f.HealthOf(found[0].Subject)
-	if f.SubjectGroup(symptom.Subject) == nil || !symptom.LeavesCauseOpen() || h.State != diagnose.Unhealthy || findLastGiven(f.Evidence).Before(h.Signs[0].Since) {
+	symptom := found[0]
+	health := f.HealthOf(symptom.Subject)
+
+	lacksCause := f.SubjectGroup(symptom.Subject) != nil && symptom.LeavesCauseOpen() && health.State == diagnose.Unhealthy
+	if !lacksCause || findLastGiven(f.Evidence).Before(health.Signs[0].Since) {
 		return found
 	}
 
-	for _, c := range findLoggedTrouble(f.Evidence, false) {
-		if !c.LeavesCauseOpen() && !c.Class.Is(diagnose.TellsLosses|diagnose.CutsOffClients) && c.Class != diagnose.RebalanceStorm {
-			c.Subject = symptom.Subject
-			c.Urgency = symptom.Urgency
-			c.Impact = symptom.Impact
-			return slices.Insert(found, 0, c)
+	log := text.Read(f.Evidence)
+
+	for _, logged := range findLoggedTrouble(f.Evidence, false) {
+		// Lost members, outages and rebalances are measured in the cluster, which sees more of them than one client.
+		isMeasured := logged.Class.Is(diagnose.TellsLosses|diagnose.CutsOffClients) || log.OnlyShowsRebalance(logged)
+		if isMeasured || logged.LeavesCauseOpen() {
+			continue
 		}
+
+		logged.Subject = symptom.Subject
+		logged.Urgency = symptom.Urgency
+		logged.Impact = symptom.Impact
+
+		return slices.Insert(found, 0, logged)
 	}
 
 	return found

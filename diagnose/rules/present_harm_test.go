@@ -30,3 +30,12 @@ func TestASharedInstanceIDExplainsAnUnreadTopic(t *testing.T) {
 		t.Errorf("%s (%s) leads %d findings", lead.Class, lead.Urgency, len(findings))
 	}
 }
+
+// A liveness probe restarts consumers in every rebalance. Their log has LeaveGroup requests that timed out meanwhile.
+func TestARequestBehindAJoinDisplacesNoMeasuredFinding(t *testing.T) {
+	lead := classifyRecording(t, "probe-restarts-with-log", asRecorded).Primary()
+
+	if want := "Group notifications keeps rebalancing: its consumers keep restarting"; lead.Headline != want {
+		t.Errorf("%q, want %q", lead.Headline, want)
+	}
+}

@@ -76,7 +76,7 @@ func isOtherTimeout(f diagnose.LogFinding, cause string) bool {
 // fitTimeout fits the words for a timeout to the client that logged it, and to its value.
 func (s *Log) fitTimeout(l *errorLines) {
 	line := s.All[l.at[0]]
-	if logs.WaitsForGroup(l.ID) && groupWaits[line.HeldBackBy] != "" && groupWaits[line.Request] == "" {
+	if logs.WaitsForGroup(l.ID) && isQueuedBehindRebalance(line) {
 		l.fitQueuedRequest(line)
 		return
 	}
@@ -92,6 +92,19 @@ func (s *Log) fitTimeout(l *errorLines) {
 		l.Means = describeRefusedSession(line, l.Means)
 	default:
 	}
+}
+
+// isQueuedBehindRebalance reports whether a line is about a request that timed out only because a join or a sync was
+// ahead of it on the connection.
+func isQueuedBehindRebalance(line diagnose.LogFinding) bool {
+	return groupWaits[line.HeldBackBy] != "" && groupWaits[line.Request] == ""
+}
+
+// OnlyShowsRebalance reports whether a finding is about a request that timed out behind a join or a sync. That shows
+// no more than that a rebalance was under way.
+func (s *Log) OnlyShowsRebalance(f diagnose.Finding) bool {
+	cited := s.listCited(f)
+	return len(cited) > 0 && isQueuedBehindRebalance(cited[0])
 }
 
 // fitQueuedRequest words the timeout of a request that only waited behind a join or a sync.
