@@ -39,3 +39,29 @@ func TestARequestBehindAJoinDisplacesNoMeasuredFinding(t *testing.T) {
 		t.Errorf("%q, want %q", lead.Headline, want)
 	}
 }
+
+// A record of catalog-in-1 makes every poll fail. That stopped catalog-in-0 minutes later, and both have a new owner since.
+func TestTheSuspectIsTheLoggedPartitionOrTheFirstToStop(t *testing.T) {
+	dropLog := func(e *diagnose.Evidence) { e.LogText = diagnose.LogText{} }
+	blameOther := func(e *diagnose.Evidence) {
+		for _, line := range e.LogText.Findings {
+			for i := range line.Records {
+				line.Records[i] = diagnose.LogRecord{Partition: "catalog-in-0", Offset: 239, Count: 2}
+			}
+		}
+	}
+
+	for name, tc := range map[string]struct {
+		change func(*diagnose.Evidence)
+		want   string
+	}{
+		"as recorded":             {asRecorded, "catalog-in-1"},
+		"without the log":         {dropLog, "catalog-in-1"},
+		"the log names the other": {blameOther, "catalog-in-0"},
+	} {
+		lead := classifyRecording(t, "unreadable-record-later", tc.change).Primary()
+		if partition, _ := lead.Fact("partition"); lead.Class != diagnose.StuckPartition || partition.Text != tc.want {
+			t.Errorf("%s: %s of %q, want %s", name, lead.Class, partition.Text, tc.want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -47,8 +48,10 @@ func judgeStuck(t *table) diagnose.Outcome {
 	}
 
 	rows := listStuck(stuck)
-	r := rows[0]
-	c := stuck[0]
+	r := t.findSuspect(rows)
+	rows = putFirst(r.TopicPartition, rows)
+
+	c := stuck[slices.IndexFunc(stuck, func(c reader) bool { return c.ID == r.Owner })]
 	record, isLogged := t.f.FindFailingRecord(t.g.ID, r.PartitionProgress)
 
 	o := t.newOutcome(rows, t.describeStall)
@@ -89,6 +92,23 @@ func judgeStuck(t *table) diagnose.Outcome {
 	}
 
 	return o
+}
+
+// findSuspect returns the stuck partition that most likely holds the failing record: one that a log names, or else the
+// one that stopped first. A record that makes every poll fail also stops the consumer's other partitions, sooner or
+// later. The stop is dated across owners, since a rebalance starts all their stalls anew at the same moment.
+func (t *table) findSuspect(stuck []row) row {
+	suspects := slices.DeleteFunc(slices.Clone(stuck), func(r row) bool {
+		_, isLogged := t.f.FindFailingRecord(t.g.ID, r.PartitionProgress)
+		return !isLogged
+	})
+	if len(suspects) == 0 {
+		suspects = stuck
+	}
+
+	stoppedAt := func(r row) time.Time { return cmp.Or(r.measured.WaitingSince, r.stands) }
+
+	return slices.MinFunc(suspects, func(a, b row) int { return stoppedAt(a).Compare(stoppedAt(b)) })
 }
 
 // describeBlocker says what holds a partition back, as far as a log tells.
