@@ -65,3 +65,35 @@ func TestTheSuspectIsTheLoggedPartitionOrTheFirstToStop(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAPossibleReleaseIsSuspectedOfNotCommitting(t *testing.T) {
+	pressDone := func(e *diagnose.Evidence) {
+		e.Earlier = &diagnose.Earlier{Groups: []diagnose.EarlierGroup{{ID: "reports"}}}
+		e.Earlier.Groups[0].RestartsDone = append(e.Earlier.Groups[0].RestartsDone, e.At)
+	}
+	useOneHost := func(e *diagnose.Evidence) {
+		for _, group := range e.Groups {
+			for _, record := range group.History.Records {
+				for i := range record.Members {
+					record.Members[i].Host = "/127.0.7.32"
+				}
+			}
+		}
+	}
+
+	for name, tc := range map[string]struct {
+		recording string
+		change    func(*diagnose.Evidence)
+		want      bool
+	}{
+		"a process rejoined after its session timeout": {"paused-after-rejoin", asRecorded, false},
+		"a closed consumer was started elsewhere":      {"first-batch-after-restart", asRecorded, true},
+		"a closed consumer was started on its host":    {"first-batch-after-restart", useOneHost, true},
+		"the start applied a step":                     {"first-batch-after-restart", pressDone, false},
+	} {
+		lead := classifyRecording(t, tc.recording, tc.change).Primary()
+		if _, isSuspected := lead.Fact("started"); !lead.Class.Is(diagnose.Hangs) || isSuspected != tc.want {
+			t.Errorf("%s: %s: %s", name, lead.Class, lead.Headline)
+		}
+	}
+}

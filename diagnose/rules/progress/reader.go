@@ -10,6 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
+// nearDone is how long before or after a restart somebody presses Done on the step that asked for it.
+const nearDone = 5 * time.Minute
+
 // reader is one consumer with its partitions.
 type reader struct {
 	diagnose.Member
@@ -24,7 +27,7 @@ type reader struct {
 	mayHavePolled time.Time
 	// joined is when it became a member, zero when that was before anybody looked.
 	joined time.Time
-	// isUntried says that nothing shows whether its version commits at all.
+	// isUntried says that it may run a new version, and that nothing shows whether that version commits at all.
 	isUntried bool
 	// repeats says that it still commits an offset that no longer changes.
 	repeats bool
@@ -73,7 +76,7 @@ func (t *table) listStuckReaders() []reader {
 
 		hasCommittingPeer := c.joined.Sub(lastProven) < together
 		awaitsFirstCommit := !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0
-		c.isUntried = awaitsFirstCommit && !t.hasInheritedStall(*c) && !hasCommittingPeer
+		c.isUntried = awaitsFirstCommit && !hasCommittingPeer && t.mayBeRelease(*c)
 
 		c.polled = timeline.Later(c.committed, c.joined)
 		c.mayHavePolled = timeline.Later(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
@@ -94,6 +97,17 @@ func (t *table) listStuckReaders() []reader {
 // findStop returns since when a consumer that has stopped as a whole has committed nothing.
 func (t *table) findStop(c reader) time.Time {
 	return timeline.Later(c.stands[0].stands, timeline.Of(t.f, t.g).FindStop(c.stands[0].measured))
+}
+
+// mayBeRelease reports whether a consumer's join may have brought a release that is to blame for its stall. A new member
+// id alone doesn't show that: an evicted process gets one as it rejoins, and so does one that was restarted to end
+// earlier trouble.
+func (t *table) mayBeRelease(c reader) bool {
+	appliedStep := slices.ContainsFunc(t.f.Evidence.EarlierOf(t.g.ID).RestartsDone, func(done time.Time) bool {
+		return c.joined.Sub(done).Abs() <= nearDone
+	})
+
+	return !appliedStep && !t.hasInheritedStall(c) && !timeline.Of(t.f, t.g).MayHaveRejoined(c.ID)
 }
 
 // hasInheritedStall reports whether earlier members had already stalled where a consumer stands.
