@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
@@ -47,6 +48,28 @@ func TestStepWithAConditionFollowsAnotherInOneClause(t *testing.T) {
 		v.Step = &richtext.Step{View: richtext.StepView{Title: title}}
 		if got := answerKind(v, wording.Background{}, question.Next).Next.String(); got != want {
 			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+// A service was restarted into a long first batch, and has now committed that batch.
+func TestACommitEndsTheStepsAgainstAHang(t *testing.T) {
+	evidence := readEvidenceFile(t, "../diagnose/rules/testdata/first-batch-after-restart.json.gz")
+	diagnosis := rules.Classify(evidence, diagnose.DefaultLimits())
+
+	for sign, want := range map[diagnose.SignKind]string{
+		diagnose.SignStalled: "roll it back",
+		diagnose.SignBehind:  "let it catch up",
+	} {
+		v := defaultSet(t).Fill(wording.View{Diagnosis: &diagnosis, Phase: wording.PhaseFiring}, nil)
+		v.Course = wording.Course{Ailed: true, Kept: true, Lead: "reports", Halted: diagnosis.At, Sign: diagnose.Sign{Kind: sign}}
+
+		card := wording.BuildCard(v)
+		if !strings.Contains(card.Next.String(), want) {
+			t.Errorf("%s: the step is %q, want %q", card.Title, card.Next, want)
+		}
+		if warns := len(card.Avoid) > 0; warns != (sign == diagnose.SignStalled) {
+			t.Errorf("%s: the warning is %q", card.Title, card.Avoid)
 		}
 	}
 }

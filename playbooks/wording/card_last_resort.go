@@ -31,6 +31,8 @@ func describeLastResort(view View, finding diagnose.Finding) (_ richtext.Rich, a
 	case course.Kept && course.isFixHolding(), endsWithWaitForFix(view, finding):
 		// No deadline ends this wait, so a group that hasn't read since it stopped keeps its "Act now".
 		return richtext.T("wait. If the trouble comes back, bring in " + owner + "."), !course.restsSinceHalt()
+	case view.commitsAfterHang():
+		return richtext.T("let it catch up. If it stops again, bring in " + owner + "."), false
 	}
 
 	cause := "the cause is unknown"

@@ -32,7 +32,7 @@ func shownStep(view View) *richtext.StepView {
 	}
 
 	isGettingBetter := course.Kept && (course.Well || course.isFixHolding())
-	if isGettingBetter || course.RetiredBy != "" || view.Gone {
+	if isGettingBetter || view.commitsAfterHang() || course.RetiredBy != "" || view.Gone {
 		return nil
 	}
 	if finding.Class == "" || Urgency(finding) == diagnose.NothingToDo {
@@ -46,6 +46,15 @@ func shownStep(view View) *richtext.StepView {
 
 	step := view.Step.View
 	return &step
+}
+
+// commitsAfterHang reports whether the card's cause is a consumer that committed nothing, and the group now commits and
+// is only behind. A restart or a rollback would then throw work away, although it is too early to call the outage over.
+func (v View) commitsAfterHang() bool {
+	class := primary(v).Class
+	isOnlyBehind := v.Course.Kept && !v.Course.Outlasted && v.Course.Sign.Kind == diagnose.SignBehind
+
+	return isOnlyBehind && class.Decides() && class.Is(diagnose.Hangs)
 }
 
 // wasOnlyRestarted reports whether evictions have ended with a restart, and nothing says yet that it brought a fix.
@@ -256,7 +265,7 @@ func showsAvoidLine(view View, finding diagnose.Finding) bool {
 	switch {
 	case view.Step == nil || len(view.Step.View.Avoid) == 0:
 		return false
-	case view.isPlanned() || hasEnded || looksBetter:
+	case view.isPlanned() || hasEnded || looksBetter || view.commitsAfterHang():
 		return false
 	case view.withholdsStep() || view.shownOutcomes().LiftWarning:
 		return false
