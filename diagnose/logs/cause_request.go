@@ -278,7 +278,7 @@ var requestRows = []*Cause{
 		Means:    "Usually the listener expects TLS or SASL and the client doesn't use it, or the reverse. Or no broker is behind that port.",
 		Check:    "security.protocol and the port against the broker's listeners, and that the broker is up",
 		Lines: []string{
-			"bootstrap broker ~ disconnected", "cancelled in-flight api_versions request", "in state apiversion_query",
+			"bootstrap broker ~ disconnected", "cancelled in-flight api_versions request", "in state apiversion_query !~ (?i)local: timed out",
 			"run out of available brokers ~ EOF|reset by peer", "got error from broker ~ fetching metadata: .*(?:EOF|reset by peer)",
 			"failed to connect to broker ~ EOF|reset by peer",
 		},

@@ -330,7 +330,6 @@ var clientRows = []*Cause{
 			"broker: api version not supported", "required feature not supported by broker", "unrecognizedbrokerversion", "incompatiblebrokerversion",
 			"does not support record headers", "not supported by the message format version",
 			"message format on broker does not support", "unsupported kafka version", "broker is too old", "invalid kafka version",
-			"apiversionrequest failed ~ probably due to (?:old )?broker version",
 			"unsupported protocol version ~ (?i)kafka|broker", "unknown api key ~ (?i)kafka|broker",
 			"kafkajsserverdoesnotsupportapikey",
 		},

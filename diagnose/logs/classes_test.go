@@ -148,6 +148,11 @@ org.apache.kafka.common.config.ConfigException: DLQ topic does not exist and aut
 	{"two static members, KIP-848", `
 [2031-03-01 10:00:00,001] INFO [GroupCoordinator id=1 topic=__consumer_offsets partition=9] [GroupId pay] Static member 9tQx3kU0QgKkE0b2Jw3n1Q with instance id pay-1 cannot join the group because the instance id is owned by member AtQx3kU0QgKkE0b2Jw3n1Q. (org.apache.kafka.coordinator.group.GroupMetadataManager)
 `, diagnose.DuplicateStaticID, "pay-1"},
+	{"librdkafka guesses at an old broker, which only doesn't answer", `
+%5|1796810452.127|REQTMOUT|rdkafka#consumer-1| [thrd:kafka.example.com:9092/bootstrap]: kafka.example.com:9092/bootstrap: Timed out ApiVersionRequest in flight (after 10007ms, timeout #0)
+%4|1796810452.127|FAIL|rdkafka#consumer-1| [thrd:kafka.example.com:9092/bootstrap]: kafka.example.com:9092/bootstrap: ApiVersionRequest failed: Local: Timed out: probably due to broker version < 0.10 (see api.version.request configuration) (after 10008ms in state APIVERSION_QUERY)
+%4|1796810452.127|REQTMOUT|rdkafka#consumer-1| [thrd:kafka.example.com:9092/bootstrap]: kafka.example.com:9092/bootstrap: Timed out 1 in-flight, 0 retry-queued, 0 out-queue, 0 partially-sent requests
+`, diagnose.BrokerUnresponsive, "No answer came in time"},
 	{"a commit with an old epoch", `
 [2031-03-01 10:00:00,001] ERROR [Consumer clientId=s-1, groupId=stock] OffsetCommit failed for member 9tQx3kU0QgKkE0b2Jw3n1Q with stale member epoch error. Last epoch sent: 4 (org.apache.kafka.clients.consumer.internals.CommitRequestManager)
 `, diagnose.Undecided, "commits again"},
