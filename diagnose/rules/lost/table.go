@@ -78,7 +78,7 @@ var table = []Row{
 
 	// What its process did.
 	{diagnose.ProcessGone, Measured, "its process ended", func(f *Features) bool {
-		return f.Process == Ended && f.mayHaveExpired()
+		return f.Process == Ended && f.mayHaveExpired() && !f.workedUntilItLeft()
 	}},
 	{diagnose.PollInterval, Measured, "its heartbeats went on after its last poll", func(f *Features) bool {
 		return f.Process == StoppedPolls && f.mayHavePolledLate() && !f.wentBeforePollLimit()
@@ -87,7 +87,8 @@ var table = []Row{
 		return f.Process == Froze && (f.mayHaveExpired() || f.AtSession == Due)
 	}},
 	{diagnose.ClientUnreachable, Measured, "it went on polling while its heartbeats failed", func(f *Features) bool {
-		return f.Process == KeptPolling && (f.mayHaveExpired() || f.AtSession == Due)
+		awaitedRebalance := f.HeldUp >= f.Session.Duration // a member sends no heartbeats behind its JoinGroup
+		return f.Process == KeptPolling && (f.mayHaveExpired() || f.AtSession == Due) && !awaitedRebalance
 	}},
 
 	// Which timer the stall fits.
@@ -143,6 +144,9 @@ var table = []Row{
 	{diagnose.RebalanceTimeout, Assumed, "a rebalance had waited for it for longer than a session", func(f *Features) bool {
 		outlastedSession := f.HeldUp >= f.Session.Duration-heartbeat && f.AtSession != Due
 		return outlastedSession && !f.Rebalance.Known && !f.Replaced && len(f.Member.Partitions) > 0
+	}},
+	{diagnose.PollInterval, Assumed, "it stopped on a backlog, which stopped the next member too", func(f *Features) bool {
+		return f.Behind && f.SameOffset && f.OnLatePoll == clients.PollTimerLeaves && f.mayHavePolledLate() && !f.Replaced
 	}},
 	{diagnose.SessionTimeout, Assumed, "it had been silent for about as long as a session lasts", func(f *Features) bool {
 		return f.fitsSession() && (!f.mayHavePolledLate() || (f.AtPoll != Due && !f.Behind && !f.SameOffset))

@@ -72,7 +72,10 @@ func (v Verdict) Class() diagnose.Class {
 
 // Urgency is the least that the losses ask for. The group's health may raise it.
 func (v Verdict) Urgency() diagnose.Urgency {
-	showsTrouble := func(l Loss) bool { return l.Row.Support == Open && (l.Stall.Min >= shortestStall || l.Repeats) }
+	showsTrouble := func(l Loss) bool {
+		fitsNoTimer := !l.mayHaveExpired() && l.wentBeforePollLimit()
+		return l.Row.Support == Open && (l.Repeats || (l.Stall.Min >= shortestStall && !fitsNoTimer))
+	}
 	mayBeRestart := v.Lead.Row.Support == Open && !slices.ContainsFunc(v.Losses, showsTrouble)
 
 	switch {
