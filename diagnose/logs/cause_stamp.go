@@ -2,13 +2,9 @@ package logs
 
 import (
 	"regexp"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
-
-// MaxZoneOffset is how far a stamp that names no zone may be from UTC.
-const MaxZoneOffset = 14 * time.Hour
 
 // zonedStamp is Unix time, or a date and a time with a zone that has one meaning.
 var zonedStamp = regexp.MustCompile(`(?:^|%\d\||\b(?:ts|time|timestamp)"?[=:] ?)"?[12]\d{9}|\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z\b| ?(?:UTC|GMT)\b| ?[+-][01]\d:?[0134][05]\b)`)

@@ -8,9 +8,10 @@ import (
 
 const (
 	fullDay = 24 * time.Hour
-	// Zones are multiples of zoneStep away from UTC, and maxZoneOffset at most.
-	zoneStep      = 15 * time.Minute
-	maxZoneOffset = 14 * time.Hour
+	// Zones are multiples of zoneStep away from UTC.
+	zoneStep = 15 * time.Minute
+	// MaxZoneOffset is how far a stamp that names no zone may be from UTC.
+	MaxZoneOffset = 14 * time.Hour
 	// maxCollectorDelay is how long after a line was written its collector usually stamps it.
 	maxCollectorDelay = 2 * time.Minute
 	// maxMidnightGap is the longest time between two lines that is taken to hold a midnight.
@@ -63,7 +64,7 @@ func (c *clockOf) complete(own, collector stamp) stamp {
 
 	difference := collector.Sub(own.Time)
 	offset := difference.Round(zoneStep)
-	if offset.Abs() > maxZoneOffset {
+	if offset.Abs() > MaxZoneOffset {
 		return own // an old file was collected
 	}
 

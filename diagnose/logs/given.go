@@ -19,7 +19,8 @@ const (
 	// lead is how long before a trouble its first lines may have been written.
 	lead = 15 * time.Minute
 	// A stamp without a zone is off by the greatest offset from UTC at most, and one without a day by a day more.
-	maxZoneHours, maxDayHours = 14, 14 + 24
+	maxZoneHours = int(MaxZoneOffset / time.Hour)
+	maxDayHours  = maxZoneHours + 24
 
 	source = "log text: given in Slack"
 )
