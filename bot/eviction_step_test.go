@@ -40,11 +40,8 @@ func TestAnEvictionKeepsItsStepWhileTheGroupLooksBetter(t *testing.T) {
 
 		for range 4 {
 			bottest.Pass(time.Minute)
-			wantCard(t, r, "What does the log show?")
+			wantCard(t, r, "Did it hang for good?")
 		}
-
-		pressOnCard(t, r, "Poll timeout")
-		wantCard(t, r, "Did it hang for good?")
 
 		pressOnCard(t, r, "A call hung")
 		wantCard(t, r, "give the call that hung a timeout")

@@ -414,7 +414,7 @@ type Rule struct {
 	Class Class
 	// Needs are the sections without which the answer is Unknown.
 	Needs []Need
-	// Conditions must all hold. A way to lose a member has clues instead (see groups.Clues).
+	// Conditions must all hold. A way to lose a member has rows instead (see lost.ListConditions).
 	Conditions []string
 	// Corroboration raises likely to confirmed.
 	Corroboration []string

@@ -39,7 +39,8 @@ var layers = []patterns{
 	{"diagnose/collect"},
 
 	// The rules.
-	{"diagnose/rules/text", "diagnose/rules/lost"},
+	{"diagnose/rules/text"},
+	{"diagnose/rules/lost"},
 	{"diagnose/rules/basics", "diagnose/rules/sessions", "diagnose/rules/progress", "diagnose/rules/groups"},
 	{"diagnose/rules"},
 	{"diagnose/score"},
@@ -110,7 +111,7 @@ var bans = []struct {
 		imports: slices.Concat(kafkaReaders, patterns{"diagnose/score"}),
 	},
 	{
-		reason:  "of the families, only groups weighs what text has read",
+		reason:  "only the rules about lost members weigh what text has read",
 		in:      patterns{"diagnose/rules/basics", "diagnose/rules/sessions", "diagnose/rules/progress"},
 		imports: patterns{"diagnose/rules/text"},
 	},

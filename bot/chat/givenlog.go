@@ -198,14 +198,29 @@ func (b *batch) takeWeighedLog(verdict check.Verdict) {
 	switch {
 	case verdict.Diagnosis == nil:
 		b.send(to, card.Sentence("I keep these lines, and weigh them at the next check. "+verdict.Trouble))
-	case log.Alone.Class == previous.Class && previous.Class.Decides():
+	case supportsCause(log.Alone, previous):
 		b.send(to, card.Sentence("These lines agree with the card. I keep them with the incident."))
+	case log.Alone.Class == previous.Class && previous.Class.Decides():
+		b.send(to, answerUnusedLog("These lines show the same trouble, but don't confirm its cause. I keep them with the incident.", log.Alone))
 	case log.Alone.Class.Is(diagnose.TellsLosses) && previous.Class.Is(diagnose.TellsLosses):
 		why := "These lines don't fit the loss that Kafka shows: they may be another consumer's, or from another time."
 		b.send(to, answerUnusedLog(why, log.Alone))
 	default:
 		b.send(to, answerUnusedLog("These lines don't show the cause. I keep them with the incident.", log.Alone))
 	}
+}
+
+// supportsCause reports whether a log by itself points to a card's cause. A session timeout's line doesn't, since a
+// pause and a network failure both leave it. Nor does a log that shows another reason for the same timeout.
+func supportsCause(alone, onCard diagnose.Finding) bool {
+	if alone.Class != onCard.Class || !onCard.Class.Decides() || len(alone.Alternatives) > 0 {
+		return false
+	}
+
+	logged, isLogged := alone.Fact("reason")
+	measured, isMeasured := onCard.Fact("reason")
+
+	return !isLogged || !isMeasured || logged.Text == measured.Text
 }
 
 // answerUnusedLog says why a log leaves the card as it is. It advises no step, because the card's step still applies.

@@ -180,13 +180,13 @@ func TestAConsumerThatHasRejoinedIsNotMissing(t *testing.T) {
 }
 
 // With Describe alone, a consumer hung until its own poll limit of 180 s. Nobody had killed it.
-func TestAnEvictionWithoutATriggerReplacesItsSlowBatch(t *testing.T) {
+func TestAnEvictionUnderAnUnknownLimitReplacesItsSlowBatch(t *testing.T) {
 	hung := readRecording(t, "sampled-hang-own-limit")
 	loss := rules.Classify(hung, diagnose.DefaultLimits()).Primary().Dropout()
 	w := newWorldBefore(t, hung, loss.At.Add(-3*m))
 
 	w.checkWith(hung)
-	w.wantEviction(diagnose.Undecided)
+	w.wantEviction(diagnose.PollInterval)
 }
 
 // A process keeps abandoning consumers. The rebalance that waited for the first has just ended, so the group reads for now.

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
@@ -90,12 +90,6 @@ func (a *app) explain(words string, set *playbooks.Set, flags runbookFlags) erro
 	return a.printRule(all[slices.IndexFunc(all, func(rule diagnose.Rule) bool { return rule.Class == r.Class })])
 }
 
-// clueHeadings are for the kinds of clue whose own words make a poor heading.
-var clueHeadings = map[string]string{
-	"proof of": "What proves it", "for": "What supports it", "a hint at": "What hints at it",
-	"doubt about": "What makes it less likely", "against": "What rules it out",
-}
-
 func (a *app) printRule(r diagnose.Rule) error {
 	p := render.Printer{Out: a.stdout}
 	p.Line("\nHow the bot recognises it")
@@ -116,64 +110,33 @@ func (a *app) printRule(r diagnose.Rule) error {
 
 	list("It needs", needs)
 	list("All of this must hold", r.Conditions)
-	said := map[string][]string{}
-	var order []string
-
-	for _, c := range groups.Clues(r.Class) {
-		if said[c.Means] == nil {
-			order = append(order, c.Means)
-		}
-		said[c.Means] = append(said[c.Means], c.Says)
-	}
-
-	for _, means := range order {
-		list(cmp.Or(clueHeadings[means], say.Upper(means)+" it"), said[means])
-	}
-
+	list("One of these must hold", lost.ListConditions(r.Class))
 	list("What confirms it", r.Corroboration)
 	return p.Err
 }
 
-// printWeighed shows how each lost member was weighed: the clues that were seen, and what
-// they say.
-func (a *app) printWeighed(all []groups.Weighed) error {
+// printLosses shows, for each lost member, the rows that were chosen and what was measured.
+func (a *app) printLosses(losses lost.Losses) error {
 	p := render.Printer{Out: a.stdout}
-	for _, w := range all {
-		verdict := string(w.Class)
-		if verdict == "" {
-			verdict = "undecided"
+
+	for _, l := range losses {
+		at := l.Out.To.In(a.now().Location()).Format(clockForm)
+		p.Line("\nWhat was seen of %s of group %s, dropped by %s: %s", richtext.Clean(l.Name(), 200), richtext.Clean(l.Group().ID, 200), at, l.Class())
+
+		p.Wrapped("  Trigger: ", fmt.Sprintf("%s (%s), because %s", l.Row.Cause, l.Row.Support, l.Row.Because))
+		if l.Reason.Because != "" {
+			p.Wrapped("  Reason: ", l.Reason.Because)
+		}
+		for _, open := range l.ListOpenCauses() {
+			p.Wrapped("  Still open: ", string(open.Class)+", because "+open.Because)
 		}
 
-		p.Line("\nWhat was seen of %s of group %s, dropped by %s: %s", richtext.Clean(w.Member, 200), richtext.Clean(w.Group, 200), w.At.In(a.now().Location()).Format(clockForm), verdict)
-		for _, deadline := range w.Deadlines {
-			p.Line("  %s", a.describeDeadline(deadline))
-		}
-
-		for _, c := range w.Clues {
-			p.Wrapped("  • ", richtext.Clean(a.localTimes(c.Says), 500))
-			for _, of := range c.Of {
-				var names []string
-				for _, class := range of.Classes {
-					names = append(names, string(class))
-				}
-				p.Wrapped("      "+of.Means+" ", strings.Join(names, ", "))
-			}
+		for _, feature := range l.ListMeasured(a.now().Location()) {
+			p.Wrapped("  • ", richtext.Clean(a.localTimes(feature), 500))
 		}
 	}
 
 	return p.Err
-}
-
-// describeDeadline says when a timer was due, and how the drop lies to that.
-func (a *app) describeDeadline(deadline groups.Deadline) string {
-	if deadline.To.IsZero() {
-		return deadline.Timer + " deadline: " + deadline.Drop
-	}
-
-	zone := a.now().Location()
-	span := deadline.From.In(zone).Format(time.TimeOnly) + " to " + deadline.To.In(zone).Format(clockForm)
-
-	return deadline.Timer + " deadline, " + span + ": " + deadline.Drop
 }
 
 // clockForm is a moment of the day that is looked at.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
@@ -251,9 +251,7 @@ func classAnswer(r diagnose.Rule, set *playbooks.Set) *answer {
 	a.set("meaning", say.Sentence(say.Upper(e.Meaning)))
 	a.lines("conditions", r.Conditions)
 
-	for _, c := range groups.Clues(r.Class) {
-		a.lines("clues", []string{c.Means + " it: " + c.Says})
-	}
+	a.lines("clues", lost.ListConditions(r.Class))
 
 	a.lines("confirmed_by", r.Corroboration)
 	for _, x := range diagnose.LookAlikes(r.Class) {

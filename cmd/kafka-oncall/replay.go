@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -78,7 +78,7 @@ or there was none; 2 bad usage.`,
 	c.Flags().BoolVar(&stored, "stored", false, "replay the bot's stored incidents, and list what changes")
 	c.Flags().StringVar(&db, "db", "", "with --stored: the database file itself, instead of --config")
 	c.MarkFlagsMutuallyExclusive("score", "stored")
-	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "print everything: all evidence, what was ruled out, all steps, and the clues to why each member left")
+	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "print everything: all evidence, what was ruled out, all steps, and what was measured of each lost member")
 	c.Flags().StringVarP(&output, "output", "o", "text", "text, json or markdown")
 	c.Flags().StringVarP(&config, "config", "c", "", "configuration file to take limits and playbooks from")
 
@@ -119,15 +119,14 @@ func (a *app) replay(files []string, output, configFile string, verbose bool) er
 	return &exitError{code: worst}
 }
 
-// replayOne diagnoses one file and returns its exit code; with clues it shows how lost
-// members were weighed. A file that cannot
-// be read does not stop the others.
-func (a *app) replayOne(name string, l diagnose.Limits, clues bool, write func(diagnose.Diagnosis) error) int {
+// replayOne diagnoses one file and returns its exit code. With explain it shows how lost members were judged.
+// A file that cannot be read does not stop the others.
+func (a *app) replayOne(name string, l diagnose.Limits, explain bool, write func(diagnose.Diagnosis) error) int {
 	e, err := loadEvidence(name)
 	if err == nil {
 		d := rules.Classify(e, l)
-		if err = write(d); err == nil && clues {
-			err = a.printWeighed(groups.Explain(e, l))
+		if err = write(d); err == nil && explain {
+			err = a.printLosses(lost.Explain(e, l))
 		}
 
 		if err == nil {

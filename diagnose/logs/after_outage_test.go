@@ -45,3 +45,19 @@ func TestEvictionsLeadOnceAnOutageIsOver(t *testing.T) {
 		})
 	}
 }
+
+// A frozen process logs all its failures as it wakes, so only later ones point to the network.
+func TestConnectionsFailAfterASessionTimeout(t *testing.T) {
+	const timeout = "%4|1735800000.000|SESSTMOUT|rdkafka#consumer-1| [thrd:main]: Consumer group session timed out (in join-state steady) " +
+		"after 45310 ms without a successful response from the group coordinator (broker 1, last error was Success)\n"
+
+	refusedAfter := func(seconds int) string {
+		return fmt.Sprintf("%%3|%d.000|FAIL|rdkafka#consumer-1| [thrd:main]: 127.0.0.1:9092/bootstrap: "+
+			"Connect to ipv4#127.0.0.1:9092 failed: Connection refused (after 2ms in state CONNECT)\n", 1735800000+seconds)
+	}
+
+	checkSpellings(t, []spelling{
+		{"for half a minute", timeout + refusedAfter(2) + refusedAfter(32), diagnose.ClientUnreachable, "connections to Kafka failed", "froze"},
+		{"only at once", timeout + refusedAfter(1), diagnose.SessionTimeout, "froze", ""},
+	})
+}

@@ -130,7 +130,7 @@ var incidents = map[string]incident{
 		series(rebalancing+"(reason: Updating metadata for member pay-{i}-aa)", 0, 7, time.Minute), diagnose.RebalanceStorm, diagnose.Today,
 	},
 	"evictions in a broker's log": {
-		series(coordinator+"Member pay-{i}-aa in group pay has failed, removing it from the group", 0, 6, 2*time.Minute),
+		series(coordinator+"Member pay-{i}-aa11bb22-3333-4444-5555-666677778888 in group pay has failed, removing it from the group", 0, 6, 2*time.Minute),
 		diagnose.SessionTimeout, diagnose.Today,
 	},
 }

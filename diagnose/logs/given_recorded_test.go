@@ -43,18 +43,19 @@ func TestAPastedCrashDecides(t *testing.T) {
 		started     = " INFO [Consumer clientId=consumer-gamidariza-1, groupId=gamidariza] Subscribed to topic(s): in\n"
 	)
 
-	for log, want := range map[string]string{
-		outOfMemory: "ended",
-		"Terminating due to java.lang.OutOfMemoryError: Java heap space":                                     "ended",
-		`Exception in thread "main" java.lang.IllegalStateException: no such account`:                        "ended",
-		"panic: runtime error: index out of range [3] with length 3":                                         "ended",
-		"Traceback (most recent call last):\n  File \"/app/main.py\", line 9, in <module>\nKeyError: 'id'\n": "ended",
-		"[2027-01-02 02:42:40,000] INFO rendering\n" + outOfMemory + "[2027-01-02 02:44:00,000]" + started:   "restarted",
+	// A new member has joined from the same host, so the process was restarted whether or not the log shows that.
+	for _, log := range []string{
+		outOfMemory,
+		"Terminating due to java.lang.OutOfMemoryError: Java heap space",
+		`Exception in thread "main" java.lang.IllegalStateException: no such account`,
+		"panic: runtime error: index out of range [3] with length 3",
+		"Traceback (most recent call last):\n  File \"/app/main.py\", line 9, in <module>\nKeyError: 'id'\n",
+		"[2027-01-02 02:42:40,000] INFO rendering\n" + outOfMemory + "[2027-01-02 02:44:00,000]" + started,
 	} {
 		with := findLead(pasteRecorded(t, evidence, log))
 		fate, _ := with.Fact("process_log")
 
-		if effect := logs.CompareFindings(without, with); with.Class != diagnose.ProcessGone || fate.Text != want || effect != logs.Decides {
+		if effect := logs.CompareFindings(without, with); with.Class != diagnose.ProcessGone || fate.Text != "restarted" || effect != logs.Decides {
 			t.Errorf("%s\ngives %s, process_log %q and effect %s", log, with.Class, fate.Text, effect)
 		}
 	}

@@ -14,9 +14,9 @@ func TestLateRejoinIsMeasured(t *testing.T) {
 		beat   = "INFO heartbeat errored; group: mail, err: UNKNOWN_MEMBER_ID"
 	)
 	checkSpellings(t, []spelling{
-		{"80 s", stamped(0, began) + stamped(80, commit), diagnose.RebalanceTimeout, "had begun (80 s)", ""},
-		{"310 s", stamped(0, began) + stamped(310, commit), diagnose.RebalanceTimeout, "had begun (310 s)", ""},
-		{"told twice", stamped(0, began) + stamped(200, began) + stamped(310, commit), diagnose.RebalanceTimeout, "(at least 110 s)", ""},
+		{"80 s", stamped(0, began) + stamped(80, commit), diagnose.RebalanceTimeout, "80 s after a rebalance had begun", ""},
+		{"310 s", stamped(0, began) + stamped(310, commit), diagnose.RebalanceTimeout, "310 s after a rebalance had begun", ""},
+		{"told twice", stamped(0, began) + stamped(200, began) + stamped(310, commit), diagnose.RebalanceTimeout, "at least 110 s after", ""},
 		{"a heartbeat after a silence", stamped(0, began) + stamped(80, beat), diagnose.Undecided, "rebalance timeout", ""},
 	})
 	d, _ := classify(t, stamped(0, began)+stamped(80, commit))

@@ -57,7 +57,7 @@ func TestCountersBornAtZeroKeepTheCause(t *testing.T) {
 	compared := 0
 	for _, c := range evidencetest.ListCorpus(t) {
 		isRelevant := c.Primary == diagnose.PollInterval || c.Primary == diagnose.RestartBurst
-		if !isRelevant || undecidedCases[c.Name] != "" || !sample.Has(c.Name, 3) {
+		if !isRelevant || missedCases[c.Name].why != "" || !sample.Has(c.Name, 3) {
 			continue
 		}
 

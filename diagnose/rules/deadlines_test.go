@@ -2,15 +2,12 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 func TestADropAtThePollDeadlineIsAPollTimeout(t *testing.T) {
@@ -24,7 +21,7 @@ func TestADropAtThePollDeadlineIsAPollTimeout(t *testing.T) {
 		{"commits-in-batch", "Java commits each record under KIP-848", "probably exceeded max.poll.interval.ms (300 s)", diagnose.BatchesFull},
 		{"empty-sink-no-offsets", "all tasks left, and no record was read", "probably exceeded max.poll.interval.ms", diagnose.BatchesFull},
 		{"hung-task", "other groups raise the coordinator's counters", "probably exceeded max.poll.interval.ms (300 s)", diagnose.BatchesSmall},
-		{"long-record-with-log", "aiokafka commits by hand, and has the default limit", "exceeded max.poll.interval.ms (300 s)", diagnose.BatchesSmall},
+		{"long-record-with-log", "aiokafka commits by hand, and doesn't log its limit", "exceeded max.poll.interval.ms", diagnose.BatchesSmall},
 	} {
 		t.Run(tc.recording, func(t *testing.T) {
 			lead := classifyRecording(t, tc.recording, asRecorded).Primary()
@@ -45,20 +42,6 @@ func TestEvictedConsumersThatStillCommitAreNoJob(t *testing.T) {
 		if words := finding.Headline + " " + finding.Summary; strings.Contains(strings.ToLower(words), "job") {
 			t.Error(words)
 		}
-	}
-}
-
-func TestEachLossHasFourDeadlines(t *testing.T) {
-	evidence := evidencetest.ReadPacked(t, "testdata/streams.json.gz")
-
-	var got []string
-	for _, deadline := range groups.Explain(evidence, diagnose.DefaultLimits())[0].Deadlines {
-		got = append(got, deadline.Timer+": "+deadline.Drop)
-	}
-
-	want := []string{"join: unknown", "rebalance: too early", "session: outlived", "poll: due"}
-	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

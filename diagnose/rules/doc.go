@@ -7,7 +7,7 @@
 //
 //   - basics: brokers, partitions, disks, controllers, and groups that nobody reads
 //   - sessions: what the brokers' fetch session caches show
-//   - groups: who left a consumer group and why, weighed by one table (clues_*.go)
+//   - groups: the trouble of consumer groups, for which package lost judges who left and why
 //   - progress: why a group's partitions stall, lag or lose records
 //   - text: what log lines say where there is nothing else
 //

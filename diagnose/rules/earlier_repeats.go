@@ -20,7 +20,7 @@ func addEarlier(f *groups.Membership, diagnosis *diagnose.Diagnosis) {
 	diagnosis.Evictions = f.SumUpEvictions()
 
 	for _, group := range f.GroupsAsked() {
-		all, revised := f.ListDepartures(group)
+		all, revised := f.History(group).ListDepartures()
 		earlier := findEarlier(f.Facts, facts.OfGroup(group.ID))
 		evictions := diagnosis.EvictionsOf(group.ID)
 

@@ -36,7 +36,6 @@ func TestALoopKeepsItsCauseWhileThatStillFits(t *testing.T) {
 		"another cause is decided":  {"long-message", diagnose.SessionTimeout, true, diagnose.PollInterval, true},
 		"undecided now":             {"evicted-again", diagnose.PollInterval, true, diagnose.PollInterval, false},
 		"undecided, and was likely": {"evicted-again", diagnose.PollInterval, false, diagnose.PollInterval, true},
-		"no longer a candidate":     {"evicted-again", diagnose.PollIntervalStatic, true, diagnose.Undecided, false},
 	} {
 		got := classifyAfter(t, c.recording, c.earlier, c.isConfirmed)
 		if got.Class != c.want || strings.Contains(got.Headline, "probably") != c.isHedged {

@@ -21,11 +21,7 @@ func TestUnreachableNeedsTheLeaveCounter(t *testing.T) {
 	e := evidencetest.CaseNamed(t, "client-unreachable/near-closed")
 	synthetic.NoBrokerMetrics(&e)
 	p := Classify(e, diagnose.DefaultLimits()).Primary()
-	names := p.Class == diagnose.RollingDeploy
-	for _, a := range p.Alternatives {
-		names = names || a.Class == diagnose.RollingDeploy
-	}
-	if !names || p.Class == diagnose.ClientUnreachable {
+	if p.Class == diagnose.ClientUnreachable || p.Confidence == diagnose.Confirmed {
 		t.Errorf("%s (%s): %s, alternatives %v", p.Class, p.Confidence, p.Summary, p.Alternatives)
 	}
 }

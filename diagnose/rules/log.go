@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -201,15 +202,15 @@ func listLogFindings(s *text.Log) []diagnose.Finding {
 // judgeLoggedLosses weighs a group's logged losses of members. If they look harmless it weighs them again without
 // unrelated closes, so that a deploy hides no eviction.
 func judgeLoggedLosses(s *text.Log, group, subject string) []diagnose.Finding {
-	losses := groups.Losses(s, group)
+	losses := lost.JudgeLog(s, group)
 	if len(losses) == 0 {
 		return nil
 	}
 
-	found := groups.LostInLog(losses, subject)
+	found := losses.DescribeLogged(subject)
 	if slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Urgency.Exceeds(diagnose.UrgencyUnknown) }) {
 		return found
 	}
 
-	return groups.LostInLog(groups.Losses(s.WithoutUnrelatedCloses(group), group), subject)
+	return lost.JudgeLog(s.WithoutUnrelatedCloses(group), group).DescribeLogged(subject)
 }

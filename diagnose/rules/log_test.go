@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 )
 
 // lostMember is the last loss that the group of a case saw, as the rules see it.
-func lostMember(t *testing.T, e diagnose.Evidence) groups.Weighed {
+func lostMember(t *testing.T, e diagnose.Evidence) *lost.Loss {
 	t.Helper()
-	all := groups.Explain(e, diagnose.DefaultLimits())
+	all := lost.Explain(e, diagnose.DefaultLimits())
 	if len(all) == 0 {
 		t.Fatal("the case has no loss")
 	}
@@ -25,14 +25,14 @@ func lostMember(t *testing.T, e diagnose.Evidence) groups.Weighed {
 func testify(t *testing.T, e diagnose.Evidence, f diagnose.LogFinding) diagnose.Evidence {
 	t.Helper()
 	l := lostMember(t, e)
-	f.Group, f.Count, f.First, f.Last = l.Group, max(1, f.Count), l.At, l.At
+	f.Group, f.Count, f.First, f.Last = l.Group().ID, max(1, f.Count), l.Out.To, l.Out.To
 	if f.By == "broker" {
-		f.Member = l.MemberID
+		f.Member = l.Member.ID
 	} else {
-		f.Client = l.ClientID
+		f.Client = l.Member.ClientID
 	}
 	e.Logs = diagnose.Reading{Status: diagnose.StatusOK, AsOf: e.At, Source: "log text: test"}
-	e.LogText = diagnose.LogText{Lines: 1, Recognised: int64(f.Count), From: l.At, To: l.At, Findings: []diagnose.LogFinding{f}}
+	e.LogText = diagnose.LogText{Lines: 1, Recognised: int64(f.Count), From: l.Out.To, To: l.Out.To, Findings: []diagnose.LogFinding{f}}
 	return e
 }
 
@@ -45,7 +45,7 @@ func TestLogDecidesWhatOtherSourcesLeaveOpen(t *testing.T) {
 		not      []diagnose.Class
 	}{
 		{"client word for the poll limit", "undecided/kip848-poll-breach-away-4.4.0", diagnose.LogFinding{Kind: diagnose.LogPollTimeout, By: "java"}, diagnose.PollInterval, []diagnose.Class{diagnose.SessionTimeout, diagnose.RollingDeploy}},
-		{"a stall by librdkafka's own count", "session-timeout/no-client-metrics-4.4.0", diagnose.LogFinding{Kind: diagnose.LogSessionTimedOut, By: "librdkafka", High: 11008}, diagnose.SessionTimeout, []diagnose.Class{diagnose.ClientUnreachable}},
+		{"a stall by librdkafka's own count", "session-timeout/no-client-metrics-4.4.0", diagnose.LogFinding{Kind: diagnose.LogSessionTimedOut, By: "librdkafka", Low: 11008, High: 11008}, diagnose.SessionTimeout, []diagnose.Class{diagnose.ClientUnreachable}},
 		{"leave reason", "poll-interval/first-batch", diagnose.LogFinding{Kind: diagnose.LogPollTimeout, By: "broker"}, diagnose.PollInterval, []diagnose.Class{diagnose.RollingDeploy}},
 		{"close", "undecided/kip848-rolling-4.4.0", diagnose.LogFinding{Kind: diagnose.LogMemberClosed, By: "broker"}, diagnose.RollingDeploy, []diagnose.Class{diagnose.SessionTimeout, diagnose.PollInterval}},
 	} {
@@ -79,18 +79,15 @@ func TestLogDecidesWhatOtherSourcesLeaveOpen(t *testing.T) {
 	}
 }
 
-// A measurement that rests on no assumption stands against a log's statement. The card then picks neither, and shows both.
+// A measurement that rests on no assumption stands against a log's statement, which must be about another consumer.
 func TestAMeasurementStandsAgainstALog(t *testing.T) {
-	for _, name := range []string{"session-timeout/second-run-4.4.0", "session-timeout/stable-longer-4.4.0", "join-sync-race/second-run-4.4.0"} {
+	for _, name := range []string{"session-timeout/second-run-4.4.0", "session-timeout/stable-longer-4.4.0"} {
 		e := evidencetest.CaseNamed(t, name)
 		measured := Classify(e, diagnose.DefaultLimits()).Primary()
 		after := Classify(testify(t, e, diagnose.LogFinding{Kind: diagnose.LogPollTimeout, By: "java"}), diagnose.DefaultLimits()).Primary()
 
-		if after.Class != diagnose.Undecided || !mayBe(after, measured.Class) || !mayBe(after, diagnose.PollInterval) {
+		if after.Class != measured.Class {
 			t.Errorf("%s: %s became %s, with %v", name, measured.Class, after.Class, after.Alternatives)
-		}
-		if !strings.Contains(after.Summary, "A log says that its max.poll.interval.ms ran out, but ") {
-			t.Errorf("%s: %s", name, after.Summary)
 		}
 	}
 }

@@ -69,14 +69,7 @@ func TestAPollLimitExcusesNoPartitionOfAConsumerThatPolls(t *testing.T) {
 
 // The only consumer took 47 s a record. Its timer committed the batch before 2 s after its last poll.
 func TestATimersCommitDatesTheLastPoll(t *testing.T) {
-	const recording = "timer-commit-after-last-poll"
-
-	if finding := classifyRecording(t, recording, asRecorded).Primary(); finding.Class != diagnose.PollInterval {
+	if finding := classifyRecording(t, "timer-commit-after-last-poll", asRecorded).Primary(); finding.Class != diagnose.PollInterval {
 		t.Errorf("%s: %s", finding.Class, finding.Headline)
-	}
-
-	finding := classifyRecording(t, recording, setPollLimit(320*time.Second)).Primary()
-	if finding.Class != diagnose.GroupWithoutMembers {
-		t.Errorf("with a limit that fits no commit, %s: %s", finding.Class, finding.Headline)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -341,11 +341,7 @@ func TestRulesTable(t *testing.T) {
 		fmt.Fprintf(&b, "\n## %s\n\n%s — %s. Family: %s.\n", r.Class, entry.Headline, entry.Meaning, entry.Family)
 		list(&b, "Needs", words(r.Needs))
 		list(&b, "Conditions", r.Conditions)
-		var says []string
-		for _, c := range groups.Clues(r.Class) {
-			says = append(says, c.Means+": "+c.Says)
-		}
-		list(&b, "Clues", says)
+		list(&b, "One of these", lost.ListConditions(r.Class))
 		list(&b, "Corroboration", r.Corroboration)
 		list(&b, "Explains", words(r.Explains))
 		fmt.Fprintf(&b, "\nRests on: %s.\n", r.Source)
@@ -390,7 +386,7 @@ func TestRulesDeclare(t *testing.T) {
 			t.Errorf("%s has two rules", r.Class)
 		}
 		seen[r.Class] = true
-		if len(r.Conditions)+len(groups.Clues(r.Class)) == 0 || r.Source == "" || len(r.Needs) == 0 && r.Class != diagnose.Undecided && r.Class != diagnose.UnexplainedAlert {
+		if len(r.Conditions)+len(lost.ListConditions(r.Class)) == 0 || r.Source == "" || len(r.Needs) == 0 && r.Class != diagnose.Undecided && r.Class != diagnose.UnexplainedAlert {
 			t.Errorf("%s: needs, conditions and source must be declared", r.Class)
 		}
 		if logsOnly := slices.Equal(r.Needs, []diagnose.Need{diagnose.NeedLogs}); r.Judge == nil && r.Class.Decides() && r.Class != diagnose.Anomaly && !logsOnly {

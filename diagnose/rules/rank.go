@@ -156,6 +156,11 @@ func leadsOnSubject(a, b diagnose.Finding) bool {
 		return outnumbersSingleLoss(a, b)
 	}
 
+	// However sure a deploy is, it doesn't explain what still does harm.
+	if a.Class == diagnose.RollingDeploy && b.Urgency.Exceeds(a.Urgency) {
+		return false
+	}
+
 	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
 		return a
 	}

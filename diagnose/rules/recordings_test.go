@@ -54,7 +54,7 @@ func TestRepeatedPollTimeoutsAreNoCrashes(t *testing.T) {
 func TestIdleTimeIsNoSignOfAPollTimeout(t *testing.T) {
 	for name, want := range map[string]diagnose.Class{
 		"killed-after-idling":       diagnose.Undecided,
-		"killed-after-idling-later": diagnose.ProcessGone,
+		"killed-after-idling-later": diagnose.Undecided,
 	} {
 		lead := classifyRecording(t, name, func(*diagnose.Evidence) {}).Primary()
 		if pollCheck, _ := lead.Fact("poll_timeout_open"); lead.Class != want || pollCheck.Text != "yes" {
@@ -67,7 +67,7 @@ func TestIdleTimeIsNoSignOfAPollTimeout(t *testing.T) {
 func TestASilenceThatFitsBothTimersNamesNeither(t *testing.T) {
 	lead := classifyRecording(t, "poll-limit-near-session", func(*diagnose.Evidence) {}).Primary()
 
-	if want := "Group search lost 90 consumers; I can't tell which timeout expired"; lead.Headline != want {
+	if want := "Group search lost 90 consumers; I can't tell why"; lead.Headline != want {
 		t.Errorf("got %q, want %q", lead.Headline, want)
 	}
 	if pollCheck, _ := lead.Fact("poll_timeout_open"); pollCheck.Text != "yes" {

@@ -67,12 +67,12 @@ func TestAStatedSessionShowsThatADeployWasClean(t *testing.T) {
 }
 
 // A consumer hung under a poll limit of 180 s, which is no default.
-func TestAnUnusualTimerIsNamedOnlyOnceItIsStated(t *testing.T) {
+func TestAnUnusualTimerIsShownOnlyOnceItIsStated(t *testing.T) {
 	d := classifyRecording(t, "sampled-hang-own-limit", asRecorded)
 	guess := d.Primary()
 
-	listsBoth := mayBe(guess, diagnose.PollInterval) && mayBe(guess, diagnose.SessionTimeout)
-	if guess.Class != diagnose.Undecided || !listsBoth || !hasLostMembers(d) {
+	listsBoth := guess.Class == diagnose.PollInterval && mayBe(guess, diagnose.SessionTimeout)
+	if _, hasNumber := guess.Fact("poll_limit_seconds"); hasNumber || !listsBoth || !hasLostMembers(d) {
 		t.Errorf("without the timer: %s (%s)", guess.Class, guess.Headline)
 	}
 

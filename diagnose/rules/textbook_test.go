@@ -56,10 +56,10 @@ func TestTextbookEvictionsAreNamedAndAreTrouble(t *testing.T) {
 }
 
 func TestOnlyMissedHeartbeatsAreASessionTimeout(t *testing.T) {
-	// Without commits no timing points anywhere. The counters leave the process, its network and the coordinator.
+	// Without commits no timing points anywhere. The counters leave the process and its network.
 	f := classifyRecording(t, "stopped-idle", func(e *diagnose.Evidence) { e.Groups[0].History.Commits = nil }).Primary()
 
-	if f.Class != diagnose.SessionTimeout || !mayBe(f, diagnose.CoordinatorTrouble) {
+	if f.Class != diagnose.SessionTimeout || !mayBe(f, diagnose.ClientUnreachable) {
 		t.Errorf("%s, or else %v", f.Class, f.Alternatives)
 	}
 }
@@ -67,8 +67,7 @@ func TestOnlyMissedHeartbeatsAreASessionTimeout(t *testing.T) {
 func TestAStoppedStaticMemberGetsItsCandidates(t *testing.T) {
 	f := classifyRecording(t, "stopped-static", asRecorded).Primary()
 
-	listsBoth := mayBe(f, diagnose.SessionTimeout) && mayBe(f, diagnose.PollIntervalStatic)
-	if f.Class != diagnose.Undecided || !listsBoth {
+	if !mayBe(f, diagnose.SessionTimeout) || f.Class == diagnose.PollIntervalStatic {
 		t.Errorf("%s, or else %v", f.Class, f.Alternatives)
 	}
 }

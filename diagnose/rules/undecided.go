@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -33,7 +34,7 @@ func undecidedRule() diagnose.Rule {
 			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, time, history for a past moment, or client-logs where a service hides its brokers", Optional: true},
 			{Name: "unread", Unit: diagnose.UnitText, Meaning: "what could not be read, in words", Optional: true},
 			{Name: "hint", Unit: diagnose.UnitText, Meaning: "what makes it readable", Optional: true},
-		}, groups.PollCheckSpecs()...),
+		}, lost.UndecidedSpecs()...),
 	}
 }
 
@@ -125,7 +126,7 @@ func describeUnknownSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 		return diagnose.Outcome{}, false
 	}
 
-	if g := f.Group(f.Evidence.Target.Group); g != nil && f.History(g).Rebirth != nil {
+	if g := f.Group(f.Evidence.Target.Group); g != nil && f.History(g).StateLoss != nil {
 		return diagnose.Outcome{}, false // it was there, with members, and its state is gone
 	}
 

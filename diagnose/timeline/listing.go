@@ -22,6 +22,8 @@ type Listing struct {
 	Record int
 	// Generation is a record's generation or group epoch.
 	Generation int32
+	// Leader is the member id of a classic record's leader.
+	Leader string
 	// Tombstone says that the record deletes the group, KIP848 that it was written for a KIP-848 group.
 	Tombstone, KIP848 bool
 
@@ -43,6 +45,7 @@ func listRecords(records []diagnose.GroupRecord) []Listing {
 			Until:      record.At,
 			Record:     i,
 			Generation: record.Generation,
+			Leader:     record.Leader,
 			Tombstone:  record.Tombstone,
 			KIP848:     record.Protocol == "consumer",
 		}

@@ -46,7 +46,6 @@ func Generate(examples []Example) (map[string]string, error) {
 		pages[string(r.Class)+".md"] = p.text.String()
 		problems = append(problems, p.problems...)
 	}
-	writeCounterClues(&reference)
 	pages["rules.md"] = reference.String()
 	return pages, errors.Join(problems...)
 }

@@ -2,14 +2,10 @@ package classpages
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
 )
 
 const referenceIntro = `# The rules
@@ -17,13 +13,7 @@ const referenceIntro = `# The rules
 For maintainers: what each rule needs, its thresholds and their sources. [The runbooks](README.md) are for people on call.
 
 A diagnosis is *likely* if its conditions hold, and *confirmed* if what corroborates it does too. What the evidence can't exclude is named as an alternative.
-A step is offered only if the ` + "`when`" + ` in [its playbook](../../playbooks/data) holds and its values are known. In the clues about a lost member, "it" is that member.
-`
-
-const counterCluesIntro = `
-## What speaks against a cause
-
-One table, ` + "`diagnose/rules/groups/clues.go`" + `, weighs why a group lost a member. These clues exclude a cause or cast doubt on it.
+A step is offered only if the ` + "`when`" + ` in [its playbook](../../playbooks/data) holds and its values are known. In the conditions about a lost member, "it" is that member.
 `
 
 // sources are the needs of rules in words.
@@ -56,64 +46,9 @@ func (p *page) writeReference(b *strings.Builder) {
 	}
 	b.WriteString("\n")
 	writeItems(b, "Conditions:", p.rule.Conditions)
-	writeClues(b, groups.Clues(e.Class))
+	writeItems(b, "One of these must hold:", lost.ListConditions(e.Class))
 	writeItems(b, "Confirmed if also:", p.rule.Corroboration)
 	fmt.Fprintf(b, "\nSource: %s.\n", strings.Replace(p.rule.Source, "docs/adr/0002:", "[decision 2](../adr/0002-unknown-is-a-status.md):", 1))
-}
-
-// writeClues writes what speaks for a class in the table that weighs lost members, and links the rest.
-func writeClues(b *strings.Builder, clues []groups.Clue) {
-	countered := false
-	for len(clues) > 0 {
-		n := slices.IndexFunc(clues, func(c groups.Clue) bool { return c.Means != clues[0].Means })
-		if n < 0 {
-			n = len(clues)
-		}
-		var says []string
-		for _, c := range clues[:n] {
-			says = append(says, c.Says)
-		}
-		if counterClues[clues[0].Means] != "" {
-			countered = true
-		} else {
-			writeItems(b, say.Upper(clues[0].Means)+" it:", says)
-		}
-		clues = clues[n:]
-	}
-	if countered {
-		b.WriteString("\n[What speaks against it](#what-speaks-against-a-cause).\n")
-	}
-}
-
-// counterClues words the kinds of clue that speak against a class. Most hold for many classes, so they share a section.
-var counterClues = map[string]string{"against": "excludes", "doubt about": "casts doubt on"}
-
-func writeCounterClues(b *strings.Builder) {
-	var order []groups.Clue
-	classes := map[groups.Clue][]string{}
-	for _, r := range rules.Rules() {
-		for _, c := range groups.Clues(r.Class) {
-			if counterClues[c.Means] == "" {
-				continue
-			}
-			if classes[c] == nil {
-				order = append(order, c)
-			}
-			if !slices.Contains(classes[c], string(r.Class)) {
-				classes[c] = append(classes[c], string(r.Class))
-			}
-		}
-	}
-	b.WriteString(counterCluesIntro)
-	for _, means := range slices.Sorted(maps.Keys(counterClues)) {
-		var lines []string
-		for _, c := range order {
-			if c.Means == means {
-				lines = append(lines, c.Says+": `"+strings.Join(classes[c], "`, `")+"`")
-			}
-		}
-		writeList(b, "### What "+counterClues[means]+" a cause", lines)
-	}
 }
 
 // writeItems writes a list, or one line for a single item.

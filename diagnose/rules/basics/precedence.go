@@ -20,7 +20,8 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			_, deployed := c.Fact("deployed_at")
 			wasHarmless := c.Urgency == diagnose.CanWait && !c.At.IsZero() && all[i].At.Sub(c.At) > timeline.MinStallTimeout
 			emptiedLater := rejoined || wasHarmless || (deployed && all[i].Urgency != diagnose.ActNow)
-			emptiedIt := (c.Class.Empties() && !emptiedLater) || groupErrorHeadlines[c.Class] != ""
+			isOpenEviction := c.Class == diagnose.Undecided && c.Urgency == diagnose.ActNow && all[i].Urgency == diagnose.ActNow && isCertainLoss(c)
+			emptiedIt := (c.Class.Empties() && !emptiedLater) || isOpenEviction || groupErrorHeadlines[c.Class] != ""
 			return c.Subject == all[i].Subject && emptiedIt && !c.Aside
 		})
 
@@ -60,4 +61,12 @@ func doubtMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
 	}
 
 	return out
+}
+
+// isCertainLoss reports whether a finding without a cause is about members that were evicted for sure.
+func isCertainLoss(finding diagnose.Finding) bool {
+	certain, _ := finding.Fact("certain")
+	_, isLoss := finding.Fact("first_at")
+
+	return isLoss && certain.Text == "yes"
 }

@@ -173,7 +173,10 @@ func TestATriggerLeadsForAsLongAsItsLoopLasts(t *testing.T) {
 
 func (s loopStory) check(t *testing.T, now int, got diagnose.Finding) {
 	t.Helper()
-	if got.Class != s.class {
+
+	// Without the coordinator's counters, a missing SyncGroup and a first poll that is late end at the same moment.
+	isOpen := func(other diagnose.Alternative) bool { return other.Class == s.class }
+	if got.Class != s.class && (s.class != diagnose.JoinSyncRace || !slices.ContainsFunc(got.Alternatives, isOpen)) {
 		t.Errorf("after %d s: %s: %s. %s", now, got.Class, got.Headline, got.Summary)
 	}
 	if batches, _ := got.Fact("batches"); s.batches != "" && batches.Text != s.batches {

@@ -1,6 +1,7 @@
 package lost
 
 import (
+	"math"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
@@ -13,6 +14,9 @@ type Bounds struct{ Min, Max time.Duration }
 func between(start, end timeline.Span) Bounds {
 	return Bounds{Min: max(0, end.From.Sub(start.To)), Max: max(time.Millisecond, end.To.Sub(start.From))}
 }
+
+// forever is the upper bound of a time whose start wasn't seen.
+const forever = time.Duration(math.MaxInt64)
 
 func (b Bounds) isKnown() bool { return b.Max > 0 }
 

@@ -9,94 +9,120 @@ import (
 )
 
 // readRebalance measures what the rest of the group did while the member went.
-func (g group) readRebalance(f *Features) {
-	f.WithAll = len(g.listings[f.last].IDs) > 1 && g.countStayed(f.Departure) == 0
-
+func (g *Group) readRebalance(f *Features) {
 	if f.KIP848 {
 		g.readRevocation(f)
 		return
 	}
 
 	held := g.measureLastPhase(f.Departure, diagnose.GroupPreparingRebalance)
-	f.AwaitedLeader = g.awaitedAssignment(f.Departure)
+	f.AwaitedLeader = g.findAssignmentWait(f.Departure).Path != ""
 
-	if step, found := g.findRecordedStep(f.Departure); found {
+	if f.IsRecorded() {
+		before, record := g.Listings[f.recordBefore], g.Listings[f.record]
+
 		// A rebalance whose leader sends no assignment leaves no record, and so a generation is missing.
-		lacksGeneration := step.After.Generation > step.Before.Generation+1 && len(step.After.IDs) > 0
-		f.Led = g.History.Records[step.Before.Record].Leader == f.Member.ID
-		f.AwaitedLeader = f.AwaitedLeader || (f.Led && lacksGeneration && f.AtSession != TooShort)
+		counted := g.compare(f.recordBefore, f.record)
+		lacksGeneration := record.Generation > before.Generation+1 && len(record.IDs) > 0
+		f.Led = before.Leader == f.Member.ID
+		expiredWithOthers := f.AtSession == Due && counted.gone > 1
+		f.AwaitedLeader = f.AwaitedLeader || (f.Led && lacksGeneration && f.AtSession != TooShort && !expiredWithOthers)
 
 		// Without snapshots, a rebalance shows as a pause in the commits of those who stayed.
-		hasOtherCause := step.CountJoined()+len(step.ListGone()) > 1
-		if held.Min == 0 && len(step.ListStayed()) > 0 && hasOtherCause {
-			pause := step.After.From.Sub(g.findLastCommitBefore(step.After.From))
+		hasOtherCause := counted.joined+counted.gone > 1
+		if held.Min == 0 && counted.stayed > 0 && hasOtherCause {
+			pause := record.From.Sub(g.findLastCommitBefore(record.From))
 			held = Bounds{Min: pause - heartbeat, Max: pause + heartbeat}
 		}
 	}
 
 	f.HeldUp = max(0, held.Min)
-	if f.HeldUp > 0 && g.listings[f.last+1].State != diagnose.GroupDead {
-		f.AtRebalance = held.compare(f.Rebalance.Duration, f.Rebalance.Duration)
+	if f.HeldUp > 0 && g.Listings[f.last+1].State != diagnose.GroupDead {
+		f.AtRebalance = held.compare(f.Rebalance.Duration, g.findLongestRebalance(f))
 	}
 }
 
-// countStayed counts the members that the listing after a departure still has.
-func (g group) countStayed(d Departure) int {
-	return len(timeline.Step{Before: g.listings[d.last], After: g.listings[d.last+1]}.ListStayed())
+// findLongestRebalance returns for how long a classic rebalance waits, which is the longest timeout of any member. They
+// differ while a raised one rolls out.
+func (g *Group) findLongestRebalance(f *Features) time.Duration {
+	longest := f.Rebalance.Duration
+	for _, member := range g.Listings[f.record].Members {
+		if f.IsRecorded() {
+			longest = max(longest, millis(member.RebalanceTimeoutMS))
+		}
+	}
+
+	return longest
 }
 
 // readRevocation measures for how long a KIP-848 member kept partitions that it was asked to give up.
-func (g group) readRevocation(f *Features) {
-	stay := g.stay(f.Departure)
-
-	for _, listing := range slices.Backward(stay) {
+func (g *Group) readRevocation(f *Features) {
+	for _, listing := range slices.Backward(g.stay(f.Departure)) {
 		if !isRecord(listing) {
 			continue
 		}
 
-		if member := listing.Member(f.Member.ID); member.State == diagnose.MemberUnrevoked {
+		member := listing.Member(f.Member.ID)
+		if member.Epoch == diagnose.EpochLeftForNow { // as a static member does on closing
+			f.SentLeave = yes
+
+			// The coordinator keeps its place for a session, which is no silence of a member that worked until it left.
+			if pause := member.StateAt.Sub(f.LastCommit); pause <= f.Pace+slack {
+				f.Silence = Bounds{Max: max(pause, time.Millisecond)}
+				f.Stall, f.AtSession, f.AtPoll = f.Silence, TooShort, TooShort
+			}
+		}
+		if member.State == diagnose.MemberUnrevoked {
 			f.HeldUp = f.Out.To.Sub(member.StateAt)
 			f.AtRebalance = Bounds{f.HeldUp, f.HeldUp}.compare(f.Rebalance.Duration, f.Rebalance.Duration)
 		}
+
 		return
 	}
 
 	f.HeldUp = g.measureLastPhase(f.Departure, diagnose.GroupReconciling).Min
 }
 
-// measureLastPhase returns for how long the group had been in one state at a drop, by the snapshots right before it.
-func (g group) measureLastPhase(d Departure, state diagnose.GroupState) Bounds {
+// findLastPhase returns the index of the snapshot from which the group was in one state until a drop, or -1.
+func (g *Group) findLastPhase(d Departure, state diagnose.GroupState) int {
 	first := d.last + 1
-	for first > d.first && g.listings[first-1].State == state {
+	for first > d.first && g.Listings[first-1].State == state {
 		first--
 	}
 	if first > d.last {
+		return -1
+	}
+
+	return first
+}
+
+// measureLastPhase returns for how long the group had been in one state at a drop.
+func (g *Group) measureLastPhase(d Departure, state diagnose.GroupState) Bounds {
+	first := g.findLastPhase(d, state)
+	if first < 0 {
 		return Bounds{}
 	}
 
 	// The watcher describes a group soon after its state has changed.
-	began := widen(exactly(g.listings[first].From), watchInterval+slack, 0)
+	began := widen(exactly(g.Listings[first].From), WatchInterval+slack, 0)
 	if first > 0 {
-		began.From = timeline.Later(began.From, g.listings[first-1].Until)
+		began.From = timeline.Later(began.From, g.Listings[first-1].Until)
 	}
 
 	return between(began, d.Out)
 }
 
-// watchInterval is the default time between two of the watcher's lists of all groups.
-const watchInterval = 10 * time.Second
-
-// awaitedAssignment reports whether snapshots show the group waiting for its leader, in the rebalance that the member
+// findAssignmentWait returns the snapshots that show the group waiting for its leader, in the rebalance that the member
 // didn't survive. That phase usually takes milliseconds.
-func (g group) awaitedAssignment(d Departure) bool {
+func (g *Group) findAssignmentWait(d Departure) timeline.Listing {
 	for _, phase := range slices.Backward(g.stay(d)) {
 		if phase.IsSettled() {
 			break
 		}
 		if phase.State == diagnose.GroupCompletingRebalance && phase.Until.Sub(phase.From) > slack {
-			return true
+			return phase
 		}
 	}
 
-	return false
+	return timeline.Listing{}
 }

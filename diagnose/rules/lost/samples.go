@@ -3,6 +3,7 @@ package lost
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
@@ -10,14 +11,14 @@ import (
 
 // readSamples bounds when the member stopped by the watcher's samples of its offsets. They stand in for its commits
 // where __consumer_offsets can't be read.
-func (g group) readSamples(f *Features) ending {
+func (g *Group) readSamples(f *Features) ending {
 	f.Sampled = true
 
 	rejoined := g.findLastRejoin(f.Departure)
 	if !rejoined.To.IsZero() {
 		f.Rejoined = between(rejoined, f.Out)
 	} else {
-		f.Rejoined = between(timeline.Span{To: g.listings[f.first].From}, f.Out) // at any time before
+		f.Rejoined = Bounds{Min: max(0, f.Out.From.Sub(g.Listings[f.first].From)), Max: forever} // at any time before
 	}
 
 	samples := g.findSamples(f.Departure)
@@ -26,7 +27,10 @@ func (g group) readSamples(f *Features) ending {
 	}
 
 	pause := timeline.MeasureSampledPause(samples, len(f.Member.Partitions), g.wasRebalancing)
-	f.Behind = pause.WasBehind == diagnose.Yes
+	pause.Usual = max(pause.Usual, time.Duration(g.Schedule.CommitPauseSeconds)*time.Second, g.reader.CommitInterval)
+
+	f.LastCommit, f.Pace, f.Waited = pause.Commit.From, pause.Usual, judgeWait(pause, f.Out.To.Sub(samples[len(samples)-1].At))
+	f.Work.Backlog, f.Work.Behind = float64(pause.Unread), pause.WasBehind
 	f.Crawled = isCrawl(samples)
 	f.NeverCommitted = !rejoined.To.IsZero() && !pause.Commit.To.After(rejoined.To)
 
@@ -35,7 +39,7 @@ func (g group) readSamples(f *Features) ending {
 		stop.From = timeline.Later(stop.From, rejoined.From)
 	}
 	if stop.From.IsZero() {
-		stop.From = cmp.Or(f.Joined.From, g.facts.From())
+		stop.From = cmp.Or(f.Joined.From, g.cluster.From())
 	}
 
 	// A member that commits seldom may have worked for as long as records usually wait.
@@ -46,9 +50,31 @@ func (g group) readSamples(f *Features) ending {
 	return ending{alive: stop, working: stop}
 }
 
+const (
+	// shortestStall is longer than a consumer usually takes to close.
+	shortestStall = 15 * time.Second
+	// coarseInterval is how far apart samples may be before a whole session can hide between two.
+	coarseInterval = 25 * time.Second
+)
+
+// judgeWait says whether records waited for longer than a normal close explains. A short wait counts only if the
+// member's usual one is known. unsampled is the time from the last sample to the drop.
+func judgeWait(pause timeline.SampledPause, unsampled time.Duration) diagnose.Answer {
+	waited := pause.Waiting.Length()
+
+	switch {
+	case waited <= pause.Usual && max(pause.Commit.Length(), unsampled) <= coarseInterval:
+		return no
+	case waited > pause.Usual && (waited >= timeline.MinStallTimeout || (pause.ShowsPace && waited >= shortestStall)):
+		return yes
+	default:
+		return diagnose.Unknown
+	}
+}
+
 // wasRebalancing reports whether a snapshot shows a classic rebalance in a span, which stops all members' commits.
-func (g group) wasRebalancing(span timeline.Span) bool {
-	return slices.ContainsFunc(g.listings, func(listing timeline.Listing) bool {
+func (g *Group) wasRebalancing(span timeline.Span) bool {
+	return slices.ContainsFunc(g.Listings, func(listing timeline.Listing) bool {
 		return listing.State.IsJoiningOrSyncing() && overlap(span, timeline.Span{From: listing.From, To: listing.Until})
 	})
 }
@@ -70,37 +96,45 @@ func isCrawl(samples []diagnose.OffsetSample) bool {
 
 // findSamples returns those of the member's stay that ended with the departure. If all members went together, the sum
 // of the group's offsets will do.
-func (g group) findSamples(d Departure) []diagnose.OffsetSample {
-	if offsets, found := g.findOffsets(d); found {
-		return offsets.Samples
+func (g *Group) findSamples(d Departure) []diagnose.OffsetSample {
+	if i := g.findOffsets(d); i >= 0 {
+		return g.LostMembers[i].Samples
 	}
 
-	if g.countStayed(d) == 0 && len(d.Member.Partitions) > 0 {
-		return g.timeline.ListSummedSamples(timeline.Span{From: g.listings[d.first].From, To: d.Out.To})
+	if d.Survivors == 0 && len(d.Member.Partitions) > 0 {
+		return g.Timeline.ListSummedSamples(timeline.Span{From: g.Listings[d.first].From, To: d.Out.To})
 	}
 
 	return nil
 }
 
-// findOffsets goes by the time too, because a KIP-848 member keeps its id, and may be lost more than once.
-func (g group) findOffsets(d Departure) (_ diagnose.MemberOffsets, found bool) {
-	for _, offsets := range slices.Backward(g.LostMembers) {
-		if offsets.ID == d.Member.ID && (timeline.Span{From: d.Joined.From, To: d.Out.To}).Holds(offsets.SampledUntil()) {
-			return offsets, true
+// findOffsets returns the index of a member's samples, or -1. It goes by the time too, because a KIP-848 member keeps
+// its id, and may be lost more than once.
+func (g *Group) findOffsets(d Departure) int {
+	if g.sampled == nil {
+		g.sampled = map[string][]int{}
+		for i, offsets := range g.LostMembers {
+			g.sampled[offsets.ID] = append(g.sampled[offsets.ID], i)
 		}
 	}
 
-	return diagnose.MemberOffsets{}, false
+	for _, i := range slices.Backward(g.sampled[d.Member.ID]) {
+		if (timeline.Span{From: d.Joined.From, To: d.Out.To}).Holds(g.LostMembers[i].SampledUntil()) {
+			return i
+		}
+	}
+
+	return -1
 }
 
 // findLastRejoin bounds the end of the last rebalance that snapshots show the member to have come through.
-func (g group) findLastRejoin(d Departure) timeline.Span {
+func (g *Group) findLastRejoin(d Departure) timeline.Span {
 	for i := d.last; i >= max(1, d.first); i-- {
-		before, after := g.listings[i-1], g.listings[i]
+		before, after := g.Listings[i-1], g.Listings[i]
 
 		hasChanged := before.State != diagnose.GroupStable || !slices.Equal(before.IDs, after.IDs)
 		if after.State == diagnose.GroupStable && hasChanged {
-			return timeline.Span{From: before.Until, To: after.From}
+			return g.dateChange(i)
 		}
 	}
 

@@ -1,8 +1,12 @@
 package lost
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
 // Support says what a cause rests on.
@@ -20,7 +24,9 @@ const (
 	Stated
 )
 
-// Row names the cause of the departures for which it is the first that holds.
+func (s Support) String() string { return [...]string{"open", "assumed", "measured", "stated"}[s] }
+
+// Row names the trigger of the departures for which it is the first that holds.
 type Row struct {
 	Cause   diagnose.Class
 	Support Support
@@ -40,25 +46,31 @@ var table = []Row{
 	{diagnose.GroupMetadataLost, Stated, "the group's state was reset as it went", func(f *Features) bool {
 		return f.StateLost
 	}},
-	{diagnose.CoordinatorTrouble, Stated, "its coordinator was away while its session ran out", func(f *Features) bool {
-		return f.CoordinatorFailed && f.mayHaveExpired() && !f.Said.Any(PolledLate)
+	{diagnose.CoordinatorTrouble, Stated, "its coordinator was in trouble that no client makes", func(f *Features) bool {
+		wasDropped := f.mayHaveExpired() || (f.Coordinator.Trouble == Frozen && f.UsedOldID == yes)
+		return f.Coordinator.IsSure && (f.Coordinator.Trouble == Away || (wasDropped && !f.said(PolledLate)))
 	}},
 
 	// What a log or a person says.
-	{diagnose.RemovedByAdmin, Stated, "the broker's log says that an admin removed it", said(Removed)},
-	{diagnose.RebalanceTimeout, Stated, "the broker's log says that it hadn't rejoined in time", said(RejoinedLate)},
-	{diagnose.PollInterval, Stated, "its log has a poll timeout", func(f *Features) bool {
-		isContradicted := f.wentBeforePollLimit() && f.workedUntilItLeft()
-		return f.Said.Any(PolledLate) && !f.missedRebalance() && !isContradicted
+	{diagnose.RemovedByAdmin, Stated, "the broker's log says that an admin removed it", says(Removed)},
+	{diagnose.RebalanceTimeout, Stated, "the broker's log says that it hadn't rejoined in time", says(RejoinedLate)},
+	{diagnose.PollInterval, Stated, "a log says that its max.poll.interval.ms ran out", func(f *Features) bool {
+		return f.said(PolledLate) && !f.missedRebalance() && !f.contradictsLatePoll()
 	}},
-	{diagnose.SickLeader, Stated, "its SyncGroup was rejected after the group had waited for it", func(f *Features) bool {
-		return f.Said.Any(SyncedLate) && f.AwaitedLeader
+	{diagnose.PollInterval, Stated, "somebody found a poll timeout in its log", func(f *Features) bool {
+		return f.Answer == eviction.SignPollTimeout && f.mayHavePolledLate() && !f.contradictsLatePoll()
 	}},
-	{diagnose.JoinSyncRace, Stated, "its log has a rejected SyncGroup", said(SyncedLate)},
-	{diagnose.ProcessGone, Stated, "its log shows that its process ended", func(f *Features) bool {
-		return f.Said.Any(Crashed) && f.mayHaveExpired()
+	{diagnose.SickLeader, Stated, "a member gave up waiting for the assignment, which the group's leader hands out", func(f *Features) bool {
+		return f.AwaitedLeader && (f.said(SyncedLate) || f.isFromLogOnly())
 	}},
-	{diagnose.RollingDeploy, Stated, "a log says that it closed", said(Closed)},
+	{diagnose.JoinSyncRace, Stated, "a log shows that it never finished joining", func(f *Features) bool {
+		isAnswered := f.Answer == eviction.SignSyncRejected && !f.AwaitedLeader && !f.KIP848
+		return ((f.said(SyncedLate) || isAnswered) && !f.workedUntilItLeft()) || (isAnswered && f.Sampled)
+	}},
+	{diagnose.SessionTimeout, Stated, "a log shows that its process ended", func(f *Features) bool {
+		return f.said(Crashed) && f.mayHaveExpired()
+	}},
+	{diagnose.RollingDeploy, Stated, "a log says that it closed", says(Closed)},
 
 	// What its last rebalance shows.
 	{diagnose.Undecided, Open, "its client may have given up a long JoinGroup, and joined under another id", func(f *Features) bool {
@@ -69,116 +81,200 @@ var table = []Row{
 	}},
 	{diagnose.SickLeader, Measured, "the group waited for an assignment that never came", func(f *Features) bool {
 		leftAtPollLimit := f.AtPoll == Due && f.AtSession != Due && f.SentLeave != no
-		return f.AwaitedLeader && !leftAtPollLimit && !f.Crawled
+		wasStoppedWithOthers := f.Together > 1 && !f.Led && (f.NewHost || (f.wentWithAll() && f.LongGone))
+
+		return f.AwaitedLeader && !leftAtPollLimit && !wasStoppedWithOthers && !f.Crawled && !f.seemsDead() && !(f.wasTakenOver() && f.LongGone)
 	}},
 	{diagnose.RebalanceTimeout, Measured, "a rebalance waited for it for its rebalance timeout", (*Features).missedRebalance},
-	{diagnose.JoinSyncRace, Measured, "it never committed, and a SyncGroup was rejected as it came back", func(f *Features) bool {
-		return f.NeverCommitted && f.SyncRejected == yes && f.AtSession != TooShort
+	{diagnose.JoinSyncRace, Measured, "it never committed, and was rejected as it tried to finish joining", func(f *Features) bool {
+		return f.NeverCommitted && !f.Led && f.SyncRejected == yes && f.AtSession != TooShort
 	}},
 
 	// What its process did.
-	{diagnose.ProcessGone, Measured, "its process ended", func(f *Features) bool {
-		return f.Process == Ended && f.mayHaveExpired() && !f.workedUntilItLeft()
+	{diagnose.SessionTimeout, Measured, "its process ended", func(f *Features) bool {
+		return f.ended() && f.mayHaveExpired() && !f.workedUntilItLeft()
 	}},
 	{diagnose.PollInterval, Measured, "its heartbeats went on after its last poll", func(f *Features) bool {
-		return f.Process == StoppedPolls && f.mayHavePolledLate() && !f.wentBeforePollLimit()
+		mayHaveMissedRebalance := f.HeldUp > 0 && !f.Poll.Known
+		return f.Process.Did == StoppedPolls && f.mayHavePolledLate() && !f.wentBeforePollLimit() && !mayHaveMissedRebalance
 	}},
-	{diagnose.SessionTimeout, Measured, "its whole process stood still", func(f *Features) bool {
-		return f.Process == Froze && (f.mayHaveExpired() || f.AtSession == Due)
+	{diagnose.RebalanceTimeout, Measured, "it stopped polling for a whole rebalance timeout, and sent no LeaveGroup", func(f *Features) bool {
+		return f.Process.Did == StoppedPolls && f.SentLeave == no && f.Rebalance.Known && f.Process.LongestStall >= f.Rebalance.Duration
 	}},
-	{diagnose.ClientUnreachable, Measured, "it went on polling while its heartbeats failed", func(f *Features) bool {
-		awaitedRebalance := f.HeldUp >= f.Session.Duration // a member sends no heartbeats behind its JoinGroup
-		return f.Process == KeptPolling && (f.mayHaveExpired() || f.AtSession == Due) && !awaitedRebalance
+	{diagnose.SessionTimeout, Measured, "its own metrics show that its heartbeats stopped", func(f *Features) bool {
+		stopped := f.Process.Did == Froze || f.Process.Did == Collected || f.Process.Did == KeptPolling
+		return stopped && (f.mayHaveExpired() || (f.AtSession == Due && f.AtPoll != Due))
+	}},
+	{diagnose.SessionTimeout, Measured, "somebody found a gap, failed requests or a restart in its log", func(f *Features) bool {
+		wasLongIdle := f.Waited == no && f.Silence.Min < slack && f.Silence.Max > 2*f.Session.Duration && f.SentLeave != no
+		isQuietAnyway := wasLongIdle && f.Answer != eviction.SignFailedRequests // the log of an idle consumer has gaps
+
+		return f.Answer.Trigger() == diagnose.SessionTimeout && f.mayHaveExpired() && !f.outlastedRebalance() && !isQuietAnyway
 	}},
 
 	// Which timer the stall fits.
-	{diagnose.PollInterval, Measured, "it had done no work for as long as its poll limit", func(f *Features) bool {
-		return f.Poll.Known && f.AtPoll == Due && f.mayHavePolledLate() && !f.fitsSession()
+	{diagnose.Undecided, Open, "it undid a scale-up, and may have drained its work before it left", func(f *Features) bool {
+		mayHaveOutlastedSession := f.Silence.Max > f.Session.Duration+2*heartbeat && f.OnLatePoll == clients.PollTimerNone
+		return f.ScaledIn && mayHaveOutlastedSession && f.SentLeave != no && !f.lived() && !f.hung()
 	}},
-	{diagnose.ProcessReplaced, Measured, "its client had joined anew before its session ran out", func(f *Features) bool {
+	{diagnose.JoinSyncRace, Assumed, "it never committed, and was back as soon as it was dropped, which a late batch doesn't allow", func(f *Features) bool {
+		isDue := f.Rejoined.compare(f.Rebalance.known(), f.Rebalance.known()) == Due
+		isBackAtOnce := f.isBackOnItsHost() && f.isBackWithin(heartbeat) && !f.wentWithAll()
+
+		return f.NeverCommitted && !f.Led && !f.KIP848 && isDue && isBackAtOnce && f.SentLeave != yes
+	}},
+	{diagnose.PollInterval, Measured, "it had done no work for as long as its max.poll.interval.ms", func(f *Features) bool {
+		mayHaveFrozen := f.AtSession == Possible && f.UsedOldID == yes && f.SentLeave != yes
+		isDue := f.Poll.Known && f.AtPoll == Due && (f.Out.Length() < f.Poll.Duration || f.Stall.Max <= f.Poll.Duration+heartbeat || f.Waited == yes)
+
+		return isDue && f.mayHavePolledLate() && !f.fitsSession() && !mayHaveFrozen && !f.mayHaveHadNoWork()
+	}},
+	{diagnose.SessionTimeout, Measured, "its client had joined anew before its session ran out", func(f *Features) bool {
 		hadHung := f.AtSession == TooLong && f.AtPoll != Due && f.mayHaveExpired()
-		return f.Replaced && (f.fitsSession() || hadHung)
+		wasAwaited := (f.HeldUp >= f.Session.Duration*2/3 || f.SentLeave == no) && f.HeldUp < 2*f.Session.Duration && !f.Silence.isKnown()
+		return f.wasTakenOver() && ((f.fitsSession() && !f.mayHaveIdled()) || hadHung || wasAwaited)
 	}},
-	{diagnose.JoinSyncRace, Measured, "it never committed, and was out one session after it had joined", func(f *Features) bool {
-		return f.mayHaveMissedSync() && !f.Sampled
+	{diagnose.JoinSyncRace, Measured, "it never committed, and was out one timeout after it had joined", func(f *Features) bool {
+		return f.mayHaveMissedSync() && !f.Sampled && !f.seemsDead()
 	}},
-	{diagnose.PollInterval, Assumed, "it spent a whole poll limit on what can be one batch", func(f *Features) bool {
-		return f.Crawled && f.mayHavePolledLate() && (!f.fitsSession() || f.isSilentAtPollLimit())
+	{diagnose.JoinSyncRace, Assumed, "it never committed, and somebody's SyncGroup was rejected as it came back", func(f *Features) bool {
+		return f.mayHaveMissedSync() && f.CameBackWithRejection
+	}},
+	{diagnose.PollInterval, Assumed, "it spent a whole max.poll.interval.ms on what can be one batch", func(f *Features) bool {
+		closedWithAll := f.wentWithAll() && f.Stall.Max < slack && (f.Waited == no || f.Rejoined.Max < f.Poll.known()-heartbeat)
+		mayBeDeploy := (f.Sampled && (f.NewHost || f.ScaledIn)) || closedWithAll || (f.wentWithAll() && f.RolledOut && f.Waited == no)
+		hadFinished := f.Waited == no && f.Stall.Min < slack && f.Stall.Max > f.Session.Duration && f.Work.Behind != yes
+
+		return f.Crawled && !hadFinished && !mayBeDeploy && f.mayHavePolledLate() && (!f.fitsSession() || f.isSilentAtPollLimit())
 	}},
 	{diagnose.PollInterval, Assumed, "its two timers are equal, and the same records stopped another member too", func(f *Features) bool {
-		return f.SameOffset && f.AtSession == Due && f.Rebalance == f.Session && f.Session.Known && f.mayHavePolledLate()
+		return f.SameOffset && f.AtSession == Due && f.Session.Known && f.Rebalance == f.Session && f.mayHavePolledLate()
 	}},
 	{diagnose.SessionTimeout, Measured, "it had been silent for as long as its session", func(f *Features) bool {
-		return f.Session.Known && f.fitsSession() && (f.AtPoll != Due || !f.mayHavePolledLate())
+		return f.Session.Known && f.fitsSession() && !f.mayHaveIdled() && (f.AtPoll != Due || !f.mayHavePolledLate())
 	}},
-	{diagnose.SessionTimeout, Measured, "a log says that its session ran out", func(f *Features) bool {
-		onlyExpired := f.Said.Any(Expired) && !f.isSilentAtPollLimit() && !f.mayHaveJustJoined()
-		return f.mayHaveExpired() && (f.Said.Any(NoAnswer) || onlyExpired)
+	{diagnose.SessionTimeout, Measured, "a log says that its heartbeats didn't arrive", func(f *Features) bool {
+		onlyExpired := f.said(Expired) && !f.isSilentAtPollLimit() && !f.mayHaveJustJoined() && f.Coordinator.Trouble == ""
+		return f.mayHaveExpired() && (f.said(NoAnswer|RanOn) || onlyExpired)
 	}},
-	{diagnose.RebalanceTimeout, Measured, "it sent no LeaveGroup, and went too soon for its session", func(f *Features) bool {
-		wasDropped := f.UsedOldID == yes || f.HeldUp > 0 || f.Silence.Max >= f.Rebalance.Duration
-		return wasDropped && f.SentLeave == no && f.Session.Known && f.AtSession == TooShort
+	{diagnose.RebalanceTimeout, Measured, "it sent no LeaveGroup, and went too soon or too late for its session", func(f *Features) bool {
+		wasDropped := f.MayHaveUsedOldID || f.UsedOldID == yes || f.HeldUp > 0 || f.Silence.Max >= f.Rebalance.Duration
+		fitsRebalance := f.hasNoPollLimit() && !f.NeverCommitted && f.Silence.compare(f.Rebalance.known(), f.Rebalance.known()) == Due
+
+		return wasDropped && f.SentLeave == no && f.Session.Known && (f.AtSession == TooShort || (f.AtSession == TooLong && fitsRebalance))
 	}},
-	{diagnose.PollInterval, Assumed, "it had done no work for as long as a poll limit usually is", func(f *Features) bool {
-		return !f.Poll.Known && f.AtPoll == Due && f.mayHavePolledLate()
+	{diagnose.PollInterval, Assumed, "it had done no work for as long as max.poll.interval.ms usually allows", func(f *Features) bool {
+		return !f.Poll.Known && f.AtPoll == Due && f.mayHavePolledLate() && !f.mayHaveHadNoWork()
 	}},
 	{diagnose.RemovedByAdmin, Measured, "it worked until it was out, and used its member id afterwards", func(f *Features) bool {
-		return f.workedUntilItLeft() && f.UsedOldID == yes && !f.NewHost
+		return f.workedUntilItLeft() && f.UsedOldID == yes && f.SyncRejected != yes && !f.NewHost
 	}},
 	{diagnose.RollingDeploy, Measured, "it worked until it left", func(f *Features) bool {
-		return f.workedUntilItLeft() && (f.Session.Known || f.SentLeave == yes || f.NewHost)
+		return f.workedUntilItLeft() && !f.keptID() && (f.Session.Known || f.SentLeave == yes || f.NewHost)
 	}},
 
 	// What is usual, where its timers are unknown or fit nothing.
+	{diagnose.RollingDeploy, Assumed, "it is a Connect worker, and came back under a new id once", func(f *Features) bool {
+		return f.Worker && f.IsBack() && f.SentLeave != no && !f.lived()
+	}},
+	{diagnose.RollingDeploy, Assumed, "it went too soon for any of its timers", func(f *Features) bool {
+		isTooSoon := f.Session.Known && f.AtSession == TooShort && (f.wentBeforePollLimit() || f.OnLatePoll == clients.PollTimerNone)
+		return isTooSoon && f.HeldUp < f.Rebalance.Duration/2 && f.SentLeave != no && !f.lived() && (!f.isBackOnItsHost() || f.Stall.Min >= shortestStall)
+	}},
+	{diagnose.RollingDeploy, Assumed, "it sent LeaveGroup, and no poll timer can have made it", func(f *Features) bool {
+		mayHaveDied := f.AtSession == Due && !f.IsBack() // the request may be a neighbour's
+		return f.SentLeave == yes && !mayHaveDied && (f.wentBeforePollLimit() || f.hasNoPollLimit()) && !f.NeverCommitted && !f.SameOffset && f.UsedOldID != yes
+	}},
 	{diagnose.Undecided, Open, "it never committed: it missed its SyncGroup, or stopped on its first records", func(f *Features) bool {
-		return f.mayHaveMissedSync() && !f.Behind
+		return f.mayHaveMissedSync() && f.Work.Behind != yes
 	}},
 	{diagnose.PollInterval, Assumed, "it stayed a member for longer than its session without doing any work", func(f *Features) bool {
-		// A consumer that fails on one record may go on polling for long, and commit nothing, before a poll is late.
-		mayBeAtLimit := f.Stall.Max >= f.Poll.Duration*7/8 && (f.Stall.Max < 2*f.Poll.Duration || f.SameOffset)
-		return f.AtSession == TooLong && f.mayHavePolledLate() && (mayBeAtLimit || !f.Poll.Known)
+		// A consumer may go on polling for a while, and commit nothing, before a poll is late.
+		mayBeAtLimit := f.Stall.Max >= f.Poll.Duration*7/8 && (f.Stall.Max < 2*f.Poll.Duration-slack || f.SameStall)
+		if f.Static {
+			mayBeAtLimit = f.AtPoll != TooShort && f.Stall.Max < 2*f.Poll.Duration+f.Session.Duration
+		}
+
+		wasTooYoung := f.AtPoll == TooShort && f.Stall.Min > f.Poll.Duration
+		blamesRecords := !f.Poll.Known && !f.RolledOut && (f.Session.Known || f.SameOffset || f.Work.Behind == yes || f.Stall.Min >= 2*f.Session.Duration)
+		return f.AtSession == TooLong && f.mayHavePolledLate() && ((mayBeAtLimit && !wasTooYoung) || blamesRecords)
 	}},
-	{diagnose.SessionTimeout, Assumed, "it hung, and went too soon for its poll limit", func(f *Features) bool {
+	{diagnose.SessionTimeout, Assumed, "it hung, and went too soon for its max.poll.interval.ms", func(f *Features) bool {
 		return f.AtSession == TooLong && f.wentBeforePollLimit() && f.mayHaveExpired()
 	}},
 	{diagnose.RebalanceTimeout, Assumed, "a rebalance had waited for it for longer than a session", func(f *Features) bool {
-		outlastedSession := f.HeldUp >= f.Session.Duration-heartbeat && f.AtSession != Due
-		return outlastedSession && !f.Rebalance.Known && !f.Replaced && len(f.Member.Partitions) > 0
+		return f.outlastedRebalance() || (f.isFromLogOnly() && f.AtRebalance == Possible)
+	}},
+	{diagnose.PollInterval, Assumed, "its commit was rejected after long work, and no heartbeat was", func(f *Features) bool {
+		return f.said(CommittedLate) && f.mayHavePolledLate()
 	}},
 	{diagnose.PollInterval, Assumed, "it stopped on a backlog, which stopped the next member too", func(f *Features) bool {
-		return f.Behind && f.SameOffset && f.OnLatePoll == clients.PollTimerLeaves && f.mayHavePolledLate() && !f.Replaced
+		maySpanSession := f.AtSession != TooShort && f.Silence.Min < f.Session.Duration && f.mayHaveExpired()
+		mayHaveCrashed := f.wasTakenOver() || (maySpanSession && !f.lived())
+
+		return f.Work.Behind == yes && f.SameOffset && f.OnLatePoll == clients.PollTimerLeaves && f.mayHavePolledLate() && !mayHaveCrashed
 	}},
 	{diagnose.SessionTimeout, Assumed, "it had been silent for about as long as a session lasts", func(f *Features) bool {
-		return f.fitsSession() && (!f.mayHavePolledLate() || (f.AtPoll != Due && !f.Behind && !f.SameOffset))
+		spansSession := f.Silence.Min <= f.Session.Duration && f.Silence.Max >= f.Session.Duration
+		fitsOnlySession := spansSession && f.AtPoll != Due && f.Work.Behind != yes && !f.SameOffset
+
+		return f.fitsSession() && !f.mayHaveIdled() && (!f.mayHavePolledLate() || fitsOnlySession)
 	}},
 	{diagnose.SessionTimeout, Assumed, "it was dropped, and no poll timer can have made it go", func(f *Features) bool {
-		wasDropped := f.Stall.Min > autoCommit || (f.SentLeave == no && f.AtSession == Possible && f.Session.Known)
-		return wasDropped && f.mayHaveExpired() && !f.mayHavePolledLate()
+		mayFitSession := f.AtSession == Possible && f.Session.Known && !f.mayHideRebalance()
+		wokeUp := !f.Silence.isKnown() && f.UsedOldID == yes && f.SyncRejected == no && f.HeldUp == 0 && !f.mayHaveJustJoined()
+		wasDropped := f.Stall.Min > autoCommit || (f.SentLeave == no && (mayFitSession || wokeUp))
+
+		return wasDropped && f.mayHaveExpired() && (!f.mayHavePolledLate() || f.wentBeforePollLimit())
+	}},
+	{diagnose.SessionTimeout, Assumed, "it is a static member, which doesn't leave, and came back on another host", func(f *Features) bool {
+		return f.Static && f.isBackElsewhere() && f.mayHaveExpired()
 	}},
 	{diagnose.SessionTimeout, Assumed, "its heartbeat was rejected, and its library has no poll timer", func(f *Features) bool {
-		return f.Said.Any(Rejected) && f.OnLatePoll == clients.PollTimerNone && !f.Returned.IsZero()
+		return f.said(Rejected) && f.OnLatePoll == clients.PollTimerNone && f.IsBack()
 	}},
 
 	{diagnose.Undecided, Open, "nothing that I can read shows how it stopped", func(*Features) bool { return true }},
 }
 
-func said(statement Statements) func(*Features) bool {
-	return func(f *Features) bool { return f.Said.Any(statement) }
+func says(statement Statements) func(*Features) bool {
+	return func(f *Features) bool { return f.said(statement) }
 }
 
-func findRow(f *Features) *Row {
-	for i := range table {
-		if table[i].holds(f) {
-			return &table[i]
-		}
+func findRow(f *Features) Row {
+	return table[slices.IndexFunc(table, func(row Row) bool { return row.holds(f) })]
+}
+
+// chooseRow puts what other losses and earlier checks show before a loss's own row.
+func chooseRow(f *Features) Row {
+	switch {
+	case f.Restart != "":
+		return Row{Cause: diagnose.RollingDeploy, Support: Stated, Because: "it was stopped in a restart that followed the group's trouble"}
+	case f.InPattern:
+		return Row{Cause: diagnose.RollingDeploy, Support: Measured, Because: "it is one of many members that came and went without a timeout"}
+	case f.InSilentDeploy:
+		return Row{Cause: diagnose.SessionTimeout, Support: Measured, Because: "its software closes without a LeaveGroup, and a new process took over"}
+	case f.Series != "" && f.Series != f.Alone.Cause:
+		return Row{Cause: f.Series, Support: Assumed, Because: "it is one of a series of evictions with that cause"}
+	case f.recallsCause():
+		return Row{Cause: triggerOf(f.Stored.Class), Support: Assumed, Because: "an earlier check found that cause, whose evidence has aged since"}
+	default:
+		return f.Alone
+	}
+}
+
+// triggerOf returns the cause of the rows from which a class comes.
+func triggerOf(class diagnose.Class) diagnose.Class {
+	if class == diagnose.SickLeader {
+		return class
 	}
 
-	panic("the last row always holds")
+	return cmp.Or(class.Timeout(), class)
 }
 
 // mayHaveExpired reports whether nothing speaks against a session that ran out.
 func (f *Features) mayHaveExpired() bool {
-	left := f.SentLeave == yes || f.Said.Any(Left|Closed)
+	left := f.SentLeave == yes || f.said(Left|Closed)
 	return !left && (f.AtSession != TooShort || !f.Session.Known)
 }
 
@@ -188,15 +284,52 @@ func (f *Features) fitsSession() bool {
 	return f.AtSession == Due && f.mayHaveExpired() && !mayHaveDrained
 }
 
+// mayHaveIdled holds for a member without waiting records, whose silence may fit a session by chance. That is likely in a
+// deploy, and where samples show a long pause in which nothing was due.
+func (f *Features) mayHaveIdled() bool {
+	mayBeDeploy := f.RolledOut || f.ScaledIn || (f.wentWithAll() && f.NewHost)
+	wasSeenIdle := f.Sampled && f.Silence.Max > coarseInterval && !f.lived()
+
+	return f.Waited == no && f.Silence.Min < slack && f.SentLeave != no && (mayBeDeploy || wasSeenIdle)
+}
+
+// mayHaveHadNoWork holds for a member without waiting records, whose last commit lies about a poll limit back by chance.
+// That is no chance if it is the limit to a few seconds, or if the process went on.
+func (f *Features) mayHaveHadNoWork() bool {
+	late := f.Stall.Max - f.Poll.Duration
+	isExact := !f.ScaledIn && late >= -slack && (late <= heartbeat || (late <= sameMoment && f.isBackOnItsHost()))
+
+	return f.Waited == no && f.Stall.Min < slack && !isExact && !f.lived()
+}
+
 // wentBeforePollLimit needs commits that date the last poll, which those from within a batch don't.
 func (f *Features) wentBeforePollLimit() bool {
 	return f.Poll.Known && f.AtPoll == TooShort && !f.Crawled
 }
 
+// contradictsLatePoll reports whether a statement about a poll timeout must be about another member.
+func (f *Features) contradictsLatePoll() bool {
+	wasTooYoung := f.Stayed.isKnown() && f.Stayed.Max < f.Poll.Duration-heartbeat
+	return (f.hasNoPollLimit() && f.isListed()) || (f.wentBeforePollLimit() && (f.workedUntilItLeft() || wasTooYoung || !f.mayHavePolledLate()))
+}
+
 // mayHavePolledLate reports whether nothing speaks against a poll timeout. Most libraries leave the group at one.
 func (f *Features) mayHavePolledLate() bool {
-	stayed := f.SentLeave == no || f.Said.Any(Expired)
-	return f.isSilentAtPollLimit() || (f.OnLatePoll != clients.PollTimerNone && !stayed)
+	stayed := f.SentLeave == no || f.said(Expired)
+
+	// Several late polls don't all end in the second in which their timers run out.
+	areAllBackAtOnce := f.wentWithAll() && f.IsBack() && f.Back.At.Sub(f.Out.From) <= 2*slack && f.MayHaveUsedOldID
+
+	return !f.said(NoPollTimeout) && !areAllBackAtOnce && (f.isSilentAtPollLimit() || (f.OnLatePoll != clients.PollTimerNone && !stayed))
+}
+
+func (f *Features) hasNoPollLimit() bool {
+	return f.OnLatePoll == clients.PollTimerNone && !f.Library.IsGuessed
+}
+
+// seemsDead holds for a member whose silence fits its session, and of which nothing has been heard since.
+func (f *Features) seemsDead() bool {
+	return f.fitsSession() && f.LongGone && (f.UsedOldID == no || (f.UsedOldID != yes && f.AtPoll != Due))
 }
 
 func (f *Features) isSilentAtPollLimit() bool { return f.OnLatePoll == clients.PollTimerSilent }
@@ -204,21 +337,43 @@ func (f *Features) isSilentAtPollLimit() bool { return f.OnLatePoll == clients.P
 // missedRebalance reports whether a rebalance waited for the member until its timeout. A dead member holds one up too,
 // but only for its session.
 func (f *Features) missedRebalance() bool {
-	mayHaveDied := f.fitsSession() && f.Process != StoppedPolls && (f.Replaced || f.Rebalance.Duration > 2*f.Session.Duration)
-	return f.Rebalance.Known && f.AtRebalance == Due && !mayHaveDied
+	mayHaveDied := f.fitsSession() && f.Process.Did != StoppedPolls && (f.wasTakenOver() || f.Rebalance.Duration > 2*f.Session.Duration)
+	return f.Rebalance.Known && f.AtRebalance == Due && !mayHaveDied && !f.seemsDead()
+}
+
+// mayHideRebalance reports whether the drop lies in a pause of the whole group that is as long as a rebalance timeout.
+func (f *Features) mayHideRebalance() bool {
+	return f.IsRecorded() && f.Survivors > 0 && f.Out.Length() >= f.Rebalance.Duration
+}
+
+// outlastedRebalance is the same where the rebalance timeout is unknown.
+func (f *Features) outlastedRebalance() bool {
+	outlastedSession := f.HeldUp >= f.Session.Duration && f.AtSession != Due && f.SentLeave != yes && !f.ScaledIn
+	return outlastedSession && !f.Rebalance.Known && !f.wasTakenOver() && len(f.Member.Partitions) > 0 && (!f.KIP848 || f.Silence.isKnown())
+}
+
+// wasTakenOver reports whether a new process of the member's client joined before its session ran out. In a classic group
+// that one's rebalance waits for the old session, so that a single record may show both.
+func (f *Features) wasTakenOver() bool {
+	wasAwaited := f.wasSwapped() && f.IsRecorded() && !f.KIP848 && (f.HeldUp > 0 || f.Survivors == 0 || f.UsedOldID == no)
+	return ((f.hasSuccessor() && !f.IsBack()) || wasAwaited) && !f.lived()
 }
 
 // mayHaveJustJoined reports whether a classic member may have gone one session after a rebalance, without a commit.
 func (f *Features) mayHaveJustJoined() bool {
-	return !f.KIP848 && !f.Silence.isKnown() && f.Rejoined.isKnown() && f.Rejoined.Min <= f.Session.Duration+heartbeat
+	return !f.KIP848 && !f.Silence.isKnown() && f.Rejoined.isKnown() && f.Rejoined.Min <= f.Session.Duration+sameMoment
 }
 
-// mayHaveMissedSync reports whether the member's session ran out right after a rebalance, in which it wasn't the leader.
+// mayHaveMissedSync reports whether the member went one session after a rebalance in which it wasn't the leader. If it
+// sends heartbeats, the coordinator waits a rebalance timeout for its SyncGroup.
 func (f *Features) mayHaveMissedSync() bool {
-	isSharp := f.Sampled || f.Silence.Max < f.Session.Duration+heartbeat
-	return f.NeverCommitted && !f.KIP848 && !f.Led && !f.WithAll && f.fitsSession() && isSharp
+	wasSilent := f.fitsSession() && !f.Static && (f.Sampled || f.Silence.Max < f.Session.Duration+heartbeat) && !f.rejoinedOnExpiry() && !f.mayHaveIdled()
+	stayed := f.SentLeave == no || (f.SentLeave != yes && f.hasNoPollLimit())
+	sentHeartbeats := stayed && !f.isSilentAtPollLimit() && f.Rejoined.compare(f.Rebalance.known(), f.Rebalance.known()) == Due
+
+	return f.NeverCommitted && !f.KIP848 && !f.Led && !f.wentWithAll() && (wasSilent || sentHeartbeats)
 }
 
 func (f *Features) workedUntilItLeft() bool {
-	return f.AtSession == TooShort && f.Stall.Min < slack && f.SentLeave != no && !f.Said.Any(Expired)
+	return f.AtSession == TooShort && f.Stall.Min < slack && f.SentLeave != no && !f.said(Expired)
 }

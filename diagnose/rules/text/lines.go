@@ -11,8 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// Package groups weighs a log's lines about a lost member with the same clue table as a loss
-// that was seen in the cluster.
+// Package lost judges a log's lines about a lost member by the same table as a loss that was seen in the cluster.
 
 // reasons are the kinds of lines that say why a member left its group or was removed.
 var reasons = []diagnose.LogKind{

@@ -69,11 +69,19 @@ func (s *Log) raiseStall(l *errorLines) {
 // RaiseLossLoop makes findings about lost members urgent where one client's commits have long
 // been rejected, or it keeps exceeding its poll limit: it works on the same records each time.
 func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
+	losses := c.Only(diagnose.LogPollTimeout, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogCommitNotSent, diagnose.LogMemberUnknown)
+
+	byClient := map[string][]int{}
+	for _, i := range losses {
+		byClient[c.S.All[i].Client] = append(byClient[c.S.All[i].Client], i)
+	}
+
 	var lasted time.Duration
-	for _, i := range c.Only(diagnose.LogPollTimeout, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogCommitNotSent, diagnose.LogMemberUnknown) {
-		own := c.Where(func(f diagnose.LogFinding) bool {
-			isOwn := f.Client == c.S.All[i].Client && !f.IsFromOtherProcess(c.S.All[i])
-			return isOwn && f.Kind == c.S.All[i].Kind && f.By != "broker"
+	for _, i := range losses {
+		line, own := c.S.All[i], c
+		own.at = byClient[line.Client]
+		own = own.Where(func(f diagnose.LogFinding) bool {
+			return f.Kind == line.Kind && f.By != "broker" && !f.IsFromOtherProcess(line)
 		})
 		lasted = max(lasted, own.measureStall(logs.CausePause))
 	}

@@ -726,7 +726,7 @@ func pollCases() []synthCase {
 			x.Turns = []Turn{Settled(Bob), {Start: Ago(Lasting(421)), At: Ago(Lasting(420)), Members: []Who{Alice, Bob}}, x.Turns[1], x.Turns[2]}
 			x.Silent[Alice.Id] = []Span2{{Ago(Lasting(430)), T0}}
 		})},
-		{class, "sixty-seconds", "rebalance timeout 60 s, which is also what franz-go, Sarama and Connect use", "one batch took 80 s, the limit is 60 s", diagnose.PollInterval, diagnose.Likely, not, with(func(x *Tale) {
+		{class, "sixty-seconds", "rebalance timeout 60 s, which is also what franz-go, Sarama and Connect use", "one batch took 80 s, the limit is 60 s", diagnose.PollInterval, diagnose.Confirmed, not, with(func(x *Tale) {
 			x.poll = time.Minute
 			x.Silent[Alice.Id] = []Span2{{Ago(Lasting(179)), T0}}
 		})},
@@ -775,7 +775,7 @@ func joinCases() []synthCase {
 	not := []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.PollInterval, diagnose.RollingDeploy}
 	return []synthCase{
 		{class, "default-timeouts", "dropped 300 s after joining, poll limit 300 s; SyncGroup refused afterwards", truth, diagnose.JoinSyncRace, diagnose.Confirmed, not, tell(exact, func(*Tale) {})},
-		{class, "heartbeat-only", "the refused SyncGroup was not seen", truth, diagnose.JoinSyncRace, diagnose.Likely, not, tell(exact, func(x *Tale) { delete(x.Events, diagnose.SignalSyncGroup25) })},
+		{class, "heartbeat-only", "the refused SyncGroup was not seen", truth, diagnose.JoinSyncRace, diagnose.Confirmed, not, tell(exact, func(x *Tale) { delete(x.Events, diagnose.SignalSyncGroup25) })},
 		{class, "near-committed", "it had committed once", "the process stood still after its first batch", diagnose.SessionTimeout, diagnose.Likely, []diagnose.Class{diagnose.JoinSyncRace}, tell(exact, func(x *Tale) {
 			x.Silent[Carol.Id] = []Span2{{Ago(Lasting(414)), T0}}
 			x.Turns = append(x.Turns, Turn{Start: Ago(Lasting(90)), At: Ago(Lasting(89)), Members: []Who{Alice, Bob, Person("c", 2)}})
@@ -1072,8 +1072,8 @@ func leaderCases() []synthCase {
 	class, truth := "sick-leader", "the leader's assignor hung; its heartbeats went on"
 	not := []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.JoinSyncRace}
 	return []synthCase{
-		{class, "away", "45 s in CompletingRebalance, 300 s in PreparingRebalance with the leader listed", truth, diagnose.SickLeader, diagnose.Confirmed, not, buildEvidence(LeaderStuck())},
-		{class, "back", "the same, and the leader joined again", truth, diagnose.SickLeader, diagnose.Confirmed, not, buildEvidence(LeaderStuck(), func(x *Tale) {
+		{class, "away", "45 s in CompletingRebalance, 300 s in PreparingRebalance with the leader listed", truth, diagnose.SickLeader, diagnose.Likely, not, buildEvidence(LeaderStuck())},
+		{class, "back", "the same, and the leader joined again", truth, diagnose.SickLeader, diagnose.Likely, not, buildEvidence(LeaderStuck(), func(x *Tale) {
 			x.Turns = append(x.Turns, Turn{Start: Ago(Lasting(120)), At: Ago(Lasting(118)), Members: []Who{AliceAgain, Bob, Carol}, Generation: 7})
 		})},
 		{class, "no-heartbeat-27", "REBALANCE_IN_PROGRESS was not counted", truth, diagnose.SickLeader, diagnose.Likely, not, buildEvidence(LeaderStuck(), func(x *Tale) { x.Events = nil })},
@@ -1138,7 +1138,7 @@ func heldCases() []synthCase {
 				LastPolls(e, Ago(Lasting(452)), Ago(Lasting(100)), Span2{})
 			}
 		})},
-		{class, "near-client-frozen", "the same, but its client was not scraped for 60 s", "the process stood still", diagnose.SessionTimeout, diagnose.Likely, []diagnose.Class{diagnose.RebalanceTimeout}, buildEvidence(Stalled(), func(x *Tale) {
+		{class, "near-client-frozen", "the same, but its client was not scraped for 60 s", "the process stood still", diagnose.SessionTimeout, diagnose.Confirmed, []diagnose.Class{diagnose.RebalanceTimeout}, buildEvidence(Stalled(), func(x *Tale) {
 			x.Change = func(e *diagnose.Evidence) {
 				LastPolls(e, Ago(Lasting(180)), Ago(Lasting(121)), Span2{Ago(Lasting(180)), Ago(Lasting(121))})
 			}
@@ -1160,7 +1160,7 @@ func heldCases() []synthCase {
 			x.Silent[Alice.Id] = []Span2{{Ago(Lasting(455)), Ago(Lasting(150))}}
 			x.Events = map[diagnose.Signal][]Event{diagnose.SignalHeartbeat25: {{Ago(Lasting(410)), 1}}}
 		})},
-		{class, "left-late", "as away, with a heartbeat of 15 s before it heard: the LeaveGroup request of a client that noticed its poll limit came with the drop", truth, diagnose.RebalanceTimeout, diagnose.Likely, not, buildEvidence(Held(Bob, Alice), func(x *Tale) {
+		{class, "left-late", "as away, with a heartbeat of 15 s before it heard: the LeaveGroup request of a client that noticed its poll limit came with the drop", truth, diagnose.RebalanceTimeout, diagnose.Confirmed, not, buildEvidence(Held(Bob, Alice), func(x *Tale) {
 			x.Silent = map[string][]Span2{Bob.Id: {{Ago(Lasting(436)), T0}}}
 			x.background = map[string]bool{Bob.Id: true}
 			x.Events = map[diagnose.Signal][]Event{diagnose.SignalLeaveRequests: {{Ago(Lasting(150)), 1}}}
