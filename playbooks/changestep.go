@@ -29,6 +29,10 @@ func addChangeStep(steps []richtext.Step, d diagnose.Diagnosis, hadPollTimeout b
 		return slices.Insert(steps, 0, step)
 	}
 
+	if slices.ContainsFunc(steps, func(own richtext.Step) bool { return own.ID == step.ID }) {
+		return steps // the release is the measured reason, and the playbook has placed its rollback
+	}
+
 	steps = slices.DeleteFunc(steps, func(own richtext.Step) bool {
 		return own.Safety != richtext.Look && slices.Equal(richtext.TraitsOf(&own).Does, richtext.TraitsOf(&step).Does)
 	})

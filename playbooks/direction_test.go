@@ -87,7 +87,7 @@ func checkAdvised(st richtext.Step, setting string, advised float64, v values) (
 	kept := advised == present && st.ID == "cheaper-deploys"
 	isInDiff := strings.Contains(st.View.Diff, setting+"="+formatWhole(present))
 	switch most, limited := v["session_max_seconds"]; {
-	case !known && (strings.Contains(st.View.Tells.String(), guessedTimeout) || strings.Contains(st.View.Diff, assumesDefaultLimit)):
+	case !known && (strings.Contains(st.View.Tells.String(), guessedTimeout) || strings.Contains(st.View.Diff, mayLowerLimit)):
 		return ""
 	case !known || !isInDiff && !strings.Contains(st.Title+st.Text, "(now "+now.Human(false)+")"):
 		return "doesn't show the present value"

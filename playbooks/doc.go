@@ -180,6 +180,8 @@
 // also gets the request timeout that the library needs to wait for a JoinGroup. For libraries with a
 // rebalance timeout of their own, write that as rebalance.timeout.ms. A step that allows pauses
 // of over two minutes names the max_lag that keeps the bot from reporting them.
+// Where nothing has measured the poll limit, a diff's line with {poll_limit_needed_ms} is left out, and the
+// step says to double that setting.
 //
 // While the fact poll_timeout_open is yes, any step that raises the session begins with "If". Then,
 // and while a session timeout's reason is open, a built-in playbook begins with a question about

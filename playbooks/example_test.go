@@ -81,6 +81,6 @@ func ExampleSet_Next() {
 	// Output:
 	// Take fewer records per poll: max.poll.records=10 (changes the client)
 	// Find what consumer-orders-1 did last, in its log or a thread dump (read-only)
-	// If the work is only slow, allow more time between polls: max.poll.interval.ms=600000 (changes the client)
+	// If the work is only slow, allow more time between polls (changes the client)
 	// Turn off auto-commit, then give slow work to a worker thread, and pause() until it is done (changes the client)
 }

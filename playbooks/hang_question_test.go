@@ -10,8 +10,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
+func evictedWithBacklog() diagnose.Diagnosis {
+	return evicted(diagnose.PollInterval, diagnose.Confirmed, txt("reason", "backlog"), txt("batches", "full"))
+}
+
 func TestEachAnswerAboutAHangLeadsToItsStep(t *testing.T) {
-	withBacklog := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "full"))
+	withBacklog := evictedWithBacklog()
 	keptUp := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "small"))
 
 	for _, c := range []struct {
@@ -42,7 +46,7 @@ func TestEachAnswerAboutAHangLeadsToItsStep(t *testing.T) {
 }
 
 func TestMoreTimeHasItsConditionUntilSomebodyAnswers(t *testing.T) {
-	steps := defaultSet(t).Steps(evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "full")))
+	steps := defaultSet(t).Steps(evictedWithBacklog())
 
 	moreTime := steps[slices.Index(collectIDs(steps), "more-time")]
 	if !strings.HasPrefix(moreTime.Title, "If the work is only slow, ") {

@@ -63,7 +63,7 @@ func isSkippable(v values) bool { return v["skippable"].Text == "yes" && v.has("
 var hazards = []hazard{
 	{
 		command:   regexp.MustCompile(`--to-offset|--shift-by[ =]1\b`),
-		classes:   []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop},
+		classes:   []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop, diagnose.PollInterval, diagnose.PollIntervalStatic},
 		justified: isSkippable,
 		figures:   []string{"First keep a copy of the record, and stop all consumers of {group} until the reset is done. Then start them again."},
 		undo:      "To go back, reset {partition} again with `--to-offset {offset}`.",

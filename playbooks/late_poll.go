@@ -12,10 +12,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 )
 
-// A poll is late because it brought too many records, because a few records took too long, or because a call never
-// ended. Smaller batches cure the first and harm nobody. A longer limit cures the second, but prolongs the third, so
-// it needs a sign that the work ended. A return alone is none, because a liveness probe brings hung consumers back too.
-// Only a person can tell a fourth reason from these: the application has stopped calling poll().
+// The reason that the rules found for a late poll chooses its steps. Without one, the playbook asks what the consumer did.
+// Slow work has two fixes. Smaller batches harm nobody. A longer limit prolongs a hang, so it needs a sign that the work
+// ended. A return alone is none, because a liveness probe brings hung consumers back too.
 
 // pollDelay says why a poll was late. Its values are the branches of the poll-interval playbook.
 type pollDelay string
@@ -24,6 +23,10 @@ const (
 	delayTooMuchWork  pollDelay = "too-much-work"
 	delaySlowCall     pollDelay = "slow-call"
 	delayBlockedCall  pollDelay = "blocked-call"
+	delaySameOffset   pollDelay = "same-offset"
+	delayBadRecord    pollDelay = "bad-record"
+	delayRelease      pollDelay = "release"
+	delayNoWork       pollDelay = "no-work"
 	delayNotPolling   pollDelay = "not-polling"
 	delayBusyWorker   pollDelay = "busy-worker"
 	delayAnotherCause pollDelay = "another-cause"
@@ -46,6 +49,8 @@ const (
 
 // latePoll is what is known of a poll that exceeded its limit, in seconds and records. Zero is unknown.
 type latePoll struct {
+	reason eviction.PollReason
+
 	limit, raisedLimit float64
 	// readLimit is limit, unless the rules only inferred that from the time of the drop.
 	readLimit float64
@@ -69,6 +74,10 @@ type latePoll struct {
 	hasOwnPollLoop bool
 	// mayAllBeWaiting says that the consumers stopped together, and that nobody has seen a call hang.
 	mayAllBeWaiting bool
+	// leavesSameOffset says that several evictions have left one partition at the same record.
+	leavesSameOffset bool
+	// mayHaveMissedSync says that nothing shows that the member ever finished joining.
+	mayHaveMissedSync bool
 	// exited says that the process's log ends with a fatal error. That may be the kill that ended a hang.
 	exited bool
 
@@ -87,38 +96,41 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 	isDependencyDown := facts["unhealthy_dependency"].Text == "yes" || facts.has("dependency_errors")
 
 	poll := latePoll{
-		raisedLimit:     facts["raised_poll_limit_seconds"].Number,
-		loggedBatch:     facts["logged_batch_records"].Number,
-		defaultBatch:    facts["batch_default"].Number,
-		backlog:         facts["backlog_records"].Number,
-		batches:         diagnose.Batches(facts["batches"].Text),
-		perRecord:       facts["per_record_seconds"].Number,
-		perRecordAtMost: facts["per_record_at_most_seconds"].Number,
-		measured:        facts["longest_poll_seconds"].Number,
-		away:            facts["away_seconds"].Number,
-		profile:         clients.ProfileOf(libraryOf(facts)),
-		exited:          process == "ended",
-		hung:            facts["call_blocked"].Text == "yes" || isDependencyDown,
-		stoppedPolling:  facts.has(notPollingFact),
-		hasOwnPollLoop:  facts["poll_loop"].Text != "framework",
-		mayAllBeWaiting: facts.has("stopped_together") && facts.findHangAnswer() != diagnose.Yes,
-		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].Text == "yes",
-		isAway:          facts.has("away_seconds") || facts["came_back"].Text == "no",
-		isSinkTask:      facts.has("connector_task"),
-		isWorker:        facts["framework"].Text == "connect-worker",
-		mayRestart:      !slices.Contains(facts.readerKind().Never, diagnose.RemedyRestartConsumer),
-		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers") || facts.has("keeps_returning"),
-		happenedBefore:  facts.has(eviction.FactTimes),
-		finishedBefore:  facts.has(eviction.FactLivedBefore),
-		urgent:          facts["urgency"].Text == string(diagnose.ActNow),
-		isEmpty:         facts.has("members") && facts["members"].Number == 0,
-		workedBefore:    facts.has("worked_before"),
-		redeployed:      facts.has("deployed_at") && !facts.has("loop_seconds") && !facts.has(eviction.FactOver),
-		ruledOut:        facts.has("poll_timeout_not_logged") && !facts.has("poll_timeout_logged"),
-		hasAlternatives: facts.has("alternatives"),
-		fromLogOnly:     facts["basis"].Text == diagnose.BasisLogs,
+		reason:           eviction.PollReason(facts["reason"].Text),
+		raisedLimit:      facts["raised_poll_limit_seconds"].Number,
+		loggedBatch:      facts["logged_batch_records"].Number,
+		defaultBatch:     facts["batch_default"].Number,
+		backlog:          facts["backlog_records"].Number,
+		batches:          diagnose.Batches(facts["batches"].Text),
+		perRecord:        facts["per_record_seconds"].Number,
+		perRecordAtMost:  facts["per_record_at_most_seconds"].Number,
+		measured:         facts["longest_poll_seconds"].Number,
+		away:             facts["away_seconds"].Number,
+		profile:          clients.ProfileOf(libraryOf(facts)),
+		exited:           process == "ended",
+		hung:             facts["call_blocked"].Text == "yes" || isDependencyDown,
+		stoppedPolling:   facts.has(notPollingFact),
+		hasOwnPollLoop:   facts["poll_loop"].Text != "framework",
+		mayAllBeWaiting:  facts["reason"].Text == string(eviction.ReasonSharedService) && facts.findHangAnswer() != diagnose.Yes,
+		leavesSameOffset: facts.has("offset"),
+		cameBack:         facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].Text == "yes",
+		isAway:           facts.has("away_seconds") || facts["came_back"].Text == "no",
+		isSinkTask:       facts.has("connector_task"),
+		isWorker:         facts["framework"].Text == "connect-worker",
+		mayRestart:       !slices.Contains(facts.readerKind().Never, diagnose.RemedyRestartConsumer),
+		repeats:          facts.has("loop_seconds") || facts.has("lost_consumers") || facts.has("keeps_returning"),
+		happenedBefore:   facts.has(eviction.FactTimes),
+		finishedBefore:   facts.has(eviction.FactLivedBefore),
+		urgent:           facts["urgency"].Text == string(diagnose.ActNow),
+		isEmpty:          facts.has("members") && facts["members"].Number == 0,
+		workedBefore:     facts.has("worked_before"),
+		redeployed:       facts.has("deployed_at") && !facts.has("loop_seconds") && !facts.has(eviction.FactOver),
+		ruledOut:         facts.has("poll_timeout_not_logged") && !facts.has("poll_timeout_logged"),
+		hasAlternatives:  facts.has("alternatives"),
+		fromLogOnly:      facts["basis"].Text == diagnose.BasisLogs,
 	}
 
+	poll.mayHaveMissedSync = mayHaveMissedSync(diagnosis.Primary(), facts)
 	poll.limit = cmp.Or(facts["poll_limit_seconds"].Number, facts["logged_poll_limit_seconds"].Number)
 
 	// Only a poll timeout's own finding has the poll limit as its rebalance timeout.
@@ -170,40 +182,78 @@ func measurePollToDrop(facts values) float64 {
 }
 
 func (p latePoll) findDelay() pollDelay {
-	wasBehind := p.batches == diagnose.BatchesFull
-
-	// A log alone shows no backlog, which is the usual reason, and smaller batches harm nobody.
-	isLargeBatch := wasBehind || p.perRecord > 0 || (p.fromLogOnly && !p.finished)
-	canShrink := isLargeBatch && p.adviseBatch() > 0
+	mayBeFixedByDeploy := p.batches == diagnose.BatchesFull || p.reason == eviction.ReasonRelease
 
 	switch {
 	case p.ruledOut:
 		return delayAnotherCause
 	case p.isWorker:
 		return delayBusyWorker
+	case p.reason == eviction.ReasonBadRecord: // neither a restart nor a longer limit gets past that record
+		return delayBadRecord
 	case p.batches == diagnose.BatchesFinishing, p.raisedLimit > 0:
 		return delayOver
-	case p.redeployed && wasBehind && !p.isEmpty:
+	case p.redeployed && mayBeFixedByDeploy && !p.isEmpty:
 		return delayChanged
+	case p.reason == eviction.ReasonRelease:
+		return delayRelease
 	case p.stoppedPolling:
 		return delayNotPolling
-	case p.hung, p.mayHaveAllStoppedPolling(): // that branch asks what the consumer does before it changes a setting
+	case p.reason == eviction.ReasonNoWork:
+		return delayNoWork
+	case p.hung:
 		return delayBlockedCall
-	case p.mayHaveMoreTime() && (p.mayBeOneRecord() || !canShrink):
-		return delaySlowCall
-	case canShrink:
-		return delayTooMuchWork
+	case p.showsSlowWork():
+		return p.chooseFix()
 	default:
-		return delayBlockedCall
+		return p.chooseQuestion()
 	}
 }
 
-// mayHaveAllStoppedPolling reports whether the consumers stopped together, and nothing shows that they work meanwhile.
-// A backlog doesn't show it: an application that stops polling while its queue is full builds one too.
-func (p latePoll) mayHaveAllStoppedPolling() bool {
-	isSeenWorking := p.finished || p.isBatchMeasured()
+// chooseQuestion returns a branch that asks what the consumer does before it changes a setting.
+func (p latePoll) chooseQuestion() pollDelay {
+	if p.leavesSameOffset {
+		return delaySameOffset
+	}
 
-	return p.hasOwnPollLoop && p.mayAllBeWaiting && !isSeenWorking
+	return delayBlockedCall
+}
+
+// showsSlowWork reports whether a setting may be advised without a question.
+func (p latePoll) showsSlowWork() bool {
+	switch p.reason { // the others have steps of their own
+	case eviction.ReasonSlowWork, eviction.ReasonBacklog:
+		return true
+	case eviction.ReasonSharedService:
+		// An application that stops polling while its queue is full stops all its consumers too, and builds a backlog.
+		return !p.hasOwnPollLoop || !p.mayAllBeWaiting || p.finished || p.isBatchMeasured()
+	default:
+		// One eviction gives no reason, but its commits or its log may have timed the work. A log alone can show no
+		// backlog, so the question follows the harmless fix there.
+		return p.perRecord > 0 || p.mayHaveMoreTime() || p.fromLogOnly
+	}
+}
+
+// chooseFix picks smaller batches or more time for slow work, and the question if neither would help.
+func (p latePoll) chooseFix() pollDelay {
+	// A log alone shows no backlog, which is the usual reason, and smaller batches harm nobody.
+	isLargeBatch := p.batches == diagnose.BatchesFull || p.perRecord > 0 || (p.fromLogOnly && !p.finished)
+	canShrink := isLargeBatch && p.adviseBatch() > 0
+
+	switch {
+	case p.mayHaveMoreTime() && (p.mayBeOneRecord() || !canShrink):
+		return delaySlowCall
+	case canShrink, p.mayCollectBacklog():
+		return delayTooMuchWork
+	default:
+		return p.chooseQuestion()
+	}
+}
+
+// mayCollectBacklog reports whether the application's own code may have made a large batch of a backlog. librdkafka has
+// no setting for the size of a batch, so there is no number to lower, but the code can still take fewer messages.
+func (p latePoll) mayCollectBacklog() bool {
+	return p.reason == eviction.ReasonBacklog && !hasBatchSetting(p.profile) && !p.isBatchMeasured()
 }
 
 // mayBeOneRecord reports whether even a batch of one record may exceed the limit.
@@ -220,6 +270,10 @@ func (p latePoll) mayHaveMoreTime() bool {
 
 // isWorkSeenToEnd reports whether the late work has ended by itself, this time or at an earlier eviction.
 func (p latePoll) isWorkSeenToEnd() bool {
+	if p.reason == eviction.ReasonSlowWork {
+		return true
+	}
+
 	hasCommittedSlowRecords := p.isOneRecordTooSlow() && p.perRecord > 0
 	isLikeEarlierEviction := p.finishedBefore && !p.exited && !p.hangs()
 
@@ -234,8 +288,9 @@ func (p latePoll) mayHaveTooShortLimit() bool {
 	}
 
 	isSurelyPollTimeout := p.repeats || p.happenedBefore || !p.hasAlternatives
+	mayHaveMissedSync := p.mayHaveMissedSync && !isSurelyPollTimeout
 
-	return !p.hasWorkedInTime() || (p.cameBack && isSurelyPollTimeout)
+	return (!p.hasWorkedInTime() && !mayHaveMissedSync) || (p.cameBack && isSurelyPollTimeout)
 }
 
 // isOneLongStall reports whether the measured poll is an exception, and so no measure for a limit. A log alone doesn't
@@ -354,11 +409,21 @@ func (p latePoll) guessLimit() float64 {
 	return max(ordinaryCallSeconds, math.Floor(2*present/10)*10)
 }
 
-// adviseLimit returns the longer limit, or 0 where no client would take it.
+// isLimitUnknown reports whether neither the limit nor a poll beyond it was measured. Any number might then lower it.
+func (p latePoll) isLimitUnknown() bool { return p.limit == 0 && p.measured == 0 }
+
+// adviseLimit returns the longer limit, or 0 where today's is unknown or no client would take it.
 func (p latePoll) adviseLimit() float64 {
+	if p.isLimitUnknown() {
+		return 0
+	}
+
 	needed := max(2*p.perRecord, 1.5*p.measured)
 
 	advised := p.guessLimit()
+	if p.limit == 0 { // the default may not be this client's, so only the measured poll counts
+		advised = ordinaryCallSeconds
+	}
 	if needed > advised {
 		advised = math.Ceil(needed/60) * 60
 	}

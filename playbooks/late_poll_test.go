@@ -55,7 +55,7 @@ func TestARecordedPollTimeoutBeginsWithItsFix(t *testing.T) {
 		},
 		"aiokafka needs 7 minutes for a record, and its limit is in no record": {
 			evidence: recordings + "long-record-with-log",
-			want:     "one-slow-record max_poll_interval_ms=660000 max_poll_records=10",
+			want:     "one-slow-record max_poll_interval_ms=660000 max_poll_records=1",
 		},
 		"librdkafka needs 6 minutes for a message, and returns with its member id": {
 			evidence: recordings + "long-message",
@@ -152,6 +152,7 @@ func TestALatePollsFactsChooseItsFirstStep(t *testing.T) {
 
 	var (
 		behind   = txt("batches", "full")
+		backlog  = txt("reason", "backlog")
 		keptUp   = txt("batches", "small")
 		backSoon = secondsFact("return_seconds", 30)
 		backLate = secondsFact("return_seconds", 900)
@@ -175,11 +176,11 @@ func TestALatePollsFactsChooseItsFirstStep(t *testing.T) {
 		"a measured pace":           {facts{secondsFact("per_record_seconds", 0.64)}, "cap-the-batch max.poll.records=230"},
 		"a full batch fits":         {facts{secondsFact("per_record_seconds", 0.01)}, asks},
 		"one record is slow":        {facts{secondsFact("per_record_seconds", 400)}, "one-slow-record max.poll.interval.ms=840000 max.poll.records=1"},
-		"a backlog":                 {facts{behind}, "cap-the-batch max.poll.records=10"},
-		"a backlog, and it went on": {facts{behind, backSoon, lived}, "cap-the-batch max.poll.records=10"},
-		"a small logged batch":      {facts{behind, countFact("logged_batch_records", 10)}, "cap-the-batch max.poll.records=2"},
-		"one record a poll":         {facts{behind, countFact("logged_batch_records", 1), backSoon, lived}, twice},
-		"no batch setting":          {facts{behind, txt("library", "librdkafka"), backSoon, ended}, twice},
+		"a backlog":                 {facts{backlog, behind}, "cap-the-batch max.poll.records=10"},
+		"a backlog, and it went on": {facts{backlog, behind, backSoon, lived}, "cap-the-batch max.poll.records=10"},
+		"a small logged batch":      {facts{backlog, behind, countFact("logged_batch_records", 10)}, "cap-the-batch max.poll.records=2"},
+		"one record a poll":         {facts{backlog, behind, countFact("logged_batch_records", 1), backSoon, lived}, twice},
+		"no batch setting":          {facts{backlog, behind, txt("library", "librdkafka"), backSoon, ended}, twice},
 		"the same process is back":  {facts{keptUp, backSoon, txt("same_process", "yes")}, both},
 		"its backlog is unknown":    {facts{backSoon, lived}, both},
 		"exits at its late commit":  {facts{keptUp, backLate, repeats, restart, ended}, both},
@@ -192,7 +193,7 @@ func TestALatePollsFactsChooseItsFirstStep(t *testing.T) {
 		"a gap in its scrapes":      {facts{keptUp, backSoon, lived, repeats, secondsFact("stall_seconds", 2000)}, both},
 		"alive, and just gone":      {facts{keptUp, away, txt("same_process", "yes")}, asks},
 		"alive, and still away":     {facts{keptUp, lived, secondsFact("away_seconds", 400)}, "restart-the-last-consumer"},
-		"its database is down":      {facts{behind, backSoon, lived, countFact("dependency_errors", 9)}, "fix-what-its-log-names"},
+		"its database is down":      {facts{txt("reason", "dependency"), behind, backSoon, lived, countFact("dependency_errors", 9)}, "fix-what-its-log-names"},
 	}
 
 	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {

@@ -24,12 +24,12 @@ func TestOnlyALineOfThePollingThreadShowsThatTheWorkEnded(t *testing.T) {
 	for name, c := range map[string]struct{ log, want string }{
 		"Go's error":                 {"Consumer error: " + exceeded, twice},
 		"the exception of .NET":      {"Confluent.Kafka.ConsumeException: " + exceeded, twice},
-		"the error's own text":       {"Local: Maximum application poll interval (max.poll.interval.ms) exceeded", twice},
+		"the error's own text":       {"Local: Maximum application poll interval (max.poll.interval.ms) exceeded", "more-time"},
 		"its log, and its error":     {maxPoll + "Consumer error: " + exceeded, twice},
 		"its log alone":              {maxPoll, "find-the-blocked-call"},
 		"the same without its head":  {maxPoll[strings.Index(maxPoll, exceeded):], "find-the-blocked-call"},
 		"Java's line alone":          {expired, "cap-the-batch max.poll.records=10"},
-		"Java's line and its commit": {expired + refused, "one-slow-record max.poll.interval.ms=600000 max.poll.records=10"},
+		"Java's line and its commit": {expired + refused, "one-slow-record max.poll.records=10"},
 	} {
 		if got := describeFirstStep(t, diagnoseLogText(t, c.log)); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -129,7 +129,7 @@ func TestADiffShowsOnlyOldValuesThatWereRead(t *testing.T) {
 		},
 		{
 			recordedEviction{evidence: recordings + "long-record-with-log"},
-			"+ max_poll_interval_ms=660000  # assumes the default 5 min; double yours if longer\n+ max_poll_records=10  # unless yours is lower",
+			"+ max_poll_interval_ms=660000  # if yours is longer, double that instead\n+ max_poll_records=1",
 		},
 	} {
 		if got := requireStep(t, c.recording.diagnose(t), "one-slow-record").View.Diff; got != c.want {

@@ -99,10 +99,21 @@ func readLogAnswer(facts values, finding diagnose.Finding, given map[string]diag
 		answer.isNeeded = true
 	default:
 		isLogRead := facts.has("poll_timeout_not_logged")
-		answer.isNeeded = mayHaveLostSession(finding, facts) && fate == fateUnknown && !isLogRead
+		isCauseOpen := fate == fateUnknown || (fate == fateLived && leavesLivingProcessOpen(finding, facts))
+		answer.isNeeded = mayHaveLostSession(finding, facts) && isCauseOpen && !isLogRead
 	}
 
 	return answer
+}
+
+// leavesLivingProcessOpen reports whether the question is needed although the process is known to have lived. The session
+// of an undecided loss may not have run out at all. A logged session timeout may follow a pause or a network failure,
+// unless the library has a likelier reason: a handler that blocks its heartbeats.
+func leavesLivingProcessOpen(finding diagnose.Finding, facts values) bool {
+	isNetwork := func(other diagnose.Alternative) bool { return other.Class == diagnose.ClientUnreachable }
+	mayBeNetwork := finding.Basis == diagnose.BasisLogs && slices.ContainsFunc(finding.Alternatives, isNetwork)
+
+	return finding.Class == diagnose.Undecided || (mayBeNetwork && findSilenceCause(facts) == silencePaused)
 }
 
 // lacksSessionSteps reports whether a class's playbook has no cure for any reason for which a session runs out.
@@ -127,6 +138,9 @@ func (v values) findSignInEvidence(finding diagnose.Finding, mayBePollTimeout bo
 	// Where a log is the only evidence, its lines have named the race, and the question would ask for them again.
 	isLoggedRace := finding.Class == diagnose.JoinSyncRace && finding.Basis == diagnose.BasisLogs
 
+	// Why a poll would have been late doesn't show that it was.
+	hasSessionReason := v.has("reason") && !isOwnPollTimeout
+
 	switch {
 	case isOwnPollTimeout && isUndisputed:
 		return signUnknown, true
@@ -135,7 +149,7 @@ func (v values) findSignInEvidence(finding diagnose.Finding, mayBePollTimeout bo
 	case logTells && wouldAsk && lacksSessionSteps(finding.Class):
 		return logged, true
 	default:
-		return signUnknown, logTells || isLoggedRace || v.has("reason")
+		return signUnknown, logTells || isLoggedRace || hasSessionReason
 	}
 }
 

@@ -301,3 +301,21 @@ func TestAnswersThatShareALookLeadOnToItsFix(t *testing.T) {
 
 	requireInOrder(t, answer, "If poll timeout:", "Otherwise:", "after its JoinGroup", "If yes:", "startup work before subscribe()", "If no:")
 }
+
+// In the first recording the process is known to have lived. In the second, a member returned after more than 3 minutes.
+func TestAnUndecidedLossAsksBeforeItLengthensTheSession(t *testing.T) {
+	for name, wantMS := range map[string]string{"slow-assignor.1": "45000", "drain-buffer-b.1": "90000"} {
+		d := recordedEviction{evidence: recordings + "labelled/" + name}.diagnose(t)
+
+		if got := listStepIDs(t, d); got[0] != logQuestionID || slices.Contains(got, "longer-session") {
+			t.Errorf("%s: without an answer, the steps are %v", name, got)
+		}
+
+		afterGap := chooseSign(t, defaultSet(t), d, signGap).Steps
+		stopgap := afterGap[slices.Index(collectIDs(afterGap), "longer-session")].View
+
+		if !strings.Contains(stopgap.Diff, wantMS) || !strings.HasPrefix(stopgap.Tells.String(), guessedTimeout) {
+			t.Errorf("%s: after a gap: %s\n%s", name, stopgap.Tells, stopgap.Diff)
+		}
+	}
+}

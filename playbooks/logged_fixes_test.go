@@ -70,10 +70,10 @@ func TestAnAnswerAboutALogHasTheFollowingFix(t *testing.T) {
 	const sessionTimedOut = "INFO [Consumer clientId=consumer-mail-1, groupId=mail] Group coordinator kafka-2:9092 (id: 2147483645 rack: null) " +
 		"is unavailable or invalid due to cause: session timed out without receiving a heartbeat response.\n"
 
-	requireInOrder(t, answerLog(t, javaTimeout), "max.poll.records=10", "If it goes on:", "only slow", "max.poll.interval.ms=600000")
+	requireInOrder(t, answerLog(t, javaTimeout), "max.poll.records=10", "If it goes on:", "only slow", "Double", "max.poll.interval.ms")
 
 	paused := stampLine("09:05:00", sessionTimedOut) + stampLine("09:05:02", javaCommit) + stampLine("09:05:05", writeJavaJoin("2"))
-	requireInOrder(t, answerLog(t, paused), "the pause", "If it goes on:", "session.timeout.ms=90000", "not measured")
+	requireInOrder(t, answerLog(t, paused), "If gap in the log:", "the pause", "session.timeout.ms=90000", "not measured")
 
 	if ofBroker := answerLog(t, mailExpired); strings.Contains(ofBroker, "session.timeout.ms=") {
 		t.Errorf("nothing shows that the process lived:\n%s", ofBroker)

@@ -52,10 +52,10 @@ func TestOnlyALineAfterTheLastPollTimeoutAllowsMoreTime(t *testing.T) {
 		"a new process's commit":         {timedOut + stampLine("09:05:30", javaStart) + stampLine("09:08:00", javaCommit), false},
 		"it was killed":                  {librdkafkaTimeout + "worker-1 exited with code 137\n", false},
 	} {
-		step := describeFirstStep(t, diagnoseLogText(t, c.log))
+		step, _ := defaultSet(t).Next(diagnoseLogText(t, c.log), nil)
 
-		if strings.Contains(step, "max.poll.interval.ms") != c.hasEnded {
-			t.Errorf("%s: got %q", name, step)
+		if strings.HasPrefix(step.Title, "Allow more time") != c.hasEnded {
+			t.Errorf("%s: got %q", name, step.Title)
 		}
 	}
 }

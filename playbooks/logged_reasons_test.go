@@ -23,7 +23,7 @@ func readLogFile(t *testing.T, name string) string {
 
 func TestTheStepFollowsTheReasonInTheLog(t *testing.T) {
 	for name, want := range map[string]struct{ step, words string }{
-		"python-session":     {"find-the-pause", "the consumer"},
+		"python-session":     {logQuestionID, "pause of the consumer"},
 		"transport-failure":  {"look-at-the-network", "restart of that broker"},
 		"aiokafka-no-logger": {"unblock-the-heartbeats", "asyncio.to_thread()"},
 		"frozen-consumer":    {"find-the-pause", "consumer-payments-1"},
@@ -32,8 +32,25 @@ func TestTheStepFollowsTheReasonInTheLog(t *testing.T) {
 		filled := view(t, d)
 		answer := show(wording.Answer(filled))
 
-		if d.Primary().Class != diagnose.SessionTimeout || filled.Step.ID != want.step || !strings.Contains(answer, want.words) {
+		if d.Primary().Class.Timeout() != diagnose.SessionTimeout || filled.Step.ID != want.step || !strings.Contains(answer, want.words) {
 			t.Errorf("%s: want a session timeout, and the step %s with %q:\n%s", name, want.step, want.words, answer)
+		}
+	}
+}
+
+// The line doesn't say whether the process paused or its network failed.
+func TestALoggedSessionTimeoutWithoutAReasonIsAskedAbout(t *testing.T) {
+	d := diagnoseLogText(t, "%4|1772533267.412|SESSTMOUT|rdkafka#consumer-1| [thrd:main]: Consumer group session timed out "+
+		"(in join-state steady) after 45310 ms without a successful response from the group coordinator "+
+		"(broker 1, last error was Success): revoking assignment and rejoining group")
+
+	if got := describeFirstStep(t, d); got != logQuestionID {
+		t.Fatalf("the first step is %s", got)
+	}
+
+	for sign, want := range map[logSign]string{signFailedRequests: "look-at-the-network", signGap: "find-the-pause"} {
+		if got := chooseSign(t, defaultSet(t), d, sign).Step.ID; got != want {
+			t.Errorf("%s leads to %s, want %s", sign, got, want)
 		}
 	}
 }

@@ -69,6 +69,31 @@ func (st step) completeLongerTimeout(facts values) (step, values) {
 	return st, facts
 }
 
+// doubleUnknownLimit says in words to double the poll limit, where a step's diff has no number to set it to.
+func (st step) doubleUnknownLimit(facts values, diagnosis diagnose.Diagnosis) step {
+	const advised = "poll_limit_needed_ms"
+
+	setsLimit := func(line diffLine) bool { return slices.Contains(line.code.names(), advised) }
+	if facts.has(advised) || !slices.ContainsFunc(st.diff, setsLimit) || !readLatePoll(facts, diagnosis).isLimitUnknown() {
+		return st
+	}
+
+	profile := clients.ProfileOf(libraryOf(facts))
+	t := longerTimeout{step: st, facts: facts, profile: profile, setting: profile.Words.Name(clients.PollLimit)}
+	t.putUnderHangCheck()
+
+	st = t.step
+	isCommandOfDiff := st.command.skeleton() == st.diff.joinAddedSettings().skeleton()
+	st.diff = slices.DeleteFunc(slices.Clone(st.diff), setsLimit)
+	st.tells = slices.Concat(extend(nil, "Double `"+t.setting+"`."), template{{text: " "}}, st.tells)
+
+	if isCommandOfDiff {
+		st.command = st.diff.joinAddedSettings()
+	}
+
+	return st
+}
+
 // findLongerTimeout reports whether a step gives a setting a value above the one in a fact.
 func (st step) findLongerTimeout(setting, presentFact string, facts values) (*longerTimeout, bool) {
 	t := &longerTimeout{step: st, facts: maps.Clone(facts), profile: clients.ProfileOf(libraryOf(facts)), setting: setting}

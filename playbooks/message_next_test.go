@@ -53,7 +53,7 @@ func TestWithoutButtonsEachAnswerHasItsLine(t *testing.T) {
 }
 
 func TestAStaticMembersPollTimeoutKeepsTheTriggerOpen(t *testing.T) {
-	d := diagnosisOf(t, "poll-interval-static/near-322s")
+	d := diagnosisOf(t, "poll-interval-static/client-metrics")
 	if !slices.ContainsFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.PollInterval }) {
 		t.Fatal("the case no longer rules out a dynamic member's poll timeout")
 	}

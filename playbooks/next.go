@@ -170,7 +170,7 @@ func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Dia
 	finding := diagnosis.Primary()
 
 	worded := candidate.in(libraryOf(facts), facts.protocol())
-	worded, stepFacts := worded.completeLongerTimeout(facts)
+	worded, stepFacts := worded.doubleUnknownLimit(facts, diagnosis).completeLongerTimeout(facts)
 	if caveat := candidate.describeProtocolCaveat(facts); caveat != "" {
 		worded.tells = putFirst(caveat, worded.tells) // a long line is cut at its end
 	}

@@ -17,6 +17,7 @@ func listPollFacts() []typedFact {
 			name: "poll_delay",
 			words: []string{
 				string(delayTooMuchWork), string(delaySlowCall), string(delayBlockedCall), string(delayNotPolling),
+				string(delaySameOffset), string(delayBadRecord), string(delayRelease), string(delayNoWork),
 				string(delayBusyWorker), string(delayAnotherCause), string(delayChanged), string(delayOver),
 			},
 			meaning: "why the poll was late, or that the consumers have been changed since",
@@ -73,7 +74,7 @@ func listPollFacts() []typedFact {
 		{
 			name:    "poll_limit_needed_ms",
 			unit:    diagnose.UnitMillis,
-			meaning: "the max.poll.interval.ms to advise",
+			meaning: "the max.poll.interval.ms to advise; missing where neither that limit nor the late poll was measured",
 			derive:  derivePollNumber(diagnose.UnitMillis, func(p latePoll) float64 { return p.adviseLimit() * 1000 }),
 		},
 		{
@@ -170,15 +171,16 @@ func remarkOnBatch(facts values) string {
 	return strings.Join(remarks, "; ")
 }
 
-// assumesDefaultLimit stands beside a limit that is advised without knowing today's.
-const assumesDefaultLimit = "assumes the default 5 min; double yours if longer"
+// mayLowerLimit stands beside a limit that is advised without having read today's. A batch is often timed from the last
+// commit, and a consumer that commits after each record polled long before that, so its limit can exceed the advice.
+const mayLowerLimit = "if yours is longer, double that instead"
 
 // remarkOnLimit says what the reader must check before setting max.poll.interval.ms.
 func remarkOnLimit(facts values) string {
 	var remarks []string
 
 	if !facts.has("poll_limit_now_ms") {
-		remarks = append(remarks, assumesDefaultLimit)
+		remarks = append(remarks, mayLowerLimit)
 	}
 
 	if names, mayDiffer := facts["poll_limit_other_names"]; mayDiffer {
@@ -198,6 +200,8 @@ func (p latePoll) explainBatchSetting() string {
 
 func (p latePoll) explainLimit() string {
 	switch {
+	case p.isLimitUnknown():
+		return "Its value isn't visible."
 	case p.perRecord > 0 && p.isOneRecordTooSlow():
 		return "One record takes about " + richtext.Seconds(math.Round(p.perRecord)) + "."
 	case p.measured > 0:

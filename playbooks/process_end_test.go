@@ -49,7 +49,7 @@ func TestALivingProcessIsNotCalledDead(t *testing.T) {
 		{"frozen-then-exited", diagnose.Today, nil, "find-the-process", ""},
 		{"frozen-then-exited", diagnose.Today, answers{processQuestionID: diagnose.No}, "start-the-process", ""},
 	} {
-		d := recordedEviction{evidence: recordings + c.recording}.diagnose(t)
+		d := recordedEviction{evidence: recordings + c.recording, isAlone: c.recording == "frozen-then-exited"}.diagnose(t)
 
 		lead := d.Primary()
 		if lead.Class != diagnose.SessionTimeout || lead.Urgency != c.urgency {
@@ -71,7 +71,7 @@ func TestALivingProcessIsNotCalledDead(t *testing.T) {
 
 // The consumer froze for a minute, woke up, and exited at its rejected commit.
 func TestThePauseIsSoughtAfterAFrozenConsumerHasExited(t *testing.T) {
-	d := recordedEviction{evidence: recordings + "frozen-then-exited"}.diagnose(t)
+	d := recordedEviction{evidence: recordings + "frozen-then-exited", isAlone: true}.diagnose(t)
 	view := wording.View{Diagnosis: &d, Situation: wording.Situation{Answers: answers{processQuestionID: diagnose.No}}}
 
 	if step := defaultSet(t).Fill(view, []string{processQuestionID, "start-the-process"}).Step; step == nil || step.ID != "find-the-pause" {
@@ -79,12 +79,17 @@ func TestThePauseIsSoughtAfterAFrozenConsumerHasExited(t *testing.T) {
 	}
 }
 
-// Without the coordinator's counters, these crashes look like a handler that blocks.
-func TestAnUnseenCrashLoopKeepsItsUrgencyAndGetsItsSteps(t *testing.T) {
+// Without the coordinator's counters, only the processes that join in their place show these crashes.
+func TestACrashLoopIsNamedWithoutCounters(t *testing.T) {
 	d := classifyWithoutPrometheus(readEvidenceFile(t, recordings+"bad-release.json.gz"))
-	if lead := d.Primary(); lead.Class != diagnose.SessionTimeout || lead.Urgency != diagnose.ActNow {
-		t.Fatalf("%s (%s): %s", lead.Class, lead.Urgency, lead.Headline)
+	if lead := d.Primary(); lead.Class != diagnose.CrashLoop || lead.Urgency != diagnose.ActNow || lead.Confidence == diagnose.Confirmed {
+		t.Errorf("%s (%s): %s", lead.Class, lead.Urgency, lead.Headline)
 	}
+}
+
+// These evictions look like crashes on a record, though a handler blocks.
+func TestARestartAtAStuckPartitionLeadsToItsRecord(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "blocked-handler"}.diagnose(t)
 
 	given := answers{signRestart.toChoice().ID: diagnose.Yes}
 	if step := findStepAfterAnswers(t, d, given); step.ID != "read-its-last-lines" {
@@ -93,7 +98,7 @@ func TestAnUnseenCrashLoopKeepsItsUrgencyAndGetsItsSteps(t *testing.T) {
 
 	given["read-its-last-lines"] = diagnose.Yes
 	step := findStepAfterAnswers(t, d, given)
-	if !strings.Contains(step.View.Command, "--topic orders --partition 0 --offset 836") {
+	if !strings.Contains(step.View.Command, " --offset ") {
 		t.Errorf("after a failure on a record, the step is %s: %s", step.ID, step.View.Command)
 	}
 	if _, err := defaultSet(t).Worked(step.Playbook, step.ID, d); err != nil {

@@ -84,6 +84,8 @@ func listBranchings() []branching {
 	blocked := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "small"))
 	stopped := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "small"))
 	stopped.Findings[0].Urgency = diagnose.ActNow
+	atOneOffset := evicted(diagnose.PollInterval, diagnose.Confirmed,
+		txt("partition", "mail-3"), txt("topic", "mail"), countFact("number", 3), countFact("offset", 108), txt("skippable", "no"))
 
 	returned := func(class diagnose.Class, facts ...diagnose.Fact) diagnose.Diagnosis {
 		d := evicted(class, diagnose.Likely, secondsFact("session_timeout_seconds", 45), secondsFact("longest_silence_seconds", 60))
@@ -104,12 +106,13 @@ func listBranchings() []branching {
 
 		{stopped, "check-what-they-call", "fix-the-dependency", "find-the-blocked-call", "find-the-blocked-call"},
 		{
-			evicted(diagnose.PollInterval, confirmed, txt("batches", "full"), txt("stopped_together", "yes")),
+			evicted(diagnose.PollInterval, confirmed, txt("reason", "shared-service"), txt("batches", "full"), txt("stopped_together", "yes")),
 			"check-what-they-share", "fix-the-dependency", "find-the-blocked-call", "find-the-blocked-call",
 		},
 		{blocked, "find-the-blocked-call", "limit-the-call", "one-slow-record", "limit-the-call"},
 		{evicted(diagnose.PollInterval, confirmed), "find-the-blocked-call", "limit-the-call", "one-slow-record", "try-smaller-batches"},
-		{evicted(diagnose.PollInterval, confirmed, txt("batches", "full")), "rule-out-a-hang", "limit-the-call", "more-time", "more-time"},
+		{atOneOffset, "look-for-a-failing-record", "read-the-record", "find-the-blocked-call", "find-the-blocked-call"},
+		{evictedWithBacklog(), "rule-out-a-hang", "limit-the-call", "more-time", "more-time"},
 
 		{
 			evicted(diagnose.SessionTimeout, likely, secondsFact("away_seconds", 90)),

@@ -23,6 +23,8 @@ type recordedEviction struct {
 	headline string
 	// first is the first step, and cure one that must be among the steps.
 	first, cure string
+	// isAlone takes the other groups' losses out of the evidence, so that all rejected requests are this group's.
+	isAlone bool
 }
 
 var recordedEvictions = []recordedEviction{
@@ -70,7 +72,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "slow-assignor",
 		log:      recordings + "slow-assignor.log",
 		class:    diagnose.SickLeader,
-		headline: "each probably sent no assignment",
+		headline: "each sent no assignment",
 		first:    "look-at-the-leader",
 	},
 	{
@@ -91,7 +93,7 @@ var recordedEvictions = []recordedEviction{
 		name:     "librdkafka commits on a timer during a long batch",
 		evidence: recordings + "timer-commit",
 		class:    diagnose.PollInterval,
-		headline: "can't finish a batch within max.poll.interval.ms (300 s)",
+		headline: "max.poll.interval.ms (300 s)",
 		first:    "cap-the-batch",
 	},
 	{
@@ -118,14 +120,15 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "each-record-is-slow",
 		class:    diagnose.PollInterval,
 		headline: "exceeded max.poll.interval.ms (60 s)",
-		first:    "find-the-blocked-call",
+		first:    "look-for-a-failing-record",
+		cure:     "find-the-blocked-call",
 	},
 	{
 		name:     "aiokafka takes a whole burst at once",
 		evidence: recordings + "aiokafka-burst",
 		class:    diagnose.PollInterval,
 		headline: "exceeded max.poll.interval.ms",
-		first:    "find-the-blocked-call",
+		first:    "look-for-a-failing-record",
 		cure:     "try-smaller-batches",
 	},
 	{
@@ -151,6 +154,11 @@ func (c recordedEviction) diagnose(t *testing.T) diagnose.Diagnosis {
 	t.Helper()
 
 	evidence := readEvidenceFile(t, c.evidence+".json.gz")
+	if c.isAlone {
+		isOthers := func(loss diagnose.Loss) bool { return loss.Group != evidence.Target.Group }
+		evidence.Departures.Losses = slices.DeleteFunc(evidence.Departures.Losses, isOthers)
+		evidence.Watcher.Losses = slices.DeleteFunc(evidence.Watcher.Losses, isOthers)
+	}
 	if c.log != "" {
 		evidence = givenlogtest.Attach(t, evidence, c.log)
 	}

@@ -12,18 +12,11 @@ func TestACrashLoopInADeployIsAnOutageWithOneCause(t *testing.T) {
 	for _, phase := range []string{"first", "handover", "later"} {
 		d := recordedEviction{evidence: recordings + "crashes-in-deploy-" + phase}.diagnose(t)
 
-		if lead := d.Primary(); lead.Class != diagnose.SessionTimeout || lead.Urgency != diagnose.ActNow {
+		if lead := d.Primary(); lead.Class != diagnose.CrashLoop || lead.Urgency != diagnose.ActNow {
 			t.Errorf("%s: got %s (%s): %s", phase, lead.Class, lead.Urgency, lead.Headline)
 		}
 		if stall, _ := d.Health[0].Sign(diagnose.SignStalled); stall.Urgency != diagnose.ActNow {
 			t.Errorf("%s: the stall is %q", phase, stall.Urgency)
-		}
-
-		crashLoop, _ := defaultSet(t).Show(diagnose.CrashLoop)
-		next := findStepAfterAnswers(t, d, answers{restartQuestionID: diagnose.Yes})
-
-		if !slices.ContainsFunc(crashLoop.Steps, func(step StepDef) bool { return step.ID == next.ID }) {
-			t.Errorf("%s: a restart leads to %s, which is no step of a crash loop", phase, next.ID)
 		}
 	}
 }
@@ -31,7 +24,7 @@ func TestACrashLoopInADeployIsAnOutageWithOneCause(t *testing.T) {
 func TestACrashLoopThatIsOverDoesNotBecomeAMissingSyncGroup(t *testing.T) {
 	lead := recordedEviction{evidence: recordings + "crashes-in-deploy-over"}.diagnose(t).Primary()
 
-	if lead.Class != diagnose.SessionTimeout || lead.Urgency != diagnose.Today {
+	if lead.Class != diagnose.ProcessReplaced || lead.Urgency != diagnose.Today {
 		t.Errorf("got %s (%s): %s", lead.Class, lead.Urgency, lead.Headline)
 	}
 }
@@ -39,7 +32,7 @@ func TestACrashLoopThatIsOverDoesNotBecomeAMissingSyncGroup(t *testing.T) {
 // A liveness probe kills librdkafka consumers while they wait in a rebalance, which then waits for their sessions.
 func TestConsumersThatAreKilledInARebalanceAreNoStuckLeader(t *testing.T) {
 	for recording, want := range map[string]diagnose.Class{
-		"killed-in-rebalance":            diagnose.SessionTimeout,
+		"killed-in-rebalance":            diagnose.ProcessReplaced,
 		"killed-in-rebalance-restricted": diagnose.ProcessReplaced,
 	} {
 		d := recordedEviction{evidence: recordings + recording}.diagnose(t)

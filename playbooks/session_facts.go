@@ -106,7 +106,11 @@ func listSessionFacts() []typedFact {
 			unit:    diagnose.UnitText,
 			meaning: "The reason for that timeout, as a sentence.",
 			classes: silent,
-			derive:  deriveWord(explainSession),
+			derive: func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
+				reason := explainSession(facts, diagnosis.Primary().Class)
+
+				return literal(reason), reason != ""
+			},
 		},
 	}
 }
@@ -205,33 +209,41 @@ func findShortestEvictingPause(facts values) float64 {
 
 // measureSilence returns the longest time without a heartbeat, or zero if no silence was seen to end. The client's own
 // metrics come first, since the time until its return may include a restart.
-func measureSilence(facts values) float64 {
+func measureSilence(facts values, class diagnose.Class) float64 {
 	session := findPresentSession(facts)
 	stall := facts["stall_seconds"].Number
+
+	// The member of an undecided loss may have left by itself, so the time until its return measures no silence.
+	hasSessionExpired := class != diagnose.Undecided
 
 	switch {
 	case session > 0 && stall > 0 && stall >= findShortestEvictingPause(facts):
 		return max(session, stall)
-	case facts.has("longest_silence_seconds"):
+	case hasSessionExpired && facts.has("longest_silence_seconds"):
 		return max(session, facts["longest_silence_seconds"].Number)
 	case facts["log_gap_seconds"].Number > session:
 		return facts["log_gap_seconds"].Number
-	case facts.has("return_seconds"):
+	case hasSessionExpired && facts.has("return_seconds"):
 		return cmp.Or(session, defaultSession) + facts["return_seconds"].Number
 	default:
 		return 0
 	}
 }
 
-// guessSilence returns a minute, or the session if that is longer, where a log alone shows that the process paused and
-// lived, but not for how long. Otherwise it returns zero.
+// guessSilence returns a minute, or the session if that is longer, where a silence ended but wasn't measured: a log alone
+// shows that the process paused and lived, or the member of an undecided loss is back. Otherwise it returns zero.
 func guessSilence(facts values, class diagnose.Class) float64 {
+	usual := max(usualPause, findPresentSession(facts))
 	isLoggedPause := facts.has("session_timeout_logged") && facts["silence_cause"].Text == silencePaused
-	if class != diagnose.SessionTimeout || !isLoggedPause || facts["basis"].Text != diagnose.BasisLogs {
+
+	switch {
+	case class == diagnose.Undecided: // a silence can't have outlasted the member's return
+		return min(usual, facts["longest_silence_seconds"].Number)
+	case class == diagnose.SessionTimeout && isLoggedPause && facts["basis"].Text == diagnose.BasisLogs:
+		return usual
+	default:
 		return 0
 	}
-
-	return max(usualPause, findPresentSession(facts))
 }
 
 // adviseSession returns 1.5 times the silence within the bounds, or zero where a longer session is no advice.
@@ -257,7 +269,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 		longest = min(longest, cmp.Or(facts["rebalance_timeout_seconds"].Number, longest))
 	}
 
-	silence := cmp.Or(measureSilence(facts), guessSilence(facts, class))
+	silence := cmp.Or(measureSilence(facts, class), guessSilence(facts, class))
 	if round := math.Floor(longest/5) * 5; round > silence {
 		longest = round
 	}
@@ -303,13 +315,15 @@ func isBoundByPollLimit(facts values) bool {
 // guessedTimeout explains a timeout that rests on a default.
 const guessedTimeout = "The value is a starting point, not measured; keep yours if it is longer."
 
-func explainSession(facts values) string {
+func explainSession(facts values, class diagnose.Class) string {
+	silence := measureSilence(facts, class)
+
 	switch {
 	case !facts.has("session_needed_ms"):
 		return ""
-	case !facts.has("session_now_ms"), measureSilence(facts) == 0:
+	case !facts.has("session_now_ms"), silence == 0:
 		return guessedTimeout
 	default:
-		return "Heartbeats stopped for " + richtext.Seconds(math.Round(measureSilence(facts))) + "."
+		return "Heartbeats stopped for " + richtext.Seconds(math.Round(silence)) + "."
 	}
 }

@@ -59,8 +59,8 @@ func TestAProcessThatRestartsKeepsItsSession(t *testing.T) {
 	set := defaultSet(t)
 
 	steps := set.listSteps(crashed, answerRestart(diagnose.Yes))
-	if len(steps) != 2 || steps[0].ID != restartQuestion || steps[1].ID != "end-the-crashes" {
-		t.Errorf("after Yes, the steps are %v", steps)
+	if crashed.Primary().Class != diagnose.ProcessReplaced || slices.ContainsFunc(steps, lengthensSession) {
+		t.Errorf("after Yes, the steps of %s are %v", crashed.Primary().Class, collectIDs(steps))
 	}
 
 	if slices.ContainsFunc(set.listSteps(crashed, answerRestart(diagnose.Unknown)), lengthensSession) {
@@ -124,7 +124,7 @@ func TestARecordedSlowRestartLeadsWithItsSession(t *testing.T) {
 func TestTheFirstFixOutlastsARecordedStall(t *testing.T) {
 	for pair, want := range map[string]string{
 		"aiokafka-blocked-loop":      "session_timeout_ms=60000",              // it lasted 36 s
-		"aiokafka-late-in-callback":  "session.timeout.ms=70000",              // 37 s
+		"aiokafka-late-in-callback":  "max.poll.interval.ms=90000",            // 37 s; nothing shows its library
 		"franz-go-late-in-handler":   "kgo.RebalanceTimeout(190000",           // 91 s
 		"java-frozen-long":           "session.timeout.ms=150000\nmax.poll",   // 92 s, past its poll limit too
 		"java-leader-stalls":         "session.timeout.ms=70000",              // 42 s

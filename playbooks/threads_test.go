@@ -88,7 +88,7 @@ func TestAThreadStaysTrueAfterItsFirstCard(t *testing.T) {
 			never: []string{"short-lived"},
 		},
 		"well-in-a-rebalance": {
-			class: diagnose.Undecided,
+			class: diagnose.PollInterval,
 			says:  []string{"1 eviction at 13:01"},
 			never: []string{"othing to do"},
 		},

@@ -28,7 +28,7 @@ func yesOrNo(holds bool) value { return chooseText(holds, "yes", "no") }
 
 // listTypedFacts returns the typed facts of a class.
 func listTypedFacts(class diagnose.Class) []typedFact {
-	all := slices.Concat(listPollFacts(), listSessionFacts(), listRebalanceFacts(), listCacheFacts())
+	all := slices.Concat(listPollFacts(), listSessionFacts(), listRebalanceFacts(), listCacheFacts(), listRecordFacts())
 
 	return slices.DeleteFunc(all, func(fact typedFact) bool { return !slices.Contains(fact.classes, class) })
 }

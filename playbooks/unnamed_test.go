@@ -127,7 +127,7 @@ func TestAnUnnamedConsumerIsTheConsumer(t *testing.T) {
 }
 
 func TestLogsThatNameNobodyGetTheirSteps(t *testing.T) {
-	if got := describeFirstStep(t, diagnoseLogFile(t, "python-session")); got != "find-the-pause" {
+	if got := describeFirstStep(t, diagnoseLogFile(t, "python-session")); got != logQuestionID {
 		t.Errorf("a session timeout begins with %s", got)
 	}
 

@@ -18,7 +18,7 @@ steps:
     uses: commit-less-often
   - id: look-at-the-network
     title: Check the network between `{who}`{on_host} and the brokers around {dropped_at}
-    tells: Look for packet loss, firewall or NAT drops.
+    tells: Look for a restart of that broker, packet loss, firewall or NAT drops.
     safety: look
     was: [look-at-the-network-of-host]
     text: >-

@@ -66,7 +66,7 @@ steps:
     if: the crashes come at the same offset
     when: record_exists
     unless: other_record_or_none
-    text: A later record may be the bad one. Prefer the log's offset.
+    text: "{offset_caveat}"
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
       --max-messages 1

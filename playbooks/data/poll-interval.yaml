@@ -22,6 +22,7 @@ runbook:
     and_start_it: ""
   same_as:
     one-slow-record: cap-the-batch
+    collect-fewer-messages: cap-the-batch
     shrink-the-backlogs-batches: cap-the-batch
     check-what-they-share: check-what-they-call
     fix-what-its-log-names: check-what-they-call
@@ -59,21 +60,22 @@ verify:
   wait: 30m
 
 conditions:
-  needs_smaller_batches_too: has(records_per_poll) and poll_delay in ["slow-call", "blocked-call"]
+  needs_smaller_batches_too: has(records_per_poll) and poll_delay in ["slow-call", "blocked-call", "same-offset"]
+  batch_has_no_setting: poll_delay == "too-much-work" and not has(records_per_poll)
   # While a service stalls, its callers may hang in a call, or have stopped polling on purpose.
   hang_is_known: (unhealthy_dependency == "yes" and not has(stopped_together)) or never_ends == "yes"
-  all_stopped_at_once: has(stopped_together) and poll_delay in ["too-much-work", "slow-call", "blocked-call"]
+  all_stopped_at_once: reason == "shared-service" and poll_delay in ["too-much-work", "slow-call", "blocked-call"]
   batch_may_be_large: >-
     (not has(batches) or batches == "full") and not has(dependency_errors) and
     call_blocked == "unknown" and unhealthy_dependency != "yes" and never_ends != "yes"
   # Consumers that stopped together have been asked about their service already.
   group_stands_still: urgency == "act-now" and batches == "small" and not has(loop_seconds) and not has(stopped_together)
+  log_names_later_record: logged_offset != offset
   has_spring_listener: framework == "spring" and poll_loop == "own"
 
 steps:
   - id: check-what-they-share
     when: all_stopped_at_once
-    unless: has(dependency_errors)
     if: all consumers stopped together
     title: &check-the-service Check the database or service that the consumers call
     text: Consumers that stop together usually wait for the same thing.
@@ -112,6 +114,17 @@ branches:
               + consumer.consume(num_messages={records_per_poll}, timeout=1)  # in Python
           - for: [aiokafka]
             text: That helps only with getmany(). No record gets faster, so add consumers if lag still grows.
+        safety: change-client
+        remedy: lower max.poll.records
+
+      - id: collect-fewer-messages
+        when: batch_has_no_setting
+        if: its library has no setting for the size of a batch
+        title: If its code handles several messages between two polls, take fewer{and_start_it}
+        tells: Otherwise check with {stack_dump} whether a call hangs or is only slow.
+        text: >-
+          Its library has no setting for that, so change the code that collects them, such as `num_messages` of consume() in
+          Python. No message gets faster, so add consumers if lag still grows.
         safety: change-client
         remedy: lower max.poll.records
 
@@ -332,10 +345,101 @@ branches:
         safety: change-client
         remedy: lower max.poll.records
 
+  - id: same-offset
+    if: each eviction leaves the same offset behind
+    then: blocked-call
+    steps:
+      - id: look-for-a-failing-record
+        if: no log of it was given
+        title: Search the log of `{who}`{on_host} for errors at offset {offset} of {partition}
+        general:
+          title: Search the consumer's log for errors at that offset
+          text: Retries of one record can outlast the limit, and so can a slow batch.
+        text: Retries of one record can outlast the limit, and so can a slow batch. Give me that log for exact steps.
+        safety: look
+        asks:
+          name: fails_on_record
+          question: Does it keep failing on a record?
+          yes: the consumer fails on a record
+          no: the consumer doesn't fail on a record
+          if_yes: bad-record
+        verify: *moves
+
+  - id: bad-record
+    if: it keeps failing on one record (its log has that record's error)
+    steps:
+      - id: read-the-logged-record
+        uses: crash-loop/read-the-logged-record
+        when: log_names_later_record
+        if: the log names a later offset than the committed one
+        avoid: &same-record
+          remedy: raise max.poll.interval.ms
+          text: Don't raise `max.poll.interval.ms`.
+          why: The record would still fail.
+
+      - id: handle-the-later-record
+        uses: crash-loop/handle-the-later-record
+        general:
+          title: Have the consumer catch that error, and send the record to a dead-letter topic
+          text: The records between the committed offset and that one may be unprocessed.
+        when: log_names_later_record
+        if: the log names a later offset than the committed one
+
+      - id: read-the-record
+        uses: crash-loop/read-the-record
+        unless: log_names_later_record
+        if: it fails at the committed offset
+        general:
+          title: Read the record at that offset, and keep a copy
+          text: If its log names no offset, a later record may be the bad one.
+        avoid: *same-record
+
+      - id: handle-the-record
+        uses: crash-loop/handle-the-record
+        when: skippable == "no"
+        unless: log_names_later_record
+        if: it fails at the committed offset, and that record may be a good one
+
+      - id: skip-the-record
+        uses: crash-loop/skip-the-record
+        when: skippable == "yes"
+        if: the log repeatedly shows that the record at the committed offset can't be deserialized
+
+  - id: release
+    if: the group kept up until a deploy, and has committed nothing since
+    then: blocked-call
+    steps:
+      - id: roll-back-the-release
+        if: the trouble began with that deploy
+        title: Roll back the deploy of {released_at}
+        tells: If that was only a restart, find what blocks the consumers instead, with {stack_dump}.
+        text: The previous version kept up, and the new consumers haven't finished one batch.
+        general: {title: Roll it back}
+        safety: restart
+        remedy: roll-back
+        verify: *moves
+
+  - id: no-work
+    if: it had no records to process
+    then: not-polling
+    steps:
+      - id: find-why-it-stopped-polling
+        if: no record was written for it since before its last poll
+        title: Find what keeps `{who}`{on_host} from polling, with {stack_dump}
+        tells: If it still hangs, restart it afterwards.
+        text: Look between two polls for a wait that needs no record, such as a sleep, a lock or a scheduled task.
+        safety: look
+        remedy: dump-threads
+        avoid:
+          remedy: lower max.poll.records, raise max.poll.interval.ms
+          text: Don't change its poll settings.
+          why: They only help with slow work.
+
   - id: not-polling
     if: the application isn't calling poll() (it waits for room in a queue, or has abandoned the consumer)
     steps:
       - id: keep-polling
+        unless: poll_loop == "framework"
         title: Pause its partitions and keep polling, or close the consumer if it is abandoned
         tells: While paused, poll() returns no records, and the consumer stays in its group.
         text: >-

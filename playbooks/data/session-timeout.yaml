@@ -246,6 +246,7 @@ branches:
       - id: outlast-the-restart
         uses: longer-session
         when: has(instance_id)
+        unless: needs_a_start
         if: a static member's restart takes longer than its session
         title: Give static members a session that outlasts their restart
         text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.

@@ -11,7 +11,6 @@ runbook:
     session_needed_by: Take 1.5 times the silence, here of 40 s.
 conditions:
   fate_decides: process_fate == "unknown" and has(session_needed_ms)
-  process_lived: process_fate == "lived" or restarted == "no"
   set_apart: shared == "leader" or shared == "host" or shared == "client"
   causes_are_left: not has(absent) and not has(sign) and (not has(blind) or blind == "no")
   more_could_be_read: not has(absent) and (not has(blind) or blind == "no") and basis != "logs" and (not has(sign) or sign != "paused")
@@ -154,7 +153,7 @@ steps:
   - id: longer-session
     uses: longer-session
     if: *one-timeout
-    when: process_lived
+    when: restarted == "no"
   - id: follow-the-sign
     title: Check {decides}
     safety: look
