@@ -117,7 +117,7 @@ func (g *Group) shareTrigger(series Losses) {
 		yields := l.Row.Support < Measured || (isSure && l.Row.Support < Stated && l.Reason.Because == "")
 		wentSooner := trigger == diagnose.PollInterval && l.Stall.isKnown() && !l.Crawled && l.Stall.Max < shortest/2
 		wentSooner = wentSooner || (trigger == diagnose.SessionTimeout && lead.Row.Support < Measured && l.AtSession == TooShort)
-		wentLater := trigger == diagnose.SessionTimeout && l.outlastedSession()
+		wentLater := trigger == diagnose.SessionTimeout && (l.outlastedSession() || (l.AtSession == TooLong && l.AtPoll == Due && l.Poll.Known))
 
 		if yields && !wentSooner && !wentLater && !l.mayHaveClosed() && (l.isOpen(trigger) || (isOfRebalance(trigger) && isOfRebalance(l.Row.Cause))) {
 			l.Series = trigger

@@ -118,7 +118,7 @@ var table = []Row{
 		return f.ScaledIn && mayHaveOutlastedSession && f.SentLeave != no && !f.lived() && !f.hung()
 	}},
 	{diagnose.JoinSyncRace, Assumed, "it never committed, and was back as soon as it was dropped, which a late batch doesn't allow", func(f *Features) bool {
-		isDue := f.Rejoined.compare(f.Rebalance.known(), f.Rebalance.known()) == Due
+		isDue := f.Rejoined.compare(f.Rebalance.Duration, f.Rebalance.Duration) == Due
 		isBackAtOnce := f.isBackOnItsHost() && f.isBackWithin(heartbeat) && !f.wentWithAll()
 
 		return f.NeverCommitted && !f.Led && !f.KIP848 && isDue && isBackAtOnce && f.SentLeave != yes
@@ -141,11 +141,8 @@ var table = []Row{
 		return f.mayHaveMissedSync() && f.CameBackWithRejection
 	}},
 	{diagnose.PollInterval, Assumed, "it spent a whole max.poll.interval.ms on what can be one batch", func(f *Features) bool {
-		closedWithAll := f.wentWithAll() && f.Stall.Max < slack && (f.Waited == no || f.Rejoined.Max < f.Poll.known()-heartbeat)
-		mayBeDeploy := (f.Sampled && (f.NewHost || f.ScaledIn)) || closedWithAll || (f.wentWithAll() && f.RolledOut && f.Waited == no)
 		hadFinished := f.Waited == no && f.Stall.Min < slack && f.Stall.Max > f.Session.Duration && f.Work.Behind != yes
-
-		return f.Crawled && !hadFinished && !mayBeDeploy && f.mayHavePolledLate() && (!f.fitsSession() || f.isSilentAtPollLimit())
+		return f.Crawled && !hadFinished && !f.mayHaveClosedWhileBehind() && f.mayHavePolledLate() && (!f.fitsSession() || f.isSilentAtPollLimit())
 	}},
 	{diagnose.PollInterval, Assumed, "its two timers are equal, and the same records stopped another member too", func(f *Features) bool {
 		return f.SameOffset && f.AtSession == Due && f.Session.Known && f.Rebalance == f.Session && f.mayHavePolledLate()
@@ -196,7 +193,9 @@ var table = []Row{
 		}
 
 		wasTooYoung := f.AtPoll == TooShort && f.Stall.Min > f.Poll.Duration
-		blamesRecords := !f.Poll.Known && !f.RolledOut && (f.Session.Known || f.SameOffset || f.Work.Behind == yes || f.Stall.Min >= 2*f.Session.Duration)
+		wasStopped := f.ScaledIn || f.RolledOut
+		blamesRecords := !f.Poll.Known && !wasStopped && (f.Session.Known || f.SameOffset || f.Work.Behind == yes || f.Stall.Min >= 2*f.Session.Duration)
+
 		return f.AtSession == TooLong && f.mayHavePolledLate() && ((mayBeAtLimit && !wasTooYoung) || blamesRecords)
 	}},
 	{diagnose.SessionTimeout, Assumed, "it hung, and went too soon for its max.poll.interval.ms", func(f *Features) bool {
@@ -226,9 +225,6 @@ var table = []Row{
 		wasDropped := f.Stall.Min > autoCommit || (f.SentLeave == no && (mayFitSession || wokeUp))
 
 		return wasDropped && f.mayHaveExpired() && (!f.mayHavePolledLate() || f.wentBeforePollLimit())
-	}},
-	{diagnose.SessionTimeout, Assumed, "it is a static member, which doesn't leave, and came back on another host", func(f *Features) bool {
-		return f.Static && f.isBackElsewhere() && f.mayHaveExpired()
 	}},
 	{diagnose.SessionTimeout, Assumed, "its heartbeat was rejected, and its library has no poll timer", func(f *Features) bool {
 		return f.said(Rejected) && f.OnLatePoll == clients.PollTimerNone && f.IsBack()
@@ -285,21 +281,34 @@ func (f *Features) fitsSession() bool {
 }
 
 // mayHaveIdled holds for a member without waiting records, whose silence may fit a session by chance. That is likely in a
-// deploy, and where samples show a long pause in which nothing was due.
+// deploy, and after a long pause that isn't a session to the second.
 func (f *Features) mayHaveIdled() bool {
 	mayBeDeploy := f.RolledOut || f.ScaledIn || (f.wentWithAll() && f.NewHost)
-	wasSeenIdle := f.Sampled && f.Silence.Max > coarseInterval && !f.lived()
+	isLoose := f.Sampled || f.Silence.Max > f.Session.Duration+heartbeat
+	wasSeenIdle := isLoose && f.Silence.Max > coarseInterval && !f.lived()
 
 	return f.Waited == no && f.Silence.Min < slack && f.SentLeave != no && (mayBeDeploy || wasSeenIdle)
 }
 
 // mayHaveHadNoWork holds for a member without waiting records, whose last commit lies about a poll limit back by chance.
-// That is no chance if it is the limit to a few seconds, or if the process went on.
+// That is no chance if it is the limit to a few seconds.
 func (f *Features) mayHaveHadNoWork() bool {
 	late := f.Stall.Max - f.Poll.Duration
-	isExact := !f.ScaledIn && late >= -slack && (late <= heartbeat || (late <= sameMoment && f.isBackOnItsHost()))
+	isExact := !f.ScaledIn && !f.RolledOut && late >= -slack && (late <= heartbeat || (late <= sameMoment && f.isBackOnItsHost()))
+	wasIdle := f.Waited == no || (f.Waited != yes && f.RolledOut)
 
-	return f.Waited == no && f.Stall.Min < slack && !isExact && !f.lived()
+	return wasIdle && f.Stall.Min < slack && !isExact
+}
+
+// mayHaveClosedWhileBehind reports whether a member that committed slowly through a backlog may just have been stopped.
+// Samples tell that from a poll timeout only once it has finished its batch, and is back.
+func (f *Features) mayHaveClosedWhileBehind() bool {
+	if f.Sampled {
+		return f.NewHost || f.ScaledIn || (f.Stall.Min < slack && !f.isBackOnItsHost())
+	}
+
+	committedAsItClosed := f.Stall.Max < slack && (f.Waited == no || f.Rejoined.Max < f.Poll.known()-heartbeat)
+	return f.wentWithAll() && (committedAsItClosed || (f.RolledOut && f.Waited == no))
 }
 
 // wentBeforePollLimit needs commits that date the last poll, which those from within a batch don't.
@@ -368,10 +377,12 @@ func (f *Features) mayHaveJustJoined() bool {
 // sends heartbeats, the coordinator waits a rebalance timeout for its SyncGroup.
 func (f *Features) mayHaveMissedSync() bool {
 	wasSilent := f.fitsSession() && !f.Static && (f.Sampled || f.Silence.Max < f.Session.Duration+heartbeat) && !f.rejoinedOnExpiry() && !f.mayHaveIdled()
+	mayHaveCrashed := f.SameOffset && f.Waited == yes && !f.lived() && !f.MayHaveUsedOldID && !f.CameBackWithRejection
+
 	stayed := f.SentLeave == no || (f.SentLeave != yes && f.hasNoPollLimit())
 	sentHeartbeats := stayed && !f.isSilentAtPollLimit() && f.Rejoined.compare(f.Rebalance.known(), f.Rebalance.known()) == Due
 
-	return f.NeverCommitted && !f.KIP848 && !f.Led && !f.wentWithAll() && (wasSilent || sentHeartbeats)
+	return f.NeverCommitted && !f.KIP848 && !f.Led && !f.wentWithAll() && ((wasSilent && !mayHaveCrashed) || sentHeartbeats)
 }
 
 func (f *Features) workedUntilItLeft() bool {
