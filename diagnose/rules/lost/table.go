@@ -222,7 +222,8 @@ var table = []Row{
 	{diagnose.SessionTimeout, Assumed, "it was dropped, and no poll timer can have made it go", func(f *Features) bool {
 		mayFitSession := f.AtSession == Possible && f.Session.Known && !f.mayHideRebalance()
 		wokeUp := !f.Silence.isKnown() && f.UsedOldID == yes && f.SyncRejected == no && f.HeldUp == 0 && !f.mayHaveJustJoined()
-		wasDropped := f.Stall.Min > autoCommit || (f.SentLeave == no && (mayFitSession || wokeUp))
+		leftWorkUncommitted := f.Waited == yes && !f.Sampled && f.Survivors > 0 && !f.NewHost && !f.ScaledIn && !f.NeverCommitted
+		wasDropped := f.Stall.Min > autoCommit || (f.SentLeave == no && (mayFitSession || wokeUp)) || (mayFitSession && leftWorkUncommitted)
 
 		return wasDropped && f.mayHaveExpired() && (!f.mayHavePolledLate() || f.wentBeforePollLimit())
 	}},
