@@ -139,3 +139,12 @@ func TestAnEmptiedGroupHasLostItsIdleMembersToo(t *testing.T) {
 		t.Errorf("%q doesn't name the partition's owner, %s", finding.Summary, owner)
 	}
 }
+
+// Each record takes 10 s and is committed, so both consumers commit in the second in which their poll limit runs out.
+func TestACommitAtThePollLimitMakesNoDeploy(t *testing.T) {
+	finding := classifyRecording(t, "evicted-as-both-commit", asRecorded).Primary()
+
+	if finding.Class != diagnose.PollInterval {
+		t.Errorf("%s leads: %s", finding.Class, finding.Headline)
+	}
+}

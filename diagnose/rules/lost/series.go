@@ -103,7 +103,12 @@ func (g *Group) shareTrigger(series Losses) {
 	if known := triggerOf(stored.Class); lead.Row.Support < Stated && slices.Contains(recurring, known) && (isStated || (stored.Votes > 1 && votes[known] > 0) || lead.Row.Support == Open) {
 		trigger, isSure = known, isStated || stored.Votes > 1
 	}
-	if len(series) == 1 || trigger == diagnose.Undecided {
+
+	// One loop has one timer, so a member that went sooner refutes the default session for all of them.
+	wentTooSoon := func(l *Loss) bool { return l.SameOffset && l.AtSession == TooShort && !l.Session.Known }
+	isRefuted := trigger == diagnose.SessionTimeout && !isStated && lead.Row.Support < Measured && series.Any(wentTooSoon)
+
+	if len(series) == 1 || trigger == diagnose.Undecided || isRefuted {
 		return
 	}
 

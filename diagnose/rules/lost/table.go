@@ -134,6 +134,10 @@ var table = []Row{
 		wasAwaited := (f.HeldUp >= f.Session.Duration*2/3 || f.SentLeave == no) && f.HeldUp < 2*f.Session.Duration && !f.Silence.isKnown()
 		return f.wasTakenOver() && ((f.fitsSession() && !f.mayHaveIdled()) || hadHung || wasAwaited)
 	}},
+	{diagnose.Undecided, Open, "it never committed: it missed its SyncGroup, or the record that stopped another member crashed it", func(f *Features) bool {
+		mayHaveLived := f.lived() || f.MayHaveUsedOldID || f.CameBackWithRejection
+		return f.mayHaveMissedSync() && !f.Sampled && f.fitsSession() && f.SameOffset && f.Waited == yes && !mayHaveLived && !f.seemsDead()
+	}},
 	{diagnose.JoinSyncRace, Measured, "it never committed, and was out one timeout after it had joined", func(f *Features) bool {
 		return f.mayHaveMissedSync() && !f.Sampled && !f.seemsDead()
 	}},
@@ -309,7 +313,9 @@ func (f *Features) mayHaveClosedWhileBehind() bool {
 	}
 
 	committedAsItClosed := f.Stall.Max < slack && (f.Waited == no || f.Rejoined.Max < f.Poll.known()-heartbeat)
-	return f.wentWithAll() && (committedAsItClosed || (f.RolledOut && f.Waited == no))
+	mayHaveRunOn := f.MayHaveUsedOldID || f.isBackOnItsHost() // consumers that began a batch together reach the limit together
+
+	return f.wentWithAll() && !mayHaveRunOn && (committedAsItClosed || (f.RolledOut && f.Waited == no))
 }
 
 // wentBeforePollLimit needs commits that date the last poll, which those from within a batch don't.
@@ -378,12 +384,10 @@ func (f *Features) mayHaveJustJoined() bool {
 // sends heartbeats, the coordinator waits a rebalance timeout for its SyncGroup.
 func (f *Features) mayHaveMissedSync() bool {
 	wasSilent := f.fitsSession() && !f.Static && (f.Sampled || f.Silence.Max < f.Session.Duration+heartbeat) && !f.rejoinedOnExpiry() && !f.mayHaveIdled()
-	mayHaveCrashed := f.SameOffset && f.Waited == yes && !f.lived() && !f.MayHaveUsedOldID && !f.CameBackWithRejection
-
 	stayed := f.SentLeave == no || (f.SentLeave != yes && f.hasNoPollLimit())
 	sentHeartbeats := stayed && !f.isSilentAtPollLimit() && f.Rejoined.compare(f.Rebalance.known(), f.Rebalance.known()) == Due
 
-	return f.NeverCommitted && !f.KIP848 && !f.Led && !f.wentWithAll() && ((wasSilent && !mayHaveCrashed) || sentHeartbeats)
+	return f.NeverCommitted && !f.KIP848 && !f.Led && !f.wentWithAll() && (wasSilent || sentHeartbeats)
 }
 
 func (f *Features) workedUntilItLeft() bool {
