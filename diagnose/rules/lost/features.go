@@ -74,6 +74,8 @@ type Features struct {
 	MayBeAbandoned bool
 	// SameOffset says that another member was lost while the same records waited, and SameStall that it took as long.
 	SameOffset, SameStall bool
+	// PassedOn says that the other member was another consumer's, so that the trouble follows the records.
+	PassedOn bool
 
 	// What its coordinator counted (counters.go), and whether that was there (coordinator.go).
 

@@ -39,6 +39,9 @@ func (g *Group) readRepeats() {
 				l.SameOffset, earlier.SameOffset = true, true
 				l.SameStall = (l.Stall.Max - earlier.Stall.Max).Abs() <= 2*heartbeat
 				earlier.SameStall = earlier.SameStall || l.SameStall
+				if keyOf(l.Member) != keyOf(earlier.Member) {
+					l.PassedOn, earlier.PassedOn = true, true
+				}
 				l.inherit(earlier)
 			}
 			lastOwner[partition] = l

@@ -134,9 +134,9 @@ var table = []Row{
 		wasAwaited := (f.HeldUp >= f.Session.Duration*2/3 || f.SentLeave == no) && f.HeldUp < 2*f.Session.Duration && !f.Silence.isKnown()
 		return f.wasTakenOver() && ((f.fitsSession() && !f.mayHaveIdled()) || hadHung || wasAwaited)
 	}},
-	{diagnose.Undecided, Open, "it never committed: it missed its SyncGroup, or the record that stopped another member crashed it", func(f *Features) bool {
+	{diagnose.Undecided, Open, "it never committed: it missed its SyncGroup, or the record that stopped another consumer crashed it", func(f *Features) bool {
 		mayHaveLived := f.lived() || f.MayHaveUsedOldID || f.CameBackWithRejection
-		return f.mayHaveMissedSync() && !f.Sampled && f.fitsSession() && f.SameOffset && f.Waited == yes && !mayHaveLived && !f.seemsDead()
+		return f.mayHaveMissedSync() && !f.Sampled && f.fitsSession() && f.PassedOn && f.Waited == yes && !mayHaveLived && !f.seemsDead()
 	}},
 	{diagnose.JoinSyncRace, Measured, "it never committed, and was out one timeout after it had joined", func(f *Features) bool {
 		return f.mayHaveMissedSync() && !f.Sampled && !f.seemsDead()
