@@ -122,6 +122,8 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 		return []diagnose.Fact{diagnose.FactText("unread", "any broker or group")}
 	case i < 0 && gaps[0].need == diagnose.NeedWatcher:
 		return []diagnose.Fact{diagnose.FactText("lacks", "watcher")}
+	case i < 0 && gaps[0].need == diagnose.NeedLogs: // nobody gave one, so there is nothing for `check` to find
+		return []diagnose.Fact{diagnose.FactText("lacks", "client-logs")}
 	}
 
 	g := gaps[max(i, 0)]

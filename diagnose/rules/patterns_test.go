@@ -76,6 +76,15 @@ func TestWhatIsMeantToHappenIsNoPattern(t *testing.T) {
 	}
 }
 
+// A healthy group is scaled from 2 to 6 pods, which all reach Kafka from one address.
+func TestPodsBehindOneAddressAreNoLeak(t *testing.T) {
+	d := classifyRecording(t, "pods-behind-one-address", asRecorded)
+
+	if lead := d.Primary(); findPattern(d) != "" || lead.Urgency.Exceeds(diagnose.CanWait) {
+		t.Errorf("the pattern is %q, and the urgency %s: %s", findPattern(d), lead.Urgency, lead.Headline)
+	}
+}
+
 // The consumers exit in each rebalance, and only samples show it. Two of the 45 had stalled for seconds before they went.
 func TestAFewStallsNameNoTimerForManyExits(t *testing.T) {
 	lead := classifyRecording(t, "exits-describe-only", func(*diagnose.Evidence) {}).Primary()

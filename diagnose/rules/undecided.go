@@ -31,7 +31,7 @@ func undecidedRule() diagnose.Rule {
 			{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest time between two such losses, while the next one is to be expected", Optional: true},
 			{Name: "after_recovery", Unit: diagnose.UnitText, Meaning: "yes when such a loss came after other evicted members were back", Optional: true},
 			{Name: "over", Unit: diagnose.UnitText, Meaning: "yes for fetch session errors that were measured to have ended", Optional: true},
-			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, time, history for a past moment, or client-logs where a service hides its brokers", Optional: true},
+			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, time, history for a past moment, or client-logs where only a log could tell more", Optional: true},
 			{Name: "unread", Unit: diagnose.UnitText, Meaning: "what could not be read, in words", Optional: true},
 			{Name: "hint", Unit: diagnose.UnitText, Meaning: "what makes it readable", Optional: true},
 		}, lost.UndecidedSpecs()...),

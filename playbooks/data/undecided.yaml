@@ -47,9 +47,9 @@ steps:
   - id: give-the-consumers-log
     title: If a consumer has trouble, give me its log
     safety: look
-    if: only broker metrics could tell more, and your Kafka service offers none
+    if: only a log could tell more, as where your Kafka service offers no broker metrics
     when: lacks == "client-logs"
-    text: This service offers no broker metrics. Paste the lines, or use `--logs`.
+    text: Paste the lines, or use `--logs`.
     general:
       title: If a consumer has trouble, give the bot its log
     verify: *readable

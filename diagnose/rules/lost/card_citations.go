@@ -78,16 +78,18 @@ func (l *Loss) citeCause() (citations []diagnose.Citation) {
 	add := func(listing timeline.Listing, words string) {
 		citations = append(citations, facts.Cite(listing.Path, words, listing.Reading))
 	}
-	if !l.isListed() {
+	if !l.isListed() && !l.NeverSynced {
 		return nil
 	}
 
 	switch drop := g.Listings[l.last+1]; {
 	case l.Is(diagnose.JoinSyncRace):
-		if l.NeverCommitted && !l.Sampled {
+		if wait := g.findAssignmentWait(l.Departure); l.NeverSynced && wait.Path != "" {
+			add(wait, describeAssignmentWait(wait))
+		} else if l.NeverCommitted && !l.Sampled {
 			add(drop, "it had joined "+say.Seconds(l.Rejoined.Max)+" before, and never committed")
 		}
-		if l.SyncRejected == yes {
+		if l.SyncRejected == yes || (l.NeverSynced && l.CameBackWithRejection) {
 			words := fmt.Sprintf("broker %d rejected a SyncGroup with UNKNOWN_MEMBER_ID after %s", g.Coordinator, say.Clock(l.Out.From))
 			citations = append(citations, g.Broker().Cite(diagnose.SignalSyncGroup25, words))
 		}
@@ -101,13 +103,17 @@ func (l *Loss) citeCause() (citations []diagnose.Citation) {
 		}
 	case l.Is(diagnose.SickLeader):
 		if wait := g.findAssignmentWait(l.Departure); wait.Path != "" {
-			add(wait, fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(wait.Until.Sub(wait.From)), say.Clock(wait.From)))
+			add(wait, describeAssignmentWait(wait))
 		} else if l.AwaitedLeader {
 			add(g.Listings[l.record], "it led a rebalance that ended without an assignment")
 		}
 	}
 
 	return citations
+}
+
+func describeAssignmentWait(wait timeline.Listing) string {
+	return fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(wait.Until.Sub(wait.From)), say.Clock(wait.From))
 }
 
 // String words a duration by its bounds, such as "40 s to 52 s".

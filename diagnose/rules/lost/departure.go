@@ -68,6 +68,7 @@ func (g *Group) listDepartures() {
 	g.findReturns()
 	g.addWatchersLosses()
 	g.addClientsLosses()
+	g.addUnsyncedLosses()
 
 	g.all = g.all.keep(func(l *Loss) bool {
 		return !l.Out.From.After(g.now()) && !(l.isTakeover && l.isEarlier())
@@ -317,6 +318,9 @@ func (g *Group) forgetLeftOvers() {
 
 	g.forget(func(l *Loss) bool {
 		if l.isTakeover && l.Coordinator.Trouble == Away { // a static member reconnects under a new member id
+			return true
+		}
+		if l.mayHaveClosedUnsynced() {
 			return true
 		}
 		if !g.IsClassic() || !l.isListed() || l.Static || !l.LastCommit.IsZero() || l.Stored.Member != "" {

@@ -52,7 +52,7 @@ func (l *Loss) failedAgain() bool {
 
 // heldUpOthers reports whether records of any partition waited for a rebalance that the member held up.
 func (l *Loss) heldUpOthers() bool {
-	if !l.Is(diagnose.SickLeader, diagnose.RebalanceTimeout) {
+	if !l.Is(diagnose.SickLeader, diagnose.RebalanceTimeout) && !l.NeverSynced {
 		return false
 	}
 

@@ -27,11 +27,13 @@ var rivals = []rival{
 		mayBeUnseen := f.SentLeave != yes && ((f.NewHost && f.hung()) || f.Rejoined.compare(f.Rebalance.known(), f.Rebalance.known()) == Due && f.workedUntilItLeft())
 		mayHaveWaited := f.HeldUp > 0 || f.mayHideRebalance() || f.AwaitedLeader || f.MayBeAbandoned || mayBeUnseen || (!f.Silence.isKnown() && !f.IsRecorded())
 
-		return cmp.Or(when(!mayHaveWaited || f.said(NoAnswer|Expired), "no rebalance was seen waiting for it"),
+		return cmp.Or(when(!mayHaveWaited || f.NeverSynced || f.said(NoAnswer|Expired), "no rebalance was seen waiting for it"),
 			when(f.Rebalance.Known && f.AtRebalance == TooShort, "the rebalance took less than its rebalance timeout"))
 	}},
 	{diagnose.JoinSyncRace, "no commit of it was seen after its last rebalance", func(f *Features) string {
 		hadSynced := f.KIP848 || f.Led || (f.Silence.isKnown() && !f.NeverCommitted) || f.said(NoAnswer) || f.Process.Did != ""
+		hadSynced = hadSynced && !f.NeverSynced
+
 		return cmp.Or(when(hadSynced || (f.isFromLogOnly() && f.said(Expired)), "nothing points to a join that it didn't finish"), excludeExpiry(f))
 	}},
 	{diagnose.ProcessGone, "nothing shows that its process lived", func(f *Features) string {

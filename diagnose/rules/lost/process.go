@@ -159,7 +159,7 @@ func (g *Group) readClient(client *diagnose.Client, f *Features, isOnlyOne bool)
 	case hasStartedAnew(client, f.Out): // the gap in its scrapes is no pause of one process
 	case fillsGap, outlastsSession:
 		p.Did = Froze
-	case p.LongestPoll >= late || f.HeldUp > 0 || f.AwaitedLeader || mayBeSuccessors: // a member sends no heartbeats behind its JoinGroup
+	case p.LongestPoll >= late || f.HeldUp > 0 || f.AwaitedLeader || f.NeverSynced || mayBeSuccessors: // a member sends no heartbeats behind its JoinGroup
 	case stale > 0:
 		p.Did = KeptPolling
 		p.citations = []diagnose.Citation{CiteClient(client, diagnose.SignalLastHeartbeat, "last heartbeat "+say.Seconds(stale)+" ago, while it went on polling")}

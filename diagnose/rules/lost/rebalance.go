@@ -16,7 +16,10 @@ func (g *Group) readRebalance(f *Features) {
 	}
 
 	held := g.measureLastPhase(f.Departure, diagnose.GroupPreparingRebalance)
-	f.AwaitedLeader = g.findAssignmentWait(f.Departure).Path != ""
+
+	// A member that is alone leads its group too, but nobody waits for it.
+	wait := g.findAssignmentWait(f.Departure)
+	f.AwaitedLeader, f.NeverSynced = len(wait.IDs) > 1, len(wait.IDs) == 1
 
 	if f.IsRecorded() {
 		before, record := g.Listings[f.recordBefore], g.Listings[f.record]

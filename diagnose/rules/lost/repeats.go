@@ -23,7 +23,7 @@ func (g *Group) readRepeats() {
 
 		// No session expires behind a JoinGroup, so a client that is lost twice without any assignment awaited one.
 		if before := l.previous; before != nil && g.wasNeverAssigned(before) && g.wasNeverAssigned(l) {
-			l.AwaitedLeader, before.AwaitedLeader = true, true
+			l.AwaitedLeader, before.AwaitedLeader = !l.NeverSynced, !before.NeverSynced
 		}
 
 		joinedAtDrop := slices.ContainsFunc(workingDrops[:], func(at time.Time) bool {

@@ -89,6 +89,10 @@ var table = []Row{
 	{diagnose.JoinSyncRace, Measured, "it never committed, and was rejected as it tried to finish joining", func(f *Features) bool {
 		return f.NeverCommitted && !f.Led && f.SyncRejected == yes && f.AtSession != TooShort
 	}},
+	{diagnose.JoinSyncRace, Measured, "it was the only member, and was out before it had sent its SyncGroup", func(f *Features) bool {
+		wasDropped := f.SentLeave == no || f.SyncRejected == yes || f.isBackOnItsHost()
+		return f.NeverSynced && wasDropped && f.SentLeave != yes && !f.ended()
+	}},
 
 	// What its process did.
 	{diagnose.SessionTimeout, Measured, "its process ended", func(f *Features) bool {
