@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -28,6 +29,18 @@ func TestASharedInstanceIDExplainsAnUnreadTopic(t *testing.T) {
 
 	if lead := findings[0]; len(findings) != 1 || lead.Class != diagnose.DuplicateStaticID || lead.Urgency != diagnose.ActNow {
 		t.Errorf("%s (%s) leads %d findings", lead.Class, lead.Urgency, len(findings))
+	}
+}
+
+// Both consumers exceed a poll limit of 30 s at once, for the third time, and only samples show it.
+func TestALoopLeadsWhileItsGroupIsEmpty(t *testing.T) {
+	lead := classifyRecording(t, "sampled-loop-while-empty", asRecorded).Primary()
+
+	if lead.Class != diagnose.Undecided || lead.Urgency != diagnose.ActNow || !mayBe(lead, diagnose.PollInterval) {
+		t.Errorf("%s is %s: %s", lead.Class, lead.Urgency, lead.Headline)
+	}
+	if !strings.Contains(lead.Now, "no members now") {
+		t.Errorf("it says %q of an empty group", lead.Now)
 	}
 }
 

@@ -169,6 +169,8 @@ func (losses Losses) DescribeWhereabouts(who string) string {
 		return opening + ", but has been gone again since " + say.Clock(l.next.Out.To) + "."
 	case away == 0 && g.countMissing() > 0:
 		return say.Fitting(total, opening, "The lost consumers came back") + ", but " + say.Plural(g.countMissing(), "consumer is", "consumers are") + " missing now."
+	case away == 0 && members == 0:
+		return say.Fitting(total, opening, "The lost consumers came back") + ", but the group has no members now."
 	case away == 0, members < 0:
 		return opening + "."
 	case members > 0 && losses.All((*Loss).isInGroupAgain):

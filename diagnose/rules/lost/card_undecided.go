@@ -60,6 +60,11 @@ func (g *Group) DescribeUndecided() (_ facts.Symptom, found bool) {
 	// A finding that the group is empty would take this symptom's place, and doesn't explain the eviction.
 	if evicted, wasEvicted := g.FindSign(diagnose.SignMembersLost); wasEvicted && g.CountMembers() == 0 && l.makesUnwell() {
 		symptom.Headline = symptom.Odd
+
+		// The same consumers have just gone again. Until a new host shows a restart, that is the next round of this loop.
+		if g.Pending.Any(func(l *Loss) bool { return slices.Contains(losses, l.previous) }) {
+			evicted.Urgency = g.Health().Urgency
+		}
 		if evicted.Urgency.Exceeds(symptom.Urgency) {
 			symptom.Urgency = evicted.Urgency
 		}

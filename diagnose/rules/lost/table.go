@@ -206,9 +206,6 @@ var table = []Row{
 
 		return f.AtSession == TooLong && f.mayHavePolledLate() && ((mayBeAtLimit && !wasTooYoung) || blamesRecords)
 	}},
-	{diagnose.SessionTimeout, Assumed, "it hung, and went too soon for its max.poll.interval.ms", func(f *Features) bool {
-		return f.AtSession == TooLong && f.wentBeforePollLimit() && f.mayHaveExpired()
-	}},
 	{diagnose.RebalanceTimeout, Assumed, "a rebalance had waited for it for longer than a session", func(f *Features) bool {
 		return f.outlastedRebalance() || (f.isFromLogOnly() && f.AtRebalance == Possible)
 	}},
@@ -218,8 +215,9 @@ var table = []Row{
 	{diagnose.PollInterval, Assumed, "it stopped on a backlog, which stopped the next member too", func(f *Features) bool {
 		maySpanSession := f.AtSession != TooShort && f.Silence.Min < f.Session.Duration && f.mayHaveExpired()
 		mayHaveCrashed := f.wasTakenOver() || (maySpanSession && !f.lived())
+		mayHaveLeftAtLimit := f.OnLatePoll == clients.PollTimerLeaves && f.mayHavePolledLate() && !f.wentBeforePollLimit()
 
-		return f.Work.Behind == yes && f.SameOffset && f.OnLatePoll == clients.PollTimerLeaves && f.mayHavePolledLate() && !mayHaveCrashed
+		return f.Work.Behind == yes && f.SameOffset && mayHaveLeftAtLimit && !mayHaveCrashed
 	}},
 	{diagnose.SessionTimeout, Assumed, "it had been silent for about as long as a session lasts", func(f *Features) bool {
 		spansSession := f.Silence.Min <= f.Session.Duration && f.Silence.Max >= f.Session.Duration
