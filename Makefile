@@ -50,7 +50,7 @@ simulate: ## score the bot on drawn consumer groups in fake time: SEEDS=1-10, or
 ifdef STORIES
 	cd cmd/kafka-oncall/service && $(GO) test -tags long -run '^TestSimulatorStories$$' -timeout 0 -stories '$(STORIES)' -evidence '$(abspath $(EVIDENCE))' $(if $(TRANSCRIPT),-transcript)
 else
-	cd cmd/kafka-oncall/service && $(GO) test -tags long -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) $(if $(TRANSCRIPT),-transcript)
+	cd cmd/kafka-oncall/service && $(GO) test -tags long -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) -related=$(or $(RELATED),false) $(if $(TRANSCRIPT),-transcript)
 endif
 
 rules: ## check and test the Prometheus rules and Alertmanager's routes (needs promtool and amtool)

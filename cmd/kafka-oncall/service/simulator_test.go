@@ -23,6 +23,7 @@ var (
 	groupFlag      = flag.String("group", "", "with -seeds: play only this group, and print its story")
 	openerFlag     = flag.String("by", "", "with -seeds: watcher or alerts; by default the watcher for odd seeds, and alerts for even ones")
 	respondersFlag = flag.Bool("responders", true, "with -seeds: let people answer two faults in three")
+	relatedFlag    = flag.Bool("related", false, "with -seeds: add groups that share a topic or a dependency, and groups that flap")
 	mishapsFlag    = flag.Bool("mishaps", false, "with -seeds: restart the bot, cut it off from Kafka, and delay, repeat, lose and make up alerts")
 )
 
@@ -95,6 +96,9 @@ func chooseOpener(seed uint64) opener {
 // playAndTell prints a seed's failures, and the story of the gravest.
 func playAndTell(t *testing.T, seed uint64) seedResult {
 	scenario, by := draw.New(seed), chooseOpener(seed)
+	if *relatedFlag {
+		scenario = scenario.WithRelatedGroups()
+	}
 	if *respondersFlag {
 		scenario = scenario.WithResponders()
 	}
@@ -134,8 +138,8 @@ func shrink(t *testing.T, scenario draw.Scenario, by opener, failure judge.Check
 	group := failure.Groups[0]
 	alone, told := simulate(t, scenario.Keep(group), by)
 	if slices.ContainsFunc(judge.Judge(alone, told).ListFailures(), func(c judge.Check) bool { return c.Bar == failure.Bar }) {
-		return fmt.Sprintf("\nIt fails alone too: make simulate SEEDS=%d BY=%s RESPONDERS=%t MISHAPS=%t GROUP=%s\n%s",
-			scenario.Seed, by, *respondersFlag, *mishapsFlag, group, judge.Tell(alone, told, group))
+		return fmt.Sprintf("\nIt fails alone too: make simulate SEEDS=%d BY=%s RESPONDERS=%t MISHAPS=%t RELATED=%t GROUP=%s\n%s",
+			scenario.Seed, by, *respondersFlag, *mishapsFlag, *relatedFlag, group, judge.Tell(alone, told, group))
 	}
 	return fmt.Sprintf("\nGroup %s fails only beside the others.\n%s", group, judge.Tell(run, messages, group))
 }

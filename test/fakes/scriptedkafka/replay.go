@@ -178,7 +178,9 @@ func (m replayMoment) describeTopics(req *kmsg.MetadataRequest) kmsg.Response {
 		describe(offsetsTopic, len(m.logs))
 	}
 	for i := range m.trace.Groups {
-		describe(m.trace.Groups[i].Topic, len(m.trace.Groups[i].Partitions))
+		if g := &m.trace.Groups[i]; m.byTopic[g.Topic] == g { // once for all its readers
+			describe(g.Topic, len(g.Partitions))
+		}
 	}
 	return resp
 }

@@ -57,6 +57,9 @@ const (
 	BrokerOutage Kind = "broker outage"
 )
 
+// DependencyDown keeps all members waiting for a dependency, for minutes. Only [Scenario.WithRelatedGroups] draws it.
+const DependencyDown Kind = "dependency down"
+
 // The faults that only written-out scenarios have, so that each seed keeps its groups.
 const (
 	// OneDead kills Member, and nothing restarts it.

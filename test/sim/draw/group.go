@@ -42,7 +42,7 @@ const (
 // longestBatch leaves a healthy consumer room for a hiccup within MaxPollInterval.
 const longestBatch = 2 * time.Minute
 
-// Group is a consumer group that is the only reader of its topic.
+// Group is a consumer group that reads one topic.
 type Group struct {
 	// Number is its place in the seed.
 	Number      int
@@ -53,6 +53,8 @@ type Group struct {
 	Shares            []float64
 	ReplicationFactor int
 	Traffic           Traffic
+	// FirstReader is set if the topic is that of another group, which decides its records and its replicas.
+	FirstReader *Group
 
 	Members int
 	// IsJob says that it has members only during a JobRun.
@@ -138,6 +140,10 @@ func (g Group) findCapacity() float64 {
 
 // ListReplicas returns the brokers of a partition, its preferred leader first.
 func (g Group) ListReplicas(partition int) []int32 {
+	if g.FirstReader != nil {
+		return g.FirstReader.ListReplicas(partition)
+	}
+
 	replicas := make([]int32, g.ReplicationFactor)
 	for i := range replicas {
 		replicas[i] = int32(1 + (g.Number+partition+i)%Brokers)

@@ -22,10 +22,8 @@ func drawEvents(d dice, g Group) (events []Event) {
 	if g.IsJob {
 		return drawJobRuns(d)
 	}
-	for from := LeadIn; from < End; from += quarterHour {
-		e := drawHarmless(d, g)
-		e.At = from + d.duration(0, quarterHour-settling-e.Lasts)
-		events = append(events, e)
+	for quarter := range int(Watched / quarterHour) {
+		events = append(events, drawHarmlessIn(d, g, quarter))
 	}
 	if d.chance(0.6) {
 		fault := drawFault(d, g)
@@ -50,6 +48,18 @@ func drawJobRuns(d dice) (runs []Event) {
 		runs = append(runs, Event{Kind: JobRun, At: at, Lasts: lasts})
 	}
 	return runs
+}
+
+// drawHarmlessIn draws the event of one quarter of an hour. The first begins with the bot.
+func drawHarmlessIn(d dice, g Group, quarter int) Event {
+	e := drawHarmless(d, g)
+	e.At = drawStartIn(d, quarter, e.Lasts)
+
+	return e
+}
+
+func drawStartIn(d dice, quarter int, lasts time.Duration) time.Duration {
+	return LeadIn + time.Duration(quarter)*quarterHour + d.duration(0, quarterHour-settling-lasts)
 }
 
 func drawHarmless(d dice, g Group) Event {

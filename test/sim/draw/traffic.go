@@ -86,6 +86,10 @@ func (t Traffic) String() string {
 // ListEnds returns each partition's end offset at each second of the run. Producers write once a second, and
 // every partition has one record from the start, so that every client has an offset to commit.
 func (g Group) ListEnds() [][]int64 {
+	if g.FirstReader != nil {
+		return g.FirstReader.ListEnds()
+	}
+
 	end := End + g.Overtime
 	rates := make([]float64, end/time.Second+1)
 	for s := 1; s < len(rates); s++ {

@@ -21,8 +21,8 @@ func (d *Driver) Inject(e draw.Event) {
 		d.clock.After(e.Lasts-time.Duration(e.Count-1)*e.Pause, func() {
 			d.repeat(e.Count, e.Pause, func(n int) { d.Scale(g.Members + e.Count - n - 1) })
 		})
-	case draw.Hiccup:
-		d.DependencyBack = d.clock.Now + e.Lasts
+	case draw.Hiccup, draw.DependencyDown:
+		d.DependencyBack = max(d.DependencyBack, d.clock.Now+e.Lasts)
 	case draw.SmallerBatches:
 		d.Batch = e.Count
 	case draw.JobRun:

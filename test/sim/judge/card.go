@@ -126,11 +126,16 @@ type thread struct {
 	mentions []Message
 }
 
-// listNames maps the name of each group, and that of its topic, to the group.
+// listNames maps the name of each group, and that of its topic, to the group. A topic with several readers names none.
 func listNames(run truth.Run) map[string]string {
 	names := map[string]string{}
 	for _, g := range run.Groups {
 		names[g.Name], names[g.Topic] = g.Name, g.Name
+	}
+	for _, g := range run.Groups {
+		if g.FirstReader != nil {
+			delete(names, g.Topic)
+		}
 	}
 	return names
 }

@@ -22,6 +22,7 @@ var causes = map[draw.Kind][]class{
 	draw.OneDead:          {"process-gone"},
 	draw.OneHung:          {"slow-batch"},
 	draw.LongRecord:       {"slow-batch"},
+	draw.DependencyDown:   {"slow-batch"},
 	draw.PartitionBlocked: {"stuck-partition"},
 	draw.TooSlow:          {"lag-stable-group"},
 	draw.LongBatches:      {"lag-stable-group"},

@@ -22,7 +22,7 @@
 // Change those with the cards: a test fails for each pattern that [ListUnmatchedPatterns] returns.
 // Sentences about several groups, and those that begin with "Earlier", aren't checked.
 //
-// A run is too short for flapping, or for a relapse after an hour. Those are left to the tests of bot and
-// bot/incident, as are the commands that no responder gives, alerts that name only a coordinator, and
-// Alertmanager's inhibitions and time intervals.
+// A run is too short for a relapse after an hour. That is left to the tests of bot and bot/incident, as are the
+// commands that no responder gives, alerts that name only a coordinator, and Alertmanager's inhibitions and time
+// intervals.
 package judge

@@ -28,6 +28,7 @@ var tellsFault = map[draw.Kind]*regexp.Regexp{
 	draw.OneDead:          anyOf(saysLost),
 	draw.OneHung:          anyOf(saysStopped, saysLost),
 	draw.LongRecord:       anyOf(saysStopped, saysLost),
+	draw.DependencyDown:   anyOf(saysStopped, saysLost),
 	draw.PartitionBlocked: anyOf(saysStopped),
 	draw.TooSlow:          anyOf(saysBehind, saysStopped, saysLost),
 	draw.LongBatches:      anyOf(saysBehind, saysStopped, saysLost),

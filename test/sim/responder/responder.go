@@ -37,7 +37,7 @@ func ListUsers() []slackdouble.User {
 	for _, team := range draw.ListTeams() {
 		users = append(users, slackdouble.User{ID: team.OnCall, Name: team.Name})
 	}
-	for number := range draw.GroupsPerSeed {
+	for number := range draw.MostGroups {
 		users = append(users, newUser(number))
 	}
 	return users
