@@ -598,10 +598,13 @@ func beside(c Class, o Outcome) string {
 		return ""
 	}
 
-	if len(names) > maxBeside+1 {
-		if names = names[:maxBeside]; c == Undecided {
-			names = append(names, "or a rarer cause")
-		}
+	// The card's question has an answer for each of the first three, so none of those may pass for rare.
+	switch {
+	case len(names) <= maxBeside+1:
+	case c == Undecided:
+		names = append(names[:maxBeside+1], "or a rarer cause")
+	default:
+		names = names[:maxBeside]
 	}
 
 	return words + strings.Join(names, ", ") + "."

@@ -66,6 +66,29 @@ func TestALoggedBadRecordIsReadAndHandled(t *testing.T) {
 	}
 }
 
+// The applications log their own errors, and retry a record that stands later in their batch.
+func TestARecordThatKeepsFailingIsNamedByItsOwnOffset(t *testing.T) {
+	for name, want := range map[string]string{
+		"later-record-keeps-failing": "failing on offset 59 of jpoison-in-1.",
+		"two-records-keep-failing":   "failing on offset 22 of billing-in-2.",
+	} {
+		d := recordedEviction{evidence: recordings + name}.diagnose(t)
+		requirePollReason(t, d, eviction.ReasonBadRecord)
+		requireNoPollSetting(t, d)
+
+		if why := d.Primary().Summary; !strings.Contains(why, want) {
+			t.Errorf("%s: %q, want %q", name, why, want)
+		}
+	}
+}
+
+// A record takes 55 s under a limit of 40 s. One line was added to the log, which says that another record was skipped.
+func TestOneErrorAboutALaterRecordBlocksNoConsumer(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "skipped-record-beside-slow-one"}.diagnose(t)
+
+	requirePollReason(t, d, eviction.ReasonSlowWork)
+}
+
 func TestTheCommittedOffsetIsDoubtedUnlessALogNamesIt(t *testing.T) {
 	logged := recordedEviction{evidence: recordings + "unreadable-record-with-log"}.diagnose(t)
 	if text := requireStep(t, logged, "read-the-record").Text; !strings.HasPrefix(text, "The consumer's log names this offset.") {
@@ -151,6 +174,32 @@ func TestAReleaseThatNeverCommitsIsRolledBackFirst(t *testing.T) {
 		if tells := steps[0].View.Tells.String(); !strings.Contains(tells, "only a restart, find what blocks the consumers") {
 			t.Errorf("the card doesn't say what to do after a mere restart: %q", tells)
 		}
+	}
+}
+
+// New pods join before the old ones close, and then hold up the rebalances that would record those closes.
+func TestARollingReleaseIsRolledBackFirst(t *testing.T) {
+	for _, name := range []string{"release-overlaps", "release-blocks-its-rebalance", "release-times-out-rebalance", "sampled-release-answered"} {
+		t.Run(name, func(t *testing.T) {
+			d := recordedEviction{evidence: recordings + name}.diagnose(t)
+			requirePollReason(t, d, eviction.ReasonRelease)
+
+			if first := describeFirstStep(t, d); first != wording.ReleaseStepID {
+				t.Errorf("the first step is %s", first)
+			}
+		})
+	}
+}
+
+// Python's logger gets librdkafka's lines only in the next poll, so they are stamped long after the drop.
+func TestAPollErrorCountsHoweverLateItIsLogged(t *testing.T) {
+	for name, want := range map[string]eviction.PollReason{
+		"late-lines-of-slow-records": eviction.ReasonSlowWork,
+		"late-lines-while-idle":      eviction.ReasonNoWork,
+	} {
+		t.Run(name, func(t *testing.T) {
+			requirePollReason(t, recordedEviction{evidence: recordings + name, log: recordings + name + ".log"}.diagnose(t), want)
+		})
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 )
 
 // candidate is a line that becomes a finding unless the rest of its record says more.
@@ -231,7 +232,14 @@ func (r *Reader) keep(c *candidate, root string) {
 		return
 	}
 
-	if earliest := into.add(f, wording, 1); earliest != nil {
+	// librdkafka words a poll timeout alike when it happens, and when the next poll returns it. Only the latter shows
+	// that the late work has ended, so it is counted apart.
+	countedAs := wording
+	if f.Kind == diagnose.LogPollTimeout && clients.IsPollError(c.shown) {
+		countedAs += string(diagnose.LogByPollingThread)
+	}
+
+	if earliest := into.add(f, countedAs, 1); earliest != nil {
 		c.complete(earliest, wording, root)
 	}
 

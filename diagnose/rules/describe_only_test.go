@@ -176,3 +176,12 @@ func TestANeighboursRejectedSyncGroupNamesNoRace(t *testing.T) {
 		t.Errorf("got %s: %s", lead.Class, lead.Headline)
 	}
 }
+
+// The consumers exceed a poll limit of 30 s in rebalances, before their first commits. Three other timers fit better.
+func TestAnOpenPollTimeoutIsNeverCalledRare(t *testing.T) {
+	lead := classifyRecording(t, "sampled-many-causes-open", asRecorded).Primary()
+
+	if lead.Class != diagnose.Undecided || !strings.Contains(lead.Summary, "poll timeout") {
+		t.Errorf("%s: %s", lead.Class, lead.Summary)
+	}
+}

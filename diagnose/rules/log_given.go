@@ -42,6 +42,11 @@ func leadWithGivenLog(f *facts.Facts, found []diagnose.Finding) []diagnose.Findi
 		logged.Urgency = symptom.Urgency
 		logged.Impact = symptom.Impact
 
+		// An eviction has its trigger already, and the table of reasons has read the log.
+		if symptom.Family == diagnose.FamilyEvictionTrigger {
+			return slices.Insert(found, 1, logged)
+		}
+
 		return slices.Insert(found, 0, logged)
 	}
 

@@ -53,6 +53,15 @@ func TestARequestBehindAJoinDisplacesNoMeasuredFinding(t *testing.T) {
 	}
 }
 
+// A consumer hangs, and is still away. Somebody pastes its producer's warning about an unknown topic.
+func TestAPastedErrorDisplacesNoEviction(t *testing.T) {
+	findings := classifyRecording(t, "hang-with-producers-warning", asRecorded).Findings
+
+	if len(findings) != 2 || findings[0].Class != diagnose.PollInterval || findings[1].Class != diagnose.TopicMissing {
+		t.Errorf("%s leads %d findings, want the poll timeout and then the topic", findings[0].Class, len(findings))
+	}
+}
+
 // A record of catalog-in-1 makes every poll fail. That stopped catalog-in-0 minutes later, and both have a new owner since.
 func TestTheSuspectIsTheLoggedPartitionOrTheFirstToStop(t *testing.T) {
 	dropLog := func(e *diagnose.Evidence) { e.LogText = diagnose.LogText{} }

@@ -140,8 +140,9 @@ func countCitedPaths(f diagnose.Finding) int {
 }
 
 // leadsOnSubject reports whether a goes before b on the same subject: the death of the last consumer, then later
-// trouble before an eviction that is over, then several members lost alike before a single one, then a confirmed
-// finding, then a cause before the losses that its rule Precedes. A warning keeps its place, however certain it is.
+// trouble before an eviction that is over, then a bad release before the timeouts of its rollout, then several members
+// lost alike before a single one, then a confirmed finding, then a cause before the losses that its rule Precedes. A
+// warning keeps its place, however certain it is.
 func leadsOnSubject(a, b diagnose.Finding) bool {
 	if emptiedGroupAfter(a, b) || emptiedGroupAfter(b, a) {
 		return emptiedGroupAfter(a, b)
@@ -151,6 +152,9 @@ func leadsOnSubject(a, b diagnose.Finding) bool {
 	}
 	if relevanceOf(a) != relevanceOf(b) || isWarning(a) || isWarning(b) {
 		return false
+	}
+	if blamesReleaseFor(a, b) || blamesReleaseFor(b, a) {
+		return blamesReleaseFor(a, b)
 	}
 	if outnumbersSingleLoss(a, b) || outnumbersSingleLoss(b, a) {
 		return outnumbersSingleLoss(a, b)

@@ -134,6 +134,13 @@ func findEvictionEnd(f diagnose.Finding) (end time.Time, over bool) {
 	return end, eviction.IsOver(f)
 }
 
+// blamesReleaseFor reports whether a poll timeout's reason is a release, which explains the other finding too. A new
+// version that stops polling also holds up the rebalances of its rollout until they time out.
+func blamesReleaseFor(pollTimeout, other diagnose.Finding) bool {
+	_, followsRelease := pollTimeout.Fact("released_at")
+	return followsRelease && other.Class == diagnose.RebalanceTimeout
+}
+
 // countEvicted is the number of members that an eviction trigger took out, 0 for other findings.
 func countEvicted(f diagnose.Finding) float64 {
 	if n, ok := f.Fact("lost_members"); ok && f.Family == diagnose.FamilyEvictionTrigger {

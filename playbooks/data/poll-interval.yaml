@@ -355,7 +355,9 @@ branches:
         general:
           title: Search the consumer's log for errors at that offset
           text: Retries of one record can outlast the limit, and so can a slow batch.
-        text: Retries of one record can outlast the limit, and so can a slow batch. Give me that log for exact steps.
+        text: >-
+          Retries of one record can outlast the limit, and so can a slow batch. The errors may name another record, so give
+          me that log for exact steps.
         safety: look
         asks:
           name: fails_on_record

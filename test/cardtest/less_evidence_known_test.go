@@ -33,6 +33,9 @@ var knownToMislead = map[string][]string{
 		"seed-1/java-848-late-in-callback/full+log without the offsets topic",
 		"seed-2/java-848-late-in-callback/full+log without the offsets topic",
 	},
+	"A release that stops polling holds up its rollout's rebalance, whose timeout is then the first to show in samples.": {
+		"release-overlaps without the offsets topic",
+	},
 	"A frozen coordinator keeps members past their session, as heartbeats would.": {
 		"coordinator-trouble/frozen-one-group-4.4.0 without Prometheus",
 		"coordinator-trouble/near-one-group-4.4.0 without Prometheus",

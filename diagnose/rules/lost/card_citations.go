@@ -169,7 +169,7 @@ func (l *Loss) describeSamples() string {
 		waited := l.Stall.Min + max(autoCommit, l.Pace) + WatchInterval/2
 		return "the consumer had committed nothing for about " + say.Seconds(waited.Round(WatchInterval)) + " while records waited"
 	case l.Waited == diagnose.Unknown:
-		return "my samples of the offsets are too far apart to show how the consumer stopped"
+		return "my offset samples are too far apart to show how the consumer stopped"
 	case l.Crawled:
 		return "the consumer was working off a backlog"
 	case l.committedUntilItLeft():

@@ -79,7 +79,7 @@ func (p Loop) addSuspectRecord(values *facts.Values) {
 		return
 	}
 
-	stuck := p.findLongestStuck()
+	stuck := slices.MinFunc(p.stuck, func(a, b diagnose.PartitionProgress) int { return findWaitStart(a).Compare(findWaitStart(b)) })
 	owners := p.losses.keep(func(l *Loss) bool {
 		return l.Out.To.After(stuck.Still) && slices.Contains(l.Member.Partitions, stuck.TopicPartition)
 	})

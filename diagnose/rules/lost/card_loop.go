@@ -34,10 +34,12 @@ func (p Loop) findReason() (reason Reason, of *Loss) {
 func (p Loop) describeReason(isSure bool) string {
 	switch reason, l := p.findReason(); eviction.PollReason(reason.Name) { // the steps tell the others
 	case eviction.ReasonBadRecord:
-		stuck := l.Work.Stuck
-		return fmt.Sprintf("Its log shows it failing on offset %s of %s, where that partition stands.", say.Count(max(stuck.Committed, stuck.Start)), stuck.Name())
+		stuck, offset := l.Work.Stuck, l.Work.FailingOffset
+		stands := when(offset == max(stuck.Committed, stuck.Start), ", where that partition stands")
+
+		return fmt.Sprintf("Its log shows it failing on offset %s of %s%s.", say.Count(offset), stuck.Name(), stands)
 	case eviction.ReasonRelease:
-		return "The group kept up until a deploy at " + say.Clock(l.Work.ReleasedAt) + ", and has committed nothing since."
+		return "The group kept up until a deploy or restart at " + say.Clock(l.Work.ReleasedAt) + ", and has committed nothing since."
 	case eviction.ReasonNoWork:
 		return "It had no records to process, so its work isn't slow."
 	default:

@@ -121,7 +121,7 @@ func (l *Loss) putFirst(consumers Losses) Losses {
 	return slices.Concat(consumers[i:i+1], consumers[:i], consumers[i+1:])
 }
 
-// listCandidates orders the open causes for a card, which names the first two.
+// listCandidates orders the open causes for a card, which names the first three.
 func (l *Loss) listCandidates() []diagnose.Alternative {
 	place := func(cause diagnose.Alternative) int {
 		switch {
@@ -136,6 +136,12 @@ func (l *Loss) listCandidates() []diagnose.Alternative {
 
 	open := l.ListOpenCauses()
 	slices.SortStableFunc(open, func(a, b diagnose.Alternative) int { return cmp.Compare(place(a), place(b)) })
+
+	// A poll timeout is the first answer to the card's question, so it mustn't count among the rarer causes.
+	if i := slices.IndexFunc(open, isPollTimeout); i >= maxCauses {
+		pollTimeout := open[i]
+		open = slices.Insert(slices.Delete(open, i, i+1), maxCauses-1, pollTimeout)
+	}
 
 	return open
 }

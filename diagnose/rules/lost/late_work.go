@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
@@ -15,9 +16,10 @@ type Work struct {
 	Behind  diagnose.Answer
 	// WasIdle says that no record was written for it since before its last poll.
 	WasIdle bool
-	// FailsOnRecord says that a log has the error of the record at which its partition, Stuck, stands.
+	// FailsOnRecord says that a log has the error of an unread record of its partition Stuck, at FailingOffset.
 	FailsOnRecord bool
 	Stuck         diagnose.PartitionProgress
+	FailingOffset int64
 	// ReleasedAt is when a deploy began after which the group, which had kept up, has committed nothing.
 	ReleasedAt time.Time
 	// StoppedTogether says that all members stopped within a minute, and that none has gone on.
@@ -65,13 +67,33 @@ func (g *Group) readLateWork() {
 		for _, partition := range g.listProgress(l.Member.Partitions) {
 			record, _ := g.cluster.FindFailingRecord(g.ID, partition)
 			isStuck := partition.Waiting() > 0 && partition.Still.Before(l.Out.To)
-			stoppedFirst := !work.FailsOnRecord || partition.Still.Before(work.Stuck.Still)
+			stoppedFirst := !work.FailsOnRecord || findWaitStart(partition).Before(findWaitStart(work.Stuck))
 
-			if showsFailure(record) && isStuck && stoppedFirst {
-				work.FailsOnRecord, work.Stuck = true, partition
+			if blocksConsumer(record, partition) && isStuck && stoppedFirst {
+				work.FailsOnRecord, work.Stuck, work.FailingOffset = true, partition, record.Offset
 			}
 		}
 	}
+}
+
+// blocksConsumer reports whether a logged record keeps its consumer from getting on. After a single error about a later
+// record of its batch, the consumer may have skipped that one. An application's own error counts once it repeats.
+func blocksConsumer(record facts.FailingRecord, partition diagnose.PartitionProgress) bool {
+	if record.Count > 1 {
+		return showsFailure(record) || record.Kind == diagnose.LogOtherError
+	}
+
+	return showsFailure(record) && record.Offset == max(partition.Committed, partition.Start)
+}
+
+// findWaitStart returns since when a record of a partition has waited. Its last commit is older if no record came for a
+// while, as in the other partitions of a consumer that a bad record has stopped.
+func findWaitStart(partition diagnose.PartitionProgress) time.Time {
+	if partition.Misdated {
+		return partition.Still
+	}
+
+	return timeline.Later(partition.Still, partition.Oldest)
 }
 
 // findDependencyErrors returns repeated errors of a database or service during a logged late poll.
@@ -115,23 +137,42 @@ func (g *Group) findRelease(l *Loss) time.Time {
 
 func (g *Group) findLastDeploy() time.Time {
 	first := slices.IndexFunc(g.all, func(l *Loss) bool { return l.Row.Cause == diagnose.PollInterval })
-	closed := g.all[:max(0, first)].keep(func(l *Loss) bool { return l.workedUntilItLeft() && !l.LastCommit.IsZero() && !l.lived() })
+	closed := g.all[:max(0, first)].keep(func(l *Loss) bool { return !l.findClose().IsZero() })
 	if len(closed) == 0 || closed.Any(func(l *Loss) bool { return l.Restart != "" || l.closedForRestart }) {
 		return time.Time{}
 	}
 
 	// A group that was stopped for a while starts into a backlog, which no rollback removes.
-	last := closed.Last()
-	isReplacedAtOnce := last.hasSuccessor() || g.hasJoinIn(widen(exactly(last.Out.To), startUp, startUp))
+	closedAt := closed.Last().findClose()
+	isReplacedAtOnce := closed.Last().hasSuccessor() || g.hasJoinIn(widen(exactly(closedAt), startUp, startUp))
 	hasMovedSince := func(partition diagnose.PartitionProgress) bool {
-		return partition.Still.IsZero() || partition.Still.After(last.Out.To.Add(sameMoment))
+		return partition.Still.IsZero() || partition.Still.After(closedAt.Add(sameMoment))
 	}
 
 	if !isReplacedAtOnce || g.all[first].Work.Behind == yes || !g.Progress.Usable() || slices.ContainsFunc(g.Progress.Partitions, hasMovedSince) {
 		return time.Time{}
 	}
 
-	return last.Out.To
+	return closedAt
+}
+
+// findClose returns when somebody stopped a member that was at work, or zero. In a rolling deploy, Kafka records that only
+// when the rebalance ends, which the new version holds up. The member's last commit then dates it.
+func (l *Loss) findClose() time.Time {
+	if l.LastCommit.IsZero() || l.lived() {
+		return time.Time{}
+	}
+
+	sawNewHost := l.group.hasNewHost(l.Departure, widen(exactly(l.LastCommit), startUp, sameMoment))
+
+	switch {
+	case l.workedUntilItLeft():
+		return l.Out.To
+	case sawNewHost && !l.HostGoesOn && l.wentBeforePollLimit():
+		return l.LastCommit
+	default:
+		return time.Time{}
+	}
 }
 
 // hasJoinIn reports whether any member joined in a span. A new pod may have another host and another client id.

@@ -58,7 +58,8 @@ var table = []Row{
 		return f.said(PolledLate) && !f.missedRebalance() && !f.contradictsLatePoll()
 	}},
 	{diagnose.PollInterval, Stated, "somebody found a poll timeout in its log", func(f *Features) bool {
-		return f.Answer == eviction.SignPollTimeout && f.mayHavePolledLate() && !f.contradictsLatePoll()
+		wasDeployedAway := f.RolledOut && f.workedUntilItLeft() && !f.Crawled // the question was about those that stalled
+		return f.Answer == eviction.SignPollTimeout && f.mayHavePolledLate() && !f.contradictsLatePoll() && !wasDeployedAway
 	}},
 	{diagnose.SickLeader, Stated, "a member gave up waiting for the assignment, which the group's leader hands out", func(f *Features) bool {
 		return f.AwaitedLeader && (f.said(SyncedLate) || f.isFromLogOnly())

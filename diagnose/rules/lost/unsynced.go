@@ -59,8 +59,16 @@ func (g *Group) findNextOnlyMember(listing int) Arrival {
 }
 
 // mayHaveClosedUnsynced reports whether only a skipped generation shows a member, and nothing shows that it was dropped.
-// A script that polls once and closes skips one too.
+// A script that polls once and closes skips one too. The broker counts both requests for all its groups, so a LeaveGroup
+// outweighs a rejected SyncGroup only once.
 func (l *Loss) mayHaveClosedUnsynced() bool {
-	wasRejected := l.SyncRejected == yes || l.CameBackWithRejection
-	return l.NeverSynced && !l.isListed() && (l.SentLeave == yes || !wasRejected)
+	g := l.group
+	if !l.NeverSynced || l.isListed() {
+		return false
+	}
+
+	mayHaveBeenRejected := g.Broker() != nil && len(listSteps(g.Broker().Counter(diagnose.SignalSyncGroup25), g.spanOfRejections(&l.Features))) > 0
+	leftOnce := l.SentLeave == yes && l.previous == nil && l.next == nil
+
+	return !mayHaveBeenRejected || leftOnce
 }
