@@ -132,10 +132,8 @@ func (g *Group) findOutage(f *Features, _ bool) Coordinator {
 // findElection finds a restart or move that only a new leader epoch in __consumer_offsets shows. A consumer may also die
 // at such a time, so its client must have joined again from its host.
 func (g *Group) findElection(f *Features, _ bool) Coordinator {
-	hasReconnected := (f.hasSuccessor() && f.Successor.Member.Host == f.Member.Host) || f.isBackOnItsHost()
-
 	for _, pause := range g.Timeline.ListElections() {
-		if !hasReconnected || f.Out.To.Before(pause.To.Add(-slack)) || !g.fellSilentWith(f, pause) {
+		if !f.wentOnFromItsHost() || f.Out.To.Before(pause.To.Add(-slack)) || !g.fellSilentWith(f, pause) {
 			continue
 		}
 

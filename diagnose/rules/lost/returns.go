@@ -26,6 +26,11 @@ func (d Departure) hasSuccessor() bool    { return !d.Successor.At.IsZero() }
 func (d Departure) isBackOnItsHost() bool { return d.IsBack() && d.Back.Member.Host == d.Member.Host }
 func (d Departure) isBackElsewhere() bool { return d.IsBack() && d.Back.Member.Host != d.Member.Host }
 
+// wentOnFromItsHost also holds for a process that restarts before its old session has run out.
+func (d Departure) wentOnFromItsHost() bool {
+	return d.isBackOnItsHost() || (d.hasSuccessor() && d.Successor.Member.Host == d.Member.Host)
+}
+
 func (d Departure) isBackWithin(limit time.Duration) bool {
 	return d.IsBack() && d.Back.At.Sub(d.Out.To) <= limit
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // baseline is the score to keep. A recording that is added raises one of its figures.
-var baseline = truthtest.Tally{truthtest.Right: 1392, truthtest.Undecided: 228, truthtest.Wrong: 26, truthtest.FalselyGreen: 6}
+var baseline = truthtest.Tally{truthtest.Right: 1394, truthtest.Undecided: 229, truthtest.Wrong: 26, truthtest.FalselyGreen: 6}
 
 // With -v, this prints the score of each set and lists the misses, except for the held-out ones.
 func TestScoreOnRecordings(t *testing.T) {

@@ -173,7 +173,7 @@ func (g *Group) readLoops() {
 		return l.Age() <= repeatsWithin && !l.isTakeover && (l.namesTimer() || (l.Row.Support == Open && l.SentLeave != yes))
 	}
 
-	returned := g.all.keep(func(l *Loss) bool { return looksEvicted(l) && l.isBackOnItsHost() })
+	returned := g.all.keep(func(l *Loss) bool { return looksEvicted(l) && l.wentOnFromItsHost() })
 	if len(returned) < often || g.Role().IsJob() {
 		return
 	}

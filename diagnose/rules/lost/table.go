@@ -224,6 +224,12 @@ var table = []Row{
 		spansSession := f.Silence.Min <= f.Session.Duration && f.Silence.Max >= f.Session.Duration
 		fitsOnlySession := spansSession && f.AtPoll != Due && f.Work.Behind != yes && !f.SameOffset
 
+		// Rare records date a stop only roughly. A consumer that had hung wouldn't be back.
+		fitsRoughly := f.Sampled && f.Waited == yes && f.Silence.Max < 2*f.Session.Duration && f.isBackOnItsHost()
+		if fitsRoughly && fitsOnlySession && f.mayHaveExpired() {
+			return true
+		}
+
 		return f.fitsSession() && !f.mayHaveIdled() && (!f.mayHavePolledLate() || fitsOnlySession)
 	}},
 	{diagnose.SessionTimeout, Assumed, "it was dropped, and no poll timer can have made it go", func(f *Features) bool {
@@ -298,14 +304,14 @@ func (f *Features) mayHaveIdled() bool {
 	return f.Waited == no && f.Silence.Min < slack && f.SentLeave != no && (mayBeDeploy || wasSeenIdle)
 }
 
-// mayHaveHadNoWork holds for a member without waiting records, whose last commit lies about a poll limit back by chance.
-// That is no chance if it is the limit to a few seconds.
+// mayHaveHadNoWork holds for a member that wasn't seen to stall, and whose last commit lies about a poll limit back by
+// chance. That is no chance if it is the limit to a few seconds, unless the member was stopped with others.
 func (f *Features) mayHaveHadNoWork() bool {
 	late := f.Stall.Max - f.Poll.Duration
-	isExact := !f.ScaledIn && !f.RolledOut && late >= -slack && (late <= heartbeat || (late <= sameMoment && f.isBackOnItsHost()))
-	wasIdle := f.Waited == no || (f.Waited != yes && f.RolledOut)
+	isExact := late >= -slack && (late <= heartbeat || (late <= sameMoment && f.isBackOnItsHost()))
+	mayHaveBeenStopped := f.ScaledIn || f.RolledOut || (f.wentWithAll() && !f.isBackOnItsHost())
 
-	return wasIdle && f.Stall.Min < slack && !isExact
+	return (f.Waited == no || f.RolledOut) && f.Stall.Min < slack && (mayHaveBeenStopped || !isExact)
 }
 
 // mayHaveClosedWhileBehind reports whether a member that committed slowly through a backlog may just have been stopped.
