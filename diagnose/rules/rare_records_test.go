@@ -37,3 +37,12 @@ func TestIdleConsumersThatAreStoppedTogetherHadNoPollTimeout(t *testing.T) {
 		}
 	}
 }
+
+// A simulated consumer has nothing to read for 9 minutes, and is killed. Records come 22 s before its session runs out.
+func TestIdleTimeBeforeTheLastRecordsIsNoStall(t *testing.T) {
+	lead := classifyRecording(t, "idle-until-just-before", asRecorded).Primary()
+
+	if lead.Class != diagnose.GroupWithoutMembers {
+		t.Errorf("%s: %s", lead.Class, lead.Headline)
+	}
+}

@@ -132,6 +132,10 @@ func (g *Group) readCommits(f *Features) ending {
 	f.Waited = waited
 	if waited == yes && f.Out.To.Sub(since) < min(f.Session.Duration, f.Rebalance.Duration)*2/3 {
 		f.Waited = no
+
+		if !commitsByTimer { // it may have been idle until those came
+			pace += max(0, since.Sub(timeline.Later(last, assigned)))
+		}
 	}
 
 	stopAfter := func(from time.Time) timeline.Span {
