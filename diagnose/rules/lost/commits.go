@@ -133,7 +133,7 @@ func (g *Group) readCommits(f *Features) ending {
 	if waited == yes && f.Out.To.Sub(since) < min(f.Session.Duration, f.Rebalance.Duration)*2/3 {
 		f.Waited = no
 
-		if !commitsByTimer { // it may have been idle until those came
+		if !commitsByTimer { // the member may have been idle until the waiting records came
 			pace += max(0, since.Sub(timeline.Later(last, assigned)))
 		}
 	}

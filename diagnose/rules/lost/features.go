@@ -54,7 +54,7 @@ type Features struct {
 	AtRebalance Fit
 	// AwaitedLeader says that its group was waiting for an assignment.
 	AwaitedLeader bool
-	// NeverSynced says that it was its group's only member, and went between its JoinGroup and its SyncGroup.
+	// NeverSynced says that the member was alone in its group, and went between its JoinGroup and its SyncGroup.
 	NeverSynced bool
 	// Led says that it sent the assignment of its last rebalance.
 	Led bool

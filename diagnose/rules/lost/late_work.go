@@ -86,7 +86,7 @@ func blocksConsumer(record facts.FailingRecord, partition diagnose.PartitionProg
 	return showsFailure(record) && record.Offset == max(partition.Committed, partition.Start)
 }
 
-// findWaitStart returns since when a record of a partition has waited. Its last commit is older if no record came for a
+// findWaitStart returns since when a record of a partition has waited. The last commit is older if no record came for a
 // while, as in the other partitions of a consumer that a bad record has stopped.
 func findWaitStart(partition diagnose.PartitionProgress) time.Time {
 	if partition.Misdated {
@@ -156,23 +156,22 @@ func (g *Group) findLastDeploy() time.Time {
 	return closedAt
 }
 
-// findClose returns when somebody stopped a member that was at work, or zero. In a rolling deploy, Kafka records that only
-// when the rebalance ends, which the new version holds up. The member's last commit then dates it.
+// findClose returns when somebody stopped a member that was at work, or zero. In a rolling deploy, Kafka records the stop
+// only when the rebalance ends, which the new version holds up. The member's last commit then dates the stop.
 func (l *Loss) findClose() time.Time {
 	if l.LastCommit.IsZero() || l.lived() {
 		return time.Time{}
 	}
+	if l.workedUntilItLeft() {
+		return l.Out.To
+	}
 
 	sawNewHost := l.group.hasNewHost(l.Departure, widen(exactly(l.LastCommit), startUp, sameMoment))
-
-	switch {
-	case l.workedUntilItLeft():
-		return l.Out.To
-	case sawNewHost && !l.HostGoesOn && l.wentBeforePollLimit():
+	if sawNewHost && !l.HostGoesOn && l.wentBeforePollLimit() {
 		return l.LastCommit
-	default:
-		return time.Time{}
 	}
+
+	return time.Time{}
 }
 
 // hasJoinIn reports whether any member joined in a span. A new pod may have another host and another client id.

@@ -146,7 +146,9 @@ func (g *Group) readClient(client *diagnose.Client, f *Features, isOnlyOne bool)
 	}
 
 	ages := listAges(client)
-	mayBeSuccessors := f.hasSuccessor() && f.Successor.Member.Host == f.Member.Host && f.UsedOldID != yes
+	mayBeSuccessors := f.hasSuccessorOnItsHost() && f.UsedOldID != yes
+	wasJoining := f.HeldUp > 0 || f.AwaitedLeader || f.NeverSynced // a member sends no heartbeats behind its JoinGroup
+	explainsStaleHeartbeat := p.LongestPoll >= late || wasJoining || mayBeSuccessors
 	hasOutlivedDrop := f.IsBack() && (f.lived() || (f.SentLeave == no && f.UsedOldID != no))
 	fillsGap := gapAtDrop > 0 && p.LongestPoll >= max(late, gapAtDrop-2*interval) && p.LongestPoll <= gapAtDrop+interval
 	outlastsSession := f.Session.Known && f.AtSession != TooLong && max(p.LongestPoll, gapAtDrop) >= f.Session.Duration-min(heartbeat, f.Session.Duration/3)
@@ -159,7 +161,7 @@ func (g *Group) readClient(client *diagnose.Client, f *Features, isOnlyOne bool)
 	case hasStartedAnew(client, f.Out): // the gap in its scrapes is no pause of one process
 	case fillsGap, outlastsSession:
 		p.Did = Froze
-	case p.LongestPoll >= late || f.HeldUp > 0 || f.AwaitedLeader || f.NeverSynced || mayBeSuccessors: // a member sends no heartbeats behind its JoinGroup
+	case explainsStaleHeartbeat:
 	case stale > 0:
 		p.Did = KeptPolling
 		p.citations = []diagnose.Citation{CiteClient(client, diagnose.SignalLastHeartbeat, "last heartbeat "+say.Seconds(stale)+" ago, while it went on polling")}

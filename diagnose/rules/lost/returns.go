@@ -26,9 +26,13 @@ func (d Departure) hasSuccessor() bool    { return !d.Successor.At.IsZero() }
 func (d Departure) isBackOnItsHost() bool { return d.IsBack() && d.Back.Member.Host == d.Member.Host }
 func (d Departure) isBackElsewhere() bool { return d.IsBack() && d.Back.Member.Host != d.Member.Host }
 
-// wentOnFromItsHost also holds for a process that restarts before its old session has run out.
+func (d Departure) hasSuccessorOnItsHost() bool {
+	return d.hasSuccessor() && d.Successor.Member.Host == d.Member.Host
+}
+
+// wentOnFromItsHost reports whether the member's client joined again from the same host, before or after the drop.
 func (d Departure) wentOnFromItsHost() bool {
-	return d.isBackOnItsHost() || (d.hasSuccessor() && d.Successor.Member.Host == d.Member.Host)
+	return d.isBackOnItsHost() || d.hasSuccessorOnItsHost()
 }
 
 func (d Departure) isBackWithin(limit time.Duration) bool {

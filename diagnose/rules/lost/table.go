@@ -226,11 +226,9 @@ var table = []Row{
 
 		// Rare records date a stop only roughly. A consumer that had hung wouldn't be back.
 		fitsRoughly := f.Sampled && f.Waited == yes && f.Silence.Max < 2*f.Session.Duration && f.isBackOnItsHost()
-		if fitsRoughly && fitsOnlySession && f.mayHaveExpired() {
-			return true
-		}
+		fitsClosely := f.fitsSession() && !f.mayHaveIdled() && (!f.mayHavePolledLate() || fitsOnlySession)
 
-		return f.fitsSession() && !f.mayHaveIdled() && (!f.mayHavePolledLate() || fitsOnlySession)
+		return fitsClosely || (fitsRoughly && fitsOnlySession && f.mayHaveExpired())
 	}},
 	{diagnose.SessionTimeout, Assumed, "it was dropped, and no poll timer can have made it go", func(f *Features) bool {
 		mayFitSession := f.AtSession == Possible && f.Session.Known && !f.mayHideRebalance()
@@ -305,13 +303,15 @@ func (f *Features) mayHaveIdled() bool {
 }
 
 // mayHaveHadNoWork holds for a member that wasn't seen to stall, and whose last commit lies about a poll limit back by
-// chance. That is no chance if it is the limit to a few seconds, unless the member was stopped with others.
+// chance. A gap that matches the limit to a few seconds is no chance, unless the member was stopped with others.
 func (f *Features) mayHaveHadNoWork() bool {
 	late := f.Stall.Max - f.Poll.Duration
 	isExact := late >= -slack && (late <= heartbeat || (late <= sameMoment && f.isBackOnItsHost()))
 	mayHaveBeenStopped := f.ScaledIn || f.RolledOut || (f.wentWithAll() && !f.isBackOnItsHost())
+	showsNoStall := (f.Waited == no || f.RolledOut) && f.Stall.Min < slack
+	mayBeChance := mayHaveBeenStopped || !isExact
 
-	return (f.Waited == no || f.RolledOut) && f.Stall.Min < slack && (mayHaveBeenStopped || !isExact)
+	return showsNoStall && mayBeChance
 }
 
 // mayHaveClosedWhileBehind reports whether a member that committed slowly through a backlog may just have been stopped.

@@ -10,7 +10,7 @@ import (
 )
 
 // A classic coordinator writes a group's record only when the leader has sent its SyncGroup, or when the group is empty.
-// So no record lists a group's only member that goes before its SyncGroup. Two empty records skip its generation.
+// So no record lists a group's only member that goes before its SyncGroup. Two empty records skip that generation.
 
 // addUnsyncedLosses adds such members, unless the watcher saw them.
 func (g *Group) addUnsyncedLosses() {
