@@ -112,6 +112,7 @@ func (s *Server) open(cfg Config, deps Deps, mapping alertmanager.Mapping) error
 		MaxInbox: cfg.MaxInbox,
 		MaxPages: cfg.MaxStoreBytes / store.PageBytes,
 		Log:      s.env.Log,
+		Now:      deps.Now,
 	})
 	if err != nil {
 		return fmt.Errorf("opening the store %s: %w", cfg.Store, err)

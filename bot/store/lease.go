@@ -47,6 +47,8 @@ ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.ex
 		return nil, false, err
 	}
 
+	s.timerClock.forget()
+
 	leading, end := context.WithCancel(ctx)
 	s.term.Store(&term{holder: holder, until: asked.Add(leaseFor), end: end})
 	go s.keepLease(leading)
@@ -147,6 +149,7 @@ func (s *Store) lease(ctx context.Context, statement, holder string) (changed bo
 		return false, typed("asking for the lease", err)
 	}
 
+	s.databaseMS.Store(there)
 	s.setClock(time.UnixMilli(there).Sub(asked.Add(time.Since(asked) / 2)))
 	return changed, nil
 }

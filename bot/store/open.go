@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 //go:embed migrations/*.sql
@@ -33,6 +34,8 @@ type Options struct {
 	// MaxPages bounds a file in pages of PageBytes, 0 = the disk's size.
 	MaxPages int64
 	Log      *slog.Logger
+	// Now is this machine's clock; nil = time.Now.
+	Now func() time.Time
 }
 
 // Store is the open database.
@@ -56,6 +59,10 @@ type Store struct {
 	name string
 	// ahead is what the database's clock is ahead of this machine's.
 	ahead atomic.Int64
+	// databaseMS is the last reading of the database's clock.
+	databaseMS atomic.Int64
+	now        func() time.Time
+	timerClock timerClock
 
 	maxInbox int64
 	waiting  atomic.Int64
@@ -70,7 +77,7 @@ type Store struct {
 // the inbox. A file is created.
 func Open(ctx context.Context, o Options) (*Store, error) {
 	s := &Store{
-		log: o.Log, maxInbox: o.MaxInbox, name: rand.Text(),
+		log: o.Log, now: o.Now, maxInbox: o.MaxInbox, name: rand.Text(),
 		appends: make(chan appending, 1024),
 		done:    make(chan struct{}), stop: make(chan struct{}),
 		arrived: make(chan struct{}, 1),
@@ -78,6 +85,9 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
+	}
+	if s.now == nil {
+		s.now = time.Now
 	}
 	if s.maxInbox == 0 {
 		s.maxInbox = 50_000

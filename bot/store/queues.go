@@ -220,8 +220,13 @@ ON CONFLICT (incident, kind) DO UPDATE SET seq = excluded.seq, due = excluded.du
 	return err
 }
 
-// Timers returns the first n timers, the next one first.
+// Timers returns the first n timers, the next one first. If the clock has been stepped back since the last call, it
+// first moves them back too. So call it before setting timers by a new reading of the clock.
 func (s *Store) Timers(ctx context.Context, n int) ([]Timer, error) {
+	if err := s.rewindTimers(ctx); err != nil {
+		return nil, err
+	}
+
 	read := func() ([]Timer, error) {
 		return all(ctx, s, "reading timers", scanTimer, "SELECT incident, kind, seq, due FROM timer ORDER BY due, incident, kind LIMIT CAST(? AS bigint)", n)
 	}
@@ -298,11 +303,16 @@ AND (o.kind = 'root' OR NOT EXISTS
   (SELECT 1 FROM outbox p WHERE p.thread = o.thread AND p.lane = o.lane AND p.seq < o.seq
     AND NOT (p.kind IN ('details', 'edit_details') AND p.attempt > 0 AND p.kind <> o.kind)))`
 
-// Lanes returns the lanes with a row that may go now, sorted.
+// Lanes returns the lanes with a row that may go now, sorted. It first moves back the rows that a step of the clock has
+// left in the future.
 func (s *Store) Lanes(ctx context.Context, now time.Time) ([]string, error) {
 	if s.isKnownEmpty(ctx, "outbox") {
 		return nil, nil
 	}
+	if err := s.rewindOutbox(ctx, now); err != nil {
+		return nil, err
+	}
+
 	return all(ctx, s, "reading the outbox", scanText, "SELECT DISTINCT o.lane"+eligible+" AND o.due <= ? ORDER BY o.lane", now.UnixMilli())
 }
 
