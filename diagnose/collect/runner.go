@@ -130,6 +130,25 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 // what the sources keep a history of.
 func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evidence {
 	budget := r.cfg.Budget * time.Duration(r.CountBudgets(req))
+
+	wasInterrupted := r.cfg.Kafka.client.BeginReading(budget)
+	evidence := r.collectOnce(ctx, req, budget)
+
+	if !wasInterrupted() || errors.Is(ctx.Err(), context.Canceled) {
+		return evidence
+	}
+
+	// A deadline that passed while the process was suspended would make every source look silent.
+	if ctx.Err() != nil {
+		ctx = context.WithoutCancel(ctx)
+	}
+
+	r.log.Info("evidence is read again: the clock was stepped, or the bot was suspended")
+
+	return r.collectOnce(ctx, req, budget)
+}
+
+func (r *Runner) collectOnce(ctx context.Context, req diagnose.Request, budget time.Duration) diagnose.Evidence {
 	ctx, cancel := context.WithTimeout(ctx, budget)
 	defer cancel()
 
@@ -172,6 +191,8 @@ func (q *question) setWindow(window time.Duration) {
 }
 
 func (r *Runner) newCollection(req diagnose.Request) *collection {
+	r.watcher.FollowClock()
+
 	now := r.cfg.Now()
 	q := question{Request: scopeToError(req)}
 	q.Scan = q.Scan || asksAnyGroup(req)

@@ -351,6 +351,10 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 		}
 	}
 
+	if !p.newest.IsZero() {
+		c.r.topic.client.NoteCommit(p.newest.Add(c.ahead), c.r.now())
+	}
+
 	if next < hi {
 		p.compacted = until
 	}

@@ -43,6 +43,16 @@ func (h EndHistory) Add(ends map[diagnose.TopicPartition]int64, at time.Time) En
 	return append(slices.DeleteFunc(slices.Clone(h), func(old endSample) bool { return at.Sub(old.at) > moments[0] }), s)
 }
 
+// Shift returns the samples as a clock that was stepped dates them.
+func (h EndHistory) Shift(step time.Duration) EndHistory {
+	shifted := slices.Clone(h)
+	for i := range shifted {
+		shifted[i].at = shifted[i].at.Add(step)
+	}
+
+	return shifted
+}
+
 // Samples returns a partition's ends if they reach back far enough for a rate.
 func (h EndHistory) Samples(tp diagnose.TopicPartition, now time.Time) []diagnose.Sample {
 	var out []diagnose.Sample

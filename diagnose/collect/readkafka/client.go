@@ -23,6 +23,8 @@ type Options struct {
 	Dialer func(ctx context.Context, network, host string) (net.Conn, error)
 	// Hooks see every request, for counting.
 	Hooks []kgo.Hook
+	// SumClockSteps replaces the measurement behind [Client.SumClockSteps]: fake time has no steps.
+	SumClockSteps func() time.Duration
 }
 
 // Client reads from one Kafka cluster. It is safe for concurrent use.
@@ -100,6 +102,11 @@ func New(cfg Config, log *slog.Logger, o Options) (*Client, error) {
 	c := &Client{
 		cl: cl, admin: kadm.NewClient(cl), asides: map[kmsg.Key]*aside{}, opts: opts, timeout: cfg.RequestTimeout, dialTimeout: cfg.DialTimeout,
 		dialer: o.Dialer, stranger: stranger, versions: map[int32]brokerVersions{},
+	}
+
+	c.clock.sumSteps = o.SumClockSteps
+	if c.clock.sumSteps == nil {
+		c.clock.sumSteps = new(stepCounter).sum
 	}
 
 	for _, key := range asideKeys {

@@ -78,11 +78,11 @@ func TestNothingButReadsReachesTheWire(t *testing.T) {
 }
 
 func TestClientHasOnlyMethodsThatRead(t *testing.T) {
-	want := strings.Fields(`ACLs Ahead AllConfigs AskAnew Bootstrap BrokerConfigs ClassicGroup Close Commits CompareClocks Configs
+	want := strings.Fields(`ACLs Ahead AllConfigs AskAnew BeginReading Bootstrap BrokerConfigs ClassicGroup Close Commits CompareClocks Configs
 		ConsumerGroup ConsumerGroupDescribe DescribeGroups Dial DialPlain Fetch GroupConfigs Hello IsReadDenied ListBrokers ListGroups
-		ListOffsets LogDirs MaxVersions Metadata OffsetFetch OffsetFetchOne OffsetsAt PartitionSizes Ping Producers ProducersAt
+		ListOffsets LogDirs MaxVersions Metadata NoteCommit OffsetFetch OffsetFetchOne OffsetsAt PartitionSizes Ping Producers ProducersAt
 		Quorum Quotas Reassignments ShareGroup ShareGroupDescribe ShareGroupOffsets ShareOffsets StableEnds
-		StreamsGroupDescribe TopicConfigs Transactions`)
+		StreamsGroupDescribe SumClockSteps TopicConfigs Transactions`)
 
 	var got []string
 	for method := range reflect.TypeFor[*Client]().Methods() {

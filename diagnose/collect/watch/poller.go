@@ -36,6 +36,9 @@ type poller struct {
 	lastDisks     time.Time
 
 	gaps gapTracker
+
+	// clockSteps is the sum of the clock's steps that its moments allow for.
+	clockSteps time.Duration
 }
 
 // round is what one round reads.

@@ -9,6 +9,7 @@ import (
 
 // Suspects returns what stands out in the latest samples.
 func (w *Watcher) Suspects() Suspicion {
+	w.FollowClock()
 	now := w.cfg.Now()
 
 	w.mu.Lock()
@@ -24,6 +25,7 @@ func (w *Watcher) Suspects() Suspicion {
 
 // Coverage accounts for every group and broker that the watcher knows of, by its samples.
 func (w *Watcher) Coverage() diagnose.Coverage {
+	w.FollowClock()
 	now := w.cfg.Now()
 
 	w.mu.Lock()

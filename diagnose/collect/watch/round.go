@@ -17,7 +17,8 @@ import (
 
 // Sample does one round. Run calls it at every tick, and the benches call it without pauses.
 func (w *Watcher) Sample(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, w.poller.roundTimeout())
+	timeout := w.poller.roundTimeout()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer w.noteClusterTrouble()
 	defer func() {
@@ -27,8 +28,21 @@ func (w *Watcher) Sample(ctx context.Context) {
 		}
 	}()
 
+	wasInterrupted := w.readers.Client.BeginReading(timeout)
+	w.poller.followClock(w.readers.Client.SumClockSteps())
+	w.FollowClock()
+
 	start := w.cfg.Now()
 	swept, err := w.readGroups(ctx, start)
+
+	if wasInterrupted() {
+		w.poller.lastFull = time.Time{}
+		w.poller.lastLag = time.Time{}
+		w.log.Info("a round is dropped: the clock was stepped, or the bot was suspended")
+
+		return
+	}
+
 	if ctx.Err() != nil && err != nil {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}

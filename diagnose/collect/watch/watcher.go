@@ -45,6 +45,8 @@ type Watcher struct {
 	groups     watchedGroups
 	connectors connectorWatch
 	diversions diversionWatch
+	// clockSteps is the sum of the clock's steps that brokers and groups allow for.
+	clockSteps time.Duration
 }
 
 // New prepares a watcher and registers its metrics. Run starts it.
