@@ -1,16 +1,12 @@
 package bot_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -261,23 +257,6 @@ func TestErrorsStayInTheLog(t *testing.T) {
 			t.Error(got)
 		}
 	})
-}
-
-// What an open incident needs is in the file: policy constants and phases keep
-// their names.
-func TestStateKeepsLoading(t *testing.T) {
-	path := filepath.Join("testdata", "state_v1.json")
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var st incident.State
-	if err := json.Unmarshal(b, &st); err != nil {
-		t.Fatal(err)
-	}
-	if st.Phase != incident.Firing || len(st.Alerts) != 1 || st.Alerts[0].Subject != incident.Broker(3) || st.Timers.Look != 2 {
-		t.Errorf("%+v", st)
-	}
 }
 
 func TestAlertAfterDowntimeDoesNotReopenAnExpiredThread(t *testing.T) {

@@ -103,10 +103,12 @@ func New(cfg Config, deps Deps) (*Server, error) {
 
 // open opens the store, builds the parts, and has them read what is stored.
 func (s *Server) open(cfg Config, deps Deps, mapping alertmanager.Mapping) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-	defer cancel()
+	const timeout = 30 * time.Second
 
-	db, err := store.Open(ctx, store.Options{
+	opening, cancelOpening := context.WithTimeout(context.Background(), timeout)
+	defer cancelOpening()
+
+	db, err := store.Open(opening, store.Options{
 		Path:     cfg.Store,
 		Password: cfg.StorePassword.Reveal(),
 		MaxInbox: cfg.MaxInbox,
@@ -117,6 +119,10 @@ func (s *Server) open(cfg Config, deps Deps, mapping alertmanager.Mapping) error
 	if err != nil {
 		return fmt.Errorf("opening the store %s: %w", cfg.Store, err)
 	}
+
+	// The upgrade of a large file may have outlasted the first timeout.
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
 
 	s.cleanups.add("store", func(context.Context) error { return db.Close() })
 	s.env.Store = db

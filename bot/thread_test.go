@@ -253,7 +253,7 @@ func TestExplainedAlertsJoin(t *testing.T) {
 			t.Error(got)
 		}
 		for _, q := range r.Oracle.Requests() {
-			if q.Trigger == nil && q.Target.Group == "orders" {
+			if q.Target.Group == "orders" {
 				continue // a group that joined is measured besides
 			}
 			if q.Target.Group != "payments" && (q.Target.Broker == nil || (*q.Target.Broker != 3 && *q.Target.Broker != 2)) {

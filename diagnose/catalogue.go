@@ -1,6 +1,10 @@
 package diagnose
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+)
 
 // Class is the stable code of a cause. Codes never change their meaning.
 type Class string
@@ -138,6 +142,9 @@ func (c Class) CanExplain(m alertrule.Measure) bool {
 
 // Urgency says whether to get up, and follows from harm.
 type Urgency string
+
+// Night is how long trouble may have to wait for working hours.
+const Night = 8 * time.Hour
 
 // The urgencies.
 const (

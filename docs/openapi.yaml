@@ -24,7 +24,9 @@ paths:
             schema: {$ref: "#/components/schemas/Question"}
       responses:
         "200":
-          description: The verdict. `findings[0]` is the primary cause; `quiet` and `undecided` are classes too.
+          description: >-
+            The verdict. `urgency`, `headline` and `next` are those of Slack's answer. `findings[0]` is the primary
+            cause that this diagnosis finds; `quiet` and `undecided` are classes too.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Report"}
@@ -221,6 +223,13 @@ components:
             broker: {type: [integer, "null"]}
             group: {type: [string, "null"]}
             topic: {type: [string, "null"]}
+        urgency:
+          description: >-
+            The colour of Slack's answer to the same question, or of the incident's card. It includes open incidents,
+            so it may be worse than every finding. The API always gives it, and the command line never does.
+          enum: [act-now, today, can-wait, nothing-to-do, unknown]
+        headline: {type: string, description: The headline that goes with `urgency`.}
+        next: {type: string, description: "What that answer or card says to do, in words. Absent if it says nothing."}
         error_name:
           description: The error that was looked for, if the question or its alert names one.
           enum: [FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, UNKNOWN_MEMBER_ID]
@@ -248,7 +257,9 @@ components:
               leaves_open: {type: array, items: {$ref: "#/components/schemas/Class"}}
               detail: {type: string}
         next_step:
-          description: The one thing to do, null where there is none.
+          description: >-
+            The one thing to do, null where there is none. In the API it is the playbook's step that `next` tells, and
+            null where `next` says something else, such as to wait or to read a thread.
           type: [object, "null"]
           required: [playbook, step, title, safety, text]
           additionalProperties: false
@@ -304,7 +315,7 @@ components:
         open_incidents:
           description: >-
             The target's open incidents whose cards aren't green, worst first. Only in the answer of POST /api/v1/diagnose,
-            and absent if there is none. The findings may be milder than these.
+            and absent if there is none. The findings may be milder than these; `urgency` includes them.
           type: array
           items:
             type: object
@@ -539,7 +550,8 @@ components:
         ended: {type: string, format: date-time, description: Missing while it is open.}
         times: {type: integer, description: How often it fired.}
         seconds: {type: integer, description: How long it fired in all.}
-        headline: {type: string}
+        headline: {type: string, description: "That of its card while it is open, and its cause afterwards."}
+        urgency: {description: The colour of its card., enum: [act-now, today, can-wait, nothing-to-do, unknown]}
         class: {$ref: "#/components/schemas/Class"}
         confidence: {$ref: "#/components/schemas/Confidence"}
         state: {enum: [firing, silenced, partly over, over, no news, end unknown]}
@@ -569,7 +581,7 @@ components:
               who: {type: string, description: Who did it; missing for the bot and for alerts.}
               words: {type: string}
         diagnosis:
-          description: The verdict that stands, null where there is none.
+          description: The verdict that stands, null where there is none. Its first finding has the card's urgency.
           anyOf:
             - {$ref: "#/components/schemas/Report"}
             - {type: "null"}

@@ -16,6 +16,15 @@ func NewReport(d diagnose.Diagnosis, s *Set, done []string) Report {
 	return Report{Diagnosis: d, NextStep: step}
 }
 
+// ReportAnswer is the answer to a question as Slack gives it, for machines. The view needs a diagnosis.
+func (s *Set) ReportAnswer(view wording.View) Report {
+	verdict := wording.ReadAnswer(s.Fill(view, nil))
+
+	return Report{
+		Diagnosis: *view.Diagnosis, Verdict: verdict, NextStep: verdict.Step, OpenIncidents: view.OpenIncidents,
+	}
+}
+
 // WhyUnread says of Kafka and Prometheus why neither could be read, a line each.
 func WhyUnread(e diagnose.Evidence) []string {
 	var lines []string
@@ -50,6 +59,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, RelatedEvidence: r.RelatedEvidence,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
 		MorePartitions: r.MorePartitions, MoreStandingOut: r.MoreStandingOut, FurthestBehind: r.FurthestBehind, Evictions: r.Evictions,
+		Verdict: r.Verdict,
 	}
 
 	for _, f := range r.Findings {
@@ -93,6 +103,7 @@ type reportJSON struct {
 	ErrorNote string             `json:"error_note,omitempty"`
 
 	OpenIncidents []wording.OpenIncident `json:"open_incidents,omitempty"`
+	wording.Verdict
 }
 
 type targetJSON struct {
@@ -156,6 +167,8 @@ func orEmpty[T any](s []T) []T {
 type Report struct {
 	diagnose.Diagnosis
 	NextStep *richtext.Step `json:"next_step"`
+	// Verdict is what Slack shows. It is zero on the command line, which knows no incidents.
+	Verdict wording.Verdict `json:"-"`
 	// OpenIncidents are those on the target. Only the server knows them.
 	OpenIncidents []wording.OpenIncident `json:"open_incidents,omitempty"`
 }

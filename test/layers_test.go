@@ -51,7 +51,9 @@ var layers = []patterns{
 	{"playbooks"},
 
 	// The bot.
-	{"bot/incident", "bot/intent", "bot/store", "bot/slack"},
+	{"bot/incident", "bot/intent", "bot/slack"},
+	{"bot/store/legacy"},
+	{"bot/store"},
 	{"bot/alertmanager", "bot/history"},
 	{"bot/routing"},
 	{"bot/card", "bot/env"},

@@ -48,10 +48,10 @@ var watcherLabels = []string{"alertname", "cluster", "severity", "group", "topic
 
 // Find returns the longest silence that fits these labels; its Until is zero where none does. A silence that names a
 // label which the bot doesn't know never fits: env!="prod" isn't meant for whatever lacks env.
-func (s Silences) Find(fingerprint string, labels map[string]string) (muted incident.Muted) {
+func (s Silences) Find(fingerprint string, labels map[string]string) (muted incident.Suppressed) {
 	for _, silence := range s.active {
 		if silence.Ends.After(muted.Until) && silence.fits(labels) && silence.findUnknownLabel(labels) == "" {
-			muted = incident.Muted{
+			muted = incident.Suppressed{
 				Fingerprint: fingerprint,
 				By:          richtext.Clean(silence.By, maxNameLength),
 				Until:       silence.Ends,
@@ -77,7 +77,7 @@ func (s Silences) ListUnknownLabels(labels map[string]string) map[string]string 
 
 // FindForPage returns the longest silence on an alert that the bot has posted, other than those that it made for that
 // incident.
-func (s Silences) FindForPage(incidentID string, labels map[string]string) incident.Muted {
+func (s Silences) FindForPage(incidentID string, labels map[string]string) incident.Suppressed {
 	others := s.without(func(silence activeSilence) bool { return silence.isMadeFor(incidentID) })
 	return others.Find("", labels)
 }

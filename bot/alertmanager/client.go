@@ -167,8 +167,8 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 }
 
 // findLongestSilence returns until when, and by whom, an alert is silenced. Until is zero if it isn't.
-func findLongestSilence(alert Active, silences []made) incident.Muted {
-	muted := incident.Muted{Fingerprint: alert.Fingerprint}
+func findLongestSilence(alert Active, silences []made) incident.Suppressed {
+	muted := incident.Suppressed{Fingerprint: alert.Fingerprint}
 	for _, silence := range silences {
 		if slices.Contains(alert.SilencedBy, silence.ID) && silence.Ends.After(muted.Until) {
 			muted.By = richtext.Clean(silence.By, maxNameLength)

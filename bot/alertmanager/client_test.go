@@ -55,7 +55,7 @@ func TestStillFiring(t *testing.T) {
 	defer srv.Close()
 	c := NewClient(srv.URL, srv.Client())
 	got, err := c.StillFiring(t.Context(), []string{"a", "b", "c", "d"})
-	want := incident.Asked{Known: true, Firing: []string{"a", "b", "d"}, Muted: []incident.Muted{
+	want := incident.Asked{Known: true, Firing: []string{"a", "b", "d"}, Muted: []incident.Suppressed{
 		{Fingerprint: "b", By: "ana", Until: time.Date(2026, 12, 22, 9, 0, 0, 0, time.UTC)}, {Fingerprint: "d"},
 	}}
 	if err != nil || !reflect.DeepEqual(got, want) {

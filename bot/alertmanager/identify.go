@@ -72,7 +72,7 @@ func (m Mapping) listIdentifyingLabels(alert incident.Alert) []string {
 				break
 			}
 		}
-	case incident.SubjectGroup, incident.SubjectCluster, incident.SubjectChannel, incident.SubjectConnector:
+	case incident.SubjectGroup, incident.SubjectCluster, incident.SubjectConnector:
 	}
 
 	return labels

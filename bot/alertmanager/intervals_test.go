@@ -16,11 +16,11 @@ func TestTimeIntervalMutesOnlyOnTheBotsRoute(t *testing.T) {
 		return fmt.Sprintf(`{"receiver":{"name":%q},"alerts":[{"fingerprint":"other","status":{"mutedBy":[]}},{"fingerprint":"a","status":{"mutedBy":[%s]}}]}`, receiver, mutedBy)
 	}
 	const nights, current = `"nights"`, `{"mutedBy":[]}`
-	muted := []incident.Muted{{Fingerprint: "a", Interval: "nights"}}
+	muted := []incident.Suppressed{{Fingerprint: "a", Interval: "nights"}}
 	for name, c := range map[string]struct {
 		status string
 		routes []string
-		want   []incident.Muted
+		want   []incident.Suppressed
 	}{
 		"the bot's route":        {current, []string{route("pager", ""), route("monitoring/kafka/kafka-oncall", nights)}, muted},
 		"only the pager's":       {current, []string{route("pager", nights), route("kafka-oncall", "")}, nil},
@@ -30,7 +30,7 @@ func TestTimeIntervalMutesOnlyOnTheBotsRoute(t *testing.T) {
 		"in no group yet":        {current, nil, nil},
 		"groups can't be read":   {current, []string{route("kafka-oncall", nights), "<html>"}, nil},
 		"before mutedBy":         {`{}`, []string{route("kafka-oncall", nights)}, nil},
-		"inhibited at same time": {`{"mutedBy":[],"inhibitedBy":["b"]}`, []string{route("kafka-oncall", nights)}, []incident.Muted{{Fingerprint: "a"}}},
+		"inhibited at same time": {`{"mutedBy":[],"inhibitedBy":["b"]}`, []string{route("kafka-oncall", nights)}, []incident.Suppressed{{Fingerprint: "a"}}},
 	} {
 		mux := http.NewServeMux()
 		mux.HandleFunc("/api/v2/alerts", func(w http.ResponseWriter, _ *http.Request) {

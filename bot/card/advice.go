@@ -1,6 +1,8 @@
 package card
 
 import (
+	"slices"
+
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
@@ -18,43 +20,32 @@ func FillSteps(v wording.View, st incident.State, set *playbooks.Set) wording.Vi
 	v = ChoosePlaybooks(st, set).Fill(v, st.DoneSteps())
 	v.Diagnosis = shown
 
-	lacksEvidence := v.Step != nil && v.Step.Safety != richtext.Look && !st.HasEvidenceForChanges()
-	if lacksEvidence || st.IsCatchingUp() || st.BrokerElsewhere {
+	lead := st.Lead()
+	lacksEvidence := v.Step != nil && v.Step.Safety != richtext.Look && !lead.HasEvidenceForChanges()
+	if lacksEvidence || lead.IsCatchingUp() || v.Course.BrokerElsewhere {
 		v.Step = nil
 	}
 
 	return v
 }
 
-// ChoosePlaybooks returns the playbooks of an incident's team. A card may hold the groups of several teams that share
-// a channel, and then it is the team of the group that the steps are about.
+// ChoosePlaybooks returns the playbooks of the team that owns the card's lead.
 func ChoosePlaybooks(st incident.State, set *playbooks.Set) *playbooks.Set {
-	if advised := st.Advised(); advised != nil {
-		subject := diagnose.ParseSubject(advised.Primary().Subject)
-		group := incident.Subject{Kind: incident.SubjectGroup, Name: subject.Name}
-
-		for _, alert := range st.Alerts {
-			if subject.Kind == diagnose.SubjectGroup && alert.Subject == group {
-				return set.ForTeam(alert.Team)
-			}
-		}
-	}
-
-	return set.ForTeam(st.Owner().Team)
+	return set.ForTeam(st.FindTeam(st.Lead()))
 }
 
 // findBasis returns the diagnosis whose playbook applies, and what the incident knows beyond it.
 func findBasis(st incident.State) (*diagnose.Diagnosis, wording.Situation) {
-	advised := st.Advised()
-	latest := st.LatestDiagnosis()
+	advised := st.Lead().Advised()
+	latest := st.Lead().LatestDiagnosis()
 	situation := wording.Situation{Answers: st.Answers(), Carried: st.CarriedAnswers()}
-	situation.Recovered = st.Stage() == incident.StageSeemsOver || st.Stage() == incident.StageOver
+	situation.Recovered = advised != nil && !st.Lead().IsOpen()
 
 	if advised == nil || !latest.At.After(advised.At) {
 		return advised, situation
 	}
 
-	traits := st.LeadStanding().Traits
+	traits := st.Lead().Last.Traits
 	situation.Now = &wording.Present{Urgency: st.Cause().Urgency, Members: traits.Members, Measured: traits.Measured}
 
 	// A step goes by the changes that the card shows.
@@ -62,22 +53,17 @@ func findBasis(st incident.State) (*diagnose.Diagnosis, wording.Situation) {
 	return new(changelog.DropUndone(changelog.Backdate(*advised, began), *latest)), situation
 }
 
-// ReportSteps is the incident's verdict for programs: its cause, at its urgency and with its next step. It is nil before the
-// first verdict.
-func ReportSteps(st incident.State, set *playbooks.Set) *playbooks.Report {
-	if st.Diagnosis == nil {
+// Report is an incident's card for programs, with the diagnosis of its cause. It is nil before the first verdict.
+func (w *Writer) Report(st incident.State) *playbooks.Report {
+	if st.Diagnosis() == nil {
 		return nil
 	}
 
-	d := *st.Diagnosis
-	d.Findings = append([]diagnose.Finding{st.Cause()}, d.Findings[1:]...)
+	verdict := w.ReadCard(st)
 
-	set = ChoosePlaybooks(st, set)
-	report := playbooks.NewReport(d, set, st.DoneSteps())
-	if st.Present == nil { // else the card's step is another class's, which programs don't expect here
-		basis, situation := findBasis(st)
-		report.NextStep = set.Fill(wording.View{Diagnosis: basis, Situation: situation}, st.DoneSteps()).Step
-	}
+	d := *st.Diagnosis()
+	d.Findings = slices.Clone(d.Findings)
+	d.Findings[0].Urgency = verdict.Urgency
 
-	return &report
+	return &playbooks.Report{Diagnosis: d, Verdict: verdict, NextStep: verdict.Step}
 }

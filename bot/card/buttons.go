@@ -13,6 +13,9 @@ import (
 // buttonsInRow is how many buttons Slack shows side by side. More has all that find no room.
 const buttonsInRow = 5
 
+// buttonsBesideStep is how many buttons a card has besides those of its step.
+const buttonsBesideStep = 4
+
 // listCardButtons returns one row: the owner's button, the step's, as many others as fit, and More. The answers to a
 // question that a log can settle get a row of their own above it, so that there is room for Paste log. offered are the
 // buttons that the playbooks gave the card.
@@ -24,16 +27,7 @@ func (w *Writer) listCardButtons(state incident.State, view wording.View, offere
 
 	var answers, row, spare, more []richtext.Button
 	for _, button := range offered {
-		// A step's buttons carry its number and id: a card may be a minute behind its diagnosis.
-		value := state.ID + "." + strconv.Itoa(len(state.DoneSteps()))
-		switch {
-		case button.Action == richtext.ActionChoice:
-			value += "." + button.Value
-		case isStepAction(button):
-			value += "." + view.Step.ID
-		}
-
-		button.Value = value
+		button.Value = writeButtonValue(state, view, button)
 
 		switch {
 		case button.Action == richtext.ActionMore:
@@ -62,7 +56,8 @@ func (w *Writer) listCardButtons(state incident.State, view wording.View, offere
 	}
 
 	spare = append(w.listSpareButtons(state, takesLog), spare...)
-	room := max(0, buttonsInRow-len(row)-len(more))
+	others := slices.DeleteFunc(slices.Clone(row), func(b richtext.Button) bool { return isStepAction(b) || b.Action == richtext.ActionSkip })
+	room := max(0, min(buttonsInRow-len(row), buttonsBesideStep-len(others))-len(more))
 
 	row = slices.Concat(row, spare[:min(room, len(spare))], more)
 	if hasAnswerRow && len(row) > 0 {
@@ -70,6 +65,30 @@ func (w *Writer) listCardButtons(state incident.State, view wording.View, offere
 	}
 
 	return append(answers, row...)
+}
+
+// writeButtonValue names the incident, and for a step's button its number and id: a card may be a minute behind its
+// diagnosis.
+func writeButtonValue(state incident.State, view wording.View, button richtext.Button) string {
+	value := state.ID + "." + strconv.Itoa(len(state.DoneSteps()))
+
+	switch {
+	case button.Action == richtext.ActionChoice:
+		return value + "." + button.Value
+	case isStepAction(button):
+		return value + "." + view.Step.ID
+	}
+	return value
+}
+
+// ListDeferredAnswers returns the buttons for a question that the card leaves to More.
+func ListDeferredAnswers(state incident.State, view wording.View) []richtext.Button {
+	answers := wording.ListDeferredAnswers(view)
+	for i := range answers {
+		answers[i].Value = writeButtonValue(state, view, answers[i])
+		answers[i].NewRow = i%buttonsInRow == 0
+	}
+	return answers
 }
 
 // isStepAction reports whether a button marks the card's step as done, or answers its question.
@@ -82,7 +101,7 @@ func isStepAction(button richtext.Button) bool {
 
 // listSpareButtons returns the buttons that stand on the card if it has room, the most useful first.
 func (w *Writer) listSpareButtons(state incident.State, takesLog bool) (spare []richtext.Button) {
-	if state.Diagnosis == nil || state.Dismissal != nil || !incident.IsOpen(state) {
+	if state.Diagnosis() == nil || state.Closure() != nil || !state.IsOpen() {
 		return nil
 	}
 
@@ -102,7 +121,7 @@ func (w *Writer) listSpareButtons(state incident.State, takesLog bool) (spare []
 		})
 	}
 
-	canMute := !state.Ailed() || state.IsAiling()
+	canMute := !state.IsTroubled() || state.IsInTrouble()
 	if canMute {
 		spare = append(spare, NewExpectedButton(state.ID))
 	}
@@ -118,7 +137,7 @@ func (w *Writer) listSpareButtons(state incident.State, takesLog bool) (spare []
 // wantsLog reports whether a consumer's or a coordinator's log could decide what a group's card leaves open.
 func wantsLog(state incident.State) bool {
 	cause := state.Cause()
-	target, _ := state.Target()
+	target := state.Target()
 
 	group, isOfGroup := diagnose.ParseGroupSubject(cause.Subject)
 	if !isOfGroup || group != target.Group {
@@ -146,8 +165,8 @@ func describeLogAndPlan(state incident.State, view wording.View) (line richtext.
 		)
 	}
 
-	if !view.PlannedUntil.IsZero() && incident.IsOpen(state) {
-		plan := state.Plan
+	if !view.PlannedUntil.IsZero() && state.IsOpen() {
+		plan := state.FindMute(incident.MutePlanned).Plan
 
 		// The planner's name is plain text: as a Slack mention, it would notify them with each new card.
 		addPart(richtext.Span{Text: richtext.Clean(plan.By, MaxName) + " has planned this until "}, Dated(plan.Until))

@@ -10,14 +10,13 @@ import (
 
 // Card returns an incident's card, which is the first message of its thread.
 func (w *Writer) Card(state incident.State) richtext.Message {
-	if state.Gathers() {
+	if state.IsList() {
 		return w.renderGatheringCard(state)
 	}
 
 	view := w.View(state)
-	if state.Into != "" && state.Diagnosis != nil {
-		headline := state.Diagnosis.Primary().Headline
-		text := "Its alerts moved to incident " + state.Into + " in this channel: " + headline + "."
+	if state.Into != "" {
+		text := "Its alerts moved to incident " + state.Into + " in this channel."
 		return wording.Note(view, "Same cause as another thread", text)
 	}
 
@@ -44,7 +43,7 @@ func (w *Writer) Card(state incident.State) richtext.Message {
 func (w *Writer) Details(state incident.State) richtext.Message {
 	message := wording.Thread(w.View(state))
 
-	if common := state.Common(); len(common) > 0 {
+	if common := listSharing(state); len(common) > 0 {
 		var lines []richtext.Rich
 		for _, health := range common[:min(len(common), groupsShown)] {
 			text := richtext.Clean(describeHealth(health), MaxText)

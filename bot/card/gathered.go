@@ -19,10 +19,10 @@ const gatheredShown = 10
 
 // renderGatheringCard returns the card of an incident that only gathers alerts, worst first.
 func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
-	if state.Kind == incident.KindTest {
+	if state.List == incident.KindTest {
 		return renderTestCard(state)
 	}
-	if state.Kind == incident.KindEarlier {
+	if state.List == incident.KindEarlier {
 		return renderEarlierCard(state)
 	}
 
@@ -39,7 +39,7 @@ func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
 	message.Details = listGatheredAlerts(alerts)
 
 	w.leadWithUnhealthy(&message, state)
-	if len(alerts) > 0 && !state.IsAiling() {
+	if len(alerts) > 0 && !state.IsInTrouble() {
 		worst := alerts[0]
 		message.Text += " Worst: " + nameAlert(worst) + ", " + nameLocation(worst.Cluster, worst.Subject) + "."
 	}
@@ -58,21 +58,21 @@ func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
 
 // describeGathering says what a gathering incident holds, and why its alerts have no threads of their own.
 func (w *Writer) describeGathering(state incident.State, alerts []incident.Alert, clusters int) (title, summary string) {
-	total := len(alerts) + state.Truncated
+	total := len(alerts) + state.CountTruncated()
 	origin := richtext.Count(clusters, "cluster")
 	if clusters == 1 {
 		origin = "a cluster"
 	}
 
 	switch {
-	case state.Kind == incident.KindUnknownCluster:
+	case state.List == incident.KindUnknownCluster:
 		title = fmt.Sprintf("%s from %s I don't know", richtext.Count(total, "alert"), origin)
 		summary = "I can't look into them. Add the cluster to my configuration, or map its name there (labels.clusters)."
 		if len(alerts) > 0 && alerts[0].ClusterAdvice != "" {
 			summary = "I can't look into them. " + alerts[0].ClusterAdvice
 		}
-		summary += w.nameKnownClusters(state.Subjects[0].Name)
-	case state.Kind == incident.KindSelf && len(alerts) > 0:
+		summary += w.nameKnownClusters(state.Owner.Channel)
+	case state.List == incident.KindSelf && len(alerts) > 0:
 		title = richtext.Count(len(alerts), "alert") + " about me, not about Kafka"
 		summary = SelfAlerts[alerts[0].Name]
 	default:
@@ -91,21 +91,40 @@ func (w *Writer) describeGathering(state incident.State, alerts []incident.Alert
 	return title, summary
 }
 
-// listGatheredAlerts returns a gathering card's list of its first alerts, or nil without any.
+// listGatheredAlerts returns a gathering card's list of its worst alerts, or nil without any. Alerts of one name on one
+// subject share a line.
 func listGatheredAlerts(alerts []incident.Alert) []richtext.Detail {
 	if len(alerts) == 0 {
 		return nil
 	}
 
-	var lines []richtext.Rich
-	for _, alert := range alerts[:min(len(alerts), gatheredShown)] {
-		lines = append(lines, richtext.T(nameAlert(alert)+" · "+nameLocation(alert.Cluster, alert.Subject)))
+	var shown []string
+	counts := map[string]int{}
+	more := 0
+
+	for _, alert := range alerts {
+		line := nameAlert(alert) + " · " + nameLocation(alert.Cluster, alert.Subject)
+		switch {
+		case counts[line] > 0:
+			counts[line]++
+		case len(shown) < gatheredShown:
+			shown, counts[line] = append(shown, line), 1
+		default:
+			more++
+		}
 	}
 
-	if more := len(alerts) - gatheredShown; more > 0 {
+	var lines []richtext.Rich
+	for _, line := range shown {
+		if count := counts[line]; count > 1 {
+			line += " · " + richtext.Count(count, "alert")
+		}
+		lines = append(lines, richtext.T(line))
+	}
+
+	if more > 0 {
 		lines = append(lines, richtext.T(fmt.Sprintf("+%d more", more)))
 	}
-
 	return []richtext.Detail{{Title: "Worst first", Lines: lines}}
 }
 
@@ -114,31 +133,26 @@ const troubleShown = 30
 
 // leadWithUnhealthy makes a gathering card tell of the subjects that were diagnosed as unhealthy, instead of its alerts.
 func (w *Writer) leadWithUnhealthy(message *richtext.Message, state incident.State) {
-	var unhealthy []incident.Standing
-	for _, health := range state.Standings {
-		if health.Course.Ailed && !health.HasRecovered() {
-			unhealthy = append(unhealthy, health)
-		}
-	}
+	unhealthy := state.ListCases(func(c *incident.Case) bool { return c.IsInTrouble() && c.Closure() == nil })
 
-	if len(unhealthy) == 0 || !state.IsAiling() {
+	if len(unhealthy) == 0 {
 		return
 	}
 
-	slices.SortStableFunc(unhealthy, func(a, b incident.Standing) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	slices.SortStableFunc(unhealthy, func(a, b *incident.Case) int { return cmp.Compare(b.Spell.Level, a.Spell.Level) })
 	worst := unhealthy[0]
 
 	var lines []richtext.Rich
-	for _, health := range unhealthy {
-		lines = append(lines, wording.Marked(health.Urgency, w.TagCluster(health.Cluster)+health.Headline))
+	for _, c := range unhealthy {
+		lines = append(lines, wording.Marked(markUrgency(c), w.TagCluster(c.Cluster)+c.Cause().Headline))
 	}
 
 	title := richtext.Count(len(unhealthy), "more problem") + " without a thread"
-	message.Title = wording.Marked(worst.Urgency, title)
-	message.Text = title + ". Worst: " + richtext.Clean(worst.Headline, MaxText) + "."
+	message.Title = wording.Marked(worst.Cause().Urgency, title)
+	message.Text = title + ". Worst: " + richtext.Clean(worst.Cause().Headline, MaxText) + "."
 	message.Details = []richtext.Detail{{Title: "Worst first", Lines: boundLines(lines)}}
 
-	if worst.Urgency != diagnose.ActNow {
+	if worst.Cause().Urgency != diagnose.ActNow {
 		return
 	}
 
@@ -152,6 +166,14 @@ func (w *Writer) leadWithUnhealthy(message *richtext.Message, state incident.Sta
 		{Text: command, Style: richtext.Code},
 		{Text: " for the step against the worst."},
 	}
+}
+
+// markUrgency returns the urgency of a listed case's symbol, which is yellow once it looks better, as on its own card.
+func markUrgency(c *incident.Case) diagnose.Urgency {
+	if c.Spell.Level == incident.Calm {
+		return diagnose.CanWait
+	}
+	return c.Cause().Urgency
 }
 
 // boundLines keeps the first troubleShown lines, and counts the rest.
@@ -169,9 +191,8 @@ func renderEarlierCard(state incident.State) richtext.Message {
 	var unproven []incident.Alert
 	hasUnseen := false
 
-	for _, alert := range state.Alerts {
-		switch {
-		case !alert.Firing:
+	for _, c := range state.Cases {
+		switch alert := c.Origin(); {
 		case alert.Unproven:
 			unproven = append(unproven, alert)
 		default:
@@ -223,7 +244,7 @@ func listUnproven(alerts []incident.Alert) (lines []richtext.Rich) {
 	}
 
 	for _, alert := range alerts {
-		text := cmp.Or(alert.First, alert.Subject.String()) + " (" + alert.Cluster + ")"
+		text := cmp.Or(alert.Summary, alert.Subject.String()) + " (" + alert.Cluster + ")"
 		lines = append(lines, richtext.Parted(text))
 	}
 
@@ -270,7 +291,7 @@ func (w *Writer) nameKnownClusters(channel string) string {
 
 // renderGatheringReply words what a gathering incident says in its thread.
 func (w *Writer) renderGatheringReply(state incident.State, reply incident.Say) richtext.Message {
-	if state.Kind == incident.KindTest {
+	if state.List == incident.KindTest {
 		return dropEvidenceAndButtons(renderTestCard(state))
 	}
 
@@ -303,11 +324,17 @@ var gatheringReplyTitles = map[incident.Line]string{
 // listCurrentAlerts lists the alerts that fire, or all of the occurrence once it is over, worst first and then newest
 // first. It also counts their clusters.
 func listCurrentAlerts(state incident.State) (alerts []incident.Alert, clusters int) {
-	firing, _ := state.Counts()
-	isOver := firing == 0
+	all := state.ListAlerts()
+	for _, c := range state.ListCases(func(c *incident.Case) bool { return c.Report != nil && len(c.Alerts) == 0 }) {
+		report := *c.Report
+		report.Firing, report.Occurrence = c.IsWaiting() || c.IsOpen(), state.Occurrence
+		all = append(all, report)
+	}
+
+	isOver := !slices.ContainsFunc(all, func(alert incident.Alert) bool { return alert.Firing })
 
 	clusterNames := map[string]bool{}
-	for _, alert := range incident.WorstFirst(state.Alerts) {
+	for _, alert := range incident.WorstFirst(all) {
 		if alert.Firing || (isOver && alert.Occurrence == state.Occurrence) {
 			alerts = append(alerts, alert)
 			clusterNames[alert.Cluster] = true
@@ -326,7 +353,7 @@ func renderTestCard(state incident.State) richtext.Message {
 		title = "🧪 Test alert: it has arrived"
 		summary = "This is only a test. Nothing is wrong, and nobody is called. It ends by itself."
 
-		took := state.Opened.Sub(state.Alerts[0].StartsAt)
+		took := state.Opened.Sub(state.ListAlerts()[0].StartsAt)
 		if took >= 0 && took < time.Hour {
 			summary += fmt.Sprintf(" It took %s to get here.", say.Seconds(took))
 		}

@@ -26,9 +26,11 @@ type Gist struct {
 func FindGist(state incident.State, card richtext.Message) Gist {
 	gist := Gist{
 		Phase:     findPhase(state),
-		Silenced:  state.Silence != nil,
-		AckedBy:   state.AckedBy,
+		Silenced:  state.FindMute(incident.MuteSilence) != nil,
 		StepsDone: len(state.DoneSteps()),
+	}
+	if ack := state.FindMute(incident.MuteAck); ack != nil {
+		gist.AckedBy = ack.By
 	}
 	if gist.Phase == wording.PhasePartly {
 		gist.Phase = wording.PhaseFiring // a count of alerts is a figure
@@ -38,8 +40,8 @@ func FindGist(state incident.State, card richtext.Message) Gist {
 		gist.Colour = card.Title[0].Text
 	}
 
-	if state.Diagnosis != nil {
-		finding := state.Diagnosis.Primary()
+	if state.Diagnosis() != nil {
+		finding := state.Diagnosis().Primary()
 		gist.Class = finding.Class
 		gist.Subject = finding.Subject
 	}

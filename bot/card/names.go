@@ -13,36 +13,33 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
+// ReadCard returns what an incident's card says. The incident must not be a list.
+func (w *Writer) ReadCard(state incident.State) wording.Verdict {
+	return wording.ReadCard(w.View(state))
+}
+
 // ReadUrgency returns the urgency that an incident's card shows.
 func (w *Writer) ReadUrgency(state incident.State) diagnose.Urgency {
-	if !state.Gathers() {
-		return wording.NewOpenIncident(w.View(state)).Urgency
+	if state.IsList() {
+		return wording.ReadUrgency(w.renderGatheringCard(state))
 	}
-
-	worst := diagnose.UrgencyUnknown
-	for _, health := range state.Standings {
-		if health.State == diagnose.Unhealthy && health.Urgency.Exceeds(worst) {
-			worst = health.Urgency
-		}
-	}
-
-	return worst
+	return w.ReadCard(state).Urgency
 }
 
 // DescribeIncident is the card's title, and what it is about.
 func (w *Writer) DescribeIncident(state incident.State) richtext.Rich {
 	var card richtext.Message
-	if state.Gathers() {
+	if state.IsList() {
 		card = w.renderGatheringCard(state)
 	} else {
 		card = wording.Root(w.View(state))
 	}
 
 	about := " · " + w.NameSubjects(state)
-	if state.Gathers() && len(state.Outages) > 0 {
+	if state.IsList() && len(state.ListOutages()) > 0 {
 		about = " · " + w.nameGatheredOutages(state)
 	}
-	if team := state.Owner().Team; team != "" && !state.Gathers() {
+	if team := state.Owner.Team; team != "" && !state.IsList() {
 		about += " · team " + team
 	}
 
@@ -53,12 +50,13 @@ func (w *Writer) DescribeIncident(state incident.State) richtext.Rich {
 // nameGatheredOutages names the first few subjects in an outage on the card that a storm shares.
 func (w *Writer) nameGatheredOutages(state incident.State) string {
 	const most = 5
+	outages := state.ListOutages()
 
 	var names []string
-	for _, outage := range state.Outages[:min(most, len(state.Outages))] {
+	for _, outage := range outages[:min(most, len(outages))] {
 		names = append(names, w.NameInCluster(outage.Subject.String(), w.config().NameCluster(outage.Cluster)))
 	}
-	if more := len(state.Outages) - len(names); more > 0 {
+	if more := len(outages) - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
 	}
 
@@ -67,8 +65,8 @@ func (w *Writer) nameGatheredOutages(state incident.State) string {
 
 // NameSubjects is "group orders and 2 more".
 func (w *Writer) NameSubjects(state incident.State) string {
-	subjects := incident.ListSubjects(state)
-	if state.Gathers() || len(subjects) == 0 {
+	subjects := state.ListSubjects()
+	if state.IsList() || len(subjects) == 0 {
 		return "alerts without threads of their own"
 	}
 
@@ -96,10 +94,11 @@ func (w *Writer) NameIncident(state incident.State) string {
 
 // NameInList is an incident as one line of a list.
 func (w *Writer) NameInList(state incident.State) string {
-	if state.Gathers() {
+	if state.IsList() {
 		return w.renderGatheringCard(state).Title.String()
 	}
-	worst := incident.WorstFirst(state.Alerts)[0]
+	worst := incident.WorstFirst(append([]incident.Alert{state.Lead().Origin()}, state.ListAlerts()...))[0]
+	worst.Subject = cmp.Or(worst.Subject, state.Lead().Subject)
 	return nameLocation(state.Cluster, worst.Subject) + " · " + nameAlert(worst)
 }
 
@@ -120,7 +119,7 @@ func (w *Writer) NameGroups(refs []routing.Ref) string {
 // ReadBeginning returns the time that an incident's card gives after "since".
 func (w *Writer) ReadBeginning(state incident.State) time.Time {
 	began, _ := state.Span()
-	return cmp.Or(describeHealthHistory(state).OwnSince, began)
+	return cmp.Or(describeCourse(state).OwnSince, began)
 }
 
 // nameAlert names an alert with its severity.

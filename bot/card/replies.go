@@ -17,7 +17,7 @@ import (
 
 // Reply words what an incident says in its thread. It has no text where the card says enough.
 func (w *Writer) Reply(state incident.State, reply incident.Say) richtext.Message {
-	if state.Gathers() && !slices.Contains(mutingLines, reply.Line) {
+	if state.IsList() && !slices.Contains(mutingLines, reply.Line) {
 		return w.renderGatheringReply(state, reply)
 	}
 
@@ -27,21 +27,18 @@ func (w *Writer) Reply(state incident.State, reply incident.Say) richtext.Messag
 	switch reply.Line {
 	case incident.LineVerdict:
 		return dropEvidenceAndButtons(wording.Root(w.View(state)))
-	case incident.LineChanged, incident.LineWorse, incident.LineConfirmed:
-		return wording.ChangeReply(w.View(state), *reply.Was, *reply.Now)
+	case incident.LineChanged, incident.LineWorse:
+		state = state.Narrow(reply.Case)
+		return wording.ChangeReply(w.View(state), *reply.Was, *state.Diagnosis())
 	case incident.LineResolved, incident.LineUnknown:
 		return wording.EndReply(w.View(state))
-	case incident.LineGone, incident.LineStill, incident.LineSkipped:
-		return richtext.Message{} // the card shows it
 	case incident.LineFixed:
 		return wording.FixedReply(w.View(state))
-	case incident.LineRetired:
-		return remark(richtext.Clean(state.RetiredBy, MaxName) + " silenced this until the group has members again.")
 	case incident.LineRefired:
-		if reply.Now != nil {
+		if state.Diagnosis() != nil {
 			return wording.BackReply(w.View(state))
 		}
-		return note("Firing again", fmt.Sprintf("Occurrence %d of this incident. I'm diagnosing it again.", reply.Occurrence))
+		return note("Firing again", fmt.Sprintf("Occurrence %d of this incident. I'm diagnosing it again.", state.Occurrence))
 	case incident.LineSeverity:
 		alerts, _ := listCurrentAlerts(state)
 		return note("Got worse", nameAlert(alerts[0])+" fires now.")
@@ -55,21 +52,19 @@ func (w *Writer) Reply(state incident.State, reply incident.Say) richtext.Messag
 		return wording.LogReply(w.View(state), reply.By, *reply.Was)
 	case incident.LineReassigned:
 		return remark(describeHandover(state))
-	case incident.LinePlanned:
-		return announcePlan(*reply.Plan)
-	case incident.LineDismissed:
-		return wording.ClosedReply(w.View(state), history.DescribeClosure(*reply.Dismissal))
+	case incident.LineMuted:
+		return w.announceMute(state, *reply.Mute)
 	case incident.LineReinstated:
-		return remark(describeReopening(*reply.Dismissal, state.LastLook))
+		return remark(describeReopening(*reply.Mute, state.Check.Last))
 	case incident.LineUnmuted:
 		return remark(richtext.Clean(reply.By, MaxName) + " undid what muted this. I treat it as any other incident again.")
-	case incident.LineSilenced, incident.LineLoud, incident.LineBlind:
-		if reply.Line == incident.LineLoud && state.IsAiling() {
-			return remark(strings.TrimSpace(reply.Silence.By) + "'s silence is over, and the trouble isn't.")
+	case incident.LineLoud, incident.LineBlind:
+		if reply.Line == incident.LineLoud && state.IsInTrouble() {
+			return remark(strings.TrimSpace(reply.Mute.By) + "'s silence is over, and the trouble isn't.")
 		}
-		return remark(describeSilence(reply.Line, *reply.Silence))
+		return remark(describeSilence(reply.Line, *reply.Mute))
 	case incident.LineOutgrown:
-		return remark("I ended " + strings.TrimSpace(reply.Silence.By) +
+		return remark("I ended " + strings.TrimSpace(reply.Mute.By) +
 			"'s silence in Alertmanager, because the outage has got worse. It pages again.")
 	case incident.LineClusterRemoved:
 		return Sentence("The configuration no longer has cluster " + richtext.Clean(state.Cluster, MaxName) +
@@ -85,8 +80,7 @@ func (w *Writer) Reply(state incident.State, reply incident.Say) richtext.Messag
 
 // mutingLines tell that an incident was muted, or isn't any more. A gathering incident words them as any other does.
 var mutingLines = []incident.Line{
-	incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced,
-	incident.LineLoud, incident.LineOutgrown, incident.LinePlanned,
+	incident.LineMuted, incident.LineUnmuted, incident.LineLoud, incident.LineOutgrown,
 }
 
 // renderStepReply returns the reply that says what came of a step.
@@ -117,7 +111,7 @@ func (w *Writer) renderMention(state incident.State, reply incident.Say) richtex
 
 	if reply.By != "" {
 		acknowledger := richtext.Clean(reply.By, MaxName)
-		text := "This is more than " + acknowledger + " had acknowledged" + describeOutage(state, reply.Outage) + "."
+		text := "This is more than " + acknowledger + " had acknowledged" + describeOutage(state.Find(reply.Case)) + "."
 		message.Footer = slices.Insert(message.Footer, 0, richtext.T(text))
 	}
 
@@ -125,7 +119,7 @@ func (w *Writer) renderMention(state incident.State, reply incident.Say) richtex
 }
 
 // describeReopening says why an incident that somebody had closed is open again.
-func describeReopening(dismissal incident.Dismissal, now time.Time) string {
+func describeReopening(dismissal incident.Mute, now time.Time) string {
 	why := "it has got worse"
 	if !now.Before(dismissal.Until) {
 		why = "it is still Act now"
@@ -151,6 +145,20 @@ func dropEvidenceAndButtons(card richtext.Message) richtext.Message {
 	}
 }
 
+// announceMute says who has muted an incident, and until when.
+func (w *Writer) announceMute(state incident.State, mute incident.Mute) richtext.Message {
+	switch mute.Kind {
+	case incident.MutePlanned:
+		return announcePlan(*mute.Plan)
+	case incident.MuteSilence:
+		return wording.Remark(w.View(state), describeSilence(incident.LineMuted, mute))
+	case incident.MuteWhileEmpty:
+		return wording.Remark(w.View(state), richtext.Clean(mute.By, MaxName)+" silenced this until the group has members again.")
+	default:
+		return wording.ClosedReply(w.View(state), history.DescribeClosure(mute))
+	}
+}
+
 // announcePlan is the reply in the thread of a card that a plan has come to cover.
 func announcePlan(plan ledger.Plan) richtext.Message {
 	line := richtext.Rich{
@@ -172,11 +180,11 @@ func describeOverrun(plan ledger.Plan) richtext.Rich {
 // describeHandover is what an incident's new owner reads.
 func describeHandover(state incident.State) string {
 	text := "The configuration has changed, and this incident now belongs to this channel."
-	if team := state.Owner().Team; team != "" {
+	if team := state.Owner.Team; team != "" {
 		text = "The configuration has changed, and this incident now belongs to team " + team + "."
 	}
 
-	if pages := state.ListFiringPages(); len(pages) > 0 && pages[0].Team != state.Owner().Team {
+	if pages := state.ListFiringPages(); len(pages) > 0 && pages[0].Team != state.Owner.Team {
 		text += " Its alert in Alertmanager stays with the former owner until this trouble is over."
 	}
 
@@ -184,7 +192,7 @@ func describeHandover(state incident.State) string {
 }
 
 // describeSilence says that a silence has begun or ended.
-func describeSilence(line incident.Line, silence incident.Silence) string {
+func describeSilence(line incident.Line, silence incident.Mute) string {
 	by := strings.TrimSpace(silence.By)
 	switch line { //nolint:exhaustive // only these are about silences
 	case incident.LineLoud:

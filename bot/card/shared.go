@@ -9,60 +9,77 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// fillConcurrentGroups adds to a course the groups that stopped, slowed or recovered along with its trouble. It returns the
-// groups that the card still shares, or nil if only one is left: the card is then that group's own.
-func fillConcurrentGroups(healthHistory *wording.Course, state incident.State) []incident.Standing {
-	common := state.Common()
-	if state.Kept && len(common) == 0 { // the diagnosis that tells of the rebalances isn't shown
-		healthHistory.Company.Rebalances = state.LeadStanding().Rebalances
-	}
+// fillGroups adds the groups that stopped together. If only one of them is left, the card is that group's own.
+func fillGroups(course *wording.Course, state incident.State) {
+	lead := state.Lead()
+	stopped := listSharing(state)
 
-	for _, other := range state.Alongside {
-		if other.Stopped {
-			healthHistory.Company.Stopped = append(healthHistory.Company.Stopped, other.Group)
-		} else {
-			healthHistory.Company.Slowed = append(healthHistory.Company.Slowed, other.Group)
+	for _, link := range state.Links {
+		switch link.Kind {
+		case incident.LinkStopped:
+			course.Company.Stopped = append(course.Company.Stopped, link.Subject.Name)
+		case incident.LinkSlowed:
+			course.Company.Slowed = append(course.Company.Slowed, link.Subject.Name)
+		case incident.LinkCause:
 		}
 	}
 
-	var remaining []incident.Standing
-	for _, health := range common {
-		if state.HasReleased(health.Subject) {
-			healthHistory.Company.Recovered = append(healthHistory.Company.Recovered, health.Subject.Name)
+	var remaining []*incident.Case
+	for _, c := range stopped {
+		if state.HasReleased(c.Subject) {
+			course.Company.Recovered = append(course.Company.Recovered, c.Subject.Name)
 		} else {
-			remaining = append(remaining, health)
+			remaining = append(remaining, c)
 		}
 	}
 
 	if len(remaining) < 2 {
-		return nil
+		if len(state.Cases) > 1 && lead.IsInTrouble() {
+			course.OwnSince = lead.Spell.Began
+		}
+		return
 	}
 
-	return remaining
+	for _, c := range remaining {
+		course.Groups = append(course.Groups, describeStoppedGroup(c, lead))
+	}
+	course.Shared = describeShared(remaining)
+}
+
+// listSharing returns the groups of a common outage, and nil unless the card is about at least two.
+func listSharing(state incident.State) []*incident.Case {
+	isOpen := state.Closure() == nil
+	stopped := slices.DeleteFunc(state.ListStopped(), func(c *incident.Case) bool { return isOpen && c.Closure() != nil })
+
+	if len(stopped) < 2 || !slices.Contains(stopped, state.Lead()) {
+		return nil
+	}
+	return stopped
 }
 
 // describeStoppedGroup returns one group of a shared card.
-func describeStoppedGroup(group, lead incident.Standing) wording.StoppedGroup {
-	isHealthy := group.State == diagnose.Healthy
+func describeStoppedGroup(c, lead *incident.Case) wording.StoppedGroup {
+	isWell := c.Spell.IsWell()
+	cause := c.Cause()
 
 	return wording.StoppedGroup{
-		Name:            group.Subject.Name,
-		Since:           group.Course.Stopped,
-		Well:            isHealthy,
-		Urgent:          group.IsUrgent(),
-		Unsettled:       !isHealthy && !group.HasStopped(),
-		Class:           group.Class,
-		Trigger:         group.Course.Trigger,
-		FollowUp:        needsFollowUp(group),
-		Reader:          group.Traits.Reader,
-		Resumed:         group.Course.Resumed,
-		Together:        group.Class == diagnose.SlowBatch && group.Traits.Members > 1 && !group.Sign.Partial,
-		AfterLikeChange: group.After != 0 && group.After == lead.After,
+		Name:            c.Subject.Name,
+		Since:           c.Spell.Stopped,
+		Well:            isWell,
+		Urgent:          c.IsOutage(),
+		Unsettled:       !isWell && !c.Last.HasStopped(),
+		Class:           cause.Class,
+		Trigger:         c.Spell.Losses.Trigger,
+		FollowUp:        cause.Family == diagnose.FamilyEvictionTrigger && !c.IsOutage(),
+		Reader:          c.Last.Traits.Reader,
+		Resumed:         c.Spell.Stop.Resumed,
+		Together:        cause.Class == diagnose.SlowBatch && c.Last.Traits.Members > 1 && !c.Spell.Stop.IsPartial,
+		AfterLikeChange: c.Last.After != 0 && c.Last.After == lead.Last.After,
 	}
 }
 
 // describeShared returns what the groups of one card have in common.
-func describeShared(common []incident.Standing) wording.Shared {
+func describeShared(common []*incident.Case) wording.Shared {
 	return wording.Shared{
 		Topic:       findShared(common, func(t incident.Traits) []string { return t.Topics }),
 		Host:        findShared(common, func(t incident.Traits) []string { return t.Hosts }),
@@ -72,9 +89,9 @@ func describeShared(common []incident.Standing) wording.Shared {
 }
 
 // findShared returns a value that all groups have, or "" if there is none.
-func findShared(groups []incident.Standing, listValues func(incident.Traits) []string) string {
-	for _, value := range listValues(groups[0].Traits) {
-		lacksValue := func(group incident.Standing) bool { return !slices.Contains(listValues(group.Traits), value) }
+func findShared(groups []*incident.Case, listValues func(incident.Traits) []string) string {
+	for _, value := range listValues(groups[0].Last.Traits) {
+		lacksValue := func(group *incident.Case) bool { return !slices.Contains(listValues(group.Last.Traits), value) }
 		if !slices.ContainsFunc(groups, lacksValue) {
 			return value
 		}
@@ -85,20 +102,9 @@ func findShared(groups []incident.Standing, listValues func(incident.Traits) []s
 
 // describeHealth says how one group of a card is doing. A group that reads again gets a sentence of its own,
 // because its headline still tells of its trouble.
-func describeHealth(health incident.Standing) string {
-	if health.State != diagnose.Healthy || health.Retired || health.Course.Resumed.IsZero() {
-		return health.Headline
+func describeHealth(c *incident.Case) string {
+	if resumed := c.Spell.Stop.Resumed; c.Spell.IsWell() && !c.Last.Retired && !resumed.IsZero() {
+		return "Group " + c.Subject.Name + " was reading again by " + say.Clock(resumed)
 	}
-	return "Group " + health.Subject.Name + " was reading again by " + say.Clock(health.Course.Resumed)
-}
-
-// needsFollowUp reports whether a card of this group alone would keep a step after its recovery.
-func needsFollowUp(health incident.Standing) bool {
-	entry, _ := diagnose.Lookup(health.Class)
-	if entry.Family != diagnose.FamilyEvictionTrigger {
-		return false
-	}
-
-	isOwnCause := health.Cause == health.Subject.String() && !health.ByBroker
-	return isOwnCause && health.Urgency != diagnose.ActNow && !health.Remedy
+	return c.Cause().Headline
 }

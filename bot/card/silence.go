@@ -12,7 +12,7 @@ import (
 
 // CanSilence reports whether there is anything to silence, and a form for it.
 func (w *Writer) CanSilence(state incident.State) bool {
-	if !w.HasForms || state.Gathers() {
+	if !w.HasForms || state.IsList() {
 		return false
 	}
 
@@ -68,8 +68,8 @@ const (
 // firing alerts that they leave out.
 func (w *Writer) ListMatchers(state incident.State) (sets []Matchers, left int) {
 	wanted := w.listPageMatchers(state)
-	for _, alert := range incident.WorstFirst(state.Alerts) {
-		if alert.Firing && !alert.Watcher {
+	for _, alert := range incident.WorstFirst(state.ListAlerts()) {
+		if alert.Firing {
 			wanted = append(wanted, w.config().Mapping.Identify(alert))
 		}
 	}
@@ -99,5 +99,5 @@ func (w *Writer) ListMatchers(state incident.State) (sets []Matchers, left int) 
 // Alertmanager, or no alert of it to silence.
 func (w *Writer) SilencesLocally(state incident.State) bool {
 	firing, _ := state.Counts()
-	return state.IsAiling() && (!w.HasSilencer || firing+len(state.ListFiringPages()) == 0)
+	return state.IsInTrouble() && (!w.HasSilencer || firing+len(state.ListFiringPages()) == 0)
 }

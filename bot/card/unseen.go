@@ -47,15 +47,16 @@ var UnseenWords = map[incident.Subject]struct{ Headline, summary, over, afterwar
 // WordUnseen rewrites the card of alerts about the bot to tell what the watcher can't see. It leaves the card alone if
 // there is no such alert, or if that has ended while others still fire.
 func WordUnseen(message *richtext.Message, state incident.State) {
-	i := slices.IndexFunc(state.Alerts, func(alert incident.Alert) bool {
+	alerts := state.ListAlerts()
+	i := slices.IndexFunc(alerts, func(alert incident.Alert) bool {
 		return alert.Subject == UnseenGroups || alert.Subject == UnseenConnect
 	})
 	if i < 0 {
 		return
 	}
 
-	unseen := state.Alerts[i]
-	others := slices.DeleteFunc(slices.Clone(state.Alerts), func(alert incident.Alert) bool {
+	unseen := alerts[i]
+	others := slices.DeleteFunc(alerts, func(alert incident.Alert) bool {
 		return !alert.Firing || isAboutUnseen(alert)
 	})
 	if !unseen.Firing && len(others) > 0 {
@@ -72,10 +73,9 @@ func WordUnseen(message *richtext.Message, state incident.State) {
 		return
 	}
 
-	health := incident.Standing{Headline: words.Headline + unseen.Cluster}
-	isSameSubject := func(other incident.Standing) bool { return other.Subject == unseen.Subject }
-	if n := slices.IndexFunc(state.Standings, isSameSubject); n >= 0 {
-		health = state.Standings[n]
+	health := incident.Reading{Headline: words.Headline + unseen.Cluster}
+	for _, c := range state.ListCases(func(c *incident.Case) bool { return c.Subject == unseen.Subject && c.IsOpen() }) {
+		health = c.Last
 	}
 
 	detail := richtext.Detail{Title: "Not visible"}

@@ -23,52 +23,53 @@ func (w *Writer) View(state incident.State) wording.View {
 
 // View is what a card shows of an incident at a moment.
 func View(state incident.State, words *playbooks.Set, now time.Time) wording.View {
-	target, _ := state.Target()
+	lead := state.Lead()
 	firing, resolved := state.Counts()
 	began, ended := state.Span()
 
 	view := wording.View{
 		IncidentID: state.ID,
-		Target:     target,
+		Target:     state.Target(),
 		Phase:      findPhase(state),
 		Occurrence: state.Occurrence,
 		Since:      began,
 		EndedAt:    ended,
 
-		Diagnosis: state.Diagnosis,
-		Latest:    state.Latest,
-		Trouble:   state.Trouble,
-		Urgency:   state.Urgency,
-		Gone:      !state.Gone.IsZero(),
-		Course:    describeHealthHistory(state),
+		Diagnosis: state.Diagnosis(),
+		Latest:    lead.Latest,
+		Trouble:   state.Check.Failure,
+		Urgency:   lead.Cause().Urgency,
+		Gone:      isGone(state),
+		Course:    describeCourse(state),
 
-		LastLook: state.LastLook,
-		Watched:  state.Looking || !state.NextLook.IsZero(),
+		LastLook: state.Check.Last,
+		Watched:  state.Check.IsRunning || !state.Check.Next.IsZero(),
 		CheckBy:  state.CheckBy(),
 
 		Alerts:     listAlertLines(state),
 		FirstAlert: nameFirstAlert(state),
 		Firing:     firing,
 		Resolved:   resolved,
-		Truncated:  state.Truncated,
+		Truncated:  state.CountTruncated(),
 
-		AckedBy:     state.AckedBy,
-		AckedID:     state.AckedID,
-		Inhibited:   state.Inhibited(),
+		Inhibited:   state.IsInhibited(),
 		NextMention: describeMention(state),
 	}
 
-	for _, alert := range state.Alerts {
+	for _, alert := range state.ListAlerts() {
 		if alert.Firing && alert.Interval != "" {
 			view.MuteInterval = alert.Interval
 		}
 	}
 
-	if state.Silence != nil {
-		view.SilencedUntil = state.Silence.Until
+	if ack := lead.FindMute(incident.MuteAck); ack != nil {
+		view.AckedBy, view.AckedID = ack.By, ack.ByID
 	}
-	if state.Plan != nil && state.Plan.Until.After(now) {
-		view.PlannedUntil = state.Plan.Until
+	if silence := lead.FindMute(incident.MuteSilence); silence != nil && !silence.Outgrown {
+		view.SilencedUntil = silence.Until
+	}
+	if plan := lead.FindMute(incident.MutePlanned); plan != nil && plan.Until.After(now) {
+		view.PlannedUntil = plan.Until
 	}
 
 	view.AwaitedStep, view.Checking = findAwaitedStep(state)
@@ -85,10 +86,22 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 		}
 	}
 
+	if state.IsList() { // it tells of no single case
+		view.Latest, view.Course = nil, wording.Course{Closure: view.Course.Closure}
+		return view
+	}
+
 	view = FillSteps(view, state, words)
 	view.LastAnswer = describeLastAnswer(state, view.Situation)
 
 	return view
+}
+
+// isGone reports whether a check has found the trouble over. An alert's end alone doesn't show that.
+func isGone(state incident.State) bool {
+	lead := state.Lead()
+	endedWithAlert := !lead.Spell.IsTroubled() && lead.Spell.Ended.Equal(state.Ended)
+	return !state.IsList() && !lead.IsWaiting() && !lead.IsOpen() && !endedWithAlert
 }
 
 // describeLastAnswer words the answer that has picked the step. One about an earlier loss may not have counted.
@@ -107,8 +120,8 @@ func describeLastAnswer(state incident.State, situation wording.Situation) richt
 }
 
 func nameFirstAlert(state incident.State) string {
-	for _, alert := range state.Alerts {
-		if !alert.Watcher && alert.Occurrence == state.Occurrence {
+	for _, alert := range state.ListAlerts() {
+		if alert.Occurrence == state.Occurrence {
 			return alert.Name
 		}
 	}
@@ -118,8 +131,9 @@ func nameFirstAlert(state incident.State) string {
 // findAwaitedStep returns the last step that was done and may still take effect. Once other trouble has outlasted the
 // cause, only steps against that trouble count.
 func findAwaitedStep(state incident.State) (id string, found bool) {
+	lead := state.Lead()
 	for _, done := range slices.Backward(state.Done) {
-		if done.Pending() && (state.Present == nil || done.Class == state.Present.Primary().Class) {
+		if done.Pending() && (lead.Advised() == lead.Spell.Cause || done.Class == lead.Advised().Primary().Class) {
 			return done.Step, true
 		}
 	}
@@ -131,8 +145,7 @@ func findAwaitedStep(state incident.State) (id string, found bool) {
 func countFailedFixes(state incident.State) int {
 	count := 0
 	for _, done := range state.Done {
-		hasFailed := !done.Judged.IsZero() && !done.Worked && !done.Uncredited
-		if hasFailed && done.Occurrence == state.Occurrence {
+		if done.HasFailed() && done.Occurrence == state.Occurrence {
 			count++
 		}
 	}
@@ -179,7 +192,7 @@ func findPhase(state incident.State) wording.Phase {
 		return wording.PhaseResolved
 	case state.Phase == incident.Unknown, state.Phase == incident.Closed:
 		return wording.PhaseUnknown
-	case state.Diagnosis == nil:
+	case state.Diagnosis() == nil:
 		return wording.PhaseLooking
 	case state.Phase == incident.Partly:
 		return wording.PhasePartly
@@ -195,11 +208,11 @@ const alertsShown = 50
 // because the card names the first one.
 func listAlertLines(state incident.State) []wording.AlertLine {
 	var lines []wording.AlertLine
-	alerts := incident.WorstFirst(state.Alerts)
+	alerts := incident.WorstFirst(state.ListAlerts())
 
 	for _, firing := range []bool{true, false} {
 		for _, alert := range alerts {
-			isShown := !alert.Watcher && alert.Occurrence == state.Occurrence
+			isShown := alert.Occurrence == state.Occurrence
 			if !isShown || alert.Firing != firing || len(lines) >= alertsShown {
 				continue
 			}

@@ -15,20 +15,20 @@ import (
 
 // measuresOnly reports whether an incident follows the trouble of a target's group, and of no other.
 func measuresOnly(state incident.State, target diagnose.Target) bool {
-	own, _ := state.Target()
+	own := state.Target()
 	if target.Group == "" || own.Group != target.Group {
 		return false
 	}
-	if !state.IsAiling() || state.Dismissal != nil {
+	if !state.IsInTrouble() || state.Closure() != nil {
 		return false
 	}
 
 	// The incident's own diagnosis doesn't recall a consumer that was lost before its window.
-	if !state.LeadStanding().Missing.At.IsZero() {
+	if !state.Lead().Spell.Losses.Missing.At.IsZero() {
 		return false
 	}
 
-	return !state.Gathers() && len(state.Common()) == 0
+	return !state.IsList() && len(state.Cases) == 1
 }
 
 // listJustEnded returns the incidents that have ended within the hour, of the groups that an answer is about. Its
@@ -48,8 +48,8 @@ func (b *batch) listJustEnded(ask worker.Ask) (ended []wording.OpenIncident) {
 			continue
 		}
 
-		hasRecovered := state.Dismissal == nil && state.Ailed() && !state.IsAiling()
-		if hasRecovered && b.Now.Sub(cmp.Or(state.Ended, state.Gone)) <= time.Hour {
+		hasRecovered := state.Closure() == nil && state.IsTroubled() && !state.IsInTrouble()
+		if hasRecovered && b.Now.Sub(cmp.Or(state.Ended, state.Lead().Spell.Ended)) <= time.Hour {
 			listed := wording.NewOpenIncident(b.chat.Cards.View(state))
 			listed.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
 			ended = append(ended, listed)

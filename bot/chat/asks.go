@@ -84,11 +84,6 @@ func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
 		ask.LogEffect = verdict.LogEffect
 		b.KeepAsk(&ask)
 
-		if ask.WaitingCommand != nil {
-			b.resumeCommand(ctx, ask)
-			continue
-		}
-
 		b.cancelProgressNote(ask)
 		b.answerAsk(ctx, ask, verdict)
 	}
@@ -211,7 +206,7 @@ func describeSecondOpinion(ask worker.Ask) richtext.Detail {
 	title := "The lines alone:"
 	view := wording.View{Diagnosis: ask.Logged}
 	if logHasHeadline(ask) {
-		title = say.Upper(incident.NameTarget(ask.Target)) + " now:"
+		title = say.Upper(incident.SubjectOf(ask.Target).String()) + " now:"
 		view = wording.View{Target: ask.Target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble}
 	}
 

@@ -30,7 +30,7 @@ func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query)
 	} else {
 		here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
 		if inThread && target.IsCluster() && here.Cluster == target.Cluster {
-			target, _ = here.Target()
+			target = here.Target()
 		}
 	}
 

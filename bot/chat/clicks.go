@@ -127,12 +127,12 @@ func (b *batch) setOwnerOnCard(state incident.State, click slack.Click, kind int
 }
 
 func (b *batch) checkAgain(state incident.State, click slack.Click) string {
-	if state.Looking {
+	if state.Check.IsRunning {
 		b.tell(click.ID, click.ResponseURL, "I am checking already.")
 		return "repeated"
 	}
 
-	b.Step(state, incident.LookAsked{By: nameOrID(click.UserName, click.UserID)})
+	b.Step(state, incident.CheckAsked{By: nameOrID(click.UserName, click.UserID)})
 
 	if until := state.CheckBy(); !until.IsZero() && until.After(b.Now) {
 		text := "I'm checking, and the card will show what I find. " +

@@ -45,7 +45,7 @@ func splitCommandValue(value string) (verb commandVerb, id, detail string) {
 }
 
 func (ch *Chat) canClose(state incident.State) bool {
-	return incident.IsOpen(state) && !state.Gathers()
+	return state.IsOpen() && !state.IsList()
 }
 
 func (ch *Chat) canOverrideGroup(state incident.State) bool {
@@ -150,11 +150,11 @@ func (b *batch) carryOut(click slack.Click, wanted resolvedCommand) (richtext.Me
 	}
 
 	state, ok := b.Incident(wanted.Incident)
-	isOpen := ok && incident.IsOpen(state)
+	isOpen := ok && state.IsOpen()
 	isLocalSilence := wanted.Kind == intent.Silence && len(wanted.Silences) == 0
 
 	switch {
-	case !isOpen, isLocalSilence && !state.IsAiling():
+	case !isOpen, isLocalSilence && !state.IsInTrouble():
 		return card.Sentence("That incident is over or closed by now, so I did nothing."), "closed"
 
 	case !wanted.Seen.covers(b.chat.readScene(state)), isLocalSilence && !b.chat.Cards.SilencesLocally(state):
@@ -176,12 +176,12 @@ func (b *batch) carryOut(click slack.Click, wanted resolvedCommand) (richtext.Me
 			". The incident's thread says when it holds."), "ok"
 	}
 
-	reason := incident.AsResolved
+	reason := incident.MuteResolved
 	if wanted.Kind == intent.NothingWrong {
-		reason = incident.AsNothingWrong
+		reason = incident.MuteNothingWrong
 	}
 
-	b.Step(state, incident.Dismissed{Dismissal: incident.Dismissal{Reason: reason, By: by.String(), ByID: by.id}})
+	b.Step(state, incident.Muted{Mute: incident.Mute{Kind: reason, By: by.String(), ByID: by.id}})
 	return by.announce("closed " + b.chat.Cards.NameIncident(state) + "."), "ok"
 }
 

@@ -138,7 +138,7 @@ func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command, query
 		state, found = b.ReadClosed(ctx, id)
 	}
 
-	return state, found && !state.Gathers()
+	return state, found && !state.IsList()
 }
 
 func toBrokerID(n *int) *int32 {

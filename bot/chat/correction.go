@@ -25,17 +25,17 @@ const (
 const maxCorrectionChoices = 10
 
 func (ch *Chat) canCorrect(state incident.State) bool {
-	return ch.Forms != nil && !state.Gathers() && state.Diagnosis != nil
+	return ch.Forms != nil && !state.IsList() && state.Diagnosis() != nil
 }
 
 func (ch *Chat) buildCorrectionForm(_ context.Context, state incident.State, _ string, metadata *formState) (slack.Form, string) {
-	if state.Diagnosis == nil {
+	if state.Diagnosis() == nil {
 		return slack.Form{}, "It fires again, and I have no new diagnosis yet."
 	}
 
-	shown := state.Diagnosis.Primary()
+	shown := state.Diagnosis().Primary()
 	metadata.Verdict = shown.Class
-	return correctionForm(shown, state.Diagnosis.Findings), ""
+	return correctionForm(shown, state.Diagnosis().Findings), ""
 }
 
 // correctionForm asks what the cause really was. The classes that look most like the shown finding come first.
@@ -104,7 +104,7 @@ func (b *batch) takeCorrectionForm(state incident.State, submission slack.Submis
 	b.Step(state, incident.Corrected{Correction: correction})
 
 	// Closing the card takes another right, so it gets a button of its own.
-	if correction.Really == diagnose.Quiet && incident.IsOpen(state) {
+	if correction.Really == diagnose.Quiet && state.IsOpen() {
 		b.proposeOnCard(privately(submission.ID, metadata.URL), state.ID, intent.NothingWrong)
 		return
 	}

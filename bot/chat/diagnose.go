@@ -83,12 +83,12 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	ask.Since = query.Since
 	ask.Target = target
 	if inThread {
-		ask.Target, _ = here.Target()
+		ask.Target = here.Target()
 	}
 
 	// The key recognises a repeated question.
 	ask.Key = strings.Join([]string{
-		cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, incident.NameTarget(ask.Target), query.Since.String(),
+		cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, incident.SubjectOf(ask.Target).String(), query.Since.String(),
 	}, "|")
 	if wordsShapeAnswer(*ask) {
 		ask.Key += "|" + cmd.ID
@@ -104,7 +104,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 
 	state, hasIncident := b.findOpenIncident(ask.Target)
 	hasIncident = hasIncident && b.chat.Config().IsSpokenOf(state, cmd.ChannelID)
-	inOpenThread := inThread && !incident.HasEnded(here)
+	inOpenThread := inThread && !here.HasEnded()
 	if inOpenThread {
 		state = here
 		hasIncident = true
@@ -113,7 +113,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	if hasIncident {
 		ask.Incident = state.ID
 		if query.Since == 0 { // so that the card doesn't lag behind the answer
-			b.Step(state, incident.LookAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
+			b.Step(state, incident.CheckAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
 		}
 	}
 
@@ -121,7 +121,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	// question about the one group whose trouble it measures, where answer and card must agree.
 	if query.Since == 0 && findErrorName(*ask) == "" {
 		if inOpenThread {
-			if here.Diagnosis != nil && isBareQuestion(*ask) { // the thread has the card, so the status is enough
+			if here.Diagnosis() != nil && isBareQuestion(*ask) { // the thread has the card, so the status is enough
 				ask.Questions = []question.Question{{Kind: question.Status}}
 			}
 			return "joined_incident"
@@ -139,7 +139,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	job := check.Job{ID: ask.Job, Purpose: check.PurposeCommand, Request: request, Log: b.offerLog(*ask, request)}
 	job.Earlier = &diagnose.Earlier{}
 
-	if hasIncident && query.Since == 0 && state.Lead == incident.SubjectOf(ask.Target) { // both go by the same beginning and logs
+	if hasIncident && query.Since == 0 && state.Lead().Subject == incident.SubjectOf(ask.Target) { // both go by the same beginning and logs
 		job.Earlier = b.RecallEarlier(state)
 		job.Lines = state.ListGivenLines()
 	}

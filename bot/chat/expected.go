@@ -71,7 +71,7 @@ func (b *batch) takePlanForm(to addressee, expected expectation) {
 
 func (b *batch) takeFalseAlarmForm(to addressee, expected expectation) {
 	state, onCard := b.Incident(expected.Incident)
-	if !onCard || !incident.IsOpen(state) || state.Diagnosis == nil {
+	if !onCard || !state.IsOpen() || state.Diagnosis() == nil {
 		b.send(to, card.Sentence("That incident is over or closed by now, so I did nothing."))
 		return
 	}
@@ -79,7 +79,7 @@ func (b *batch) takeFalseAlarmForm(to addressee, expected expectation) {
 	by := person{expected.UserName, expected.UserID}
 	correction := incident.Correction{
 		By:     by.String(),
-		Shown:  state.Diagnosis.Primary().Class,
+		Shown:  state.Diagnosis().Primary().Class,
 		Really: diagnose.Quiet,
 		Words:  expected.Plan.Words,
 	}
@@ -91,8 +91,8 @@ func (b *batch) takeFalseAlarmForm(to addressee, expected expectation) {
 		return
 	}
 
-	dismissal := incident.Dismissal{Reason: incident.AsNothingWrong, By: by.String(), ByID: by.id}
-	b.Step(state, incident.Dismissed{Dismissal: dismissal})
+	dismissal := incident.Mute{Kind: incident.MuteNothingWrong, By: by.String(), ByID: by.id}
+	b.Step(state, incident.Muted{Mute: dismissal})
 	b.send(to, card.Sentence("I closed the card. For a report, kafka-oncall incident export "+state.ID+
 		" DIR writes its evidence with names replaced."))
 }

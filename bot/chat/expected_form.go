@@ -68,7 +68,7 @@ func (ch *Chat) buildExpectedFormOfCard(
 	}
 
 	covers := writeCovers(state)
-	form := ch.buildExpectedForm(ctx, user, kinds, covers, state.LeadStanding().Traits.RunEvery)
+	form := ch.buildExpectedForm(ctx, user, kinds, covers, state.Lead().Last.Traits.RunEvery)
 
 	if covers == "" {
 		form.Text = append(form.Text, richtext.T("This card names no group, topic or broker that a plan could cover. "+
@@ -191,7 +191,7 @@ func writeCovers(state incident.State) string {
 		}
 	}
 
-	for _, subject := range incident.ListSubjects(state) {
+	for _, subject := range state.ListSubjects() {
 		if subject.Kind == incident.SubjectConnector {
 			subject = incident.Subject{Kind: incident.SubjectGroup, Name: "connect-" + subject.Name}
 		}
@@ -200,7 +200,7 @@ func writeCovers(state incident.State) string {
 		}
 	}
 
-	for _, id := range state.LeadStanding().Traits.Offline {
+	for _, id := range state.Lead().Last.Traits.Offline {
 		add(incident.Broker(id).String())
 	}
 
@@ -228,10 +228,10 @@ func canPlanName(subject incident.Subject) bool {
 }
 
 func (ch *Chat) canExpect(state incident.State) bool {
-	if ch.Forms == nil || state.Diagnosis == nil {
+	if ch.Forms == nil || state.Diagnosis() == nil {
 		return false
 	}
 
-	hasRecovered := state.Ailed() && !state.IsAiling()
-	return state.Dismissal == nil && incident.IsOpen(state) && !hasRecovered
+	hasRecovered := state.IsTroubled() && !state.IsInTrouble()
+	return state.Closure() == nil && state.IsOpen() && !hasRecovered
 }

@@ -28,7 +28,7 @@ func (ch *Chat) canUpload(state incident.State) bool {
 		return false
 	}
 
-	return !state.Gathers() && state.Diagnosis != nil
+	return !state.IsList() && state.Diagnosis() != nil
 }
 
 // upload answers a click with files in the incident's thread: what a message has no room for.
@@ -124,8 +124,8 @@ func (ch *Chat) buildFiles(ctx context.Context, state incident.State) ([]slack.U
 	}
 
 	var diagnosis diagnose.Diagnosis
-	if state.Diagnosis != nil {
-		diagnosis = *state.Diagnosis
+	if state.Diagnosis() != nil {
+		diagnosis = *state.Diagnosis()
 	}
 
 	full := wording.Full(ch.Cards.View(state))

@@ -51,7 +51,7 @@ func (b *batch) takeGivenCommands(ctx context.Context, cmd givenCommands) {
 // offerToAcknowledge answers a remark that asks nothing while mentions repeat. Its author may think that the remark
 // has stopped them.
 func (b *batch) offerToAcknowledge(cmd slack.Command, state incident.State) {
-	if state.Mention.Reason == incident.MentionRepeat {
+	if state.Mentions.Reason == incident.MentionRepeat {
 		to := addressee{id: cmd.ID, envelope: envelopeFor(cmd)}
 		b.propose(to, resolvedCommand{Command: intent.Command{Kind: intent.Acknowledge}, Incident: state.ID})
 	}
@@ -83,9 +83,7 @@ func (b *batch) takeGroupCommand(ctx context.Context, cmd slack.Command, given g
 
 // takeIncidentCommand acknowledges or releases at once where no doubt is left, and proposes all else.
 func (b *batch) takeIncidentCommand(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
-	if b.splitFromOverflow(cmd, given, to) {
-		return "waits"
-	}
+	b.splitFromOverflow(cmd.ChannelID, given)
 	return b.takeCommandForCard(ctx, cmd, given, to)
 }
 
@@ -165,7 +163,7 @@ func (b *batch) listAddressedIncidents(ctx context.Context, cmd slack.Command, g
 	return slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
 		cfg := b.chat.Config()
 		needsItsName := given.Name == "" && cfg.IsTeamChannel(cmd.ChannelID) && cfg.IsForeign(state, cmd.ChannelID)
-		takesCommands := incident.IsOpen(state) && !state.Hidden && !state.Gathers()
+		takesCommands := state.IsOpen() && !state.Hidden && !state.IsList()
 
 		return needsItsName || !takesCommands || !cfg.IsSpokenOf(state, cmd.ChannelID)
 	})
@@ -199,7 +197,7 @@ func (ch *Chat) listOverrideChoices(given givenCommand, incidents []incident.Sta
 
 // listNames lists the names by which a command may address an incident.
 func listNames(state incident.State) (names []string) {
-	for _, subject := range incident.ListSubjects(state) {
+	for _, subject := range state.ListSubjects() {
 		names = append(names, nameInCommands(subject))
 	}
 	return names
@@ -240,26 +238,28 @@ func explainNoFit(given intent.Command) string {
 
 // setOwner acknowledges or releases an incident, and returns the answer with the result for the metric.
 func (b *batch) setOwner(state incident.State, kind intent.CommandKind, by person) (richtext.Message, string) {
+	ack := state.FindMute(incident.MuteAck)
+
 	switch {
 	case state.Phase == incident.Closed:
 		return card.Sentence("That incident is closed."), "closed"
-	case kind != intent.Release && incident.HasEnded(state):
+	case kind != intent.Release && state.HasEnded():
 		return card.Sentence("That incident is over, so there is nothing to acknowledge."), "closed"
-	case kind == intent.Release && state.AckedBy == "":
+	case kind == intent.Release && ack == nil:
 		return card.Sentence("Nobody was on it any more."), "repeated"
 	case kind == intent.Release:
 		b.Step(state, incident.Released{By: by.String()})
 		return by.announce("released " + b.chat.Cards.NameIncident(state) + "."), "ok"
-	case state.AckedBy != "":
-		message := card.Sentence("Already acknowledged by " + state.AckedBy + ".")
+	case ack != nil:
+		message := card.Sentence("Already acknowledged by " + ack.By + ".")
 		message.Summary = richtext.Rich{
 			{Text: "Already acknowledged by "},
-			richtext.Somebody(state.AckedBy, state.AckedID),
+			richtext.Somebody(ack.By, ack.ByID),
 			{Text: "."},
 		}
 		return message, "repeated"
 	}
 
-	b.Step(state, incident.Acknowledged{By: by.String(), ByID: by.id})
+	b.Step(state, incident.Muted{Mute: incident.Mute{Kind: incident.MuteAck, By: by.String(), ByID: by.id}})
 	return by.announce("acknowledged " + b.chat.Cards.NameIncident(state) + "."), "ok"
 }

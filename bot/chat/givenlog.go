@@ -34,7 +34,7 @@ const (
 )
 
 func (ch *Chat) buildLogForm(_ context.Context, state incident.State, _ string, _ *formState) (slack.Form, string) {
-	target, _ := state.Target()
+	target := state.Target()
 	field := slack.Field{
 		Name:  fieldLog,
 		Label: "Log lines of group " + cleanName(target.Group),
@@ -44,8 +44,8 @@ func (ch *Chat) buildLogForm(_ context.Context, state incident.State, _ string, 
 	}
 	form := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{field}}
 
-	if state.Diagnosis != nil && state.Diagnosis.Primary().Decides != "" {
-		decides := richtext.Clean(state.Diagnosis.Primary().Decides, card.MaxLine)
+	if state.Diagnosis() != nil && state.Diagnosis().Primary().Decides != "" {
+		decides := richtext.Clean(state.Diagnosis().Primary().Decides, card.MaxLine)
 		form.Text = []richtext.Rich{richtext.Parted("What would decide: " + say.Sentence(say.Lower(decides)))}
 	}
 
@@ -86,7 +86,7 @@ func mayBearOnCause(text diagnose.LogText) bool {
 
 // takesLogs reports whether lines in an incident's thread are taken to be about it. Others get a diagnosis of their own.
 func takesLogs(state incident.State, text diagnose.LogText) bool {
-	target, _ := state.Target()
+	target := state.Target()
 	_, fit := logs.SelectGiven(text, target.Group, time.Time{}, text.To)
 	return target.Group != "" && state.Phase != incident.Closed && fit != logs.OtherGroup
 }
@@ -98,7 +98,7 @@ func (b *batch) takeLog(state incident.State, text diagnose.LogText, by person, 
 		return "not_allowed"
 	}
 
-	target, scan := state.Target()
+	target := state.Target()
 	began, _ := state.Span()
 	lines, fit := logs.SelectGiven(text, target.Group, began, b.Now)
 	alone := b.chat.Classify(logs.Evidence(text, b.Now), b.chat.Limits).Primary()
@@ -115,8 +115,8 @@ func (b *batch) takeLog(state incident.State, text diagnose.LogText, by person, 
 		Reply:    to.envelope,
 	}
 
-	request := diagnose.Request{Target: target, Scan: scan}
-	if lost := state.LeadStanding().Evicted; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
+	request := diagnose.Request{Target: target, Scan: target.Group == "" && state.Lead().Origin().Kind == incident.KindMembership}
+	if lost := state.Lead().Spell.Losses.Last; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
 		request.Window = min(b.Now.Sub(lost)+lossMargin, logReach)
 	}
 
@@ -183,7 +183,7 @@ func (b *batch) takeWeighedLog(verdict check.Verdict) {
 		return
 	}
 
-	previous := cmp.Or(state.Diagnosis, &diagnose.Diagnosis{}).Primary()
+	previous := cmp.Or(state.Diagnosis(), &diagnose.Diagnosis{}).Primary()
 
 	event := incident.LogGiven{Log: log.GivenLog, EvidenceID: verdict.Job.ID}
 	if verdict.LogEffect == logs.Decides {
@@ -234,10 +234,10 @@ func answerUnusedLog(why string, alone diagnose.Finding) richtext.Message {
 }
 
 func (ch *Chat) canTakeLog(state incident.State) bool {
-	if ch.Forms == nil || state.Diagnosis == nil {
+	if ch.Forms == nil || state.Diagnosis() == nil {
 		return false
 	}
 
-	target, _ := state.Target()
+	target := state.Target()
 	return target.Group != "" && state.Phase != incident.Closed
 }

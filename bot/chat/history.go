@@ -31,7 +31,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	repeats := ""
 
 	if inThread {
-		target, _ = here.Target()
+		target = here.Target()
 		noun = "other incident"
 		repeats = describeRepeats(here)
 	}
@@ -222,15 +222,15 @@ func (b *batch) describePastIncident(ctx context.Context, summary history.Summar
 
 // describeRepeats says how often an incident's own trouble has come. It is empty the first time.
 func describeRepeats(state incident.State) string {
-	if count := eviction.DescribeCount(state.LeadStanding().Evictions); count != "" {
+	if count := eviction.DescribeCount(state.Lead().Spell.Losses.Evictions); count != "" {
 		return richtext.Clean(count, card.MaxLine)
 	}
 
-	if state.Diagnosis != nil && state.Diagnosis.Primary().Repeats != "" { // an earlier release stored only this
-		return richtext.Clean(state.Diagnosis.Primary().Repeats, card.MaxLine)
+	if state.Diagnosis() != nil && state.Diagnosis().Primary().Repeats != "" { // an earlier release stored only this
+		return richtext.Clean(state.Diagnosis().Primary().Repeats, card.MaxLine)
 	}
 
-	if times := state.CountTimes(); times > 1 {
+	if times := state.Lead().CountTimes(); times > 1 {
 		return fmt.Sprintf("This has happened %d times.", times)
 	}
 

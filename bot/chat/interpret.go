@@ -312,7 +312,7 @@ func (c typed) isFollowUp(here incident.State) bool {
 	}
 
 	isOwn := func(target diagnose.Target) bool {
-		return target.Cluster == here.Cluster && slices.Contains(here.Subjects, incident.SubjectOf(target))
+		return target.Cluster == here.Cluster && slices.Contains(here.ListSubjects(), incident.SubjectOf(target))
 	}
 
 	// "Why did broker 2 restart last night?" wants the cause in that broker's thread, and not the time of its start.

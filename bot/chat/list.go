@@ -111,6 +111,14 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn com
 // newUndoButton returns the button that ends a mute. Its label has the cluster before the name, which may be cut.
 func (b *batch) newUndoButton(entry mute, number string) richtext.Button {
 	name := strings.TrimSuffix(entry.name, " in "+entry.cluster)
+	if len(entry.groups) > 1 {
+		var names []string
+		for _, ref := range entry.groups {
+			names = append(names, ref.Group)
+		}
+		name = strings.Join(names, ", ")
+	}
+
 	label := "Undo " + number + ": " + b.chat.Cards.TagCluster(entry.cluster) + richtext.Clean(name, maxLabelName)
 	return newCommandButton(label, verbUndo, entry.id())
 }
@@ -132,13 +140,13 @@ func listPageButtons(page, lastPage int, turn commandVerb) (buttons []richtext.B
 // In a team's channel its own come before all others.
 func (b *batch) listByUrgency(channel string) []incident.State {
 	open := slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
-		return !incident.IsOpen(state) || state.Hidden || !b.chat.Config().IsSpokenOf(state, channel)
+		return !state.IsOpen() || state.Hidden || !b.chat.Config().IsSpokenOf(state, channel)
 	})
 
 	urgency := map[string]diagnose.Urgency{}
 	for _, state := range open {
 		urgency[state.ID] = b.chat.Cards.ReadUrgency(state)
-		if state.Plan != nil {
+		if state.FindMute(incident.MutePlanned) != nil {
 			urgency[state.ID] = diagnose.NothingToDo
 		}
 	}
@@ -157,8 +165,8 @@ func (b *batch) listByUrgency(channel string) []incident.State {
 
 func (b *batch) describeOpenIncident(ctx context.Context, state incident.State) richtext.Rich {
 	owner := richtext.Span{Text: "nobody"}
-	if state.AckedBy != "" {
-		owner = richtext.Somebody(state.AckedBy, state.AckedID)
+	if ack := state.FindMute(incident.MuteAck); ack != nil {
+		owner = richtext.Somebody(ack.By, ack.ByID)
 	}
 
 	began := b.chat.Cards.ReadBeginning(state)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
@@ -31,12 +32,15 @@ func (b *batch) showMore(ctx context.Context, click pressed) string {
 	case isOpen:
 		view = b.chat.Cards.View(state)
 		buttons = b.chat.listButtonsUnderMore(state, click.May)
+		if slices.Contains(click.May, richtext.ActionWithdraw) { // it needs the same right as an answer
+			buttons = append(buttons, card.ListDeferredAnswers(state, view)...)
+		}
 	case isAsk && ask.Done:
 		view = b.answerView(*ask)
 		view.OpenIncidents = b.dropLaterIncidents(view.OpenIncidents, ask.Created)
 	default:
 		closed, isKept := b.ReadClosed(ctx, id)
-		if !isKept || closed.Gathers() {
+		if !isKept || closed.IsList() {
 			b.tell(click.ID, click.ResponseURL, notKept)
 			return "unknown"
 		}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
-	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -23,7 +22,7 @@ type mutedCard struct {
 func (b *batch) listMutedCards(wanted resolvedCommand) []mutedCard {
 	var muted []mutedCard
 	for _, state := range b.listShownIn(wanted.From) {
-		if !incident.IsOpen(state) || state.Hidden {
+		if !state.IsOpen() || state.Hidden {
 			continue
 		}
 
@@ -34,9 +33,9 @@ func (b *batch) listMutedCards(wanted resolvedCommand) []mutedCard {
 			after = b.tryOverride(state, wanted)
 		}
 
-		isNewlyPlanned := state.Plan == nil && after.Plan != nil
+		isNewlyPlanned := state.FindMute(incident.MutePlanned) == nil && after.FindMute(incident.MutePlanned) != nil
 		resolved := listResolved(state, after)
-		if isNewlyPlanned || after.Dismissal != nil || len(resolved) > 0 {
+		if isNewlyPlanned || after.Closure() != nil || len(resolved) > 0 {
 			muted = append(muted, mutedCard{state, resolved})
 		}
 	}
@@ -61,39 +60,26 @@ func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
 	}
 
 	plan.Until = b.Now.Add(maxSilence)
-	plans := append(slices.Clone(state.Plans), plan)
-	planned, _ := b.chat.Config().Incident.Step(state, incident.Replanned{Plans: plans}, b.Now)
+	plans := append(b.ListPlansOf(state), plan)
+	planned, _ := b.chat.Config().Incident.Step(state, incident.Replanned{}, plans, b.Now)
 
 	return planned
 }
 
 // tryOverride returns a card as it would be with a resolved command's groups or topics ignored, or marked as jobs.
 func (b *batch) tryOverride(state incident.State, wanted resolvedCommand) incident.State {
+	cfg := b.chat.Config()
+
 	for _, ref := range wanted.listRefs() {
-		if removal, isThere := b.chat.Config().FindOnOverflow(state, ref); isThere {
-			state, _ = b.chat.Config().Incident.Step(state, removal, b.Now)
-			continue
-		}
-
-		closesTopic := slices.Contains(b.chat.Config().ListTopics(state), ref) && worker.IsOnlyAboutTopic(state, ref.Topic)
-		hasGroup := slices.Contains(b.chat.Config().ListGroups(state), ref)
-		if !closesTopic && !hasGroup {
-			continue
-		}
-
-		dismissal := incident.Dismissal{
-			Reason: incident.AsIgnored,
-			Group:  ref.Group,
-			Topic:  ref.Topic,
-			Until:  b.Now.Add(maxIgnore),
-		}
+		closure := incident.Mute{Kind: incident.MuteIgnored, Group: ref.Group, Topic: ref.Topic, Until: b.Now.Add(maxIgnore)}
 		if wanted.Kind == intent.Job {
-			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
+			closure.Kind = incident.MuteJob
 		}
 
-		state, _ = b.chat.Config().Incident.Step(state, incident.Dismissed{Dismissal: dismissal}, b.Now)
+		if c := cfg.FindCase(state, ref); c != nil {
+			state, _ = cfg.Incident.Step(state, incident.Muted{Mute: closure, Cluster: c.Cluster}, b.ListPlansOf(state), b.Now)
+		}
 	}
-
 	return state
 }
 

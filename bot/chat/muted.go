@@ -21,6 +21,8 @@ type mute struct {
 	// name is what is muted.
 	name    string
 	cluster string
+	// groups are those of a shared card, which Undo names.
+	groups []routing.Ref
 	// how says by whom and until when.
 	how richtext.Rich
 	// incident is the id of the muted incident, if there is one.
@@ -68,6 +70,7 @@ func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Override, cha
 		if how := b.chat.describeOwnMutes(state, overrides); len(how) > 0 {
 			mutes = append(mutes, mute{
 				name:     name,
+				groups:   b.chat.Config().ListGroups(state),
 				how:      how,
 				cluster:  state.Cluster,
 				incident: state.ID,
@@ -75,10 +78,10 @@ func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Override, cha
 			})
 		}
 
-		if b.chat.canExpire(state.Silence) {
+		if b.chat.canExpire(state.FindMute(incident.MuteSilence)) {
 			mutes = append(mutes, mute{
 				name:             name,
-				how:              describeSilencer(state.Silence.By, state.Silence.Until),
+				how:              describeSilencer(state.FindMute(incident.MuteSilence).By, state.FindMute(incident.MuteSilence).Until),
 				cluster:          state.Cluster,
 				incident:         state.ID,
 				isInAlertmanager: true,
@@ -143,29 +146,29 @@ func describeSilencer(by string, until time.Time) richtext.Rich {
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that an override closed is left out:
 // the override has its own entry.
 func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Override) (how richtext.Rich) {
-	dismissal := state.Dismissal
-	isClosedByHand := dismissal != nil && !dismissal.ByRule && !incident.HasEnded(state)
+	dismissal := state.Closure()
+	isClosedByHand := dismissal != nil && !dismissal.ByRule && !state.HasEnded()
 
-	if isClosedByHand && overrides[ch.Config().RefOfDismissal(state)].At.IsZero() {
-		reasons := map[incident.DismissReason]string{
-			incident.AsResolved:     "as resolved",
-			incident.AsNothingWrong: "as “nothing is wrong”",
-			incident.AsJob:          "as a job",
-			incident.AsIgnored:      "as ignored",
+	if isClosedByHand && overrides[ch.Config().RefOfClosure(state)].At.IsZero() {
+		reasons := map[incident.MuteKind]string{
+			incident.MuteResolved:     "as resolved",
+			incident.MuteNothingWrong: "as “nothing is wrong”",
+			incident.MuteJob:          "as a job",
+			incident.MuteIgnored:      "as ignored",
 		}
 		how = richtext.Rich{
-			{Text: " Closed " + reasons[dismissal.Reason] + " by "}, richtext.Somebody(dismissal.By, dismissal.ByID),
+			{Text: " Closed " + reasons[dismissal.Kind] + " by "}, richtext.Somebody(dismissal.By, dismissal.ByID),
 			{Text: ", until it gets worse or is Act now after "}, card.Dated(dismissal.Until), {Text: "."},
 		}
 	}
 
 	// The bot's own silence is listed even after the incident has ended, because it holds for a relapse too.
-	if silence := state.Silence; silence != nil && silence.Local && !silence.Posted {
+	if silence := state.FindMute(incident.MuteSilence); silence != nil && silence.Local && !silence.Posted {
 		how = append(how, describeSilencer(silence.By, silence.Until)...)
 	}
 
-	if !incident.HasEnded(state) && state.RetiredBy != "" {
-		text := " Silenced by " + cleanName(state.RetiredBy) + " until the group has members again."
+	if mute := state.FindMute(incident.MuteWhileEmpty); mute != nil && !state.HasEnded() {
+		text := " Silenced by " + cleanName(mute.By) + " until the group has members again."
 		how = append(how, richtext.Span{Text: text})
 	}
 
@@ -175,14 +178,14 @@ func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref
 // describeAlertmanagerMutes words how Alertmanager keeps an incident's alerts quiet.
 func describeAlertmanagerMutes(state incident.State) (how richtext.Rich) {
 	firing := map[incident.AtSender]int{}
-	for _, alert := range state.Alerts {
+	for _, alert := range state.ListAlerts() {
 		if alert.Firing {
 			firing[alert.AtSender]++
 		}
 	}
 
-	silence := state.Silence
-	isInForce := silence != nil && !silence.Over
+	silence := state.FindMute(incident.MuteSilence)
+	isInForce := silence != nil && silence.Until.After(state.News.Asked)
 	if isInForce && (!silence.Local || silence.Posted) {
 		how = append(describeSilencer(silence.By, silence.Until), richtext.Span{Text: expireInAlertmanager})
 	} else if silenced := firing[incident.SenderSilences]; silenced > 0 {

@@ -73,7 +73,7 @@ func (b *batch) diagnoseErrorInThread(ctx context.Context, cmd typed, here incid
 	reading.Past = nil
 
 	if !reading.Named() || reading.Guessed {
-		own, _ := here.Target()
+		own := here.Target()
 		reading.Fits = []diagnose.Target{own}
 		reading.Others = nil
 		reading.Typed = ""

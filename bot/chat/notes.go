@@ -72,7 +72,7 @@ type offeredNote struct {
 // replyWithNote keeps a note, and says so.
 func (b *batch) replyWithNote(cmd slack.Command, state incident.State, by person, text string) {
 	words := b.keepNote(state, by, text)
-	if state.Mention.Reason == incident.MentionRepeat {
+	if state.Mentions.Reason == incident.MentionRepeat {
 		words += " A note doesn't stop the mentions: Acknowledge does."
 	}
 

@@ -65,7 +65,7 @@ type scene struct {
 }
 
 func (ch *Chat) readScene(state incident.State) scene {
-	return scene{state.Occurrence, ch.Cards.ReadUrgency(state), incident.ListSubjects(state)}
+	return scene{state.Occurrence, ch.Cards.ReadUrgency(state), state.ListSubjects()}
 }
 
 // covers reports whether a command given for this scene still holds: the incident has not fired again, become more

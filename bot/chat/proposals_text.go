@@ -44,11 +44,11 @@ func (b *batch) describeResolvedCommand(wanted *resolvedCommand) (message richte
 	}
 
 	state, ok := b.Incident(wanted.Incident)
-	if !ok || !incident.IsOpen(state) {
+	if !ok || !state.IsOpen() {
 		return message, "That incident is over or closed, so I did nothing."
 	}
 
-	if state.Gathers() && wanted.Kind.Mutes() {
+	if state.IsList() && wanted.Kind.Mutes() {
 		return message, "This thread only counts alerts. Name the one that you mean, as in: silence orders for 2h."
 	}
 
@@ -58,7 +58,7 @@ func (b *batch) describeResolvedCommand(wanted *resolvedCommand) (message richte
 		return b.chat.describeSilence(wanted, state)
 	case intent.Resolve, intent.NothingWrong:
 		text := "This closes " + b.chat.Cards.NameIncident(state) + " in your name."
-		if state.IsAiling() {
+		if state.IsInTrouble() {
 			text += " I still measure trouble there."
 		}
 

@@ -63,9 +63,9 @@ func (b *batch) answerInThread(ctx context.Context, cmd slack.Command, state inc
 		return
 	}
 
-	canCheck := state.Phase != incident.Closed && !state.Gathers() && state.Diagnosis != nil
+	canCheck := state.Phase != incident.Closed && !state.IsList() && state.Diagnosis() != nil
 	wantsCheck := has(question.CheckAgain) || has(question.Did)
-	isOutdated := b.Now.Sub(state.LastLook) >= checkFreshFor && slices.ContainsFunc(asked, isAboutThePresent)
+	isOutdated := b.Now.Sub(state.Check.Last) >= checkFreshFor && slices.ContainsFunc(asked, isAboutThePresent)
 
 	if canCheck && (wantsCheck || isOutdated) {
 		b.answerAfterCheck(cmd, state, asked)
@@ -92,7 +92,7 @@ func isAboutThePresent(q question.Question) bool {
 // answerAfterCheck lets questions wait for the incident's next check, which it asks for.
 func (b *batch) answerAfterCheck(cmd slack.Command, state incident.State, asked []question.Question) {
 	ask := b.newAsk(typed{Command: cmd})
-	ask.Target, _ = state.Target()
+	ask.Target = state.Target()
 	ask.Incident = state.ID
 
 	for _, q := range asked {
@@ -103,7 +103,7 @@ func (b *batch) answerAfterCheck(cmd slack.Command, state incident.State, asked 
 	}
 
 	b.KeepAsk(ask)
-	b.Step(state, incident.LookAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
+	b.Step(state, incident.CheckAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
 }
 
 func (b *batch) answerQuestions(ctx context.Context, state incident.State, asked []question.Question) richtext.Message {
@@ -118,22 +118,22 @@ func (b *batch) answerQuestions(ctx context.Context, state incident.State, asked
 // readBackground gathers what an incident holds beyond its card.
 func (b *batch) readBackground(ctx context.Context, state incident.State) wording.Background {
 	known := wording.Background{
-		Timeline: b.readTimeline(ctx, state), Latest: state.LeadStanding().Sign, Others: map[string]wording.OpenIncident{},
-		Mentions: len(b.chat.Config().ListCalled(state)) > 0, CanSilence: b.chat.Cards.CanSilence(state), Team: state.Owner().Team,
+		Timeline: b.readTimeline(ctx, state), Latest: state.Lead().Last.Sign, Others: map[string]wording.OpenIncident{},
+		Mentions: len(b.chat.Config().ListCalled(state)) > 0, CanSilence: b.chat.Cards.CanSilence(state), Team: state.Owner.Team,
 	}
 
-	for _, subject := range slices.Concat(state.Subjects, state.Joined) {
+	for _, subject := range state.ListSubjects() {
 		known.Explained = append(known.Explained, subject.String())
 	}
 
-	for _, verdict := range state.History {
+	for _, verdict := range state.Lead().Verdicts {
 		known.Earlier = append(known.Earlier, verdict.Class)
 	}
 
-	shown := b.listShownIn(b.chat.Config().ChannelOf(state))
+	shown := b.listShownIn(state.Owner.Channel)
 	for _, open := range b.chat.ListOpenIncidents(ctx, shown, diagnose.Target{Cluster: state.Cluster}, nil) {
 		if other, ok := b.Incident(open.ID); ok && open.ID != state.ID {
-			for _, subject := range slices.Concat(other.Subjects, other.Joined) {
+			for _, subject := range other.ListSubjects() {
 				known.Others[subject.String()] = open
 			}
 		}

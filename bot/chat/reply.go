@@ -91,7 +91,7 @@ func (b *batch) cancelProgressNote(ask worker.Ask) {
 
 // describeTarget names a target for use in a sentence.
 func describeTarget(target diagnose.Target) string {
-	if name := incident.NameTarget(target); name != "cluster" {
+	if name := incident.SubjectOf(target).String(); name != "cluster" {
 		return name
 	}
 	return "the cluster"

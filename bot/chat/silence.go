@@ -30,7 +30,7 @@ func (ch *Chat) canSilence(state incident.State) bool { return ch.Cards.CanSilen
 
 func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
 	periods := ch.listSilencePeriods(ctx, user)
-	if state.MayRetire() {
+	if state.MayMuteWhileEmpty() {
 		periods = append(periods, slack.Option{
 			Value: untilMembers,
 			Label: "Until the group has members again (only my mentions)",
@@ -147,13 +147,13 @@ func silenceEnd(choice string, now time.Time) (time.Time, error) {
 
 // takeSilenceForm has the silences made that a form showed.
 func (b *batch) takeSilenceForm(state incident.State, submission slack.Submission, metadata formState) {
-	if len(metadata.Silences) == 0 && !state.IsAiling() {
+	if len(metadata.Silences) == 0 && !state.IsInTrouble() {
 		b.tell(submission.ID, metadata.URL, "It is over by now, so I silenced nothing.")
 		return
 	}
 
 	if submission.Values[fieldPeriod] == untilMembers {
-		b.Step(state, incident.Retired{By: nameOrID(submission.UserName, submission.UserID)})
+		b.Step(state, incident.Muted{Mute: incident.Mute{Kind: incident.MuteWhileEmpty, By: nameOrID(submission.UserName, submission.UserID)}})
 		return
 	}
 
@@ -186,7 +186,7 @@ type silenceRequest struct {
 // requestSilence begins a silence of the bot's own, or has Alertmanager asked for one.
 func (b *batch) requestSilence(state incident.State, request silenceRequest) {
 	if len(request.sets) == 0 {
-		b.Step(state, incident.Silenced{By: request.by, Until: request.end})
+		b.Step(state, incident.Muted{Mute: incident.Mute{Kind: incident.MuteSilence, By: request.by, Until: request.end}})
 		return
 	}
 
@@ -208,7 +208,8 @@ func (b *batch) takeSilenceResult(result check.Silenced) {
 	silences := result.Request.Silences
 	state, ok := b.Incident(result.Incident)
 	if ok && result.Made > 0 {
-		b.Step(state, incident.SilencePosted{By: silences[0].By, Until: silences[0].Ends})
+		silence := incident.Mute{Kind: incident.MuteSilence, By: silences[0].By, Until: silences[0].Ends, Posted: true}
+		b.Step(state, incident.Muted{Mute: silence})
 	}
 
 	if result.Trouble == "" {

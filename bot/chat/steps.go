@@ -33,7 +33,7 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 	}
 
 	count, err := strconv.Atoi(number)
-	if err != nil || count != len(done) || state.Diagnosis == nil {
+	if err != nil || count != len(done) || state.Diagnosis() == nil {
 		b.tell(click.ID, click.ResponseURL, "That step was marked already; the card shows the next one.")
 		return "repeated"
 	}
@@ -49,7 +49,7 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 	if i < 0 {
 		b.tell(click.ID, click.ResponseURL, "That step no longer applies, so I marked nothing. "+
 			"I'm checking again, and the card will show the next one.")
-		b.Step(state, incident.LookAsked{By: nameOrID(click.UserName, click.UserID)})
+		b.Step(state, incident.CheckAsked{By: nameOrID(click.UserName, click.UserID)})
 		return "repeated"
 	}
 
@@ -86,14 +86,13 @@ func (b *batch) findLateAnswer(state incident.State, stepID string, click slack.
 }
 
 func newStepDone(state incident.State, step richtext.Step, click slack.Click) incident.StepDone {
-	done := incident.StepDone{
-		Step:    step.ID,
-		Title:   step.Title,
-		By:      nameOrID(click.UserName, click.UserID),
-		ByID:    click.UserID,
-		Class:   state.Advised().Primary().Class,
-		Count:   len(state.DoneSteps()),
-		Skipped: click.Action == richtext.ActionSkip,
+	done := incident.StepDone{Count: len(state.DoneSteps()), Skipped: click.Action == richtext.ActionSkip}
+	done.Done = incident.Done{
+		Step:  step.ID,
+		Title: step.Title,
+		By:    nameOrID(click.UserName, click.UserID),
+		ByID:  click.UserID,
+		Class: state.Lead().Advised().Primary().Class,
 	}
 
 	if step.MayFix() {

@@ -58,7 +58,7 @@ func (b *batch) findAskIn(ctx context.Context, id, channel string) (*worker.Ask,
 // refuseTarget asks the gate about a question. Privacy hides incidents, and not the state of the brokers.
 func (b *batch) refuseTarget(target diagnose.Target, channel string) string {
 	subject := incident.SubjectOf(target)
-	if subject.Wide() {
+	if subject.IsOfBrokers() || subject.Kind == incident.SubjectConnector {
 		return ""
 	}
 	return b.refuse(routing.AccessRequest{Channel: channel, Cluster: target.Cluster, Subjects: []incident.Subject{subject}})
@@ -165,7 +165,7 @@ func (b *batch) listOwnIncidents(channel string) []incident.State {
 		return nil
 	}
 	return slices.DeleteFunc(b.listByUrgency(channel), func(state incident.State) bool {
-		return state.Gathers() || cfg.IsForeign(state, channel)
+		return state.IsList() || cfg.IsForeign(state, channel)
 	})
 }
 
@@ -178,7 +178,7 @@ func (b *batch) answerAboutOwnIncidents(ctx context.Context, cmd slack.Command) 
 		return "ok"
 	}
 
-	target, _ := own[0].Target()
+	target := own[0].Target()
 	query := slack.Query{Verb: slack.VerbDiagnose, Cluster: target.Cluster, Group: target.Group, Topic: target.Topic}
 	return b.startDiagnosis(ctx, typed{Command: cmd}, query)
 }

@@ -22,12 +22,12 @@ func (b *batch) listUnpaged(channel string) (lines []richtext.Rich) {
 			continue
 		}
 
-		for _, outage := range state.Outages {
-			page, hasPage := state.FindCriticalPage(outage)
+		for _, outage := range state.ListOutages() {
+			page, hasPage := outage.FindCriticalPage()
 
 			var reason richtext.Rich
 			switch {
-			case state.IsHeldBack(outage):
+			case outage.IsHeldBack():
 				reason = describeHold(outage.Hold)
 			case hasPage && !b.chat.Pages.IsDelivered(page):
 				reason = richtext.T(" its page hasn't reached Alertmanager yet. I keep trying.")
@@ -35,7 +35,7 @@ func (b *batch) listUnpaged(channel string) (lines []richtext.Rich) {
 				continue
 			}
 
-			lines = append(lines, b.describeUnpaged(cmp.Or(outage.Cluster, state.Cluster), outage.Subject, reason))
+			lines = append(lines, b.describeUnpaged(outage.Cluster, outage.Subject, reason))
 		}
 	}
 
@@ -69,8 +69,6 @@ func describeHold(hold incident.Hold) richtext.Rich {
 		words = " silenced by " + cmp.Or(by, "somebody in Alertmanager")
 	case incident.HoldInhibited:
 		words = " inhibited in Alertmanager, or muted by a time interval"
-	case incident.HoldMayBeJob:
-		words = " it may be a job"
 	case incident.HoldBrokers:
 		words = " an outage of the brokers explains it, or I can't reach them to check it"
 	case incident.HoldPagingOff:

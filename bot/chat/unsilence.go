@@ -7,11 +7,11 @@ import (
 )
 
 // canExpire reports whether the bot can end a silence in Alertmanager.
-func (ch *Chat) canExpire(silence *incident.Silence) bool {
+func (ch *Chat) canExpire(silence *incident.Mute) bool {
 	if _, can := ch.Silencer.(check.SilenceExpirer); !can {
 		return false
 	}
-	return silence != nil && silence.Posted && !silence.Over
+	return silence != nil && silence.Posted
 }
 
 func (b *batch) requestExpiry(incidentID string, click slack.Click) {

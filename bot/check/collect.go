@@ -54,9 +54,9 @@ func (s *Scheduler) mustWait(row store.Job, running int) bool {
 	return row.Priority == Priority(purposeAgain) && !s.pace.Allows(running, time.Now())
 }
 
-// limitOthers is how many of an incident's further subjects are diagnosed at once.
-func (s *Scheduler) limitOthers() int {
-	return max(1, othersParallel*s.pace.Limit()/s.Config().Parallel)
+// limitFurther is how many of an incident's further subjects are diagnosed at once.
+func (s *Scheduler) limitFurther() int {
+	return max(1, furtherParallel*s.pace.Limit()/s.Config().Parallel)
 }
 
 // chooseTimeout returns the time that a request's diagnosis may take.

@@ -40,9 +40,8 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 	case job.Logs != nil:
 		verdict.LogText = evidence.LogText
 	case job.Incident != "":
-		verdict.Traits = incident.ReadTraits(evidence, s.Limits)
-		verdict.Others = s.measureOthers(ctx, job)
-		verdict.Traits.Deleted = verdict.Traits.Deleted || areAllDeleted(evidence)
+		verdict.Traits = s.readTraits(evidence)
+		verdict.Further, verdict.Failed = s.diagnoseFurther(ctx, job)
 		if heldUp := evidence.Basics.HeldUp; heldUp != nil {
 			verdict.HeldUp = heldUp.Names
 		}
@@ -60,7 +59,7 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 	// The verdict is stored with its job, but without the job's long inputs.
 	verdict.Job.Logs = nil
 	verdict.Job.Pasted = diagnose.LogText{}
-	verdict.Job.Others = nil
+	verdict.Job.Further = nil
 	verdict.Job.Lines = nil
 	verdict.Job.Earlier = nil
 
@@ -212,6 +211,12 @@ func findBrokerStart(evidence diagnose.Evidence, limits diagnose.Limits) time.Ti
 	}
 
 	return broker.Start
+}
+
+func (s *Scheduler) readTraits(evidence diagnose.Evidence) incident.Traits {
+	traits := incident.ReadTraits(evidence, s.Limits)
+	traits.Deleted = traits.Deleted || areAllDeleted(evidence)
+	return traits
 }
 
 // areAllDeleted reports whether none of the topics that a diagnosis was asked about exists any more.

@@ -49,13 +49,3 @@ func (s *Scheduler) recallEarlier(ctx context.Context, job Job, evidence diagnos
 
 	return &earlier
 }
-
-// narrowEarlier returns one group's part of the past that a job brings, and nil if the job brings none of that group.
-func narrowEarlier(earlier *diagnose.Earlier, group string) *diagnose.Earlier {
-	past := (&diagnose.Evidence{Earlier: earlier}).EarlierOf(group)
-	if past.ID == "" {
-		return nil
-	}
-
-	return &diagnose.Earlier{Groups: []diagnose.EarlierGroup{past}}
-}

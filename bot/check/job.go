@@ -19,9 +19,12 @@ type Job struct {
 	Incident string           `json:"incident,omitempty"`
 	Seq      int64            `json:"seq,omitempty"`
 	Request  diagnose.Request `json:"request"`
-	// Others are the incident's further subjects. They are measured besides Request, or with OnlyOthers in its place.
-	Others     []incident.Other `json:"others,omitempty"`
-	OnlyOthers bool             `json:"only_others,omitempty"`
+	// Keys are the incident's cases that Request is for. Further are the diagnoses of its other cases, which are made
+	// besides Request, or with OnlyFurther in its place.
+	Keys        []incident.Key     `json:"keys,omitempty"`
+	Further     []incident.Request `json:"further,omitempty"`
+	OnlyFurther bool               `json:"only_further,omitempty"`
+
 	// Ask has the fingerprints of the alerts of which Alertmanager is asked whether they still fire.
 	Ask []string `json:"ask,omitempty"`
 	// Silence is set where Alertmanager has to make silences, and Expiry where it has to end them.
@@ -82,7 +85,9 @@ type Verdict struct {
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty"`
 	Trouble   string              `json:"trouble,omitempty"`
 	Traits    incident.Traits     `json:"traits,omitzero"`
-	Others    []incident.Standing `json:"others,omitempty"`
+	// Further are the results of the job's further diagnoses, and Failed the cases of those that gave none.
+	Further []incident.Result `json:"further,omitempty"`
+	Failed  []incident.Key    `json:"failed,omitempty"`
 	// SetAside says that the job kept panicking.
 	SetAside bool `json:"set_aside,omitempty"`
 	// Unsilenced says that Alertmanager no longer has the job's silence.

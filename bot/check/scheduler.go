@@ -117,8 +117,11 @@ func (s *Scheduler) doJob(ctx context.Context, job Job) {
 		s.makeSilences(ctx, job)
 	case job.Expiry != nil:
 		s.expireSilences(ctx, job)
-	case job.OnlyOthers:
-		verdict := Verdict{Job: job, Others: s.measureOthers(ctx, job)}
+	case job.OnlyFurther:
+		verdict := Verdict{Job: job}
+		verdict.Further, verdict.Failed = s.diagnoseFurther(ctx, job)
+		verdict.Job.Further = nil
+
 		if ctx.Err() == nil {
 			s.commitResult(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, verdict, store.Packed{}) })
 		}

@@ -61,15 +61,13 @@ func (r Record) late() string {
 
 	// The incident has seen every check, and is what its card goes by. Those of earlier releases have only their evidence.
 	peak := cmp.Or(r.Incident.PeakLag(), most)
-	longest := max(time.Duration(oldest)*time.Second, r.Incident.LeadStanding().Course.PeakWait)
+	longest := max(time.Duration(oldest)*time.Second, r.Incident.Lead().Spell.Worst.Wait)
 	records := say.Plural(peak, "record", "records")
 
 	// The peaks of earlier occurrences aren't kept.
-	mayMissPeak := r.Incident.Occurrence > 1 || r.Incident.LeadStanding().Course.HasGap
+	mayMissPeak := r.Incident.Occurrence > 1 || r.Incident.Lead().Spell.Worst.HasGap
 
-	switch was := r.Incident.CarriedBy(r.Incident.Lead); {
-	case peak > 0 && was.PeakLag == peak:
-		return fmt.Sprintf("Lag peaked at %s, while the group was on the card of incident %s.", records, was.From)
+	switch {
 	case mayMissPeak && max(peak, most) > 0:
 		return "Lag reached at least " + say.Plural(max(peak, most), "record", "records") + "." + describeDelay("at least ", longest)
 	case peak != most: // at a check whose evidence isn't kept
@@ -93,11 +91,11 @@ func describeDelay(bound string, longest time.Duration) string {
 // Unseen is what the verdict had to do without, in words.
 func (r Record) Unseen() []string {
 	var out []string
-	if r.Incident.Diagnosis == nil {
+	if r.Incident.Diagnosis() == nil {
 		return nil
 	}
 
-	for _, b := range r.Incident.Diagnosis.BlindSpots {
+	for _, b := range r.Incident.Diagnosis().BlindSpots {
 		out = append(out, say.Upper(diagnose.Need(b.Reading).Words())+": "+say.Sentence(cmp.Or(b.Detail, b.Status.Words())))
 	}
 

@@ -20,13 +20,12 @@ type Occurrence struct {
 	Cause incident.Verdict
 }
 
-// ListUnrecoveredGroups names, sorted, the groups that had trouble in an incident's current occurrence.
-func ListUnrecoveredGroups(st incident.State) (names []string) {
-	for _, x := range st.Standings {
-		if x.Course.Ailed && x.Subject.Kind == incident.SubjectGroup {
-			names = append(names, x.Subject.Name)
-		}
+// ListTroubledGroups names the groups that have had trouble in an incident's present occurrence.
+func ListTroubledGroups(st incident.State) (names []string) {
+	for _, c := range st.ListCases(func(c *incident.Case) bool { return c.Subject.IsGroup() && !c.Spell.Troubled.Before(st.Since) }) {
+		names = append(names, c.Subject.Name)
 	}
+
 	slices.Sort(names)
 	return names
 }
@@ -47,7 +46,7 @@ func readOccurrences(ctx context.Context, s *store.Store, r Record) ([]Occurrenc
 	for i, row := range rows {
 		o := Occurrence{Began: row.Started, Ended: row.Ended, Groups: groups[row.Number], Cause: incident.Verdict{Class: diagnose.Class(row.Class)}}
 		if row.Number == r.Incident.Occurrence {
-			o.Groups = ListUnrecoveredGroups(r.Incident)
+			o.Groups = ListTroubledGroups(r.Incident)
 		}
 
 		if v := verdicts[row.Number]; v.Class == o.Cause.Class {
@@ -95,11 +94,7 @@ func (r Record) ListOwnChecks() (own []Check) {
 // ListCauses lists the causes that the card had in the last occurrence, each when it was first named. A group that
 // was split off another card begins with the cause that it had there.
 func (r Record) ListCauses() (causes []incident.Verdict) {
-	if first := r.Incident.CarriedBy(r.Incident.Lead).FirstCause; first.Class != "" {
-		causes = append(causes, first)
-	}
-
-	for _, v := range r.Incident.History {
+	for _, v := range r.Incident.Lead().Verdicts {
 		isKnown := slices.ContainsFunc(causes, func(c incident.Verdict) bool { return c.Class == v.Class && c.Shift == v.Shift })
 		if v.Class.Decides() && !v.At.Before(r.Incident.Since) && !isKnown {
 			causes = append(causes, v)

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/secret"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // Summary is an incident in one line. Its JSON form is that of `incident list -o json`.
@@ -44,10 +46,21 @@ type Summary struct {
 	PlannedBy string `json:"planned_by,omitempty"`
 	// Closed is missing unless somebody closed its card. State then still tells whether the trouble goes on.
 	Closed Closure `json:"closed,omitzero"`
+	// Urgency is the colour of its card. It is missing where the card was not read.
+	Urgency diagnose.Urgency `json:"urgency,omitempty"`
 }
 
 // Lasted is how long it fired in all.
 func (s Summary) Lasted() time.Duration { return time.Duration(s.Seconds) * time.Second }
+
+// TakeCard gives the summary the urgency of an incident's card, and its headline while the incident is open. Afterwards
+// the cause tells more than a card's "has recovered".
+func (s *Summary) TakeCard(state incident.State, card wording.Verdict) {
+	s.Urgency = card.Urgency
+	if state.IsOpen() {
+		s.Headline = card.Headline
+	}
+}
 
 // Record is everything that is kept of an incident.
 type Record struct {
@@ -77,6 +90,8 @@ type Query struct {
 	Subject incident.Subject
 	// Most bounds the list, 0 = all.
 	Most int
+	// ReadCard has each summary say what its card says. It is nil for a list of causes alone.
+	ReadCard func(incident.State) wording.Verdict
 }
 
 // errEnough ends a list that is long enough.
@@ -108,7 +123,7 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 
 		inCluster := q.Cluster == "" || st.Cluster == q.Cluster
 		isAsked := inCluster && (q.Subject == incident.Subject{} || st.About(q.Subject))
-		isOwnIncident := !st.Gathers() && st.Into == "" && !st.Hidden
+		isOwnIncident := !st.IsList() && st.Into == "" && !st.Hidden
 		isRecent := st.Ended.IsZero() || !st.Ended.Before(q.Since)
 		isListed := isOwnIncident && isRecent
 
@@ -133,10 +148,31 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 		if err != nil {
 			return nil, err
 		}
+
+		if q.ReadCard != nil {
+			sum.TakeCard(st, q.ReadCard(st))
+		}
 		out = append(out, sum)
 	}
 
 	return out, nil
+}
+
+// ReadUnclosed returns the incidents that aren't closed, for all but the worker, which has them in its index.
+func ReadUnclosed(ctx context.Context, s *store.Store) ([]incident.State, error) {
+	rows, err := s.Incidents(ctx, string(incident.Closed))
+	if err != nil {
+		return nil, err
+	}
+
+	all := make([]incident.State, len(rows))
+	for i, row := range rows {
+		if err := json.Unmarshal(row.Body, &all[i]); err != nil {
+			return nil, fmt.Errorf("reading incident %s: %w", row.ID, err)
+		}
+	}
+
+	return all, nil
 }
 
 // Read returns one incident; ok is false when there is none.
@@ -228,10 +264,10 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 		return Summary{}, err
 	}
 
-	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner().Team, Times: st.Occurrence, State: statusOf(st)}
+	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner.Team, Times: st.Occurrence, State: statusOf(st)}
 	out.Began, out.Ended = st.Span()
-	if d := st.Dismissal; d != nil {
-		out.Closed = Closure{By: d.By, Command: d.Reason, At: d.At}
+	if d := st.Closure(); d != nil {
+		out.Closed = Closure{By: d.By, Command: d.Kind, At: d.At}
 	}
 
 	lasted := time.Duration(0)
@@ -244,7 +280,7 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 		case !o.Ended.IsZero():
 			lasted += o.Ended.Sub(o.Started)
 		case out.State == EndUnknown, out.State == NoNews:
-			lasted += st.LastNews.Sub(o.Started) // at least
+			lasted += st.News.Last.Sub(o.Started) // at least
 		default:
 			lasted += now.Sub(o.Started)
 		}
@@ -252,19 +288,20 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 
 	out.Seconds = int(lasted / time.Second)
 	worst := -1
-	for _, a := range st.Alerts {
+	for _, a := range st.ListAlerts() {
 		if a.Rank() > worst {
 			worst = a.Rank()
 			out.Alert = a.Name
 		}
 	}
 
-	if len(st.Subjects) > 0 {
-		out.Subject = st.Subjects[len(st.Subjects)-1].String()
+	if len(st.Cases) > 0 {
+		out.Subject = st.Lead().Subject.String()
+		out.Alert = cmp.Or(out.Alert, st.Lead().Origin().Name)
 	}
 
 	out.setCause(st)
-	if plan := st.Planned; plan != nil {
+	if plan := st.Lead().Spell.Plan; plan != nil {
 		out.PlannedBy = plan.By
 		out.Headline = say.Upper(NamePlan(*plan)) + " on " + out.Subject
 	}
@@ -279,8 +316,8 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 
 func nameOtherGroups(st incident.State, lead string) string {
 	var names []string
-	for _, sub := range st.Subjects {
-		if sub.Kind == incident.SubjectGroup && sub.String() != lead && !st.Gathers() {
+	for _, sub := range st.ListSubjects() {
+		if sub.Kind == incident.SubjectGroup && sub.String() != lead && !st.IsList() {
 			names = append(names, sub.Name)
 		}
 	}
@@ -295,8 +332,8 @@ func nameOtherGroups(st incident.State, lead string) string {
 // setCause names the cause by the verdict that stands, or the last one that stood. An alert that came
 // back for no trouble doesn't erase it.
 func (s *Summary) setCause(st incident.State) {
-	for _, v := range slices.Backward(st.History) {
-		if v.Class.Decides() && v.At.Before(st.Since) && !st.Ailed() && st.Diagnosis != nil && !st.Diagnosis.Primary().Class.Decides() {
+	for _, v := range slices.Backward(st.Lead().Verdicts) {
+		if v.Class.Decides() && v.At.Before(st.Since) && !st.IsTroubled() && st.Diagnosis() != nil && !st.Diagnosis().Primary().Class.Decides() {
 			s.Headline = v.Headline
 			s.Class = v.Class
 			s.Confidence = v.Confidence
@@ -304,8 +341,8 @@ func (s *Summary) setCause(st incident.State) {
 		}
 	}
 
-	if st.Diagnosis != nil {
-		f := st.Diagnosis.Primary()
+	if st.Diagnosis() != nil {
+		f := st.Diagnosis().Primary()
 		s.Headline = f.Headline
 		s.Class = f.Class
 		s.Confidence = f.Confidence
@@ -317,14 +354,6 @@ func (s *Summary) setCause(st incident.State) {
 			s.Subject = f.Subject
 		}
 
-		return
-	}
-
-	if n := len(st.History); n > 0 {
-		v := st.History[n-1]
-		s.Headline = v.Headline
-		s.Class = v.Class
-		s.Confidence = v.Confidence
 		return
 	}
 

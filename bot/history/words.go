@@ -36,7 +36,7 @@ func statusOf(st incident.State) Status {
 		return EndUnknown
 	case st.Phase == incident.Unknown:
 		return NoNews
-	case st.Silence != nil:
+	case st.FindMute(incident.MuteSilence) != nil:
 		return Silenced
 	case st.Phase == incident.Partly:
 		return Partly
@@ -47,9 +47,9 @@ func statusOf(st incident.State) Status {
 
 // Closure is the command by which somebody closed an incident's card.
 type Closure struct {
-	By      string                 `json:"by"`
-	Command incident.DismissReason `json:"order"`
-	At      time.Time              `json:"at"`
+	By      string            `json:"by"`
+	Command incident.MuteKind `json:"order"`
+	At      time.Time         `json:"at"`
 }
 
 // StateWords is State for people, who care more that somebody closed the card than whether alerts go on.
@@ -83,10 +83,6 @@ func (r Record) Told() Told { return Told{r.Summary, append([]Line{}, r.Lines().
 func (r Record) Lines() []Line {
 	var out []Line
 	var before *incident.Verdict
-	for _, c := range r.Incident.Carried {
-		out = append(out, Line{At: c.Stopped, Words: fmt.Sprintf("%s stopped. Until it got this card, it was on that of incident %s, which has the mentions and steps of that time.",
-			say.Upper(richtext.Clean(c.Subject.String(), nameShown)), c.From)})
-	}
 
 	mayBeCut := len(r.Story) >= store.FirstHappenedKept+store.NewestHappenedKept
 
@@ -319,6 +315,6 @@ func NameOwner(o incident.Owner) string {
 }
 
 // DescribeClosure returns what a card shows of a dismissal.
-func DescribeClosure(d incident.Dismissal) wording.Closure {
-	return wording.Closure{As: wording.ClosedAs(d.Reason), By: d.By, Group: d.Group, Topic: d.Topic, Period: d.Period, Retired: d.Retired, ByRule: d.ByRule, Until: d.Until}
+func DescribeClosure(d incident.Mute) wording.Closure {
+	return wording.Closure{As: wording.ClosedAs(d.Kind), By: d.By, Group: d.Group, Topic: d.Topic, Period: d.Period, Retired: d.Retired, ByRule: d.ByRule, Until: d.Until}
 }

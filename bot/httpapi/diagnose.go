@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // serveDiagnosis answers POST /api/v1/diagnose.
@@ -44,7 +46,7 @@ func (a *api) serveDiagnosis(w http.ResponseWriter, r *http.Request) (any, error
 	ctx, cancel := context.WithTimeout(r.Context(), timeout)
 	defer cancel()
 
-	incidents, err := a.server.Chat.ReadIncidents(ctx)
+	incidents, err := history.ReadUnclosed(ctx, a.server.Store)
 	if err != nil {
 		return nil, err
 	}
@@ -68,10 +70,12 @@ func (a *api) serveDiagnosis(w http.ResponseWriter, r *http.Request) (any, error
 		return nil, clientError{http.StatusNotFound, richtext.Clean(diagnosis.Primary().Summary, maxErrorText)}
 	}
 
-	report := playbooks.NewReport(diagnosis, a.server.Config().Playbooks, nil)
-	report.OpenIncidents = a.server.Chat.ListOpenIncidents(r.Context(), incidents, request.Target, &diagnosis)
-
-	return report, nil
+	return a.server.Config().Playbooks.ReportAnswer(wording.View{
+		Target:        request.Target,
+		Diagnosis:     &diagnosis,
+		LastLook:      a.server.Now(),
+		OpenIncidents: a.server.Chat.ListOpenIncidents(r.Context(), incidents, request.Target, &diagnosis),
+	}), nil
 }
 
 // readQuestion reads what a request asks to have diagnosed. One without a body asks about the whole cluster.

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -19,6 +18,7 @@ func (a *api) listIncidents(w http.ResponseWriter, r *http.Request) (any, error)
 		return nil, err
 	}
 
+	query.ReadCard = a.server.Chat.Cards.ReadCard
 	incidents, err := history.List(r.Context(), a.server.Store, query, a.server.Now())
 	if err != nil {
 		return nil, err
@@ -65,5 +65,10 @@ func (a *api) showIncident(_ http.ResponseWriter, r *http.Request) (any, error) 
 		return nil, clientError{http.StatusNotFound, text}
 	}
 
-	return apiIncident{Told: record.Told(), Diagnosis: card.ReportSteps(record.Incident, a.server.Config().Playbooks)}, nil
+	cards := a.server.Chat.Cards
+	if !record.Incident.IsList() {
+		record.TakeCard(record.Incident, cards.ReadCard(record.Incident))
+	}
+
+	return apiIncident{Told: record.Told(), Diagnosis: cards.Report(record.Incident)}, nil
 }

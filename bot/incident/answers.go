@@ -1,178 +1,172 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/alertrule"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 )
 
-// A card may have several firing alerts, but a diagnosis is told about only one of them. This file uses the diagnosis's
-// findings to decide, for each alert, whether anything explains it.
+// A step may ask a question, such as what the consumer's log says, and the answer picks the next step. An answer about
+// a lost consumer holds for that loss, and is carried over when the same kind of loss repeats.
 
-// relateToAllAlerts corrects a diagnosis for the alerts that it wasn't told about.
-//
-// The rules mark a finding as Unrelated if it doesn't explain the one alert that they were given. In the returned copy,
-// a finding that explains another of the card's firing alerts loses that mark. It also becomes the leading finding,
-// unless real trouble leads already.
-func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnosis {
-	trigger, _ := s.findAlertToRead()
-	diagnosis.Findings = slices.Clone(diagnosis.Findings)
+// FindAskingStep returns the id of the step that asked a question. A choice is stored as a Yes under "STEP/CHOICE".
+func FindAskingStep(id string) string {
+	step, _, _ := strings.Cut(id, "/")
+	return step
+}
 
-	for i, finding := range diagnosis.Findings {
-		if !finding.Unrelated || !namesTrouble(finding) {
-			continue
+func (d Done) isChoice() bool { return FindAskingStep(d.Step) != d.Step }
+
+// isClue reports whether an answer says what a log shows, and so can change the diagnosis.
+func (d Done) isClue() bool { return eviction.ReadLogSign(d.toGiven(d.Loss)) != "" }
+
+func (d Done) toGiven(about diagnose.EarlierLoss) diagnose.GivenAnswer {
+	return diagnose.GivenAnswer{Step: d.Step, Answer: d.Answer, Found: d.Found, At: d.At, About: about}
+}
+
+// Answers returns the answers to the questions of the card's playbook, by the id of the step that asked.
+func (s State) Answers() map[string]diagnose.Answer {
+	answers := map[string]diagnose.Answer{}
+	for _, step := range s.Done {
+		if step.Question != "" && s.countsAsDone(step) {
+			answers[step.Step] = step.Answer
 		}
+	}
+	return answers
+}
 
-		isExplained := func(alert Alert) bool {
-			// The rules have already judged the alert that they were given, and so any alert like it. They had all of
-			// the evidence, so their answer stands.
-			if alert.IsOwn() || alert.Resembles(trigger) {
-				return false
-			}
-			return isAboutSubjectOf(finding, alert) && finding.Class.CanExplain(alert.findMeasure())
+// describeShownLoss returns the loss that the card's steps are about, and zero for other trouble.
+func (s State) describeShownLoss() diagnose.EarlierLoss {
+	return eviction.Describe(cmp.Or(s.Lead().Advised(), &diagnose.Diagnosis{}).Primary())
+}
+
+// IsAboutEarlierLoss reports whether the group has lost another consumer since an answer.
+func (s State) IsAboutEarlierLoss(answer Done) bool {
+	return answer.Loss.Times > 0 && eviction.EndsLater(s.describeShownLoss(), answer.Loss)
+}
+
+// isCarried reports whether the answer Done[i] applies to a new loss of the same kind, so that nobody is asked again.
+func (s State) isCarried(i int) bool {
+	answer := s.Done[i]
+	isSettled := answer.Answer != diagnose.Unknown && answer.WithdrawnBy == ""
+	if !isSettled || answer.Subject != s.Lead().Subject || s.countsAsDone(answer) {
+		return false
+	}
+	return !s.isSuperseded(i) && eviction.Repeats(s.describeShownLoss(), answer.Loss)
+}
+
+// isSuperseded reports whether somebody has answered the question of Done[i] again, about the same consumer.
+func (s State) isSuperseded(i int) bool {
+	answer := s.Done[i]
+	return slices.ContainsFunc(s.Done[i+1:], func(later Done) bool {
+		isSameConsumer := later.Loss.Consumer == answer.Loss.Consumer && later.Loss.Host == answer.Loss.Host
+		return isSameConsumer && FindAskingStep(later.Step) == FindAskingStep(answer.Step)
+	})
+}
+
+// CarriedAnswers returns the answers about earlier losses of the present kind, oldest first.
+func (s State) CarriedAnswers() (answers []diagnose.GivenAnswer) {
+	for i, answer := range s.Done {
+		if s.isCarried(i) {
+			answers = append(answers, answer.toGiven(answer.Loss))
 		}
-		if !s.hasFiring(isExplained) {
-			continue
-		}
+	}
+	return answers
+}
 
-		diagnosis.Findings[i].Unrelated = false
+// listGivenAnswers returns the answers about the leading group, as evidence for its next diagnosis. After a recovery the
+// steps that were done or skipped are listed too, so that they aren't advised again.
+func (s State) listGivenAnswers() (answers []diagnose.GivenAnswer) {
+	lead := s.Lead()
+	shown := s.describeShownLoss()
 
-		lead := diagnosis.Primary()
-		if lead.Class == diagnose.UnexplainedAlert || lead.Urgency == diagnose.NothingToDo {
-			diagnosis = withFirst(diagnosis, i)
+	for i, answer := range s.Done {
+		switch {
+		case answer.Question == "", answer.WithdrawnBy != "", answer.Subject != lead.Subject:
+		case s.countsAsDone(answer) && (shown.Times > 0 || lead.IsOpen()):
+			answers = append(answers, answer.toGiven(shown))
+		case answer.Loss.Times > 0 && !s.isSuperseded(i):
+			answers = append(answers, answer.toGiven(answer.Loss))
 		}
 	}
 
-	return diagnosis
-}
-
-// isAboutSubjectOf reports whether a finding and an alert are about the same group, topic or broker. An alert that
-// names no group, topic or broker id matches every finding that isn't about a group.
-func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
-	namesNothing := a.Subject.Kind == SubjectCluster || a.Subject.Kind == SubjectInstance
-	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
-}
-
-// withFirst returns a copy of the diagnosis with finding i moved to the front, which makes it the main finding. The
-// diagnosis's chart was drawn for the former main finding, so the chart is dropped if finding i is about another group,
-// broker or topic.
-func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
-	if d.Findings[i].Subject != d.Primary().Subject {
-		d.Chart = nil
+	if shown.Times == 0 || lead.IsOpen() {
+		return answers
 	}
 
-	d.Findings = slices.Concat(d.Findings[i:i+1], d.Findings[:i], d.Findings[i+1:])
-	return d
+	for _, step := range slices.Concat(s.Done, s.Skipped) {
+		if step.Question == "" && s.countsAsDone(step) {
+			answers = append(answers, step.toGiven(shown))
+		}
+	}
+	return answers
 }
 
-// answerAlerts marks each firing alert as explained or unexplained, if the diagnosis has looked at the alert's subject.
-// An alert's rule looks back some minutes, so trouble that has just ended still explains the alert.
-func (m *move) answerAlerts(diagnosis diagnose.Diagnosis) {
+// LastAnswer returns the newest answer that applies to the card.
+func (s State) LastAnswer() (_ Done, found bool) {
+	if i := s.findLastAnswer(); i >= 0 {
+		return s.Done[i], true
+	}
+	return Done{}, false
+}
+
+func (s State) findLastAnswer() int {
+	for i, step := range slices.Backward(s.Done) {
+		if step.Question != "" && (s.countsAsDone(step) || s.isCarried(i)) {
+			return i
+		}
+	}
+	return -1
+}
+
+// AnswerWithdrawn takes back the last answer, if that is still the one to Step.
+type AnswerWithdrawn struct{ Step, By string }
+
+func (e AnswerWithdrawn) apply(m *move) {
 	state := &m.state
-	isCauseRecent := state.hasCause() && (state.Gone.IsZero() || m.now.Sub(state.Gone) < alertLingers)
-
-	recent := state.listRecentCaches(m.now)
-	if isCauseRecent {
-		recent = append(recent, state.cause())
+	i := state.findLastAnswer()
+	if i < 0 || state.Done[i].Step != e.Step {
+		return
 	}
 
-	for alert := range state.firing() {
-		if alert.IsOwn() || alert.Local || !isCovered(alert.Subject, diagnosis.Target) {
-			continue
-		}
+	state.Done = slices.Clone(state.Done)
+	state.Done[i].WithdrawnBy = e.By
+	m.log(Entry{What: TakenBack, By: e.By, Step: new(state.Done[i])})
+	m.checksNow = state.Done[i].isClue()
+}
 
-		measured := alert.findMeasure()
-		explains := func(f diagnose.Finding) bool { return mayExplain(f, *alert, measured) }
-		if slices.ContainsFunc(diagnosis.Findings, explains) {
-			alert.ExplainedAt = m.now
-		}
+// Question is a step that asks something, as the card showed it.
+type Question struct {
+	Class diagnose.Class `json:"class"`
+	Step  string         `json:"step"`
+	Title string         `json:"title"`
+	// Text is the question. Yes and No say what each answer means, as clauses for the card.
+	Text string `json:"text"`
+	Yes  string `json:"yes"`
+	No   string `json:"no"`
+}
 
-		isExplained := m.now.Sub(alert.ExplainedAt) < alertLingers || slices.ContainsFunc(recent, explains)
-		if !isExplained && state.Again { // the alert may have arrived while this diagnosis ran
-			continue
-		}
-
-		answerChanges := alert.Unexplained == isExplained
-		m.requestEditIf(answerChanges && state.Diagnosis != nil)
-		alert.Unexplained = !isExplained
+// noteQuestion keeps the last few questions of the card. People need minutes to read a log, and a check may put another
+// step on the card meanwhile.
+func (s *State) noteQuestion(asked Question) {
+	const most = 4
+	if asked.Step != "" {
+		s.Questions = keepLast(without(s.Questions, func(q Question) bool { return q.Step == asked.Step }), asked, most)
 	}
 }
 
-// isCovered reports whether a diagnosis that was run for target has examined the group, topic or broker that an alert
-// names (subject). Only then can the diagnosis say whether the alert is explained. For example, a diagnosis of one
-// group covers no other group, while one of the whole cluster covers every broker but no group or topic.
-func isCovered(subject Subject, target diagnose.Target) bool {
-	switch {
-	case subject.isGroup():
-		return subject.Name == target.Group
-	case target.Group != "":
-		return false
-	case subject.Kind == SubjectTopic:
-		return subject.Name == target.Topic
-	case target.Broker != nil:
-		return subject == Broker(*target.Broker) || subject.Kind == SubjectInstance
+// FindOpenQuestion returns a question that the card has asked in this occurrence, unless it was answered or skipped.
+func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
+	isAnswered := slices.ContainsFunc(slices.Concat(s.Done, s.Skipped), func(done Done) bool {
+		return FindAskingStep(done.Step) == step && done.Occurrence == s.Occurrence && done.WithdrawnBy == ""
+	})
+
+	i := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Step == step })
+	if i < 0 || isAnswered {
+		return Question{}, false
 	}
-
-	return target.Topic == ""
-}
-
-// mayExplain reports whether a finding can be why an alert fires. For example, a finding that a group's consumer was
-// evicted can explain a lag alert on that group. measured is what the alert's rule watches, such as consumer lag or
-// disk space. The caller passes that in because it is costly to work out.
-func mayExplain(finding diagnose.Finding, alert Alert, measured alertrule.Measure) bool {
-	isOnSameSubject := finding.Subject == alert.Subject.String()
-	harmsItsSubject := isOnSameSubject && finding.Urgency != diagnose.NothingToDo
-	isOnOtherBroker := alert.Subject.Kind == SubjectBroker && isOfBroker(finding) && !isOnSameSubject
-
-	switch {
-	case finding.Class == diagnose.Quiet, finding.Class == diagnose.UnexplainedAlert:
-		return false
-	case measured == alertrule.Unknown && isAboutFetchSessions(finding) && finding.Class != diagnose.RestartBurst:
-		return alert.CountsFetchErrors() // a full cache shows in little else
-	case measured == alertrule.Unknown:
-		return alert.Kind != KindOther || harmsItsSubject || finding.Urgency == diagnose.ActNow
-	case !finding.Class.Decides():
-		return isAboutSubjectOf(finding, alert)
-	case harmsItsSubject && isOfGroup(finding) && measured.Has(alertrule.Consumers|alertrule.Connect):
-		return true
-	case measured == alertrule.FetchSessions && isOnOtherBroker:
-		return false // each broker has its own cache
-	}
-
-	return finding.Class.CanExplain(measured)
-}
-
-func isOfBroker(f diagnose.Finding) bool {
-	return diagnose.ParseSubject(f.Subject).Kind == diagnose.SubjectBroker
-}
-
-// findsOnlyTheEnd reports whether a check's top finding only says that nothing is wrong in Kafka any more. That
-// includes a finding that no cause was found for an alert, since an alert's rule looks back some minutes and so fires
-// on after the trouble. But the result is false if an alert still fires that no recent trouble explains either.
-func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
-	if finding.Class == diagnose.UnexplainedAlert {
-		return !s.hasFiring(func(a Alert) bool { return a.Unexplained })
-	}
-	return finding.Class == diagnose.Quiet
-}
-
-// ListUnexplainedAlerts returns the firing alerts for which checks have found no reason, so that the card can list
-// them. On a card without a cause, the alert that was diagnosed is left out, because the headline is about it already.
-func (s State) ListUnexplainedAlerts() []Alert {
-	if s.Diagnosis == nil {
-		return nil
-	}
-
-	trigger, _ := s.findAlertToRead()
-
-	var unexplained []Alert
-	for alert := range s.firing() {
-		isInHeadline := !s.hasCause() && alert.Name == trigger.Name
-		if alert.Unexplained && !isInHeadline {
-			unexplained = append(unexplained, *alert)
-		}
-	}
-
-	return unexplained
+	return s.Questions[i], true
 }

@@ -38,6 +38,4 @@ const (
 	WhyClosed        Reason = "closed"
 	// WhyOwnPage: the bot has posted this alert itself.
 	WhyOwnPage Reason = "own_incident"
-	// WhyGroup is never used. Two alerts don't share a card just because Alertmanager sends them in one alert group.
-	WhyGroup Reason = "same_group"
 )

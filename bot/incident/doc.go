@@ -1,105 +1,83 @@
 // Package incident is the life of an incident as a pure function:
 //
-//	state, effects = policy.Step(state, event, now)
+//	state, effects = policy.Step(state, event, plans, now)
 //
-// An [Event] is what happened: alerts were delivered, a diagnosis is ready, a timer is due, somebody pressed a button.
+// An [Event] is what happened: alerts were delivered, a check has ended, a timer is due, somebody pressed a button.
 // An [Effect] is what the caller has to do: post the card, edit it, reply in its thread, run a check, set a timer.
 // Nothing here reads a clock, waits, or knows Slack, SQLite or Alertmanager.
 //
-// An event only records what it says. After every event the rest is derived, each part in one place: the [Stage], who
-// is notified, the pages, the [Mention], the card's edit and the next check. Begin reading at step.go, which has that
-// order. docs/slack.md has the promises that follow from it, and the simulator (test/sim) holds the server to
-// them.
+// Say an alert fires for the group orders, whose consumers hang. [Index.Place] finds no [Case] of that group, so a new
+// one waits in a new [State] for its first check. With that verdict, [Index.ChooseThread] decides in which thread the
+// case stays. From then on each check gives it a [Reading], and its [Spell] adds those up to a cause and a [Level].
+// The level decides the card's colour and, unless a [Mute] covers it, the mention and the [Page].
 //
-// The thread gets a reply only when its reader has to do something else. Slack notifies everybody in a thread of a
-// reply, and nobody of an edit.
-//
-// [Index] finds the incident that an alert belongs to: by fingerprint, then by subject, then by what an incident's
-// diagnosis explains.
+// An event only records what it says, and [Policy.Step] derives the rest, each part in one place. Begin reading at
+// step.go, which has that order, and go on to the method follow in case.go. The rules are in
+// docs/maintainers/specification.md, and the simulator (test/sim) holds the server to the promises of docs/slack.md.
 //
 // # Terms
 //
-//   - The card is the incident's message in Slack, and the root of its thread.
-//   - A check is one run of a diagnosis for the incident. Exported names call it a [Look].
-//   - The cause is the finding that the card shows. A later finding that only follows from it is a consequence, and
-//     a restart that is to fix it is the remedy. The rules recognise that restart, and count the evictions.
-//   - A [Subject] is a group, broker, topic or connector, or the cluster. The lead is the group whose diagnosis the card
-//     shows.
-//   - A [Trouble] is what is wrong with a subject, and its [Key] identifies it. One open card holds it. Until then it
-//     is a stray, and it is a guest on a card that holds it only because it can get none of its own.
-//   - A [Standing] is how a subject is doing by one check, and its [Course] is what all checks have seen so far. A
-//     subject has ailed once it was measured to be in trouble.
-//   - An [Outage] is a subject whose urgency is Act now.
-//   - A mention is a reply that names the people on call. A [Page] is an alert that the bot posts to Alertmanager.
+//   - An incident is a thread in Slack with its cases. The card is the thread's first message, and shows the worst
+//     case, which is the lead.
+//   - A [Subject] is a group, broker, topic or connector, or the cluster. Brokers have a case for each [Fault].
+//   - A check is one run of the diagnoses for an incident's cases. The effect that asks for it is a [Look].
+//   - A spell lasts from the start of a case's trouble to its recovery. It is troubled once a check has measured
+//     something wrong, which an alert alone doesn't show.
+//   - An occurrence lasts until all cases of a thread have recovered. A relapse begins the next one.
+//   - The cause is the finding that a case shows. A later finding that only follows from it is a consequence, and a
+//     restart that is to fix it is the remedy. Another cause is a rival until a second check agrees.
 //   - A group has stopped if it has records to read and commits nothing. It is in a loop if its members are evicted
-//     again and again.
-//   - A gathering incident only lists alerts that get no thread of their own.
-//   - An occurrence lasts from the start of trouble to the recovery. A relapse begins the next one, in the same thread.
-//     Each field of [State] declares whether it lives for the thread, an occurrence or a check.
-//   - The sender is Alertmanager or Grafana. The watcher is the part of the bot that finds trouble without an alert.
-//   - An alert is the bot's if it only repeats the bot's judgement ([Alert.IsOwn]), and otherwise the user's.
-//     [HoldOwnAlert] is named from the user's side, as in the manual's "your own alert".
-//   - [Retired] is the silence that lasts until a group has members again. What the manual calls a retired group is a
-//     [Dismissal].
-//   - The card keeps its cause through a later phase of the same trouble ([State.Kept]), and may then show the steps of
-//     the present diagnosis. Another cause is its rival, until a second check agrees and it takes the card.
-//   - After its end, an incident is over once a check no longer finds the cause, and waking while a new alert awaits
-//     its diagnosis.
+//     again and again, and held up if an outage of brokers hides how it is doing.
+//   - An outage is a case whose urgency is Act now.
+//   - A mention is a reply that names the people on call. A page is an alert that the bot posts to Alertmanager, and a
+//     [Hold] is why a case has none.
+//   - A list is an incident for subjects that get no thread of their own. The manual's overflow card is [KindRest].
+//   - The sender is Alertmanager or Grafana. The watcher finds trouble without an alert, and gives the case a report.
+//   - [Alert.IsOwn] means that an alert only repeats the bot's judgement. [HoldOwnAlert] is named from the user's side,
+//     as in the manual's "your own alert".
 //
 // # Files
 //
-// The machine:
+// The incident:
 //
-//	step.go         applies an event, and derives the rest
-//	policy.go       the times and choices that can be configured
-//	state.go        what is stored; upgrade.go and masking.go read what earlier releases stored
-//	event.go        the events; effects.go has the effects, and decision.go what may become of an alert
-//	stage.go        the stages, and the ways between them
-//	episode.go      the recovery, and the relapse; flaps.go tells one more flap from another outage
-//	look.go         when the next check is made; target.go says what it diagnoses, and pace.go when both slow down
-//	happened.go     the timeline's entries; span.go dates an occurrence
+//	step.go      applies an event, and derives the rest
+//	state.go     what is stored, and which case leads
+//	effects.go   what the caller has to do; decision.go has what may become of an alert
+//	policy.go    the times and choices that can be configured
+//	log.go       the entries that history and the postmortem read
 //
-// Alerts:
+// Alerts, and the thread of a case:
 //
-//	alert.go        an alert, its kind and its subject
-//	delivery.go     what a delivery does
-//	sender.go       what Alertmanager says when it is asked; silence.go has the silences
-//	index.go        which incident takes an alert; related.go and absorb.go merge incidents
-//	gather.go       incidents that only list alerts; overflow.go takes a subject off one
-//	answers.go      what explains each alert of a card
+//	alert.go     an alert; subject.go has its subject, and the key of a case
+//	index.go     which case takes an alert or a report
+//	delivery.go  what a delivery does
+//	sender.go    what Alertmanager says of alerts and silences when it is asked
+//	explain.go   which finding explains each alert
+//	thread.go    which thread a case gets; join.go takes it there, and links.go links two threads
 //
-// What a check measures:
+// Checks:
 //
-//	standing.go     how a subject is doing; traits.go reads what the diagnosis doesn't tell
-//	course.go       the same over time; halt.go and extent.go follow a stop, and loop.go a loop of evictions
-//	missing.go      a consumer that stays away; hung.go one that may still hang
-//	ailing.go       which subjects of a card are still in trouble
+//	check.go     when the next one is due, and how its results reach the cases
+//	request.go   what it diagnoses; earlier.go adds what the rules need of the past
+//	reading.go   what it says of one subject; traits.go reads what the diagnosis doesn't tell
+//	finding.go   small questions about one finding
 //
-// What the card shows:
+// One case over time:
 //
-//	judge.go        what a diagnosis does to the card
-//	verdict.go      the diagnosis that named the cause, and the latest; earlier.go passes them to the next check
-//	origin.go       how the cause began, for checks whose evidence no longer reaches back that far
-//	key.go          which findings are one trouble, and whether a check finds it present, absent or unseen
-//	troubles.go     the troubles that a card of brokers holds; strays.go finds a card for the others
-//	relapse.go      what reopens a card that has ended
-//	roll.go         what a broker's restart excuses; consequence.go says what only follows from a group's trouble
-//	cause.go        what a finding is about, and which groups have stopped for one cause
-//	takeover.go     how a new cause takes the card; colour.go keeps its colour steady
-//	own.go          which of its own findings leads
-//	emptied.go      whether an eviction explains an empty group
-//	turn.go         which checks changed the cause or the colour, so that their evidence is kept
-//	others.go       several groups on one card; alongside.go groups whose troubles began together
-//	outage.go       what an outage of brokers did to groups; broker_elsewhere.go one that is on another owner's card
-//	caches.go       the fetch session caches of several brokers, through their restarts; slots.go has their fix
+//	case.go      takes a reading, and begins or ends a spell
+//	spell.go     what the readings add up to, and when the subject has recovered
+//	cause.go     which cause the card shows
+//	level.go     how bad the trouble is
+//	stop.go      a group's stop; losses.go has its evictions, and flaps.go its relapses
+//	brokers.go   the faults of brokers; caches.go follows full fetch session caches through their restarts
+//	heldup.go    groups that an outage of brokers holds up
+//	fix.go       whether the advised change was made, and has worked
 //
 // People:
 //
-//	notify.go       whether each outage notifies anybody, or why not
-//	mention.go      who is mentioned, and what they know; page.go has the pages
-//	escalation.go   how a page rings again, after a silence or when an outage gets worse
-//	done.go         whether a step has worked; done_answer.go has its answers, and fix.go the advised change
-//	dismissal.go    cards that somebody closed; plan.go has planned work
-//	notes.go        notes and logs that people give; correction.go what they say the cause was
-//	owner.go        handing an incident to another team
+//	edits.go     when the card is edited; replies.go says when the thread gets a reply
+//	mute.go      acknowledging, silencing and closing; plan.go has planned work
+//	hold.go      why a case doesn't page; page.go has the pages, and mention.go the mentions
+//	done.go      whether a step has worked; answers.go has the answers to its question
+//	notes.go     notes, logs and corrections that people give
 package incident

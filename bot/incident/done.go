@@ -12,287 +12,251 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// This file judges whether a playbook step that somebody did has helped. The step has worked if its effect is seen, and
-// the subject is measured to be better soon after. It has failed if the subject is no better when the playbook's
-// waiting time is over, or if the evictions go on.
-
-// Done is a playbook step that somebody did.
+// Done is a playbook step that somebody did, answered or skipped.
 type Done struct {
 	Class diagnose.Class `json:"class"`
 	Step  string         `json:"step"`
 	Title string         `json:"title"`
 	By    string         `json:"by"`
-	// ByID is the same person's id in Slack.
-	ByID string    `json:"by_id,omitempty"`
-	At   time.Time `json:"at"`
-	// Question is what the step asked, if it asked anything. Found puts the Answer into words, as a clause for the
-	// card. For the answer Unknown, Found says what the person couldn't tell.
-	Question string          `json:"question,omitempty"`
-	Answer   diagnose.Answer `json:"answer,omitzero"`
-	Found    string          `json:"found,omitempty"`
-	// Loss identifies the lost consumer that the step's question was about, such as what its log says. It is zero if
-	// the card wasn't about a lost consumer.
-	Loss diagnose.EarlierLoss `json:"loss,omitzero"`
-	// WithdrawnBy is who took the answer back, which opens the step again.
-	WithdrawnBy string `json:"withdrawn_by,omitempty"`
-	// Occurrence, Subject and Urgency record what the card was about when the step was done: which spell of trouble
-	// (see [State.Occurrence]), which group, and how urgent it was.
-	Occurrence int              `json:"occurrence,omitempty"`
-	Subject    Subject          `json:"subject,omitzero"`
-	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
-	// Wait is how long the step's effect may take to show. It is 0 for a step that isn't judged.
-	Wait time.Duration `json:"wait,omitempty"`
-	// Restarts says that the step only restarts something. A restart can end an outage, but doesn't keep the fault from
-	// coming back.
-	Restarts bool `json:"restarts,omitempty"`
-	// StopsConsumers says that the step restarts the group's consumers, as any change to their settings or code does.
-	StopsConsumers bool `json:"stops_consumers,omitempty"`
-	// Before and After are the figure that the step should improve, in words such as "lag 1,200". Before is from when
-	// the step was done, and After from when it was judged.
-	Before string `json:"before,omitempty"`
-	After  string `json:"after,omitempty"`
-	// Judged is when the step was judged, and Worked is the result.
+	ByID  string         `json:"by_id,omitempty"`
+	At    time.Time      `json:"at"`
+	// Occurrence and Subject say which trouble the card was about.
+	Occurrence int     `json:"occurrence,omitempty"`
+	Subject    Subject `json:"subject,omitzero"`
+
+	// Question is what the step asked, if anything. Found puts the Answer into words, as a clause for the card. Loss is
+	// the lost consumer that the question was about, and WithdrawnBy who has taken the answer back.
+	Question    string               `json:"question,omitempty"`
+	Answer      diagnose.Answer      `json:"answer,omitzero"`
+	Found       string               `json:"found,omitempty"`
+	Loss        diagnose.EarlierLoss `json:"loss,omitzero"`
+	WithdrawnBy string               `json:"withdrawn_by,omitempty"`
+
+	// Wait is how long the step's effect may take to show, and 0 for a step that isn't judged. Restarts says that the
+	// step only restarts something, and StopsConsumers that it restarts the consumers, as any change to them does.
+	Wait           time.Duration `json:"wait,omitempty"`
+	Restarts       bool          `json:"restarts,omitempty"`
+	StopsConsumers bool          `json:"stops_consumers,omitempty"`
+
+	// Before and After are the figure that the step should improve, when it was done and when it was Judged.
+	Before string    `json:"before,omitempty"`
+	After  string    `json:"after,omitempty"`
 	Judged time.Time `json:"judged,omitzero"`
-	Worked bool      `json:"worked,omitempty"`
-	// Uncredited says that the trouble ended after the step, but nothing shows that the step ended it.
-	Uncredited bool `json:"uncredited,omitempty"`
-	// Passed says that the step had the direct effect that the playbook tests for, although the trouble goes on. For
-	// example, the consumers were started but commit nothing. Saw is what the bot observed, such as "the group has 3
-	// members".
-	Passed bool   `json:"passed,omitempty"`
-	Saw    string `json:"saw,omitempty"`
-	// Later is the last change, such as a deploy, that came between the step and its judgement. That change may be what
-	// helped, so the step gets no credit.
-	Later *diagnose.Change `json:"later,omitempty"`
-	// LastStopped is the last check, up to the step's judgement, that found the group stopped. If that is long after
-	// the step, the step isn't what got the group going.
-	LastStopped time.Time `json:"last_stopped,omitzero"`
+	// Worked says that the trouble ended with the step, and Uncredited that it ended without a sign that the step did
+	// that. Passed says that the step had its direct effect, which Saw describes, although the trouble goes on.
+	Worked     bool   `json:"worked,omitempty"`
+	Uncredited bool   `json:"uncredited,omitempty"`
+	Passed     bool   `json:"passed,omitempty"`
+	Saw        string `json:"saw,omitempty"`
+	// Later is the last change between the step and its judgement, and LastStopped the last check until then that
+	// found the group stopped. Either can show that something else has helped.
+	Later       *diagnose.Change `json:"later,omitempty"`
+	LastStopped time.Time        `json:"last_stopped,omitzero"`
 }
 
-// Pending reports whether the bot has yet to judge if a playbook step that somebody marked as done in Slack has helped.
-// It is false for a step that has no waiting time for its effect.
+// Pending reports whether the bot has yet to judge the step.
 func (d Done) Pending() bool { return d.Wait > 0 && d.Judged.IsZero() }
 
-func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrence }
+// HasFailed reports whether the step was judged, and the trouble went on.
+func (d Done) HasFailed() bool { return !d.Judged.IsZero() && !d.Worked && !d.Uncredited }
 
-// DoneSteps returns the ids of the steps in the card's playbook that people have marked as done or skipped during the
-// present spell of trouble. A step is left out if its answer was taken back, or if it has to be done again.
-func (s State) DoneSteps() []string {
-	var ids []string
+// maxDone bounds the steps that an incident keeps.
+const maxDone = 50
+
+// StepDone says that somebody did, answered or skipped the card's step. Count is how many steps were done when the
+// button was made, so that two presses count as one.
+type StepDone struct {
+	Done
+	Count   int
+	Skipped bool
+}
+
+func (e StepDone) apply(m *move) {
+	state := &m.state
+	lead := state.Lead()
+	_, wasAsked := state.FindOpenQuestion(FindAskingStep(e.Step))
+	isOfCard := !lead.IsWaiting() && (lead.Advised().Primary().Class == e.Class || wasAsked)
+	if !isOfCard || len(state.DoneSteps()) != e.Count || len(state.Done) >= maxDone {
+		return
+	}
+
+	step := e.Done
+	step.At, step.Occurrence = m.now, state.Occurrence
+
+	if e.Skipped {
+		step = Done{Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Occurrence: state.Occurrence}
+		state.Skipped = keepLast(state.Skipped, step, maxDone)
+		m.log(Entry{What: StepSkipped, By: e.By, Step: &step})
+		return
+	}
+
+	if loss := state.describeShownLoss(); e.Question != "" && loss.Times > 0 {
+		step.Loss = loss
+	}
+	step.Subject = lead.Subject
+	step.Before = lead.describeMeasure(*lead.Advised(), e.Class)
+
+	state.Done = append(slices.Clip(state.Done), step)
+	m.log(Entry{What: StepTaken, By: e.By, Step: &step})
+
+	m.checkWithin(time.Minute)
+	m.checksNow = step.isClue()
+}
+
+// DoneSteps returns the ids of the steps in the card's playbook that count as done or skipped.
+func (s State) DoneSteps() (ids []string) {
 	for _, step := range slices.Concat(s.Done, s.Skipped) {
-		if s.isDoneForCard(step) {
+		if s.countsAsDone(step) {
 			ids = append(ids, step.Step)
 		}
 	}
 	return ids
 }
 
-// isDoneForCard reports whether a step that somebody did still counts as done in the playbook that the card shows now.
-// It doesn't if it was for another occurrence, cause or lost consumer, if its answer was taken back, or if it has to be
-// done again.
-func (s *State) isDoneForCard(step Done) bool {
-	isOfPlaybook := s.isOfOccurrence(step) && (step.Class == s.advisedClass() || s.survivesNewClass(step))
-	if step.Loss.Times > 0 {
-		isOfLoss := s.isAboutShownLoss(step) || (isOfPlaybook && !s.showsSeparateLoss(step))
-		isOfPlaybook = isOfLoss && !eviction.HitsOthers(s.describeShownLoss(), step.Loss)
-	}
-
-	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
-}
-
-// survivesNewClass reports whether a playbook step still counts as done after the diagnosis has changed its mind about
-// why a consumer was lost. An answer about what the consumer's log says stays true whatever the cause. And all steps
-// for a session timeout stay done when the timeout turns out to be a dead process.
-func (s *State) survivesNewClass(step Done) bool {
-	isRenamed := step.Class == diagnose.SessionTimeout && s.advisedClass() == diagnose.ProcessGone
-	mayStillHold := isRenamed || step.isChoice()
-
-	if !mayStillHold || s.Advised() == nil {
+// countsAsDone is false for a step of another occurrence, cause or lost consumer, for an answer that was taken back,
+// and for a cache's slots that were raised by too little.
+func (s State) countsAsDone(step Done) bool {
+	lead := s.Lead()
+	if lead.IsWaiting() {
 		return false
 	}
 
-	lost := s.Advised().Primary().Dropout().At
-	isAboutLoss := isRenamed || !lost.IsZero()
+	advised := lead.Advised().Primary()
+	isOfPlaybook := step.Occurrence == s.Occurrence && (step.Class == advised.Class || lead.survivesNewClass(step, advised))
 
-	return isAboutLoss && step.Subject == s.Lead && step.At.After(lost)
+	if step.Loss.Times > 0 {
+		shown := eviction.Describe(advised)
+		isSameLoss := step.Subject == lead.Subject && eviction.IsSameLoss(step.Loss, shown)
+		isSeparateLoss := shown.First.After(step.At) && lead.Spell.Losses.Gap == 0
+		isOfPlaybook = (isSameLoss || (isOfPlaybook && !isSeparateLoss)) && !eviction.HitsOthers(shown, step.Loss)
+	}
+
+	fellShort := step.HasFailed() && step.Class.Is(diagnose.FullCache) && lead.Spell.Fix.ChangesSetting()
+	return isOfPlaybook && !fellShort && step.WithdrawnBy == ""
 }
 
-// fellShort reports whether a playbook step that somebody marked as done was too small a fix for a broker's full fetch
-// session cache: max.incremental.fetch.session.cache.slots was raised, but a later check found that the step hadn't
-// helped. The card then advises the step again.
-func (s *State) fellShort(d Done) bool {
-	hasFailed := !d.Judged.IsZero() && !d.Worked && !d.Uncredited
-	return hasFailed && d.Class.Is(diagnose.FullCache) && s.Fix.ChangesSetting()
+// survivesNewClass reports whether a step still counts after the cause of a loss has changed. What a log says stays
+// true, and the steps for a session timeout hold when that turns out to be a dead process.
+func (c *Case) survivesNewClass(step Done, advised diagnose.Finding) bool {
+	isRenamed := step.Class == diagnose.SessionTimeout && advised.Class == diagnose.ProcessGone
+	lost := advised.Dropout().At
+	return (isRenamed || (step.isChoice() && !lost.IsZero())) && step.Subject == c.Subject && step.At.After(lost)
 }
 
-// apply records that somebody did or skipped a playbook step. It ignores a second press of the same Slack button, and a
-// button from a playbook that the card no longer shows, unless that button answers a question which is still open.
-func (e StepDone) apply(m *move) {
-	state := &m.state
-	_, wasAsked := state.FindOpenQuestion(FindAskingStep(e.Step))
-
-	if state.Diagnosis == nil || (state.advisedClass() != e.Class && !wasAsked) {
-		return
-	}
-	if len(state.DoneSteps()) != e.Count || len(state.Done) >= maxDone {
-		return
+// describeMeasure returns the figure that a step should improve: a group's lag, or the strongest observation of a class.
+func (c *Case) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.Class) string {
+	if !c.Spell.Stopped.IsZero() || c.Last.isBehind() {
+		return "lag " + say.Count(c.Last.lag())
 	}
 
-	step := Done{
-		Class:      e.Class,
-		Step:       e.Step,
-		Title:      e.Title,
-		By:         e.By,
-		ByID:       e.ByID,
-		At:         m.now,
-		Occurrence: state.Occurrence,
-	}
-
-	if e.Skipped {
-		state.Skipped = keepLast(state.Skipped, step, maxDone)
-		m.requestEdit()
-		return
-	}
-
-	step.Wait = e.Wait
-	step.Restarts = e.Restarts
-	step.StopsConsumers = e.StopsConsumers
-	step.Question = e.Question
-	step.Answer = e.Answer
-	step.Found = e.Found
-	step.Subject = state.leadSubject()
-	if loss := state.describeShownLoss(); e.Question != "" && loss.Times > 0 {
-		step.Loss = loss
-	}
-
-	step.Urgency = state.urgency()
-	step.Before = state.LeadStanding().describeMeasure(*state.Advised(), e.Class)
-	state.Done = append(state.Done, step)
-
-	m.requestEdit()
-	m.checkWithin(time.Minute)
-	m.checkNow = m.checkNow || step.isClue()
-}
-
-// describeMeasure returns, in words, the figure that a playbook step should improve, so that the card can compare
-// before and after. For a group that has stopped or is behind, that is the lag, as in "lag 1,200". Otherwise it is the
-// main piece of evidence in the finding of the given class, or "" if the diagnosis has no such finding.
-func (s Standing) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.Class) string {
-	if !s.Course.Stopped.IsZero() || s.Sign.Kind == diagnose.SignBehind {
-		return "lag " + say.Count(s.lag())
-	}
-	if i := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Class == class }); i >= 0 {
-		return verdictOf(diagnosis.Findings[i], s.At).Observed
+	for _, finding := range diagnosis.Findings {
+		if finding.Class == class {
+			return verdictOf(finding, c.Last.At).Observed
+		}
 	}
 	return ""
 }
 
-// describeMembers says how many members the group has, or "" if it has none. Most playbook steps for a group test their
-// success by that number.
-func (s Standing) describeMembers() string {
-	if s.Traits.Members == 0 {
-		return ""
-	}
-	return "the group has " + say.Plural(s.Traits.Members, "member", "members")
-}
-
-// restartShowsWithin is how long a group needs to commit again after a restart: the default session timeout, a
-// rebalance and a commit. A step gets no credit if the group stayed stopped for longer after it.
-const restartShowsWithin = time.Minute
-
-func (m *move) checkSteps(e Examined) {
-	for i := range m.state.Done {
-		if step := &m.state.Done[i]; step.Pending() {
-			m.judgeStepIfDue(step, e)
-		}
-	}
-}
-
-// judgeStepIfDue decides whether a playbook step that somebody has marked as done, such as restarting the consumers,
-// has helped. It decides only once the group or broker is better, or once the step clearly wasn't enough, for example
-// because the step's waiting time is over and the trouble goes on. The result is stored in step for the card. A step
-// that wasn't enough also gets a reply in the Slack thread.
-func (m *move) judgeStepIfDue(step *Done, e Examined) {
-	state := &m.state
-	diagnosis := e.Diagnosis
-
-	standing := state.standingOf("", step.Subject)
-	if !state.isOfOccurrence(*step) || standing.At.IsZero() { // its trouble is no longer the card's
-		step.Wait = 0
-		return
-	}
-
-	isWaitOver := !m.now.Before(step.At.Add(step.Wait))
-	hasRecovered := state.recoveredAt().After(step.At)
-	passesOwnCheck := slices.Contains(e.Worked, step.Step) && diagnosis.At.After(step.At)
-
-	// A fault that comes and goes, such as evictions, has to stay away for the step's whole waiting time. A continuous
-	// fault can be judged at once, and so can a mere restart once the group has recovered.
-	isDue := isWaitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && hasRecovered)
-	isBetter := isDue && standing.isBetterSince(step.At) && (passesOwnCheck || hasRecovered)
-	hasFailed := (isWaitOver && !standing.isUnsettledSince(step.At)) || standing.isEvictedDespite(*step)
-	if !isBetter && !hasFailed {
-		return
-	}
-
-	step.Judged = m.now
-	step.After = standing.describeMeasure(diagnosis, step.Class)
-	step.Later = changelog.FindLastChange(diagnosis, step.At)
-	step.LastStopped = standing.Course.LastStopped
-
-	isEffectSeen := !slices.Contains(e.Unseen, step.Step)
-	deservesCredit := isEffectSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShowsWithin
-	step.Worked = isBetter && deservesCredit
-	step.Uncredited = isBetter && !deservesCredit
-
-	step.Passed = passesOwnCheck && isEffectSeen && !isBetter
-	if step.Passed {
-		step.Saw = cmp.Or(findRuledOut(diagnosis, step.Class), standing.describeMembers())
-	}
-
-	// A step that has worked needs no reply, because the incident's end gets one. Only a step that wasn't enough is
-	// reported.
-	m.requestEdit()
-	if !isBetter || standing.fallsBehind() {
-		m.reply(Say{Line: LineStep, Step: new(*step)})
-	}
-}
-
-// isBetterSince reports whether a group or cluster has improved since somebody carried out a playbook step at the given
-// time. It has if it is healthy now. A group has also improved if it has begun to consume again since then, and no
-// longer has the highest urgency, Act now.
-func (s Standing) isBetterSince(at time.Time) bool {
-	switch {
-	case !s.Course.Ailed: // its health was never measured to be bad, so nothing speaks against it
-		return true
-	case s.Course.Halt.isActive():
-		return false
-	}
-
-	return s.State == diagnose.Healthy || (s.Course.Resumed.After(at) && !s.IsUrgent())
-}
-
-func (s Standing) fallsBehind() bool {
-	return s.State == diagnose.Unhealthy && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
-}
-
-// isUnsettledSince reports whether it is too early to say that a step done at the given time has failed. That is so if
-// the subject's health can't be measured. It is also so for a group with repeated evictions that has had none since the
-// step.
-func (s Standing) isUnsettledSince(at time.Time) bool {
-	isUnmeasured := s.Course.Ailed && s.State == diagnose.HealthUnknown
-	awaitsEviction := s.isLooping() && s.Evicted.Before(at)
-	return isUnmeasured || awaitsEviction
-}
-
-// CheckBy returns when the bot next has to check whether a playbook step has helped. After somebody marks a step as
-// done in Slack, the step gets a waiting time to take effect, and CheckBy returns the earliest end of such a wait. It
-// is zero if no step awaits its result.
+// CheckBy returns when the next step has to be judged, and zero if none awaits that.
 func (s State) CheckBy() (at time.Time) {
-	for _, x := range s.Done {
-		if x.Pending() {
-			at = timeline.EarliestKnown(at, x.At.Add(x.Wait))
+	for _, step := range s.Done {
+		if step.Pending() {
+			at = timeline.EarliestKnown(at, step.At.Add(step.Wait))
 		}
 	}
 	return at
+}
+
+// judgeSteps judges the steps that were done for a case, once it is better or they clearly weren't enough. Only a step
+// that wasn't enough gets a reply, because the incident's end gets one anyway.
+func (m *move) judgeSteps(c *Case, e Checked) {
+	state := &m.state
+	state.Done = slices.Clone(state.Done)
+
+	for i := range state.Done {
+		step := &state.Done[i]
+		isOfCase := step.Subject == c.Subject || (step.Subject.IsOfBrokers() && c.Subject.IsOfBrokers())
+
+		switch {
+		case !step.Pending() || !isOfCase:
+		case step.Occurrence != state.Occurrence:
+			step.Wait = 0
+		case c.judgeStep(step, e, m.now):
+			m.log(Entry{What: StepChecked, By: step.By, Step: new(*step)})
+
+			fallsBehind := c.Last.State == diagnose.Unhealthy && c.Last.isBehind() && c.Last.Sign.PerMinute > 0
+			if step.HasFailed() || fallsBehind {
+				m.reply(Say{Line: LineStep, Step: new(*step)})
+			}
+		}
+	}
+}
+
+// judgeStep reports whether it could judge the step.
+func (c *Case) judgeStep(step *Done, e Checked, now time.Time) bool {
+	// A group commits within a session timeout, a rebalance and a commit interval of the restart that helps it.
+	const restartShowsWithin = time.Minute
+
+	spell := &c.Spell
+	diagnosis := e.Diagnosis
+	isWaitOver := !now.Before(step.At.Add(step.Wait))
+	hasRecovered := spell.IsTroubled() && spell.Ended.After(step.At)
+	isFixed := !spell.Fix.At.IsZero()
+	passesOwnTest := slices.Contains(e.Worked, step.Step) && diagnosis.At.After(step.At)
+
+	// A fault that comes and goes has to stay away for the whole wait.
+	isDue := isWaitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && hasRecovered)
+	isBetter := isFixed || (isDue && c.isBetterSince(step.At) && (passesOwnTest || hasRecovered))
+	hasFailed := (isWaitOver && !c.isUnsettledSince(step.At)) || c.isEvictedDespite(*step)
+	if !isBetter && !hasFailed {
+		return false
+	}
+
+	step.Judged, step.LastStopped = now, spell.Stop.Seen
+	step.After = c.describeMeasure(diagnosis, step.Class)
+	step.Later = changelog.FindLastChange(diagnosis, step.At)
+
+	isSeen := !slices.Contains(e.Unseen, step.Step)
+	deservesCredit := isSeen && (isFixed || (step.Later == nil && step.LastStopped.Sub(step.At) < restartShowsWithin))
+	step.Worked = isBetter && deservesCredit
+	step.Uncredited = isBetter && !deservesCredit
+	step.Passed = !isBetter && passesOwnTest && isSeen
+
+	if members := c.Last.Traits.Members; step.Passed && members > 0 {
+		step.Saw = "the group has " + say.Plural(members, "member", "members")
+	}
+	if step.Passed {
+		step.Saw = cmp.Or(findRuledOut(diagnosis, step.Class), step.Saw)
+	}
+	return true
+}
+
+func (c *Case) isBetterSince(at time.Time) bool {
+	spell := &c.Spell
+	readsAgain := spell.Stop.Resumed.After(at) && spell.Level < Outage
+	return !spell.IsTroubled() || (!spell.Stop.Holds() && (spell.IsWell() || readsAgain))
+}
+
+// isUnsettledSince reports whether it is too early to call a step failed: health can't be measured, or a loop's next
+// eviction is still due.
+func (c *Case) isUnsettledSince(at time.Time) bool {
+	isUnmeasured := c.Spell.IsTroubled() && (c.Blind != "" || c.Last.State == diagnose.HealthUnknown)
+	awaitsEviction := c.Last.isLooping() && c.Spell.Losses.Last.Before(at)
+	awaitsRecovery := c.IsInTrouble() && c.Spell.IsWell()
+	return isUnmeasured || awaitsEviction || awaitsRecovery
+}
+
+// DoneWithin is how long before pressing Done somebody may have carried a step out.
+const DoneWithin = 10 * time.Minute
+
+// isEvictedDespite reports whether evictions go on after a step. If the consumers were seen to restart for it, any
+// eviction of the new ones counts. Otherwise an early one may be of a batch that began before the step.
+func (c *Case) isEvictedDespite(step Done) bool {
+	losses := &c.Spell.Losses
+	if restart := losses.Evictions.Restart; step.StopsConsumers && restart.At.After(step.At.Add(-DoneWithin)) {
+		return restart.Relapses > 0 && losses.Evictions.Last.After(step.At)
+	}
+
+	changed := timeline.Later(losses.Restarted, step.At)
+	return c.Last.isLooping() && losses.Last.After(changed.Add(losses.findGrace()))
 }

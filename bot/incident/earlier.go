@@ -2,40 +2,118 @@ package incident
 
 import (
 	"cmp"
-	"time"
+	"maps"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// Earlier returns what the next diagnosis needs to know of the incident's past: when the trouble began, which causes
-// were named, and when the group last recovered. recovered is when the group's trouble on another card was over: see
-// [Index.FindLastRecovery].
-func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
-	earlier := &diagnose.Earlier{Recovered: timeline.Later(recovered, s.EndedBefore)}
+// A diagnosis sees only some minutes. What the rules need of the time before goes into its evidence.
 
-	if s.hasRecovered() || s.IsBetweenFlaps() { // trouble that is found now is a relapse, with a beginning of its own
-		earlier.Recovered = timeline.Later(cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince), earlier.Recovered)
-		return earlier
+// recall returns when the case's trouble began and which causes it has had, or else when it last recovered.
+func (c *Case) recall() *diagnose.Earlier {
+	spell := &c.Spell
+	if c.IsWaiting() || !spell.Ended.IsZero() { // trouble that is found now has a beginning of its own
+		return &diagnose.Earlier{Recovered: timeline.Later(spell.Ended, c.Recovered)}
 	}
 
-	earlier.Began, _ = s.Span()
-
-	cause := s.cause()
-	if s.Diagnosis == nil || s.Lead.isOtherGroupThan(cause) {
-		return earlier
+	earlier := &diagnose.Earlier{Recovered: c.Recovered, Began: spell.Began, Rates: spell.Rates}
+	for _, named := range c.ListNamed() {
+		if named.Subject == c.Cause().Subject && namesCause(diagnose.Finding{Class: named.Class}) {
+			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: named.Class, At: named.At})
+		}
 	}
+	return earlier
+}
 
-	origin := s.findOrigin()
-	earlier.Began = timeline.EarliestKnown(earlier.Began, origin.Onset)
-	earlier.Rates = origin.Rates
+// Recall returns what a diagnosis of the card's lead has to know of its past.
+func (s State) Recall() *diagnose.Earlier { return s.Lead().recall() }
 
-	for _, entry := range s.History {
-		isOwn := entry.Subject == cause.Subject && !entry.At.Before(s.Since)
-		if isOwn && namesCause(diagnose.Finding{Class: entry.Class}) {
-			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: entry.Class, At: entry.At})
+// RecallGroups returns what incidents know of the groups that a diagnosis of target may look at, sorted by id. Of a
+// group's cases the one that is still open counts, or else the one that ended last.
+func RecallGroups(states []State, target diagnose.Target) []diagnose.EarlierGroup {
+	const most = 50
+
+	byID := map[string]diagnose.EarlierGroup{}
+	for _, state := range states {
+		for c := range state.each() {
+			isAsked := c.Cluster == target.Cluster && cmp.Or(target.Group, c.Subject.Name) == c.Subject.Name
+			if !isAsked || !c.Subject.IsGroup() || !c.Spell.IsTroubled() || c.Closure() != nil {
+				continue
+			}
+
+			recalled := state.recallGroup(c)
+			if known, isKnown := byID[recalled.ID]; !isKnown || compareByRecovery(recalled, known) < 0 {
+				byID[recalled.ID] = recalled
+			}
 		}
 	}
 
-	return earlier
+	groups := slices.SortedFunc(maps.Values(byID), func(a, b diagnose.EarlierGroup) int {
+		return cmp.Or(compareByRecovery(a, b), cmp.Compare(a.ID, b.ID))
+	})
+	groups = groups[:min(len(groups), most)]
+	slices.SortFunc(groups, func(a, b diagnose.EarlierGroup) int { return cmp.Compare(a.ID, b.ID) })
+	return groups
+}
+
+// compareByRecovery puts groups that are still in trouble first, and then the latest recovery.
+func compareByRecovery(a, b diagnose.EarlierGroup) int {
+	if a.Recovered.IsZero() || b.Recovered.IsZero() {
+		return a.Recovered.Compare(b.Recovered)
+	}
+	return b.Recovered.Compare(a.Recovered)
+}
+
+func (s State) recallGroup(c *Case) diagnose.EarlierGroup {
+	spell := &c.Spell
+	group := diagnose.EarlierGroup{
+		ID:         c.Subject.Name,
+		Fixed:      spell.Fix.ChangesSetting() || !spell.Fix.At.IsZero(),
+		Redeployed: spell.Fix.Mended,
+	}
+
+	for _, step := range s.Done {
+		if (step.StopsConsumers || step.Restarts) && s.Check.Last.Sub(step.At) < relapseWithin {
+			group.RestartsDone = append(group.RestartsDone, step.At)
+		}
+	}
+
+	if c.IsOpen() {
+		group.Began, group.LooksHealthy = spell.Began, spell.IsWell()
+	} else {
+		group.Recovered = spell.Ended.Add(-sameEviction) // that check may have missed an eviction in its last seconds
+	}
+
+	cause := c.Advised().Primary()
+	if c.Key != s.Lead().Key || subjectOf(cause) != c.Subject {
+		return group
+	}
+
+	group.Answers = s.listGivenAnswers()
+
+	missing := spell.Losses.Missing
+	isMissing := !missing.At.IsZero() && missing.At.Sub(cause.Dropout().At).Abs() < sameEviction
+	if isMissing {
+		group.MembersBefore = missing.MembersBefore
+	}
+
+	isChange := func(step Done) bool { return step.Occurrence == s.Occurrence && step.Wait > 0 }
+	isDealtWith := group.Fixed || c.Last.Retired || slices.ContainsFunc(s.Done, isChange)
+
+	if eviction.IsTold(cause) && !cause.IsOver() && (isMissing || !isDealtWith) {
+		group.Unresolved = &diagnose.Finding{
+			Class:        cause.Class,
+			Family:       cause.Family,
+			Confidence:   cause.Confidence,
+			Past:         cmp.Or(cause.Past, cause.Headline),
+			Alternatives: cause.Alternatives,
+			Scope:        cause.Scope,
+			Facts:        cause.Facts,
+			Reader:       cause.Reader,
+		}
+	}
+	return group
 }

@@ -1,188 +1,93 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// Trouble that keeps coming back and passing by itself is flapping. The card then stays open, and people aren't
-// mentioned or paged anew for each flap. An outage that differs from the earlier flaps must still reach them.
+// Trouble that keeps coming back and passing by itself is flapping. Its card then stays open, and nobody is mentioned
+// or paged anew for each flap. An outage that differs from the flaps must still reach people.
 
 const (
-	// relapsesToFlap is the number of quick relapses from which an incident is flapping, and stays open between them.
+	// relapseWithin is how soon trouble must be back to count towards flapping, and how long flapping must pause to end.
+	relapseWithin  = time.Hour
 	relapsesToFlap = 3
-	// flappingEndsAfter is how long trouble may last without a break and still count as one more flap.
-	flappingEndsAfter = 30 * time.Minute
-	// shortestFlapLimit is how long an outage may always last and still count as a flap, however brief the earlier
-	// flaps were. Checks measure the length of a brief flap only roughly.
-	shortestFlapLimit = 5 * time.Minute
+	// A flap may last twice as long as the longest before it, within these bounds. Checks time a brief one only roughly.
+	shortestFlapLimit, longestFlapLimit = 5 * time.Minute, 30 * time.Minute
 )
 
-// Flaps sums up the spells of trouble that came and passed in a row of quick relapses. One occurrence may have several
-// such spells.
+// Flaps sums up the spells before this one that have followed each other closely.
 type Flaps struct {
-	// Causes are the classes that the card has named for the flaps. Each is stored as its [diagnose.Class.Timeout], so
-	// that a hang and the eviction that ends it count as one cause.
-	Causes []diagnose.Class `json:"causes,omitempty"`
-	// Longest is the length of the longest flap. Extent is how much of the group stood still in the worst flap.
-	Longest time.Duration `json:"longest,omitempty"`
-	Extent  Extent        `json:"extent,omitempty"`
-	// Further counts the additional times that the group stopped and resumed before the card counted as recovered.
-	// [State.Occurrence] misses those, so they are added when the card says how often the trouble has come.
-	Further int `json:"further,omitempty"`
-	// Ended is set when an outage was too long or too different to count as one more flap, so that the flapping ended.
-	// It is the time at which that outage began.
+	Relapses int `json:"relapses,omitempty"`
+	// Causes has each cause as its [diagnose.Class.Timeout], so that a hang and the eviction that ends it are one.
+	Causes  []diagnose.Class `json:"causes,omitempty"`
+	Longest time.Duration    `json:"longest,omitempty"`
+	Level   Level            `json:"level,omitempty"`
+	// Ended is when an outage unlike those ended the flapping.
 	Ended time.Time `json:"ended,omitzero"`
 }
 
-// noteFlap records the length, extent and causes of a spell of trouble that has just passed, in [State.Flaps]. If the
-// trouble keeps coming back, a worse outage is recognised by comparing it with those. course is the subject's history
-// up to the last check before the trouble passed.
-func (m *move) noteFlap(course Course) {
-	flaps := &m.state.Flaps
-	flaps.Longest = max(flaps.Longest, m.now.Sub(course.UnwellSince))
-	flaps.Extent = max(flaps.Extent, course.Extent)
+// IsFlapping reports whether the trouble has come back so often that the card stays open in between.
+func (f *Flaps) IsFlapping() bool { return f.Relapses >= relapsesToFlap }
 
-	for _, entry := range m.state.History {
-		if !entry.At.Before(m.state.Since) {
-			flaps.Causes = appendNew(flaps.Causes, entry.Class.Timeout())
-		}
-	}
-}
-
-// takeStallsAsFlaps returns the measurement of a group that stalls again and again, changed to "well" if the group is
-// consuming at the moment.
-//
-// A diagnosis calls such a group unwell even between stalls, because of their number. The card would then never
-// recover, so the next stall wouldn't count as a relapse, and the incident would never be recognised as flapping.
-func (m *move) takeStallsAsFlaps(standing Standing) Standing {
-	state := &m.state
-	course := state.LeadStanding().Course
-
-	hasHadOutages := state.Flapping || (course.Urgent && state.Relapses+course.Stops >= relapsesToFlap)
-	showsOnlyStalls := standing.Sign.Kind == diagnose.SignRepeatedStalls && standing.Class == diagnose.Anomaly
-	if !showsOnlyStalls || !hasHadOutages {
-		return standing
+// sumUpFlaps returns the flaps of the spell that follows the present one.
+func (c *Case) sumUpFlaps(now time.Time) Flaps {
+	spell := &c.Spell
+	if !spell.IsTroubled() || now.Sub(spell.Ended) >= relapseWithin {
+		return Flaps{}
 	}
 
-	if standing.AtRest > 0 || course.Halt.follow(standing).isActive() { // it may be in a stall right now
-		standing.markPending()
-		return standing
+	flaps := spell.Flaps
+	flaps.Relapses++
+	flaps.Level = max(flaps.Level, spell.Worst.Level)
+
+	lastBegan := timeline.Later(spell.Troubled, spell.Stop.Since)
+	flaps.Longest = max(flaps.Longest, spell.Improved.Sub(lastBegan))
+
+	for _, named := range c.ListNamed() {
+		flaps.Causes = appendNew(flaps.Causes, named.Class.Timeout())
 	}
-
-	standing.State = diagnose.Healthy
-	return standing
+	return flaps
 }
 
-// beginLullBetweenStalls handles a group that keeps stalling, at a moment when it consumes again. It marks the incident
-// as flapping, and puts the diagnosis that the stalls repeat on the card. The next stall then counts as a relapse.
-func (m *move) beginLullBetweenStalls(diagnosis diagnose.Diagnosis, standing Standing) {
-	state := &m.state
-	state.Flapping = true
-	state.Relapses = max(state.Relapses, relapsesToFlap)
-	state.Flaps.Further += max(0, standing.Course.Stops-1)
-	state.Flaps.Causes = appendNew(state.Flaps.Causes, diagnosis.Primary().Class)
-	state.Lull = m.now
-
-	m.reviseVerdict(verdict{diagnosis, standing.Urgency})
-	m.shown = true
+// stallsRepeatedly reports whether a group with several outages behind it is between two stalls. A diagnosis calls such
+// a group unhealthy for their number, so its spell would never end.
+func (s *Spell) stallsRepeatedly(r *Reading) bool {
+	hasHadOutages := s.Flaps.IsFlapping() || (s.Worst.Level >= Outage && s.Flaps.Relapses+s.Stops >= relapsesToFlap)
+	return hasHadOutages && r.Sign.Kind == diagnose.SignRepeatedStalls && r.Class == diagnose.Anomaly
 }
 
-// resemble reports whether the present outage is like the earlier short ones (the flaps), so that people needn't be
-// mentioned for it. It must have one of their causes, stop no more of the group, and not have lasted twice as long as
-// the longest of them. An empty group counts as no worse than one whose members consume nothing.
-func (f Flaps) resemble(cause diagnose.Class, extent Extent, lasted time.Duration) bool {
-	hasOtherCause := cause.Decides() && !slices.Contains(f.Causes, cause.Timeout())
-	stopsMore := min(extent, ExtentAll) > f.Extent
-	lastsLonger := lasted >= max(2*f.Longest, shortestFlapLimit)
-
-	return !hasOtherCause && !stopsMore && !lastsLonger
+// pauseBetweenStalls ends the spell of such a group, and makes it flap. Its next stall is then a relapse.
+func (c *Case) pauseBetweenStalls(diagnosis *diagnose.Diagnosis, now time.Time) {
+	spell := &c.Spell
+	c.Times += max(0, spell.Stops-1)
+	spell.Flaps.Relapses = max(spell.Flaps.Relapses, relapsesToFlap)
+	spell.Ended, spell.Level = now, Trouble
+	c.name(diagnosis, now)
 }
 
-// reviewFlapping checks an incident whose trouble keeps coming and going (flapping), and which has therefore stopped
-// alarming people at each return. If the present outage differs from the earlier short ones, or the trouble has lasted
-// for 30 minutes (flappingEndsAfter), the incident no longer counts as flapping. It then mentions and pages people like
-// any other.
-func (m *move) reviewFlapping() {
-	state := &m.state
-	if !state.Flapping {
+// reviewFlapping ends the flapping if the present trouble is unlike the flaps. People are then told as for any outage.
+func (c *Case) reviewFlapping(now time.Time) {
+	spell := &c.Spell
+	flaps := spell.Flaps
+	if !flaps.IsFlapping() || spell.IsWell() || flaps.Longest == 0 {
 		return
 	}
 
-	lead := state.LeadStanding()
-	began := cmp.Or(lead.Course.UnwellSince, m.now)
-	unwellFor := m.now.Sub(began)
+	cause := spell.Cause.Primary().Class
+	lasted := now.Sub(timeline.Later(spell.Troubled, spell.Improved))
+	hasOtherCause := cause.Decides() && !slices.Contains(flaps.Causes, cause.Timeout())
+	isLonger := lasted >= max(2*flaps.Longest, shortestFlapLimit)
+	isOtherOutage := spell.Level >= Outage && (hasOtherCause || isLonger || spell.Level > flaps.Level)
 
-	isOutage := lead.State == diagnose.Unhealthy && lead.IsUrgent()
-	isOtherOutage := isOutage && !state.Flaps.resemble(state.cause().Class, lead.Course.Extent, unwellFor)
-	if !isOtherOutage && unwellFor < flappingEndsAfter {
-		return
-	}
-
-	state.Flapping = false
-	state.Flaps = Flaps{Ended: began}
-	state.Relapses = 0
-	state.Calls = 0
-	m.requestEdit()
-
-	// People need no second mention if they were mentioned after this outage began, or have answered the card since. A
-	// mere reminder doesn't count, because it still called the outage a flap.
-	knowsOnlyFlaps := state.Known.At.Before(began) || state.Unanswered.IsReminder
-
-	switch {
-	case isOutage && knowsOnlyFlaps:
-		m.forgetKnown()
-	case state.AckedBy != "": // no mention will come, so the channel has to see it
-		m.reply(Say{Line: LineRefired, Occurrence: state.Occurrence, Now: state.Diagnosis, Broadcast: true})
+	if isOtherOutage || lasted >= longestFlapLimit {
+		spell.Flaps = Flaps{Ended: now}
+		c.forgetTold(spell.Troubled)
 	}
 }
 
-// noteLull handles a card that stays open because its trouble keeps coming back. When everything on that card is
-// healthy again, it stores the time and asks for the Slack message to be updated. The time stays until a check finds
-// trouble, even if checks in between can't measure anything, so that the next trouble counts as a new relapse.
-func (m *move) noteLull() {
-	state := &m.state
-	if state.Lull.IsZero() && state.IsAiling() && state.IsBetweenFlaps() {
-		state.Lull = m.now
-		m.requestEdit()
-	}
-}
-
-// CountTimes returns how often the incident's trouble has come, counting the first time and each relapse. It returns 1
-// if the latest relapse is an eviction with another cause than all earlier ones, since that is no repetition.
-func (s State) CountTimes() int {
-	cause := s.cause().Class
-
-	var earlier []diagnose.Class
-	for _, entry := range s.History {
-		if entry.At.Before(s.Since) && entry.Class.Decides() {
-			earlier = append(earlier, entry.Class)
-		}
-	}
-
-	isNewCause := cause.Is(diagnose.TellsLosses) && cause.Decides() && !slices.ContainsFunc(earlier, cause.IsSameCause)
-	if isNewCause && len(earlier) > 0 {
-		return 1
-	}
-
-	return s.Occurrence + s.Flaps.Further
-}
-
-// IsBetweenFlaps reports whether the incident's trouble keeps coming and going (flapping), and its groups or brokers
-// are healthy at the moment. The card stays open only because the trouble is expected back.
-func (s State) IsBetweenFlaps() bool {
-	isUnrecovered := func(x Standing) bool { return !x.HasRecovered() }
-	isUnwell := func(x Standing) bool { return x.State == diagnose.Unhealthy }
-
-	switch {
-	case !s.Flapping:
-		return false
-	case s.Lull.IsZero():
-		return !slices.ContainsFunc(s.listAiled(), isUnrecovered)
-	}
-
-	return !slices.ContainsFunc(s.listAiled(), isUnwell)
-}
+// IsBetweenFlaps reports whether the subject has recovered, and its card stays open only because it flaps.
+func (s *Spell) IsBetweenFlaps() bool { return s.Flaps.IsFlapping() && !s.Ended.IsZero() }

@@ -7,19 +7,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// What people know and Kafka doesn't show: a log, and a remark.
-
-// The state keeps only the newest logs and notes. Older notes remain in the timeline.
-const maxLogs, maxNotes = 3, 20
+// What people know and Kafka doesn't show: a remark, a log, and what the cause really was. The state keeps the newest
+// of each, and the incident's log keeps them all.
+const maxNotes, maxLogs, maxCorrections = 20, 3, 20
 
 // Note is what somebody said in the thread.
 type Note struct {
-	// Asked says that the note is a question which the bot couldn't answer. Only earlier releases kept those.
-	Asked bool      `json:"asked,omitempty"`
-	By    string    `json:"by"`
-	ByID  string    `json:"by_id,omitempty"`
-	At    time.Time `json:"at"`
-	Text  string    `json:"text"`
+	By   string    `json:"by"`
+	ByID string    `json:"by_id,omitempty"`
+	At   time.Time `json:"at"`
+	Text string    `json:"text"`
+	// Asked says that the note is a question which the bot couldn't answer.
+	Asked bool `json:"asked,omitempty"`
 }
 
 // Noted says that somebody made a remark.
@@ -28,6 +27,7 @@ type Noted struct{ Note }
 func (e Noted) apply(m *move) {
 	e.At = m.now
 	m.state.Notes = keepLast(m.state.Notes, e.Note, maxNotes)
+	m.log(Entry{What: NoteMade, By: e.By, Text: e.Text})
 }
 
 // GivenLog is what is kept of a log that somebody gave as evidence.
@@ -36,69 +36,77 @@ type GivenLog struct {
 	ByID  string                `json:"by_id,omitempty"`
 	At    time.Time             `json:"at"`
 	Lines []diagnose.LogFinding `json:"lines"`
-	// Decided is the cause that the log has established. It is empty if the log established none.
+	// Decided is the cause that the log has established, if any.
 	Decided diagnose.Class `json:"decided,omitempty"`
 }
 
-// LogGiven is the event that somebody has given the bot a log, such as a consumer's, to use as evidence.
+// LogGiven says that somebody has given a log. Diagnosis is set if the log has decided a cause.
 type LogGiven struct {
-	Log GivenLog
-	// Diagnosis is the diagnosis whose cause the log has decided. It is nil if the log decided none.
-	Diagnosis *diagnose.Diagnosis
-	// EvidenceID is the id of that diagnosis's stored evidence.
+	Log        GivenLog
+	Diagnosis  *diagnose.Diagnosis
 	EvidenceID string
 }
 
-// apply handles a log, such as a consumer's, that somebody has given to the bot. It stores the log with the incident.
-// If the log has established the cause of the group's trouble, the card shows that cause and the bot says so in the
-// thread. The card's colour stays as it is, because only checks measure health.
+// apply lets a log change the cause, but never the level: only a check measures health.
 func (e LogGiven) apply(m *move) {
-	state := &m.state
+	lead := m.state.Lead()
+	previous := lead.Spell.Cause
 
-	appearanceBefore := state.readAppearance()
-	defer m.noteTurn(appearanceBefore, e.EvidenceID)
+	if e.Diagnosis != nil && previous != nil && lead.Subject.IsGroup() && subjectOf(e.Diagnosis.Primary()) == lead.Subject {
+		e.Log.Decided = e.Diagnosis.Primary().Class
+		lead.Spell.Rival = Cause{}
+		lead.name(e.Diagnosis, m.now)
+		lead.Latest, lead.Last.Class = nil, e.Log.Decided
 
-	previous := state.Diagnosis
-	decided := e.Diagnosis
-	decidesForLead := decided != nil && state.Lead.isGroup() && decided.Primary().Subject == state.Lead.String()
-
-	if previous != nil && decidesForLead {
-		e.Log.Decided = decided.Primary().Class
-		state.Rival = Cause{}
-		m.reviseVerdict(verdict{*decided, state.cause().Urgency})
-
-		m.takeReplies(LineChanged) // the reply about the log says that too
-		m.reply(Say{Line: LineLogDecided, By: e.Log.By, Was: previous, Now: state.Diagnosis})
+		m.evidenceID = e.EvidenceID
+		m.reply(Say{Line: LineLogDecided, By: e.Log.By, Was: previous})
 	}
 
-	state.Logs = keepLast(state.Logs, e.Log, maxLogs)
+	m.state.Logs = keepLast(m.state.Logs, e.Log, maxLogs)
+	m.log(Entry{What: LogTaken, By: e.Log.By, More: len(e.Log.Lines)})
 
 	// Lines that decide no cause may still answer the card's question.
-	m.checkNow = e.Log.Decided == "" && !state.isOver()
+	m.checksNow = e.Log.Decided == "" && !m.state.HasEnded()
 }
 
-// ListGivenLines returns the lines of the logs that people have given to the bot during the incident's present spell of
-// trouble. Each check adds those lines to its evidence, so a log has to be given only once.
+// ListGivenLines returns the lines of this occurrence's logs. Each check adds them to its evidence.
 func (s State) ListGivenLines() (lines []diagnose.LogFinding) {
-	for _, l := range s.Logs {
-		lines = append(lines, l.Lines...)
+	for _, log := range s.Logs {
+		lines = append(lines, log.Lines...)
 	}
 	return lines
 }
 
-// FindDecidingLog returns the log that a person has given to the bot and that established the cause now on the card, so
-// that the bot can say whose log the cause rests on. Of several such logs it takes the newest. It returns false if
-// there is none.
+// FindDecidingLog returns the newest log that has established the card's cause.
 func (s State) FindDecidingLog() (GivenLog, bool) {
-	for _, l := range slices.Backward(s.Logs) {
-		if l.Decided != "" && l.Decided == s.cause().Class {
-			return l, true
+	for _, log := range slices.Backward(s.Logs) {
+		if log.Decided != "" && log.Decided == s.Cause().Class {
+			return log, true
 		}
 	}
 	return GivenLog{}, false
 }
 
-// keepLast returns a copy of a list with x appended, without the oldest entries if there would be more than most.
-func keepLast[T any](all []T, x T, most int) []T {
-	return slices.Concat(all[max(0, len(all)+1-most):], []T{x})
+// Correction is what somebody says the cause really was.
+type Correction struct {
+	By string    `json:"by"`
+	At time.Time `json:"at"`
+	// Shown is the class that was wrong. Really is the true one, and empty if no class describes the cause.
+	Shown  diagnose.Class `json:"shown"`
+	Really diagnose.Class `json:"really,omitempty"`
+	Words  string         `json:"words,omitempty"`
+}
+
+// Corrected says that somebody disagrees with the verdict.
+type Corrected struct{ Correction }
+
+func (e Corrected) apply(m *move) {
+	if len(m.state.Corrections) >= maxCorrections {
+		return
+	}
+
+	e.At = m.now
+	m.state.Corrections = append(slices.Clip(m.state.Corrections), e.Correction)
+	m.log(Entry{What: Disagreed, By: e.By, Correction: &e.Correction})
+	m.reply(Say{Line: LineCorrected, Correction: &e.Correction})
 }

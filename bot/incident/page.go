@@ -1,31 +1,28 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// Paging says for which incidents the bot pages people, by posting alerts of its own to Alertmanager.
+// Paging says for which incidents the bot posts alerts of its own to Alertmanager.
 type Paging int
 
 // The choices.
 const (
 	PageNone Paging = iota
-	// PageOwn makes the bot page only where no alert of the user's has already paged for the same subject.
+	// PageOwn pages only where no alert of the user's has already paged for the same subject.
 	PageOwn
-	// PageAll makes the bot page for all trouble, whatever alerts of the user's fire for it.
 	PageAll
 )
 
 // PageSeverity is the value of a page's label "severity".
 type PageSeverity string
 
-// The severities. A page is critical if its subject is Act now, and a warning for less urgent trouble.
+// The severities. A page is critical for an outage, and a warning for other trouble.
 const (
 	PageCritical PageSeverity = "critical"
 	PageWarning  PageSeverity = "warning"
@@ -38,268 +35,215 @@ type PageLabels struct {
 	Subject  Subject      `json:"subject"`
 	Team     string       `json:"team,omitempty"`
 	Severity PageSeverity `json:"severity"`
-	// Escalation makes Alertmanager treat the page as new, although an earlier page had the same other labels: see
-	// [State.Escalation].
+	// Escalation makes a page ring again. Alertmanager notifies once for each group of alerts, and the documented
+	// route groups by this label.
 	Escalation int `json:"escalation,omitempty"`
 }
 
-// Page is an alert by which the bot tells Alertmanager of one subject of an incident.
+// Page is an alert by which the bot tells Alertmanager of one subject.
 type Page struct {
 	PageLabels
 	Began time.Time `json:"began"`
 	Ended time.Time `json:"ended,omitzero"`
-	// SilencedUntil is the end of the last silence that is known to have covered the page in Alertmanager.
+	// SilencedUntil is the end of the last silence that is known to have covered the page.
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 }
 
-// PageLife is how long Alertmanager keeps a page firing if the bot doesn't post it again. The bot also keeps posting a
-// page's end for this long.
-const PageLife = 15 * time.Minute
+const (
+	// PageLife is how long Alertmanager keeps a page that the bot doesn't post again. The bot repeats a page's end for
+	// as long.
+	PageLife = 15 * time.Minute
+	// SilencedEndLife is the longest that the bot waits for a silence to be over. Its own are never longer.
+	SilencedEndLife = 48 * time.Hour
+)
 
-// SilencedEndLife is the longest that the bot keeps posting a page's end while it waits for a silence to be over. The
-// bot's own silences are never longer.
-const SilencedEndLife = 48 * time.Hour
-
-// IsDue reports whether the bot still has to post this page to Alertmanager. A page is an alert that the bot raises
-// there to reach the pager. It is posted for as long as it fires, and then as resolved for another 15 minutes
-// ([PageLife]). Alertmanager doesn't pass a resolution on to the pager during a silence, so those minutes count from
-// the end of the silence.
+// IsDue reports whether the page still has to be posted. Alertmanager passes no end on during a silence, so the end is
+// repeated until after that.
 func (p Page) IsDue(now time.Time) bool {
-	if p.Ended.IsZero() {
-		return true
-	}
-
 	unsilenced := timeline.EarliestKnown(timeline.Later(p.SilencedUntil, p.Ended), p.Ended.Add(SilencedEndLife))
-	return now.Sub(unsilenced) < PageLife
+	return p.fires() || now.Sub(unsilenced) < PageLife
 }
 
-// ListFiringPages returns the incident's pages that are still firing. A page is an alert that the bot itself posts to
-// Alertmanager about one group, broker or other subject in trouble.
+func (p Page) fires() bool { return p.Ended.IsZero() }
+
+// ListPages returns the pages of all cases, with those whose end is still being posted. Two faults of one broker have
+// the same labels, and so share a page that fires for as long as either's does.
+func (s State) ListPages() (pages []Page) {
+	places := map[PageLabels]int{}
+	for c := range s.each() {
+		for _, page := range c.Pages {
+			switch i, isListed := places[page.PageLabels]; {
+			case !isListed:
+				places[page.PageLabels] = len(pages)
+				pages = append(pages, page)
+			case !pages[i].fires() && (page.fires() || page.Ended.After(pages[i].Ended)):
+				pages[i] = page
+			}
+		}
+	}
+	return pages
+}
+
+// ListFiringPages leaves out the pages that have ended.
 func (s State) ListFiringPages() []Page {
-	return slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.Ended.IsZero() })
+	return slices.DeleteFunc(s.ListPages(), func(page Page) bool { return !page.fires() })
 }
 
-// FindCriticalPage returns the page of severity critical that the bot has raised for the outage of a group, broker or
-// topic, and that hasn't ended. found is false if no such page fires, for example because paging is being held back.
-func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
-	troubled := ailing{subject: outage.Subject, standing: Standing{Cluster: outage.Cluster}}
-
-	for _, page := range s.Pages {
-		if page.Ended.IsZero() && page.Severity == PageCritical && s.standsFor(page, troubled) {
+// FindCriticalPage returns the newest page that fires for the case's outage.
+func (c *Case) FindCriticalPage() (_ Page, found bool) {
+	for _, page := range slices.Backward(c.Pages) {
+		if page.fires() && page.Severity == PageCritical {
 			return page, true
 		}
 	}
-
 	return Page{}, false
 }
 
-// IsHeldBack reports whether the bot's own alert about an outage is kept from reaching the on-call pager. That is so if
-// the outage is silenced, or if the bot has a reason not to page, such as announced maintenance, and no critical page
-// is firing. A reason that came up after the page had begun doesn't count, because the pager has rung already.
-func (s State) IsHeldBack(outage Outage) bool {
-	_, isPaged := s.FindCriticalPage(outage)
-	return outage.Hold.Reason == HoldSilenced || (outage.Hold.Reason != "" && !isPaged)
+// PageSilenced says until when Alertmanager silences one of the bot's pages, whoever made the silence.
+type PageSilenced struct {
+	Page  PageLabels `json:"page"`
+	Until time.Time  `json:"until"`
 }
 
-// followPages keeps the bot's pages, the alerts that it raises in Alertmanager to reach the pager, in step with the
-// incident. It begins a page for each group or other subject whose trouble calls for one, and ends the pages of those
-// that have recovered. When a warning becomes critical, the warning keeps firing beside the new page, because its end
-// would read as a recovery.
+func (e PageSilenced) apply(m *move) {
+	for c := range m.state.each() {
+		if i := slices.IndexFunc(c.Pages, func(page Page) bool { return page.PageLabels == e.Page }); i >= 0 {
+			c.Pages = slices.Clone(c.Pages)
+			c.Pages[i].SilencedUntil = e.Until
+		}
+	}
+}
+
+// followPages begins and ends each case's pages. A silence ends none, and a warning goes on beside a critical page,
+// because the pager would take either end for a recovery.
 func (m *move) followPages() {
 	state := &m.state
-	troubled := state.listAiling()
+	mayPage := m.policy.Paging != PageNone && !state.Hidden && !state.HasEnded() && state.Phase != Unknown
 
-	for i, page := range state.Pages {
-		if page.Ended.IsZero() && m.endsPage(page, troubled) {
-			m.endPage(&state.Pages[i])
+	for c := range state.each() {
+		isOnlyAlert := c.Cause().Class == diagnose.UnexplainedAlert && !c.Spell.IsTroubled()
+		goesOn := mayPage && c.IsOpen() && !c.isGrey() && !isOnlyAlert
+
+		c.Pages = without(c.Pages, func(page Page) bool { return !page.IsDue(m.now) })
+		for i := range c.Pages {
+			page := &c.Pages[i]
+			if page.fires() && !goesOn {
+				c.endPage(page, m.now)
+			}
+
+			// Alertmanager has told nobody of this end, and would take the next page for a repeat.
+			if !page.fires() && page.SilencedUntil.After(page.Ended) {
+				state.escalatePast(*page)
+			}
 		}
-	}
 
-	state.escalatePastSilencedEnds()
-	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return !p.IsDue(m.now) })
-
-	if m.endsAllPages() || state.Waking {
-		return
-	}
-
-	for _, a := range troubled {
-		if severity, pages := m.chooseSeverity(a); pages {
-			m.beginPage(a, severity)
+		if goesOn && c.Hold.Reason == "" && (c.Spell.IsTroubled() || c.Spell.Level >= Trouble) {
+			m.beginPages(c)
 		}
 	}
 }
 
-// endPage marks as ended a page, which is an alert that the bot has sent to Alertmanager to ring the pager. During a
-// silence Alertmanager doesn't tell the pager of the end, so the bot has to keep posting the end until the silence is
-// over. If the bot has itself created a silence for the card, endPage therefore notes the silence's end on the page,
-// without waiting for a [PageSilenced] event to confirm it.
-func (m *move) endPage(page *Page) {
-	page.Ended = m.now
-
-	if silence := m.state.silence(); silence.Posted {
+func (c *Case) endPage(page *Page, now time.Time) {
+	page.Ended = now
+	if silence := c.FindMute(MuteSilence); silence != nil && silence.Posted {
 		page.SilencedUntil = timeline.Later(silence.Until, page.SilencedUntil)
 	}
 }
 
-// endsAllPages reports whether the whole card has no more reason to page: paging is off, the trouble is over or can't
-// be confirmed, somebody has closed the card, or planned work covers it.
-func (m *move) endsAllPages() bool {
-	state := &m.state
+func (s *State) escalatePast(page Page) { s.Escalation = max(s.Escalation, page.Escalation+1) }
 
-	isOnlyAnAlert := state.cause().Class == diagnose.UnexplainedAlert && !state.Ailed()
-	hasEnded := state.hasRecovered() || isOnlyAnAlert || state.Phase == Unknown
-	isMuted := state.Dismissal != nil || state.Plan != nil
-	return m.policy.Paging == PageNone || hasEnded || isMuted
+// beginPages gives each subject of a case a page, unless one fires that is as severe. A page that rang for flaps
+// doesn't stand for the outage that ends them.
+func (m *move) beginPages(c *Case) {
+	severity := PageWarning
+	if c.IsOutage() {
+		severity = PageCritical
+	}
+
+	for _, subject := range c.listPagedSubjects() {
+		isPaged := false
+
+		for _, page := range c.Pages {
+			isOfSubject := page.Subject == subject || (subject.Kind != SubjectBroker && subject.IsOfBrokers())
+			isAsSevere := page.Severity == PageCritical || page.Severity == severity
+
+			switch {
+			case !page.fires() || !isOfSubject || !isAsSevere:
+			case severity == PageCritical && page.Began.Before(c.Spell.Flaps.Ended):
+				m.state.escalatePast(page)
+			default:
+				isPaged = true
+			}
+		}
+
+		if !isPaged {
+			m.addPage(c, PageLabels{Cluster: c.Cluster, Subject: subject, Team: m.state.FindTeam(c), Severity: severity})
+		}
+	}
 }
 
-// endsPage reports whether a page is to end, because its subject has recovered, has left the card, or is covered by
-// planned work. A silence or an inhibition doesn't end a page, because the pager would then say that the outage is
-// over.
-func (m *move) endsPage(page Page, troubled []ailing) bool {
+func (m *move) addPage(c *Case, labels PageLabels) {
+	labels.Incident, labels.Escalation = m.state.ID, m.state.Escalation
+
+	// Repeating the end of a page with the same labels would end the new one.
+	c.Pages = without(c.Pages, func(page Page) bool { return page.PageLabels == labels })
+	c.Pages = append(c.Pages, Page{PageLabels: labels, Began: m.now})
+}
+
+// listPagedSubjects returns the case's subject or, for a fault of brokers, each broker that its cause names.
+func (c *Case) listPagedSubjects() []Subject {
+	named := listSubjects(c.Cause())
+	if c.Subject.IsOfBrokers() && named[0].Kind == SubjectBroker {
+		return named
+	}
+
+	if c.Subject.IsOfBrokers() && c.Cause().Class.Is(diagnose.CutsOffClients) && len(c.Last.Traits.Offline) > 0 {
+		named = nil
+		for _, id := range c.Last.Traits.Offline {
+			named = append(named, Broker(id))
+		}
+		return named
+	}
+	return []Subject{c.Subject}
+}
+
+// endOutgrownSilence ends the bot's silence in Alertmanager once it would hide a new or worse outage, and makes that
+// outage ring again. The request is repeated after each check until the silence is gone.
+func (m *move) endOutgrownSilence() {
 	state := &m.state
-	if m.endsAllPages() {
-		return true
-	}
-
-	cluster := state.qualifyCluster(page.Cluster)
-	if i := slices.IndexFunc(troubled, func(a ailing) bool { return a.is(cluster, page.Subject) }); i >= 0 {
-		return m.findPlanOf(troubled[i]) != nil
-	}
-
-	hasAlert := slices.ContainsFunc(state.Alerts, func(a Alert) bool {
-		return a.Cluster == cluster && a.Subject == page.Subject
+	silenced := state.find(func(c *Case) bool {
+		silence := c.FindMute(MuteSilence)
+		return silence != nil && silence.Posted && silence.Until.After(m.now)
 	})
-	isOnCard := hasAlert || (page.Subject.isGroup() && state.About(page.Subject))
 
-	switch standing := state.standingOf(cluster, page.Subject); {
-	case !standing.At.IsZero():
-		return state.hasRecoveredAlone(standing)
-	case state.Gathers(), !page.Subject.Wide(): // not measured here yet
-		return !isOnCard
-	}
-
-	return false // the brokers recover together
-}
-
-// qualifyCluster returns the cluster name under which this card stores a subject's alerts and measurements. A card that
-// lists alerts of several clusters stores the real name. Any other card has only one cluster, and stores "".
-func (s *State) qualifyCluster(cluster string) string {
-	if s.Gathers() {
-		return cluster
-	}
-	return ""
-}
-
-// chooseSeverity says whether the bot sends a page to Alertmanager for the trouble of a group or broker, and with which
-// severity. An outage, which the card labels "Act now", is critical, and other trouble is a warning. An empty group
-// that may be a batch job between two runs is only a warning. There is no page if something holds it back, such as a
-// silence or announced maintenance.
-func (m *move) chooseSeverity(troubled ailing) (_ PageSeverity, pages bool) {
-	switch hold := m.findHold(troubled); {
-	case hold.Reason == HoldMayBeJob:
-		return PageWarning, true
-	case hold.Reason != "":
-		return "", false
-	case troubled.isOutage:
-		return PageCritical, true
-	}
-
-	return PageWarning, true
-}
-
-// beginPage starts a page, which is an alert that the bot posts to Alertmanager, for a group or other subject in
-// trouble. It does nothing if a page that is at least as severe already fires for this trouble. But a critical page
-// that began during an earlier spell of flapping trouble doesn't stop a new one.
-func (m *move) beginPage(troubled ailing, severity PageSeverity) {
-	state := &m.state
-
-	for _, page := range state.ListFiringPages() {
-		isAsSevere := page.Severity == PageCritical || page.Severity == severity
-		if !isAsSevere || !state.standsFor(page, troubled) {
-			continue
+	switch {
+	case silenced == nil, m.policy.Paging == PageNone:
+		return
+	case silenced.FindMute(MuteSilence).Outgrown:
+		if state.Check.Last.Equal(m.now) {
+			m.addEffect(ExpireSilences{})
 		}
-
-		rangForFlap := severity == PageCritical && page.Began.Before(state.Flaps.Ended)
-		if !rangForFlap {
-			return
-		}
-		state.escalatePast(page)
+		return
+	case !state.has((*Case).isNews):
+		return
 	}
 
-	labels := PageLabels{
-		Incident:   state.ID,
-		Cluster:    cmp.Or(troubled.standing.Cluster, state.Cluster),
-		Subject:    troubled.subject,
-		Team:       state.findTeamOf(troubled),
-		Severity:   severity,
-		Escalation: state.Escalation,
-	}
-
-	// An ended page with the same labels has to go: repeating its end would end the new one.
-	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return p.PageLabels == labels })
-	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
-}
-
-// standsFor reports whether an existing page already covers a subject in trouble. Normally both must name the same
-// subject. But if the trouble is now put down to the cluster as a whole, the earlier page for "broker 3" counts too, so
-// that one outage doesn't page twice.
-func (s *State) standsFor(page Page, troubled ailing) bool {
-	if troubled.is(s.qualifyCluster(page.Cluster), page.Subject) {
-		return true
-	}
-
-	namesNothing := troubled.subject.Kind == SubjectCluster || troubled.subject.Kind == SubjectInstance
-	return namesNothing && !s.Gathers() && page.Subject.Wide()
-}
-
-// findTeamOf returns the team to page for a group, topic or broker that is in trouble. That is the team to which the
-// alert on it was routed or, if the incident has no such alert, the team that owns the card.
-func (s *State) findTeamOf(a ailing) string {
-	for _, alert := range s.Alerts {
-		if a.is(alert.Cluster, alert.Subject) {
-			return alert.Team
-		}
-	}
-	return s.Owner().Team
-}
-
-// takePages is used when a group or broker moves to another card. It removes from this incident the unresolved pages to
-// on-call people that moves selects, and returns them, so that the other card can take them over and resolve them
-// later.
-func (s *State) takePages(moves func(Page) bool) (taken []Page) {
-	var kept []Page
-	for _, page := range s.Pages {
-		if page.Ended.IsZero() && moves(page) {
-			taken = append(taken, page)
-		} else {
-			kept = append(kept, page)
+	m.addEffect(ExpireSilences{})
+	for _, page := range state.ListPages() {
+		if page.Severity == PageCritical { // after a warning, the label "severity" already makes a new alert
+			state.escalatePast(page)
 		}
 	}
 
-	s.Pages = kept
-	return taken
+	for c := range state.each() {
+		if page, isPaged := c.FindCriticalPage(); isPaged && c.isNews() {
+			m.addPage(c, page.PageLabels)
+		}
+
+		if c.FindMute(MuteSilence) != nil {
+			c.Mutes = slices.Clone(c.Mutes)
+			c.FindMute(MuteSilence).Outgrown = true
+			c.Hold = m.findHold(c)
+		}
+	}
 }
-
-// PagesCarried is the event that hands a new incident the firing pages of the groups that have moved to it from another
-// card. The pages keep their labels, so the pager doesn't ring again.
-type PagesCarried struct{ Pages []Page }
-
-func (e PagesCarried) apply(m *move) { m.state.Pages = slices.Concat(m.state.Pages, e.Pages) }
-
-// OwnSeries is the prefix of the names of the bot's own metrics.
-const OwnSeries = "kafka_oncall_"
-
-// leavesPagingToTheBot reports whether an alert is no reason for the bot to hold back its own page. That is so for an
-// alert that the bot has raised, for one from a rule on the bot's metrics, and for a warning from the rules that ship
-// with the bot, which pages nobody.
-func (a Alert) leavesPagingToTheBot() bool {
-	readsBotsMetrics := a.ReadsBot || strings.Contains(a.Expression, OwnSeries)
-	isRaisedByBot := a.Watcher || a.Local || readsBotsMetrics
-	isShippedWarning := a.Shipped && a.Rank() < WorstRank
-
-	return isRaisedByBot || isShippedWarning
-}
-
-// isMereWarning reports whether an alert's severity is below critical, so that it has probably paged nobody. An alert
-// without a severity may well have paged, and doesn't count.
-func (a Alert) isMereWarning() bool { return a.Severity != "" && a.Rank() < WorstRank }

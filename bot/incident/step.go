@@ -1,210 +1,341 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// New returns the empty state of a new incident, which then changes only through events such as an alert or a finished
-// check. The first event must be a [Delivered], which is the arrival of alerts, and one of those alerts must be firing.
-func New(id, cluster string, kind Kind) State {
-	return State{ID: id, Cluster: cluster, Kind: kind}
-}
+// Event is something that happened to an incident. It only records what it says, and [Policy.Step] derives the rest.
+type Event interface{ apply(*move) }
 
-// Step advances an incident by one event, such as an alert's arrival, a check's result or a click in Slack. It returns
-// the incident's new state, and the actions that the caller has to carry out, such as editing the card or starting a
-// check. The given state is not changed.
-func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
-	m := p.begin(s, now)
-	if s.Phase == Closed {
-		m.ignoreAlerts(e)
-		return m.state, m.effects
+// Step applies an event to an incident, and returns the new state with what the caller has to do. plans are the planned
+// work that may cover its cases. The given state isn't changed.
+func (p Policy) Step(state State, event Event, plans []ledger.Plan, now time.Time) (State, []Effect) {
+	if state.Phase == Closed {
+		return state, nil
 	}
 
-	e.apply(m)
-	return m.finish()
-}
+	m := &move{policy: p, plans: plans, now: now, before: state, state: state}
+	m.state.Cases = slices.Clone(state.Cases)
+	m.followClock()
 
-// move is the working state of one call of [Policy.Step]: a copy of the incident, and the effects collected so far. An
-// event's method apply only records what happened. What follows from that, such as mentions, pages and the card's edit,
-// is decided afterwards in finish.
-type move struct {
-	policy  Policy
-	state   State
-	now     time.Time
-	effects []Effect
-	// checked says that the event brought a diagnosis. shown says that the card shows that diagnosis, instead of
-	// keeping the cause that an earlier one named.
-	checked, shown bool
-	// isNamed says that the event's diagnosis has become [State.Diagnosis].
-	isNamed bool
-	// outageGrew says that the check found more of a group stopped than people know of.
-	outageGrew bool
-	// awaitsCheck says that the card ignores this check's result until the next check agrees.
-	awaitsCheck bool
-	lastCheck   lastCheck
-	// outageAt and outageFrom are when an outage of brokers was last seen and when it began. elsewhere has the faults
-	// that other cards are about. All three are copied from the [Examined] event.
-	outageAt, outageFrom time.Time
-	elsewhere            Elsewhere
-	// isRoutine says that the event only brings alerts or a check's result, and is no action of a person.
-	isRoutine bool
-	// needsEdit says that the card has changed.
-	needsEdit bool
-	// checkNow asks for a check at once, without waiting for [Policy.MinGap]. wantedChecks are the times at which later
-	// checks are wanted.
-	checkNow     bool
-	wantedChecks []time.Time
-	// personAsks says that a person has asked for the check, and waits for its result.
-	personAsks bool
-}
+	event.apply(m)
 
-func (p Policy) begin(s State, now time.Time) *move {
-	m := &move{policy: p, state: s.clone(), now: now}
-	m.state.upgrade()
-	return m
-}
-
-// finish runs after every event, such as an alert, a check's result or a click in Slack. It returns the incident's new
-// state, and the actions that the caller has to carry out.
-//
-// In this order, it moves the incident to its next stage, starts a check that is due, updates which trouble people have
-// been told of, applies announced maintenance, ends the bot's silences if they would hide a new or worse outage,
-// decides for each outage whether to notify people, begins and ends pages, mentions the people on call, edits the card,
-// and sets the timer for the next check.
-func (m *move) finish() (State, []Effect) {
-	if m.state.Phase == "" {
-		return m.state, m.effects
-	}
-
-	m.settleStage()
+	m.expireMutes()
+	m.expireSilences()
+	m.followPhase()
+	m.followPlans()
 	m.startCheck()
-	m.reviewKnown()
-	m.followPlan()
-	m.expireOutgrownSilence()
-	m.decideOutages()
+	m.tellChanges()
+	m.decideHolds()
+	m.endOutgrownSilence()
 	m.followPages()
 	m.mentionIfDue()
+	m.logChanges()
 	m.refreshCard()
-	m.scheduleCheck()
+	m.setTimer()
+	m.trimDiagnoses()
 
+	if m.state.Hidden {
+		m.effects = slices.DeleteFunc(m.effects, isShown)
+	}
 	return m.state, m.effects
 }
 
-func (m *move) addEffect(e Effect) { m.effects = append(m.effects, e) }
+// move is the working state of one step.
+type move struct {
+	policy Policy
+	plans  []ledger.Plan
+	now    time.Time
+	// state is a copy of before. Its cases may be changed in place, but the slices inside them are shared.
+	before, state State
+	effects       []Effect
 
-// progressLines are the replies that report how the trouble develops. A card that somebody has closed gets none of
-// them.
-var progressLines = []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired}
+	// checksNow asks for a check without waiting for [Policy.MinGap]. personAsks says that somebody waits for it.
+	checksNow, personAsks bool
+	// evidenceID is that of the diagnosis which the event brings.
+	evidenceID   string
+	planUndoneBy string
+}
 
-// reply asks for a reply in the incident's Slack thread, and for an edit of the card, which shows whatever a reply
-// says. If a person has closed the card, replies on how the trouble develops, such as that it got worse or was
-// resolved, are left out.
-func (m *move) reply(say Say) {
-	m.requestEdit()
+func (m *move) addEffect(effect Effect) { m.effects = append(m.effects, effect) }
 
-	isMuted := m.state.Dismissal != nil && slices.Contains(progressLines, say.Line)
-	if !isMuted {
-		m.addEffect(say)
+// followClock treats what seems to lie ahead as having just happened, so that a clock that was set back delays nothing.
+func (m *move) followClock() {
+	state := &m.state
+	for _, past := range []*time.Time{&state.Check.Last, &state.Check.PutOff, &state.Mentions.Last, &state.Edited, &state.News.Asked} {
+		if past.Sub(m.now) > time.Minute {
+			*past = m.now
+		}
+	}
+
+	for c := range state.each() {
+		for _, past := range []*time.Time{&c.Spell.Changed, &c.Spell.Rising, &c.Spell.WellSince} {
+			if past.Sub(m.now) > time.Minute {
+				*past = m.now
+			}
+		}
 	}
 }
 
-// takeReplies withdraws the Slack thread replies of the given kinds that the present event has queued so far, and
-// returns them. It is used when one reply makes another needless. For example, a mention of the people on call replaces
-// the reply that the trouble got worse.
-func (m *move) takeReplies(lines ...Line) (taken []Say) {
-	m.effects = slices.DeleteFunc(m.effects, func(effect Effect) bool {
-		say, isReply := effect.(Say)
-		if !isReply || !slices.Contains(lines, say.Line) {
-			return false
+func (m *move) decideHolds() {
+	for c := range m.state.each() {
+		c.Hold = m.findHold(c)
+	}
+}
+
+// trimDiagnoses keeps only the leading finding for the groups that a card does no more than name. An incident is stored
+// whole after each step.
+func (m *move) trimDiagnoses() {
+	const keptWhole = 20
+
+	trim := func(diagnosis *diagnose.Diagnosis) *diagnose.Diagnosis {
+		if diagnosis == nil {
+			return nil
+		}
+		findings := []diagnose.Finding{diagnosis.Primary()}
+		return &diagnose.Diagnosis{Schema: diagnosis.Schema, At: diagnosis.At, Target: diagnosis.Target, Findings: findings}
+	}
+
+	lead := m.state.Lead()
+	for i := keptWhole; i < len(m.state.Cases); i++ {
+		if c := &m.state.Cases[i]; c != lead && c.Subject.IsGroup() && c.Last.At.Equal(m.now) {
+			c.Spell.Cause, c.Latest = trim(c.Spell.Cause), trim(c.Latest)
+		}
+	}
+}
+
+func (m *move) open() {
+	state := &m.state
+	state.Phase, state.Opened, state.Since, state.Occurrence, state.Hidden = Firing, m.now, m.now, 1, true
+}
+
+func (m *move) remove(key Key) {
+	m.state.Cases = slices.DeleteFunc(m.state.Cases, func(c Case) bool { return c.Key == key })
+}
+
+// followPhase posts the card once there is something to show, ends the incident once nothing is left, and opens it again
+// if something returns.
+func (m *move) followPhase() {
+	state := &m.state
+	isOver := m.isOver()
+	isEmpty := len(state.Cases) == 0 && !state.IsList()
+	mayBeShown := func(c *Case) bool {
+		return c.IsWaiting() || c.isAlerting() || c.IsInTrouble() || c.IsHeldUp() || c.Last.Pending
+	}
+
+	switch {
+	case state.Phase == Closed:
+		return
+	case isEmpty && state.Check.IsRunning: // the check's other results may still bring a case
+		return
+	case isEmpty, m.isExpired(), state.Hidden && !state.IsList() && !state.has(mayBeShown):
+		m.close()
+		return
+	case state.Hidden && (state.isAlerting() || state.IsInTrouble() || state.IsList()):
+		state.Hidden = false
+		m.effects = slices.Insert(m.effects, 0, Effect(OpenRoot{}))
+	case isOver && state.Ended.IsZero():
+		m.end()
+	case !isOver && !state.Ended.IsZero() && state.Lead().IsWaiting(): // no diagnosis can tell a relapse from a late alert
+		m.beginOccurrence()
+	case !isOver && (state.isAlerting() || state.has((*Case).IsOpen)):
+		state.Ended = time.Time{}
+	}
+
+	if state.IsInTrouble() || !state.isAlerting() || state.News.Last.After(state.News.Missed) {
+		state.News.Missed = time.Time{}
+	}
+
+	switch firing, resolved := state.Counts(); {
+	case !state.Ended.IsZero():
+		state.Phase = Resolved
+	case !state.News.Missed.IsZero():
+		state.Phase = Unknown
+	case firing > 0 && resolved > 0:
+		state.Phase = Partly
+	default:
+		state.Phase = Firing
+	}
+}
+
+// isOver reports whether no alert fires, no case is in trouble, and no check may yet find that one is.
+func (m *move) isOver() bool {
+	// An incident whose alerts resolve at once stays open for so long to get its first verdict.
+	const firstCheckWithin = time.Minute
+
+	state := &m.state
+	awaitsVerdict := state.Check.IsRunning && m.now.Sub(state.Since) < firstCheckWithin
+
+	return !state.Hidden && !state.has(func(c *Case) bool {
+		if c.IsWaiting() {
+			return c.isAlerting() || c.Report != nil || awaitsVerdict || (!c.Due.IsZero() && state.Ended.IsZero())
 		}
 
-		taken = append(taken, say)
-		return true
+		// An alert on the bot's own metrics also resolves when the bot loses sight of its group.
+		mayBeUnseen := slices.ContainsFunc(c.Alerts, Alert.IsOwn) || c.Cause().Class == diagnose.KafkaUnreachable
+		isUnseen := c.Subject.IsGroup() && mayBeUnseen && c.Last.State != diagnose.Healthy
+		return c.isAlerting() || c.IsInTrouble() || (c.IsOpen() && (c.Last.Pending || c.IsHeldUp() || isUnseen))
 	})
-
-	return taken
 }
 
-// requestEdit marks the card's text as changed, so that its Slack message is edited once the present event has been
-// handled. Several calls during one event lead to a single edit.
-func (m *move) requestEdit() { m.needsEdit = true }
-
-func (m *move) requestEditIf(changed bool) {
-	if changed {
-		m.requestEdit()
+func (m *move) end() {
+	m.state.Ended = m.now
+	for c := range m.state.each() {
+		if c.IsOpen() {
+			c.Spell.Ended = m.now
+		}
 	}
 }
 
-// refreshCard asks for the card to be edited in Slack: at once if its words have changed, and only now and then if just
-// figures such as the lag have. The reply with the evidence is edited only when the conclusion changes.
-func (m *move) refreshCard() {
+// beginOccurrence says that trouble is back after all cases had recovered.
+func (m *move) beginOccurrence() {
 	state := &m.state
-	if m.needsEdit {
-		state.Reworded = m.now
+	state.Occurrence++
+	state.Since, state.Ended = m.now, time.Time{}
+	state.Questions, state.Logs, state.Links = nil, nil, nil
+
+	for c := range state.each() {
+		c.Alerts = slices.Clone(c.Alerts)
+		for i, alert := range c.Alerts {
+			if alert.Firing {
+				c.Alerts[i].Occurrence = state.Occurrence
+			}
+		}
+	}
+}
+
+// findExpiry returns when the thread closes for good, and zero while it doesn't. Checks may also fail for ever, and if
+// no alert fires either, nothing else would close it.
+func (m *move) findExpiry() time.Time {
+	state := &m.state
+	quietSince := cmp.Or(state.Ended, state.News.Missed)
+	if quietSince.IsZero() && state.Check.Failure != "" && !state.isAlerting() {
+		quietSince = timeline.Later(state.Since, state.Lead().Last.At)
 	}
 
-	hasNewFigures := m.checked && !m.awaitsCheck && !state.isOver()
-	m.requestEditIf(hasNewFigures && state.areFiguresDue(m.now))
-	if !m.needsEdit || m.staysAsItEnded() {
+	if quietSince.IsZero() {
+		return time.Time{}
+	}
+	return quietSince.Add(m.policy.Reopen)
+}
+
+func (m *move) isExpired() bool {
+	expiry := m.findExpiry()
+	hasNews := m.state.News.Last.Equal(m.now) || m.state.IsInTrouble() && m.state.Check.Failure == ""
+	return !expiry.IsZero() && !expiry.After(m.now) && !hasNews
+}
+
+func (m *move) close() {
+	state := &m.state
+	state.Phase, state.ClosedAt = Closed, m.now
+	state.Check.IsRunning, state.Check.Next = false, time.Time{}
+}
+
+// setTimer asks to be woken when the next thing is due: a check, a question to Alertmanager, the end of a silence, or
+// the end of the thread.
+func (m *move) setTimer() {
+	state := &m.state
+	if state.Phase == Closed {
+		state.Wake = time.Time{}
 		return
 	}
 
-	state.Edited = m.now
-
-	hasNewConclusion := state.updateConclusion()
-	if hasNewConclusion {
-		m.addEffect(ShowDetails{})
+	state.Check.Next = m.findNextCheck()
+	if ask := m.findNextAsk(); !ask.IsZero() && !ask.After(m.now) {
+		m.askSender()
 	}
 
-	isBeingPosted := slices.Contains(m.effects, Effect(OpenRoot{}))
-	if !isBeingPosted {
-		m.addEffect(EditRoot{})
+	wake := timeline.EarliestKnown(state.Check.Next, m.findNextAsk(), m.findExpiry())
+	for c := range state.each() {
+		if silence := c.FindMute(MuteSilence); silence != nil && silence.Until.After(m.now) {
+			wake = timeline.EarliestKnown(wake, silence.Until)
+		}
+	}
+
+	if !wake.IsZero() && !wake.Equal(state.Wake) {
+		m.addEffect(SetTimer{wake})
+	}
+	state.Wake = wake
+}
+
+// Tick says that the incident's timer has run out. Steady is the health that the watcher has seen in the leading group
+// ever since the last check, if it has seen no change.
+type Tick struct{ Steady diagnose.HealthState }
+
+func (e Tick) apply(m *move) {
+	state := &m.state
+	state.Wake = time.Time{}
+
+	isCheckDue := !state.Check.Next.IsZero() && !state.Check.Next.After(m.now)
+	if isCheckDue && e.Steady == state.Lead().Last.State && m.mayPutOffCheck() {
+		state.Check.PutOff = m.now
 	}
 }
 
-// slotOf returns the field with the sequence number of the incident's pending timer of this kind, such as the timer for
-// its next check. Setting a timer stores a new number there, so a replaced timer that still fires with an older number
-// is ignored.
-func (t *Timers) slotOf(k TimerKind) *int64 {
-	switch k {
-	case TimerLook:
-		return &t.Look
-	case TimerNews:
-		return &t.News
-	case TimerClose:
-		return &t.Close
-	case TimerSilence:
-		return &t.Silence
-	}
+// Expired closes an incident that has ended, ahead of its time.
+type Expired struct{}
 
-	return new(int64)
-}
+func (Expired) apply(m *move) { m.close() }
 
-func (m *move) setTimer(kind TimerKind, at time.Time) {
-	m.state.Timers.Last++
-	*m.state.Timers.slotOf(kind) = m.state.Timers.Last
-	m.addEffect(SetTimer{kind, m.state.Timers.Last, at})
-}
+// ClusterRemoved says that the configuration no longer has a cluster, so that no check can ever measure a recovery.
+type ClusterRemoved struct{ Cluster string }
 
-var onTimer = map[TimerKind]func(*move){
-	TimerLook:    (*move).checkOnSchedule,
-	TimerNews:    (*move).askSenderIfDue,
-	TimerClose:   (*move).closeIncident,
-	TimerSilence: (*move).handleSilenceEnd,
-}
-
-func (e TimerDue) apply(m *move) {
-	current := m.state.Timers.slotOf(e.Timer)
-	if e.Seq == 0 || *current != e.Seq {
+func (e ClusterRemoved) apply(m *move) {
+	if m.state.IsList() {
+		m.state.Cases = slices.DeleteFunc(m.state.Cases, func(c Case) bool { return c.Cluster == e.Cluster })
 		return
 	}
 
-	*current = 0
-	onTimer[e.Timer](m)
+	if !m.state.HasEnded() {
+		m.reply(Say{Line: LineClusterRemoved})
+	}
+	m.close()
 }
 
-func (m *move) checkOnSchedule() {
-	m.state.NextLook = time.Time{}
-	m.checkNow = true
+// OthersTold names the other channels that have heard that this incident holds up their groups, and not yet of its end.
+type OthersTold struct{ Channels []string }
+
+func (e OthersTold) apply(m *move) { m.state.ToldChannels = e.Channels }
+
+// Reassigned says that the configuration routes the cases differently. Owner is the thread's from now on.
+type Reassigned struct {
+	Owner  Owner
+	Owners map[Key]Owner
+}
+
+func (e Reassigned) apply(m *move) {
+	state := &m.state
+	if state.HasEnded() && state.Owner.Channel != e.Owner.Channel {
+		m.close() // a relapse begins in the new channel
+		return
+	}
+
+	for c := range state.each() {
+		c.routeTo(cmp.Or(e.Owners[c.Key], e.Owner))
+	}
+
+	if e.Owner != state.Owner && !state.HasEnded() {
+		CalledAnew{}.apply(m)
+		m.reply(Say{Line: LineReassigned})
+		m.log(Entry{What: HandedOver, Text: e.Owner.Team})
+	}
+	state.Owner = e.Owner
+}
+
+func (c *Case) routeTo(owner Owner) {
+	c.Alerts = slices.Clone(c.Alerts)
+	for i := range c.Alerts {
+		c.Alerts[i].Owner = owner
+	}
+
+	if c.Report != nil {
+		c.Report = new(*c.Report)
+		c.Report.Owner = owner
+	}
 }

@@ -38,8 +38,6 @@ type Traits struct {
 	LostAddedMember bool `json:"lost_added_member,omitempty"`
 	// Left are the ids of the members that went last.
 	Left []string `json:"left,omitempty"`
-	// LeaverJoined is set only in what an earlier release stored; see [Standing.Evictions].
-	LeaverJoined time.Time `json:"leaver_joined,omitzero"`
 	// Members is the group's size, Lag its total lag, and Offsets its position in each partition.
 	Members int      `json:"members,omitempty"`
 	Lag     int64    `json:"lag,omitempty"`
@@ -67,9 +65,6 @@ type Traits struct {
 	Moved time.Time `json:"moved,omitzero"`
 	// Excused says that the group may pause, because it has a configured limit for its lag or is known to be a job.
 	Excused bool `json:"excused,omitempty"`
-	// ClosedNormally says that the group is empty, and that its last consumer committed until it left. Only earlier
-	// releases have set this field.
-	ClosedNormally bool `json:"closed_normally,omitempty"`
 	// ServedSince is since when the watcher has seen the brokers serve the group without a break, apart from brief
 	// changes of leader. It is zero if the brokers don't serve the group now.
 	ServedSince time.Time `json:"served_since,omitzero"`
@@ -96,25 +91,47 @@ type Offset struct {
 	End       int64 `json:"end"`
 }
 
-// sumOffsets adds up the group's committed offsets, and separately the log end offsets, over the partition first and
-// the partitions in others. Later checks compare such sums to see whether stopped partitions are consumed again. The
-// sum is labelled with the partition first, and read is how many of the partitions had known offsets.
-func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
-	isWanted := map[diagnose.TopicPartition]bool{first: true}
-	for _, partition := range others {
+// sumOffsets adds up the offsets of those of the partitions that could be read.
+func (t Traits) sumOffsets(partitions []diagnose.TopicPartition) (sum OffsetSum) {
+	isWanted := map[diagnose.TopicPartition]bool{}
+	for _, partition := range partitions {
 		isWanted[partition] = true
 	}
 
 	for _, offset := range t.Offsets {
 		if isWanted[offset.TopicPartition] {
-			sum.TopicPartition = first
 			sum.Committed += offset.Committed
 			sum.End += offset.End
-			read++
+			sum.Count++
 		}
 	}
+	return sum
+}
 
-	return sum, read
+// Join is when a consumer got a new member id.
+type Join struct {
+	ClientID string    `json:"client_id,omitempty"`
+	Host     string    `json:"host,omitempty"`
+	At       time.Time `json:"at"`
+}
+
+// listLatestJoins returns when each consumer last joined the group. It leaves out the members of the oldest member
+// list in the evidence, which may have joined at any time before.
+func listLatestJoins(group *diagnose.Group) (joins []Join) {
+	stays := diagnose.ListStays(group)
+	isListed := map[Join]bool{}
+
+	for _, stay := range slices.Backward(stays) {
+		join := Join{ClientID: stay.ClientID, Host: diagnose.MemberAddress(stay.Host)}
+		if isListed[join] || !stay.First.After(stays[0].First) {
+			continue
+		}
+
+		isListed[join] = true
+		join.At = stay.First
+		joins = append(joins, join)
+	}
+	return joins
 }
 
 // sessionTimeout returns how long the coordinator waits for a heartbeat before it evicts a member of this group. If the
@@ -348,4 +365,9 @@ func (t *Traits) addSetting(of, name string, values ...string) {
 	}
 }
 
-func addTrait(to []string, x string) []string { return appendName(to, x, maxTraits) }
+func addTrait(list []string, name string) []string {
+	if name == "" || len(list) >= maxTraits {
+		return list
+	}
+	return appendNew(list, name)
+}

@@ -122,11 +122,11 @@ func (m *ChangeLogs) saveChangeLog(ctx context.Context, cluster string, changeLo
 func (m *ChangeLogs) RecallChanges(state incident.State, now time.Time) *diagnose.ChangeReport {
 	cluster := m.Config().NameCluster(state.Cluster)
 	changeLog := m.listChangeLogs()[cluster]
-	if changeLog == nil || state.Diagnosis == nil || state.Diagnosis.Changes == nil {
+	if changeLog == nil || state.Diagnosis() == nil || state.Diagnosis().Changes == nil {
 		return nil
 	}
 
-	return changeLog.Update(*state.Diagnosis.Changes, state.Diagnosis.Primary(), state.Since, now)
+	return changeLog.Update(*state.Diagnosis().Changes, state.Diagnosis().Primary(), state.Since, now)
 }
 
 // Search answers "what changed?" about a target. Zero moments mean the last day.

@@ -94,9 +94,8 @@ func Rank(state incident.State) int {
 	}
 
 	rank := 1
-	if len(state.Alerts) > 0 {
-		worst := incident.WorstFirst(state.Alerts)[0]
-		rank = 3 - worst.Rank()
+	if firing, _ := state.Counts(); firing > 0 {
+		rank = incident.WorstRank - state.FindWorstRank()
 	}
 
 	if state.Cause().Urgency == diagnose.ActNow {

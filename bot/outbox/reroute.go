@@ -83,10 +83,10 @@ func (s *Sender) findHomeChannel(ctx context.Context, thread store.Thread) (stri
 	}
 
 	switch {
-	case state.Gathers() && slices.Contains(s.Config().Channels(), state.Subjects[0].Name):
-		return state.Subjects[0].Name, nil
-	case len(state.Alerts) > 0:
-		return s.Config().ChannelFor(state.Cluster, state.Alerts[0]), nil
+	case state.IsList() && slices.Contains(s.Config().Channels(), state.Owner.Channel):
+		return state.Owner.Channel, nil
+	case len(state.Cases) > 0:
+		return s.Config().FindOwnerOf(state.Lead()).Channel, nil
 	}
 
 	return s.Config().Channel, nil

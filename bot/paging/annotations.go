@@ -23,7 +23,7 @@ const (
 
 // wordPages turns an incident's pages into alerts whose annotations say what its card says.
 func (s *Service) wordPages(state incident.State) (alerts []Alert) {
-	for _, page := range state.Pages {
+	for _, page := range state.ListPages() {
 		message, class, links := s.describePaged(state, page)
 		annotations := map[string]string{
 			"summary":       s.Cards.TagCluster(page.Cluster) + message.Headline().String(),
@@ -58,20 +58,20 @@ func (s *Service) wordPages(state incident.State) (alerts []Alert) {
 func (s *Service) describePaged(
 	state incident.State, page incident.Page,
 ) (richtext.Message, diagnose.Class, []routing.TeamLink) {
-	if !state.Gathers() {
+	if !state.IsList() {
 		class := diagnose.Undecided
-		if state.Diagnosis != nil {
-			class = state.Diagnosis.Primary().Class
+		if state.Diagnosis() != nil {
+			class = state.Diagnosis().Primary().Class
 		}
 		return wording.Root(s.Cards.View(state)), class, s.Config().ListTeamLinks(state)
 	}
 
-	health := incident.Standing{Headline: say.Upper(page.Subject.String()), Class: diagnose.Undecided}
-	i := slices.IndexFunc(state.Standings, func(measured incident.Standing) bool {
-		return measured.Subject == page.Subject && measured.Cluster == page.Cluster
-	})
-	if i >= 0 {
-		health = state.Standings[i]
+	health := incident.Reading{Headline: say.Upper(page.Subject.String()), Class: diagnose.Undecided}
+	for _, c := range state.ListCases(func(c *incident.Case) bool { return slices.Contains(c.Pages, page) }) {
+		health = c.Last
+		if cause := c.Cause(); cause.Headline != "" { // as the list's card has it
+			health.Headline, health.Class = cause.Headline, cause.Class
+		}
 	}
 
 	message := richtext.Message{

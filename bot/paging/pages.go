@@ -63,7 +63,7 @@ func (s *Service) Publish(states []incident.State) {
 
 // logChangedPages logs each of an incident's pages that has begun or ended.
 func (s *Service) logChangedPages(state incident.State, previous []Alert) {
-	for _, page := range state.Pages {
+	for _, page := range state.ListPages() {
 		isKnown := slices.ContainsFunc(previous, func(old Alert) bool {
 			return old.PageLabels == page.PageLabels && old.Ended.Equal(page.Ended)
 		})
@@ -77,7 +77,7 @@ func (s *Service) logChangedPages(state incident.State, previous []Alert) {
 // wordPagesSafely falls back on the subjects' names if writing the card panics: a page with few words is better than
 // none.
 func (s *Service) wordPagesSafely(state incident.State) (alerts []Alert) {
-	if len(state.Pages) == 0 {
+	if len(state.ListPages()) == 0 {
 		return nil
 	}
 
@@ -86,7 +86,7 @@ func (s *Service) wordPagesSafely(state incident.State) (alerts []Alert) {
 		return alerts
 	}
 
-	for _, page := range state.Pages {
+	for _, page := range state.ListPages() {
 		alerts = append(alerts, Alert{
 			Page:        page,
 			Thread:      state.ID,

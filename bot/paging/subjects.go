@@ -1,7 +1,7 @@
 package paging
 
 import (
-	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -34,29 +34,18 @@ func (s *Service) listSubjectsOf(state incident.State) (subjects []Subject) {
 		return nil
 	}
 
-	// On a card that gathers alerts, each subject has a cluster of its own.
-	nameCluster := func(own string) string { return s.Config().NameCluster(cmp.Or(own, state.Cluster)) }
-
-	for _, outage := range state.Outages {
-		page, _ := state.FindCriticalPage(outage)
+	outages := state.ListOutages()
+	for i := range state.Cases {
+		c := &state.Cases[i]
+		page, _ := c.FindCriticalPage()
 		subjects = append(subjects, Subject{
-			Cluster:   nameCluster(outage.Cluster),
-			Subject:   outage.Subject,
-			InOutage:  true,
-			HasReason: outage.Hold.Reason != "",
+			Cluster:   s.Config().NameCluster(c.Cluster),
+			Subject:   c.Subject,
+			InOutage:  slices.Contains(outages, c),
+			HasReason: c.Hold.Reason != "",
+			Measured:  c.Last.At,
 			page:      page.PageLabels,
 		})
 	}
-
-	for _, health := range state.Standings {
-		if !health.IsUrgent() {
-			subjects = append(subjects, Subject{
-				Cluster:  nameCluster(health.Cluster),
-				Subject:  health.Subject,
-				Measured: health.At,
-			})
-		}
-	}
-
 	return subjects
 }

@@ -40,7 +40,7 @@ func ListEvidence(r history.Record) []Evidence {
 // findDecidingCheck returns the index of the check that named the incident's cause. Where that wasn't kept, it is the last
 // one with that cause, or else the last of all.
 func findDecidingCheck(r history.Record) int {
-	if named := r.Incident.Diagnosis; named != nil {
+	if named := r.Incident.Diagnosis(); named != nil {
 		isNamed := func(check history.Check) bool {
 			return check.Diagnosis.At.Equal(named.At) && check.Diagnosis.Primary().Class == r.Class
 		}

@@ -83,9 +83,9 @@ func (d draft) happened() {
 	}
 
 	d.line("\n## What happened\n")
-	if x := r.Incident.Diagnosis; x != nil && x.Primary().Summary != "" {
+	if x := r.Incident.Diagnosis(); x != nil && x.Primary().Summary != "" {
 		whose := ""
-		if len(r.Incident.Common()) > 0 {
+		if len(r.Incident.ListStopped()) > 1 {
 			whose = ", in " + x.Primary().Subject
 		}
 		d.line("As of %s%s: %s. %s\n", d.clock(x.At), d.md(whose), d.md(x.Primary().Headline), d.md(x.Primary().Summary))
@@ -122,7 +122,7 @@ func (d draft) happened() {
 // listCauses tells how the cause changed: the rest of the draft follows the last.
 func (d draft) listCauses() {
 	causes := d.r.ListCauses()
-	if len(causes) < 2 || len(d.r.Incident.Common()) > 0 {
+	if len(causes) < 2 || len(d.r.Incident.ListStopped()) > 1 {
 		return
 	}
 
@@ -151,8 +151,8 @@ func (d draft) occurrences() {
 
 // listGroups tells each group of a shared card: the rest of the draft follows the one that led.
 func (d draft) listGroups() {
-	groups := d.r.Incident.Common()
-	if len(groups) == 0 {
+	groups := d.r.Incident.ListStopped()
+	if len(groups) < 2 {
 		return
 	}
 
@@ -161,14 +161,14 @@ func (d draft) listGroups() {
 	}
 
 	d.line("\n| group | stopped | seen reading again | first diagnosis | evicted by |\n|---|---|---|---|---|")
-	for _, x := range groups {
-		c := x.Course
+	for _, c := range groups {
 		resumed := "not seen"
-		if c.Resumed.After(c.LastStopped) {
-			resumed = d.clock(c.Resumed)
+		if !c.Spell.Stop.Resumed.IsZero() {
+			resumed = d.clock(c.Spell.Stop.Resumed)
 		}
 
-		d.line("| %s | %s | %s | %s | %s |", d.md(x.Subject.Name), d.clock(c.Stopped), resumed, nameCause(c.BeganWith, ""), timers[c.Trigger])
+		d.line("| %s | %s | %s | %s | %s |", d.md(c.Subject.Name), d.clock(c.Spell.Stopped), resumed,
+			nameCause(c.ListNamed()[0].Class, ""), timers[c.Spell.Losses.Trigger])
 	}
 }
 
@@ -240,10 +240,9 @@ func (d draft) steps(set *playbooks.Set) {
 	}
 
 	st := d.r.Incident
-	if report := card.ReportSteps(st, set); report != nil && st.Planned == nil {
-		if next := report.NextStep; next != nil && next.Safety != richtext.Look {
-			d.line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
-		}
+	next := card.View(st, set, st.Check.Last).Step // a card that is green no longer shows it
+	if next != nil && next.Safety != richtext.Look && st.Lead().Spell.Plan == nil {
+		d.line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
-	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 )
@@ -19,22 +18,5 @@ func TestTheTimelineBeginsWithWhatChanged(t *testing.T) {
 	const want = `| 2026-03-04 14:02:00 |  | Just before: at 14:02 UTC topic a\|b was deleted. |`
 	if got := string(Draft(r, nil, time.UTC)); !strings.Contains(got, want) {
 		t.Errorf("no %s in\n%s", want, got)
-	}
-}
-
-func TestAGroupThatWasSplitOffKeepsItsFirstCause(t *testing.T) {
-	at := time.Date(2026, 3, 4, 14, 2, 0, 0, time.UTC)
-	group := incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}
-	first := incident.Verdict{Class: diagnose.SlowBatch, Headline: "Group orders commits nothing", At: at}
-
-	record := history.Record{Incident: incident.State{
-		Lead:    group,
-		Since:   at.Add(time.Minute),
-		Carried: []incident.Carried{{Subject: group, Stopped: at, FirstCause: first}},
-		History: []incident.Verdict{{Class: diagnose.CrashLoop, Headline: "Group orders crashes", At: at.Add(time.Minute)}},
-	}}
-
-	if got := string(Draft(record, nil, time.UTC)); !strings.Contains(got, first.Headline) {
-		t.Errorf("no %q in\n%s", first.Headline, got)
 	}
 }

@@ -1,5 +1,5 @@
-// Package relay puts what the watcher finds into the inbox. It becomes an alert of the bot's own, so that routes,
-// bounds and joins hold for it as for any other. It is reported for as long as it lasts, and taken in once: a restart
+// Package relay puts what the watcher finds into the inbox. It has the form of an alert, so that routes and
+// silences can match on its labels. It is reported for as long as it lasts, and taken in once: a restart
 // neither loses nor repeats it.
 package relay
 
@@ -54,7 +54,7 @@ type Report struct {
 // Trouble is a subject that a diagnosis has found unhealthy or with an evicted member, or a group with lag that the watcher
 // hasn't seen work yet.
 type Trouble struct {
-	incident.Standing
+	incident.Reading
 	Signs []diagnose.SignKind
 	// Found is when the watcher first knew.
 	Found time.Time
@@ -96,15 +96,15 @@ type Notice struct {
 	Evicted   time.Time `json:"evicted,omitzero"`
 	Unhealthy bool      `json:"unwell,omitempty"`
 	// Earlier says that it is older than the watch, and no news.
-	Earlier bool           `json:"earlier,omitempty"`
-	Muted   incident.Muted `json:"muted,omitzero"`
+	Earlier bool                `json:"earlier,omitempty"`
+	Muted   incident.Suppressed `json:"muted,omitzero"`
 }
 
 // reportRelay remembers what was passed on of one cluster.
 type reportRelay struct {
 	// sent has when each subject's last notice was diagnosed, and muted the silence that it named.
 	sent     map[incident.Subject]time.Time
-	muted    map[incident.Subject]incident.Muted
+	muted    map[incident.Subject]incident.Suppressed
 	complete bool
 	unseen   unseenRelay
 	connect  connectRelay
@@ -145,12 +145,12 @@ func (s *Service) recordWatched(ctx context.Context, clusters []string) {
 // passOn puts what is new in a report into the inbox, and returns what has then been passed on. If the inbox fails,
 // that is unchanged, so that the next report tries again.
 func (s *Service) passOn(ctx context.Context, report Report, relay reportRelay, silences *silenceCache) reportRelay {
-	findSilence := func(alert incident.Alert) incident.Muted {
+	findSilence := func(alert incident.Alert) incident.Suppressed {
 		muted := silences.find(ctx, alert)
 		if muted.Until.After(s.Now()) {
 			return muted
 		}
-		return incident.Muted{}
+		return incident.Suppressed{}
 	}
 
 	// The beginning or the end of a silence is news even without a new diagnosis.
@@ -190,7 +190,7 @@ func (s *Service) findWatchedSince(cluster string) time.Time {
 // reportContext is what decides, besides a report itself, which of its troubles are news.
 type reportContext struct {
 	watchedSince time.Time
-	findSilence  func(incident.Alert) incident.Muted
+	findSilence  func(incident.Alert) incident.Suppressed
 	// hasNewSilences says that they were read again since the last report.
 	hasNewSilences bool
 }
@@ -201,7 +201,7 @@ func (relay reportRelay) diff(cfg *routing.Settings, report Report, in reportCon
 	event := Event{Cluster: report.Cluster, All: report.Complete && !relay.complete}
 	next := reportRelay{
 		sent:     map[incident.Subject]time.Time{},
-		muted:    map[incident.Subject]incident.Muted{},
+		muted:    map[incident.Subject]incident.Suppressed{},
 		complete: report.Complete,
 	}
 

@@ -22,14 +22,14 @@ func TestARestartDoesNotMakeYoungTroubleOld(t *testing.T) {
 		"with an earlier release's database": {time.Time{}, 5, false},
 		"it has grown for hours":             {now.Add(-24 * time.Hour), 300, true},
 	} {
-		x := Trouble{Found: now, Standing: incident.Standing{
+		x := Trouble{Found: now, Reading: incident.Reading{
 			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}, At: now, State: diagnose.Unhealthy, Urgency: diagnose.Today,
 			Sign: diagnose.Sign{Kind: diagnose.SignBehind, Records: 100 * c.minutes, PerMinute: 100},
 		}}
 		cfg := &routing.Settings{}
 		cfg.Incident.FirstStart = c.firstStart
 		e, _ := reportRelay{}.diff(cfg, Report{Began: now.Add(-time.Minute), Complete: true, Completed: now, Troubles: []Trouble{x}},
-			reportContext{findSilence: func(incident.Alert) incident.Muted { return incident.Muted{} }})
+			reportContext{findSilence: func(incident.Alert) incident.Suppressed { return incident.Suppressed{} }})
 		if len(e.Notices) != 1 || e.Notices[0].Earlier != c.isEarlier {
 			t.Errorf("%s: want one notice with Earlier %t, got %+v", name, c.isEarlier, e.Notices)
 		}
@@ -39,7 +39,7 @@ func TestARestartDoesNotMakeYoungTroubleOld(t *testing.T) {
 func TestBrokerTroubleSoonAfterTheStartIsNews(t *testing.T) {
 	began := time.Now()
 	x := Trouble{Found: began.Add(200 * time.Second)}
-	x.Standing = incident.Standing{Subject: incident.Subject{Kind: incident.SubjectCluster}, State: diagnose.Unhealthy, Urgency: diagnose.Today}
+	x.Reading = incident.Reading{Subject: incident.Subject{Kind: incident.SubjectCluster}, State: diagnose.Unhealthy, Urgency: diagnose.Today}
 	if x.isEarlier(Report{Began: began, Complete: true, Completed: began.Add(185 * time.Second)}) {
 		t.Error("a broker that went away 200 s after the start counts as earlier trouble")
 	}
@@ -49,7 +49,7 @@ func TestLagThatBeganToGrowAfterTheStartIsNews(t *testing.T) {
 	began := time.Now()
 	for records, earlier := range map[int64]bool{600: false, 900: true} {
 		x := Trouble{Found: began.Add(3 * time.Minute)}
-		x.Standing = incident.Standing{
+		x.Reading = incident.Reading{
 			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "search"}, At: began.Add(5 * time.Minute), State: diagnose.Unhealthy, Urgency: diagnose.Today,
 			Sign: diagnose.Sign{Kind: diagnose.SignBehind, Records: records, PerMinute: 150},
 		}

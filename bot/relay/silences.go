@@ -40,7 +40,7 @@ func (c *silenceCache) isNewFor(ctx context.Context, cluster string) bool {
 }
 
 // find returns the silence that holds for an alert or for its page.
-func (c *silenceCache) find(ctx context.Context, alert incident.Alert) incident.Muted {
+func (c *silenceCache) find(ctx context.Context, alert incident.Alert) incident.Suppressed {
 	silences := c.read(ctx)
 	c.logUnknownLabels(silences, alert)
 

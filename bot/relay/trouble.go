@@ -83,7 +83,6 @@ func (t Trouble) AsAlert(cfg routing.Config, cluster string) incident.Alert {
 		Name:     routing.WatcherAlert,
 		Kind:     incident.KindBroker,
 		Firing:   true,
-		Watcher:  true,
 		StartsAt: t.At,
 		Severity: "warning",
 		Subject:  t.Subject,

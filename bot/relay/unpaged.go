@@ -142,7 +142,7 @@ func (s *Service) isDecided(cluster string, trouble Trouble, decided []paging.Su
 	isOfBrokers := trouble.Subject.Kind != incident.SubjectGroup || trouble.Class.Is(diagnose.CutsOffClients)
 
 	return slices.ContainsFunc(decided, func(known paging.Subject) bool {
-		isItsSubject := known.Subject == trouble.Subject || (isOfBrokers && known.Wide())
+		isItsSubject := known.Subject == trouble.Subject || (isOfBrokers && known.IsOfBrokers())
 		isCurrent := known.InOutage || s.Now().Sub(known.Measured) < measuredFor
 		return known.Cluster == cluster && isItsSubject && isCurrent
 	})

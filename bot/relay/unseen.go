@@ -3,6 +3,7 @@ package relay
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -33,8 +34,8 @@ type UnseenNotice struct {
 	Alert    incident.Alert `json:"alert"`
 	Headline string         `json:"headline,omitempty"`
 	// Explained says that an outage's own card accounts for all of them.
-	Explained bool           `json:"explained,omitempty"`
-	Muted     incident.Muted `json:"muted,omitzero"`
+	Explained bool                `json:"explained,omitempty"`
+	Muted     incident.Suppressed `json:"muted,omitzero"`
 }
 
 // unseenRelay remembers what was passed on about a cluster's lost groups.
@@ -101,10 +102,9 @@ func makeUnseenNotice(cfg routing.Config, report Report, lost []diagnose.Coverag
 // routeUnseenAlert fills in what all alerts about unseen things share, and routes the alert to its owner.
 func routeUnseenAlert(cfg routing.Config, cluster string, alert incident.Alert) incident.Alert {
 	alert.Kind = incident.KindOther
-	alert.Cluster = cluster
 	alert.Local = true
 	alert.Labels = map[string]string{"alertname": alert.Name, "cluster": cluster, "severity": alert.Severity}
-	alert.Fingerprint = incident.WatcherFingerprint(cluster, "", alert.Subject)
+	alert.Fingerprint = "watcher " + strconv.Quote(cluster) + "  " + alert.Subject.String()
 
 	return cfg.Route(cluster, alert)
 }
@@ -247,7 +247,7 @@ func listNeverSeen(cfg routing.Config, report Report) (notices []Notice) {
 			continue
 		}
 
-		trouble := Trouble{Standing: incident.Standing{
+		trouble := Trouble{Reading: incident.Reading{
 			Subject:  incident.Subject{Kind: card.SubjectUnseen, Name: string(reason)},
 			At:       report.Completed,
 			Headline: nameGaps(gaps) + " can't be watched: " + reason.Why(),

@@ -1,8 +1,6 @@
 package routing
 
 import (
-	"slices"
-
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
 
@@ -34,50 +32,54 @@ func (c Config) RefIn(state incident.State, group string) Ref {
 	return Ref{Cluster: c.NameCluster(state.Cluster), Group: group}
 }
 
-// RefOfDismissal names the group or topic for which a card was closed.
-func (c Config) RefOfDismissal(state incident.State) Ref {
-	ref := c.RefIn(state, state.Dismissal.Group)
-	ref.Topic = state.Dismissal.Topic
-	return ref
+// RefOfClosure returns the group or topic for which somebody has closed an incident's card.
+func (c Config) RefOfClosure(state incident.State) Ref {
+	closure := state.Closure()
+	return Ref{Cluster: c.NameCluster(state.Lead().Cluster), Group: closure.Group, Topic: closure.Topic}
+}
+
+// RefOfCase returns a case's group or topic. It is false for any other subject.
+func (c Config) RefOfCase(of *incident.Case) (Ref, bool) {
+	ref := Ref{Cluster: c.NameCluster(of.Cluster), Group: of.Subject.Name}
+	if of.Subject.Kind == incident.SubjectTopic {
+		ref.Group, ref.Topic = "", of.Subject.Name
+	}
+	return ref, ref.Subject() == of.Subject
 }
 
 // ListGroups lists the groups that a card is about. Those that a broker's trouble only affects are not among them.
-func (c Config) ListGroups(state incident.State) (groups []Ref) {
-	for _, subject := range incident.ListSubjects(state) {
-		if subject.Kind == incident.SubjectGroup {
-			groups = append(groups, c.RefIn(state, subject.Name))
-		}
-	}
-	return groups
+func (c Config) ListGroups(state incident.State) []Ref {
+	return c.listRefs(state, incident.SubjectGroup)
 }
 
-// ListTopics lists the topics that a card is about. One that was taken off it has no alert there.
-func (c Config) ListTopics(state incident.State) (topics []Ref) {
-	for _, alert := range state.Alerts {
-		if alert.Subject.Kind != incident.SubjectTopic {
-			continue
-		}
-
-		topic := Ref{Cluster: c.NameCluster(state.Cluster), Topic: alert.Subject.Name}
-		if !slices.Contains(topics, topic) {
-			topics = append(topics, topic)
-		}
-	}
-
-	return topics
+// ListTopics lists the topics that a card is about. One that was ignored while the card stays open isn't.
+func (c Config) ListTopics(state incident.State) []Ref {
+	return c.listRefs(state, incident.SubjectTopic)
 }
 
-// FindOnOverflow returns the event that takes a group or a topic off the card for alerts without a thread, if it is there.
-func (c Config) FindOnOverflow(state incident.State, ref Ref) (_ incident.TakenOff, found bool) {
-	if state.Kind != incident.KindRest {
-		return incident.TakenOff{}, false
+func (c Config) listRefs(state incident.State, kind incident.SubjectKind) (refs []Ref) {
+	if state.IsList() {
+		return nil
 	}
 
-	for _, alert := range state.Alerts {
-		if alert.Subject == ref.Subject() && c.NameCluster(alert.Cluster) == ref.Cluster {
-			return incident.TakenOff{Cluster: alert.Cluster, Subject: alert.Subject}, true
+	for _, subject := range state.ListSubjects() {
+		isClosedAlone := func(c *incident.Case) bool {
+			return c.Subject == subject && c.Closure() != nil && state.Closure() == nil
+		}
+		if subject.Kind == kind && len(state.ListCases(isClosedAlone)) == 0 {
+			ref, _ := c.RefOfCase(&incident.Case{Key: incident.Key{Cluster: state.Cluster, Subject: subject}})
+			refs = append(refs, ref)
 		}
 	}
+	return refs
+}
 
-	return incident.TakenOff{}, false
+// FindCase returns an incident's case of a group or topic, or nil.
+func (c Config) FindCase(state incident.State, ref Ref) *incident.Case {
+	for i := range state.Cases {
+		if own, ok := c.RefOfCase(&state.Cases[i]); ok && own == ref {
+			return &state.Cases[i]
+		}
+	}
+	return nil
 }

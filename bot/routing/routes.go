@@ -5,7 +5,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -80,7 +79,8 @@ func (c Config) listCalledOf(team Team) []string {
 
 // Route returns an alert with its owner.
 func (c Config) Route(cluster string, alert incident.Alert) incident.Alert {
-	return alert.RoutedTo(cluster, c.findRoute(cluster, alert).Owner)
+	alert.Cluster, alert.Owner = cluster, c.findRoute(cluster, alert).Owner
+	return alert
 }
 
 // WatcherAlert is the alertname of what the watcher reports.
@@ -134,18 +134,7 @@ func (c Config) ChannelFor(cluster string, alert incident.Alert) string {
 	return c.findRoute(cluster, alert).Channel
 }
 
-// ChannelOf is where a new incident's card goes.
-func (c Config) ChannelOf(state incident.State) string {
-	switch {
-	case state.Gathers():
-		return state.Subjects[0].Name
-	case len(state.Alerts) > 0:
-		return cmp.Or(state.Alerts[0].Channel, c.ChannelFor(state.Cluster, state.Alerts[0]))
-	}
-	return c.Channel
-}
-
-// ListCalled returns whom the routes of an incident's alerts mention.
+// ListCalled returns whom an incident mentions: the people of its owner, and of the routes of its alerts.
 func (c Config) ListCalled(state incident.State) (who []string) {
 	if c.WithoutSlack {
 		return nil
@@ -156,57 +145,36 @@ func (c Config) ListCalled(state incident.State) (who []string) {
 		return c.Call.Who
 	}
 
-	for i, alert := range state.Alerts {
-		if alert.Labels == nil && i > 0 {
-			continue // only the first alerts keep the labels that routes read
+	for i := range state.Cases {
+		origin := state.Cases[i].Origin()
+		if origin.Channel == "" { // a fault that a check has come across
+			origin = incident.Alert{Cluster: state.Cluster, Subject: state.Cases[i].Subject, Owner: state.Owner}
 		}
 
-		called := c.findRoute(cmp.Or(alert.Cluster, state.Cluster), alert).call
-		if alert.Team != "" { // an alert may have moved with its card
-			called = c.listCalledOf(c.FindTeamNamed(alert.Team))
+		who = append(who, c.ListCalledFor(origin)...)
+		for _, alert := range state.Cases[i].Alerts {
+			if alert.Labels != nil { // only a case's first alerts keep the labels that routes read
+				who = append(who, c.ListCalledFor(alert)...)
+			}
 		}
-
-		who = append(who, called...)
 	}
 
 	slices.Sort(who)
 	return slices.Compact(who)
 }
 
-// CallAnew makes a mention due if the alerts that join an incident are routed to people who
-// haven't heard of its card.
-func (c Config) CallAnew(state, joining incident.State) incident.State {
-	called := c.ListCalled(state)
-	isNew := func(id string) bool { return !slices.Contains(called, id) }
-
-	if state.Silence == nil && slices.ContainsFunc(c.ListCalled(joining), isNew) {
-		state.Called = time.Time{}
-		state.Unanswered = incident.Call{} // that mention went to others
+// ListCalledFor returns the people on call for an alert that has been routed.
+func (c Config) ListCalledFor(alert incident.Alert) []string {
+	if alert.Team != "" {
+		return c.listCalledOf(c.FindTeamNamed(alert.Team))
 	}
-
-	return state
+	return c.findRoute(alert.Cluster, alert).call
 }
 
-// ListOwners routes each of an incident's alerts again, and reports whether any has another owner.
-func (c Config) ListOwners(state incident.State) (owners []incident.Owner, differ bool) {
-	for i, alert := range state.Alerts {
-		route := c.findRoute(cmp.Or(alert.Cluster, state.Cluster), alert)
-		owner := route.Owner
-
-		// Only the first alerts keep the labels that routes read. The others follow the very first.
-		lostLabels := alert.Labels == nil && i > 0
-		if lostLabels && !route.isNamed {
-			owner = owners[0]
-		}
-
-		owners = append(owners, owner)
-
-		// An alert without a channel differs only if it now belongs to a team.
-		isComparable := alert.Channel != "" || owner.Team != ""
-		if isComparable && owner != alert.Owner() {
-			differ = true
-		}
+// FindOwnerOf returns whom the configuration gives a case.
+func (c Config) FindOwnerOf(of *incident.Case) incident.Owner {
+	if origin := of.Origin(); origin.Name != "" {
+		return c.findRoute(of.Cluster, origin).Owner
 	}
-
-	return owners, differ
+	return c.FindOwner(of.Cluster, of.Subject)
 }

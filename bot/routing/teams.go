@@ -81,9 +81,9 @@ func (c Config) FindOwningTeam(cluster string, subject incident.Subject) Team {
 
 // FindTeamOf returns an incident's team. A closed one from before that team existed follows its subject.
 func (c Config) FindTeamOf(state incident.State) Team {
-	team := c.FindTeamNamed(state.Owner().Team)
-	if team.Name == "" && state.Phase == incident.Closed && len(state.Alerts) > 0 {
-		return c.FindOwningTeam(state.Cluster, state.Alerts[0].Subject)
+	team := c.FindTeamNamed(state.Owner.Team)
+	if team.Name == "" && state.Phase == incident.Closed && len(state.Cases) > 0 {
+		return c.FindOwningTeam(state.Cluster, state.Lead().Subject)
 	}
 	return team
 }
@@ -108,7 +108,7 @@ func (c Config) FindOnlyTeamIn(channel string) Team {
 
 // IsForeign reports whether an incident belongs to another channel, so that somebody in this one would act for others.
 func (c Config) IsForeign(state incident.State, channel string) bool {
-	return len(c.Teams) > 0 && c.ChannelOf(state) != channel
+	return len(c.Teams) > 0 && state.Owner.Channel != channel
 }
 
 // TeamLink is one of a team's links, filled in.
@@ -149,21 +149,21 @@ func fillLink(link string, values map[string]string) (filled string, isComplete 
 
 // ListTeamLinks returns the links of an incident's team, for what leads its card.
 func (c Config) ListTeamLinks(state incident.State) []TeamLink {
-	cardSubjects := incident.ListSubjects(state)
-	if len(cardSubjects) == 0 || len(state.Alerts) == 0 {
+	cardSubjects := state.ListSubjects()
+	if len(cardSubjects) == 0 || state.IsList() {
 		return nil
 	}
 
-	lead := state.LeadStanding()
-	topic := cmp.Or(lead.Sign.Partition.Topic, state.Alerts[0].Topic, cmp.Or(lead.Traits.Topics...))
-	team := c.FindTeamNamed(state.Owner().Team)
+	lead := state.Lead()
+	topic := cmp.Or(lead.Last.Sign.Partition.Topic, lead.Origin().Topic, cmp.Or(lead.Last.Traits.Topics...))
+	team := c.FindTeamNamed(state.Owner.Team)
 
 	return team.FillLinks(c.NameCluster(state.Cluster), cardSubjects[0], topic)
 }
 
 // DescribeTeam is the card's line on its team, with the links.
 func (c Config) DescribeTeam(state incident.State) richtext.Rich {
-	name := state.Owner().Team
+	name := state.Owner.Team
 	if name == "" {
 		return nil
 	}

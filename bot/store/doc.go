@@ -24,8 +24,9 @@
 //
 // A migration is written in SQLite's types (INTEGER, TEXT, BLOB, and INTEGER PRIMARY KEY
 // AUTOINCREMENT), which are translated word for word. What only changes old SQLite files
-// stands at its end, below a line "-- SQLite only.". It only adds: with two replicas the
-// version before still runs on the new schema.
+// stands at its end, below a line "-- SQLite only.". Up to schema 11 it only adds, so
+// that with two replicas the version before still runs on the new schema. Schema 12 changes
+// the shape of incidents, and waits until that version no longer leads: see upgrade.go.
 //
 // go test -tags postgres ./bot/store runs the same tests on a real PostgreSQL.
 //

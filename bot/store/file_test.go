@@ -146,3 +146,17 @@ func TestReadingLeavesNoFiles(t *testing.T) {
 		t.Errorf("no database: %v", err)
 	}
 }
+
+func TestFullFileIsUpgradedAndStaysLimited(t *testing.T) {
+	old, o := makeSchema11(t)
+	_ = old.Close()
+
+	o.MaxPages = 1
+	s := open(t, o)
+	wantConverted(t, s)
+
+	big := Item{Kind: "k", Body: make([]byte, 100*PageBytes), Received: time.Now()}
+	if err := s.Append(t.Context(), big); !errors.Is(err, ErrFull) {
+		t.Errorf("got %v, want ErrFull", err)
+	}
+}

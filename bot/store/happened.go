@@ -3,6 +3,8 @@ package store
 import (
 	"context"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/store/legacy"
 )
 
 // Happened is one thing that happened to an incident. Body is JSON.
@@ -40,6 +42,13 @@ func (s *Store) HappenedTo(ctx context.Context, incident string) ([]Happened, er
 		at := int64(0)
 		err := scan(&at, &h.Body)
 		h.At = fromMilli(at)
+
+		if err == nil && s.mayBeOld.Load() {
+			if body, err := legacy.ConvertEntry(h.Body); err == nil {
+				h.Body = body
+			}
+		}
+
 		return h, err
 	}, "SELECT at, body FROM happened WHERE incident = ? ORDER BY at, seq", incident)
 }

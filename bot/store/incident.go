@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/store/legacy"
 )
 
 // Incident is a stored state.
@@ -65,19 +67,27 @@ const incidentColumns = "SELECT id, cluster, phase, opened, changed, body FROM i
 // Incidents returns the stored states that are not in the given phase, oldest
 // first.
 func (s *Store) Incidents(ctx context.Context, notPhase string) ([]Incident, error) {
-	return all(ctx, s, "reading incidents", scanIncident, incidentColumns+"phase <> ? ORDER BY opened, id", notPhase)
+	return all(ctx, s, "reading incidents", s.scanIncident, incidentColumns+"phase <> ? ORDER BY opened, id", notPhase)
 }
 
 // Incident returns one stored state; ok is false when there is none.
 func (s *Store) Incident(ctx context.Context, id string) (Incident, bool, error) {
-	return first(ctx, s, "reading an incident", scanIncident, incidentColumns+"id = ?", id)
+	return first(ctx, s, "reading an incident", s.scanIncident, incidentColumns+"id = ?", id)
 }
 
-func scanIncident(scan func(...any) error) (Incident, error) {
+func (s *Store) scanIncident(scan func(...any) error) (Incident, error) {
 	var i Incident
 	var opened, changed int64
 	err := scan(&i.ID, &i.Cluster, &i.Phase, &opened, &changed, &i.Body)
 	i.Opened, i.Changed = fromMilli(opened), fromMilli(changed)
+
+	// A body that can't be converted stays as it is. Its reader can't decode it either, and says so.
+	if err == nil && s.mayBeOld.Load() {
+		if body, err := legacy.ConvertIncident(i.Body, ""); err == nil {
+			i.Body = body
+		}
+	}
+
 	return i, err
 }
 

@@ -15,6 +15,8 @@ import (
 // paused, and wakes up after another has taken over, changes nothing.
 //
 // A file has one process, which always leads.
+//
+// Releases before schema 12 use the rows "worker" and "relief" instead: see upgrade.go.
 
 const (
 	// leaseFor is how long a process leads that is not heard of any more.
@@ -34,14 +36,19 @@ type term struct {
 }
 
 // Lead takes the lease, unless another process holds it. The context that it returns ends
-// when the lease is lost, or ctx ends.
+// when the lease is lost, or ctx ends. The first process to lead after an earlier release
+// upgrades the database.
 func (s *Store) Lead(ctx context.Context) (leading context.Context, ok bool, err error) {
 	if !s.postgres {
 		return ctx, true, nil
 	}
 
+	if isUpgraded, err := s.upgrade(ctx); !isUpgraded {
+		return nil, false, err
+	}
+
 	asked, holder := time.Now(), rand.Text()
-	ok, err = s.lease(ctx, `INSERT INTO lease (name, holder, expires) VALUES ('worker', $1, `+inFuture+`)
+	ok, err = s.lease(ctx, `INSERT INTO lease (name, holder, expires) VALUES ('leader', $1, `+inFuture+`)
 ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.expires WHERE lease.expires <= `+databaseNow, holder)
 	if err != nil || !ok {
 		return nil, false, err
@@ -70,7 +77,7 @@ func (s *Store) Resign(ctx context.Context) error {
 		return nil
 	}
 	t.end()
-	_, err := s.lease(ctx, "UPDATE lease SET expires = 0 WHERE name = 'worker' AND holder = $1", t.holder)
+	_, err := s.lease(ctx, "UPDATE lease SET expires = 0 WHERE name = 'leader' AND holder = $1", t.holder)
 	return err
 }
 
@@ -82,8 +89,15 @@ func (s *Store) Offer(ctx context.Context) error {
 	if !s.postgres {
 		return nil
 	}
-	_, err := s.lease(ctx, fmt.Sprintf(`INSERT INTO lease (name, holder, expires) VALUES ('relief', $1, %s + %d)
-ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.expires`, databaseNow, relief.Milliseconds()), s.name)
+
+	row := "successor"
+	if s.mayBeOld.Load() { // an earlier release leads
+		row = "relief"
+	}
+
+	const offer = `INSERT INTO lease (name, holder, expires) VALUES ('%s', $1, %s + %d)
+ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.expires`
+	_, err := s.lease(ctx, fmt.Sprintf(offer, row, databaseNow, relief.Milliseconds()), s.name)
 	return err
 }
 
@@ -92,7 +106,7 @@ func (s *Store) Offered(ctx context.Context) (bool, error) {
 	if !s.postgres {
 		return false, nil
 	}
-	return s.lease(ctx, "UPDATE lease SET expires = expires WHERE name = 'relief' AND holder <> $1 AND expires > "+databaseNow, s.name)
+	return s.lease(ctx, "UPDATE lease SET expires = expires WHERE name = 'successor' AND holder <> $1 AND expires > "+databaseNow, s.name)
 }
 
 // keepLease prolongs the lease until it is lost.
@@ -116,7 +130,7 @@ func (s *Store) keepLease(ctx context.Context) {
 
 		asked := time.Now()
 		call, cancel := context.WithDeadline(ctx, t.until)
-		ok, err := s.lease(call, "UPDATE lease SET expires = "+inFuture+" WHERE name = 'worker' AND holder = $1", t.holder)
+		ok, err := s.lease(call, "UPDATE lease SET expires = "+inFuture+" WHERE name = 'leader' AND holder = $1", t.holder)
 		cancel()
 
 		switch {
@@ -182,7 +196,7 @@ func (s *Store) fence(ctx context.Context, tx *sql.Tx) error {
 	}
 
 	var one int
-	err := tx.QueryRowContext(ctx, "SELECT 1 FROM lease WHERE name = 'worker' AND holder = $1 FOR SHARE", t.holder).Scan(&one)
+	err := tx.QueryRowContext(ctx, "SELECT 1 FROM lease WHERE name = 'leader' AND holder = $1 FOR SHARE", t.holder).Scan(&one)
 	if errors.Is(err, sql.ErrNoRows) {
 		t.end()
 		return ErrStandby

@@ -63,6 +63,8 @@ type Store struct {
 	databaseMS atomic.Int64
 	now        func() time.Time
 	timerClock timerClock
+	// mayBeOld says that the database may not have reached casesSchema yet.
+	mayBeOld atomic.Bool
 
 	maxInbox int64
 	waiting  atomic.Int64
@@ -74,7 +76,8 @@ type Store struct {
 }
 
 // Open opens the database, brings its schema up to date and starts the writer of
-// the inbox. A file is created.
+// the inbox. A file is created. In PostgreSQL, the migrations that earlier
+// releases can't work with are left to [Store.Lead].
 func Open(ctx context.Context, o Options) (*Store, error) {
 	s := &Store{
 		log: o.Log, now: o.Now, maxInbox: o.MaxInbox, name: rand.Text(),
@@ -123,11 +126,15 @@ func (s *Store) open(ctx context.Context, o Options) error {
 	}
 
 	s.waiting.Store(n)
-	return nil
+	s.mayBeOld.Store(true)
+
+	if s.postgres {
+		return nil
+	}
+	return s.upgradeFile(ctx, o.MaxPages)
 }
 
-// migrate applies the numbered files that the database has not seen yet, each
-// in a transaction of its own.
+// migrate applies the migrations that only add to the schema.
 func (s *Store) migrate(ctx context.Context) error {
 	const table = "CREATE TABLE IF NOT EXISTS schema_version (version INTEGER PRIMARY KEY)"
 	err := s.inTx(ctx, "reading the schema version", func(tx *sql.Tx) error {
@@ -145,6 +152,12 @@ func (s *Store) migrate(ctx context.Context) error {
 		return err
 	}
 
+	return s.applyMigrations(ctx, 1, casesSchema-1)
+}
+
+// applyMigrations applies the numbered files from first to last that the
+// database has not seen yet, each in a transaction of its own.
+func (s *Store) applyMigrations(ctx context.Context, first, last int) error {
 	names, err := fs.Glob(migrations, "migrations/*.sql")
 	if err != nil {
 		return err
@@ -152,7 +165,16 @@ func (s *Store) migrate(ctx context.Context) error {
 
 	sort.Strings(names)
 	for _, name := range names {
-		if err := s.migrateTo(ctx, name); err != nil {
+		number, _, _ := strings.Cut(path.Base(name), "_")
+		version, err := strconv.Atoi(number)
+		if err != nil {
+			return fmt.Errorf("migration %s has no number: %w", name, err)
+		}
+
+		if version < first || version > last {
+			continue
+		}
+		if err := s.migrateTo(ctx, version, name); err != nil {
 			return err
 		}
 	}
@@ -160,39 +182,43 @@ func (s *Store) migrate(ctx context.Context) error {
 	return s.checkNotNewer(ctx, len(names))
 }
 
-func (s *Store) migrateTo(ctx context.Context, name string) error {
-	number, _, _ := strings.Cut(path.Base(name), "_")
-	version, err := strconv.Atoi(number)
-	if err != nil {
-		return fmt.Errorf("migration %s has no number: %w", name, err)
-	}
-
+func (s *Store) migrateTo(ctx context.Context, version int, name string) error {
 	script, err := migrations.ReadFile(name)
 	if err != nil {
 		return err
 	}
 
-	return s.inTx(ctx, "updating the schema", func(tx *sql.Tx) error {
-		var n int
-		err := s.alone(ctx, tx)
-		if err != nil {
+	t := &Tx{s: s}
+	err = s.inTxOf(ctx, s.chooseMigrator(version), "updating the schema", func(tx *sql.Tx) error {
+		t.tx = tx
+		if err := s.alone(ctx, tx); err != nil {
 			return err
 		}
 
-		find, args := s.bind("SELECT count(*) FROM schema_version WHERE version = ?", version)
-		if err := tx.QueryRowContext(ctx, find, args...).Scan(&n); err != nil || n > 0 {
+		var n int
+		err := t.row(ctx, "SELECT count(*) FROM schema_version WHERE version = ?", version).Scan(&n)
+		if err != nil || n > 0 {
 			return err
+		}
+
+		if version == casesSchema {
+			if err := t.convertToCases(ctx); err != nil {
+				return err
+			}
 		}
 
 		if _, err := tx.ExecContext(ctx, s.script(string(script))); err != nil {
 			return err
 		}
 
-		note, args := s.bind("INSERT INTO schema_version (version) VALUES (?)", version)
-		_, err = tx.ExecContext(ctx, note, args...)
-
+		_, err = t.exec(ctx, "INSERT INTO schema_version (version) VALUES (?)", version)
 		return err
 	})
+
+	if err == nil {
+		s.waiting.Add(t.put)
+	}
+	return err
 }
 
 func (s *Store) checkNotNewer(ctx context.Context, known int) error {

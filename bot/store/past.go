@@ -55,6 +55,7 @@ func (s *Store) checkVersion(ctx context.Context, oldest int) error {
 		return &SchemaError{Has: has, Knows: len(names)}
 	}
 
+	s.mayBeOld.Store(has < casesSchema)
 	return nil
 }
 
@@ -69,7 +70,7 @@ func (s *Store) EachIncident(ctx context.Context, since time.Time, texts []strin
 	}
 
 	_, err := all(ctx, s, "reading incidents", func(scan func(...any) error) (struct{}, error) {
-		i, err := scanIncident(scan)
+		i, err := s.scanIncident(scan)
 		if err == nil {
 			err = do(i)
 		}

@@ -173,3 +173,34 @@ func TestSessionSettingsFollowTheLogin(t *testing.T) {
 		}
 	}
 }
+
+func TestUpgradeWaitsForAnEarlierReleaseAndThenKeepsItOut(t *testing.T) {
+	ctx := t.Context()
+	s, _ := makeSchema11(t)
+	run(t, s, "INSERT INTO lease (name, holder, expires) VALUES ('worker', 'old', "+databaseNow+" + 3600000)")
+
+	if _, leads, err := s.Lead(ctx); leads || err != nil {
+		t.Fatalf("it leads beside an earlier release, error %v", err)
+	}
+	if err := s.Append(ctx, item("for the leader")); err != nil {
+		t.Errorf("the standby takes nothing in: %v", err)
+	}
+
+	wantConverted(t, s)
+	if n := countOldIncidents(t, s); n != upgradeBatch+1 {
+		t.Errorf("only %d incidents still have the leader's shape", n)
+	}
+
+	run(t, s, "UPDATE lease SET expires = 0 WHERE name = 'worker'")
+	if _, leads, err := s.Lead(ctx); !leads || err != nil || countOldIncidents(t, s) > 0 {
+		t.Fatalf("it hasn't upgraded the database and taken over, error %v", err)
+	}
+	if err := s.Resign(ctx); err != nil {
+		t.Fatal(err)
+	}
+
+	const leadAsBefore = "UPDATE lease SET holder = $1 WHERE name = 'worker' AND expires <= " + databaseNow
+	if leads, err := s.lease(ctx, leadAsBefore, "old"); leads || err != nil {
+		t.Errorf("an earlier release leads after the upgrade, error %v", err)
+	}
+}

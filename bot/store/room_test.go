@@ -12,7 +12,7 @@ func TestCheckingForRoomLeavesNoRow(t *testing.T) {
 	}
 
 	var rows int
-	err := s.row(t.Context(), "SELECT count(*) FROM lease WHERE name <> 'worker'").Scan(&rows)
+	err := s.row(t.Context(), "SELECT count(*) FROM lease WHERE name NOT IN ('leader', 'worker')").Scan(&rows)
 	if err != nil || rows != 0 {
 		t.Errorf("%d rows are left, error %v", rows, err)
 	}

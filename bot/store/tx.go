@@ -49,12 +49,16 @@ func (s *Store) update(ctx context.Context, doing string, do func(*Tx) error) er
 }
 
 func (s *Store) inTx(ctx context.Context, doing string, do func(*sql.Tx) error) error {
+	return s.inTxOf(ctx, s.write, doing, do)
+}
+
+func (s *Store) inTxOf(ctx context.Context, db *sql.DB, doing string, do func(*sql.Tx) error) error {
 	if s.idle != nil {
 		s.idle.beginWrite()
 		defer s.idle.endWrite()
 	}
 
-	tx, err := s.write.BeginTx(ctx, nil)
+	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return typed(doing, err)
 	}

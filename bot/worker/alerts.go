@@ -1,7 +1,6 @@
 package worker
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
@@ -11,31 +10,73 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// placement holds the alerts of one delivery that go to one incident.
+// placement holds what one delivery, or one report of the watcher, brings to one incident.
 type placement struct {
-	state  incident.State
-	placed []incident.Placed
-	// isNew says that this delivery opens the incident.
-	isNew bool
+	state      incident.State
+	deliveries incident.Deliveries
+	// first is the alert that opens the incident, if this delivery opens it.
+	first *incident.Alert
 }
 
-// takeAlerts finds an incident for each alert of a delivery, and then steps those incidents. Alerts that no incident
-// takes open one together if they are of one cluster, channel and measure. Its first diagnosis splits off the groups that
-// have a trouble of their own.
+// placements are those of one event, in the order of their first alerts.
+type placements []*placement
+
+// arrival is an alert, or the watcher's report in the same form, on its way to a case.
+type arrival struct {
+	incident.Alert
+	isReport bool
+	why      incident.Reason
+}
+
+// key returns that of the case which waits for the arrival's first verdict.
+func (a arrival) key() incident.Key {
+	return incident.Key{Cluster: a.Cluster, Subject: a.Subject, Fault: incident.FaultUnchecked}
+}
+
+// mayBeOutage is true for a critical alert, and for whatever the bot has found itself.
+func (a arrival) mayBeOutage() bool { return a.isReport || a.IsOwn() || a.Rank() == incident.WorstRank }
+
+// add gives an arrival to a case of an incident.
+func (all *placements) add(state incident.State, key incident.Key, arrived arrival) {
+	i := slices.IndexFunc(*all, func(p *placement) bool { return p.state.ID == state.ID })
+	if i < 0 {
+		i = len(*all)
+		*all = append(*all, &placement{state: state})
+	}
+
+	target := (*all)[i]
+	if state.Phase == "" && target.first == nil {
+		target.first = &arrived.Alert
+	}
+
+	n := slices.IndexFunc(target.deliveries, func(d incident.Delivered) bool { return d.Key == key })
+	if n < 0 {
+		n = len(target.deliveries)
+		target.deliveries = append(target.deliveries, incident.Delivered{Key: key})
+	}
+
+	if delivered := &target.deliveries[n]; arrived.isReport {
+		delivered.Report = &arrived.Alert
+	} else {
+		delivered.Alerts = append(delivered.Alerts, incident.Placed{Alert: arrived.Alert, Why: arrived.why})
+	}
+}
+
+// takeAlerts finds a case for each alert of a delivery, and then steps their incidents.
 func (b *Batch) takeAlerts(delivery alertmanager.Delivery) {
-	var placements []*placement
+	var all placements
+
 	for _, received := range delivery.Alerts {
 		if routing.IsPage(received.Labels) { // the bot's own page would keep its incident open
-			page := incident.Alert{Fingerprint: received.Fingerprint, Name: routing.PageAlert}
-			b.logIgnored(received.Labels["cluster"], page, incident.WhyOwnPage)
+			page := incident.Alert{Fingerprint: received.Fingerprint, Name: routing.PageAlert, Cluster: received.Labels["cluster"]}
+			b.logIgnored(page, incident.WhyOwnPage)
 			continue
 		}
 
 		mapped := b.w.Config().Mapping.Map(received)
-		alert := b.w.convertAlert(received, mapped)
 
 		// The open incidents were routed by these settings. Config may have been reloaded since.
-		alert = b.w.applied.Route(mapped.Cluster, alert)
+		alert := b.w.applied.Route(mapped.Cluster, b.w.convertAlert(received, mapped))
 		alert.Grafana = delivery.Grafana
 
 		// Neither time may be in the future. Such an end would make each later start look old.
@@ -43,237 +84,147 @@ func (b *Batch) takeAlerts(delivery alertmanager.Delivery) {
 		alert.EndsAt = timeline.Earlier(alert.EndsAt, b.Now)
 
 		if mapped.Ignored {
-			b.logIgnored(mapped.Cluster, alert, incident.WhyConfigured)
+			b.logIgnored(alert, incident.WhyConfigured)
 			continue
 		}
 
-		// An alert leaves the card for unknown clusters once its cluster is configured.
-		holder, isKnown := b.w.index.Known(alert.Fingerprint)
-		if isKnown && holder.Kind == incident.KindUnknownCluster && b.w.Config().Knows(mapped.Cluster) {
-			b.Step(holder, incident.MovedOut{Fingerprint: alert.Fingerprint})
-		}
+		b.takeOffUnknownClusters(alert)
 
-		_, isStillKnown := b.w.index.Known(alert.Fingerprint)
-		test := testID(received.Labels)
-		if test != "" && alert.Firing && !isStillKnown {
-			placements = b.placeTestAlert(placements, mapped.Cluster, test, alert)
-			continue
+		_, isKnown := b.w.index.Known(alert.Fingerprint)
+		if test := testID(received.Labels); test != "" && alert.Firing && !isKnown {
+			b.placeTestAlert(&all, test, alert)
+		} else {
+			b.placeAlert(&all, alert)
 		}
-
-		placements = b.placeAlert(placements, mapped.Cluster, alert)
 	}
 
-	for _, target := range placements {
-		b.deliver(target, delivery)
-	}
-
+	b.deliver(all, delivery)
 	b.countCutAlerts(delivery.Cut)
 }
 
-// placeAlert adds an alert to the incident that takes it, or to a new one, unless the index says to ignore it.
-func (b *Batch) placeAlert(placements []*placement, cluster string, alert incident.Alert) []*placement {
-	id, why, isTaken := b.w.index.Place(cluster, alert, "", b.Now)
+// takeOffUnknownClusters takes an alert's case off the list of unknown clusters once its cluster is configured.
+func (b *Batch) takeOffUnknownClusters(alert incident.Alert) {
+	place, isKnown := b.w.index.Known(alert.Fingerprint)
+	holder, _ := b.Incident(place.ID)
+
+	if isKnown && holder.List == incident.KindUnknownCluster && b.w.Config().Knows(alert.Cluster) {
+		b.Step(holder, incident.TakenOff{Key: place.Key})
+	}
+}
+
+func (b *Batch) placeAlert(all *placements, alert incident.Alert) {
+	place, why, found := b.w.index.Place(alert, b.Now)
+	state, _ := b.Incident(place.ID)
+	arrived := arrival{Alert: alert, why: why}
+
 	switch {
-	case isTaken:
-		state, _ := b.Incident(id)
-		if !isClosedForOtherTopic(state, alert) {
-			return b.placeIn(placements, state, alert, why)
-		}
-	case why != "":
-		b.logIgnored(cluster, alert, why)
-		return placements
-	}
-
-	return b.openIncident(placements, cluster, alert, true)
-}
-
-// placeIn adds an alert to an incident. If that has ended, the alert is first diagnosed in a new one, whose verdict
-// says whether the trouble is back. Without room for a thread, the ended incident checks for itself.
-func (b *Batch) placeIn(placements []*placement, state incident.State, alert incident.Alert, why incident.Reason) []*placement {
-	if !state.NeedsDiagnosisOf(alert) {
-		return addPlacement(placements, state, alert, why, false)
-	}
-
-	if why == incident.WhyKnown {
-		why = incident.WhyLater
-	}
-
-	for _, target := range placements {
-		if target.isNew && target.state.Suspected == state.ID {
-			return addPlacement(placements, target.state, alert, why, true)
-		}
-	}
-
-	open, _ := b.w.index.Threads(b.Now)
-	isFull := open+len(placements) >= b.w.Config().MaxOpenIncidents // making room might close this very incident
-	if isFull || !b.makeRoomForThread(placements, alert) {
-		return addPlacement(placements, state, alert, why, false)
-	}
-
-	fresh := incident.New(b.w.NewID(), state.Cluster, alert.Kind)
-	fresh.Previous = state.ID
-	fresh.Suspected = state.ID
-
-	return addPlacement(placements, fresh, alert, why, true)
-}
-
-// splitOff opens incidents for alerts that have another cause than the incident that they were in.
-func (b *Batch) splitOff(cluster string, split incident.Split) {
-	var placements []*placement
-	for _, alert := range split.Alerts {
-		alertCluster := cmp.Or(alert.Cluster, cluster)
-		alert.Cluster = "" // it is only set on a card that gathers alerts
-		placements = b.openIncident(placements, alertCluster, alert, !split.NeedsThread)
-	}
-
-	pagesLeft := split.Pages
-	for _, target := range placements {
-		isOfOtherSubject := func(carried incident.Carried) bool { return !target.hasSubject(carried.Subject) }
-		target.state.Carried = slices.DeleteFunc(slices.Clone(split.Carried), isOfOtherSubject)
-		b.deliver(target, alertmanager.Delivery{})
-
-		touched := b.touched[target.state.ID]
-		touched.isSplit = true
-		pagesLeft = b.carryPages(target, pagesLeft)
-
-		if !split.Mentioned.IsZero() {
-			b.Step(touched.state, incident.MentionCarried{Subject: target.placed[0].Subject, At: split.Mentioned})
-		}
-		if split.Dismissal != nil {
-			b.Step(touched.state, incident.Dismissed{Dismissal: *split.Dismissal})
-		}
+	case found:
+		all.add(state, place.Key, arrived)
+	case why == incident.WhyNeverFired:
+		b.logIgnored(alert, why)
+	case why == incident.WhyLater && !state.IsList() && !b.hasRoomForThread(*all, alert):
+		all.add(state, arrived.key(), arrived) // it waits in its old thread, to which it will probably return
+	default:
+		b.openIncident(all, arrived)
 	}
 }
 
-func (p *placement) hasSubject(subject incident.Subject) bool {
-	return slices.ContainsFunc(p.placed, func(alert incident.Placed) bool { return alert.Subject == subject })
+// openIncident makes a new case wait for its verdict in a new incident, or puts it on a list. Cases of one delivery
+// wait together if their alerts measure the same thing.
+func (b *Batch) openIncident(all *placements, arrived arrival) {
+	if card.IsSelfAlert(arrived.Name) {
+		b.addToList(all, incident.KindSelf, arrived)
+		return
+	}
+	if !b.w.Config().Knows(arrived.Cluster) {
+		b.addToList(all, incident.KindUnknownCluster, arrived)
+		return
+	}
+
+	if shared, key := all.findShared(arrived); shared != nil {
+		all.add(shared.state, key, arrived)
+		return
+	}
+
+	if !b.makeRoomForThread(*all, arrived.mayBeOutage()) {
+		b.addToList(all, incident.KindRest, arrived)
+		return
+	}
+	all.add(incident.New(b.w.NewID(), arrived.Cluster, arrived.Owner), arrived.key(), arrived)
 }
 
-// carryPages gives an incident the pages of its subjects, and returns the others.
-func (b *Batch) carryPages(target *placement, pages []incident.Page) (others []incident.Page) {
-	var own []incident.Page
-	for _, page := range pages {
-		if target.hasSubject(page.Subject) {
-			own = append(own, page)
-		} else {
-			others = append(others, page)
-		}
-	}
-
-	if len(own) > 0 {
-		b.Step(b.touched[target.state.ID].state, incident.PagesCarried{Pages: own})
-	}
-
-	return others
-}
-
-// openIncident puts an alert that no incident takes into a new one, or onto a card that gathers such alerts. Unless
-// isBounded is set, the limits on threads don't apply.
-func (b *Batch) openIncident(placements []*placement, cluster string, alert incident.Alert, isBounded bool) []*placement {
-	if _, isAboutBot := card.SelfAlerts[alert.Name]; isAboutBot {
-		return b.gather(placements, incident.KindSelf, cluster, alert)
-	}
-	if !b.w.Config().Knows(cluster) {
-		return b.gather(placements, incident.KindUnknownCluster, cluster, alert)
-	}
-
-	if shared := findSharedPlacement(placements, cluster, alert); shared != nil {
-		shared.placed = append(shared.placed, incident.Placed{Alert: alert, Why: incident.WhyNew})
-		return placements
-	}
-
-	if isBounded {
-		hasRoom := b.makeRoomForThread(placements, alert)
-		if !hasRoom {
-			return b.gather(placements, incident.KindRest, cluster, alert)
-		}
-	}
-
-	state := incident.New(b.w.NewID(), cluster, alert.Kind)
-	if previous, ok := b.w.index.About(cluster, alert.Subject); ok {
-		state.Previous = previous.ID
-	}
-
-	return addPlacement(placements, state, alert, incident.WhyNew, true)
-}
-
-// findSharedPlacement finds the new incident that also takes another alert of the same delivery, or nil. One that has
-// the alert's subject wins over the last that only has alerts of its sort.
-func findSharedPlacement(placements []*placement, cluster string, alert incident.Alert) *placement {
-	var lastOfSort *placement
-	for _, candidate := range placements {
-		if !candidate.isNew || candidate.state.Gathers() || candidate.state.Cluster != cluster {
+// findShared finds the new incident, and the case in it, that also takes another alert of the same delivery. One that
+// has the alert's subject wins over one that only has alerts of its sort.
+func (all placements) findShared(arrived arrival) (ofSort *placement, key incident.Key) {
+	for _, candidate := range all {
+		first := candidate.first
+		if first == nil || candidate.state.IsList() || first.Cluster != arrived.Cluster || first.Owner != arrived.Owner {
 			continue
 		}
 
-		first := candidate.placed[0]
-		if !first.SharesChannel(alert) || candidate.state.Suspected != "" {
-			continue
-		}
-
-		for _, placed := range candidate.placed {
-			if sharesDiagnosis(placed.Alert, alert) {
-				return candidate
+		for _, delivered := range candidate.deliveries {
+			if slices.ContainsFunc(delivered.Alerts, func(p incident.Placed) bool { return sharesDiagnosis(p.Alert, arrived.Alert) }) {
+				return candidate, delivered.Key
 			}
 		}
 
-		hasSameMeasure := candidate.state.Kind == alert.Kind && first.Measure == alert.Measure
-		if hasSameMeasure && isOfConnector(first.Alert) == isOfConnector(alert) {
-			lastOfSort = candidate
+		isOfSort := first.Kind == arrived.Kind && first.Measure == arrived.Measure &&
+			(first.Subject.Kind == incident.SubjectConnector) == (arrived.Subject.Kind == incident.SubjectConnector)
+		if !isOfSort {
+			continue
+		}
+
+		// One diagnosis of the brokers answers all of these alerts.
+		ofSort, key = candidate, arrived.key()
+		if isAboutBrokers(*first) && isAboutBrokers(arrived.Alert) {
+			key = candidate.deliveries[0].Key
 		}
 	}
-
-	return lastOfSort
+	return ofSort, key
 }
 
-// sharesDiagnosis reports whether two alerts have the same subject, and one diagnosis answers both.
-func sharesDiagnosis(placed, alert incident.Alert) bool {
-	if placed.Subject != alert.Subject {
-		return false
+func isAboutBrokers(alert incident.Alert) bool {
+	return alert.Subject.IsOfBrokers() || alert.Kind == incident.KindFetch
+}
+
+// sharesDiagnosis reports whether one diagnosis answers two alerts. That of a group answers all its alerts, except those
+// on its brokers' fetch session caches.
+func sharesDiagnosis(a, b incident.Alert) bool {
+	isOnWholeGroup := a.Subject.IsGroup() && a.CountsFetchErrors() == b.CountsFetchErrors()
+	return a.Subject == b.Subject && (a.Resembles(b) || isOnWholeGroup)
+}
+
+// deliver steps each incident with what was placed in it.
+func (b *Batch) deliver(all placements, delivery alertmanager.Delivery) {
+	if len(all) > 0 {
+		all[0].deliveries[0].Truncated = delivery.Truncated + delivery.Cut.Members()
 	}
 
-	// One diagnosis of a group answers all its alerts, except those on its brokers' fetch session caches.
-	isGroup := alert.Subject.Kind == incident.SubjectGroup
-	return placed.Resembles(alert) || (isGroup && placed.CountsFetchErrors() == alert.CountsFetchErrors())
-}
-
-// addPlacement adds an alert to an incident's placement, which it makes if there is none yet.
-func addPlacement(
-	placements []*placement, state incident.State, alert incident.Alert, why incident.Reason, isNew bool,
-) []*placement {
-	placed := incident.Placed{Alert: alert, Why: why}
-	for _, existing := range placements {
-		if existing.state.ID == state.ID {
-			existing.placed = append(existing.placed, placed)
-			return placements
+	for _, target := range all {
+		// Placing other alerts may have changed the incident. If it was closed to make room, it goes on as it was.
+		state := target.state
+		if current, ok := b.Incident(state.ID); ok && current.Phase != incident.Closed {
+			state = current
 		}
-	}
 
-	return append(placements, &placement{state: state, placed: []incident.Placed{placed}, isNew: isNew})
+		for i := range target.deliveries {
+			target.deliveries[i].Repeat = delivery.Repeat()
+		}
+		b.stepAndCall(state, target.deliveries)
+	}
 }
 
-// deliver steps an incident with the alerts that were placed in it.
-func (b *Batch) deliver(target *placement, delivery alertmanager.Delivery) {
-	// Placing other alerts may have changed the incident. If it was closed to make room, it goes on as it was before.
-	if current, ok := b.Incident(target.state.ID); ok && current.Phase != incident.Closed {
-		target.state = current
-	}
+// stepAndCall steps an incident with an event that may bring alerts. Their routes may name people who haven't heard of
+// the incident, and are due a mention.
+func (b *Batch) stepAndCall(state incident.State, event incident.Event) incident.State {
+	called := b.w.Config().ListCalled(state)
+	next := b.Step(state, event)
 
-	// Alerts that join may be routed to people who haven't heard of the card, and are due a mention.
-	joining := incident.State{Cluster: target.state.Cluster}
-	for _, placed := range target.placed {
-		if placed.Firing && placed.Why != incident.WhyKnown && !target.state.Gathers() {
-			joining.Alerts = append(joining.Alerts, placed.Alert)
-		}
+	isNew := func(id string) bool { return !slices.Contains(called, id) }
+	if !next.IsList() && !state.Mentions.Last.IsZero() && slices.ContainsFunc(b.w.Config().ListCalled(next), isNew) {
+		next = b.Step(next, incident.CalledAnew{})
 	}
-	state := b.w.Config().CallAnew(target.state, joining)
-
-	b.Step(state, incident.Delivered{
-		Alerts:    target.placed,
-		GroupKey:  delivery.GroupKey,
-		Truncated: delivery.Truncated + delivery.Cut.Members(),
-		Repeat:    delivery.Repeat(),
-	})
+	return next
 }
 
 // countCutAlerts logs and counts the alerts that were cut off a delivery that was too large, so that none is dropped

@@ -50,9 +50,6 @@ type Ask struct {
 	Questions []question.Question `json:"questions,omitempty"`
 	// CheckRefusal is why its author may not add those logs to an incident, "" if they may.
 	CheckRefusal string `json:"check_refusal,omitempty"`
-	// WaitingCommand is a command that has given an incident a thread of its own, and waits for that incident's first check. Only
-	// package chat reads it.
-	WaitingCommand json.RawMessage `json:"order,omitempty"`
 	// Intent, Logged and LogText are those of the command that asked.
 	Intent  *intent.Intent      `json:"intent,omitempty"`
 	Logged  *diagnose.Diagnosis `json:"logged,omitempty"`

@@ -15,7 +15,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
@@ -68,8 +67,6 @@ type touchedIncident struct {
 	isMoved bool
 	// isAbsorbed says that it became part of another incident, and is not shown.
 	isAbsorbed bool
-	// isSplit says that it was split off another incident in this batch.
-	isSplit bool
 
 	replies []reply
 	// happened are the new entries of its timeline.
@@ -104,30 +101,23 @@ func (b *Batch) fireTimer(timer store.Timer) {
 	defer b.recoverPanic("timer")
 
 	if state, ok := b.Incident(timer.Incident); ok {
-		b.Step(state, b.w.makeTimerEvent(state, timer))
+		b.Step(state, b.w.makeTick(state))
 	}
 }
 
-// makeTimerEvent adds to a check's timer whether the watcher has seen the incident's group change.
-func (w *Worker) makeTimerEvent(state incident.State, timer store.Timer) incident.Event {
-	kind := incident.TimerKind(timer.Kind)
-	checksGroup := kind == incident.TimerLook && state.Lead.Kind == incident.SubjectGroup
-
-	if checksGroup && w.Sampler != nil {
-		health := w.Sampler.ReadSteadyHealth(state.Cluster, state.Lead.Name, state.LastLook)
-		if health != diagnose.HealthUnknown {
-			return incident.SamplesUnchanged{Seq: timer.Seq, State: health}
-		}
+// makeTick adds to a timer whether the watcher has seen the incident's group change.
+func (w *Worker) makeTick(state incident.State) incident.Tick {
+	if lead := state.Lead().Subject; lead.IsGroup() && w.Sampler != nil {
+		return incident.Tick{Steady: w.Sampler.ReadSteadyHealth(state.Cluster, lead.Name, state.Check.Last)}
 	}
-
-	return incident.TimerDue{Timer: kind, Seq: timer.Seq}
+	return incident.Tick{}
 }
 
-// closeExpired fires the close timers that were due before an event came, and returns the
+// closeExpired fires the timers of ended incidents that were due before an event came, and returns the
 // other timers. After downtime an alert would otherwise reopen a thread past its window.
 func (b *Batch) closeExpired(timers []store.Timer, received time.Time) (rest []store.Timer) {
 	for _, timer := range timers {
-		if incident.TimerKind(timer.Kind) == incident.TimerClose && timer.Due.Before(received) {
+		if state, _ := b.Incident(timer.Incident); state.HasEnded() && timer.Due.Before(received) {
 			b.fireTimer(timer)
 		} else {
 			rest = append(rest, timer)
@@ -259,10 +249,10 @@ func makeOccurrence(state incident.State) store.Occurrence {
 	occurrence.Started, occurrence.Ended = state.Span()
 
 	// An alert that fired while its group was healthy doesn't date the trouble that came later.
-	occurrence.ReplacesStart = state.Ailed() && !state.LeadStanding().Course.WellBefore.IsZero()
+	occurrence.ReplacesStart = state.IsTroubled()
 
-	if state.Diagnosis != nil {
-		occurrence.Class = string(state.Diagnosis.Primary().Class)
+	if state.Diagnosis() != nil {
+		occurrence.Class = string(state.Diagnosis().Primary().Class)
 	}
 
 	return occurrence
@@ -345,7 +335,7 @@ func (b *Batch) ReadClosed(ctx context.Context, id string) (state incident.State
 
 // cardOrder sorts the cards that only count alerts behind all others.
 func cardOrder(state incident.State) int {
-	if state.Gathers() {
+	if state.IsList() {
 		return 1
 	}
 	return 0
@@ -353,7 +343,7 @@ func cardOrder(state incident.State) int {
 
 // saveTimeline stores what the batch did to an incident. A card that only gathers alerts has no timeline.
 func (b *Batch) saveTimeline(ctx context.Context, tx *store.Tx, touched *touchedIncident) error {
-	if touched.state.Gathers() {
+	if touched.state.IsList() {
 		return nil
 	}
 

@@ -20,7 +20,7 @@ const threadsWithin = 10 * time.Minute
 // has been configured since.
 func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
 	for _, state := range w.index.All() {
-		if state.Kind != incident.KindUnknownCluster {
+		if state.List != incident.KindUnknownCluster {
 			continue
 		}
 
@@ -39,7 +39,7 @@ func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
 
 // listAlertsToRetake returns an incident's firing alerts whose cluster is known now, as Alertmanager would send them.
 func (w *Worker) listAlertsToRetake(state incident.State) (alerts []alertmanager.Alert) {
-	for _, kept := range state.Alerts {
+	for _, kept := range state.ListAlerts() {
 		if !kept.Firing || kept.Labels == nil {
 			continue
 		}
@@ -62,19 +62,25 @@ func (w *Worker) listAlertsToRetake(state incident.State) (alerts []alertmanager
 	return alerts
 }
 
-// makeRoomForThread reports whether an alert may open a thread of its own. If too many incidents are open, it closes
+// hasRoomForThread reports whether an alert may open a thread without another being closed for it.
+func (b *Batch) hasRoomForThread(all placements, alert incident.Alert) bool {
+	open, _ := b.w.index.Threads(b.Now)
+	return open+len(all) < b.w.Config().MaxOpenIncidents && b.makeRoomForThread(all, arrival{Alert: alert}.mayBeOutage())
+}
+
+// makeRoomForThread reports whether a case may open a thread of its own. If too many incidents are open, it closes
 // the one that has been over for longest.
-func (b *Batch) makeRoomForThread(placements []*placement, alert incident.Alert) bool {
-	// A quarter of the new threads is kept for critical alerts and the bot's own, which may come last.
+func (b *Batch) makeRoomForThread(all placements, mayBeOutage bool) bool {
+	// A quarter of the new threads is kept for outages, which may come last.
 	maxNew := b.w.Config().MaxNewThreads
-	if alert.Rank() < incident.WorstRank && !alert.IsOwn() {
+	if !mayBeOutage {
 		maxNew -= maxNew / 4
 	}
 
 	// The incidents that this delivery opens aren't in the index yet.
 	opening := 0
-	for _, target := range placements {
-		if target.isNew && !target.state.Gathers() {
+	for _, target := range all {
+		if target.first != nil && !target.state.IsList() {
 			opening++
 		}
 	}
@@ -88,49 +94,62 @@ func (b *Batch) makeRoomForThread(placements []*placement, alert incident.Alert)
 	}
 
 	ended, found := b.w.index.Ended()
-	if !found {
-		return false
+	if found {
+		b.Step(ended, incident.Expired{})
 	}
-
-	b.Step(ended, incident.TimerDue{Timer: incident.TimerClose, Seq: ended.Timers.Close})
-	return true
+	return found
 }
 
-// gather puts an alert that gets no thread of its own onto the card that counts such alerts. Each channel has one card
-// of each kind.
-func (b *Batch) gather(placements []*placement, kind incident.Kind, cluster string, alert incident.Alert) []*placement {
-	channel := b.w.Config().ChannelFor(cluster, alert)
+// whyListed is the reason that the log and the metrics give for an alert on each kind of list.
+var whyListed = map[incident.Kind]incident.Reason{
+	incident.KindUnknownCluster: incident.WhyUnknown,
+	incident.KindEarlier:        incident.WhyEarlier,
+	incident.KindRest:           incident.WhyNoThread,
+	incident.KindSelf:           incident.WhyNoThread,
+}
 
-	var why incident.Reason
-	switch kind {
-	case incident.KindUnknownCluster:
-		why = incident.WhyUnknown
-	case incident.KindEarlier:
-		why = incident.WhyEarlier
-	default:
-		why = incident.WhyNoThread
-	}
-
+// addToList puts a subject that gets no thread onto its channel's list of that kind.
+func (b *Batch) addToList(all *placements, kind incident.Kind, arrived arrival) {
 	// From here on these fields are only shown on the card, so they are cut to fit it.
-	alert.Cluster = richtext.Clean(cluster, card.MaxName)
-	alert.Name = richtext.Clean(alert.Name, card.MaxName)
-	alert.Severity = richtext.Clean(alert.Severity, card.MaxName)
-	alert.Topic = ""
-	if kind == incident.KindUnknownCluster {
-		alert.Subject.Name = richtext.Clean(alert.Subject.Name, card.MaxName)
+	arrived.why, arrived.Topic = whyListed[kind], ""
+	arrived.Name = richtext.Clean(arrived.Name, card.MaxName)
+	arrived.Severity = richtext.Clean(arrived.Severity, card.MaxName)
+
+	if arrived.isReport { // its case logs no decision, as it is no alert
+		decided := incident.Decided{Fingerprint: arrived.Fingerprint, Name: arrived.Name, Decision: incident.JoinedIt, Reason: arrived.why}
+		b.logDecision(incident.State{Cluster: arrived.Cluster}, decided)
 	}
 
-	for _, target := range placements {
-		if target.state.Kind == kind && target.state.Subjects[0].Name == channel {
-			target.placed = append(target.placed, incident.Placed{Alert: alert, Why: why})
-			return placements
+	if kind == incident.KindUnknownCluster {
+		arrived.Cluster = richtext.Clean(arrived.Cluster, card.MaxName)
+		arrived.Subject.Name = richtext.Clean(arrived.Subject.Name, card.MaxName)
+	}
+
+	for _, target := range *all {
+		if target.state.List == kind && target.state.Owner.Channel == arrived.Channel {
+			all.add(target.state, arrived.key(), arrived)
+			return
 		}
 	}
+	all.add(b.findList(arrived.Channel, kind), arrived.key(), arrived)
+}
 
-	state, exists := b.w.index.Gathering(channel, kind, b.Now)
-	if !exists {
-		state = incident.NewGathering(b.w.NewID(), channel, kind)
+// findList returns a channel's current list of a kind, which may be a new one.
+func (b *Batch) findList(channel string, kind incident.Kind) incident.State {
+	if list, exists := b.w.index.FindList(channel, kind, b.Now); exists {
+		return list
+	}
+	return incident.NewList(b.w.NewID(), channel, kind)
+}
+
+// GiveThread takes a case off a list, and opens a thread for it whatever the limits. It returns that thread.
+func (b *Batch) GiveThread(list incident.State, c incident.Case) incident.State {
+	var mentioned time.Time
+	if c.Spell.Told > incident.Calm {
+		mentioned = list.Mentions.Last
 	}
 
-	return addPlacement(placements, state, alert, why, !exists)
+	b.Step(list, incident.TakenOff{Key: c.Key})
+	thread := incident.New(b.w.NewID(), c.Cluster, b.w.Config().FindOwnerOf(&c))
+	return b.Step(thread, incident.Adopted{Case: c, Mentioned: mentioned})
 }

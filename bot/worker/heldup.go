@@ -22,7 +22,9 @@ import (
 func (b *Batch) tellHeldUpOwners(ctx context.Context, state incident.State, groups []string) {
 	cfg := b.w.Config()
 
-	if len(state.ToldChannels) > 0 && !state.IsAiling() {
+	isOfBrokers := func(c *incident.Case) bool { return c.Subject.IsOfBrokers() && c.IsInTrouble() }
+
+	if len(state.ToldChannels) > 0 && len(state.ListCases(isOfBrokers)) == 0 {
 		for _, channel := range state.ToldChannels {
 			message := b.describeForOthers(ctx, state, channel, "The outage that held up your groups is over",
 				"I go on watching them. One that doesn't resume is an incident of its own.")
@@ -40,7 +42,7 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, state incident.State, grou
 		subject := routing.Ref{Group: name}.Subject()
 		channel := cfg.FindOwner(state.Cluster, subject).Channel
 
-		isTold := channel == cfg.ChannelOf(state) || slices.Contains(state.ToldChannels, channel)
+		isTold := channel == state.Owner.Channel || slices.Contains(state.ToldChannels, channel)
 		if !isTold {
 			groupsByChannel[channel] = append(groupsByChannel[channel], richtext.Clean(name, card.MaxName))
 		}
@@ -64,16 +66,16 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, state incident.State, grou
 // isBrokerOutage reports whether an incident's card shows an urgent outage of brokers that cuts clients off.
 func (b *Batch) isBrokerOutage(state incident.State) bool {
 	switch {
-	case !state.IsAiling() || state.Hidden:
+	case !state.IsInTrouble() || state.Hidden:
 		return false
-	case state.Lead.Kind == incident.SubjectGroup || state.Diagnosis == nil:
+	case state.Lead().Subject.IsGroup() || state.Diagnosis() == nil:
 		return false
 	case b.w.Cards.ReadUrgency(state) != diagnose.ActNow:
 		return false
 	}
 
 	// Where Kafka is unreachable, perhaps only the bot is cut off.
-	class := state.Diagnosis.Primary().Class
+	class := state.Diagnosis().Primary().Class
 	return class.Is(diagnose.CutsOffClients) && class != diagnose.KafkaUnreachable
 }
 
@@ -91,7 +93,7 @@ func (b *Batch) describeForOthers(
 	if b.w.Config().IsSpokenOf(state, channel) {
 		root := wording.Root(b.w.Cards.View(state))
 		message.Subject = richtext.Rich{{Text: root.Headline().String(), URL: b.LinkTo(ctx, state.ID)}}
-		if team := state.Owner().Team; team != "" {
+		if team := state.Owner.Team; team != "" {
 			message.Subject = append(message.Subject, richtext.Span{Text: " · team " + team})
 		}
 	}

@@ -32,7 +32,7 @@ func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, touched *touc
 	}
 
 	if touched.needsCard {
-		thread := store.Thread{ID: state.ID, Lane: b.w.Config().ChannelOf(state)}
+		thread := store.Thread{ID: state.ID, Lane: state.Owner.Channel}
 		if err := tx.SaveThread(ctx, thread); err != nil {
 			return err
 		}
@@ -155,8 +155,8 @@ func (b *Batch) cardDue(touched *touchedIncident, thread store.Thread) time.Time
 	state := touched.state
 	cfg := b.w.Config()
 
-	hasVerdict := state.Diagnosis != nil || state.Trouble != ""
-	expectsVerdict := state.Phase == incident.Firing && state.Kind != incident.KindTest
+	hasVerdict := state.Diagnosis() != nil || state.Check.Failure != ""
+	expectsVerdict := state.Phase == incident.Firing && state.List != incident.KindTest
 	isUsersAlert := func(alert incident.Alert) bool { return !alert.IsOwn() }
 
 	switch {
@@ -164,9 +164,9 @@ func (b *Batch) cardDue(touched *touchedIncident, thread store.Thread) time.Time
 		return state.Opened // nobody has seen it yet, so it is late by all that time
 	case touched.needsRepost || hasVerdict || !expectsVerdict:
 		return b.Now
-	case !state.Gathers() && !slices.ContainsFunc(state.Alerts, isUsersAlert):
+	case !state.IsList() && !slices.ContainsFunc(state.ListAlerts(), isUsersAlert):
 		// The bot's own alert says nothing that its verdict won't, and may belong on another card.
-		return state.Opened.Add(max(cfg.FirstVerdict, cfg.CheckTimeout+check.OthersBudget))
+		return state.Opened.Add(max(cfg.FirstVerdict, cfg.CheckTimeout+check.FurtherBudget))
 	default:
 		return state.Opened.Add(cfg.FirstVerdict)
 	}
@@ -326,14 +326,14 @@ func (b *Batch) repostMessages(event outbox.RepostEvent) {
 	touched := b.touch(state)
 	touched.needsRepost = true
 	touched.needsEdit = true
-	touched.needsDetails = state.Diagnosis != nil
+	touched.needsDetails = state.Diagnosis() != nil
 }
 
 // CountRepliesByChannel counts the replies that this batch has for the threads of each channel.
 func (b *Batch) CountRepliesByChannel() map[string]int {
 	counts := map[string]int{}
 	for _, touched := range b.touched {
-		counts[b.w.Config().ChannelOf(touched.state)] += len(touched.replies)
+		counts[touched.state.Owner.Channel] += len(touched.replies)
 	}
 	return counts
 }

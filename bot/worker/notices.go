@@ -21,13 +21,11 @@ type SilencedTrouble struct {
 
 // takeNotices takes in what the watcher has found in a cluster: its troubles, their ends, and what it can't see.
 func (b *Batch) takeNotices(event relay.Event) {
-	var placements []*placement
+	var all placements
 	for _, notice := range event.Notices {
-		placements = b.placeNotice(placements, event.Cluster, notice)
+		b.placeNotice(&all, event.Cluster, notice)
 	}
-	for _, target := range placements {
-		b.deliver(target, alertmanager.Delivery{})
-	}
+	b.deliver(all, alertmanager.Delivery{})
 
 	for _, subject := range event.Ended {
 		delete(b.w.silencedTroubles, SilencedTrouble{event.Cluster, subject})
@@ -39,44 +37,31 @@ func (b *Batch) takeNotices(event relay.Event) {
 	}
 }
 
-// placeNotice updates the incident that has a trouble already, or places the trouble if no incident covers it yet.
-func (b *Batch) placeNotice(placements []*placement, cluster string, notice relay.Notice) []*placement {
-	notice.Alert = b.w.applied.Route(cluster, notice.Alert) // the notice may have waited through a reload
-	alert := notice.Alert
-	isMuted := notice.Muted.Until.After(b.Now)
-
-	// A fall in a topic's writes may have begun as a silent topic, whose card has ended since.
-	holder, isKnown := b.w.index.Known(alert.Fingerprint)
-	if isKnown && alert.Fall.Topic != "" {
-		alert.StartsAt = notice.At
-	}
+// placeNotice gives a trouble a case, unless it has one or is silenced.
+func (b *Batch) placeNotice(all *placements, cluster string, notice relay.Notice) {
+	report := b.w.applied.Route(cluster, notice.Alert) // the notice may have waited through a reload
+	place, hasCase := b.w.index.FindReported(report, findTroubleTime(notice))
+	holder, _ := b.Incident(place.ID)
 
 	// Trouble that has become news leaves the list of earlier trouble.
-	isHeld := isKnown && holder.Fires(alert.Fingerprint)
-	if isHeld && holder.Kind == incident.KindEarlier && !notice.Earlier {
-		b.Step(holder, incident.MovedOut{Fingerprint: alert.Fingerprint})
-		isHeld = false
+	if hasCase && holder.List == incident.KindEarlier && !notice.Earlier {
+		b.Step(holder, incident.TakenOff{Key: place.Key})
+		hasCase = false
 	}
 
-	trouble := SilencedTrouble{cluster, alert.Subject}
-	if isMuted && !isHeld {
+	trouble := SilencedTrouble{cluster, report.Subject}
+	delete(b.w.silencedTroubles, trouble)
+
+	switch arrived := (arrival{Alert: report, isReport: true}); {
+	case hasCase && holder.List == incident.KindEarlier:
+	case hasCase:
+		b.updateReport(holder, place.Key, report, notice.Muted)
+	case notice.Muted.Until.After(b.Now):
 		b.w.silencedTroubles[trouble] = notice.Muted
-	} else {
-		delete(b.w.silencedTroubles, trouble)
-	}
-
-	switch {
-	case isHeld && (!holder.Gathers() || holder.Kind == incident.KindRest):
-		b.updateNotice(holder, notice)
-		return placements
-	case isHeld || isMuted:
-		return placements
-	case b.w.index.Covers(cluster, alert, findTroubleTime(notice)):
-		return placements
 	case notice.Earlier:
-		return b.gather(placements, incident.KindEarlier, cluster, alert)
+		b.addToList(all, incident.KindEarlier, arrived)
 	default:
-		return b.placeAlert(placements, cluster, alert)
+		b.openIncident(all, arrived)
 	}
 }
 
@@ -88,24 +73,30 @@ func findTroubleTime(notice relay.Notice) time.Time {
 	return notice.Evicted
 }
 
-// updateNotice tells the incident that holds a notice's alert of a new severity, and of a silence that began or ended.
-func (b *Batch) updateNotice(state incident.State, notice relay.Notice) {
-	i := slices.IndexFunc(state.Alerts, func(alert incident.Alert) bool {
-		return alert.Fingerprint == notice.Alert.Fingerprint
-	})
-	held := state.Alerts[i]
+// updateReport tells a case what the watcher now finds: trouble that its checks haven't, a new severity, or a silence
+// that began or ended.
+func (b *Batch) updateReport(state incident.State, key incident.Key, report incident.Alert, silence incident.Suppressed) {
+	c := state.Find(key)
 
-	if held.Severity != notice.Alert.Severity {
-		placed := incident.Placed{Alert: notice.Alert, Why: incident.WhyKnown}
-		state = b.Step(state, incident.Delivered{Alerts: []incident.Placed{placed}})
-		state = b.Step(state, incident.LookAsked{})
+	switch {
+	case !c.IsWaiting() && !c.IsOpen():
+		return
+	case c.Report == nil && c.IsWaiting() && state.IsList():
+		b.Step(state, incident.Deliveries{{Key: key, Report: &report}})
+		return
+	case c.Report == nil:
+		if isNews := !c.IsInTrouble() || (report.Rank() == incident.WorstRank && !c.IsOutage()); isNews && !c.IsWaiting() {
+			b.Step(state, incident.CheckAsked{})
+		}
+		return
+	case c.Report.Severity != report.Severity:
+		report.StartsAt, report.AtSender = c.Report.StartsAt, c.Report.AtSender
+		state = b.Step(state, incident.Deliveries{{Key: key, Report: &report}})
+		state = b.Step(state, incident.CheckAsked{})
 	}
 
-	isMuted := notice.Muted.Until.After(b.Now)
-	wasMuted := held.AtSender == incident.SenderSilences
-	if isMuted || wasMuted {
-		notice.Muted.Fingerprint = held.Fingerprint
-		b.Step(state, incident.WatcherMuted{Muted: notice.Muted})
+	if silence.Until.After(b.Now) || c.Report.AtSender == incident.SenderSilences {
+		b.Step(state, incident.ReportSilenced{Key: key, Suppressed: silence})
 	}
 }
 
@@ -123,21 +114,12 @@ func (b *Batch) endEarlier(event relay.Event) {
 	}
 
 	for _, state := range b.w.index.All() {
-		if state.Kind != incident.KindEarlier {
-			continue
+		isOver := func(c *incident.Case) bool {
+			return state.List == incident.KindEarlier && c.Cluster == event.Cluster && hasRecovered(event, c.Subject)
 		}
 
-		var ended []incident.Placed
-		for _, alert := range state.Alerts {
-			if alert.Firing && alert.Cluster == event.Cluster && hasRecovered(event, alert.Subject) {
-				alert.Firing = false
-				alert.EndsAt = b.Now
-				ended = append(ended, incident.Placed{Alert: alert, Why: incident.WhyKnown})
-			}
-		}
-
-		if len(ended) > 0 {
-			b.Step(state, incident.Delivered{Alerts: ended})
+		for _, c := range state.ListCases(isOver) {
+			state = b.Step(state, incident.TakenOff{Key: c.Key})
 		}
 	}
 }
@@ -153,57 +135,47 @@ func hasRecovered(event relay.Event, subject incident.Subject) bool {
 }
 
 // ListSilencedTroubles yields what the watcher found and a silence keeps from getting a thread.
-func (b *Batch) ListSilencedTroubles() iter.Seq2[SilencedTrouble, incident.Muted] {
+func (b *Batch) ListSilencedTroubles() iter.Seq2[SilencedTrouble, incident.Suppressed] {
 	return maps.All(b.w.silencedTroubles)
 }
 
 // followUnseen opens, renews or ends the card about what the watcher can't see.
 func (b *Batch) followUnseen(cluster string, notice relay.UnseenNotice) {
 	alert := notice.Alert
+	alert.StartsAt = b.Now
 	isMuted := notice.Muted.Until.After(b.Now)
 	deservesCard := alert.Firing && !notice.Explained
 
-	state, isKnown := b.w.index.Known(alert.Fingerprint)
-	hasOpenCard := isKnown && state.Fires(alert.Fingerprint)
-
 	trouble := SilencedTrouble{cluster, alert.Subject}
+	delete(b.w.silencedTroubles, trouble)
 	if deservesCard && isMuted {
 		b.w.silencedTroubles[trouble] = notice.Muted
-	} else {
-		delete(b.w.silencedTroubles, trouble)
 	}
 
-	if !hasOpenCard && (!deservesCard || isMuted) {
+	place, isKnown := b.w.index.Known(alert.Fingerprint)
+	state, _ := b.Incident(place.ID)
+	if hasOpenCard := isKnown && state.Find(place.Key).IsOpen(); !hasOpenCard && (!deservesCard || isMuted) {
 		return
 	}
 
 	why := incident.WhyKnown
 	if !isKnown {
-		state = incident.NewGathering(b.w.NewID(), alert.Channel, incident.KindSelf)
-		why = incident.WhyNew
+		state, why = incident.NewList(b.w.NewID(), alert.Channel, incident.KindSelf), incident.WhyNew
+		place.Key = incident.Key{Cluster: cluster, Subject: alert.Subject}
 	}
 
 	// What is lost from view counts as measured trouble, so that the usual rules decide on mentions.
-	health := incident.Standing{
-		Cluster:  cluster,
-		Subject:  alert.Subject,
-		State:    diagnose.Unhealthy,
-		Urgency:  diagnose.Today,
-		Headline: notice.Headline,
-	}
+	urgency := diagnose.Today
 	switch {
 	case !alert.Firing:
-		health.State = diagnose.Healthy
-		health.Urgency = diagnose.NothingToDo
-		health.Settled = true
+		urgency = diagnose.NothingToDo
 	case alert.Rank() == incident.WorstRank && !isMuted:
-		health.Urgency = diagnose.ActNow
+		urgency = diagnose.ActNow
 	}
 
-	alert.StartsAt = b.Now
-	state = b.Step(state, incident.Delivered{Alerts: []incident.Placed{{Alert: alert, Why: why}}})
-	b.Step(state, incident.Examined{
-		Diagnosed: incident.Diagnosed{Seq: state.SeenSeq + 1},
-		Others:    []incident.Standing{health},
+	b.Step(state, incident.Observed{
+		Delivered: incident.Delivered{Key: place.Key, Alerts: []incident.Placed{{Alert: alert, Why: why}}},
+		Headline:  notice.Headline,
+		Urgency:   urgency,
 	})
 }

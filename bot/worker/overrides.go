@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -53,8 +52,8 @@ func (b *Batch) SaveOverride(given ledger.Override) error {
 		override.Row.Group = "topic " + strconv.Quote(override.Topic) // no group's key begins so
 	}
 
-	dismissal := incident.Dismissal{
-		Reason:  incident.AsIgnored,
+	closure := incident.Mute{
+		Kind:    incident.MuteIgnored,
 		By:      override.By,
 		ByID:    override.ByID,
 		Group:   override.Group,
@@ -65,31 +64,29 @@ func (b *Batch) SaveOverride(given ledger.Override) error {
 	}
 	if override.IsJob() {
 		override.Row.Expires = override.At.Add(memory.JobKept)
-		dismissal.Reason = incident.AsJob
+		closure.Kind = incident.MuteJob
 	}
 
 	b.overrides[override.Ref()] = override
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveOverride(ctx, override.Row) })
 	b.announceOverride(func() { b.w.Log.Info("lesson taught", override.LogAttrs()...) })
 
-	b.dismissCards(override.Ref(), dismissal)
+	b.closeCases(override.Ref(), closure)
 	return nil
 }
 
-// dismissCards closes the open cards of a group or a topic, and takes it off the card for alerts without a thread.
-func (b *Batch) dismissCards(ref routing.Ref, dismissal incident.Dismissal) {
+// closeCases closes the open cases of a group or a topic.
+func (b *Batch) closeCases(ref routing.Ref, closure incident.Mute) {
 	for _, state := range b.w.index.All() {
-		switch {
-		case incident.HasEnded(state): // there is nothing to close
-		case state.Kind == incident.KindRest:
-			if takenOff, isListed := b.w.Config().FindOnOverflow(state, ref); isListed {
-				b.Step(state, takenOff)
-			}
-		case slices.Contains(b.w.Config().ListGroups(state), ref):
-			b.Step(state, incident.Dismissed{Dismissal: dismissal})
-		case slices.Contains(b.w.Config().ListTopics(state), ref):
-			b.dismissTopic(state, dismissal)
+		if c := b.w.Config().FindCase(state, ref); c != nil && !state.HasEnded() {
+			b.closeCase(state, c, closure)
 		}
+	}
+}
+
+func (b *Batch) closeCase(state incident.State, c *incident.Case, closure incident.Mute) {
+	if !state.IsList() || state.List == incident.KindRest {
+		b.Step(state, incident.Muted{Mute: closure, Cluster: c.Cluster})
 	}
 }
 
@@ -100,8 +97,8 @@ func (b *Batch) UndoOverride(override memory.Override, by string) {
 	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(override.LogAttrs(), "undone_by", by)...) })
 
 	for _, state := range b.w.index.All() {
-		if state.Dismissal != nil && b.w.Config().RefOfDismissal(state) == override.Ref() {
-			b.Step(state, incident.Unmuted{By: by})
+		if c := b.w.Config().FindCase(state, override.Ref()); c != nil && c.FindMute(incident.MuteJob, incident.MuteIgnored) != nil {
+			b.Step(state, incident.Unmuted{By: by, Subject: c.Subject})
 		}
 	}
 }

@@ -25,22 +25,15 @@ func (b *Batch) ListPlans() []ledger.Plan {
 	return b.w.Overrides.ListPlans()
 }
 
-// syncPlans gives an incident the plans that apply to its cluster and team, unless it has just those.
-func (b *Batch) syncPlans(state incident.State, undoneBy string) incident.State {
-	cluster := b.w.Config().RefIn(state, "").Cluster
+// ListPlansOf returns the plans that may cover an incident's cases.
+func (b *Batch) ListPlansOf(state incident.State) []ledger.Plan {
+	cluster := b.w.Config().NameCluster(state.Cluster)
 	owner := b.w.Config().FindTeamOf(state)
 
-	plans := slices.DeleteFunc(b.ListPlans(), func(plan ledger.Plan) bool {
-		isElsewhere := cluster != "" && plan.Cluster != cluster
+	return slices.DeleteFunc(b.ListPlans(), func(plan ledger.Plan) bool {
+		isElsewhere := !state.IsList() && plan.Cluster != cluster
 		return isElsewhere || routing.Spares(plan, owner)
 	})
-
-	isCurrent := slices.EqualFunc(state.Plans, plans, func(x, y ledger.Plan) bool { return x.ID == y.ID })
-	if state.Phase == incident.Closed || isCurrent {
-		return state
-	}
-
-	return b.Step(state, incident.Replanned{Plans: plans, UndoneBy: undoneBy})
 }
 
 // AddPlan stores a plan, and tells the open incidents.
@@ -63,8 +56,8 @@ func (b *Batch) setPlans(plans []ledger.Plan, undoneBy string, log func()) {
 	b.plans = &plans
 	b.announceOverride(log)
 	for _, state := range b.w.index.All() {
-		if !incident.HasEnded(state) {
-			b.syncPlans(state, undoneBy)
+		if !state.HasEnded() {
+			b.Step(state, incident.Replanned{UndoneBy: undoneBy})
 		}
 	}
 }

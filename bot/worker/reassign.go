@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -52,64 +53,105 @@ func (b *Batch) reassign(ctx context.Context, state incident.State) {
 	defer b.recoverPanic("reload")
 
 	state = b.dropRemovedClusters(state)
-	if state.Phase == incident.Closed || len(state.Alerts) == 0 {
+	if state.Phase == incident.Closed || len(state.Cases) == 0 {
 		return
 	}
 
 	cfg := b.w.Config()
-	owners, hasNewOwner := cfg.ListOwners(state)
-	followsOwners := !state.Gathers() || state.Kind == incident.KindRest || state.Kind == incident.KindEarlier
-	if hasNewOwner && followsOwners {
-		state = b.setOwners(state, owners)
+	if !state.IsList() || state.List == incident.KindRest || state.List == incident.KindEarlier {
+		state = b.followOwners(state)
 	}
 
-	if incident.HasEnded(state) || state.Hidden || cfg.WithoutSlack {
+	if state.HasEnded() || state.Hidden || cfg.WithoutSlack {
 		return
 	}
 
 	_, hasThread, err := b.w.Store.Thread(ctx, state.ID)
-	beganWithoutSlack := err == nil && !hasThread && !state.Gathers()
+	beganWithoutSlack := err == nil && !hasThread && !state.IsList()
 	isReload := b.w.applied != nil
 
 	switch {
 	case beganWithoutSlack:
 		touched := b.touch(state)
 		touched.needsCard = true
-		touched.needsDetails = state.Diagnosis != nil
+		touched.needsDetails = state.Diagnosis() != nil
 	case isReload: // its playbook, layout or links may have changed
 		b.touch(state).needsEdit = true
 	}
 }
 
-// setOwners gives an incident's alerts new owners, and returns its new state. If the incident itself has a new owner in
-// another channel, its thread is marked to move.
-func (b *Batch) setOwners(state incident.State, owners []incident.Owner) incident.State {
-	previous := state.Owner()
-	touched := b.stepAndTouch(state, incident.Reassigned{Owners: owners})
-	state = touched.state
+// followOwners gives an incident and its cases to their owners, and returns its new state. A group or topic whose new
+// owner isn't the thread's gets a thread of its own.
+func (b *Batch) followOwners(state incident.State) incident.State {
+	owners := map[incident.Key]incident.Owner{}
+	hasChanged := false
+	for i := range state.Cases {
+		c := &state.Cases[i]
+		owners[c.Key] = b.w.Config().FindOwnerOf(c)
+		hasChanged = hasChanged || owners[c.Key] != cmp.Or(c.Origin().Owner, owners[c.Key])
+	}
 
-	owner := state.Owner()
-	if owner == previous || state.Gathers() {
+	if !hasChanged && state.Owner.Channel != "" {
 		return state
 	}
 
-	touched.isMoved = owner.Channel != previous.Channel && !incident.HasEnded(state)
-	b.AfterCommit(func() {
-		b.w.Log.Info("incident reassigned",
-			"incident_id", state.ID, "team", state.Owner().Team, "channel", state.Owner().Channel)
-	})
+	previous, home := state.Owner, chooseOwner(state, owners)
+	leaves := func(c *incident.Case) bool {
+		if state.IsList() {
+			return owners[c.Key].Channel != home.Channel
+		}
+		return !c.Subject.IsOfBrokers() && owners[c.Key] != home
+	}
 
+	for _, c := range state.ListCases(leaves) {
+		state = b.handOverCase(state, *c, owners[c.Key])
+	}
+	if !state.IsList() {
+		clear(owners)
+	}
+
+	touched := b.stepAndTouch(state, incident.Reassigned{Owner: home, Owners: owners})
+	state = touched.state
+
+	if home != previous && previous.Channel != "" {
+		touched.isMoved = home.Channel != previous.Channel && !state.HasEnded()
+		b.AfterCommit(func() {
+			b.w.Log.Info("incident reassigned", "incident_id", state.ID, "team", home.Team, "channel", home.Channel)
+		})
+	}
+	return state
+}
+
+// chooseOwner leaves a thread with its owner while that has its lead, or another of its groups or topics in trouble.
+func chooseOwner(state incident.State, owners map[incident.Key]incident.Owner) incident.Owner {
+	keepsOwner := func(c *incident.Case) bool {
+		return !c.Subject.IsOfBrokers() && c.IsInTrouble() && owners[c.Key] == state.Owner
+	}
+
+	if state.IsList() || len(state.ListCases(keepsOwner)) > 0 {
+		return state.Owner
+	}
+	return owners[state.Lead().Key]
+}
+
+// handOverCase takes a case out of a thread, and returns what is left. A case that is over needs no new thread.
+func (b *Batch) handOverCase(state incident.State, c incident.Case, owner incident.Owner) incident.State {
+	state = b.Step(state, incident.TakenOff{Key: c.Key})
+
+	if state.List != incident.KindEarlier && !state.HasEnded() && (c.IsWaiting() || c.IsOpen()) {
+		b.Step(incident.New(b.w.NewID(), c.Cluster, owner), incident.Adopted{Case: c})
+	}
 	return state
 }
 
 // dropRemovedClusters ends what an incident has of clusters that are no longer configured, or were renamed.
 func (b *Batch) dropRemovedClusters(state incident.State) incident.State {
 	clusters := []string{state.Cluster}
-	if state.Gathers() {
+	if state.IsList() {
 		clusters = nil
-		for _, alert := range state.Alerts {
-			if state.Kind == incident.KindRest || alert.Watcher || alert.Local {
-				clusters = append(clusters, alert.Cluster)
+		for _, c := range state.Cases {
+			if state.List == incident.KindRest || c.Report != nil || c.Origin().Local {
+				clusters = append(clusters, c.Cluster)
 			}
 		}
 	}
@@ -128,7 +170,7 @@ func (b *Batch) dropRemovedClusters(state incident.State) incident.State {
 func (b *Batch) handOverThread(
 	ctx context.Context, tx *store.Tx, touched *touchedIncident, old store.Thread,
 ) (store.Thread, error) {
-	thread := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(touched.state), Cards: max(old.Cards, 1)}
+	thread := store.Thread{ID: old.ID, Lane: touched.state.Owner.Channel, Cards: max(old.Cards, 1)}
 	if thread.Lane == old.Lane {
 		return old, nil
 	}
@@ -141,7 +183,7 @@ func (b *Batch) handOverThread(
 
 	touched.needsRepost = true
 	touched.needsEdit = true
-	touched.needsDetails = touched.state.Diagnosis != nil
+	touched.needsDetails = touched.state.Diagnosis() != nil
 
 	forgetErr := tx.Forget(ctx, old.ID)
 	saveErr := tx.SaveThread(ctx, thread)
@@ -161,7 +203,7 @@ func (b *Batch) leaveMoveNote(ctx context.Context, tx *store.Tx, state incident.
 	old.ID = outbox.MovedThread + b.w.NewID() // the incident's id now belongs to its new thread
 
 	name := say.Upper(b.w.Cards.NameIncident(state))
-	note := card.Sentence(name + " has moved to " + history.NameOwner(state.Owner()) + ", and goes on there.")
+	note := card.Sentence(name + " has moved to " + history.NameOwner(state.Owner) + ", and goes on there.")
 	body, err := outbox.Encode(outbox.Outgoing{Message: note})
 	if err != nil {
 		return err

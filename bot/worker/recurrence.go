@@ -15,17 +15,17 @@ import (
 // noteRecurrence replies to a first verdict if its subject has had the same cause in another thread, and links that.
 func (b *Batch) noteRecurrence(ctx context.Context, touched *touchedIncident) {
 	state := touched.state
-	finding := state.Diagnosis.Primary()
-	if !finding.Class.Decides() || wording.Urgency(finding) == diagnose.NothingToDo || len(state.Subjects) == 0 {
+	finding := state.Diagnosis().Primary()
+	if !finding.Class.Decides() || wording.Urgency(finding) == diagnose.NothingToDo {
 		return
 	}
 
 	// The cluster's earlier incidents may have been about another broker.
-	if state.Subjects[0].Kind == incident.SubjectCluster && diagnose.ParseSubject(finding.Subject).Kind == diagnose.SubjectBroker {
+	if state.Lead().Subject.Kind == incident.SubjectCluster && diagnose.ParseSubject(finding.Subject).Kind == diagnose.SubjectBroker {
 		return
 	}
 
-	query := history.Query{Since: b.Now.Add(-history.Lately), Cluster: state.Cluster, Subject: state.Subjects[0]}
+	query := history.Query{Since: b.Now.Add(-history.Lately), Cluster: state.Cluster, Subject: state.Lead().Subject}
 	earlier, err := history.List(ctx, b.w.Store, query, b.Now)
 	if err != nil {
 		b.w.Log.Warn("whether it happened before can't be told", "incident_id", state.ID, "error", err)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/check"
@@ -21,39 +20,26 @@ func (b *Batch) Step(state incident.State, event incident.Event) incident.State 
 
 // stepAndTouch is Step for callers that go on to change what is shown of the incident.
 func (b *Batch) stepAndTouch(state incident.State, event incident.Event) *touchedIncident {
-	// An incident gets the current plans before any other event, unless that is the one that opens it.
-	_, isReplanned := event.(incident.Replanned)
-	isOpened := state.Phase != ""
-	if isOpened && !isReplanned {
-		state = b.syncPlans(state, "")
+	cfg := b.w.Config()
+	policy := cfg.Incident
+	policy.Call = len(cfg.ListCalled(state)) > 0
+
+	next, effects := policy.Step(state, event, b.ListPlansOf(state), b.Now)
+	if len(state.Cases) == 0 && !policy.Call && len(cfg.ListCalled(next)) > 0 { // only its first case says who is on call
+		policy.Call = true
+		next, effects = policy.Step(state, event, b.ListPlansOf(state), b.Now)
 	}
 
-	policy := b.w.Config().Incident
-	policy.Call = len(b.w.Config().ListCalled(state)) > 0
-
-	next, effects := policy.Step(state, event, b.Now)
-	return b.takeStep(state, next, event, effects)
-}
-
-// takeStep keeps an incident's new state, and carries out the effects of its step.
-func (b *Batch) takeStep(previous, next incident.State, event incident.Event, effects []incident.Effect) *touchedIncident {
 	touched := b.touch(next)
-
-	happened := incident.Happened(previous, next, event, effects, b.Now)
-	touched.happened = append(touched.happened, happened...)
-	b.logMentions(previous, next, happened)
-	b.logOutages(previous, next)
-
-	isRelapse := next.Occurrence > previous.Occurrence && previous.Occurrence > 0
-	if isRelapse {
-		b.endOccurrence(previous)
-	}
-
 	b.w.index.Put(next)
+	b.logDecisions(state, next)
+
+	if next.Occurrence > state.Occurrence && state.Occurrence > 0 {
+		b.endOccurrence(state)
+	}
 	for _, effect := range effects {
 		b.applyEffect(touched, effect)
 	}
-
 	return touched
 }
 
@@ -65,8 +51,8 @@ type endedOccurrence struct {
 
 // endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
 func (b *Batch) endOccurrence(state incident.State) {
-	state.Ended = cmp.Or(state.Ended, state.Gone, state.LeadStanding().Course.WellSince, b.Now)
-	b.ended = append(b.ended, endedOccurrence{makeOccurrence(state), history.ListUnrecoveredGroups(state)})
+	state.Ended = cmp.Or(state.Ended, state.Lead().Spell.Ended, b.Now)
+	b.ended = append(b.ended, endedOccurrence{makeOccurrence(state), history.ListTroubledGroups(state)})
 }
 
 // touch records an incident's state in the batch, so that it is stored with the commit.
@@ -107,10 +93,9 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 		touched.replies = append(touched.replies, b.w.wordReply(state, effect))
 	case incident.Look:
 		b.AddJob(b.makeCheckJob(state, effect))
-	case incident.Split:
-		b.splitOff(state.Cluster, effect)
-	case incident.TroubleFound:
-		b.openForTrouble(state.Cluster, effect)
+	case incident.Entry:
+		touched.happened = append(touched.happened, effect)
+		b.logEntry(state, effect)
 
 	case incident.ExpireSilences:
 		b.AddJob(check.Job{
@@ -127,7 +112,7 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 			Purpose:  check.PurposeAsk,
 		})
 	case incident.SetTimer:
-		timer := store.Timer{Incident: state.ID, Kind: string(effect.Timer), Seq: effect.Seq, Due: effect.At}
+		timer := store.Timer{Incident: state.ID, Kind: "wake", Seq: effect.At.UnixMilli(), Due: effect.At}
 		b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SetTimer(ctx, timer) })
 	case incident.Decided:
 		b.logDecision(state, effect)
@@ -135,23 +120,26 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 }
 
 // makeCheckJob returns the job for an incident's next check.
-func (b *Batch) makeCheckJob(state incident.State, effect incident.Look) check.Job {
-	request := askAboutSilence(effect.Request, state)
-	request = askAboutConnectors(request, state)
-
-	return check.Job{
-		ID:            fmt.Sprintf("%s/%d", state.ID, effect.Seq),
-		Incident:      state.ID,
-		Seq:           effect.Seq,
-		Request:       request,
-		Purpose:       check.Purpose(effect.First),
-		Others:        state.Others(),
-		OnlyOthers:    state.Gathers(),
-		Lines:         state.ListGivenLines(),
-		SilencedUntil: findPostedSilenceEnd(state),
-		Earlier:       b.RecallEarlier(state),
-		Turns:         state.Turns,
+func (b *Batch) makeCheckJob(state incident.State, look incident.Look) check.Job {
+	job := check.Job{
+		ID:          fmt.Sprintf("%s/%d", state.ID, look.Seq),
+		Incident:    state.ID,
+		Seq:         look.Seq,
+		Purpose:     check.Purpose(look.First),
+		Further:     look.Requests,
+		OnlyFurther: state.IsList() || len(look.Requests) == 0,
 	}
+
+	for _, request := range look.Requests {
+		b.addGroupsPast(request.Earlier, request.Request.Target, state)
+	}
+
+	if !job.OnlyFurther {
+		lead := look.Requests[0]
+		job.Keys, job.Request, job.Earlier, job.Further = lead.Keys, lead.Request, lead.Earlier, look.Requests[1:]
+		job.Lines, job.Turns, job.SilencedUntil = state.ListGivenLines(), state.Turns, findPostedSilenceEnd(state)
+	}
+	return job
 }
 
 // logDecision counts what became of an alert, and writes the one log line that says so.
@@ -167,8 +155,8 @@ func (b *Batch) logDecision(state incident.State, decided incident.Decided) {
 }
 
 // logIgnored is logDecision for an alert that goes into no incident.
-func (b *Batch) logIgnored(cluster string, alert incident.Alert, why incident.Reason) {
-	b.logDecision(incident.State{Cluster: cluster}, incident.Decided{
+func (b *Batch) logIgnored(alert incident.Alert, why incident.Reason) {
+	b.logDecision(incident.State{Cluster: alert.Cluster}, incident.Decided{
 		Fingerprint: alert.Fingerprint,
 		Name:        alert.Name,
 		Decision:    incident.Ignored,
@@ -183,48 +171,49 @@ func (b *Batch) SayInThread(id string, message richtext.Message) {
 	}
 }
 
-// logMentions logs each mention, each change of the reason for or against one, and each command that mutes.
-func (b *Batch) logMentions(previous, state incident.State, happened []incident.Entry) {
-	log := b.w.Log.With("incident_id", state.ID)
-	mention := state.Mention
-	mutedBy := card.FindMuter(state)
+// logEntry logs each mention, and each command that mutes.
+func (b *Batch) logEntry(state incident.State, entry incident.Entry) {
+	b.AfterCommit(func() {
+		log := b.w.Log.With("incident_id", state.ID)
 
-	// That an incident begins as not urgent is no news.
-	beginsQuietly := mention.Reason == incident.QuietNotUrgent && previous.Mention.Reason == ""
-	if mention.Reason != previous.Mention.Reason && !beginsQuietly {
-		b.AfterCommit(func() {
-			log.Info("next mention decided", "reason", string(mention.Reason), "by", mutedBy, "at", mention.At)
-		})
-	}
-
-	for _, entry := range happened {
-		b.AfterCommit(func() {
-			switch entry.What {
-			case incident.PeopleCalled:
-				log.Info("people mentioned", "reason", entry.Text)
-			case incident.MadeSilent:
-				log.Info("incident muted", "reason", string(entry.What), "by", entry.By, "until", entry.Silence.Until)
-			case incident.WasDismissed:
-				log.Info("incident muted",
-					"reason", string(entry.Dismissal.Reason), "by", entry.By, "until", entry.Dismissal.Until)
-			case incident.WasUnmuted:
-				log.Info("incident unmuted", "by", entry.By)
-			default:
-			}
-		})
-	}
+		switch entry.What {
+		case incident.PeopleCalled:
+			log.Info("people mentioned", "reason", entry.Text)
+		case incident.MadeSilent:
+			log.Info("incident muted", "reason", string(entry.What), "by", entry.By, "until", entry.Silence.Until)
+		case incident.WasDismissed:
+			log.Info("incident muted", "reason", string(entry.Dismissal.Kind), "by", entry.By, "until", entry.Dismissal.Until)
+		case incident.WasUnmuted:
+			log.Info("incident unmuted", "by", entry.By)
+		default:
+		}
+	})
 }
 
-// logOutages logs each new decision on an outage.
-func (b *Batch) logOutages(previous, state incident.State) {
-	for _, outage := range state.Outages {
-		if slices.Contains(previous.Outages, outage) {
-			continue
-		}
+// logDecisions logs each change of the reason for or against a mention, and each new decision on an outage.
+func (b *Batch) logDecisions(previous, state incident.State) {
+	mentions := state.Mentions
+	beginsQuietly := mentions.Reason == incident.QuietNotUrgent && previous.Mentions.Reason == ""
 
+	if mentions.Reason != previous.Mentions.Reason && !beginsQuietly {
+		mutedBy := card.FindMuter(state)
 		b.AfterCommit(func() {
-			b.w.Log.Info("outage decided", "incident_id", state.ID, "subject", outage.Subject.String(),
-				"pages", outage.Hold.Reason == "", "reason", string(outage.Hold.Reason), "by", outage.Hold.By)
+			b.w.Log.Info("next mention decided", "incident_id", state.ID, "reason", string(mentions.Reason), "by", mutedBy, "at", mentions.Next)
 		})
+	}
+
+	decided := map[incident.Key]incident.Hold{}
+	for _, outage := range previous.ListOutages() {
+		decided[outage.Key] = outage.Hold
+	}
+
+	for _, outage := range state.ListOutages() {
+		subject, hold := outage.Subject.String(), outage.Hold
+		if known, isKnown := decided[outage.Key]; !isKnown || known != hold {
+			b.AfterCommit(func() {
+				b.w.Log.Info("outage decided", "incident_id", state.ID, "subject", subject,
+					"pages", hold.Reason == "", "reason", string(hold.Reason), "by", hold.By)
+			})
+		}
 	}
 }

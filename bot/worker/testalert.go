@@ -29,20 +29,19 @@ const TestsWithin = 5
 
 // placeTestAlert opens a thread that only says that the test has arrived: there is no diagnosis, and nobody is
 // mentioned.
-func (b *Batch) placeTestAlert(placements []*placement, cluster, test string, alert incident.Alert) []*placement {
+func (b *Batch) placeTestAlert(all *placements, test string, alert incident.Alert) {
 	recentTests := 0
 	for _, state := range b.w.index.All() {
-		if state.Kind == incident.KindTest && b.Now.Sub(state.Opened) < threadsWithin {
+		if state.List == incident.KindTest && b.Now.Sub(state.Opened) < threadsWithin {
 			recentTests++
 		}
 	}
 
 	if recentTests >= TestsWithin {
-		b.logIgnored(cluster, alert, incident.WhyNoThread)
-		return placements
+		b.logIgnored(alert, incident.WhyNoThread)
+		return
 	}
 
-	channel := b.w.Config().ChannelFor(cluster, alert)
-	state := incident.NewGathering(TestIncident(test), channel, incident.KindTest)
-	return addPlacement(placements, state, alert, incident.WhyTest, true)
+	arrived := arrival{Alert: alert, why: incident.WhyTest}
+	all.add(incident.NewList(TestIncident(test), alert.Channel, incident.KindTest), arrived.key(), arrived)
 }

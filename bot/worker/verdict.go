@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // takeVerdict gives a job's result to its incident, and then to the people who wait for it.
@@ -27,66 +27,55 @@ func (b *Batch) takeVerdict(ctx context.Context, verdict check.Verdict) {
 	b.w.Chat.AnswerVerdict(ctx, b, verdict)
 }
 
-// applyVerdict steps an incident with the result of its check, and does what follows for other incidents and teams.
+// applyVerdict gives each result of a check to its case. A case that begins with it gets its thread first.
 func (b *Batch) applyVerdict(ctx context.Context, state incident.State, verdict check.Verdict) {
-	if verdict.Unsilenced && findPostedSilenceEnd(state).Equal(verdict.Job.SilencedUntil) {
+	job := verdict.Job
+	if !state.Check.Awaits(job.Seq) {
+		return
+	}
+	if verdict.Unsilenced && findPostedSilenceEnd(state).Equal(job.SilencedUntil) {
 		state = b.Step(state, incident.SilenceExpired{})
 	}
 
-	touched := b.stepAndTouch(state, b.w.makeVerdictEvent(state, verdict))
+	checked := incident.Checked{Failed: verdict.Failed, Failure: verdict.Trouble, Question: b.w.findQuestion(state)}
+	results := verdict.Further
 
-	isFirstVerdict := state.FirstAt.IsZero() && !touched.state.FirstAt.IsZero()
-	hasFoundLead := state.Lead == (incident.Subject{}) && touched.state.Lead != state.Lead
-
-	switch {
-	case isFirstVerdict && !touched.state.Hidden:
-		took := touched.state.FirstAt.Sub(touched.state.Opened)
-		b.AfterCommit(func() { b.w.Metrics.VerdictSeconds.Observe(took.Seconds()) })
-
-		isMerged := b.mergeByCause(ctx, touched)
-		if !isMerged {
-			b.noteRecurrence(ctx, touched)
-		}
-	case hasFoundLead: // the group that the check has found may have a card already
-		b.mergeByCause(ctx, touched)
-	}
-
-	b.absorbExplained(ctx, touched.state)
-	b.followIgnoreRules(touched)
-	b.tellHeldUpOwners(ctx, touched.state, verdict.HeldUp)
-}
-
-// makeVerdictEvent turns a check's result into an event. It adds what the incident can't know by itself: what the
-// playbooks make of the diagnosis, and what other incidents have seen.
-func (w *Worker) makeVerdictEvent(state incident.State, verdict check.Verdict) incident.Event {
-	job := verdict.Job
-
-	switch {
-	case verdict.Diagnosis != nil:
+	if verdict.Diagnosis == nil {
+		checked.Failed = append(checked.Failed, job.Keys...)
+	} else {
 		diagnosis := *verdict.Diagnosis
-		return incident.Examined{
-			Diagnosed: incident.Diagnosed{
-				Seq:       job.Seq,
-				Diagnosis: diagnosis,
-				Worked:    w.listWorkedSteps(state, diagnosis),
-				Skipped:   w.findSkippedStep(state, diagnosis),
-			},
-			Unseen:      w.listUnseenSteps(state, diagnosis),
-			Traits:      verdict.Traits,
-			Others:      verdict.Others,
-			OutageAt:    w.index.FindOutage(state),
-			OutageFrom:  w.index.FindOutageStart(state),
-			Beginnings:  w.listBeginnings(state),
-			EndedBefore: w.index.FindLastRecovery(state),
-			Elsewhere:   w.findElsewhere(state),
-			Question:    w.findQuestion(state),
-			EvidenceID:  job.ID,
-		}
-	case job.OnlyOthers:
-		return incident.Examined{Diagnosed: incident.Diagnosed{Seq: job.Seq}, Others: verdict.Others}
-	default:
-		return incident.LookFailed{Seq: job.Seq, Trouble: verdict.Trouble}
+		results = slices.Insert(results, 0, incident.Result{Keys: job.Keys, Diagnosis: diagnosis, Traits: verdict.Traits})
+		checked.Diagnosis, checked.EvidenceID = diagnosis, job.ID
+		checked.Worked, checked.Unseen = b.w.listWorkedSteps(state, diagnosis), b.w.listUnseenSteps(state, diagnosis)
 	}
+
+	// If there is room for only some threads, the worst get them.
+	slices.SortStableFunc(results, func(a, b incident.Result) int {
+		return diagnose.ByUrgency(a.Diagnosis.Primary().Urgency, b.Diagnosis.Primary().Urgency)
+	})
+
+	for _, result := range results {
+		var staying []incident.Key
+		for _, key := range result.Keys {
+			if hasBegun := b.beginCase(ctx, state.ID, key, result, job.ID); !hasBegun {
+				staying = append(staying, key)
+			}
+		}
+
+		result.Keys = staying
+		checked.Results = append(checked.Results, result)
+	}
+
+	state, _ = b.Incident(state.ID)
+	checked.Around = b.w.survey(state)
+	touched := b.stepAndTouch(state, checked)
+
+	if touched.state.Into != "" {
+		b.withdrawCard(ctx, touched)
+	}
+	b.followIgnoreRules(touched)
+	b.linkThreads(ctx, touched.state)
+	b.tellHeldUpOwners(ctx, touched.state, verdict.HeldUp)
 }
 
 func (w *Worker) choosePlaybooks(state incident.State) *playbooks.Set {
@@ -95,7 +84,7 @@ func (w *Worker) choosePlaybooks(state incident.State) *playbooks.Set {
 
 // findQuestion returns what an incident's card asks, zero if nothing.
 func (w *Worker) findQuestion(state incident.State) incident.Question {
-	if state.Diagnosis == nil {
+	if state.Diagnosis() == nil {
 		return incident.Question{}
 	}
 
@@ -105,7 +94,7 @@ func (w *Worker) findQuestion(state incident.State) incident.Question {
 	}
 
 	return incident.Question{
-		Class: state.Advised().Primary().Class,
+		Class: state.Lead().Advised().Primary().Class,
 		Step:  step.ID,
 		Title: step.Title,
 		Text:  step.Question.Text,
@@ -136,15 +125,12 @@ func (w *Worker) listWorkedSteps(state incident.State, fresh diagnose.Diagnosis)
 	return worked
 }
 
-// stepToButton is how long before pressing Done somebody may have carried a step out.
-const stepToButton = 10 * time.Minute
-
 // listUnseenSteps lists the done steps whose own effect a fresh diagnosis doesn't show. An effect is a step's only if it
 // came after the trouble had a card, and after the step before.
 func (w *Worker) listUnseenSteps(state incident.State, fresh diagnose.Diagnosis) (unseen []string) {
 	previousStepAt := state.Since
 	for _, done := range state.Done {
-		bounds := []time.Time{state.Since, previousStepAt, done.At.Add(-stepToButton)}
+		bounds := []time.Time{state.Since, previousStepAt, done.At.Add(-incident.DoneWithin)}
 		from := slices.MaxFunc(bounds, time.Time.Compare)
 		if done.Pending() && !w.choosePlaybooks(state).ShowsEffect(done.Class, done.Step, fresh, from, done.At) {
 			unseen = append(unseen, done.Step)
@@ -158,27 +144,6 @@ func (w *Worker) listUnseenSteps(state incident.State, fresh diagnose.Diagnosis)
 	return unseen
 }
 
-// findSkippedStep returns the title of the step that the card showed, if that no longer applies although the cause is
-// the same. Otherwise it returns "".
-func (w *Worker) findSkippedStep(state incident.State, fresh diagnose.Diagnosis) string {
-	if state.Diagnosis == nil || state.Advised().Primary().Class != fresh.Primary().Class {
-		return ""
-	}
-
-	shown, ok := w.choosePlaybooks(state).Next(*state.Advised(), state.DoneSteps())
-	if !ok {
-		return ""
-	}
-
-	freshSteps := w.choosePlaybooks(state).Steps(fresh)
-	stillApplies := slices.ContainsFunc(freshSteps, func(step richtext.Step) bool { return step.ID == shown.ID })
-	if stillApplies {
-		return ""
-	}
-
-	return shown.Title
-}
-
 // takeSenderAnswer tells an incident what Alertmanager has said about its alerts.
 func (b *Batch) takeSenderAnswer(answer check.Asked) {
 	if state, ok := b.Incident(answer.Incident); ok {
@@ -186,19 +151,10 @@ func (b *Batch) takeSenderAnswer(answer check.Asked) {
 	}
 }
 
-// listBeginnings returns the troubles of other cards that an incident's card may name. It leaves out those of private
-// teams in other channels.
-func (w *Worker) listBeginnings(state incident.State) []incident.Beginning {
-	return slices.DeleteFunc(w.index.ListBeginnings(state), func(beginning incident.Beginning) bool {
-		subject := routing.Ref{Group: beginning.Group}.Subject()
-		return w.Config().HidesSubject(state.Cluster, subject, state.Owner().Channel)
-	})
-}
-
 // findPostedSilenceEnd returns the end of the silence that the bot has made in Alertmanager for an incident, zero without
 // one. Checks ask whether that silence is still there.
 func findPostedSilenceEnd(state incident.State) time.Time {
-	if silence := state.Silence; silence != nil && silence.Posted {
+	if silence := state.FindMute(incident.MuteSilence); silence != nil && silence.Posted {
 		return silence.Until
 	}
 	return time.Time{}
@@ -218,21 +174,25 @@ func (b *Batch) AddJob(job check.Job) {
 	})
 }
 
-// RecallEarlier returns what a check of an incident has to know of the past.
+// RecallEarlier returns what a diagnosis of an incident's lead has to know of the past.
 func (b *Batch) RecallEarlier(state incident.State) *diagnose.Earlier {
-	earlier := state.Earlier(b.w.index.FindLastRecovery(state))
-	if target, _ := state.Target(); target.Group != "" {
-		earlier.Groups = b.RecallGroups(target, state.Owner().Channel)
+	earlier := state.Recall()
+	b.addGroupsPast(earlier, state.Target(), state)
+	return earlier
+}
+
+// addGroupsPast adds what all incidents know of a group. A case keeps its own cause, and needs to see when a diagnosis
+// no longer finds it, so that cause is left out.
+func (b *Batch) addGroupsPast(earlier *diagnose.Earlier, target diagnose.Target, of incident.State) {
+	if target.Group == "" {
+		return
 	}
 
-	// An incident keeps its own cause, and needs to see when a diagnosis no longer finds it.
+	earlier.Recovered = timeline.Later(earlier.Recovered, b.w.index.FindRecovery(target.Cluster, incident.SubjectOf(target)))
+	earlier.Groups = b.RecallGroups(target, of.Owner.Channel)
 	for i := range earlier.Groups {
 		earlier.Groups[i].Unresolved = nil
 	}
-
-	earlier.Groups = append(earlier.Groups, state.RecallOthers()...)
-
-	return earlier
 }
 
 // RecallGroups returns what incidents know of a target's groups, as far as a channel may hear of it.
@@ -240,10 +200,6 @@ func (b *Batch) RecallGroups(target diagnose.Target, channel string) []diagnose.
 	states := b.w.index.ListAbout(target.Cluster, routing.Ref{Group: target.Group}.Subject())
 	if target.Group == "" {
 		states = b.w.index.All()
-	}
-
-	for i, indexed := range states {
-		states[i], _ = b.Incident(indexed.ID)
 	}
 
 	cfg := b.w.Config()

@@ -68,12 +68,12 @@ type Worker struct {
 	// applied are the settings by which the incidents are routed. They are nil until the first batch of a lead.
 	applied *routing.Settings
 
-	silencedTroubles map[SilencedTrouble]incident.Muted
+	silencedTroubles map[SilencedTrouble]incident.Suppressed
 }
 
 // New returns a Worker that needs Load before it runs.
 func New(deps Deps) *Worker {
-	return &Worker{Deps: deps, wake: env.NewSignal(), silencedTroubles: map[SilencedTrouble]incident.Muted{}}
+	return &Worker{Deps: deps, wake: env.NewSignal(), silencedTroubles: map[SilencedTrouble]incident.Suppressed{}}
 }
 
 // Wake makes the worker apply new settings at once.

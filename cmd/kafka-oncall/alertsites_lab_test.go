@@ -337,7 +337,7 @@ func (s *runningSite) mapAlerts(receivers map[string][]string, clusters ...strin
 		var states []incident.State
 		requireNoError(s.t, json.Unmarshal(body, &states))
 		for _, st := range states {
-			for _, a := range st.Alerts {
+			for _, a := range st.ListAlerts() {
 				out[a.Name] = strings.TrimPrefix(st.Cluster, "our-") + a.ClusterAdvice + ": " + a.Subject.String()
 			}
 		}

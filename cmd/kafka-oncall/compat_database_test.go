@@ -1,8 +1,10 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -73,4 +75,24 @@ func (s *compatSite) continueIncident() {
 			s.t.Errorf("a second thread: %s", m.Text)
 		}
 	}
+}
+
+func TestCompatReadingChangesNoDatabase(t *testing.T) {
+	t.Parallel()
+	forEachFixture(t, "paged.sqlite.db.gz", func(t *testing.T, file string) {
+		dir, stored := t.TempDir(), readFixture(t, file)
+		path := filepath.Join(dir, "bot.db")
+		noError(t, os.WriteFile(path, stored, 0o600))
+
+		commands := [][]string{
+			{"backup", filepath.Join(dir, "backup.db")}, {"replay", "--stored"}, {"incident", "list"}, {"history"},
+		}
+
+		for _, args := range commands {
+			r := cli(t, nil, nil, append(args, "--db", path)...)
+			if after := readFixture(t, path); r.code != 0 || !bytes.Equal(after, stored) {
+				t.Errorf("%v has failed, or changed the database: %+v", args, r)
+			}
+		}
+	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/render"
@@ -65,7 +66,14 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 				return usage("-o %s: wants text or json", output)
 			}
 
-			q := history.Query{}
+			_, words, err := a.judging(f.config)
+			if err != nil {
+				return err
+			}
+
+			q := history.Query{ReadCard: func(state incident.State) wording.Verdict {
+				return wording.ReadCard(card.View(state, words, a.now()))
+			}}
 			if since != "" {
 				span, err := diagnose.ParseSpan(since)
 				if err != nil {
@@ -250,8 +258,8 @@ func (a *app) listIncidents(all []history.Summary, output string) error {
 // showIncident prints the card as it stands, the story, and the steps.
 func (a *app) showIncident(r history.Record, set *playbooks.Set) error {
 	var d diagnose.Diagnosis
-	if r.Incident.Diagnosis != nil {
-		d = *r.Incident.Diagnosis
+	if r.Incident.Diagnosis() != nil {
+		d = *r.Incident.Diagnosis()
 	}
 
 	if err := a.writeCard(d, wording.Root(card.View(r.Incident, set, a.now())), true); err != nil {

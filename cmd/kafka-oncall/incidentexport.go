@@ -88,7 +88,7 @@ func (a *app) exportIncident(r history.Record, set *playbooks.Set, to string, hi
 			}
 		}
 
-		for _, sub := range r.Incident.Subjects {
+		for _, sub := range r.Incident.ListSubjects() {
 			if sub.Kind == incident.SubjectGroup { // the evidence may be of one of them only
 				names.Name(sub.Name)
 			}

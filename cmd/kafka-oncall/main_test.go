@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,10 +16,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/test/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-var update = flag.Bool("update", false, "write the golden files")
+var update = evidencetest.Update
 
 const corpus = "../../diagnose/testdata/corpus"
 

@@ -24,6 +24,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func (a *app) mcpCommand() *cobra.Command {
@@ -80,7 +81,9 @@ type assistant struct {
 type oneCheck struct {
 	question diagnose.Question
 	at       time.Time
-	d        diagnose.Diagnosis
+	report   playbooks.Report
+	// lacksIncidents says that the database could not be read, so the report may be calmer than a card.
+	lacksIncidents bool
 }
 
 const (
@@ -121,7 +124,10 @@ func (s *assistant) server() *mcp.Server {
 		Instructions: "Names the cause of Kafka trouble by rules, and the next step. It only reads. Begin with diagnose. Steps are for people: never run their commands unasked." + outside,
 	})
 
-	tool(m, "diagnose", "Look at Kafka and its metrics now. Says what is wrong with a consumer group, a broker, a topic or the whole cluster, how sure that is, and the next step. If a client logs one of the errors that error lists, pass it: it decides what is read.", s.diagnose)
+	tool(m, "diagnose", "Look at Kafka and its metrics now. Says what is wrong with a consumer group, a broker, "+
+		"a topic or the whole cluster, how sure that is, and the next step. "+
+		"Go by urgency and headline: they include open incidents, which the findings may miss. "+
+		"If a client logs one of the errors that error lists, pass it: it decides what is read.", s.diagnose)
 	tool(m, "explain", "Say why the last diagnosis of the same question is what it is: observations, what else it could be, what was ruled out. With class, say instead what that cause is and how it is detected.", s.explain)
 	tool(m, "partitions", "Say how far a consumer group is in each partition, who reads it, and which broker leads it. What stands out comes first. For a topic, say each partition's leader and last write.", s.partitions)
 	tool(m, "blind_spots", "Say what could not be read for the last diagnosis of the same question, why, how to make it readable, and which causes that leaves open.", s.blindSpots)
@@ -149,11 +155,11 @@ func tool[In any](m *mcp.Server, name, does string, do func(context.Context, In)
 }
 
 func (s *assistant) diagnose(ctx context.Context, q diagnose.Question) (*answer, error) {
-	d, err := s.runDiagnosis(ctx, q)
+	check, err := s.runDiagnosis(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	return verdictAnswer(d, s.playbooks()), nil
+	return verdictAnswer(check), nil
 }
 
 // explained asks about a diagnosis, or about a class.
@@ -171,12 +177,12 @@ func (s *assistant) explain(ctx context.Context, q explained) (*answer, error) {
 		return classAnswer(rules.Rules()[i], s.playbooks()), nil
 	}
 
-	d, err := s.last(ctx, q.Question)
+	check, err := s.last(ctx, q.Question)
 	if err != nil {
 		return nil, err
 	}
 
-	return whyAnswer(d), nil
+	return whyAnswer(check), nil
 }
 
 func (s *assistant) partitions(ctx context.Context, q diagnose.Question) (*answer, error) {
@@ -184,20 +190,20 @@ func (s *assistant) partitions(ctx context.Context, q diagnose.Question) (*answe
 		return nil, errors.New("name a group or a topic")
 	}
 
-	d, err := s.last(ctx, q)
+	check, err := s.last(ctx, q)
 	if err != nil {
 		return nil, err
 	}
 
-	return partitionsAnswer(d), nil
+	return partitionsAnswer(check), nil
 }
 
 func (s *assistant) blindSpots(ctx context.Context, q diagnose.Question) (*answer, error) {
-	d, err := s.last(ctx, q)
+	check, err := s.last(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	return blindAnswer(d), nil
+	return blindAnswer(check), nil
 }
 
 // errNoErrorFilter answers a list that was asked for by an error.
@@ -208,7 +214,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 		return nil, errNoErrorFilter
 	}
 
-	ask := history.Query{Cluster: q.Cluster, Most: pastMost + 1}
+	ask := history.Query{Cluster: q.Cluster, Most: pastMost + 1, ReadCard: s.readCard}
 	switch {
 	case q.Group != "":
 		ask.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: q.Group}
@@ -292,12 +298,12 @@ func unsettledLines(episodes []ledger.Episode) (out []unsettled) {
 }
 
 // last is the newest diagnosis of a question, made now where there is none.
-func (s *assistant) last(ctx context.Context, q diagnose.Question) (diagnose.Diagnosis, error) {
+func (s *assistant) last(ctx context.Context, q diagnose.Question) (oneCheck, error) {
 	s.mu.Lock()
 	i := slices.IndexFunc(s.checks, func(l oneCheck) bool { return same(l.question, q) && s.a.now().Sub(l.at) < stillGood })
 	if i >= 0 {
 		defer s.mu.Unlock()
-		return s.checks[i].d, nil
+		return s.checks[i], nil
 	}
 
 	s.mu.Unlock()
@@ -312,31 +318,43 @@ func same(a, b diagnose.Question) bool {
 }
 
 // runDiagnosis makes a diagnosis, and keeps it for questions about it.
-func (s *assistant) runDiagnosis(ctx context.Context, q diagnose.Question) (diagnose.Diagnosis, error) {
+func (s *assistant) runDiagnosis(ctx context.Context, q diagnose.Question) (oneCheck, error) {
 	r, err := q.Request()
 	if err != nil {
-		return diagnose.Diagnosis{}, err
+		return oneCheck{}, err
 	}
 
 	cluster, err := s.findCluster(q.Cluster)
 	if err != nil {
-		return diagnose.Diagnosis{}, err
+		return oneCheck{}, err
 	}
 
 	r.Target.Cluster = cluster.Name
 	e, err := s.sources.readEvidence(ctx, cluster, r)
 	if err != nil {
-		return diagnose.Diagnosis{}, err
+		return oneCheck{}, err
+	}
+
+	incidents, err := s.readIncidents(ctx)
+	check := oneCheck{question: q, at: s.a.now(), lacksIncidents: err != nil}
+
+	recalled := slices.DeleteFunc(slices.Clone(incidents.All), hasNameToQuote)
+	if groups := incident.RecallGroups(recalled, r.Target); len(groups) > 0 {
+		e.Earlier = &diagnose.Earlier{Groups: groups}
 	}
 
 	d := rules.Classify(e, s.cfg.Limits)
+	check.report = s.playbooks().ReportAnswer(wording.View{
+		Target: d.Target, Diagnosis: &d, LastLook: check.at, OpenIncidents: listOpen(incidents, r.Target, &d),
+	})
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	s.checks = slices.DeleteFunc(s.checks, func(l oneCheck) bool { return same(l.question, q) })
-	s.checks = append([]oneCheck{{q, s.a.now(), d}}, s.checks[:min(len(s.checks), checksKept-1)]...)
+	s.checks = append([]oneCheck{check}, s.checks[:min(len(s.checks), checksKept-1)]...)
 
-	return d, nil
+	return check, nil
 }
 
 // findCluster words its error for a caller who has neither flags nor the configuration's file.

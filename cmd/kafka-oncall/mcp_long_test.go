@@ -55,6 +55,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	}
 	beside := playbooks.NewReport(d, told.set, nil)
 	beside.OpenIncidents = []wording.OpenIncident{{ID: "k3m2q5f35z", Headline: "Broker 3 is offline", Urgency: diagnose.ActNow, URL: "https://acme.slack.com/archives/C1/p1"}}
+	beside.Verdict = wording.Verdict{Urgency: diagnose.ActNow, Headline: "Broker 3 is offline", Next: "Read its thread."}
 	open, err := json.Marshal(beside)
 	if err != nil {
 		t.Fatal(err)

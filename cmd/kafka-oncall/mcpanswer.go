@@ -131,8 +131,20 @@ type said struct {
 	Summary    string              `json:"summary,omitempty"`
 }
 
-func begin(d diagnose.Diagnosis, findings int) *answer {
+// begin starts each answer about a diagnosis with what Slack would say, because the findings may be calmer than a card.
+func begin(check oneCheck, findings int) *answer {
+	d, verdict := check.report.Diagnosis, check.report.Verdict
+
 	a := &answer{}
+	a.set("urgency", string(verdict.Urgency))
+	a.set("headline", verdict.Headline)
+	for _, open := range check.report.OpenIncidents {
+		a.add("open_incidents", open)
+	}
+	if check.lacksIncidents {
+		a.set("incidents_not_seen", "The bot's database can't be read, so an open incident may be more urgent.")
+	}
+
 	a.set("at", d.At.UTC().Format(time.RFC3339))
 	a.set("cluster", richtext.Clean(d.Target.Cluster, 100))
 
@@ -151,8 +163,9 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 	return a
 }
 
-func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
-	a := begin(d, len(d.Findings))
+func verdictAnswer(check oneCheck) *answer {
+	d := check.report.Diagnosis
+	a := begin(check, len(d.Findings))
 	f := d.Primary()
 	for _, h := range d.Health {
 		h.Subject = richtext.Clean(h.Subject, 200)
@@ -160,7 +173,10 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 		a.add("health", h)
 	}
 
-	if step, ok := set.Next(d, nil); ok {
+	if check.report.NextStep == nil { // beside a step, the sentence would only take up room
+		a.set("next", richtext.Clean(check.report.Verdict.Next, 800))
+	} else {
+		step := *check.report.NextStep
 		if len(plainJSON(step.View.Command)) > maxAnswerCommand {
 			step.View.Command = ""
 			step.Text = "The command is too long for this answer. " + step.Text
@@ -224,8 +240,9 @@ func (a *answer) cite(f diagnose.Finding, most int) {
 }
 
 // whyAnswer says what a verdict rests on.
-func whyAnswer(d diagnose.Diagnosis) *answer {
-	a := begin(d, 1)
+func whyAnswer(check oneCheck) *answer {
+	d := check.report.Diagnosis
+	a := begin(check, 1)
 	f := d.Primary()
 	a.cite(f, 20)
 
@@ -273,8 +290,9 @@ func classAnswer(r diagnose.Rule, set *playbooks.Set) *answer {
 	return a
 }
 
-func partitionsAnswer(d diagnose.Diagnosis) *answer {
-	a := begin(d, 1)
+func partitionsAnswer(check oneCheck) *answer {
+	d := check.report.Diagnosis
+	a := begin(check, 1)
 	if d.Topic != nil && len(d.Topic.Partitions) > 0 {
 		for _, p := range d.Topic.Partitions {
 			a.add("partitions", p)
@@ -303,8 +321,9 @@ func describeLeader(id *int32) string {
 	return fmt.Sprintf(" · led by broker %d", *id)
 }
 
-func blindAnswer(d diagnose.Diagnosis) *answer {
-	a := begin(d, 1)
+func blindAnswer(check oneCheck) *answer {
+	d := check.report.Diagnosis
+	a := begin(check, 1)
 	for _, b := range d.BlindSpots {
 		open := b.LeavesOpen[:min(10, len(b.LeavesOpen))]
 

@@ -106,6 +106,7 @@ func TestMCPOverHTTPAnswersFromAnyReplica(t *testing.T) {
 	s.want("diagnose", diagnose.Question{Cluster: "stagin"}, "did you mean")
 	s.want("diagnose", map[string]string{"cluster": "prod", "logs": "app.log"}, "additional properties")
 	s.want("incidents", prod, errSeeLog.Error())
+	s.want("diagnose", prod, `"incidents_not_seen"`)
 
 	db, err := store.Open(t.Context(), store.Options{Path: s.cfg.Server.Store, Log: log})
 	s.must(err)

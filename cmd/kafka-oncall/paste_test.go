@@ -121,7 +121,7 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 		failOn(t, write(&app{stdout: &out, now: func() time.Time { return now }}))
 		return out.String()
 	}
-	draft := postmortem.Draft(history.Record{Incident: incident.State{Diagnosis: &d}}, set, time.UTC)
+	draft := postmortem.Draft(history.Record{Incident: incident.State{Cases: []incident.Case{{Spell: incident.Spell{Cause: &d}}}}}, set, time.UTC)
 	surfaces := map[string]string{
 		"Slack card": postToSlack(t, cardOf(d, set, false)),
 		"Slack More": postToSlack(t, richtext.Message{Text: "More", Details: card.Details}),
@@ -137,7 +137,8 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 		Step struct{ Title, Text, Command string } `json:"next_step"`
 	}
 	marked := quoting{&recorded{evidence: e}}.Collect(t.Context(), diagnose.Request{})
-	failOn(t, json.Unmarshal([]byte(verdictAnswer(rules.Classify(marked, diagnose.DefaultLimits()), set).fit()), &reply))
+	check := newCheck(rules.Classify(marked, diagnose.DefaultLimits()), set)
+	failOn(t, json.Unmarshal([]byte(verdictAnswer(check).fit()), &reply))
 	surfaces["MCP"] = fmt.Sprint(reply.Step)
 	return surfaces
 }

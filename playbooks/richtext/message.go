@@ -77,6 +77,8 @@ type Message struct {
 	// where the sentence can't hold it.
 	Next    Rich   `json:"next,omitempty"`
 	Command string `json:"command,omitempty"`
+	// Step is the playbook's step that Next tells. It is nil where Next says something else, such as to wait.
+	Step *Step `json:"-"`
 	// Diff is the change that Next asks for. Command repeats its added settings, so show [Message.Snippets].
 	Diff string `json:"diff,omitempty"`
 	// Avoid is the popular wrong fix.

@@ -124,7 +124,7 @@ func buildSettledAnswer(view View) richtext.Message {
 	if view.Step != nil { // no card has this group's step
 		summary.why = markSentences(describeCause(finding))
 		answer.Next, answer.Command = DescribeStep(view.Step.View)
-		answer.Diff = view.Step.View.Diff
+		answer.Step, answer.Diff = view.Step, view.Step.View.Diff
 		answer.Next = prefixStep("in working hours, ", answer.Next)
 	}
 

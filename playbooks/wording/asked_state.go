@@ -205,7 +205,7 @@ func (a answerer) describeWatch() string {
 	case !view.Watched:
 		return ""
 	case a.Mentions && view.AckedBy != "":
-		return ackedBy + " is on it, so the same trouble within an hour mentions nobody. Press Unacknowledge to change that."
+		return ackedBy + " is on it, so I mention nobody again unless it gets worse. Press Unacknowledge to change that."
 	case a.Mentions && !view.Inhibited && view.Course.Closure.As != ClosedIgnored:
 		return "If it becomes urgent, I'll mention who is on call."
 	}

@@ -43,10 +43,13 @@ func BuildCard(view View) richtext.Message {
 
 	if step := shownStep(view); step != nil && !view.withholdsStep() {
 		card.Next, card.Command = DescribeStep(*step)
-		card.Diff = step.Diff
+		card.Step, card.Diff = view.Step, step.Diff
 		card.Next = richtext.JoinSentences(card.Next, describeTurnover(view, finding))
-		card.Next = richtext.JoinSentences(card.Next, DescribeQuestion(*view.Step, view.Situation))
-		card.Outcomes = view.shownOutcomes().Lines
+
+		if !view.defersQuestion() {
+			card.Next = richtext.JoinSentences(card.Next, DescribeQuestion(*view.Step, view.Situation))
+			card.Outcomes = view.shownOutcomes().Lines
+		}
 	}
 	if len(card.Next) == 0 && view.Course.BetweenFlaps && !view.isPlanned() {
 		card.Next = richtext.T("read the logs from " + say.Clock(view.Since) + ", when it last began.")
@@ -65,10 +68,11 @@ func BuildCard(view View) richtext.Message {
 	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.Course.Well && eviction.IsTold(finding)
 	awaitsChange := view.withholdsStep() || hasOnlyToWait
 	if awaitsChange {
-		card.Next = describeWait(view)
+		card.Next, card.Step = describeWait(view), nil
 	}
 	if needsLastResort(view, card) {
 		card.Next, awaitsChange = describeLastResort(view, finding)
+		card.Step = nil
 	}
 	if awaitsChange || view.showsStepAwaitingChange() {
 		card.Title = view.markWaiting(card.Title)

@@ -54,7 +54,7 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	card.Summary = richtext.MarkTerms(summary)
 	card.Also = nil
 	card.Outcomes = nil
-	card.Next = nil
+	card.Next, card.Step = nil, nil
 	card.Command = ""
 	card.Diff = ""
 }

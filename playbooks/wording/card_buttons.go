@@ -21,9 +21,6 @@ func listButtons(view View) []richtext.Button {
 
 	buttons := append(listOwnerButtons(view), listStepButtons(view)...)
 
-	if view.Course.MayBeJob && !view.Course.isCommonOutage() {
-		buttons = append(buttons, richtext.Button{Action: richtext.ActionJob, Label: "It's a job", Describe: "Say how often this group runs"})
-	}
 	if view.Phase != PhaseLooking || view.Trouble != "" {
 		buttons = append(buttons, richtext.Button{Action: richtext.ActionCheckAgain, Label: "Check again", Describe: "Read the evidence again now"})
 	}
@@ -72,6 +69,9 @@ func listStepButtons(view View) []richtext.Button {
 		return nil
 	}
 
+	if view.defersQuestion() {
+		return nil
+	}
 	if view.Step.Question != nil {
 		return listAnswerButtons(*view.Step)
 	}
@@ -83,6 +83,20 @@ func listStepButtons(view View) []richtext.Button {
 		Primary:  !view.awaitsOwner(),
 		Describe: richtext.Clean(hint, longestHint),
 	}}
+}
+
+// defersQuestion reports whether the step's question stands under More, because the card is green or waits for a fix.
+func (v View) defersQuestion() bool {
+	asks := v.IncidentID != "" && !v.isAskedForStep && shownStep(v) != nil && v.Step.Question != nil
+	return asks && (v.isCheckingFix() || chooseMark(v, primary(v)).urgency() == diagnose.NothingToDo)
+}
+
+// ListDeferredAnswers returns the buttons for a question that the card leaves to More.
+func ListDeferredAnswers(view View) []richtext.Button {
+	if !view.defersQuestion() || view.withholdsStep() {
+		return nil
+	}
+	return listAnswerButtons(*view.Step)
 }
 
 // listAnswerButtons returns a button for each answer to a step's question. That of a choice has its id as the value.

@@ -99,7 +99,7 @@ func tellClosure(card *richtext.Message, view View, who string) {
 	}
 
 	card.Also = nil
-	card.Next = nil
+	card.Next, card.Step = nil, nil
 	card.Command = ""
 	card.Diff = ""
 	card.Avoid = nil

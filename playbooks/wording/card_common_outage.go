@@ -78,7 +78,7 @@ func tellGroupsStopped(card *richtext.Message, view View) {
 	// The card's step is the leading group's, and of no use once that group is well.
 	unwell := course.selectGroups(StoppedGroup.isUnwell)
 	if !slices.Contains(unwell, nameLead(view)) {
-		card.Next = nil
+		card.Next, card.Step = nil, nil
 		card.Diff = ""
 	}
 
@@ -232,7 +232,7 @@ func extendStep(card *richtext.Message, view View, needsStep func(StoppedGroup) 
 	course := view.Course
 	if len(card.Next) == 0 {
 		if waiting := course.selectGroups(needsStep); len(waiting) > 0 {
-			card.Next = referToCommand(waiting)
+			card.Next, card.Step = referToCommand(waiting), nil
 		}
 		card.Command = ""
 		card.Diff = ""

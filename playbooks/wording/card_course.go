@@ -45,6 +45,7 @@ func tellBrokerElsewhere(card *richtext.Message, view View, urgency mark) {
 
 	if !view.isPlanned() {
 		card.Next = richtext.T("check that the team that runs this cluster is on it. Their card has the steps for the brokers.")
+		card.Step = nil
 	}
 }
 

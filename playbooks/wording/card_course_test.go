@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,13 +18,12 @@ func TestCardTellsItsCourse(t *testing.T) {
 		title, summary string
 	}{
 		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a has no consumers — Act now", "Why: The group hung. That comes from work that is slow or hung.\nNow: Lag is 1,200."},
-		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for 2 partitions — Act now", "Why: The group hung."},
+		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for several partitions — Act now", "Why: The group hung."},
 		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has stopped committing — Act now", "Now: No commit since 02:00 UTC."},
-		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has stopped committing on 2 partitions — Act now", "Now: No commit on 2 partitions since 02:00 UTC."},
+		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has stopped committing on several partitions — Act now", "Now: No commit on 2 partitions since 02:00 UTC."},
 		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading since it stopped at 02:00 UTC."},
 		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
-		"it may be a job":      {Course{MayBeJob: true}, "🔴 Group a hangs — Act now", mayBeJobNote},
 		"blind":                {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
 		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
 		"well, with less lag":  {Course{Kept: true, Well: true, Lead: "a", Lag: 30, PeakLag: 900}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
@@ -131,16 +129,6 @@ func TestALongHeadlineLeavesRoomForTheUrgency(t *testing.T) {
 	title := makeTitle(marks[diagnose.Today], "Group a — b "+strings.Repeat("x", 200))
 	if headline, m := splitTitle(title); m != marks[diagnose.Today] || !strings.HasPrefix(headline.String(), "Group a — b") || len([]rune(title.String())) > 150 {
 		t.Errorf("%q", title)
-	}
-}
-
-func TestACardThatMayBeAJobOffersToSaySo(t *testing.T) {
-	for _, mayBe := range []bool{true, false} {
-		v := viewOfGroups()
-		v.IncidentID, v.Course.MayBeJob = "inc1", mayBe
-		if got := slices.ContainsFunc(Root(v).Buttons, func(b richtext.Button) bool { return b.Action == richtext.ActionJob }); got != mayBe {
-			t.Errorf("it may be a job: %v; it has the button: %v", mayBe, got)
-		}
 	}
 }
 

@@ -20,10 +20,25 @@ type headline struct {
 	tellsSign bool
 }
 
+// withoutPartitions continues a group's name for the causes whose own headline lists partitions. A list that changes
+// would rewrite the headline at each check.
+var withoutPartitions = map[diagnose.Class]string{
+	diagnose.StuckPartition:   "is stuck on several partitions",
+	diagnose.OpenTransaction:  "is blocked by an open transaction on several partitions",
+	diagnose.UnownedPartition: "has no consumer for several partitions",
+}
+
 // chooseHeadline returns the headline for how far an incident has come.
 func chooseHeadline(view View, finding diagnose.Finding) headline {
 	course := view.Course
 	who := nameWho(view, finding)
+	if words := withoutPartitions[finding.Class]; words != "" && course.PartitionsVary && len(finding.Scope.Partitions) > 1 {
+		finding.Headline = who + " " + words
+	}
+	if finding.Class == diagnose.CrashLoop && course.PartitionsVary {
+		finding.Headline = who + " keeps losing consumers: they probably crash"
+	}
+
 	past := headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
 	hadStopped := !course.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
 
@@ -109,6 +124,8 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 		return headline{text: finding.Headline, isFindings: true}
 	case hasNoSign: // a group can't keep the finding's headline, which is out of date
 		return headline{text: who + " " + describeUnconfirmed(course)}
+	case finding.Class == diagnose.CrashLoop && view.latest().Primary().Class == diagnose.CrashLoop:
+		return headline{text: finding.Headline, isFindings: true} // its sign changes with each crash
 	case isStillLagging(course, finding), isSameStall(view):
 		return headline{text: finding.Headline, isFindings: true, tellsSign: true}
 	case course.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
@@ -155,11 +172,11 @@ func isSameStall(view View) bool {
 func describeSign(sign diagnose.Sign) string {
 	switch {
 	case sign.Kind == diagnose.SignUnread && sign.Partial:
-		return "has no consumer for " + say.Plural(sign.Count, "partition", "partitions")
+		return "has no consumer for " + say.Fitting(sign.Count, "a partition", "several partitions")
 	case sign.Kind == diagnose.SignUnread:
 		return "has no consumers"
 	case sign.Kind == diagnose.SignStalled && sign.Partial:
-		return "has stopped committing on " + say.Plural(sign.Count, "partition", "partitions")
+		return "has stopped committing on " + say.Fitting(sign.Count, "a partition", "several partitions")
 	case sign.Kind == diagnose.SignStalled:
 		return "has stopped committing"
 	case sign.Kind == diagnose.SignBehind:

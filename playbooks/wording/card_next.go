@@ -19,7 +19,7 @@ func shownStep(view View) *richtext.StepView {
 	finding := primary(view)
 
 	isDismissed := course.isClosed() || course.Retired || view.isPlanned()
-	if view.Step == nil || isDismissed {
+	if view.Step == nil || isDismissed || (course.hasRecovered() && slices.Contains(stepsAwaitingRecovery, view.Step.ID)) {
 		return nil
 	}
 

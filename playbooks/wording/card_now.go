@@ -36,7 +36,7 @@ func describeNow(view View, finding diagnose.Finding, top headline) richtext.Ric
 		state = "I don't see the problem any more. The alert still fires, and usually clears within minutes."
 	}
 
-	return markSentences(say.Join(state, describeQueue(findQueue(view, finding)), describeMayBeJob(course)))
+	return markSentences(say.Join(state, describeQueue(findQueue(view, finding))))
 }
 
 // describeBlind says that the latest check measured nothing, and gives the last figures with their time.
@@ -212,15 +212,6 @@ func describeQueue(behind diagnose.Sign) string {
 
 	return "The group is catching up: " + partitions + wait + " busy with other partitions."
 }
-
-func describeMayBeJob(course Course) string {
-	if !course.MayBeJob {
-		return ""
-	}
-	return mayBeJobNote
-}
-
-const mayBeJobNote = "It closed normally before I first started, so it may be a job. I mention nobody about it."
 
 // describeChange says which setting was changed, or else since when the evictions have stopped.
 func describeChange(fix Fix) string {

@@ -16,6 +16,9 @@ const waitingForChange = "Waiting for your change to work"
 // timeout. A test compares them with the playbooks.
 var StepsAwaitingChange = []string{"see-whether-it-helped", "wait-for-the-new-limit", "wait-for-the-new-session"}
 
+// stepsAwaitingRecovery only wait for a group to read again or to catch up, and so go when it has.
+var stepsAwaitingRecovery = []string{"see-whether-it-helped", "let-it-catch-up"}
+
 // showsStepAwaitingChange reports whether the card has one of those steps. On a card of several groups, the others may
 // still need somebody.
 func (v View) showsStepAwaitingChange() bool {

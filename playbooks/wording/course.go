@@ -49,6 +49,10 @@ type Course struct {
 	Sign diagnose.Sign
 	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
 	CatchUpBy time.Time
+	// Deadline is when the trouble is forecast to become urgent, if that can't wait for the morning.
+	Deadline time.Time
+	// PartitionsVary says that checks have found the cause in different partitions.
+	PartitionsVary bool
 	// Outlasted says that other trouble has outlasted the cause, and has its own steps.
 	Outlasted bool
 	// Relapsed says that the group has stopped again since the cause was found, and was healthy in between.
@@ -72,8 +76,8 @@ type Course struct {
 	NewLevel bool
 	// Closure is set where somebody closed the card.
 	Closure Closure
-	// Empty says that the group has no members, MayBeJob that nobody is mentioned because it may be a job.
-	Empty, MayBeJob bool
+	// Empty says that the group has no members.
+	Empty bool
 
 	// BehindBrokers says that an outage of brokers, which has its own thread, hides how the group is doing.
 	BehindBrokers bool

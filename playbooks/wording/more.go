@@ -41,7 +41,13 @@ func More(v View) richtext.Message {
 		sections.addLine("Mentions:", richtext.T(v.NextMention))
 	}
 
-	return richtext.WithTimes(richtext.Message{Text: card.Text, Title: card.Title, Details: sections, ButtonsFirst: true}, v.now())
+	more := richtext.Message{Text: card.Text, Title: card.Title, Details: sections, ButtonsFirst: true}
+	if len(ListDeferredAnswers(v)) > 0 {
+		step, _ := DescribeStep(v.Step.View)
+		more.Next = richtext.JoinSentences(step, DescribeQuestion(*v.Step, v.Situation))
+	}
+
+	return richtext.WithTimes(more, v.now())
 }
 
 // sortNearestFirst puts the causes first that look like a class, then the rest of its family.

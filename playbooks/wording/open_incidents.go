@@ -44,8 +44,7 @@ func NewOpenIncident(v View) OpenIncident {
 
 	if v.isPlanned() { // a plan changes how the card looks, and not what was measured
 		v.PlannedUntil = time.Time{}
-		_, unplanned := splitTitle(Root(v).Title)
-		urgency = unplanned.urgency()
+		urgency = ReadUrgency(Root(v))
 	}
 
 	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: urgency, mark: shown, card: &card}
@@ -106,7 +105,7 @@ func repeatIncident(answer *richtext.Message, incident OpenIncident, leads, hasS
 	ownHeadline := answer.Headline().String()
 	card := incident.card
 
-	answer.Next = card.Next
+	answer.Next, answer.Step = card.Next, card.Step
 	answer.Command = card.Command
 	answer.Diff = card.Diff
 	answer.Avoid = card.Avoid
@@ -146,6 +145,7 @@ func leadWithAbsentError(answer *richtext.Message, open []OpenIncident) {
 
 func pointToThreads(answer *richtext.Message, open []OpenIncident) {
 	answer.Next = richtext.T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
+	answer.Step = nil
 	answer.Command = ""
 	answer.Diff = ""
 	answer.Avoid = nil

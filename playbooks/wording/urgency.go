@@ -168,12 +168,14 @@ func (v View) markMuted(urgency mark) mark {
 
 // describeDeadline words an urgency for trouble that may not wait until working hours. It is empty for trouble that can.
 func describeDeadline(view View) string {
-	const night = 8 * time.Hour
-
 	if primary(view).Class == diagnose.OffsetRewound {
 		return "Urgent if duplicates do harm"
 	}
-	if left := view.findTimeLeft(); left > 0 && left < night {
+	if deadline := view.Course.Deadline; !deadline.IsZero() {
+		return "Act before " + say.Clock(deadline)
+	}
+
+	if left := view.findTimeLeft(); left > 0 && left < diagnose.Night {
 		return "Act within " + say.Ago(left)
 	}
 
@@ -184,6 +186,9 @@ func describeDeadline(view View) string {
 func (v View) findTimeLeft() time.Duration {
 	if v.Diagnosis == nil {
 		return 0
+	}
+	if deadline := v.Course.Deadline; !deadline.IsZero() {
+		return max(time.Minute, deadline.Sub(v.now()))
 	}
 
 	for _, finding := range v.latest().Findings {

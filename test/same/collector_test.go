@@ -111,9 +111,9 @@ func (c *collector) assess(ctx context.Context, subject incident.Subject) (troub
 	limits := diagnose.DefaultLimits()
 	target := diagnose.Target{Cluster: clusterName, Group: subject.Name}
 	evidence := c.runner.Collect(ctx, diagnose.Request{Target: target})
-	health := incident.Assess(rules.Classify(evidence, limits), subject, incident.ReadTraits(evidence, limits))
+	health := incident.Read(rules.Classify(evidence, limits), subject, incident.ReadTraits(evidence, limits))
 
-	trouble = relay.Trouble{Standing: health, Signs: []diagnose.SignKind{health.Sign.Kind}, Found: time.Now()}
+	trouble = relay.Trouble{Reading: health, Signs: []diagnose.SignKind{health.Sign.Kind}, Found: time.Now()}
 	if earlier, isKnown := c.troubles[subject.Name]; isKnown {
 		trouble.Found = earlier.Found
 	}

@@ -45,7 +45,7 @@ func playTopic(o *office) {
 	o.PauseWrites("mails", since, since.Add(2*time.Hour))
 	time.Sleep(20 * time.Minute)
 
-	silent := relay.Trouble{Found: time.Now(), Standing: incident.Standing{
+	silent := relay.Trouble{Found: time.Now(), Reading: incident.Reading{
 		Subject:  incident.Subject{Kind: incident.SubjectTopic, Name: "mails"},
 		At:       time.Now(),
 		State:    diagnose.Unhealthy,

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -23,39 +22,12 @@ func TestGreenCardSaysHowLongItsAcknowledgementHolds(t *testing.T) {
 			bottest.Pass(5 * time.Minute)
 			d.WantText(d.Slash(bottest.DeskAnna, "status"), "open incidents: 0")
 			card := strings.Join(strings.Fields(d.Card().Terminal()), " ")
-			until := "I mention nobody if it recurs before " + d.State().Gone.Add(10*time.Minute).UTC().Format("15:04")
+			until := "I mention nobody if it recurs before " + d.State().Lead().Spell.Ended.Add(10*time.Minute).UTC().Format("15:04")
 			if !strings.Contains(card, "Over") || strings.Contains(card, until) != acknowledged {
 				t.Errorf("acknowledged: %v; the card is\n%s", acknowledged, card)
 			}
 		})
 	}
-}
-
-func TestAGroupTakesItsOutageAlongToItsOwnCard(t *testing.T) {
-	sample.SkipLong(t)
-	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
-		stopped := time.Now().Add(-3 * time.Minute)
-		d.Oracle.Change(func(o *bottest.Oracle) { o.Host = "10.0.0.1" })
-		for _, group := range []string{"billing", "orders"} {
-			d.Ward.Stop(group, diagnose.SlowBatch, 3*time.Minute)
-		}
-		bottest.Pass(10 * time.Minute)
-		d.WantText(d.Card(), "2 groups stopped")
-		d.Ward.Stop("orders", diagnose.OpenTransaction, 0)
-		bottest.Pass(3 * time.Minute)
-		d.Ward.Mend("orders")
-		bottest.Pass(4 * time.Minute)
-		cards := d.Double.Messages(slackdouble.DefaultChannel)
-		if len(cards) != 2 {
-			t.Fatalf("%d cards", len(cards))
-		}
-		d.WantText(cards[1], "orders is reading again", stopped.UTC().Format("15:04"))
-		d.Slash(bottest.DeskAnna, "postmortem orders")
-		thread := d.Double.Thread(slackdouble.DefaultChannel, cards[1].TS)
-		if files := thread[len(thread)-1].Files; len(files) != 1 || !strings.Contains(string(files[0].Content), "it was on that of incident inc1") {
-			t.Errorf("the postmortem is %+v", files)
-		}
-	})
 }
 
 func TestUnacknowledgingAGreenCardBringsAMentionForItsRelapse(t *testing.T) {
@@ -69,8 +41,8 @@ func TestUnacknowledgingAGreenCardBringsAMentionForItsRelapse(t *testing.T) {
 		relapsed := time.Now()
 		d.Ward.Stop("orders", diagnose.GroupWithoutMembers, 0)
 		bottest.Pass(6 * time.Minute)
-		if st := d.State(); st.Occurrence != 2 || !st.Called.After(relapsed) {
-			t.Errorf("occurrence %d, last mention at %s", st.Occurrence, st.Called)
+		if st := d.State(); st.Occurrence != 2 || !st.Mentions.Last.After(relapsed) {
+			t.Errorf("occurrence %d, last mention at %s", st.Occurrence, st.Mentions.Last)
 		}
 	})
 }

@@ -182,13 +182,14 @@ func TestAnswerAboutAHealthyGroupLinksItsIncidentForAnHour(t *testing.T) {
 func TestMentionSaysWhatIsMoreThanWasAcknowledged(t *testing.T) {
 	onSharedCard(t, func(t *testing.T, r *bottest.Rig, w *bottest.Ward) {
 		st, _ := r.ReadIncident("inc1")
-		for extent, want := range map[incident.Extent]string{
-			incident.ExtentPart:  "a part of group pay has stopped.",
-			incident.ExtentAll:   "no consumer of group pay commits now.",
-			incident.ExtentEmpty: "group pay has no consumer now.",
+		pay := &st.Cases[1]
+		for want, sign := range map[string]diagnose.Sign{
+			"a part of group pay has stopped.":      {Kind: diagnose.SignStalled, Partial: true},
+			"no consumer of group pay commits now.": {Kind: diagnose.SignStalled},
+			"group pay has no consumer now.":        {Kind: diagnose.SignUnread},
 		} {
-			st.Standings[1].Course.Extent = extent
-			m := r.NewCardWriter().Reply(st, incident.Say{Line: incident.LineCall, By: "ana", Outage: "group pay"})
+			pay.Last.Sign = sign
+			m := r.NewCardWriter().Reply(st, incident.Say{Line: incident.LineCall, By: "ana", Case: pay.Key})
 			if got := m.Footer[0].String(); got != "This is more than ana had acknowledged: "+want {
 				t.Errorf("%s, want %s", got, want)
 			}

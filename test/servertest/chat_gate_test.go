@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/chat"
 	"github.com/kafka-oncall/kafka-oncall/bot/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/httpapi"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -246,7 +247,7 @@ func (s *gatedSite) try(row chat.Row, user, channel string) (words []string) {
 // describeEffects is all that an action could have changed.
 func (s *gatedSite) describeEffects() string {
 	st, _ := s.ReadIncident(s.incident)
-	stored, _ := json.Marshal([]any{st.Phase, st.Dismissal, st.Silence, st.Plans, s.passed.Load()})
+	stored, _ := json.Marshal([]any{st.Phase, st.Closure(), st.FindMute(incident.MuteSilence), st.FindMute(incident.MutePlanned), s.passed.Load()})
 
 	list := s.command("U0CARLA", ownChannel, "list")
 	return string(stored) + fmt.Sprint(len(list[0].Buttons), strings.Contains(bottest.AllWords(list[0]), "nobody is on it"))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -17,11 +18,11 @@ func TestWhatMayBeNoAcknowledgementGetsItsButton(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 				answer := d.Mention(bottest.DeskAnna, text)
-				if by := d.State().AckedBy; by != "" {
+				if by := findAcker(d.State()); by != "" {
 					t.Fatalf("acknowledged by %s", by)
 				}
-				if d.Confirm(answer, "Acknowledge orders"); d.State().AckedBy != "anna" {
-					t.Errorf("the button acknowledges for %q", d.State().AckedBy)
+				if d.Confirm(answer, "Acknowledge orders"); findAcker(d.State()) != "anna" {
+					t.Errorf("the button acknowledges for %q", findAcker(d.State()))
 				}
 				if last := d.Mention(bottest.DeskAnna, "thanks"); last.Bot {
 					t.Errorf("once somebody is on it, a remark gets\n%s", last.Terminal())
@@ -37,8 +38,8 @@ func TestAQuestionAfterAnAcknowledgementIsAnswered(t *testing.T) {
 		d.Mention(bottest.DeskAnna, "ack. what should I do?")
 		all := d.Double.Thread(slackdouble.DefaultChannel, d.Card().TS)
 		answers := all[len(all)-2].Terminal() + all[len(all)-1].Terminal()
-		if !strings.Contains(answers, "Next") || !strings.Contains(answers, "acknowledged") || d.State().AckedBy != "anna" {
-			t.Errorf("acknowledged by %q, and the answers are\n%s", d.State().AckedBy, answers)
+		if !strings.Contains(answers, "Next") || !strings.Contains(answers, "acknowledged") || findAcker(d.State()) != "anna" {
+			t.Errorf("acknowledged by %q, and the answers are\n%s", findAcker(d.State()), answers)
 		}
 	})
 }
@@ -51,7 +52,7 @@ func TestASilenceIsListedUntilItEndsThoughTheGroupRecovers(t *testing.T) {
 		bottest.Pass(6 * time.Minute)
 		d.WantText(d.Slash(bottest.DeskAnna, "what is muted?"), "No open incident. Muted: 1", "Silenced by anna until")
 		d.Confirm(d.Slash(bottest.DeskAnna, "list"), "Undo 1: group orders")
-		if d.State().Silence != nil {
+		if d.State().FindMute(incident.MuteSilence) != nil {
 			t.Error("the silence still holds")
 		}
 	})

@@ -39,16 +39,16 @@ func TestTypedAcknowledgementActsAtOnce(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		for _, text := range []string{"don't ack", "who acked?", "how do I ack this?"} {
-			if d.Mention(bottest.DeskBob, text); d.State().AckedBy != "" {
+			if d.Mention(bottest.DeskBob, text); findAcker(d.State()) != "" {
 				t.Fatalf("%q has acknowledged", text)
 			}
 		}
 		d.WantText(d.Mention(bottest.DeskBob, "ack, I'm on it"), "acknowledged the incident of group orders")
-		if d.WantText(d.Card(), "is on it"); d.State().AckedBy != "bob" {
-			t.Errorf("acknowledged by %q", d.State().AckedBy)
+		if d.WantText(d.Card(), "is on it"); findAcker(d.State()) != "bob" {
+			t.Errorf("acknowledged by %q", findAcker(d.State()))
 		}
 		d.WantText(d.Slash(bottest.DeskAnna, "ack orders"), "Already acknowledged by")
-		if d.Slash(bottest.DeskBob, "release"); d.State().AckedBy != "" {
+		if d.Slash(bottest.DeskBob, "release"); findAcker(d.State()) != "" {
 			t.Error("it is not released")
 		}
 	})
@@ -57,8 +57,8 @@ func TestTypedAcknowledgementActsAtOnce(t *testing.T) {
 func TestCommandWithoutANameOffersTheChoices(t *testing.T) {
 	bottest.AtDesk(t, nil, []string{"orders", "mail"}, func(t *testing.T, d *bottest.Desk) {
 		d.Press(bottest.DeskBob, d.Slash(bottest.DeskBob, "I'm on it"), "1. Acknowledge orders")
-		if d.State().AckedBy != "bob" {
-			t.Errorf("acknowledged by %q", d.State().AckedBy)
+		if findAcker(d.State()) != "bob" {
+			t.Errorf("acknowledged by %q", findAcker(d.State()))
 		}
 		d.Press(bottest.DeskAnna, d.Slash(bottest.DeskAnna, "silence 2h"), "2. mail")
 		d.Confirm(d.Private(bottest.DeskAnna), "Silence for 2 hours: mail")
@@ -75,11 +75,11 @@ func TestGroupsNamedLikeCommandsCanBeAskedAbout(t *testing.T) {
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		for _, group := range []string{"ack", "job-runner"} {
 			d.Slash(bottest.DeskAnna, group)
-			if !slices.ContainsFunc(d.Oracle.Requests(), func(r diagnose.Request) bool { return r.Target.Group == group }) || d.State().AckedBy != "" {
+			if !slices.ContainsFunc(d.Oracle.Requests(), func(r diagnose.Request) bool { return r.Target.Group == group }) || findAcker(d.State()) != "" {
 				t.Errorf("%s was not diagnosed", group)
 			}
 		}
-		if d.Mention(bottest.DeskAnna, "ack"); d.State().AckedBy == "" {
+		if d.Mention(bottest.DeskAnna, "ack"); findAcker(d.State()) == "" {
 			t.Error("in a thread it is no order")
 		}
 	})
@@ -120,8 +120,8 @@ func TestStaleButtonDoesNothing(t *testing.T) {
 		bottest.Pass(time.Hour)
 		d.Confirm(ignore, "Ignore for 7 days: orders")
 		d.WantText(d.Private(bottest.DeskAnna), "has expired")
-		if d.State().Dismissal != nil || d.OverrideOracle.ListOverrides() != nil || !strings.Contains(d.Log.String(), "result=stale") {
-			t.Errorf("dismissal %+v, overrides %q", d.State().Dismissal, d.OverrideOracle.ListOverrides())
+		if d.State().Closure() != nil || d.OverrideOracle.ListOverrides() != nil || !strings.Contains(d.Log.String(), "result=stale") {
+			t.Errorf("dismissal %+v, overrides %q", d.State().Closure(), d.OverrideOracle.ListOverrides())
 		}
 	})
 }
@@ -145,25 +145,25 @@ func TestCommandsCloseTheCardUntilUndone(t *testing.T) {
 	for name, c := range sample.Cases(2, map[string]struct {
 		give           func(*bottest.Desk) *slackdouble.Message
 		button, listed string
-		reason         incident.DismissReason
+		reason         incident.MuteKind
 	}{
-		"typed job":     {typed("this is a nightly batch job, it's supposed to be off"), "Daily: orders", "A daily job", incident.AsJob},
-		"typed resolve": {typed("those are the old pods, we replaced them. please resolve this"), "Resolve orders", "Closed as resolved by", incident.AsResolved},
-		"typed ignore":  {typed("how do I tell you to ignore this group?"), "Ignore for 7 days: orders", "Ignored until", incident.AsIgnored},
-		"job":           {behindMore("It's a job…"), "Weekly: orders", "A weekly job", incident.AsJob},
-		"ignore":        {behindMore("Ignore this group…"), "Ignore for 7 days: orders", "Ignored until", incident.AsIgnored},
-		"resolve":       {behindMore("Resolve…"), "Resolve orders", "Closed as resolved by", incident.AsResolved},
-		"nothing":       {behindMore("Nothing is wrong…"), "Nothing is wrong with orders", "nothing is wrong", incident.AsNothingWrong},
-		"wrong verdict": {wrongVerdict, "Nothing is wrong with orders", "nothing is wrong", incident.AsNothingWrong},
+		"typed job":     {typed("this is a nightly batch job, it's supposed to be off"), "Daily: orders", "A daily job", incident.MuteJob},
+		"typed resolve": {typed("those are the old pods, we replaced them. please resolve this"), "Resolve orders", "Closed as resolved by", incident.MuteResolved},
+		"typed ignore":  {typed("how do I tell you to ignore this group?"), "Ignore for 7 days: orders", "Ignored until", incident.MuteIgnored},
+		"job":           {behindMore("It's a job…"), "Weekly: orders", "A weekly job", incident.MuteJob},
+		"ignore":        {behindMore("Ignore this group…"), "Ignore for 7 days: orders", "Ignored until", incident.MuteIgnored},
+		"resolve":       {behindMore("Resolve…"), "Resolve orders", "Closed as resolved by", incident.MuteResolved},
+		"nothing":       {behindMore("Nothing is wrong…"), "Nothing is wrong with orders", "nothing is wrong", incident.MuteNothingWrong},
+		"wrong verdict": {wrongVerdict, "Nothing is wrong with orders", "nothing is wrong", incident.MuteNothingWrong},
 	}) {
 		t.Run(name, func(t *testing.T) {
 			bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 				m := c.give(d)
-				if d.State().Dismissal != nil || d.OverrideOracle.ListOverrides() != nil {
+				if d.State().Closure() != nil || d.OverrideOracle.ListOverrides() != nil {
 					t.Fatal("it acts before the button is pressed")
 				}
 				d.Press(bottest.DeskAnna, m, c.button)
-				if got := d.State().Dismissal; got == nil || got.Reason != c.reason || got.By != "anna" {
+				if got := d.State().Closure(); got == nil || got.Kind != c.reason || got.By != "anna" {
 					t.Fatalf("dismissed by %+v", got)
 				}
 				d.WantText(d.Card(), "Closed by anna")
@@ -171,8 +171,8 @@ func TestCommandsCloseTheCardUntilUndone(t *testing.T) {
 				d.WantText(list, "No open incident. Muted: 1", "Group orders", c.listed, bottest.DeskAnna)
 				d.Confirm(list, "Undo 1: group orders")
 				bottest.Pass(time.Minute)
-				if d.WantText(d.Slash(bottest.DeskAnna, "list"), "Open incidents: 1", "Act now"); d.State().Dismissal != nil || d.OverrideOracle.ListOverrides() != nil {
-					t.Errorf("dismissal %+v, overrides %q", d.State().Dismissal, d.OverrideOracle.ListOverrides())
+				if d.WantText(d.Slash(bottest.DeskAnna, "list"), "Open incidents: 1", "Act now"); d.State().Closure() != nil || d.OverrideOracle.ListOverrides() != nil {
+					t.Errorf("dismissal %+v, overrides %q", d.State().Closure(), d.OverrideOracle.ListOverrides())
 				}
 			})
 		})
@@ -182,7 +182,7 @@ func TestCommandsCloseTheCardUntilUndone(t *testing.T) {
 func TestTypedUndoShowsWhatCanBeUndone(t *testing.T) {
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		d.Confirm(d.Mention(bottest.DeskAnna, "ignore this"), "Ignore for 7 days: orders")
-		if d.Confirm(d.Mention(bottest.DeskAnna, "oops, undo that"), "Undo 1: group orders"); d.State().Dismissal != nil {
+		if d.Confirm(d.Mention(bottest.DeskAnna, "oops, undo that"), "Undo 1: group orders"); d.State().Closure() != nil {
 			t.Error("the card is still closed")
 		}
 	})
@@ -248,8 +248,16 @@ func TestUndoKeepsTheAcknowledgement(t *testing.T) {
 		d.Confirm(d.Slash(bottest.DeskAnna, "resolve orders"), "Resolve orders")
 		d.Confirm(d.Slash(bottest.DeskAnna, "list"), "Undo 1: group orders")
 		bottest.Pass(time.Minute)
-		if st := d.State(); st.Dismissal != nil || st.AckedBy != "bob" {
-			t.Errorf("dismissal %+v, acknowledged by %q", st.Dismissal, st.AckedBy)
+		if st := d.State(); st.Closure() != nil || findAcker(st) != "bob" {
+			t.Errorf("dismissal %+v, acknowledged by %q", st.Closure(), findAcker(st))
 		}
 	})
+}
+
+// findAcker returns who has acknowledged an incident, and "" if nobody has.
+func findAcker(state incident.State) string {
+	if ack := state.FindMute(incident.MuteAck); ack != nil {
+		return ack.By
+	}
+	return ""
 }

@@ -120,7 +120,7 @@ func TestAnotherSubjectInAThread(t *testing.T) {
 			bottest.Pass(2 * time.Second)
 			for _, q := range r.Oracle.Requests()[before:] {
 				if q.Trigger == nil && q.Target.Group != "orders" {
-					got = incident.NameTarget(q.Target)
+					got = incident.SubjectOf(q.Target).String()
 				}
 			}
 			if got != want {

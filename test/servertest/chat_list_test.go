@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -29,7 +30,7 @@ func TestListIsAHandover(t *testing.T) {
 		d.WantText(list, "Act now", "group orders", bottest.DeskBob+" is on it", "🟠", "group slow", "nobody is on it", "Muted", "Silenced by anna until")
 		d.Press(bottest.DeskBob, d.Slash(bottest.DeskBob, "list"), "Undo 1: group slow")
 		d.WantText(d.Private(bottest.DeskBob), "Only @admins")
-		if d.Confirm(list, "Undo 1: group slow"); d.State().Silence != nil {
+		if d.Confirm(list, "Undo 1: group slow"); d.State().FindMute(incident.MuteSilence) != nil {
 			t.Error("the silence still holds")
 		}
 	})

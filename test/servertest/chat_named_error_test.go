@@ -40,7 +40,7 @@ func TestAnErrorInAThreadGetsItsOwnDiagnosis(t *testing.T) {
 			got := ""
 			for _, request := range r.Oracle.Requests()[before:] {
 				if request.ErrorName != "" {
-					got += string(request.ErrorName) + " in " + incident.NameTarget(request.Target)
+					got += string(request.ErrorName) + " in " + incident.SubjectOf(request.Target).String()
 				}
 			}
 			if got != want {

@@ -38,7 +38,7 @@ func findOnBrokers(o *bottest.Oracle, all ...diagnose.Finding) {
 }
 
 func answerWith(r diagnose.Request, found []diagnose.Finding) diagnose.Diagnosis {
-	subject := incident.NameTarget(r.Target)
+	subject := incident.SubjectOf(r.Target).String()
 	readsCaches := r.Target.Group == "" || r.Trigger != nil && r.Trigger.ErrorName.IsAboutFetchSessions()
 	found = slices.DeleteFunc(found, func(f diagnose.Finding) bool {
 		return !readsCaches || r.Target.Broker != nil && f.Subject != subject

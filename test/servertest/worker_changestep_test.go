@@ -91,7 +91,7 @@ func TestDoneOnTheStepAboutAChange(t *testing.T) {
 			if recovers {
 				return
 			}
-			steps := d.Server.Playbooks().Steps(*st.Diagnosis)
+			steps := d.Server.Playbooks().Steps(*st.Diagnosis())
 			if card := d.Card().Terminal(); steps[0].ID != step || strings.Contains(card, "--delete-config") {
 				t.Errorf("the steps begin with %s, and the card is\n%s", steps[0].ID, card)
 			}

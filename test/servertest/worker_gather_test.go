@@ -217,3 +217,50 @@ func TestLongAlertsAreKeptShort(t *testing.T) {
 		}
 	})
 }
+
+func TestNoAlertOfAStormIsLost(t *testing.T) {
+	sample.SkipLong(t)
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		bottest.NewWard(r.Oracle)
+		r.Start()
+		defer r.Stop()
+
+		const groups, perGroup = 250, 20
+		for g := range groups {
+			var members []bottest.Alert
+			for p := range perGroup {
+				labels := map[string]string{"group": fmt.Sprint("g", g), "partition": fmt.Sprint(p), "severity": "warning"}
+				if g >= groups-10 {
+					labels["severity"] = "critical"
+				}
+				members = append(members, bottest.Alert{Name: "KafkaLag", Labels: labels, Starts: time.Now()})
+			}
+
+			if code := r.Post(bottest.Webhook(members...)); code != http.StatusOK {
+				t.Fatal(code)
+			}
+		}
+		bottest.Pass(2 * time.Minute)
+
+		firing := 0
+		for _, state := range r.ListOpen() {
+			count, _ := state.Counts()
+			firing += count
+		}
+		if firing != groups*perGroup {
+			t.Errorf("the incidents count %d alerts", firing)
+		}
+
+		var list string
+		for _, card := range r.Slack.Cards() {
+			if text := bottest.ReadMessage(card.Post.Message); strings.Contains(text, "more alerts") {
+				list = text
+			}
+		}
+
+		if !strings.Contains(list, ".\nKafkaLag (critical) · kafka-prod, group g249 · 20 alerts\n") || strings.Count(list, "g249") != 1 {
+			t.Errorf("the list is\n%s", list)
+		}
+	})
+}

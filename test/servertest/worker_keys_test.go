@@ -64,7 +64,7 @@ func TestNoDontContradictsAnotherTroubleOfItsCard(t *testing.T) {
 		})
 		bottest.Pass(2 * time.Minute)
 
-		d.WantText(d.Card(), "INVALID_FETCH_SESSION_EPOCH", "Broker 3's fetch session cache is thrashing")
+		d.WantText(d.Card(), "Broker 3's fetch session cache is thrashing", "INVALID_FETCH_SESSION_EPOCH")
 		if card := d.Card().Terminal(); strings.Contains(card, warning) {
 			t.Errorf("the card warns against the fix of its other trouble:\n%s", card)
 		}
@@ -179,7 +179,7 @@ func TestAlertsWithOneUndecidedAnswerShareACard(t *testing.T) {
 			bottest.Pass(2 * time.Minute)
 		}
 
-		if len(d.Double.Messages(slackdouble.DefaultChannel)) != 1 || len(d.State().Alerts) != 3 {
+		if len(d.Double.Messages(slackdouble.DefaultChannel)) != 1 || len(d.State().ListAlerts()) != 3 {
 			t.Errorf("want one card with three alerts:\n%s", d.Shown())
 		}
 	})

@@ -99,7 +99,7 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 			}
 			roots := r.Slack.Cards()
 			if len(roots) != c.wantCards || !strings.Contains(bottest.TextOf(roots[0]), "Group orders") || !strings.Contains(bottest.TextOf(roots[len(roots)-1]), "Group "+c.second) ||
-				strings.Count(r.Slack.Thread(), "— Over\n") != c.wantCards || strings.Count(r.Slack.Thread(), "It is back") != 2-c.wantCards {
+				strings.Count(r.Slack.Thread(), "— Over") != c.wantCards || strings.Count(r.Slack.Thread(), "It is back") != 2-c.wantCards {
 				t.Errorf("%s: want %d threads, and both losses ended:\n%s", c.name, c.wantCards, r.Slack.Thread())
 			}
 		})
@@ -135,7 +135,16 @@ func TestUnrelatedAlertStaysOutOfAGreenThread(t *testing.T) {
 			r.Oracle.Set(diagnose.UnexplainedAlert, diagnose.Open)
 			r.Post(bottest.Webhook(bottest.Alert{Name: c.name, Labels: map[string]string{"group": c.group, "severity": c.severity}, Starts: time.Now()}))
 			bottest.Pass(2 * time.Second)
-			if asked := r.Oracle.Requests(); len(r.Slack.Cards()) != 2 || asked[1].Trigger.AlertName != c.name {
+			bottest.Pass(10 * time.Second)
+
+			// A group has one case, so the alert goes onto its card, and the channel is told.
+			cards := r.Slack.Cards()
+			isToldApart := len(cards) == 2
+			if c.group != "" {
+				isToldApart = len(cards) == 1 && r.Slack.Messages[len(r.Slack.Messages)-1].Post.Broadcast
+			}
+
+			if asked := r.Oracle.Requests(); !isToldApart || asked[1].Trigger.AlertName != c.name {
 				t.Errorf("%s was not diagnosed apart:\n%s", c.name, r.Slack.Thread())
 			}
 		})

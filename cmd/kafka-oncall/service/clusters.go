@@ -337,14 +337,14 @@ func (s *Clusters) Reports() (all []relay.Report) {
 
 // describeSilentTopic needs no diagnosis: its incident makes one before anything is posted.
 func describeSilentTopic(t watch.SilentTopic) relay.Trouble {
-	return relay.Trouble{Found: t.Found, Standing: incident.Standing{
+	return relay.Trouble{Found: t.Found, Reading: incident.Reading{
 		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unhealthy, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.TopicSilent, Urgency: diagnose.Today, Headline: "Topic " + t.Topic + " gets no writes",
 	}}
 }
 
 func describeFallenTopic(t watch.FallenTopic) relay.Trouble {
-	return relay.Trouble{Found: t.Found, Fall: t.FallenTopic, Standing: incident.Standing{
+	return relay.Trouble{Found: t.Found, Fall: t.FallenTopic, Reading: incident.Reading{
 		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unhealthy, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.Anomaly, Urgency: diagnose.Today, Headline: "Writes to topic " + t.Topic + " fell",
 	}}
@@ -352,7 +352,7 @@ func describeFallenTopic(t watch.FallenTopic) relay.Trouble {
 
 // describeStoppedConnector needs no diagnosis either.
 func describeStoppedConnector(c watch.StoppedConnector) relay.Trouble {
-	x := incident.Standing{
+	x := incident.Reading{
 		Subject: incident.Subject{Kind: incident.SubjectConnector, Name: c.Name}, At: c.At, State: diagnose.Unhealthy,
 		Class: diagnose.ConnectTaskFailed, Urgency: diagnose.Today, Headline: "Connector " + c.Name + " has failed",
 	}
@@ -365,7 +365,7 @@ func describeStoppedConnector(c watch.StoppedConnector) relay.Trouble {
 		x.Urgency = diagnose.ActNow
 	}
 
-	return relay.Trouble{Found: c.Since, Standing: x}
+	return relay.Trouble{Found: c.Since, Reading: x}
 }
 
 // TakeSchedules hands over the schedules that changed since the last call.

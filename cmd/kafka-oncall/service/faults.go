@@ -53,7 +53,7 @@ func (f brokerFault) patience() time.Duration {
 // brokerFinding is a finding about brokers that needs somebody, with its faults.
 type brokerFinding struct {
 	// health is the cluster's, were this finding the only one.
-	health incident.Standing
+	health incident.Reading
 	faults []brokerFault
 	// leads says that it is the first of its diagnosis, those about groups included.
 	leads bool
@@ -61,10 +61,10 @@ type brokerFinding struct {
 
 // assessCluster leaves aside what a diagnosis says of groups and connectors: they are reported by themselves.
 func assessCluster(d diagnose.Diagnosis, b diagnose.Basics) assessment {
-	assess := func(findings ...diagnose.Finding) incident.Standing {
+	assess := func(findings ...diagnose.Finding) incident.Reading {
 		d := d
 		d.Findings = findings
-		return incident.Assess(d, wholeCluster, incident.Traits{})
+		return incident.Read(d, wholeCluster, incident.Traits{})
 	}
 
 	isOfClient := func(f diagnose.Finding) bool {
@@ -72,7 +72,7 @@ func assessCluster(d diagnose.Diagnosis, b diagnose.Basics) assessment {
 		return kind == diagnose.SubjectGroup || kind == diagnose.SubjectConnector
 	}
 
-	x := assessment{Standing: assess(slices.DeleteFunc(slices.Clone(d.Findings), isOfClient)...)}
+	x := assessment{Reading: assess(slices.DeleteFunc(slices.Clone(d.Findings), isOfClient)...)}
 	for _, s := range b.Silent {
 		if s.ServesOthers() {
 			x.cutOff = append(x.cutOff, incident.Broker(s.ID))

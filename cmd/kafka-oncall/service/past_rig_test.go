@@ -180,6 +180,10 @@ func (p *attendant) wantAgreement(words ...string) {
 		p.t.Errorf("the card has %q, and the answer %q:\n%s\n%s", card.sumUp(), answer.sumUp(), card, answer)
 	}
 
+	if strings.HasPrefix(card.Lines[0], "🟢") { // its question stands under More
+		card.Lines = slices.Concat(card.Lines, p.readMore().Lines)
+	}
+
 	card.want(words...)
 	answer.want(words...)
 }
@@ -200,7 +204,7 @@ func (s shownText) sumUp() [3]string {
 			playbook, _, _ = strings.Cut(rest, " ·")
 		}
 		if rest, found := strings.CutPrefix(line, "Next: "); found && step == "" {
-			step, _, _ = strings.Cut(rest, ". ")
+			step, _, _ = strings.Cut(rest+" ", ". ")
 		}
 	}
 
@@ -225,4 +229,20 @@ func (s shownText) wantNone(words ...string) {
 			s.t.Errorf("%q stands in %s", word, s)
 		}
 	}
+}
+
+func (p *attendant) pressUnderMore(button string) {
+	p.t.Helper()
+
+	_, err := p.slack.Click(slackdouble.DefaultUser, slackdouble.DefaultChannel, p.readMore().ID, button)
+	check(p.t, err)
+	time.Sleep(5 * time.Second)
+}
+
+func (p *attendant) readMore() shownText {
+	p.t.Helper()
+	p.press("More")
+
+	answers := slices.DeleteFunc(p.readChannel(), func(message judge.Message) bool { return !message.IsAnswer })
+	return shownText{p.t, answers[len(answers)-1]}
 }

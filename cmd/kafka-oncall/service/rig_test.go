@@ -1,6 +1,7 @@
 package service
 
 import (
+	"bytes"
 	"context"
 	"flag"
 	"fmt"
@@ -91,9 +92,19 @@ func startServer(t *testing.T, cfg config.Config, kafka inMemoryKafka, with ...f
 	return s, runServer(t, s)
 }
 
+// panicWatch fails a test whose bot has survived a panic. That shows only in its log.
+type panicWatch struct{ t *testing.T }
+
+func (w panicWatch) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte(" panic=")) {
+		w.t.Fail()
+	}
+	return w.t.Output().Write(line)
+}
+
 func newServer(t *testing.T, cfg config.Config, kafka inMemoryKafka, with ...func(*bot.Deps)) *Service {
 	t.Helper()
-	registry, log := prometheus.NewRegistry(), slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	registry, log := prometheus.NewRegistry(), slog.New(slog.NewTextHandler(panicWatch{t}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	clusters, err := OpenClusters(cfg, registry, log, time.Now)
 	check(t, err)
 	t.Cleanup(clusters.Close)

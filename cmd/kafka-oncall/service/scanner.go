@@ -94,7 +94,7 @@ type scanner struct {
 // suspectCase is one suspect with its latest diagnosis.
 type suspectCase struct {
 	suspect watch.Suspect
-	health  incident.Standing
+	health  incident.Reading
 	// signs are all that make it unhealthy, so that no alert ends because a worse one was added.
 	signs []diagnose.SignKind
 	// ratesChanged says that a diagnosis has explained its growing lag by a change of writes or reads.
@@ -121,7 +121,7 @@ type suspectCase struct {
 
 // assessment is what one diagnosis says of a suspect.
 type assessment struct {
-	incident.Standing
+	incident.Reading
 	// signs are a group's, findings and cutOff the cluster's.
 	signs    []diagnose.SignKind
 	findings []brokerFinding
@@ -235,6 +235,9 @@ func (l *scanner) listDue(seen watch.Suspicion, now time.Time) (due []incident.S
 			}
 		}
 
+		if isClockSetBack := now.Before(c.changed); isClockSetBack {
+			c.changed, c.due = now, now
+		}
 		if !c.due.After(now) {
 			due = append(due, sub)
 		}
@@ -258,7 +261,7 @@ func (l *scanner) noteErrors(e diagnose.Evidence) {
 }
 
 func (l *scanner) diagnose(ctx context.Context, sub incident.Subject) {
-	x := assessment{Standing: incident.Standing{Subject: sub, State: diagnose.HealthUnknown}, blind: diagnose.GapFailed}
+	x := assessment{Reading: incident.Reading{Subject: sub, State: diagnose.HealthUnknown}, blind: diagnose.GapFailed}
 	defer func() {
 		if p := recover(); p != nil {
 			l.log.Error("the diagnosis of a suspect panicked", "subject", sub.String(), "panic", p)
@@ -304,7 +307,7 @@ func (l *scanner) assess(e diagnose.Evidence, sub incident.Subject) (x assessmen
 }
 
 func assessGroup(d diagnose.Diagnosis, sub incident.Subject, t incident.Traits) assessment {
-	x := assessment{Standing: incident.Assess(d, sub, t)}
+	x := assessment{Reading: incident.Read(d, sub, t)}
 	_, x.ratesChanged = d.Primary().Fact("rates_changed_at")
 	for _, h := range d.Health {
 		// Kafka Streams sends no LeaveGroup when it closes.
@@ -376,12 +379,12 @@ func (l *scanner) keep(x assessment) {
 
 	switch {
 	case x.State == diagnose.Unhealthy:
-		c.health = x.Standing
+		c.health = x.Reading
 		c.signs = x.signs
 		c.unhealthy = cmp.Or(c.unhealthy, now)
 		c.ratesChanged = c.ratesChanged || x.ratesChanged
 	case x.State == diagnose.Healthy || c.unhealthy.IsZero():
-		c.health = x.Standing
+		c.health = x.Reading
 		c.unhealthy = time.Time{}
 		c.ratesChanged = false
 	}
@@ -452,7 +455,7 @@ func (l *scanner) report() relay.Report {
 	r := relay.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
 		if signs := c.listSigns(now); (len(signs) > 0 || c.health.IsUnproven()) && sub != wholeCluster {
-			r.Troubles = append(r.Troubles, relay.Trouble{Standing: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
+			r.Troubles = append(r.Troubles, relay.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
 		}
 	}
 

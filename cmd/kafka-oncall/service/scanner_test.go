@@ -20,10 +20,10 @@ func TestStandingSuspicionDoesNotDelayAnOutageOfBrokers(t *testing.T) {
 	for ; len(l.report().Troubles) == 0; now = now.Add(scanEvery) {
 		// Cluster is true all along: say a disk with 9 % free that is not filling.
 		for _, sub := range l.listDue(watch.Suspicion{Since: began, Cluster: true}, now) {
-			x := assessment{Standing: incident.Standing{Subject: sub, State: diagnose.Healthy, Urgency: diagnose.CanWait}}
+			x := assessment{Reading: incident.Reading{Subject: sub, State: diagnose.Healthy, Urgency: diagnose.CanWait}}
 			if !now.Before(outage) {
 				x.State, x.Urgency = diagnose.Unhealthy, diagnose.ActNow
-				x.findings = []brokerFinding{{x.Standing, []brokerFault{{diagnose.PartitionsOffline, wholeCluster, gradeUrgent}}, true}}
+				x.findings = []brokerFinding{{x.Reading, []brokerFault{{diagnose.PartitionsOffline, wholeCluster, gradeUrgent}}, true}}
 			}
 			l.keep(x)
 		}
@@ -39,7 +39,7 @@ func TestOverdueJobHasASeriesAlthoughItHasLongBeenEmpty(t *testing.T) {
 		l := newScanner(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
 		l.override = func(string) ledger.Override { return ledger.Override{Period: period} }
 		sub := l.listDue(watch.Suspicion{Groups: []watch.Suspect{{Group: "export"}}}, now)[0]
-		l.keep(assessment{Standing: incident.Standing{Subject: sub, State: diagnose.Unhealthy, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Since: now.Add(-37 * time.Hour)}}})
+		l.keep(assessment{Reading: incident.Reading{Subject: sub, State: diagnose.Unhealthy, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Since: now.Add(-37 * time.Hour)}}})
 		if n := testutil.CollectAndCount(l, incident.TroubleSeries); n != want {
 			t.Errorf("with a period of %s there are %d series, want %d", period, n, want)
 		}

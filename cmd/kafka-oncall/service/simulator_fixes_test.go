@@ -172,7 +172,13 @@ func TestAnAnswerChangesTheHeadlineAndUndoTakesThatBack(t *testing.T) {
 				p.waitUntil(answeredAt)
 				p.readCard().want("probably a session timeout")
 
-				p.press("Poll timeout")
+				if answeredAt < 10*minute {
+					p.press("Poll timeout")
+				} else { // a green card asks no question
+					p.readCard().wantNone("[ Poll timeout ]")
+					p.pressUnderMore("Poll timeout")
+				}
+
 				p.readCard().want("max.poll.interval.ms")
 				p.readCard().wantNone("probably a session timeout")
 

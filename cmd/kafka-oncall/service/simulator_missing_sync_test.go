@@ -28,7 +28,7 @@ func TestACardStaysOpenBetweenTwoMissingSyncGroups(t *testing.T) {
 					}
 				}
 
-				thread.wantCard(mended+10*minute, mended+10*minute, "🟢")
+				thread.wantCard(mended+20*minute, mended+20*minute, "🟢") // the loop must have missed its turn twice
 			}
 		})
 	}

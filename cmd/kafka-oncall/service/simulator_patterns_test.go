@@ -89,6 +89,9 @@ func listWordyScenarios() map[string]draw.Scenario {
 	takenOver.Groups[0].Commits = draw.EveryMinute
 	takenOver.Groups[0].Work = 70 * time.Millisecond // one consumer alone barely keeps up
 
+	backlog := newTroubledGroup(draw.Event{Kind: draw.AllDead, Clean: true, Lasts: 3 * minute})
+	backlog.Groups[0].Work = 100 * time.Millisecond
+
 	together := newPlainGroups(6)
 	for i := range together.Groups {
 		together.Groups[i].Events = []draw.Event{{Kind: draw.AllDead, Clean: true, At: troubleAt, Lasts: 6 * minute}}
@@ -106,7 +109,8 @@ func listWordyScenarios() map[string]draw.Scenario {
 		"a release before the trouble":        drawn(1, "pricing22"),
 		"a stuck partition":                   drawn(1, "audit31"),
 		"a rise of writes":                    drawn(2, "search17"),
-		"lag that is only partly known":       drawn(2, "shipping21"),
+		"a log that decides the cause":        drawn(2, "shipping21"),
+		"a backlog after the end":             backlog,
 		"checks that see nothing":             unseen,
 		"a broker among the changes":          afterOutage,
 		"the others take over":                takenOver,

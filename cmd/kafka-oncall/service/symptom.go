@@ -63,7 +63,7 @@ func (l *scanner) judgeOneBySamples(sub incident.Subject) {
 	defer l.mu.Unlock()
 
 	if c := l.cases[sub]; c != nil && x.HasStopped() {
-		c.health = x.Standing
+		c.health = x.Reading
 		c.signs = x.signs
 		c.unhealthy = cmp.Or(c.unhealthy, now)
 		c.symptom.only = true
@@ -86,7 +86,7 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 }
 
 func (c *suspectCase) dropSymptom() {
-	c.health = incident.Standing{Subject: c.health.Subject}
+	c.health = incident.Reading{Subject: c.health.Subject}
 	c.signs = nil
 	c.unhealthy = time.Time{}
 	c.symptom.only = false

@@ -256,7 +256,7 @@ func TestSamplesRaiseNoAlarmThatADiagnosisWouldNot(t *testing.T) {
 					if !stopped || found[id] {
 						continue
 					}
-					found[id] = l.assess(e, sub).HasStopped()
+					found[id] = new(l.assess(e, sub)).HasStopped()
 					if full := l.assess(l.collect(t.Context(), l.request(sub)), sub); !full.HasStopped() {
 						t.Errorf("seed %d: the samples show %s stopped, and a diagnosis says: %s", seed, id, full.Headline)
 					}

@@ -58,9 +58,9 @@ func (t faultTally) observe(x assessment) {
 
 			trouble, named := current[h.reportedAs]
 			if was, reported := t.troubles[h.reportedAs]; !named && reported && !news && t.hasYoung(f) {
-				trouble.Standing = was.Standing // or the young fault would be reported without its wait
+				trouble.Reading = was.Reading // or the young fault would be reported without its wait
 			} else if !named {
-				trouble.Standing = f.health
+				trouble.Reading = f.health
 				trouble.Subject = h.reportedAs
 				trouble.At = x.At
 			}

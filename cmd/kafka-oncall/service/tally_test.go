@@ -34,7 +34,7 @@ func (h brokerHistory) play(until time.Duration) time.Duration {
 	l := newScanner(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
 	seen, before := watch.Suspicion{Since: began}, 0
 	for ; now.Sub(began) < until; now = now.Add(scanEvery) {
-		x, away := assessment{Standing: incident.Standing{State: diagnose.Healthy}}, 0
+		x, away := assessment{Reading: incident.Reading{State: diagnose.Healthy}}, 0
 		for _, id := range slices.Sorted(maps.Keys(h)) {
 			for _, s := range h[id] {
 				if at := now.Sub(began); s[0] <= at && at < s[1] {

@@ -12,7 +12,6 @@ import (
 
 var lagClaims = []claim{
 	newClaim(`(?:[Ll]ag is|a lag of|with lag|Now: lag|[Ll]ag is down from [\d,]+ to|Lag rose from [\d,]+ to) {N}`, func(s statement) bool { return s.hasLag(s.number(1), s.now) }),
-	newClaim(`[Ll]ag is at least {N}`, func(s statement) bool { return s.number(1) <= float64(findPeakLag(s.group, s.now)) }),
 	newClaim(`[Ll]ag (?:is )?(?:at least )?[\d,]+ \({D} behind\)`, statement.hasWait),
 	newClaim(`is catching up`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool {

@@ -157,7 +157,7 @@ func (o *Oracle) Collect(ctx context.Context, r diagnose.Request) (diagnose.Evid
 	o.Mu.Unlock()
 	d, err := say(ctx, r)
 	d.Target = r.Target
-	if name := incident.NameTarget(r.Target); name != "cluster" && len(d.Findings) > 0 && !keepsSubjects {
+	if name := incident.SubjectOf(r.Target).String(); name != "cluster" && len(d.Findings) > 0 && !keepsSubjects {
 		d.Findings[0].Subject = name
 	}
 	e := diagnose.Evidence{Schema: 1, At: time.Now().UTC(), Target: r.Target, Trigger: &diagnose.Trigger{}}

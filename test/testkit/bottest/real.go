@@ -47,7 +47,7 @@ func (k *Silencer) StillFiring(_ context.Context, fps []string) (incident.Asked,
 	for _, s := range k.Made {
 		for _, fp := range fps {
 			if s.Ends.After(time.Now()) {
-				a.Muted = append(a.Muted, incident.Muted{Fingerprint: fp, By: s.By, Until: s.Ends})
+				a.Muted = append(a.Muted, incident.Suppressed{Fingerprint: fp, By: s.By, Until: s.Ends})
 			}
 		}
 	}

@@ -87,7 +87,7 @@ func (w *Ward) report() []relay.Report {
 	r := relay.Report{Cluster: "kafka-prod", Began: w.Began, Complete: true}
 	for _, group := range slices.Sorted(maps.Keys(w.Unhealthy)) {
 		t := relay.Trouble{Found: w.Unhealthy[group].found}
-		t.Standing = incident.Assess(w.Diagnose(group), incident.Subject{Kind: incident.SubjectGroup, Name: group}, incident.Traits{})
+		t.Reading = incident.Read(w.Diagnose(group), incident.Subject{Kind: incident.SubjectGroup, Name: group}, incident.Traits{})
 		t.At = t.Found.Add(time.Since(t.Found).Truncate(30 * time.Second))
 		r.Troubles = append(r.Troubles, t)
 	}

@@ -16,10 +16,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files")
+// Update is the flag -update, which a test binary can define only once.
+var Update = flag.Bool("update", false, "rewrite the golden files")
 
 // ShouldUpdate reports whether the tests were run with -update.
-func ShouldUpdate() bool { return *update }
+func ShouldUpdate() bool { return *Update }
 
 // CorpusCase is one case.json with its evidence.
 type CorpusCase struct {
@@ -184,7 +185,7 @@ func ReadFile(t testing.TB, path string) []byte {
 // Golden compares with a file, or rewrites it under -update.
 func Golden(t *testing.T, path string, got []byte) {
 	t.Helper()
-	if *update {
+	if *Update {
 		if err := os.WriteFile(path, got, 0o644); err != nil {
 			t.Fatal(err)
 		}
