@@ -278,6 +278,7 @@ func (s State) CountTruncated() (count int) {
 func (s State) Span() (from, to time.Time) {
 	from = s.Since
 	lead := s.Lead()
+	isAlone := !s.has(func(c *Case) bool { return c != lead && !c.IsWaiting() })
 	var recovered time.Time
 
 	for c := range s.each() {
@@ -288,6 +289,8 @@ func (s State) Span() (from, to time.Time) {
 		case spell.Opened.Before(s.Since) && s.Occurrence > 1, c.IsWaiting(), !spell.IsTroubled() && lead.Spell.IsTroubled():
 		case spell.IsTroubled() && len(s.Cases) == 1:
 			from, recovered = spell.Began, spell.Ended
+		case isAlone && c.Subject.IsGroup() && spell.Began.After(from): // a stray alert has opened the card
+			from = spell.Began
 		case spell.IsTroubled():
 			recovered = timeline.Later(recovered, spell.Ended)
 			fallthrough
