@@ -179,3 +179,12 @@ func TestTheDeadlineFollowsFromTheRatesOnTheCard(t *testing.T) {
 		t.Errorf("urgent in %s: %s", got, f.Summary)
 	}
 }
+
+// Two consumers exceeded max.poll.interval.ms and rejoined. Before any card was open, somebody replaced them.
+func TestAConsumerThatRejoinsAndIsReplacedIsEvictedOnce(t *testing.T) {
+	diagnosis := classifyRecording(t, "restart-after-rejoin", func(*diagnose.Evidence) {})
+
+	if got := diagnosis.EvictionsOf("triggers"); got.Count != 2 || diagnosis.Primary().Dropout().Period != 0 {
+		t.Errorf("want 2 evictions and no loop, got %d: %s", got.Count, diagnosis.Primary().Headline)
+	}
+}

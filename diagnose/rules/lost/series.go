@@ -70,6 +70,12 @@ func (l *Loss) repeats(earlier *Loss) bool {
 		return false
 	}
 
+	// A process survives a recurring trigger. So one that survived it before, and now gives way to a new host without a
+	// sign of any timer, was stopped.
+	if l.previous == earlier && l.Row.Support == Open && l.NewHost && !l.HostGoesOn {
+		return false
+	}
+
 	// Sessions that expire together have a cause of their own, such as the network.
 	mayHaveExpired := l.AtSession == Due || (l.AtSession == Possible && l.AtPoll == TooShort)
 	if l.Together > 1 && earlier.Together == 1 && mayHaveExpired {
