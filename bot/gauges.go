@@ -27,7 +27,7 @@ func (s *Server) gauges() []prometheus.Collector {
 		gauge("store_failing", "1 while the database can't be written, so that no new incident is posted or paged; /-/ready says why.",
 			s.env.StoreHealth.MeasureFailing),
 		gauge("outages_unpaged", "Outages that have had neither a page nor a reason for none for 2 minutes; the log names them.",
-			s.relay.MeasureUnpaged),
+			s.watcher.MeasureUnpaged),
 		gauge("inbox_rows", "Events queued for processing.",
 			func() float64 { return float64(s.env.Store.Waiting()) }),
 		gauge("outbox_rows", "Messages that are due and not sent.",

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
@@ -106,7 +106,7 @@ func restart(w *bottest.Ward) {
 // Whenever the process dies, the next one finds the same trouble again.
 func TestReportedTroubleOutlivesAKill(t *testing.T) {
 	sample.SkipLong(t)
-	for _, after := range []time.Duration{0, relay.ReportEvery, relay.ReportEvery + time.Second, 5 * time.Minute} {
+	for _, after := range []time.Duration{0, worker.WatchEvery, worker.WatchEvery + time.Second, 5 * time.Minute} {
 		t.Run(after.String(), func(t *testing.T) {
 			bottest.InFakeTime(t, func(t *testing.T) {
 				r, w := bottest.NewWatched(t)

@@ -17,10 +17,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 )
 
@@ -41,7 +41,7 @@ type Server struct {
 	overrides  *memory.Overrides
 	pages      *paging.Service
 	checks     *check.Scheduler
-	relay      *relay.Service
+	watcher    *watcher.Reader
 	chat       *chat.Chat
 	worker     *worker.Worker
 	api        *httpapi.Server

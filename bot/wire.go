@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 )
 
@@ -32,9 +32,8 @@ func (s *Server) lead(ctx context.Context) {
 		loops.Go(func() { part(ctx) })
 	}
 
-	// Step 1: the alert is put into the inbox: a webhook by OnAlerts, on any replica, and what the watcher finds by the relay.
-	run(s.relay.Run)
-	run(s.relay.FollowPageSilences)
+	// Step 1: the alert is put into the inbox by OnAlerts, on any replica. What the watcher finds goes straight to the worker.
+	run(s.worker.Watch)
 
 	// Steps 2, 3, 5 and 6: the worker finds or opens its incident, which asks for a diagnosis, which is stored as a job.
 	run(s.worker.Run)
@@ -75,7 +74,7 @@ func (s *Server) startLoops() {
 	loops.Go(s.env.StoreHealth.Run)
 	loops.Go(func(ctx context.Context) { s.elector.Run(ctx, s.lead) })
 	loops.Go(s.pages.Run)
-	loops.Go(s.relay.CountUnpaged)
+	loops.Go(s.watcher.CountUnpaged)
 	loops.Go(s.workspace.Watch)
 	loops.Go(s.workspace.Hear)
 	loops.Go(s.overrides.Follow)
@@ -107,6 +106,7 @@ func (s *Server) wire(deps Deps) {
 		Outbox:    s.outbox,
 		Pages:     s.pages,
 		Checks:    s.checks,
+		Watcher:   s.watcher,
 		Overrides: s.overrides,
 		Sampler:   sampler,
 		Real:      deps.Real,
@@ -119,7 +119,7 @@ func (s *Server) wire(deps Deps) {
 		Outbox:     s.outbox,
 		Pages:      s.pages,
 		Checks:     s.checks,
-		Relay:      s.relay,
+		Watcher:    s.watcher,
 		ChangeLogs: s.changeLogs,
 		Chat:       s.chat,
 		Registry:   deps.Registry,
@@ -183,8 +183,8 @@ func (s *Server) wireDiagnosis(deps Deps) {
 	})
 
 	silences, _ := deps.Asker.(check.SilenceLister)
-	reporter, _ := deps.Collector.(relay.Reporter)
-	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Overrides: s.overrides, Silences: silences, Reporter: reporter}
+	reporter, _ := deps.Collector.(watcher.Reporter)
+	s.watcher = &watcher.Reader{Env: s.env, Pages: s.pages, Overrides: s.overrides, Lister: silences, Reporter: reporter}
 }
 
 func (s *Server) wireChat(deps Deps, cards *card.Writer, access *routing.Gate) {
@@ -197,7 +197,7 @@ func (s *Server) wireChat(deps Deps, cards *card.Writer, access *routing.Gate) {
 		Cards:      cards,
 		Workspace:  s.workspace,
 		Outbox:     s.outbox,
-		Relay:      s.relay,
+		Watcher:    s.watcher,
 		Episodes:   s.episodes,
 		ChangeLogs: s.changeLogs,
 		Overrides:  s.overrides,

@@ -60,7 +60,7 @@ var layers = []patterns{
 	{"bot/outbox", "bot/memory", "bot/postmortem"},
 	{"bot/paging"},
 	{"bot/check"},
-	{"bot/relay"},
+	{"bot/watcher"},
 	{"bot/worker"},
 	{"bot/chat"},
 	{"bot/httpapi"},

@@ -17,10 +17,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -33,7 +33,7 @@ type Chat struct {
 	Cards      *card.Writer
 	Workspace  *outbox.Workspace
 	Outbox     *outbox.Sender
-	Relay      *relay.Service
+	Watcher    *watcher.Reader
 	Episodes   *memory.Episodes
 	ChangeLogs *memory.ChangeLogs
 	Overrides  *memory.Overrides

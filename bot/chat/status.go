@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -27,8 +27,8 @@ func (b *batch) statusMessage(channel string) richtext.Message {
 		lines = append(lines, richtext.T(fmt.Sprintf("messages waiting: %d", out.Rows)))
 	}
 
-	isShown := func(report relay.Report) bool { return b.chat.Config().SpokenOf(report.Cluster, channel) }
-	for _, line := range b.chat.Relay.DescribeCoverage(isShown) {
+	isShown := func(report watcher.Report) bool { return b.chat.Config().SpokenOf(report.Cluster, channel) }
+	for _, line := range b.chat.Watcher.DescribeCoverage(isShown) {
 		lines = append(lines, richtext.T(line))
 	}
 

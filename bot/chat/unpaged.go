@@ -39,7 +39,7 @@ func (b *batch) listUnpaged(channel string) (lines []richtext.Rich) {
 		}
 	}
 
-	for _, outage := range b.chat.Relay.ListUnalerted() {
+	for _, outage := range b.chat.Watcher.ListUnalerted() {
 		if cfg.SpokenOf(outage.Cluster, channel) && !cfg.HidesSubject(outage.Cluster, outage.Subject, channel) {
 			reason := richtext.T(" paging is off until an alert reports it, because watch.open_threads isn't set.")
 			lines = append(lines, b.describeUnpaged(outage.Cluster, outage.Subject, reason))

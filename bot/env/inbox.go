@@ -27,10 +27,6 @@ const (
 	// EventOvertaken is a message that a replica had under way when it lost the lead.
 	EventOvertaken = "overtaken"
 	EventRefresh   = "refresh"
-	// EventNotice is trouble that the watcher found.
-	EventNotice = "notice"
-	// EventPageSilence is a change in the silences on a page.
-	EventPageSilence = "page_silence"
 	// EventGivenCommands is a slash command or a message that holds commands such as "ack".
 	EventGivenCommands = "orders"
 	// EventExpected is what somebody says is expected, and EventResumed a retired group that reads again.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 )
 
 // Check is one more condition of readiness; the error is shown on /-/ready and
@@ -101,7 +101,7 @@ func (s *Server) checkReadiness(ctx context.Context) readinessReport {
 		s.Outbox.DescribeUndelivered(ctx),
 		s.Pages.DescribeUnpaged(),
 	)
-	report.unseen = s.Relay.DescribeCoverage(func(r relay.Report) bool { return !r.Coverage.IsWhole() })
+	report.unseen = s.Watcher.DescribeCoverage(func(r watcher.Report) bool { return !r.Coverage.IsWhole() })
 
 	s.readiness.last = report
 	s.readiness.checkedAt = time.Now()

@@ -20,9 +20,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 )
 
 // Deps are a Server's neighbours.
@@ -33,7 +33,7 @@ type Deps struct {
 	Outbox     *outbox.Sender
 	Pages      *paging.Service
 	Checks     *check.Scheduler
-	Relay      *relay.Service
+	Watcher    *watcher.Reader
 	ChangeLogs *memory.ChangeLogs
 	Chat       *chat.Chat
 

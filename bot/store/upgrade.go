@@ -66,7 +66,7 @@ func (s *Store) upgradeFile(ctx context.Context, maxPages int64) error {
 // convertToCases converts all that has another shape in casesSchema.
 func (t *Tx) convertToCases(ctx context.Context) error {
 	steps := []func(context.Context) error{
-		t.retireOldLease, t.convertIncidents, t.convertLogs, t.dropOldChecks, t.resumeWaitingCommands,
+		t.retireOldLease, t.convertIncidents, t.convertLogs, t.dropOldChecks, t.dropNotices, t.resumeWaitingCommands,
 	}
 
 	for _, step := range steps {
@@ -149,6 +149,12 @@ func (t *Tx) dropOldChecks(ctx context.Context) error {
 		_, err := t.DropJob(ctx, id)
 		return err
 	})
+}
+
+// dropNotices drops the watcher's queued reports and the queued silences on pages. Both are read anew.
+func (t *Tx) dropNotices(ctx context.Context) error {
+	_, err := t.exec(ctx, "DELETE FROM inbox WHERE kind IN ('notice', 'page_silence')")
+	return err
 }
 
 // resumeWaitingCommands moves the commands that wait in asks to the inbox.

@@ -140,10 +140,6 @@ func (b *Batch) dispatch(ctx context.Context, event store.Item) error {
 	switch event.Kind {
 	case env.EventAlerts:
 		return env.DecodeEvent(event.Body, b.takeAlerts)
-	case env.EventNotice:
-		return env.DecodeEvent(event.Body, b.takeNotices)
-	case env.EventPageSilence:
-		return env.DecodeEvent(event.Body, b.takePageSilence)
 	case env.EventVerdict:
 		return env.DecodeEvent(event.Body, func(verdict check.Verdict) { b.takeVerdict(ctx, verdict) })
 	case env.EventAsked:

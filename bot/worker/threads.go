@@ -103,7 +103,7 @@ func (b *Batch) chooseThread(
 func (w *Worker) survey(state incident.State) incident.Surroundings {
 	cfg := w.Config()
 	brokers := incident.Subject{Kind: incident.SubjectCluster}
-	_, isSilenced := w.silencedTroubles[SilencedTrouble{state.Cluster, brokers}]
+	isSilenced := w.taken[state.Cluster].troubles[brokers].isKeptOff
 
 	around := w.index.Survey(state)
 	around.BrokersHaveOtherOwner = !isSilenced && cfg.FindOwner(state.Cluster, brokers) != state.Owner

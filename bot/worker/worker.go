@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
@@ -18,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -48,6 +50,7 @@ type Deps struct {
 	Outbox    *outbox.Sender
 	Pages     *paging.Service
 	Checks    *check.Scheduler
+	Watcher   *watcher.Reader
 	Overrides *memory.Overrides
 	// Sampler is nil without a watcher.
 	Sampler Sampler
@@ -68,12 +71,16 @@ type Worker struct {
 	// applied are the settings by which the incidents are routed. They are nil until the first batch of a lead.
 	applied *routing.Settings
 
-	silencedTroubles map[SilencedTrouble]incident.Suppressed
+	// snapshot is the only field that Watch writes. taken and silencesRead say what Run has made of earlier ones.
+	snapshot       atomic.Pointer[snapshot]
+	taken          map[string]takenReport
+	silencesRead   time.Time
+	loggedSilences map[string]bool
 }
 
 // New returns a Worker that needs Load before it runs.
 func New(deps Deps) *Worker {
-	return &Worker{Deps: deps, wake: env.NewSignal(), silencedTroubles: map[SilencedTrouble]incident.Suppressed{}}
+	return &Worker{Deps: deps, wake: env.NewSignal(), taken: map[string]takenReport{}, loggedSilences: map[string]bool{}}
 }
 
 // Wake makes the worker apply new settings at once.
@@ -83,7 +90,7 @@ func (w *Worker) Wake() { w.wake.Wake() }
 func (w *Worker) Forget() {
 	w.dirty = true
 	w.applied = nil
-	clear(w.silencedTroubles)
+	w.snapshot.Store(nil)
 }
 
 // CountIncidents counts the incidents that aren't closed. It must not be called during Run.
@@ -135,6 +142,7 @@ func (w *Worker) workBatch(ctx context.Context) (int, error) {
 			return 0, err
 		}
 		w.dirty = false
+		clear(w.taken)
 	}
 
 	if err := w.applySettings(ctx); err != nil {
@@ -152,10 +160,6 @@ func (w *Worker) workBatch(ctx context.Context) (int, error) {
 	}
 
 	count := len(events) + len(timers)
-	if count == 0 {
-		return 0, nil
-	}
-
 	start := time.Now()
 	batch := newBatch(w)
 
@@ -166,6 +170,11 @@ func (w *Worker) workBatch(ctx context.Context) (int, error) {
 	}
 	for _, timer := range timers {
 		batch.fireTimer(timer)
+	}
+
+	batch.takeSnapshot()
+	if count == 0 && len(batch.touched) == 0 {
+		return 0, nil
 	}
 
 	if err := w.commit(ctx, "working events", batch); err != nil {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
@@ -39,12 +39,12 @@ type collector struct {
 	began  time.Time
 
 	mu       sync.Mutex
-	troubles map[string]relay.Trouble
+	troubles map[string]watcher.Trouble
 	// recorded, if set, answers in place of the scripted cluster, which has no metrics.
 	recorded *diagnose.Evidence
 	isBroken bool
 	// foretold are reported beside the troubles of the suspects.
-	foretold []relay.Trouble
+	foretold []watcher.Trouble
 	// unseen, if set, are the groups that the watcher is said not to see.
 	unseen []diagnose.CoverageGap
 }
@@ -97,7 +97,7 @@ func (c *collector) diagnoseSuspects(ctx context.Context) {
 			subjects = append(subjects, incident.Subject{Kind: incident.SubjectCluster})
 		}
 
-		troubles := map[string]relay.Trouble{}
+		troubles := map[string]watcher.Trouble{}
 		for _, subject := range subjects {
 			if trouble, isUnhealthy := c.assess(ctx, subject); isUnhealthy {
 				troubles[subject.Name] = trouble
@@ -107,26 +107,26 @@ func (c *collector) diagnoseSuspects(ctx context.Context) {
 	}
 }
 
-func (c *collector) assess(ctx context.Context, subject incident.Subject) (trouble relay.Trouble, isUnhealthy bool) {
+func (c *collector) assess(ctx context.Context, subject incident.Subject) (trouble watcher.Trouble, isUnhealthy bool) {
 	limits := diagnose.DefaultLimits()
 	target := diagnose.Target{Cluster: clusterName, Group: subject.Name}
 	evidence := c.runner.Collect(ctx, diagnose.Request{Target: target})
 	health := incident.Read(rules.Classify(evidence, limits), subject, incident.ReadTraits(evidence, limits))
 
-	trouble = relay.Trouble{Reading: health, Signs: []diagnose.SignKind{health.Sign.Kind}, Found: time.Now()}
+	trouble = watcher.Trouble{Reading: health, Signs: []diagnose.SignKind{health.Sign.Kind}, Found: time.Now()}
 	if earlier, isKnown := c.troubles[subject.Name]; isKnown {
 		trouble.Found = earlier.Found
 	}
 	return trouble, health.State == diagnose.Unhealthy
 }
 
-func (c *collector) Reports() []relay.Report {
+func (c *collector) Reports() []watcher.Report {
 	delay("reports")
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	report := relay.Report{Cluster: clusterName, Began: c.began, Coverage: readCoverage(c.Watcher)}
+	report := watcher.Report{Cluster: clusterName, Began: c.began, Coverage: readCoverage(c.Watcher)}
 	if c.unseen != nil {
 		report.Coverage.Groups = diagnose.Census{Unseen: c.unseen}
 	}
@@ -141,7 +141,7 @@ func (c *collector) Reports() []relay.Report {
 	}
 	report.Troubles = append(report.Troubles, c.foretold...)
 
-	return []relay.Report{report}
+	return []watcher.Report{report}
 }
 
 func (c *collector) Recall(request diagnose.Request) (diagnose.Evidence, bool) {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -45,7 +45,7 @@ func playTopic(o *office) {
 	o.PauseWrites("mails", since, since.Add(2*time.Hour))
 	time.Sleep(20 * time.Minute)
 
-	silent := relay.Trouble{Found: time.Now(), Reading: incident.Reading{
+	silent := watcher.Trouble{Found: time.Now(), Reading: incident.Reading{
 		Subject:  incident.Subject{Kind: incident.SubjectTopic, Name: "mails"},
 		At:       time.Now(),
 		State:    diagnose.Unhealthy,
@@ -54,7 +54,7 @@ func playTopic(o *office) {
 		Urgency:  diagnose.Today,
 		Headline: "Topic mails gets no writes",
 	}}
-	o.collector.change(func() { o.collector.foretold = []relay.Trouble{silent} })
+	o.collector.change(func() { o.collector.foretold = []watcher.Trouble{silent} })
 	time.Sleep(3 * time.Minute)
 
 	anna.command("postmortem", "ignore mailer for ever", "what happened to mails and why?")

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/corpus/synthetic"
@@ -167,7 +167,7 @@ func TestLastingErrorBecomesATroubleUntilItEnds(t *testing.T) {
 		}
 		return e
 	}
-	play := func(length time.Duration) []relay.Trouble {
+	play := func(length time.Duration) []watcher.Trouble {
 		for end := now.Add(length); now.Before(end); now = now.Add(scanEvery) {
 			for _, sub := range l.listDue(watch.Suspicion{}, now) {
 				l.diagnose(t.Context(), sub)

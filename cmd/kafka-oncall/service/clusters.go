@@ -15,7 +15,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -39,7 +39,7 @@ type Clusters struct {
 // The bot finds these by type assertions, and would do without one whose signature has changed.
 var (
 	_ env.FullCollector = (*Clusters)(nil)
-	_ relay.Reporter    = (*Clusters)(nil)
+	_ watcher.Reporter  = (*Clusters)(nil)
 	_ worker.Sampler    = (*Clusters)(nil)
 )
 
@@ -300,13 +300,13 @@ func (s *Clusters) ReadSteadyHealth(cluster, group string, since time.Time) diag
 }
 
 // Reports tells what is in trouble in each cluster.
-func (s *Clusters) Reports() (all []relay.Report) {
+func (s *Clusters) Reports() (all []watcher.Report) {
 	for _, name := range s.names {
 		r := s.byName[name].scanner.report()
 		w := s.byName[name].watcher
 
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
-		r.Troubles = slices.DeleteFunc(r.Troubles, func(t relay.Trouble) bool {
+		r.Troubles = slices.DeleteFunc(r.Troubles, func(t watcher.Trouble) bool {
 			topic := t.Sign.Partition.Topic
 			return clients.ReaderProfileOf(t.Traits.Reader).Standby && (w.IsStarved(topic, t.Sign.Since) || (t.Sign.Kind == diagnose.SignUnread && w.IsInUsualPause(topic, t.Sign.Since.Add(syncSlack))))
 		})
@@ -336,22 +336,22 @@ func (s *Clusters) Reports() (all []relay.Report) {
 }
 
 // describeSilentTopic needs no diagnosis: its incident makes one before anything is posted.
-func describeSilentTopic(t watch.SilentTopic) relay.Trouble {
-	return relay.Trouble{Found: t.Found, Reading: incident.Reading{
+func describeSilentTopic(t watch.SilentTopic) watcher.Trouble {
+	return watcher.Trouble{Found: t.Found, Reading: incident.Reading{
 		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unhealthy, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.TopicSilent, Urgency: diagnose.Today, Headline: "Topic " + t.Topic + " gets no writes",
 	}}
 }
 
-func describeFallenTopic(t watch.FallenTopic) relay.Trouble {
-	return relay.Trouble{Found: t.Found, Fall: t.FallenTopic, Reading: incident.Reading{
+func describeFallenTopic(t watch.FallenTopic) watcher.Trouble {
+	return watcher.Trouble{Found: t.Found, Fall: t.FallenTopic, Reading: incident.Reading{
 		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unhealthy, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.Anomaly, Urgency: diagnose.Today, Headline: "Writes to topic " + t.Topic + " fell",
 	}}
 }
 
 // describeStoppedConnector needs no diagnosis either.
-func describeStoppedConnector(c watch.StoppedConnector) relay.Trouble {
+func describeStoppedConnector(c watch.StoppedConnector) watcher.Trouble {
 	x := incident.Reading{
 		Subject: incident.Subject{Kind: incident.SubjectConnector, Name: c.Name}, At: c.At, State: diagnose.Unhealthy,
 		Class: diagnose.ConnectTaskFailed, Urgency: diagnose.Today, Headline: "Connector " + c.Name + " has failed",
@@ -365,7 +365,7 @@ func describeStoppedConnector(c watch.StoppedConnector) relay.Trouble {
 		x.Urgency = diagnose.ActNow
 	}
 
-	return relay.Trouble{Found: c.Since, Reading: x}
+	return watcher.Trouble{Found: c.Since, Reading: x}
 }
 
 // TakeSchedules hands over the schedules that changed since the last call.

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -447,20 +447,20 @@ func (c *suspectCase) showsEviction(now time.Time) bool {
 }
 
 // report lists the troubles, the most urgent first.
-func (l *scanner) report() relay.Report {
+func (l *scanner) report() watcher.Report {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	r := relay.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
+	r := watcher.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
 		if signs := c.listSigns(now); (len(signs) > 0 || c.health.IsUnproven()) && sub != wholeCluster {
-			r.Troubles = append(r.Troubles, relay.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
+			r.Troubles = append(r.Troubles, watcher.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
 		}
 	}
 
 	r.Troubles = slices.AppendSeq(r.Troubles, maps.Values(l.faults.troubles))
-	slices.SortFunc(r.Troubles, func(a, b relay.Trouble) int {
+	slices.SortFunc(r.Troubles, func(a, b watcher.Trouble) int {
 		return cmp.Or(diagnose.ByUrgency(a.Urgency, b.Urgency), b.Sign.Since.Compare(a.Sign.Since), cmp.Compare(a.Subject.Name, b.Subject.Name))
 	})
 
@@ -506,7 +506,7 @@ func (l *scanner) Collect(ch chan<- prometheus.Metric) {
 }
 
 // isRetired reports whether a group has had no consumer for so long that its series is no longer served.
-func (l *scanner) isRetired(t relay.Trouble) bool {
+func (l *scanner) isRetired(t watcher.Trouble) bool {
 	if t.Sign.Kind != diagnose.SignUnread {
 		return false
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
@@ -24,7 +24,7 @@ func (l *scanner) isPlanned(fits func(ledger.Plan) bool) bool {
 	return all != nil && slices.ContainsFunc(*all, func(p ledger.Plan) bool { return p.Cluster == l.cluster && p.Until.After(now) && fits(p) })
 }
 
-func (l *scanner) isGroupPlanned(t relay.Trouble) bool {
+func (l *scanner) isGroupPlanned(t watcher.Trouble) bool {
 	return l.isPlanned(func(p ledger.Plan) bool {
 		return p.CoversGroup(t.Subject.Name) && (p.CoversLoss || !ledger.IsLoss(t.Class, t.Sign.Kind))
 	})
@@ -36,7 +36,7 @@ func (l *scanner) isBrokerPlanned(name string) bool {
 }
 
 // isOutagePlanned reports whether a plan covers losses, and every broker that is offline.
-func (l *scanner) isOutagePlanned(troubles []relay.Trouble) bool {
+func (l *scanner) isOutagePlanned(troubles []watcher.Trouble) bool {
 	var offline []int32
 	for _, t := range troubles {
 		offline = append(offline, t.Traits.Offline...)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -20,7 +20,7 @@ const (
 // one, and the brokers of a rolling restart don't add up to an outage.
 type faultTally struct {
 	byFault  map[brokerFault]*faultHistory
-	troubles map[incident.Subject]relay.Trouble
+	troubles map[incident.Subject]watcher.Trouble
 }
 
 type faultHistory struct {
@@ -37,7 +37,7 @@ type faultHistory struct {
 type faultEpisode struct{ from, to time.Time }
 
 func newFaultTally() faultTally {
-	return faultTally{map[brokerFault]*faultHistory{}, map[incident.Subject]relay.Trouble{}}
+	return faultTally{map[brokerFault]*faultHistory{}, map[incident.Subject]watcher.Trouble{}}
 }
 
 // observe takes in a diagnosis of the cluster.
@@ -47,7 +47,7 @@ func (t faultTally) observe(x assessment) {
 	}
 
 	t.extendEpisodes(x)
-	current := map[incident.Subject]relay.Trouble{}
+	current := map[incident.Subject]watcher.Trouble{}
 	for _, f := range x.findings {
 		news := t.countFaults(f, x)
 		for _, fault := range f.faults {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -49,7 +49,7 @@ func (h brokerHistory) play(until time.Duration) time.Duration {
 		for _, x.Subject = range l.listDue(seen, now) {
 			l.keep(x)
 		}
-		if slices.ContainsFunc(l.report().Troubles, func(t relay.Trouble) bool { return t.Found.After(began) }) {
+		if slices.ContainsFunc(l.report().Troubles, func(t watcher.Trouble) bool { return t.Found.After(began) }) {
 			return now.Sub(began)
 		}
 	}

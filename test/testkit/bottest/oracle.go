@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -125,11 +125,11 @@ type Oracle struct {
 	// episodes are handed over once.
 	episodes []ledger.Episode
 	// reports stands in for the watcher; nil = it finds nothing.
-	Watcher func() []relay.Report
+	Watcher func() []watcher.Report
 }
 
 // Reports is what the watcher has found.
-func (o *Oracle) Reports() []relay.Report {
+func (o *Oracle) Reports() []watcher.Report {
 	o.Mu.Lock()
 	reports := o.Watcher
 	o.Mu.Unlock()

@@ -24,9 +24,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/nosync"
@@ -87,9 +87,9 @@ func (r *Rig) Mentioned() (who []string) {
 // LoseGroups makes the watcher report ten groups, of which these are unseen.
 func (r *Rig) LoseGroups(gaps ...diagnose.CoverageGap) {
 	r.Oracle.Change(func(o *Oracle) {
-		o.Watcher = func() []relay.Report {
+		o.Watcher = func() []watcher.Report {
 			c := diagnose.Coverage{At: time.Now(), Groups: diagnose.Census{Judged: 10 - len(gaps), Ignored: 2, Unseen: gaps}, Brokers: diagnose.Census{Judged: 3}}
-			return []relay.Report{{Cluster: "kafka-prod", Complete: true, Coverage: c}}
+			return []watcher.Report{{Cluster: "kafka-prod", Complete: true, Coverage: c}}
 		}
 	})
 }

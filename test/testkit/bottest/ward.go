@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -81,17 +81,17 @@ func (w *Ward) Diagnose(group string) diagnose.Diagnosis {
 }
 
 // report is as new as the watcher's last round, of which there is one in 30 s.
-func (w *Ward) report() []relay.Report {
+func (w *Ward) report() []watcher.Report {
 	w.Mu.Lock()
 	defer w.Mu.Unlock()
-	r := relay.Report{Cluster: "kafka-prod", Began: w.Began, Complete: true}
+	r := watcher.Report{Cluster: "kafka-prod", Began: w.Began, Complete: true}
 	for _, group := range slices.Sorted(maps.Keys(w.Unhealthy)) {
-		t := relay.Trouble{Found: w.Unhealthy[group].found}
+		t := watcher.Trouble{Found: w.Unhealthy[group].found}
 		t.Reading = incident.Read(w.Diagnose(group), incident.Subject{Kind: incident.SubjectGroup, Name: group}, incident.Traits{})
 		t.At = t.Found.Add(time.Since(t.Found).Truncate(30 * time.Second))
 		r.Troubles = append(r.Troubles, t)
 	}
-	return []relay.Report{r}
+	return []watcher.Report{r}
 }
 
 // NewWatched is a rig that opens threads for what its watcher finds, and has somebody to mention.

@@ -1,6 +1,7 @@
-package relay
+package watcher
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
@@ -11,7 +12,32 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// isOldNews reports whether trouble gets no thread, and is only listed as older than the watch.
+const (
+	// recentWithin is how lately a group must have committed for its outage to be news when the watch begins.
+	recentWithin = time.Hour
+	// firstRounds is how long the watcher takes at least to find what was there at its start.
+	firstRounds = 4 * time.Minute
+)
+
+// Trouble is a subject that a diagnosis has found unhealthy or with an evicted member, or a group with lag that the watcher
+// hasn't seen work yet.
+type Trouble struct {
+	incident.Reading
+	Signs []diagnose.SignKind
+	// Found is when the watcher first knew.
+	Found time.Time
+	// Fall is set for a topic whose writes fell.
+	Fall diagnose.FallenTopic
+}
+
+// FindLastSeen returns when the watcher saw the subject unhealthy, or else when it last had a member evicted.
+func (t Trouble) FindLastSeen() time.Time {
+	if t.State == diagnose.Unhealthy {
+		return cmp.Or(t.At, t.Evicted)
+	}
+	return t.Evicted
+}
+
 func (t Trouble) isOldNews(report Report, firstStart, watchedSince time.Time) bool {
 	// An outage that began while this database was in use for its cluster is never old: a silence or a stop of the bot
 	// has kept it from its thread.

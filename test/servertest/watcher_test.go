@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
@@ -26,7 +26,7 @@ func TestReportedTroubleHasOneThreadUntilItIsMended(t *testing.T) {
 		bottest.Pass(time.Minute)
 		r.WantThread("")
 		w.Stop("orders", diagnose.StuckPartition, 2*time.Minute)
-		bottest.Pass(relay.ReportEvery + time.Second)
+		bottest.Pass(worker.WatchEvery + time.Second)
 		r.WantThread(bottest.StoppedThread)
 		bottest.Pass(5 * time.Minute)
 		r.WantThread(bottest.StoppedThread)

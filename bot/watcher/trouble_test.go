@@ -1,11 +1,10 @@
-package relay
+package watcher
 
 import (
 	"testing"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -26,12 +25,9 @@ func TestARestartDoesNotMakeYoungTroubleOld(t *testing.T) {
 			Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}, At: now, State: diagnose.Unhealthy, Urgency: diagnose.Today,
 			Sign: diagnose.Sign{Kind: diagnose.SignBehind, Records: 100 * c.minutes, PerMinute: 100},
 		}}
-		cfg := &routing.Settings{}
-		cfg.Incident.FirstStart = c.firstStart
-		e, _ := reportRelay{}.diff(cfg, Report{Began: now.Add(-time.Minute), Complete: true, Completed: now, Troubles: []Trouble{x}},
-			reportContext{findSilence: func(incident.Alert) incident.Suppressed { return incident.Suppressed{} }})
-		if len(e.Notices) != 1 || e.Notices[0].Earlier != c.isEarlier {
-			t.Errorf("%s: want one notice with Earlier %t, got %+v", name, c.isEarlier, e.Notices)
+		report := Report{Began: now.Add(-time.Minute), Complete: true, Completed: now}
+		if got := x.isOldNews(report, c.firstStart, time.Time{}); got != c.isEarlier {
+			t.Errorf("%s: old news is %t", name, got)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/bottest"
 )
@@ -55,8 +55,8 @@ func TestCardOfLostGroupsNamesTheSilentBroker(t *testing.T) {
 		groups := diagnose.Census{Judged: 9, Unseen: []diagnose.CoverageGap{bottest.LostOrders()}}
 		brokers := diagnose.Census{Judged: 2, Unseen: []diagnose.CoverageGap{{Name: "2", Reason: diagnose.GapTimeout}}}
 		r.Oracle.Change(func(o *bottest.Oracle) {
-			o.Watcher = func() []relay.Report {
-				return []relay.Report{{Cluster: "kafka-prod", Complete: true, Coverage: diagnose.Coverage{At: time.Now(), Groups: groups, Brokers: brokers}}}
+			o.Watcher = func() []watcher.Report {
+				return []watcher.Report{{Cluster: "kafka-prod", Complete: true, Coverage: diagnose.Coverage{At: time.Now(), Groups: groups, Brokers: brokers}}}
 			}
 		})
 		r.Start()

@@ -1,4 +1,4 @@
-package relay
+package watcher
 
 import (
 	"cmp"
@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
@@ -32,29 +31,29 @@ type Outage struct {
 }
 
 // MeasureUnpaged is the value of the metric outages_unpaged.
-func (s *Service) MeasureUnpaged() float64 { return float64(s.unpaged.Load()) }
+func (r *Reader) MeasureUnpaged() float64 { return float64(r.unpaged.Load()) }
 
 // CountUnpaged keeps the metric outages_unpaged up to date, and logs each outage that it counts.
-func (s *Service) CountUnpaged(ctx context.Context) {
-	silences := newSilenceCache(s)
+func (r *Reader) CountUnpaged(ctx context.Context) {
+	var silences Silences
 	unpagedSince := map[Outage]time.Time{}
 	logged := map[Outage]bool{}
 
-	s.Loops.Sleep(ctx, unpagedEvery, nil) // the stored pages are still being loaded
+	r.Loops.Sleep(ctx, unpagedEvery, nil) // the stored pages are still being loaded
 
-	for len(s.Pages.Pagers) > 0 && !s.Loops.Stopping(ctx) {
-		now := s.Now()
+	for len(r.Pages.Pagers) > 0 && !r.Loops.Stopping(ctx) {
+		now := r.Now()
 		lasting := map[Outage]time.Time{}
 		overdue := map[Outage]bool{}
 
-		for _, unpaged := range s.listUnpaged(ctx, silences) {
+		for _, unpaged := range r.listUnpaged(ctx, &silences) {
 			lasting[unpaged] = cmp.Or(unpagedSince[unpaged], now)
 			if now.Sub(lasting[unpaged]) < unpagedAfter {
 				continue
 			}
 
 			if !logged[unpaged] && !overdue[unpaged] {
-				s.Log.Error("an outage has neither a page nor a reason for none",
+				r.Log.Error("an outage has neither a page nor a reason for none",
 					"cluster", unpaged.Cluster, "subject", unpaged.Subject.String())
 			}
 
@@ -63,39 +62,35 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 
 		unpagedSince = lasting
 		logged = overdue
-		s.unpaged.Store(int64(len(overdue)))
-		s.Loops.Sleep(ctx, unpagedEvery, nil)
+		r.unpaged.Store(int64(len(overdue)))
+		r.Loops.Sleep(ctx, unpagedEvery, nil)
 	}
 }
 
 // listUnpaged returns the outages whose page hasn't reached Alertmanager, and those of the watcher that no incident has
 // decided on.
-func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpaged []Outage) {
-	if s.Config().Incident.Paging == incident.PageNone || !s.Pages.IsResponsible() {
+func (r *Reader) listUnpaged(ctx context.Context, silences *Silences) (unpaged []Outage) {
+	if r.Config().Incident.Paging == incident.PageNone || !r.Pages.IsResponsible() {
 		return nil
 	}
 
-	decided := s.Pages.ListSubjects()
+	decided := r.Pages.ListSubjects()
 	for _, known := range decided {
 		if known.InOutage && !known.IsPaged && !known.HasReason {
 			unpaged = append(unpaged, Outage{known.Cluster, known.Subject})
 		}
 	}
 
-	if s.Reporter == nil {
-		return unpaged
-	}
-
-	for _, report := range s.Reporter.Reports() {
-		if !s.expectsIncidents(report.Cluster) {
+	for _, report := range r.listReports() {
+		if !r.expectsIncidents(report.Cluster) {
 			continue
 		}
 
 		for _, trouble := range report.Troubles {
-			if !trouble.IsUrgent() || s.isDecided(report.Cluster, trouble, decided) {
+			if !trouble.IsUrgent() || r.isDecided(report.Cluster, trouble, decided) {
 				continue
 			}
-			if !s.isMutedWithoutIncident(ctx, report, trouble, silences) {
+			if !r.isMutedWithoutIncident(ctx, report, trouble, silences) {
 				unpaged = append(unpaged, Outage{report.Cluster, trouble.Subject})
 			}
 		}
@@ -106,20 +101,16 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 
 // ListUnalerted returns the outages that the watcher has found in a cluster without open_threads, and that no alert has
 // reported. They have no incident, and so no page.
-func (s *Service) ListUnalerted() (all []Outage) {
-	if s.Reporter == nil {
-		return nil
-	}
-
-	decided := s.Pages.ListSubjects()
-	for _, report := range s.Reporter.Reports() {
-		if s.expectsIncidents(report.Cluster) {
+func (r *Reader) ListUnalerted() (all []Outage) {
+	decided := r.Pages.ListSubjects()
+	for _, report := range r.listReports() {
+		if r.expectsIncidents(report.Cluster) {
 			continue
 		}
 
 		for _, trouble := range report.Troubles {
-			lacksIncident := trouble.IsUrgent() && !s.isDecided(report.Cluster, trouble, decided)
-			if lacksIncident && !s.isOldOrPlanned(report, trouble) {
+			lacksIncident := trouble.IsUrgent() && !r.isDecided(report.Cluster, trouble, decided)
+			if lacksIncident && !r.isOldOrPlanned(report, trouble) {
 				all = append(all, Outage{report.Cluster, trouble.Subject})
 			}
 		}
@@ -130,44 +121,41 @@ func (s *Service) ListUnalerted() (all []Outage) {
 
 // expectsIncidents reports whether each outage of a cluster should have an incident. Without open_threads that is up to
 // the user's alerts, unless none of them could be stored.
-func (s *Service) expectsIncidents(cluster string) bool {
-	opensThreads := slices.ContainsFunc(s.Config().Clusters, func(c routing.Cluster) bool {
-		return c.Name == cluster && c.OpenThreads
-	})
-	return opensThreads || s.StoreHealth.MeasureFailing() > 0
+func (r *Reader) expectsIncidents(cluster string) bool {
+	return r.opensThreads(cluster) || r.StoreHealth.MeasureFailing() > 0
 }
 
 // isDecided reports whether an incident has decided on a trouble, or has lately measured that it is no outage.
-func (s *Service) isDecided(cluster string, trouble Trouble, decided []paging.Subject) bool {
+func (r *Reader) isDecided(cluster string, trouble Trouble, decided []paging.Subject) bool {
 	isOfBrokers := trouble.Subject.Kind != incident.SubjectGroup || trouble.Class.Is(diagnose.CutsOffClients)
 
 	return slices.ContainsFunc(decided, func(known paging.Subject) bool {
 		isItsSubject := known.Subject == trouble.Subject || (isOfBrokers && known.IsOfBrokers())
-		isCurrent := known.InOutage || s.Now().Sub(known.Measured) < measuredFor
+		isCurrent := known.InOutage || r.Now().Sub(known.Measured) < measuredFor
 		return known.Cluster == cluster && isItsSubject && isCurrent
 	})
 }
 
 // isMutedWithoutIncident reports whether a trouble needs no incident: it is older than the watch, planned, or silenced.
-func (s *Service) isMutedWithoutIncident(
-	ctx context.Context, report Report, trouble Trouble, silences *silenceCache,
+func (r *Reader) isMutedWithoutIncident(
+	ctx context.Context, report Report, trouble Trouble, silences *Silences,
 ) bool {
-	if s.isOldOrPlanned(report, trouble) {
+	if r.isOldOrPlanned(report, trouble) {
 		return true
 	}
 
-	alert := trouble.AsAlert(s.Config().Config, report.Cluster)
-	muted := silences.find(ctx, alert)
-	return muted.Until.After(s.Now())
+	alert := trouble.AsAlert(r.Config().Config, report.Cluster)
+	*silences = r.RefreshSilences(ctx, *silences)
+	return !r.FindSilence(*silences, r.Pages.ListDue(), alert).Until.IsZero()
 }
 
-func (s *Service) isOldOrPlanned(report Report, trouble Trouble) bool {
-	if trouble.isOldNews(report, s.Config().Incident.FirstStart, s.findWatchedSince(report.Cluster)) {
+func (r *Reader) isOldOrPlanned(report Report, trouble Trouble) bool {
+	if r.IsOldNews(report, trouble) {
 		return true
 	}
 
 	coversIt := func(plan ledger.Plan) bool {
-		lasts := plan.Cluster == report.Cluster && plan.Until.After(s.Now())
+		lasts := plan.Cluster == report.Cluster && plan.Until.After(r.Now())
 		mayCover := plan.CoversLoss || !ledger.IsLoss(trouble.Class, trouble.Sign.Kind)
 		if !lasts || !mayCover {
 			return false
@@ -175,5 +163,5 @@ func (s *Service) isOldOrPlanned(report Report, trouble Trouble) bool {
 		return trouble.Subject.Kind == incident.SubjectGroup && plan.CoversGroup(trouble.Subject.Name)
 	}
 
-	return slices.ContainsFunc(s.Overrides.ListSparingPlans(), coversIt)
+	return slices.ContainsFunc(r.Overrides.ListSparingPlans(), coversIt)
 }

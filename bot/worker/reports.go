@@ -1,0 +1,162 @@
+package worker
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// SilencedTrouble is what the watcher found and a silence in Alertmanager keeps from getting a thread.
+type SilencedTrouble struct {
+	Cluster string
+	Subject incident.Subject
+}
+
+// takenReport is what the worker has taken in of a cluster's last report, so that it acts on each diagnosis once.
+type takenReport struct {
+	troubles    map[incident.Subject]takenTrouble
+	wasComplete bool
+
+	// lossConfirmed is from when groups that are lost from view get their card. hasLostGroups and hasLostConnect say
+	// that this process has seen such a loss.
+	lossConfirmed                 time.Time
+	hasLostGroups, hasLostConnect bool
+}
+
+type takenTrouble struct {
+	diagnosed time.Time
+	silence   incident.Suppressed
+	// isKeptOff says that the silence keeps the trouble from getting a thread.
+	isKeptOff bool
+}
+
+// silenceFinder returns the silence that holds for a report, which is zero if none does.
+type silenceFinder func(incident.Alert) incident.Suppressed
+
+// takeReport gives each trouble of a cluster its case. Trouble that is older than the watch waits until the report is
+// complete, so that it is listed all at once.
+func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
+	taken := b.w.taken[report.Cluster]
+	before, opensList := taken.troubles, report.Complete && !taken.wasComplete
+	taken.troubles, taken.wasComplete = map[incident.Subject]takenTrouble{}, report.Complete
+
+	var all placements
+	for _, trouble := range slices.Concat(report.Troubles, report.ListNeverSeen()) {
+		// Groups that have never been in view, or never been seen to work, are told of only in the opening list.
+		last, wasTaken := before[trouble.Subject]
+		isForListOnly := trouble.IsUnproven() || trouble.Subject.Kind == card.SubjectUnseen
+		isEarlier := isForListOnly || b.w.Watcher.IsOldNews(report, trouble)
+
+		isWorthTelling := trouble.Urgency.Exceeds(diagnose.CanWait)
+		if isForListOnly {
+			isWorthTelling = opensList || wasTaken
+		}
+		if !isWorthTelling || (isEarlier && !report.Complete) {
+			continue
+		}
+
+		alert := trouble.AsAlert(b.w.applied.Config, report.Cluster)
+		silence := findSilence(alert)
+		if isNews := !wasTaken || !trouble.At.Equal(last.diagnosed) || !silence.Until.Equal(last.silence.Until); isNews {
+			isKeptOff := b.placeReport(&all, alert, trouble.FindLastSeen(), silence, isEarlier)
+			last = takenTrouble{trouble.At, silence, isKeptOff}
+		}
+		taken.troubles[trouble.Subject] = last
+	}
+	b.deliver(all, alertmanager.Delivery{})
+
+	if report.Complete {
+		b.endEarlier(report.Cluster, taken.troubles)
+	}
+
+	b.takeCoverage(report, &taken, findSilence)
+	b.w.taken[report.Cluster] = taken
+}
+
+// placeReport gives a trouble a case, unless it has one. It reports whether a silence keeps it from getting one.
+func (b *Batch) placeReport(all *placements, report incident.Alert, seen time.Time, silence incident.Suppressed, isEarlier bool) bool {
+	place, hasCase := b.w.index.FindReported(report, seen)
+	holder, _ := b.Incident(place.ID)
+
+	// Trouble that has become news leaves the list of earlier trouble.
+	if hasCase && holder.List == incident.KindEarlier && !isEarlier {
+		b.Step(holder, incident.TakenOff{Key: place.Key})
+		hasCase = false
+	}
+
+	switch arrived := (arrival{Alert: report, isReport: true}); {
+	case hasCase && holder.List == incident.KindEarlier:
+	case hasCase:
+		b.updateReport(holder, place.Key, report, silence)
+	case !silence.Until.IsZero():
+		return true
+	case isEarlier:
+		b.addToList(all, incident.KindEarlier, arrived)
+	default:
+		b.openIncident(all, arrived)
+	}
+	return false
+}
+
+// updateReport tells a case what the watcher now finds: trouble that its checks haven't, a new severity, or a silence
+// that began or ended.
+func (b *Batch) updateReport(state incident.State, key incident.Key, report incident.Alert, silence incident.Suppressed) {
+	c := state.Find(key)
+
+	switch {
+	case !c.IsWaiting() && !c.IsOpen():
+		return
+	case c.Report == nil && c.IsWaiting() && state.IsList():
+		b.Step(state, incident.Deliveries{{Key: key, Report: &report}})
+		return
+	case c.Report == nil:
+		if isNews := !c.IsInTrouble() || (report.Rank() == incident.WorstRank && !c.IsOutage()); isNews && !c.IsWaiting() {
+			b.Step(state, incident.CheckAsked{})
+		}
+		return
+	case c.Report.Severity != report.Severity:
+		report.StartsAt, report.AtSender = c.Report.StartsAt, c.Report.AtSender
+		state = b.Step(state, incident.Deliveries{{Key: key, Report: &report}})
+		state = b.Step(state, incident.CheckAsked{})
+	}
+
+	if silence.Until.After(b.Now) || c.Report.AtSender == incident.SenderSilences {
+		b.Step(state, incident.ReportSilenced{Key: key, Suppressed: silence})
+	}
+}
+
+// endEarlier takes what has recovered off the lists of earlier trouble. No check would, as those aren't diagnosed.
+func (b *Batch) endEarlier(cluster string, lasting map[incident.Subject]takenTrouble) {
+	isOver := func(c *incident.Case) bool {
+		_, lasts := lasting[c.Subject]
+		return c.Cluster == cluster && !lasts
+	}
+
+	for _, state := range b.w.index.All() {
+		if state.List != incident.KindEarlier {
+			continue
+		}
+		for _, c := range state.ListCases(isOver) {
+			state = b.Step(state, incident.TakenOff{Key: c.Key})
+		}
+	}
+}
+
+// ListSilencedTroubles yields what the watcher found and a silence keeps from getting a thread.
+func (b *Batch) ListSilencedTroubles() iter.Seq2[SilencedTrouble, incident.Suppressed] {
+	return func(yield func(SilencedTrouble, incident.Suppressed) bool) {
+		for cluster, taken := range b.w.taken {
+			for subject, trouble := range taken.troubles {
+				if trouble.isKeptOff && !yield(SilencedTrouble{cluster, subject}, trouble.silence) {
+					return
+				}
+			}
+		}
+	}
+}
