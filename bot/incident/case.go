@@ -353,6 +353,8 @@ func (c *Case) followAlert(r *Reading, diagnosis *diagnose.Diagnosis, blind Blin
 	case wasHeldUp && r.BrokersDown:
 		c.name(diagnosis, now)
 	case wasHeldUp && blind != "":
+	case hasCause && c.Last.Pending && r.State == diagnose.Healthy && r.standsStillSince(&c.Last):
+		r.markPending()
 	case hasCause && c.findsOnlyTheEnd(finding), wasHeldUp && finding.Urgency == diagnose.NothingToDo:
 		spell.Ended = cmp.Or(spell.Ended, now)
 	case hasCause && lacksEvidence && cause.Subject == c.Subject.String():

@@ -76,6 +76,21 @@ func TestAGreenCardTurnsRedWithTheCheckThatFindsAnOutage(t *testing.T) {
 	r.wantMentions(1)
 }
 
+func TestAGroupWhoseOldestRecordStillWaitsHasNotRecovered(t *testing.T) {
+	r := newRig(t)
+	r.begin(orders, lagging)
+
+	for minutes := 1; minutes <= 4; minutes++ {
+		r.set(orders, trouble{lag: int64(100 * minutes), wait: time.Duration(minutes) * time.Minute})
+		r.run(time.Minute)
+		equal(t, "is in trouble", r.caseOf(orders).IsInTrouble(), true)
+	}
+
+	r.set(orders, healthy)
+	r.run(time.Minute)
+	equal(t, "is in trouble", r.caseOf(orders).IsInTrouble(), false)
+}
+
 func TestAStepGoesWhenItsFindingDoes(t *testing.T) {
 	r := newRig(t)
 	r.begin(orders, stuck)

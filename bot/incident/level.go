@@ -136,7 +136,8 @@ func (s *Spell) hasOutlastedOutage(r *Reading) bool {
 // findPatience returns how long readings must show a higher level before the spell takes it, and whether it may take
 // it at all.
 func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, mayRise bool) {
-	isOnlyLag := r.isBehind() && r.Class.Is(diagnose.Lags) && s.Level < Outage && level >= Outage
+	hasNoOtherCause := r.Class.Is(diagnose.Lags) || (r.Class == diagnose.Undecided && !r.isLooping())
+	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
 
 	// A lag that would take hours to go doesn't count as falling.

@@ -12,6 +12,8 @@ var platform = Owner{Channel: "C2", Team: "platform"}
 func TestWhichLagEscalates(t *testing.T) {
 	expiring := behind(4000, diagnose.ActNow, time.Hour)
 	expiring.class, expiring.sign = diagnose.RecordsExpiring, diagnose.SignExpiring
+	unexplained := behind(3000, diagnose.ActNow, time.Hour)
+	unexplained.class = diagnose.Undecided
 	forecast := behind(6000, diagnose.ActNow, time.Minute)
 
 	for name, test := range map[string]struct {
@@ -21,6 +23,7 @@ func TestWhichLagEscalates(t *testing.T) {
 		"falling lag": {
 			[]trouble{behind(4000, diagnose.ActNow, time.Hour), behind(3000, diagnose.ActNow, time.Hour)}, false,
 		},
+		"falling lag without a cause":          {[]trouble{unexplained}, false},
 		"growing lag of records that are late": {[]trouble{behind(6000, diagnose.ActNow, time.Hour)}, true},
 		"a stuck partition while lag falls":    {[]trouble{stuck}, true},
 		"a coming loss while lag falls":        {[]trouble{expiring}, true},

@@ -181,6 +181,18 @@ func (r *Reading) findsLag() bool {
 	return r.isBehind() && r.Urgency.Exceeds(diagnose.CanWait) && r.Cause == r.Subject.String() && r.Evicted.IsZero()
 }
 
+// standsStillSince reports whether the group's oldest unread record is still that of an earlier reading, and its lag
+// hasn't fallen. A diagnosis may call that healthy for some minutes, as after a deploy, but it proves no recovery.
+func (r *Reading) standsStillSince(before *Reading) bool {
+	// A record that waits for longer in a healthy group is one that the group isn't meant to read.
+	const longestExcuse = 15 * time.Minute
+
+	now, then := &r.Traits, &before.Traits
+	mustRead := !r.Retired && !now.Excused && r.Sign.Kind != diagnose.SignBetweenRuns && now.Lag > now.Markers
+	isSameRecord := then.Wait > 0 && now.Wait-then.Wait >= r.At.Sub(before.At)*9/10
+	return mustRead && isSameRecord && now.Lag >= then.Lag && now.Wait >= time.Minute && now.Wait < longestExcuse
+}
+
 // keepsUp reports whether all of the group's partitions were read, and none has stopped or is behind.
 func (r *Reading) keepsUp() bool { return r.Sign.Kind == "" && !r.Traits.Partial && !r.Traits.Overdue }
 

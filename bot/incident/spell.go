@@ -170,6 +170,9 @@ func (s *Spell) hasRecovered(r, before *Reading) bool {
 	if !s.IsWell() || !isCalm || before.findsLag() || r.AwaitsSync || s.Losses.Missing.MayHang || s.isLate(r, before) {
 		return false
 	}
+	if r.standsStillSince(before) {
+		return false
+	}
 
 	cause := s.Cause.Primary().Class
 	hasCrashedTwice := s.Flaps.Relapses > 0 && cause.Is(diagnose.ProcessDied) && s.Losses.Gap == 0
