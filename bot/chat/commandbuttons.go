@@ -2,18 +2,29 @@ package chat
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"fmt"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
-	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+)
+
+const (
+	// proposalLife is how long a proposal's button works.
+	proposalLife = time.Hour
+	// maxOffered is how many incidents or groups a person is asked to choose from.
+	maxOffered = 10
 )
 
 // commandVerb says what a button of [richtext.ActionCommand] does. Its value is VERB.ID.DETAIL.
@@ -81,20 +92,90 @@ func (b *batch) proposeOnCard(to addressee, id string, kind intent.CommandKind) 
 		return "closed"
 	}
 
-	given := intent.Command{Kind: kind}
-	if kind.IsOverride() {
-		choices := b.chat.listOverrideChoices(givenCommand{Command: given}, []incident.State{state})
-		return b.offerChoices(to, given, choices)
+	given := givenCommand{Command: intent.Command{Kind: kind}}
+	return b.offerChoices(to, given.Command, b.chat.listChoices(given, []incident.State{state}, ""))
+}
+
+// offerChoices answers a command with the button that carries it out, or with a list of what it may be meant for.
+func (b *batch) offerChoices(to addressee, given intent.Command, choices []proposal) string {
+	switch len(choices) {
+	case 0:
+		b.send(to, card.Sentence(explainNoFit(given)))
+		return "no_fit"
+	case 1:
+		return b.propose(to, choices[0])
 	}
 
-	return b.propose(to, resolvedCommand{Command: given, Incident: id})
+	message := card.Sentence("Which one?")
+	if len(choices) > maxOffered {
+		message = card.Sentence("Which one? More fit than these: type its name if it isn't here.")
+		choices = choices[:maxOffered]
+	}
+
+	verb, action := verbPick, ""
+	if !given.Kind.Mutes() {
+		verb, action = verbTake, say.Upper(string(given.Kind))+" "
+	}
+
+	list := richtext.Detail{Title: "To choose from"}
+	for i, choice := range choices {
+		line := richtext.T(b.chat.Cards.NameGroup(choice.Group))
+		if state, ok := b.Incident(choice.Incident); ok {
+			line = b.chat.Cards.DescribeIncident(state)
+			choices[i].Seen = b.chat.readScene(state)
+		}
+
+		number := strconv.Itoa(i+1) + ". "
+		list.Lines = append(list.Lines, append(richtext.T(number), line...))
+
+		_, label := b.nameTarget(choice)
+		message.Buttons = append(message.Buttons, newCommandButton(number+action+label, verb, digest(to.id), strconv.Itoa(i)))
+	}
+
+	message.Details = []richtext.Detail{list}
+	b.sendChoices(to, message, choices)
+	return "choice"
+}
+
+// storedChoices is what the buttons of one message stand for. One of them can be carried out, once.
+type storedChoices struct {
+	Choices []proposal `json:"choices"`
+	// Public says that everybody sees the message. Thread is its thread, if it answers a mention.
+	Public bool   `json:"public,omitempty"`
+	Thread string `json:"thread,omitempty"`
+}
+
+// digest makes an id that a button can carry.
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:8])
+}
+
+// sendChoices stores the choices behind a message's buttons, and sends the message. A button carries out only what
+// was stored.
+func (b *batch) sendChoices(to addressee, message richtext.Message, choices []proposal) {
+	stored := storedChoices{
+		Choices: choices,
+		Public:  to.envelope.URL == "" || to.envelope.Options.InChannel,
+		Thread:  to.envelope.ThreadTS,
+	}
+	now := b.Now
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
+		body, err := json.Marshal(stored)
+		if err != nil {
+			return fmt.Errorf("encoding a proposed command: %w", err)
+		}
+		return tx.SaveProposal(ctx, digest(to.id), now, body)
+	})
+
+	b.send(to, message)
 }
 
 // pressProposal handles a button of a proposal, and replaces the proposal's message with the outcome.
 func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 	verb, id, number := splitCommandValue(click.Value)
 
-	var stored proposal
+	var stored storedChoices
 	body, found, err := b.chat.Store.Proposal(ctx, id, b.Now.Add(-proposalLife))
 	if found {
 		err = json.Unmarshal(body, &stored)
@@ -128,92 +209,12 @@ func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 	}
 
 	repliesBefore := b.CountReplies(ctx, stored.Thread)
-	message, result := b.actForTeams(chosen, click.ChannelID, func() (richtext.Message, string) {
-		return b.carryOut(click.Click, chosen)
-	})
+	agreed := confirmation{by: person{click.UserName, click.UserID}, id: click.ID, url: click.ResponseURL, channel: click.ChannelID}
+	message, result := b.carryOut(chosen, agreed)
 	if b.CountReplies(ctx, stored.Thread) > repliesBefore { // the incident's own reply confirms it right below
 		to.envelope.Options = slack.ResponseOptions{DeleteOriginal: true}
 	}
 
 	b.send(to, message)
 	return result
-}
-
-// carryOut does what a button said, unless the incident has changed so that the command would mean something else.
-func (b *batch) carryOut(click slack.Click, wanted resolvedCommand) (richtext.Message, string) {
-	by := person{click.UserName, click.UserID}
-	if wanted.Kind.IsOverride() {
-		return b.carryOutOverride(wanted, by)
-	}
-	if wanted.Plan != nil {
-		return b.beginPlan(*wanted.Plan, by, b.Now.Add(wanted.For))
-	}
-
-	state, ok := b.Incident(wanted.Incident)
-	isOpen := ok && state.IsOpen()
-	isLocalSilence := wanted.Kind == intent.Silence && len(wanted.Silences) == 0
-
-	switch {
-	case !isOpen, isLocalSilence && !state.IsInTrouble():
-		return card.Sentence("That incident is over or closed by now, so I did nothing."), "closed"
-
-	case !wanted.Seen.covers(b.chat.readScene(state)), isLocalSilence && !b.chat.Cards.SilencesLocally(state):
-		return card.Sentence("The incident has changed since, so I did nothing. " +
-			"Read its card, and repeat the command if it still holds."), "stale"
-
-	case !wanted.Kind.Mutes():
-		return b.setOwner(state, wanted.Kind, by)
-
-	case wanted.Kind == intent.Silence:
-		end := b.Now.Add(wanted.For)
-		request := silenceRequest{id: click.ID, url: click.ResponseURL, by: by.String(), end: end, sets: wanted.Silences}
-		b.requestSilence(state, request)
-
-		if isLocalSilence {
-			return by.announce("silenced " + b.chat.Cards.NameIncident(state) + " for " + say.Exactly(wanted.For) + "."), "ok"
-		}
-		return by.announce("asked Alertmanager for a silence until " + say.Clock(end) +
-			". The incident's thread says when it holds."), "ok"
-	}
-
-	reason := incident.MuteResolved
-	if wanted.Kind == intent.NothingWrong {
-		reason = incident.MuteNothingWrong
-	}
-
-	b.Step(state, incident.Muted{Mute: incident.Mute{Kind: reason, By: by.String(), ByID: by.id}})
-	return by.announce("closed " + b.chat.Cards.NameIncident(state) + "."), "ok"
-}
-
-// carryOutOverride stores an override for each of a resolved command's groups or topics.
-func (b *batch) carryOutOverride(wanted resolvedCommand, by person) (richtext.Message, string) {
-	if _, problem := b.chat.describeOverride(&wanted); problem != "" { // the configuration may have changed since
-		return card.Sentence(problem), "refused"
-	}
-
-	override := ledger.Override{Period: wanted.Period, Retired: wanted.Retired, By: by.String(), ByID: by.id, At: b.Now}
-	names := b.chat.Cards.NameGroups(wanted.listRefs())
-	done := "marked " + names + " as " + say.Job(wanted.Period) + "."
-
-	if wanted.Kind == intent.Ignore {
-		override.Until = b.Now.Add(wanted.For)
-		done = "has me ignore " + names + " for " + say.Exactly(wanted.For) + "."
-	}
-	if wanted.Retired {
-		graceEnd := b.Now.Add(memory.RetirementGrace)
-		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(graceEnd) + "."
-	}
-
-	for _, ref := range wanted.listRefs() {
-		override.Cluster = ref.Cluster
-		override.Group = ref.Group
-		override.Topic = ref.Topic
-
-		if err := b.SaveOverride(override); err != nil {
-			b.chat.Log.Error("an override was not saved", "error", err)
-			return card.Sentence(notStored), "not_kept"
-		}
-	}
-
-	return by.announce(done + " /kafka-diagnose list can undo that."), "ok"
 }

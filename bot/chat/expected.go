@@ -23,23 +23,39 @@ func (b *batch) takeExpectation(ctx context.Context, expected expectation) {
 	}
 
 	to := addressee{expected.ID, expected.Reply}
-	switch {
-	case expected.Problem != "":
+	if expected.Problem != "" {
 		b.send(to, b.chat.explainUnreadExpectation(expected))
-	case expected.For > 0:
-		wanted := resolvedCommand{
-			Command: intent.Command{Kind: intent.Maintenance, For: expected.For},
-			Plan:    &expected.Plan,
-			From:    expected.Channel,
-		}
-		b.countCommand(expected.ID, string(intent.Maintenance), b.propose(to, wanted))
-	case expected.Kind == asPlanned:
-		b.takePlanForm(to, expected)
-	case expected.Kind == asFalseAlarm:
-		b.takeFalseAlarmForm(to, expected)
-	default:
-		b.takeOverrideForm(to, expected)
+		return
 	}
+
+	wanted, problem := b.readExpectation(expected)
+	if problem != "" {
+		b.send(to, card.Sentence(problem))
+		return
+	}
+
+	wanted.From = expected.Channel
+	if expected.For > 0 {
+		b.countCommand(expected.ID, string(intent.Maintenance), b.propose(to, wanted))
+		return
+	}
+
+	by := person{expected.UserName, expected.UserID}
+	b.addWordsToCard(expected, wanted, by)
+
+	if b.reachesBeyondForm(expected, wanted) {
+		wanted.For = wanted.For.Round(time.Minute) // a plan until the morning ends in no whole minutes
+		b.propose(to, wanted)
+		return
+	}
+
+	message, result := b.carryOut(b.prepare(wanted), confirmation{by: by, channel: expected.Channel})
+	if result == "ok" && expected.Kind == asFalseAlarm {
+		message = card.Sentence("I closed the card. For a report, kafka-oncall incident export " + wanted.Incident +
+			" DIR writes its evidence with names replaced.")
+	}
+
+	b.send(to, message)
 }
 
 // explainUnreadExpectation says why nothing was done, above a button that opens the form again.
@@ -51,81 +67,54 @@ func (ch *Chat) explainUnreadExpectation(expected expectation) richtext.Message 
 	return message
 }
 
-func (b *batch) takePlanForm(to addressee, expected expectation) {
-	until, err := silenceEnd(expected.Until, b.Now)
-	if err != nil {
-		b.send(to, card.Sentence("That time is over, so I did nothing. Please open the form again."))
-		return
+// readExpectation returns the proposal that an expectation stands for, or else why there is none.
+func (b *batch) readExpectation(expected expectation) (wanted proposal, problem string) {
+	planned := proposal{Command: intent.Command{Kind: intent.Maintenance, For: expected.For}, Plan: &expected.Plan}
+
+	switch {
+	case expected.For > 0:
+		return planned, ""
+
+	case expected.Kind == asPlanned:
+		until, err := silenceEnd(expected.Until, b.Now)
+		if err != nil {
+			return wanted, "That time is over, so I did nothing. Please open the form again."
+		}
+		planned.For = until.Sub(b.Now)
+		return planned, ""
+
+	case expected.Kind == asFalseAlarm:
+		state, onCard := b.Incident(expected.Incident)
+		if !onCard || !state.IsOpen() || state.Diagnosis() == nil {
+			return wanted, overOrClosed
+		}
+		return proposal{Command: intent.Command{Kind: intent.NothingWrong}, Incident: state.ID}, ""
 	}
 
-	length := max(until.Sub(b.Now).Round(time.Minute), time.Minute)
-	wanted := resolvedCommand{Command: intent.Command{Kind: intent.Maintenance, For: length}, Plan: &expected.Plan, From: expected.Channel}
-	if b.reachesBeyondForm(expected, wanted) {
-		b.propose(to, wanted)
-		return
-	}
-
-	message, _ := b.beginPlan(expected.Plan, person{expected.UserName, expected.UserID}, until)
-	b.send(to, message)
+	return expected.asOverride()
 }
 
-func (b *batch) takeFalseAlarmForm(to addressee, expected expectation) {
+// addWordsToCard keeps what a form says on its card, whether or not the mute follows: a false alarm as a correction,
+// and words about a job or a retired group as a note. A plan holds its own words.
+func (b *batch) addWordsToCard(expected expectation, wanted proposal, by person) {
 	state, onCard := b.Incident(expected.Incident)
-	if !onCard || !state.IsOpen() || state.Diagnosis() == nil {
-		b.send(to, card.Sentence("That incident is over or closed by now, so I did nothing."))
-		return
-	}
+	words := expected.Plan.Words
 
-	by := person{expected.UserName, expected.UserID}
-	correction := incident.Correction{
-		By:     by.String(),
-		Shown:  state.Diagnosis().Primary().Class,
-		Really: diagnose.Quiet,
-		Words:  expected.Plan.Words,
-	}
-	state = b.Step(state, incident.Corrected{Correction: correction})
+	switch {
+	case expected.Kind == asFalseAlarm:
+		shown := state.Diagnosis().Primary().Class
+		correction := incident.Correction{By: by.String(), Shown: shown, Really: diagnose.Quiet, Words: words}
+		b.Step(state, incident.Corrected{Correction: correction})
 
-	wanted := resolvedCommand{Command: intent.Command{Kind: intent.NothingWrong}, Incident: state.ID, From: expected.Channel}
-	if b.reachesBeyondForm(expected, wanted) {
-		b.propose(to, wanted)
-		return
-	}
-
-	dismissal := incident.Mute{Kind: incident.MuteNothingWrong, By: by.String(), ByID: by.id}
-	b.Step(state, incident.Muted{Mute: dismissal})
-	b.send(to, card.Sentence("I closed the card. For a report, kafka-oncall incident export "+state.ID+
-		" DIR writes its evidence with names replaced."))
-}
-
-// takeOverrideForm handles a form that marks groups as jobs, or as retired.
-func (b *batch) takeOverrideForm(to addressee, expected expectation) {
-	wanted, problem := expected.asOverride()
-	if problem != "" {
-		b.send(to, card.Sentence(problem))
-		return
-	}
-
-	wanted.From = expected.Channel
-
-	by := person{expected.UserName, expected.UserID}
-	state, onCard := b.Incident(expected.Incident)
-	if onCard && expected.Plan.Words != "" {
+	case onCard && wanted.Kind.IsOverride() && words != "":
 		// The note names its groups, because the card may have others.
-		text := "About " + b.chat.Cards.NameGroups(wanted.listRefs()) + ": " + expected.Plan.Words
+		text := "About " + b.chat.Cards.NameGroups(wanted.listRefs()) + ": " + words
 		b.Step(state, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: text}})
 	}
-
-	if b.reachesBeyondForm(expected, wanted) {
-		b.propose(to, wanted)
-		return
-	}
-
-	message, _ := b.carryOutOverride(wanted, by)
-	b.send(to, message)
 }
 
-// asOverride returns the command that marks the form's groups as jobs or as retired, or else why there is none.
-func (e expectation) asOverride() (wanted resolvedCommand, problem string) {
+// asOverride returns the proposal that marks the form's groups as jobs or as retired, or else why there is none.
+func (e expectation) asOverride() (wanted proposal, problem string) {
 	plan := e.Plan
 	hasOnlyGroups := len(plan.Groups) > 0 && len(plan.Topics)+len(plan.Brokers) == 0
 	hasPattern := slices.ContainsFunc(plan.Groups, func(group string) bool { return strings.Contains(group, "*") })

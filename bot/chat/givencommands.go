@@ -53,7 +53,7 @@ func (b *batch) takeGivenCommands(ctx context.Context, cmd givenCommands) {
 func (b *batch) offerToAcknowledge(cmd slack.Command, state incident.State) {
 	if state.Mentions.Reason == incident.MentionRepeat {
 		to := addressee{id: cmd.ID, envelope: envelopeFor(cmd)}
-		b.propose(to, resolvedCommand{Command: intent.Command{Kind: intent.Acknowledge}, Incident: state.ID})
+		b.propose(to, proposal{Command: intent.Command{Kind: intent.Acknowledge}, Incident: state.ID})
 	}
 }
 
@@ -77,18 +77,13 @@ func (b *batch) takeUndoCommand(_ context.Context, cmd slack.Command, _ givenCom
 // takeGroupCommand proposes an override for a group or a topic.
 func (b *batch) takeGroupCommand(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
 	incidents := b.listAddressedIncidents(ctx, cmd, given.Command)
-	choices := b.chat.listOverrideChoices(given, incidents)
-	return b.offerChoices(to, given.Command, setChannel(cmd.ChannelID, choices))
+	return b.offerChoices(to, given.Command, b.chat.listChoices(given, incidents, cmd.ChannelID))
 }
 
 // takeIncidentCommand acknowledges or releases at once where no doubt is left, and proposes all else.
 func (b *batch) takeIncidentCommand(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
 	b.splitFromOverflow(cmd.ChannelID, given)
-	return b.takeCommandForCard(ctx, cmd, given, to)
-}
 
-// takeCommandForCard is takeIncidentCommand once its subject has a card.
-func (b *batch) takeCommandForCard(ctx context.Context, cmd slack.Command, given givenCommand, to addressee) string {
 	incidents := b.listAddressedIncidents(ctx, cmd, given.Command)
 	incidents = findNamed(incidents, given.Command, func(state incident.State) (string, []string) {
 		return b.chat.Config().RefIn(state, "").Cluster, listNames(state)
@@ -105,12 +100,7 @@ func (b *batch) takeCommandForCard(ctx context.Context, cmd slack.Command, given
 		return result
 	}
 
-	var choices []resolvedCommand
-	for _, state := range incidents {
-		choices = append(choices, resolvedCommand{Command: given.Command, Incident: state.ID})
-	}
-
-	return b.offerChoices(to, given.Command, setChannel(cmd.ChannelID, choices))
+	return b.offerChoices(to, given.Command, b.chat.listChoices(given, incidents, cmd.ChannelID))
 }
 
 // needsConfirmation reports whether a command that fits one incident must still be confirmed with a button.
@@ -128,13 +118,6 @@ func (b *batch) needsConfirmation(given intent.Command, state incident.State, ch
 // isMeantExactly reports whether a command names nothing, or one of an incident's subjects by its whole name.
 func isMeantExactly(given intent.Command, state incident.State) bool {
 	return given.Name == "" || slices.Contains(listNames(state), given.Name)
-}
-
-func setChannel(channel string, choices []resolvedCommand) []resolvedCommand {
-	for i := range choices {
-		choices[i].From = channel
-	}
-	return choices
 }
 
 // listAddressedIncidents lists the incidents that a command may be meant for. In a thread that is the thread's, unless
@@ -169,8 +152,16 @@ func (b *batch) listAddressedIncidents(ctx context.Context, cmd slack.Command, g
 	})
 }
 
-// listOverrideChoices returns a resolved command for each group or topic that an override may be meant for.
-func (ch *Chat) listOverrideChoices(given givenCommand, incidents []incident.State) (choices []resolvedCommand) {
+// listChoices returns a proposal for each incident that a command may be meant for, or if it is an override, for each
+// group or topic. from is the channel in which the command was typed.
+func (ch *Chat) listChoices(given givenCommand, incidents []incident.State, from string) (choices []proposal) {
+	if !given.Kind.IsOverride() {
+		for _, state := range incidents {
+			choices = append(choices, proposal{Command: given.Command, Incident: state.ID, From: from})
+		}
+		return choices
+	}
+
 	var candidates []routing.Ref
 	for _, state := range incidents {
 		if !given.OfTopic {
@@ -186,9 +177,9 @@ func (ch *Chat) listOverrideChoices(given givenCommand, incidents []incident.Sta
 	}
 
 	for _, ref := range findNamed(candidates, given.Command, routing.Ref.Describe) {
-		isListed := slices.ContainsFunc(choices, func(choice resolvedCommand) bool { return choice.Group == ref })
+		isListed := slices.ContainsFunc(choices, func(choice proposal) bool { return choice.Group == ref })
 		if !isListed {
-			choices = append(choices, resolvedCommand{Command: given.Command, Group: ref, More: given.More})
+			choices = append(choices, proposal{Command: given.Command, Group: ref, More: given.More, From: from})
 		}
 	}
 

@@ -11,16 +11,15 @@ import (
 
 // A plan or an override names subjects, and so may reach cards and pages that its author doesn't have in mind.
 
-// mutedCard is an open card that a plan or an override would mute.
-type mutedCard struct {
-	card incident.State
-	// resolved are the subjects whose pages it would resolve.
-	resolved []incident.Subject
+// reach is what a plan or an override would do to the open cards that its channel may see.
+type reach struct {
+	// cards are the ids of the cards that it would mute.
+	cards []string
+	// pages names the subjects whose pages it would resolve.
+	pages []string
 }
 
-// listMutedCards returns the open cards that a plan or an override would mute, of those that its channel may see.
-func (b *batch) listMutedCards(wanted resolvedCommand) []mutedCard {
-	var muted []mutedCard
+func (b *batch) findReach(wanted proposal) (found reach) {
 	for _, state := range b.listShownIn(wanted.From) {
 		if !state.IsOpen() || state.Hidden {
 			continue
@@ -33,14 +32,18 @@ func (b *batch) listMutedCards(wanted resolvedCommand) []mutedCard {
 			after = b.tryOverride(state, wanted)
 		}
 
-		isNewlyPlanned := state.FindMute(incident.MutePlanned) == nil && after.FindMute(incident.MutePlanned) != nil
 		resolved := listResolved(state, after)
+		for _, subject := range resolved {
+			found.pages = append(found.pages, b.chat.Cards.NameInCluster(subject.String(), state.Cluster))
+		}
+
+		isNewlyPlanned := state.FindMute(incident.MutePlanned) == nil && after.FindMute(incident.MutePlanned) != nil
 		if isNewlyPlanned || after.Closure() != nil || len(resolved) > 0 {
-			muted = append(muted, mutedCard{state, resolved})
+			found.cards = append(found.cards, state.ID)
 		}
 	}
 
-	return muted
+	return found
 }
 
 // listResolved returns the subjects whose pages fire in one state of a card, and no longer in the next.
@@ -66,8 +69,8 @@ func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
 	return planned
 }
 
-// tryOverride returns a card as it would be with a resolved command's groups or topics ignored, or marked as jobs.
-func (b *batch) tryOverride(state incident.State, wanted resolvedCommand) incident.State {
+// tryOverride returns a card as it would be with a proposal's groups or topics ignored, or marked as jobs.
+func (b *batch) tryOverride(state incident.State, wanted proposal) incident.State {
 	cfg := b.chat.Config()
 
 	for _, ref := range wanted.listRefs() {
@@ -85,14 +88,8 @@ func (b *batch) tryOverride(state incident.State, wanted resolvedCommand) incide
 
 // warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
 // to do with it.
-func (b *batch) warnOfResolvedPages(wanted resolvedCommand) string {
-	var names []string
-	for _, muted := range b.listMutedCards(wanted) {
-		for _, subject := range muted.resolved {
-			names = append(names, b.chat.Cards.NameInCluster(subject.String(), muted.card.Cluster))
-		}
-	}
-
+func (b *batch) warnOfResolvedPages(wanted proposal) string {
+	names := b.findReach(wanted).pages
 	if len(names) == 0 {
 		return ""
 	}
@@ -109,7 +106,7 @@ func (b *batch) warnOfResolvedPages(wanted resolvedCommand) string {
 
 // reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another
 // card than its own, or resolve a page without having said so.
-func (b *batch) reachesBeyondForm(expected expectation, wanted resolvedCommand) bool {
+func (b *batch) reachesBeyondForm(expected expectation, wanted proposal) bool {
 	if len(b.listOtherTeams(wanted, expected.Channel)) > 0 {
 		return true
 	}
@@ -118,12 +115,8 @@ func (b *batch) reachesBeyondForm(expected expectation, wanted resolvedCommand) 
 		return len(state.ListFiringPages()) > 0 && !expected.WarnedOfPage
 	}
 
-	for _, muted := range b.listMutedCards(wanted) {
-		isAnotherCard := expected.Incident != "" && muted.card.ID != expected.Incident
-		if isAnotherCard || (len(muted.resolved) > 0 && !expected.WarnedOfPage) {
-			return true
-		}
-	}
+	found := b.findReach(wanted)
+	isAnotherCard := func(id string) bool { return expected.Incident != "" && id != expected.Incident }
 
-	return false
+	return slices.ContainsFunc(found.cards, isAnotherCard) || (len(found.pages) > 0 && !expected.WarnedOfPage)
 }

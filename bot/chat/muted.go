@@ -8,15 +8,18 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// mute is one entry of the list of what is muted.
+// mute is one row of the table of what is muted. The list prints that table, and Undo looks its row up again.
 type mute struct {
 	// name is what is muted.
 	name    string
@@ -31,13 +34,13 @@ type mute struct {
 	undo func(by string)
 	// isInAlertmanager says that Undo has to ask Alertmanager.
 	isInAlertmanager bool
-	// command holds enough of the command behind the mute to tell which teams it concerns.
-	command resolvedCommand
+	// concerns holds enough of the proposal behind a plan or an override to tell its teams.
+	concerns proposal
 }
 
 func (m mute) canUndo() bool { return m.undo != nil || m.isInAlertmanager }
 
-// id changes with whatever the entry says, so that an old button can't undo a newer command.
+// id changes with whatever the row says, so that an old button can't undo a newer command.
 func (m mute) id() string {
 	text := m.incident + "\n" + m.name
 	for _, s := range m.how {
@@ -78,14 +81,10 @@ func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Override, cha
 			})
 		}
 
-		if b.chat.canExpire(state.FindMute(incident.MuteSilence)) {
-			mutes = append(mutes, mute{
-				name:             name,
-				how:              describeSilencer(state.FindMute(incident.MuteSilence).By, state.FindMute(incident.MuteSilence).Until),
-				cluster:          state.Cluster,
-				incident:         state.ID,
-				isInAlertmanager: true,
-			})
+		_, canExpire := b.chat.Silencer.(check.SilenceExpirer)
+		if silence := state.FindMute(incident.MuteSilence); canExpire && silence != nil && silence.Posted {
+			how := describeSilencer(silence.By, silence.Until)
+			mutes = append(mutes, mute{name: name, how: how, cluster: state.Cluster, incident: state.ID, isInAlertmanager: true})
 		} else if how := describeAlertmanagerMutes(state); len(how) > 0 {
 			mutes = append(mutes, mute{name: name, how: how, incident: state.ID})
 		}
@@ -110,30 +109,28 @@ func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Override, chan
 	}
 
 	for _, override := range overrides {
-		if b.chat.Config().SpokenOf(override.Cluster, channel) {
-			mutes = append(mutes, mute{
-				name:    b.chat.Cards.NameGroup(override.Ref()),
-				how:     b.chat.describeStoredOverride(override),
-				cluster: override.Cluster,
-				command: resolvedCommand{Command: intent.Command{Kind: intent.Ignore}, Group: override.Ref()},
-				undo:    func(by string) { b.UndoOverride(override, by) },
-			})
-		}
+		mutes = append(mutes, mute{
+			name:     b.chat.Cards.NameGroup(override.Ref()),
+			how:      b.chat.describeStoredOverride(override),
+			cluster:  override.Cluster,
+			concerns: proposal{Command: intent.Command{Kind: intent.Ignore}, Group: override.Ref()},
+			undo:     func(by string) { b.UndoOverride(override, by) },
+		})
 	}
 
-	for _, plan := range b.ListPlans() {
-		if plan.Until.After(b.Now) && b.chat.Config().SpokenOf(plan.Cluster, channel) {
-			mutes = append(mutes, mute{
-				name:    b.chat.Cards.NamePlanned(plan),
-				how:     describePlanned(plan),
-				cluster: plan.Cluster,
-				command: resolvedCommand{Plan: &plan},
-				undo:    func(by string) { b.UndoPlan(plan, by) },
-			})
-		}
+	for _, plan := range b.listRunningPlans() {
+		mutes = append(mutes, mute{
+			name:     b.chat.Cards.NamePlanned(plan),
+			how:      describePlanned(plan),
+			cluster:  plan.Cluster,
+			concerns: proposal{Plan: &plan},
+			undo:     func(by string) { b.UndoPlan(plan, by) },
+		})
 	}
 
-	mutes = slices.DeleteFunc(mutes, func(entry mute) bool { return b.refusePrivate(entry.command, channel) != "" })
+	mutes = slices.DeleteFunc(mutes, func(row mute) bool {
+		return !b.chat.Config().SpokenOf(row.cluster, channel) || b.refusePrivate(row.concerns, channel) != ""
+	})
 	slices.SortFunc(mutes, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
 
 	return mutes
@@ -144,7 +141,7 @@ func describeSilencer(by string, until time.Time) richtext.Rich {
 }
 
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that an override closed is left out:
-// the override has its own entry.
+// the override has its own row.
 func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Override) (how richtext.Rich) {
 	dismissal := state.Closure()
 	isClosedByHand := dismissal != nil && !dismissal.ByRule && !state.HasEnded()
@@ -212,10 +209,7 @@ func (ch *Chat) describeStoredOverride(override memory.Override) richtext.Rich {
 		how = richtext.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(override.Until)}
 	}
 
-	how = append(how,
-		richtext.Span{Text: ", said "}, richtext.Somebody(override.By, override.ByID),
-		richtext.Span{Text: " at "}, card.Dated(override.At), richtext.Span{Text: "."},
-	)
+	how = append(how, describeAuthor(override.By, override.ByID, override.At)...)
 	if ch.Overrides.IsConfigured(override.Ref()) {
 		how = append(how, richtext.Span{Text: " That has no effect: " + override.Ref().ConfigKey() + " has a rule for it."})
 	}
@@ -223,7 +217,20 @@ func (ch *Chat) describeStoredOverride(override memory.Override) richtext.Rich {
 	return how
 }
 
-// undo takes back an entry of the list, if it still is what the list showed.
+func describePlanned(plan ledger.Plan) richtext.Rich {
+	words := " " + say.Upper(history.NamePlan(plan))
+	if plan.CoversLoss {
+		words += ", with leaderless partitions, rejected writes and lost data,"
+	}
+
+	return append(richtext.Rich{{Text: words + " until "}, card.Dated(plan.Until)}, describeAuthor(plan.By, plan.ByID, plan.At)...)
+}
+
+func describeAuthor(name, id string, at time.Time) richtext.Rich {
+	return richtext.Rich{{Text: ", said "}, richtext.Somebody(name, id), {Text: " at "}, card.Dated(at), {Text: "."}}
+}
+
+// undo takes back a row of the list, if it still is what the list showed.
 func (b *batch) undo(ctx context.Context, click pressed) string {
 	_, id, _ := splitCommandValue(click.Value)
 	mutes, err := b.listMutes(ctx, click.ChannelID)
@@ -243,7 +250,7 @@ func (b *batch) undo(ctx context.Context, click pressed) string {
 		return "ok"
 	}
 
-	b.actForTeams(mutes[i].command, click.ChannelID, func() (richtext.Message, string) {
+	b.actForTeams(mutes[i].concerns, click.ChannelID, func() (richtext.Message, string) {
 		by := person{click.UserName, click.UserID}
 		mutes[i].undo(by.String())
 		return by.announce("undid what muted " + mutes[i].name + "."), "ok"

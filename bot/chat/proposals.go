@@ -2,44 +2,43 @@ package chat
 
 import (
 	"cmp"
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
-	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// A command that mutes is first put into words and stored, and its button carries out only what was stored.
+// Every button, form and typed command that mutes makes a proposal, and each proposal takes the same way:
+//
+//   - prepare notes what its author sees, and check says why it can't be done.
+//   - word has its sentences.
+//   - propose shows it above a button. A form that has shown its whole effect needs none.
+//   - carryOut checks it again, and has storeMute store it.
 
 const (
-	// proposalLife is how long a proposal's button works.
-	proposalLife = time.Hour
-	// maxOffered is how many incidents or groups a person is asked to choose from.
-	maxOffered = 10
-	// maxLabelName leaves room in a button's 75 characters for what it does.
-	maxLabelName = 36
-
-	defaultSilence = time.Hour
-	defaultIgnore  = 7 * intent.Daily
-	maxIgnore      = 90 * intent.Daily
+	// maxSilence is the longest silence or plan.
+	maxSilence = 48 * time.Hour
+	maxIgnore  = 90 * intent.Daily
+	// maxPlans limits the plans of all clusters together, because each open incident holds a copy of its cluster's.
+	maxPlans = 50
 )
 
-// resolvedCommand is a command with what it acts on: an incident, a plan, or for an override a group or topic.
-type resolvedCommand struct {
+// muteLengths says how long a mute lasts if its author names no time, and how long at most.
+var muteLengths = map[intent.CommandKind]struct{ usual, longest time.Duration }{
+	intent.Silence:     {time.Hour, maxSilence},
+	intent.Maintenance: {time.Minute, maxSilence},
+	intent.Ignore:      {intent.Weekly, maxIgnore},
+}
+
+// proposal is a command with what it acts on: an incident, a plan, or for an override a group or topic.
+type proposal struct {
 	intent.Command
 	Incident string      `json:"incident,omitempty"`
 	Group    routing.Ref `json:"group,omitzero"`
@@ -50,12 +49,40 @@ type resolvedCommand struct {
 	Retired bool          `json:"retired,omitempty"`
 	// Plan is the work that is announced, without its author and its times.
 	Plan *ledger.Plan `json:"plan,omitempty"`
-	// Seen is the incident, and Silences are the matchers, as the proposal showed them.
+	// Seen is the incident, and Silences are the matchers, as the proposal showed them. A silence without matchers is
+	// kept only by the bot.
 	Seen     scene           `json:"seen,omitzero"`
 	Silences []card.Matchers `json:"silences,omitempty"`
+
+	// Only the form Silence sets these, and its proposal never waits behind a button.
+	comment    string
+	whileEmpty bool
 }
 
-func (d resolvedCommand) listRefs() []routing.Ref { return append([]routing.Ref{d.Group}, d.More...) }
+func (p proposal) listRefs() []routing.Ref { return append([]routing.Ref{p.Group}, p.More...) }
+
+// length is how long the mute would last. It is 0 for the kinds that take no time.
+func (p proposal) length() time.Duration {
+	limits := muteLengths[p.Kind]
+	return min(cmp.Or(p.For, limits.usual), limits.longest)
+}
+
+func (p proposal) isLocalSilence() bool { return p.Kind == intent.Silence && len(p.Silences) == 0 }
+
+// listOverrides returns an override for each group or topic of a job, or of a command to ignore.
+func (p proposal) listOverrides(by person, now time.Time) (overrides []ledger.Override) {
+	override := ledger.Override{Period: p.Period, Retired: p.Retired, By: by.String(), ByID: by.id, At: now}
+	if p.Kind == intent.Ignore {
+		override.Until = now.Add(p.length())
+	}
+
+	for _, ref := range p.listRefs() {
+		override.Cluster, override.Group, override.Topic = ref.Cluster, ref.Group, ref.Topic
+		overrides = append(overrides, override)
+	}
+
+	return overrides
+}
 
 // scene is what somebody could know of an incident when they gave a command.
 type scene struct {
@@ -79,77 +106,71 @@ func (s scene) covers(current scene) bool {
 	return !slices.ContainsFunc(current.Subjects, isNew)
 }
 
-// proposal is what the buttons of one message stand for. One of them can be carried out, once.
-type proposal struct {
-	Choices []resolvedCommand `json:"choices"`
-	// Public says that everybody sees the message. Thread is its thread, if it answers a mention.
-	Public bool   `json:"public,omitempty"`
-	Thread string `json:"thread,omitempty"`
+// confirmation is the click or the form by which somebody has agreed to a proposal.
+type confirmation struct {
+	by person
+	// id is that of the click or form, and url answers it.
+	id, url string
+	channel string
 }
 
-// digest makes an id that a button can carry.
-func digest(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:8])
+// prepare adds to a proposal what its author sees of its incident now. A later change must not widen the mute.
+func (b *batch) prepare(wanted proposal) proposal {
+	state, ok := b.Incident(wanted.Incident)
+	if !ok {
+		return wanted
+	}
+
+	wanted.Seen = b.chat.readScene(state)
+	if wanted.Kind == intent.Silence {
+		_, wanted.Silences = b.chat.planSilence(state)
+	}
+
+	return wanted
 }
 
-// offerChoices answers a command with the button that carries it out, or with a list of what it may be meant for.
-func (b *batch) offerChoices(to addressee, given intent.Command, choices []resolvedCommand) string {
-	switch len(choices) {
-	case 0:
-		b.send(to, card.Sentence(explainNoFit(given)))
-		return "no_fit"
-	case 1:
-		return b.propose(to, choices[0])
+// check says why a proposal can't be carried out now, with the result for the metric. problem is "" if it can.
+func (b *batch) check(wanted proposal) (problem, result string) {
+	switch {
+	case wanted.UnreadTime != "":
+		return explainUnreadTime(wanted), "refused"
+	case wanted.Kind.IsOverride():
+		return b.chat.explainConfigured(wanted.listRefs()), "refused"
+	case wanted.Plan != nil && len(b.ListPlans()) >= maxPlans:
+		return "I keep " + strconv.Itoa(maxPlans) + " plans at most, so I did nothing. " +
+			"Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", "refused"
+	case wanted.Plan != nil:
+		return "", ""
 	}
 
-	message := card.Sentence("Which one?")
-	if len(choices) > maxOffered {
-		message = card.Sentence("Which one? More fit than these: type its name if it isn't here.")
-		choices = choices[:maxOffered]
+	state, ok := b.Incident(wanted.Incident)
+
+	switch {
+	case !ok || !state.IsOpen():
+		return overOrClosed, "closed"
+	case state.IsList() && wanted.Kind.Mutes():
+		return "This thread only counts alerts. Name the one that you mean, as in: silence orders for 2h.", "refused"
+	case !wanted.Seen.covers(b.chat.readScene(state)):
+		return changedSince, "stale"
 	}
 
-	verb := verbPick
-	if !given.Kind.Mutes() {
-		verb = verbTake
-	}
-
-	list := richtext.Detail{Title: "To choose from"}
-	for i, choice := range choices {
-		name := choice.Group.Subject().Name
-		line := richtext.T(b.chat.Cards.NameGroup(choice.Group))
-		if state, ok := b.Incident(choice.Incident); ok {
-			name = strings.Join(listNames(state), ", ")
-			line = b.chat.Cards.DescribeIncident(state)
-			choices[i].Seen = b.chat.readScene(state)
-		}
-
-		number := strconv.Itoa(i+1) + ". "
-		list.Lines = append(list.Lines, append(richtext.T(number), line...))
-
-		label := number
-		if verb == verbTake {
-			label += say.Upper(string(given.Kind)) + " "
-		}
-		label += b.tagClusterOf(choice) + shortenForButton(cmp.Or(name, "the cluster"))
-		message.Buttons = append(message.Buttons, newCommandButton(label, verb, digest(to.id), strconv.Itoa(i)))
-	}
-
-	message.Details = []richtext.Detail{list}
-	b.sendProposal(to, message, choices)
-
-	return "choice"
+	return "", ""
 }
 
 // propose says what a command would do, above the button that confirms it. A job without a period gets two buttons:
 // daily and weekly.
-func (b *batch) propose(to addressee, wanted resolvedCommand) string {
-	message, problem := b.describeResolvedCommand(&wanted)
+func (b *batch) propose(to addressee, wanted proposal) string {
+	wanted = b.prepare(wanted)
+
+	problem, _ := b.check(wanted)
 	if wanted.From != "" {
-		message = b.warnOfOtherTeams(message, wanted)
 		problem = cmp.Or(b.refusePrivate(wanted, wanted.From), problem)
 	}
 
+	var message richtext.Message
+	if problem == "" {
+		message, problem = b.describe(wanted)
+	}
 	if problem != "" {
 		b.send(to, card.Sentence(problem))
 		return "refused"
@@ -160,37 +181,82 @@ func (b *batch) propose(to addressee, wanted resolvedCommand) string {
 		verb = verbTake
 	}
 
-	choices := []resolvedCommand{wanted}
+	wanted.For = wanted.length()
+	choices := []proposal{wanted}
 	if wanted.Kind == intent.Job && wanted.Period == 0 {
-		choices = []resolvedCommand{wanted, wanted}
+		choices = []proposal{wanted, wanted}
 		choices[0].Period = intent.Daily
 		choices[1].Period = intent.Weekly
 	}
 
 	for i, choice := range choices {
-		button := newCommandButton(b.labelResolvedCommand(choice), verb, digest(to.id), strconv.Itoa(i))
-		message.Buttons = append(message.Buttons, button)
+		message.Buttons = append(message.Buttons, newCommandButton(b.word(choice).button, verb, digest(to.id), strconv.Itoa(i)))
 	}
 
-	b.sendProposal(to, message, choices)
+	b.sendChoices(to, message, choices)
 	return "proposed"
 }
 
-// sendProposal stores the choices behind a message's buttons, and sends the message.
-func (b *batch) sendProposal(to addressee, message richtext.Message, choices []resolvedCommand) {
-	stored := proposal{
-		Choices: choices,
-		Public:  to.envelope.URL == "" || to.envelope.Options.InChannel,
-		Thread:  to.envelope.ThreadTS,
-	}
-	now := b.Now
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		body, err := json.Marshal(stored)
-		if err != nil {
-			return fmt.Errorf("encoding a proposed command: %w", err)
+// carryOut does what a proposal said, unless things have changed so that it would mean something else. It returns the
+// answer, and the result for the metric.
+func (b *batch) carryOut(wanted proposal, agreed confirmation) (richtext.Message, string) {
+	return b.actForTeams(wanted, agreed.channel, func() (richtext.Message, string) {
+		if problem, result := b.check(wanted); problem != "" {
+			return card.Sentence(problem), result
 		}
-		return tx.SaveProposal(ctx, digest(to.id), now, body)
-	})
 
-	b.send(to, message)
+		state, _ := b.Incident(wanted.Incident)
+
+		switch {
+		case !wanted.Kind.Mutes():
+			return b.setOwner(state, wanted.Kind, agreed.by)
+		case wanted.isLocalSilence() && !state.IsInTrouble():
+			return card.Sentence(overOrClosed), "closed"
+		case wanted.isLocalSilence() && !b.chat.Cards.SilencesLocally(state):
+			return card.Sentence(changedSince), "stale"
+		}
+
+		done := b.word(wanted).done // it names the pages that still fire
+		if err := b.storeMute(wanted, agreed); err != nil {
+			b.chat.Log.Error("a mute was not kept", "kind", string(wanted.Kind), "error", err)
+			return card.Sentence(notStored), "not_kept"
+		}
+
+		return agreed.by.announce(done), "ok"
+	})
+}
+
+// storeMute puts a mute where its kind is kept: with the plans, with the overrides, in Alertmanager, or on its card.
+func (b *batch) storeMute(wanted proposal, agreed confirmation) error {
+	by := agreed.by
+	until := b.Now.Add(wanted.length())
+	state, _ := b.Incident(wanted.Incident)
+	muteCard := func(mute incident.Mute) { b.Step(state, incident.Muted{Mute: mute}) }
+
+	switch {
+	case wanted.Plan != nil:
+		plan := *wanted.Plan
+		plan.ID = b.chat.NewID()
+		plan.By, plan.ByID = by.String(), by.id
+		plan.At, plan.Until = b.Now, until
+		return b.AddPlan(plan)
+	case wanted.Kind.IsOverride():
+		for _, override := range wanted.listOverrides(by, b.Now) {
+			if err := b.SaveOverride(override); err != nil {
+				return err
+			}
+		}
+	case wanted.whileEmpty:
+		muteCard(incident.Mute{Kind: incident.MuteWhileEmpty, By: by.String()})
+	case wanted.isLocalSilence():
+		muteCard(incident.Mute{Kind: incident.MuteSilence, By: by.String(), Until: until})
+	case wanted.Kind == intent.Silence:
+		b.requestSilences(wanted, agreed, until)
+	case wanted.Kind == intent.NothingWrong:
+		muteCard(incident.Mute{Kind: incident.MuteNothingWrong, By: by.String(), ByID: by.id})
+	default:
+		muteCard(incident.Mute{Kind: incident.MuteResolved, By: by.String(), ByID: by.id})
+	}
+
+	return nil
 }

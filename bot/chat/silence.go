@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -100,13 +101,10 @@ const morningHour = 9
 
 // listSilencePeriods lists the lengths of a silence. The last one ends on a morning in the user's time zone.
 func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Option {
-	zone := time.UTC
-	zoneSuffix := " UTC"
-	if people, ok := ch.People.(Zoned); ok {
-		if userZone, err := people.Zone(ctx, user); err == nil {
-			zone = userZone
-			zoneSuffix = ""
-		}
+	zone := ch.findZone(ctx, user)
+	zoneSuffix := ""
+	if zone == time.UTC {
+		zoneSuffix = " UTC"
 	}
 
 	now := ch.Now().In(zone)
@@ -126,9 +124,6 @@ func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Opt
 // longestFixedSilence is the longest choice that isn't a time of day.
 const longestFixedSilence = 4 * time.Hour
 
-// maxSilence is the longest silence that the bot makes.
-const maxSilence = 48 * time.Hour
-
 // silenceEnd returns when a chosen period ends. The choice is a duration, or a Unix time.
 func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	end := now
@@ -145,62 +140,44 @@ func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	return end, nil
 }
 
-// takeSilenceForm has the silences made that a form showed.
+// takeSilenceForm stores the silence that a form showed. Unlike a typed command it also works on a card that somebody
+// has closed, whose alerts may still fire. The thread's reply confirms it.
 func (b *batch) takeSilenceForm(state incident.State, submission slack.Submission, metadata formState) {
-	if len(metadata.Silences) == 0 && !state.IsInTrouble() {
-		b.tell(submission.ID, metadata.URL, "It is over by now, so I silenced nothing.")
-		return
-	}
+	period := submission.Values[fieldPeriod]
+	end, err := silenceEnd(period, b.Now)
 
-	if submission.Values[fieldPeriod] == untilMembers {
-		b.Step(state, incident.Muted{Mute: incident.Mute{Kind: incident.MuteWhileEmpty, By: nameOrID(submission.UserName, submission.UserID)}})
-		return
+	wanted := proposal{
+		Command:    intent.Command{Kind: intent.Silence, For: end.Sub(b.Now)},
+		Incident:   state.ID,
+		Silences:   metadata.Silences,
+		comment:    richtext.Clean(submission.Values[fieldComment], maxComment),
+		whileEmpty: period == untilMembers,
 	}
+	agreed := confirmation{by: person{submission.UserName, submission.UserID}, id: submission.ID, url: metadata.URL}
 
-	end, err := silenceEnd(submission.Values[fieldPeriod], b.Now)
-	if err != nil {
-		b.tell(submission.ID, metadata.URL, "That time is over. Please press Silence again.")
-		return
+	switch {
+	case wanted.isLocalSilence() && !state.IsInTrouble():
+		b.tell(agreed.id, agreed.url, "It is over by now, so I silenced nothing.")
+	case err != nil && !wanted.whileEmpty:
+		b.tell(agreed.id, agreed.url, "That time is over. Please press Silence again.")
+	case b.storeMute(wanted, agreed) != nil:
+		b.tell(agreed.id, agreed.url, notStored)
 	}
-
-	b.requestSilence(state, silenceRequest{
-		id:      submission.ID,
-		url:     metadata.URL,
-		by:      nameOrID(submission.UserName, submission.UserID),
-		comment: richtext.Clean(submission.Values[fieldComment], maxComment),
-		end:     end,
-		sets:    metadata.Silences,
-	})
 }
 
-// silenceRequest is a silence that somebody has confirmed, by a form or a button.
-type silenceRequest struct {
-	// id is that of the form or click, and url answers it.
-	id, url     string
-	by, comment string
-	end         time.Time
-	// sets is empty where only the bot keeps the silence.
-	sets []card.Matchers
-}
-
-// requestSilence begins a silence of the bot's own, or has Alertmanager asked for one.
-func (b *batch) requestSilence(state incident.State, request silenceRequest) {
-	if len(request.sets) == 0 {
-		b.Step(state, incident.Muted{Mute: incident.Mute{Kind: incident.MuteSilence, By: request.by, Until: request.end}})
-		return
-	}
-
-	toMake := check.SilenceRequest{Form: request.id, URL: request.url}
-	for _, set := range request.sets {
-		toMake.Silences = append(toMake.Silences, alertmanager.Silence{
+// requestSilences has Alertmanager asked for a silence for each set of matchers. takeSilenceResult gets the answer.
+func (b *batch) requestSilences(wanted proposal, agreed confirmation, end time.Time) {
+	request := check.SilenceRequest{Form: agreed.id, URL: agreed.url}
+	for _, set := range wanted.Silences {
+		request.Silences = append(request.Silences, alertmanager.Silence{
 			Matchers: set,
-			Ends:     request.end,
-			By:       request.by,
-			Comment:  cmp.Or(request.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(state.ID),
+			Ends:     end,
+			By:       agreed.by.String(),
+			Comment:  cmp.Or(wanted.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(wanted.Incident),
 		})
 	}
 
-	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &toMake})
+	b.AddJob(check.Job{ID: "silence " + agreed.id, Purpose: check.PurposeSilence, Incident: wanted.Incident, Silence: &request})
 }
 
 // takeSilenceResult records the silences that Alertmanager has made, and tells the person if any failed.
@@ -222,4 +199,25 @@ func (b *batch) takeSilenceResult(result check.Silenced) {
 	}
 
 	b.tell(result.Request.Form+" trouble", result.Request.URL, text)
+}
+
+// requestExpiry has Alertmanager asked to end the silences of an incident. takeExpiry gets the answer.
+func (b *batch) requestExpiry(incidentID string, click slack.Click) {
+	expiry := &check.ExpiryRequest{Click: click.ID, URL: click.ResponseURL, By: nameOrID(click.UserName, click.UserID)}
+	b.AddJob(check.Job{ID: "expiry " + click.ID, Purpose: check.PurposeSilence, Incident: incidentID, Expiry: expiry})
+}
+
+// takeExpiry records that a silence in Alertmanager was ended, and answers whoever pressed Undo.
+func (b *batch) takeExpiry(result check.Expired) {
+	if state, ok := b.Incident(result.Incident); ok && result.Trouble == "" {
+		b.Step(state, incident.SilenceExpired{By: result.Request.By})
+	}
+
+	switch {
+	case result.Request.Click == "": // nobody pressed Undo: the incident asked for it, and asks again after a failure
+	case result.Trouble != "":
+		b.tell(result.Request.Click, result.Request.URL, "The silence may still hold. "+result.Trouble+" Please press Undo again.")
+	default:
+		b.tell(result.Request.Click, result.Request.URL, "I ended the silence in Alertmanager.")
+	}
 }

@@ -72,7 +72,7 @@ func (b *batch) listShownIn(channel string) []incident.State {
 }
 
 // describeToGate returns the gate's request for a command: the incident, subjects and teams that it concerns.
-func (b *batch) describeToGate(wanted resolvedCommand, channel string) routing.AccessRequest {
+func (b *batch) describeToGate(wanted proposal, channel string) routing.AccessRequest {
 	request := routing.AccessRequest{Channel: channel}
 
 	if state, onCard := b.Incident(wanted.Incident); onCard {
@@ -95,37 +95,32 @@ func (b *batch) describeToGate(wanted resolvedCommand, channel string) routing.A
 }
 
 // listOtherTeams returns the teams that a command acts for, other than those of the channel in which it is given.
-func (b *batch) listOtherTeams(wanted resolvedCommand, channel string) []routing.Team {
+func (b *batch) listOtherTeams(wanted proposal, channel string) []routing.Team {
 	owners := b.chat.Gate.ListOwners(b.describeToGate(wanted, channel))
 	return slices.DeleteFunc(owners, func(team routing.Team) bool { return b.chat.Config().FindTeamChannel(team) == channel })
 }
 
 // refusePrivate says why a command can't be given in a channel, "" if it can.
-func (b *batch) refusePrivate(wanted resolvedCommand, channel string) string {
+func (b *batch) refusePrivate(wanted proposal, channel string) string {
 	return b.refuse(b.describeToGate(wanted, channel))
 }
 
 // warnOfOtherTeams opens a proposal with the teams that it acts for.
-func (b *batch) warnOfOtherTeams(message richtext.Message, wanted resolvedCommand) richtext.Message {
+func (b *batch) warnOfOtherTeams(wanted proposal) string {
 	var names []string
 	for _, team := range b.listOtherTeams(wanted, wanted.From) {
 		names = append(names, team.Name)
 	}
 
-	if len(names) > 0 {
-		warning := "This concerns " + say.Fitting(len(names), "team ", "teams ") + say.List(names) + ", and I will tell them. "
-		message.Text = warning + message.Text
-		message.Summary = append(richtext.T(warning), message.Summary...)
+	if wanted.From == "" || len(names) == 0 {
+		return ""
 	}
-
-	return message
+	return "This concerns " + say.Fitting(len(names), "team ", "teams ") + say.List(names) + ", and I will tell them. "
 }
 
 // actForTeams carries a command out, unless it concerns a private team elsewhere. Other teams that it concerns are told
 // in the incident's thread, or in their channel if the command causes no reply there.
-func (b *batch) actForTeams(
-	wanted resolvedCommand, channel string, act func() (richtext.Message, string),
-) (richtext.Message, string) {
+func (b *batch) actForTeams(wanted proposal, channel string, act func() (richtext.Message, string)) (richtext.Message, string) {
 	if refusal := b.refusePrivate(wanted, channel); refusal != "" {
 		return card.Sentence(refusal), "not_allowed"
 	}
