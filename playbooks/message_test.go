@@ -75,7 +75,8 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 	resolved := view(t, restartBurst(diagnose.Confirmed, "yes"))
 	resolved.Phase, resolved.EndedAt, resolved.Resolved, resolved.Firing = wording.PhaseResolved, at.Add(4*time.Minute), 1, 0
 	open := view(t, pollBreach())
-	open.Phase, open.EndedAt, open.Still = wording.PhaseResolved, at.Add(10*time.Minute), true
+	open.Phase, open.EndedAt = wording.PhaseResolved, at.Add(10*time.Minute)
+	open.Gone, open.Course = true, wording.Course{Ailed: true, Recovered: open.EndedAt}
 	unknown := view(t, sessionDoubt())
 	unknown.Phase = wording.PhaseUnknown
 	looking := wording.View{IncidentID: "i1", Target: thrash().Target, Phase: wording.PhaseLooking, Since: at, Firing: 1}
@@ -148,7 +149,7 @@ func TestButtonsFollowTheState(t *testing.T) {
 	base := view(t, pollBreach())
 	acked, over, noStep, looking := base, base, base, base
 	acked.AckedBy = "ana"
-	over.Phase, over.Still = wording.PhaseResolved, true
+	over.Phase, over.Gone, over.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: at}
 	noStep.Step = nil
 	looking.Diagnosis, looking.Phase = nil, wording.PhaseLooking
 	for _, c := range []struct {

@@ -92,7 +92,7 @@ func fillRecovery(course *wording.Course, state incident.State) {
 	lead := state.Lead()
 	spell := &lead.Spell
 
-	course.Recovered, course.Resumed, course.AckedUntil = spell.Ended, spell.Stop.Resumed, state.AckedUntil()
+	course.Recovered, course.AckedUntil = spell.Ended, state.AckedUntil()
 
 	switch {
 	case spell.Losses.HungWith == 0:
@@ -179,7 +179,7 @@ func describeFix(state incident.State) wording.Fix {
 
 	if spell.Fix.ChangesSetting() && len(state.ListStopped()) < 2 {
 		fix.Setting, fix.Was, fix.Now = spell.Fix.Setting, spell.Fix.Was, spell.Fix.Now
-		fix.Before, fix.After = spell.Fix.Before, spell.Fix.After
+		fix.After = spell.Fix.After
 
 		// Under KIP-848 the session timeout is a setting of the group, and has another name.
 		if protocol, _ := lead.Cause().Fact("protocol"); fix.Setting == diagnose.SettingSessionTimeout && protocol.Text == "consumer" {

@@ -72,7 +72,6 @@ func describeStoppedGroup(c, lead *incident.Case) wording.StoppedGroup {
 		Trigger:         c.Spell.Losses.Trigger,
 		FollowUp:        cause.Family == diagnose.FamilyEvictionTrigger && !c.IsOutage(),
 		Reader:          c.Last.Traits.Reader,
-		Resumed:         c.Spell.Stop.Resumed,
 		Together:        cause.Class == diagnose.SlowBatch && c.Last.Traits.Members > 1 && !c.Spell.Stop.IsPartial,
 		AfterLikeChange: c.Last.After != 0 && c.Last.After == lead.Last.After,
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -56,7 +55,7 @@ func listAnswerDetails(view View) []richtext.Detail {
 	)
 
 	switch {
-	case view.IsSettled, view.Course.Blind:
+	case view.Course.Blind:
 		return overview
 	case view.isCauseEarlier(): // the evidence for the cause is in the incident's thread
 		latest := *view.latest()
@@ -94,48 +93,9 @@ func buildAnswerFooter(view View, cardFooter []richtext.Rich) []richtext.Rich {
 	return []richtext.Rich{line.spans}
 }
 
-// buildSettledAnswer answers about a group that is well, although its diagnosis still finds a past loss of members.
-// That loss and its steps belong to the incident, which the answer lists.
-func buildSettledAnswer(view View) richtext.Message {
-	finding := primary(view)
-
-	state := " is healthy now"
-	for _, health := range view.Diagnosis.Health {
-		if health.Subject == finding.Subject && health.State == diagnose.Recovering {
-			state = " is catching up"
-		}
-	}
-
-	urgency := marks[diagnose.NothingToDo]
-	if view.Step != nil {
-		urgency.words = "Follow up in working hours"
-	}
-
-	answer := richtext.Message{
-		Title:   makeTitle(urgency, nameWho(view, finding)+state),
-		Subject: buildContextLine(view, finding),
-	}
-
-	var summary lines
-	if blast := view.Diagnosis.Blast; len(blast.Groups) == 1 && blast.LagRecords >= 0 {
-		summary.now = richtext.T(health.GroupStatus{Lag: health.LagStatus{IsKnown: true, Records: blast.LagRecords}}.String())
-	}
-
-	if view.Step != nil { // no card has this group's step
-		summary.why = markSentences(describeCause(finding))
-		answer.Next, answer.Command = DescribeStep(view.Step.View)
-		answer.Step, answer.Diff = view.Step, view.Step.View.Diff
-		answer.Next = prefixStep("in working hours, ", answer.Next)
-	}
-
-	answer.Summary = summary.label()
-	answer.Text = buildNotification(view, answer)
-	return answer
-}
-
 // candidateDetail lists the likeliest causes with their fixes, unless there is nothing to fix.
 func candidateDetail(v View) (out details) {
-	if shownStep(v) != nil && !v.IsSettled {
+	if shownStep(v) != nil {
 		out.addList(v.candidates.Title, v.candidates.Lines)
 	}
 	return out

@@ -21,9 +21,6 @@ func BuildCard(view View) richtext.Message {
 	if !view.hasFindings() {
 		return buildLookingCard(view)
 	}
-	if view.IsSettled {
-		return buildSettledAnswer(view)
-	}
 
 	finding := primary(view)
 	top := chooseHeadline(view, finding)

@@ -26,7 +26,7 @@ func tellCourse(card *richtext.Message, view View, finding diagnose.Finding) {
 		tellCommonOutage(card, view, urgency)
 	case course.Brokers > 0 && Urgency(finding) != diagnose.ActNow:
 		tellRollingRestart(card, view)
-	case course.BrokerElsewhere && !view.hasEnded() && !course.Kept && !course.BetweenFlaps:
+	case course.BrokerElsewhere && !view.hasEnded():
 		tellBrokerElsewhere(card, view, urgency)
 	}
 }

@@ -53,7 +53,7 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 		return headline{text: who + " has recovered"}
 	case course.BetweenFlaps && !view.continuesLoop():
 		return past
-	case course.Kept && !course.hasRecovered():
+	case course.Kept:
 		return chooseKeptHeadline(view, finding)
 	case usesPastTense(view, finding):
 		return past
@@ -65,12 +65,7 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 // usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
 // would be false.
 func usesPastTense(view View, finding diagnose.Finding) bool {
-	hasEnded := view.Phase == PhaseResolved || view.Gone
-	if finding.Past == "" || !hasEnded {
-		return false
-	}
-
-	return shownStep(view) == nil || view.Course.Ailed
+	return finding.Past != "" && (view.Phase == PhaseResolved || view.Gone)
 }
 
 // continuesLoop reports whether the card's evictions go on, so that "keeps losing consumers" holds between two of them.

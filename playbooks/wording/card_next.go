@@ -32,15 +32,10 @@ func shownStep(view View) *richtext.StepView {
 	}
 
 	isGettingBetter := course.Kept && (course.Well || course.isFixHolding())
-	if isGettingBetter || view.commitsAfterHang() || course.RetiredBy != "" || view.Gone {
+	if isGettingBetter || view.commitsAfterHang() || course.RetiredBy != "" || view.Gone || view.Phase == PhaseResolved {
 		return nil
 	}
 	if finding.Class == "" || Urgency(finding) == diagnose.NothingToDo {
-		return nil
-	}
-
-	isWorthDoingLater := view.Still && view.Step.Safety != richtext.Look && finding.Family != diagnose.FamilyBasics
-	if view.Phase == PhaseResolved && !isWorthDoingLater {
 		return nil
 	}
 

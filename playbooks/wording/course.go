@@ -14,8 +14,6 @@ type Course struct {
 	Stopped, Recovered time.Time
 	// OwnSince is when the headline's trouble began, on a card that began with other groups or with a full cache.
 	OwnSince time.Time
-	// Resumed is when the group was seen to read again.
-	Resumed time.Time
 	// Halted is when the group last stopped; it is set until progress is measured. Moving says that the group has read
 	// a little since, or in other partitions.
 	Halted time.Time
@@ -129,8 +127,6 @@ type StoppedGroup struct {
 	Name         string
 	Since        time.Time
 	Well, Urgent bool
-	// Resumed is when it was seen to read again.
-	Resumed time.Time
 	// Unsettled says that it is not measured to be stopped any more, nor yet to be well.
 	Unsettled bool
 	// Class is that of its own verdict.
@@ -155,9 +151,9 @@ type Shared struct{ Topic, Host, Client, Coordinator string }
 type Fix struct {
 	Setting, Was, Now string
 	Mended            time.Time
-	// Before and After are observations. Confirmed says that the fault has stayed away.
-	Before, After string
-	Confirmed     bool
+	// After is what was observed after the change. Confirmed says that the fault has stayed away.
+	After     string
+	Confirmed bool
 }
 
 func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }

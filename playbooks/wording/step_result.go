@@ -3,7 +3,6 @@ package wording
 import (
 	"cmp"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -21,10 +20,6 @@ type StepResult struct {
 	Uncredited bool
 	// Before and After are the measure that the step should move. After is empty where nothing is left of it.
 	Before, After string
-	// Later is a change that came after the step, nil without one.
-	Later *diagnose.Change
-	// StillStopped is how long after the step its group was last seen stopped; 0 or less if it wasn't.
-	StillStopped time.Duration
 }
 
 // isBetter reports whether health has improved, through the step or not.

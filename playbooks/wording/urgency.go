@@ -51,7 +51,6 @@ func Urgency(f diagnose.Finding) diagnose.Urgency {
 // chooseMark returns the mark of a card's title. The first case that holds decides.
 func chooseMark(view View, finding diagnose.Finding) mark {
 	course := view.Course
-	isResolved := view.Phase == PhaseResolved
 
 	// Trouble that isn't known to be over is never green.
 	urgency := Urgency(finding)
@@ -72,13 +71,9 @@ func chooseMark(view View, finding diagnose.Finding) mark {
 		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
 	case course.RetiredBy != "":
 		return mark{greySymbol, "Silenced until it has members again"}
-	case course.hasRecovered():
+	case view.hasEnded():
 		return markEnded(view, "Over")
-	case isResolved && (course.Ailed || shownStep(view) == nil):
-		return markEnded(view, "Over")
-	case isResolved && urgency == diagnose.ActNow:
-		return marks[diagnose.Today] // the harm is over, its cause is not
-	case view.Gone && !isResolved:
+	case view.Gone:
 		return markEnded(view, "Seems over")
 	case view.describeMute() != "":
 		return view.markMuted(marks[urgency])
@@ -99,7 +94,7 @@ func describeUrgency(view View, finding diagnose.Finding, urgency diagnose.Urgen
 		return urgencyUnknown
 	case urgency == diagnose.Today && !view.Course.CatchUpBy.IsZero():
 		return "Wait until " + say.Clock(view.Course.CatchUpBy) + ": it may catch up"
-	case urgency == diagnose.Today && view.Phase != PhaseResolved:
+	case urgency == diagnose.Today:
 		return cmp.Or(explainDeadline(view, finding), usual)
 	}
 

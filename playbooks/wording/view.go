@@ -44,9 +44,8 @@ type View struct {
 	IncidentID string
 	Target     diagnose.Target
 	Phase      Phase
-	// Gone says that the problem isn't seen any more, though the alert still fires. Still
-	// says that it was seen again after the alert's end.
-	Gone, Still bool
+	// Gone says that the problem isn't seen any more, though the alert may still fire.
+	Gone bool
 	// Course is what an incident has been through; zero for an answer.
 	Course Course
 	// Situation is what playbooks.Set.Fill goes by besides the diagnosis.
@@ -59,8 +58,6 @@ type View struct {
 	Latest *diagnose.Diagnosis
 	// Urgency is the incident's own. Where it is empty, that of Diagnosis holds.
 	Urgency diagnose.Urgency
-	// IsSettled says that all that Diagnosis still finds belongs to an incident which is over.
-	IsSettled bool
 	// Trouble is a safe sentence on why there is no diagnosis.
 	Trouble string
 	Step    *richtext.Step
