@@ -28,24 +28,28 @@ func askAbout(v wording.View, text string) richtext.Message {
 // inPhases changes a firing view into each of the others.
 var inPhases = map[string]func(*wording.View){
 	"firing":  func(*wording.View) {},
-	"ailing":  func(v *wording.View) { v.Course.Ailed = true },
+	"ailing":  func(v *wording.View) { v.Course.Stage = wording.StageUnwell },
 	"pending": func(v *wording.View) { v.Phase, v.Diagnosis = wording.PhaseLooking, nil },
 	"failed": func(v *wording.View) {
 		v.Phase, v.Diagnosis, v.Trouble = wording.PhaseLooking, nil, "Prometheus didn't answer."
 	},
-	"blind":   func(v *wording.View) { v.Course = wording.Course{Ailed: true, Blind: true} },
+	"blind":   func(v *wording.View) { v.Course = wording.Course{Stage: wording.StageUnseen} },
 	"no news": func(v *wording.View) { v.Phase = wording.PhaseUnknown },
-	"better":  func(v *wording.View) { v.Course = wording.Course{Ailed: true, Well: true, Kept: true} },
-	"loop":    func(v *wording.View) { v.Course, v.Occurrence = wording.Course{Ailed: true, Flapping: true}, 3 },
+	"better": func(v *wording.View) {
+		v.Course = wording.Course{Stage: wording.StageWell, Past: wording.Past{Kept: true}}
+	},
+	"loop": func(v *wording.View) {
+		v.Course, v.Occurrence = wording.Course{Stage: wording.StageUnwell, Past: wording.Past{Flapping: true}}, 3
+	},
 	"common": func(v *wording.View) {
-		v.Course = wording.Course{Ailed: true, Groups: []wording.StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
+		v.Course = wording.Course{Stage: wording.StageUnwell, Groups: []wording.StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
 	},
 	"ended": func(v *wording.View) { v.Phase, v.EndedAt = wording.PhaseResolved, v.LastLook },
 	"over": func(v *wording.View) {
-		v.Phase, v.Gone, v.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: v.LastLook}
+		v.Phase, v.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastLook}}
 	},
 	"fixed": func(v *wording.View) {
-		v.Phase, v.Gone, v.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: v.LastLook, Fix: wording.Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
+		v.Phase, v.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastLook}, Fix: wording.Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
 	},
 }
 

@@ -47,7 +47,7 @@ func TestOnlyARedCardThatWaitsSaysSo(t *testing.T) {
 		diagnosis := evicted(diagnose.SessionTimeout, diagnose.Likely, facts...)
 		diagnosis.Findings[0].Urgency = urgency
 
-		view := wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis, Course: wording.Course{Ailed: true}}
+		view := wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis, Course: wording.Course{Stage: wording.StageUnwell}}
 		return defaultSet(t).Fill(view, nil)
 	}
 

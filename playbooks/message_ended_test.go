@@ -64,8 +64,8 @@ func TestACardCountsItsLostConsumersToTheEnd(t *testing.T) {
 	view := viewOfHang(t, "a")
 	lostAt := view.Diagnosis.At
 
-	view.Phase, view.Gone = wording.PhaseResolved, true
-	view.Course = wording.Course{Ailed: true, Recovered: lostAt, Losses: wording.Losses{AwayAtEnd: 4}}
+	view.Phase = wording.PhaseResolved
+	view.Course = wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: lostAt}, Losses: wording.Losses{AwayAtEnd: 4}}
 	if got := wording.Root(view).Summary.String(); !strings.Contains(got, "It recovered with 4 consumers fewer than before.") {
 		t.Errorf("at the end: %q", got)
 	}

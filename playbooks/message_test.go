@@ -76,7 +76,7 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 	resolved.Phase, resolved.EndedAt, resolved.Resolved, resolved.Firing = wording.PhaseResolved, at.Add(4*time.Minute), 1, 0
 	open := view(t, pollBreach())
 	open.Phase, open.EndedAt = wording.PhaseResolved, at.Add(10*time.Minute)
-	open.Gone, open.Course = true, wording.Course{Ailed: true, Recovered: open.EndedAt}
+	open.Course = wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: open.EndedAt}}
 	unknown := view(t, sessionDoubt())
 	unknown.Phase = wording.PhaseUnknown
 	looking := wording.View{IncidentID: "i1", Target: thrash().Target, Phase: wording.PhaseLooking, Since: at, Firing: 1}
@@ -89,7 +89,7 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 	partly := view(t, pollBreach())
 	partly.Phase, partly.Firing, partly.Resolved = wording.PhasePartly, 2, 3
 	vanished := view(t, pollBreach())
-	vanished.Gone = true
+	vanished.Course.Stage = wording.StageCleared
 	answer := view(t, sessionDoubt())
 	answer.IncidentID, answer.AnswerID, answer.Since = "", "a1", time.Time{}
 	for name, m := range map[string]richtext.Message{
@@ -149,7 +149,7 @@ func TestButtonsFollowTheState(t *testing.T) {
 	base := view(t, pollBreach())
 	acked, over, noStep, looking := base, base, base, base
 	acked.AckedBy = "ana"
-	over.Phase, over.Gone, over.Course = wording.PhaseResolved, true, wording.Course{Ailed: true, Recovered: at}
+	over.Phase, over.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: at}}
 	noStep.Step = nil
 	looking.Diagnosis, looking.Phase = nil, wording.PhaseLooking
 	for _, c := range []struct {

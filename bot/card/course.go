@@ -15,155 +15,215 @@ import (
 // reading the present.
 func describeCourse(state incident.State) wording.Course {
 	lead := state.Lead()
-	spell, last := &lead.Spell, &lead.Last
+	stage := findStage(state)
 
 	course := wording.Course{
-		Ailed:             spell.IsTroubled(),
-		Flapping:          spell.Flaps.IsFlapping(),
-		Times:             lead.CountTimes(),
-		Stopped:           spell.Stopped,
-		PeakLag:           state.PeakLag(),
-		Empty:             last.Sign.Kind == diagnose.SignUnread,
-		Evictions:         spell.Losses.Evictions,
-		Fix:               describeFix(state),
-		BrokersOffline:    last.Traits.Offline,
+		Stage:             stage,
+		Past:              describePast(state, stage),
+		Present:           describePresent(lead, stage),
+		Brokers:           describeBrokers(state),
+		Losses:            describeLosses(state, stage),
 		UnexplainedAlerts: state.ListUnexplainedAlerts(),
+		Retirement:        findRetirement(state),
 	}
 
-	isNotRetired := func(c *incident.Case) bool { return c.Spell.IsTroubled() && !c.Last.Retired }
-	course.Retired = course.Ailed && len(state.ListCases(isNotRetired)) == 0
-	course.Excused = course.Retired && last.Sign.Kind == diagnose.SignBetweenRuns
-	course.NewLevel = course.Retired && last.Sign.Kind == diagnose.SignNewLevel
-
-	switch {
-	case lead.IsInTrouble():
-		fillTrouble(&course, state)
-	case course.Ailed:
-		fillRecovery(&course, state)
-	case lead.IsHeldUp() && lead.Cause().Class == diagnose.BrokerDown:
-		course.BrokerElsewhere, course.Lead, course.Partial = true, lead.Subject.Name, last.Traits.Partial
+	if lead.Subject.IsGroup() {
+		course.Group = lead.Subject.Name
+	}
+	if len(course.Brokers.ToFix) == 0 { // until then, no change waits to be confirmed
+		course.Fix = describeFix(state)
+	}
+	if course.Past.Kept && !hasSeveralStopped(state) { // the diagnosis that tells of them isn't shown
+		course.Company.Rebalances = lead.Last.Rebalances
 	}
 
 	if closure := state.Closure(); closure != nil {
 		course.Closure = history.DescribeClosure(*closure)
 	}
 	if mute := lead.FindMute(incident.MuteWhileEmpty); mute != nil {
-		course.RetiredBy = mute.By
+		course.SilencedBy = mute.By
+	}
+	if stage == wording.StageOver {
+		course.AckedUntil = state.AckedUntil()
 	}
 
-	fillBrokers(&course, state)
 	fillGroups(&course, state)
 	return course
 }
 
-// fillBrokers adds how far a rolling restart has come, and how each broker's fetch session cache is doing.
-func fillBrokers(course *wording.Course, state incident.State) {
+// findStage decides how far the trouble of an incident's lead has come. The first case that holds decides.
+func findStage(state incident.State) wording.Stage {
 	lead := state.Lead()
-	if back, all, ok := lead.RollingRestart(); ok {
-		course.BrokersBack, course.Brokers = back, all
+	spell := &lead.Spell
+
+	// An alert's end alone doesn't show that the problem has gone.
+	isCleared := !lead.IsWaiting() && !lead.IsOpen() && !spell.Ended.Equal(state.Ended)
+
+	switch {
+	case !spell.IsTroubled() && isCleared:
+		return wording.StageCleared
+	case !spell.IsTroubled():
+		return wording.StageReported
+	case !lead.IsOpen():
+		return wording.StageOver
+	case lead.Blind == incident.BlindSources:
+		return wording.StageUnseen
+	case lead.Blind == incident.BlindBrokers:
+		return wording.StageHeldUp
+	case lead.Blind == incident.BlindReconnecting:
+		return wording.StageReconnecting
+	case spell.IsBetweenFlaps():
+		return wording.StageBetweenFlaps
+	case spell.IsWell() && spell.Losses.Missing.MayHang:
+		return wording.StageStillHangs
+	case spell.IsWell() && !lead.IsRefillingCache():
+		return wording.StageWell
+	case isKept(lead) && lead.IsUnconfirmed() && !hasSeveralStopped(state):
+		return wording.StageUnconfirmed
 	}
 
-	course.BrokerFindings = lead.ListCaches()
+	return wording.StageUnwell
+}
+
+// isKept reports whether a case's trouble goes on under the cause of an earlier diagnosis.
+func isKept(c *incident.Case) bool { return c.IsInTrouble() && !c.IsCurrent() }
+
+// hasSeveralStopped reports whether more than one group has stopped. The card then says little of any single one.
+func hasSeveralStopped(state incident.State) bool { return len(state.ListStopped()) > 1 }
+
+// findRetirement says why none of an incident's subjects needs anybody, if that is so without a fix.
+func findRetirement(state incident.State) wording.Retirement {
+	isNotRetired := func(c *incident.Case) bool { return c.Spell.IsTroubled() && !c.Last.Retired }
+	sign := state.Lead().Last.Sign
+
+	switch {
+	case !state.IsTroubled(), len(state.ListCases(isNotRetired)) > 0:
+		return ""
+	case sign.Kind == diagnose.SignBetweenRuns:
+		return wording.RetiredBetweenRuns
+	case sign.Kind == diagnose.SignNewLevel:
+		return wording.RetiredNewLevel
+	}
+
+	return wording.RetiredUnused
+}
+
+func describePast(state incident.State, stage wording.Stage) wording.Past {
+	lead := state.Lead()
+	spell := &lead.Spell
+
+	past := wording.Past{
+		Stopped:        spell.Stopped,
+		PeakLag:        state.PeakLag(),
+		Times:          lead.CountTimes(),
+		Flapping:       spell.Flaps.IsFlapping(),
+		PartitionsVary: spell.PartitionsVary && lead.IsInTrouble(),
+		Kept:           isKept(lead),
+	}
+
+	if stage == wording.StageOver {
+		past.Recovered = spell.Ended
+	}
+	if past.Kept {
+		past.Outlasted = lead.Advised() != spell.Cause
+		past.Relapsed = spell.Improved.After(spell.Cause.At) && !spell.IsWell() && lead.Last.Sign.Since.After(spell.Cause.At)
+		past.Restarted = (lead.WasRestarted() && !past.Outlasted) || hasLeftSince(lead.Advised(), lead.Last.Traits.Left)
+	}
+
+	return past
+}
+
+func describePresent(lead *incident.Case, stage wording.Stage) wording.Reading {
+	last, stop := &lead.Last, &lead.Spell.Stop
+
+	present := wording.Reading{
+		Members:    last.Traits.Members,
+		Lag:        last.Traits.Lag,
+		Wait:       last.Traits.Wait,
+		LagUnknown: last.Traits.LagUnknown,
+		Partial:    last.Traits.Partial,
+		Empty:      last.Sign.Kind == diagnose.SignUnread,
+	}
+	if last.Traits.Measured {
+		present.MeasuredAt = last.At
+	}
+
+	if stage == wording.StageOver && last.Sign.Kind == diagnose.SignBehind && last.Sign.State == diagnose.Recovering {
+		present.Backlog = last.Sign.Records
+	}
+	if !lead.IsInTrouble() {
+		return present
+	}
+
+	present.Deadline = lead.Spell.Deadline
+	if stop.Holds() {
+		present.Halted, present.Moving = stop.Since, stop.Moves > 0 || stop.IsPartial
+	}
+	if isKept(lead) {
+		present.Sign, present.CatchUpBy = findPresentSign(lead), lead.CatchUpBy()
+	}
+
+	return present
+}
+
+// describeLosses returns which consumers the leading group has lost, and which of them are still away.
+func describeLosses(state incident.State, stage wording.Stage) wording.Losses {
+	lead := state.Lead()
+	known, traits := &lead.Spell.Losses, &lead.Last.Traits
+	losses := wording.Losses{Evictions: known.Evictions, Looped: known.Gap > 0}
+
+	switch {
+	case lead.IsInTrouble():
+		losses.Last = lead.FindFurtherLoss()
+		if away := known.Missing; !away.At.IsZero() && traits.Measured {
+			losses.Away = wording.AwayConsumer{Name: away.Consumer, Host: away.Host, Since: away.At, MembersBefore: away.MembersBefore}
+		}
+	case stage != wording.StageOver:
+	case known.HungWith == 0:
+		losses.AwayAtEnd = known.Fewer
+	case !hasSeveralStopped(state) && traits.Members > 0:
+		losses.HungAtEnd = max(0, known.HungWith-traits.Members)
+	}
+
+	return losses
+}
+
+// describeBrokers returns how far a rolling restart has come, and how each broker's fetch session cache is doing.
+func describeBrokers(state incident.State) wording.Brokers {
+	lead := state.Lead()
+
+	brokers := wording.Brokers{
+		Offline:         lead.Last.Traits.Offline,
+		Caches:          lead.ListCaches(),
+		OutageElsewhere: !lead.Spell.IsTroubled() && lead.IsHeldUp() && lead.Cause().Class == diagnose.BrokerDown,
+	}
+	if back, all, ok := lead.RollingRestart(); ok {
+		brokers.Back, brokers.Rolling = back, all
+	}
+
 	caches := state.ListCases(func(c *incident.Case) bool { return c.Fault == incident.FaultCache && !c.IsWaiting() })
 	if len(caches) == 0 {
-		course.BrokerFindings = slices.DeleteFunc(course.BrokerFindings, diagnose.NeedsMoreCacheSlots)
 		hasLostAlert := slices.ContainsFunc(lead.Alerts, func(alert incident.Alert) bool { return alert.Occurrence == 0 })
-		course.CacheElsewhere = hasLostAlert || len(course.BrokerFindings) < len(lead.ListCaches())
-		return
+		brokers.CacheElsewhere = hasLostAlert || slices.ContainsFunc(brokers.Caches, diagnose.NeedsMoreCacheSlots)
+		brokers.Caches = slices.DeleteFunc(brokers.Caches, diagnose.NeedsMoreCacheSlots)
+		return brokers
 	}
 
 	if !caches[0].IsInTrouble() {
-		return
+		return brokers
 	}
 
 	all := caches[0].Spell.Brokers.Slots
 	for _, slots := range all {
 		switch {
 		case slots.NeedsMore():
-			course.BrokersToFix = append(course.BrokersToFix, slots.Broker.Name)
-			course.Fix = wording.Fix{} // no change waits to be confirmed yet
+			brokers.ToFix = append(brokers.ToFix, slots.Broker.Name)
 		case slots.HasFix(all):
-			course.BrokersFixed = append(course.BrokersFixed, slots.Broker.Name)
-		}
-	}
-}
-
-func fillRecovery(course *wording.Course, state incident.State) {
-	lead := state.Lead()
-	spell := &lead.Spell
-
-	course.Recovered, course.AckedUntil = spell.Ended, state.AckedUntil()
-
-	switch {
-	case spell.Losses.HungWith == 0:
-		course.Losses.AwayAtEnd = spell.Losses.Fewer
-	case len(state.ListStopped()) < 2 && lead.Last.Traits.Members > 0:
-		course.Missing = max(0, spell.Losses.HungWith-lead.Last.Traits.Members)
-	}
-
-	if sign := lead.Last.Sign; sign.Kind == diagnose.SignBehind && sign.State == diagnose.Recovering {
-		course.Backlog = sign.Records
-	}
-}
-
-func fillTrouble(course *wording.Course, state incident.State) {
-	lead := state.Lead()
-	spell, last := &lead.Spell, &lead.Last
-
-	course.Blind = lead.Blind == incident.BlindSources
-	course.BehindBrokers, course.BrokersReturned = lead.IsHeldUp(), lead.Blind == incident.BlindReconnecting
-	course.BetweenFlaps, course.Deadline, course.PartitionsVary = spell.IsBetweenFlaps(), spell.Deadline, spell.PartitionsVary
-
-	if last.Traits.Measured {
-		course.LastMeasured = wording.Figures{At: last.At, Members: last.Traits.Members, Lag: last.Traits.Lag, LagUnknown: last.Traits.LagUnknown}
-	}
-
-	course.Losses.Last = lead.FindFurtherLoss()
-	if missing := spell.Losses.Missing; !missing.At.IsZero() && last.Traits.Measured {
-		course.Losses.Away = wording.AwayConsumer{
-			Name:          missing.Consumer,
-			Host:          missing.Host,
-			Since:         missing.At,
-			Members:       last.Traits.Members,
-			MembersBefore: missing.MembersBefore,
+			brokers.Fixed = append(brokers.Fixed, slots.Broker.Name)
 		}
 	}
 
-	course.StillHangs = spell.IsWell() && spell.Losses.Missing.MayHang
-	course.Well = course.BetweenFlaps || (spell.IsWell() && !course.StillHangs && !lead.IsRefillingCache())
-
-	if spell.Stop.Holds() {
-		course.Halted, course.Moving = spell.Stop.Since, spell.Stop.Moves > 0 || spell.Stop.IsPartial
-	}
-	if !lead.IsCurrent() {
-		fillPresent(course, state)
-	}
-}
-
-// fillPresent adds the last reading to the course of a card that keeps an earlier diagnosis.
-func fillPresent(course *wording.Course, state incident.State) {
-	lead := state.Lead()
-	spell, traits := &lead.Spell, &lead.Last.Traits
-
-	course.Kept = true
-	if lead.Subject.IsGroup() {
-		course.Lead = lead.Subject.Name
-	}
-
-	course.Sign = findPresentSign(lead)
-	course.Lag, course.LagUnknown, course.Wait = traits.Lag, traits.LagUnknown, traits.Wait
-	course.Members, course.Measured, course.Partial = traits.Members, traits.Measured, traits.Partial
-
-	course.Unconfirmed = lead.IsUnconfirmed() && len(state.ListStopped()) < 2
-	course.Looped = spell.Losses.Gap > 0
-	course.CatchUpBy = lead.CatchUpBy()
-	course.Outlasted = lead.Advised() != spell.Cause
-	course.Relapsed = spell.Improved.After(spell.Cause.At) && !spell.IsWell() && lead.Last.Sign.Since.After(spell.Cause.At)
-	course.Restarted = (lead.WasRestarted() && !course.Outlasted) || hasLeftSince(lead.Advised(), traits.Left)
-
-	if len(state.ListStopped()) < 2 { // the diagnosis that tells of them isn't shown
-		course.Company.Rebalances = lead.Last.Rebalances
-	}
+	return brokers
 }
 
 // describeFix returns what has fixed an incident's trouble, and since when. A shared card names no setting.
@@ -177,7 +237,7 @@ func describeFix(state incident.State) wording.Fix {
 		fix.Mended = time.Time{}
 	}
 
-	if spell.Fix.ChangesSetting() && len(state.ListStopped()) < 2 {
+	if spell.Fix.ChangesSetting() && !hasSeveralStopped(state) {
 		fix.Setting, fix.Was, fix.Now = spell.Fix.Setting, spell.Fix.Was, spell.Fix.Now
 		fix.After = spell.Fix.After
 

@@ -119,7 +119,7 @@ func (w *Writer) NameGroups(refs []routing.Ref) string {
 // ReadBeginning returns the time that an incident's card gives after "since".
 func (w *Writer) ReadBeginning(state incident.State) time.Time {
 	began, _ := state.Span()
-	return cmp.Or(describeCourse(state).OwnSince, began)
+	return cmp.Or(describeCourse(state).Past.OwnSince, began)
 }
 
 // nameAlert names an alert with its severity.

@@ -35,7 +35,7 @@ func fillGroups(course *wording.Course, state incident.State) {
 
 	if len(remaining) < 2 {
 		if len(state.Cases) > 1 && lead.IsInTrouble() {
-			course.OwnSince = lead.Spell.Began
+			course.Past.OwnSince = lead.Spell.Began
 		}
 		return
 	}

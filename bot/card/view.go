@@ -39,7 +39,6 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 		Latest:    lead.Latest,
 		Trouble:   state.Check.Failure,
 		Urgency:   lead.Cause().Urgency,
-		Gone:      isGone(state),
 		Course:    describeCourse(state),
 
 		LastLook: state.Check.Last,
@@ -95,13 +94,6 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 	view.LastAnswer = describeLastAnswer(state, view.Situation)
 
 	return view
-}
-
-// isGone reports whether a check has found the trouble over. An alert's end alone doesn't show that.
-func isGone(state incident.State) bool {
-	lead := state.Lead()
-	endedWithAlert := !lead.Spell.IsTroubled() && lead.Spell.Ended.Equal(state.Ended)
-	return !state.IsList() && !lead.IsWaiting() && !lead.IsOpen() && !endedWithAlert
 }
 
 // describeLastAnswer words the answer that has picked the step. One about an earlier loss may not have counted.

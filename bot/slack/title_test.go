@@ -70,11 +70,11 @@ func drawCard(r *rand.Rand, groups int) titledCard {
 	}
 	switch r.IntN(6) {
 	case 0:
-		v.Phase, v.Course.Ailed, v.Course.Stopped, v.Course.Recovered = wording.PhaseResolved, true, then, now
+		v.Phase, v.Course.Stage, v.Course.Past = wording.PhaseResolved, wording.StageOver, wording.Past{Stopped: then, Recovered: now}
 	case 1:
 		v.Inhibited = true
 	case 2:
-		v.Course.RetiredBy = "anna"
+		v.Course.SilencedBy = "anna"
 	}
 	return titledCard{v, slices.Min(names)}
 }
@@ -135,7 +135,7 @@ func TestPhoneShowsUrgencyAndFirstSubject(t *testing.T) {
 func TestCommonCardLosesNoName(t *testing.T) {
 	names := []string{"prod.payments.ledger-projection.v2", "prod.payments.refund-dispatcher.v2", "prod.payments.settlement-service.v2"}
 	v := drawCard(rand.New(rand.NewPCG(1, 1)), 0).view
-	v.Phase, v.Course = wording.PhaseResolved, wording.Course{Ailed: true, Recovered: v.LastLook}
+	v.Phase, v.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastLook}}
 	for _, name := range names {
 		v.Course.Groups = append(v.Course.Groups, wording.StoppedGroup{Name: name, Since: v.LastLook.Add(-12 * time.Minute), Well: true})
 	}

@@ -17,10 +17,14 @@ func (v View) withPast() View {
 	finding := primary(v)
 	v.LastAnswer = describeGivenAnswer(finding, v.Situation)
 
-	if v.tellsRecoveredLoss() {
-		v.Course.Recovered = eviction.ReadTime(finding, eviction.FactRecoveredAt)
-		v.Course.Fix.Mended = eviction.ReadTime(finding, eviction.FactRedeployedAt)
+	if !v.tellsRecoveredLoss() {
+		return v
 	}
+
+	if recovered := eviction.ReadTime(finding, eviction.FactRecoveredAt); !recovered.IsZero() {
+		v.Course.Stage, v.Course.Past.Recovered = StagePastLoss, recovered
+	}
+	v.Course.Fix.Mended = eviction.ReadTime(finding, eviction.FactRedeployedAt)
 
 	return v
 }

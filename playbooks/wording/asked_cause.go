@@ -15,7 +15,7 @@ import (
 
 // describeCause returns the finding's headline, in the past tense where the card no longer shows it.
 func (a answerer) describeCause() string {
-	if a.isOver() || a.view.Course.Kept {
+	if a.isOver() || a.view.Course.Past.Kept {
 		return richtext.AsSentence(cmp.Or(a.finding.Past, a.finding.Headline))
 	}
 	return richtext.AsSentence(a.finding.Headline)

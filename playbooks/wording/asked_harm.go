@@ -70,7 +70,7 @@ func (a answerer) isOfFetchSessions() bool {
 // hasMeasuredGroup reports whether the subject is a group whose offsets were followed.
 func (a answerer) hasMeasuredGroup() bool {
 	health, found := a.findHealth(a.finding.Subject)
-	if !found || !isGroupSubject(health.Subject) || a.stage == stageUnseen {
+	if !found || !isGroupSubject(health.Subject) || a.standing == standingUnseen {
 		return false
 	}
 

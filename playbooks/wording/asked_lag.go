@@ -29,7 +29,7 @@ func (a answerer) findHealth(subject string) (diagnose.Health, bool) {
 // findLagSign returns the newest sign that the subject's records wait.
 func (a answerer) findLagSign() (diagnose.Sign, bool) {
 	signs := []diagnose.Sign{a.Latest}
-	if !a.view.Course.Kept && !a.isOver() {
+	if !a.view.Course.Past.Kept && !a.isOver() {
 		health, _ := a.findHealth(a.finding.Subject)
 		signs = append(signs, health.Signs...)
 	}
@@ -52,7 +52,7 @@ func (a answerer) describeLag() string {
 
 	// A current diagnosis of one group has the whole group's lag, which the card shows too.
 	lag := sign.Lag()
-	if a.view.Diagnosis != nil && !a.view.Course.Kept {
+	if a.view.Diagnosis != nil && !a.view.Course.Past.Kept {
 		if blast := a.view.Diagnosis.Blast; len(blast.Groups) == 1 && blast.LagRecords > 0 {
 			lag = blast.LagRecords
 		}
@@ -84,9 +84,9 @@ func (a answerer) describeLag() string {
 
 func (a answerer) answerLag() reply {
 	switch {
-	case a.stage == stageUnseen:
+	case a.standing == standingUnseen:
 		return replyWith("I don't know:", unseenNow)
-	case a.stage == stageRetired:
+	case a.standing == standingRetired:
 		return a.asOpenQuestion().answerFixed()
 	}
 
@@ -102,14 +102,14 @@ func (a answerer) answerLag() reply {
 		reading := replyWith("Lag of", groups, "was", records, "at", say.Clock(latest.At)+".")
 
 		trend := richtext.T("I have no trend for it.")
-		if a.stage != stageOngoing {
+		if a.standing != standingOngoing {
 			trend = a.asOpenQuestion().answerFixed().lead
 		}
 
 		return reply{lead: richtext.JoinSentences(reading.lead, trend)}
 	}
 
-	if a.stage != stageOngoing || a.view.Course.Kept {
+	if a.standing != standingOngoing || a.view.Course.Past.Kept {
 		return a.asOpenQuestion().answerFixed()
 	}
 	return replyWith("I don't know: I have measured no lag and no trend for this incident.", a.headline())
@@ -121,9 +121,9 @@ func (a answerer) answerUntil() reply {
 	isCatchingUp := sign.Kind == diagnose.SignBehind && sign.PerMinute < 0 && !sign.Due.IsZero()
 
 	switch {
-	case isCatchingUp && a.stage != stageUnseen:
+	case isCatchingUp && a.standing != standingUnseen:
 		return replyWith("At this pace it catches up by itself at about", say.Clock(sign.Due)+".", a.describeLag())
-	case a.stage != stageOngoing:
+	case a.standing != standingOngoing:
 		return a.asOpenQuestion().answerFixed()
 	case a.isHarmless():
 		return replyWith("It needs nobody, and should end by itself; I can't say when.", a.headline())

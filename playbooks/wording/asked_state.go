@@ -12,49 +12,50 @@ import (
 
 // The answers on how an incident stands: urgency, recovery, and who is on it.
 
-// stage is how far an incident has come, as its card shows it. From stageEnded on, it is over.
-type stage int
+// standing is what an answer says of the incident as a whole. It sums up the card's [Stage], its alerts and its urgency.
+// From standingEnded on, the incident is over.
+type standing int
 
 const (
-	stageOngoing stage = iota
-	// stageUnseen: the latest check measured nothing, or the alert's sender has gone quiet.
-	stageUnseen
-	stageFlapping
-	// stageBetter: the latest check found it healthy, but the recovery isn't confirmed.
-	stageBetter
-	// stageEnded: the alert or its cause is gone, and no health was measured that could recover.
-	stageEnded
-	stageRecovered
-	// stageFixed: it has recovered, and stayed well after a fix.
-	stageFixed
-	// stageRetired: nothing was fixed, but the subject needs nobody; see [describeRetired].
-	stageRetired
+	standingOngoing standing = iota
+	// standingUnseen: the latest check measured nothing, or the alert's sender has gone quiet.
+	standingUnseen
+	standingFlapping
+	// standingBetter: the latest check found it healthy, but the recovery isn't confirmed.
+	standingBetter
+	// standingEnded: the alert or its cause is gone, and no health was measured that could recover.
+	standingEnded
+	standingRecovered
+	// standingFixed: it has recovered, and stayed well after a fix.
+	standingFixed
+	// standingRetired: nothing was fixed, but the subject needs nobody; see [describeRetired].
+	standingRetired
 )
 
-func (a answerer) findStage() stage {
+func (a answerer) findStanding() standing {
 	course := a.view.Course
 
 	switch {
-	case course.Retired:
-		return stageRetired
-	case course.Fix.Confirmed && course.hasRecovered():
-		return stageFixed
-	case course.hasRecovered():
-		return stageRecovered
-	case course.Blind, a.view.Phase == PhaseUnknown:
-		return stageUnseen
-	case course.Flapping:
-		return stageFlapping
-	case course.Well && !a.isUrgent():
-		return stageBetter
-	case a.view.Phase == PhaseResolved, a.view.Gone:
-		return stageEnded
+	case course.isRetired():
+		return standingRetired
+	case course.Fix.Confirmed && course.Stage.hasRecovered():
+		return standingFixed
+	case course.Stage.hasRecovered():
+		return standingRecovered
+	case course.Stage == StageUnseen, a.view.Phase == PhaseUnknown:
+		return standingUnseen
+	case course.Past.Flapping:
+		return standingFlapping
+	case course.Stage.isWell() && !a.isUrgent():
+		return standingBetter
+	case a.view.isGone():
+		return standingEnded
 	}
 
-	return stageOngoing
+	return standingOngoing
 }
 
-func (a answerer) isOver() bool { return a.stage >= stageEnded }
+func (a answerer) isOver() bool { return a.standing >= standingEnded }
 
 // isUrgent reports whether the card says Act now, or would without planned work.
 func (a answerer) isUrgent() bool { return a.card.Urgency == diagnose.ActNow }
@@ -65,12 +66,12 @@ func (a answerer) isHarmless() bool { return !a.isOver() && a.card.Urgency == di
 // needsNoFix reports whether a cause was named that is harmless. Finding nothing is no such cause.
 func (a answerer) needsNoFix() bool {
 	namesCause := a.finding.Class.Decides() && a.finding.Class != diagnose.Quiet
-	return namesCause && Urgency(a.finding) == diagnose.NothingToDo && !a.view.Course.Ailed
+	return namesCause && Urgency(a.finding) == diagnose.NothingToDo && !a.view.Course.Stage.isMeasured()
 }
 
 // mayMissMember reports whether the group is well, though its lost member was not seen to return.
 func (a answerer) mayMissMember() bool {
-	isWell := a.isOver() || a.stage == stageBetter
+	isWell := a.isOver() || a.standing == standingBetter
 	return isWell && wentOnWithoutMember(a.finding) && !a.view.Course.Fix.wasMade()
 }
 
@@ -81,7 +82,7 @@ const (
 
 // describeRetirement says why the group needs nobody although it doesn't read.
 func (a answerer) describeRetirement() string {
-	headline, _ := describeRetired(a.view.Course, "the group")
+	headline, _ := describeRetired(a.view.Course.Retirement, "the group")
 	return headline + ". Nothing was fixed."
 }
 
@@ -103,7 +104,7 @@ func (a answerer) answerSleep() reply {
 		return replyWith(a.confirm(false, "this needs somebody now."), a.headline()).andNext()
 	case !a.hasDiagnosis():
 		return reply{lead: richtext.JoinSentences(a.answerWithoutDiagnosis().lead, richtext.T(a.describeSeverity()))}
-	case a.stage == stageUnseen:
+	case a.standing == standingUnseen:
 		return replyWith("I don't know:", unseenNow, a.describeSeverity())
 	case a.isOver():
 		return a.answerSleepWhenOver()
@@ -114,9 +115,9 @@ func (a answerer) answerSleep() reply {
 
 func (a answerer) answerSleepWhenOver() reply {
 	switch {
-	case a.stage == stageRetired:
+	case a.standing == standingRetired:
 		return replyWith("It can wait if that was meant:", a.describeRetirement())
-	case a.stage == stageEnded && !a.finding.Class.Decides():
+	case a.standing == standingEnded && !a.finding.Class.Decides():
 		return replyWith("I don't know: the alert has ended, but I never found its cause.")
 	case a.hasStep:
 		return replyWith(a.confirm(true, "it is over for now."),
@@ -140,7 +141,7 @@ func (a answerer) answerSleepWhileOpen() reply {
 		return replyWith(a.confirm(false, "something else that I found needs somebody now:"), richtext.AsSentence(urgentOther))
 	case len(course.UnexplainedAlerts) > 0:
 		return replyWith("I don't know:", sayUnexplained(course.UnexplainedAlerts), a.headline())
-	case a.stage == stageBetter && course.Kept:
+	case a.standing == standingBetter && course.Past.Kept:
 		return replyWith("Too early to tell:", looksBetter, a.describeWatch())
 	case isHarmUnknown:
 		return replyWith("I don't know: I can't tell yet how much harm it does.", a.describeSeverity()).andNext()
@@ -150,10 +151,10 @@ func (a answerer) answerSleepWhileOpen() reply {
 		return replyWith(a.confirm(true, "there is nothing to do."), a.headline(), a.describeDoubt(), a.describeWatch())
 	case a.finding.Class == diagnose.OffsetRewound:
 		return replyWith("It can wait only if processing records twice does no harm.").andNext()
-	case course.Empty && describeDeadline(a.view) == "":
+	case course.Present.Empty && describeDeadline(a.view) == "":
 		return replyWith("It can wait only if nobody needs this group now: it has no consumers.").andNext()
-	case !course.CatchUpBy.IsZero():
-		return replyWith("Too early to tell: it reads again, and I'll know by", say.Clock(course.CatchUpBy),
+	case !course.Present.CatchUpBy.IsZero():
+		return replyWith("Too early to tell: it reads again, and I'll know by", say.Clock(course.Present.CatchUpBy),
 			"whether it catches up.")
 	case describeDeadline(a.view) != "":
 		return replyWith("It can wait about", say.Ago(a.view.findTimeLeft()), "at most: then it becomes urgent.").andNext()
@@ -164,7 +165,7 @@ func (a answerer) answerSleepWhileOpen() reply {
 
 // findUrgentOther names another finding of a current diagnosis that is Act now. It is empty without one.
 func (a answerer) findUrgentOther() string {
-	if !a.hasDiagnosis() || a.view.Course.Kept {
+	if !a.hasDiagnosis() || a.view.Course.Past.Kept {
 		return ""
 	}
 
@@ -228,20 +229,20 @@ func (a answerer) answerNotify() reply {
 
 // answerFixed answers "is it over?".
 func (a answerer) answerFixed() reply {
-	switch a.stage {
-	case stageFixed:
+	switch a.standing {
+	case standingFixed:
 		return reply{lead: richtext.JoinSentences(richtext.T(a.confirm(true, "it is fixed.")), describeFix(a.view.Course.Fix))}
-	case stageRetired:
+	case standingRetired:
 		return replyWith("It has ended because", a.describeRetirement())
-	case stageRecovered:
+	case standingRecovered:
 		return a.answerFixedWhenRecovered()
-	case stageEnded:
+	case standingEnded:
 		return a.answerFixedWhenEnded()
-	case stageUnseen:
+	case standingUnseen:
 		return replyWith("I don't know:", unseenNow)
-	case stageFlapping:
+	case standingFlapping:
 		return replyWith(a.confirm(false, a.describeFlapping())).andNext()
-	case stageBetter:
+	case standingBetter:
 		return a.answerFixedWhenBetter()
 	default:
 		return a.answerFixedWhileOngoing()
@@ -250,7 +251,7 @@ func (a answerer) answerFixed() reply {
 
 func (a answerer) answerFixedWhenRecovered() reply {
 	course := a.view.Course
-	since := say.Clock(course.Recovered)
+	since := say.Clock(course.Past.Recovered)
 
 	if a.mayMissMember() {
 		keptUp := "Partly: the group has kept up since " + since
@@ -281,7 +282,7 @@ func (a answerer) answerFixedWhenEnded() reply {
 
 func (a answerer) answerFixedWhenBetter() reply {
 	switch {
-	case a.view.Course.Kept:
+	case a.view.Course.Past.Kept:
 		return replyWith("Too early to tell:", looksBetter)
 	case a.view.Occurrence > 1:
 		cameBack := "it came back at " + say.Clock(a.view.Since) + ", though I measure no harm now."
@@ -304,7 +305,7 @@ func (a answerer) answerFixedWhileOngoing() reply {
 	case awaitsEviction(a.view, a.finding):
 		last := a.finding.Dropout()
 		return replyWith("Too early to tell: the last eviction was at", say.Clock(last.At)+".", describeLoopEnd(last))
-	case !a.finding.Class.Decides() && !course.Ailed:
+	case !a.finding.Class.Decides() && !course.Stage.isMeasured():
 		return replyWith("I don't know: the alert still fires, and I haven't found its cause.")
 	}
 
@@ -334,9 +335,9 @@ func (a answerer) describeLastCheck() string {
 // answerRecurs answers "will it happen again?".
 func (a answerer) answerRecurs() reply {
 	switch {
-	case a.stage == stageFlapping:
+	case a.standing == standingFlapping:
 		return replyWith(a.confirm(true, a.describeFlapping())).andNext()
-	case a.stage == stageFixed:
+	case a.standing == standingFixed:
 		return reply{lead: richtext.JoinSentences(richtext.T("It has stayed away since the fix."), describeFix(a.view.Course.Fix))}
 	case !a.finding.Class.Decides():
 		return replyWith("I don't know: I haven't found its cause.")
@@ -392,9 +393,9 @@ func (a answerer) answerSilence() reply {
 		return replyWith("It is silenced already, until", say.Clock(a.view.SilencedUntil)+".")
 	case a.isUrgent():
 		return replyWith("Only if somebody is on it: this needs somebody now, and a silence fixes nothing.", how)
-	case a.card.Urgency == diagnose.UrgencyUnknown || a.stage == stageUnseen || !a.finding.Class.Decides():
+	case a.card.Urgency == diagnose.UrgencyUnknown || a.standing == standingUnseen || !a.finding.Class.Decides():
 		return replyWith("I don't know whether that is safe: I can't tell how urgent it is.", how)
-	case a.stage == stageOngoing && describeDeadline(a.view) != "":
+	case a.standing == standingOngoing && describeDeadline(a.view) != "":
 		return replyWith("Only briefly: it may not wait until morning.", how)
 	}
 

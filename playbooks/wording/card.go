@@ -34,7 +34,7 @@ func BuildCard(view View) richtext.Message {
 	}
 
 	// The other findings of an earlier check may be over.
-	if !view.seemsOver() && !view.Course.hasRecovered() && !view.Course.Kept {
+	if !view.seemsOver() && !view.Course.Stage.hasRecovered() && !view.Course.Past.Kept {
 		card.Also = buildAlsoLine(view, *view.Diagnosis)
 	}
 
@@ -48,7 +48,7 @@ func BuildCard(view View) richtext.Message {
 			card.Outcomes = view.shownOutcomes().Lines
 		}
 	}
-	if len(card.Next) == 0 && view.Course.BetweenFlaps && !view.isPlanned() {
+	if len(card.Next) == 0 && view.Course.Stage == StageBetweenFlaps && !view.isPlanned() {
 		card.Next = richtext.T("read the logs from " + say.Clock(view.Since) + ", when it last began.")
 	}
 
@@ -62,7 +62,7 @@ func BuildCard(view View) richtext.Message {
 	if timing := describeTiming(view); timing != "" && len(card.Next) > 0 {
 		card.Next = prefixStep(timing, card.Next)
 	}
-	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.Course.Well && eviction.IsTold(finding)
+	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.Course.Stage.isWell() && eviction.IsTold(finding)
 	awaitsChange := view.withholdsStep() || hasOnlyToWait
 	if awaitsChange {
 		card.Next, card.Step = describeWait(view), nil
@@ -156,7 +156,7 @@ func buildContextLine(view View, finding diagnose.Finding) richtext.Rich {
 
 	if !view.Since.IsZero() {
 		if ended := view.findEnd(); ended.IsZero() {
-			line.addTime("since ", cmp.Or(view.Course.OwnSince, view.Since))
+			line.addTime("since ", cmp.Or(view.Course.Past.OwnSince, view.Since))
 		} else {
 			line.addTime("", view.Since)
 			line.spans = append(line.spans, richtext.Span{Text: " to "}, richtext.Span{Time: ended})
@@ -171,7 +171,7 @@ func buildContextLine(view View, finding diagnose.Finding) richtext.Rich {
 }
 
 // countTimes counts the spells of the incident's trouble.
-func (v View) countTimes() int { return cmp.Or(v.Course.Times, v.Occurrence) }
+func (v View) countTimes() int { return cmp.Or(v.Course.Past.Times, v.Occurrence) }
 
 // isInHeadline reports whether the finding's headline names the subject. A headline that a rule wrote for the finding
 // does; the general one of its class does only if it contains the name.
@@ -202,7 +202,7 @@ func describeAlert(view View) string {
 	}
 
 	alert := view.findNamedAlert()
-	if view.Course.Ailed { // a severity would seem to contradict the measured urgency
+	if view.Course.Stage.isMeasured() { // a severity would seem to contradict the measured urgency
 		return richtext.Clean(cmp.Or(view.FirstAlert, alert.Name), richtext.MaxName)
 	}
 

@@ -24,7 +24,7 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	const promise = "I'll say so if a broker stays offline or a partition goes offline."
 	const otherThread = "The full fetch session cache has a thread of its own."
 
-	findings := view.Course.BrokerFindings
+	findings := view.Course.Brokers.Caches
 	trouble := slices.IndexFunc(findings, func(f diagnose.Finding) bool { return Urgency(f) != diagnose.NothingToDo })
 	hasTrouble := trouble >= 0
 
@@ -35,7 +35,7 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	case view.Phase == PhaseResolved && hasTrouble:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. It doesn't explain this: " + richtext.AsSentence(nameFinding(findings[trouble]))
-	case view.Phase == PhaseResolved && view.Course.CacheElsewhere:
+	case view.Phase == PhaseResolved && view.Course.Brokers.CacheElsewhere:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. " + otherThread
 	case view.Phase == PhaseResolved:
@@ -44,13 +44,13 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	case hasTrouble:
 		urgency = marks[Urgency(findings[trouble])]
 		summary = promise
-	case view.Course.CacheElsewhere:
+	case view.Course.Brokers.CacheElsewhere:
 		summary = "Its own errors are harmless. " + otherThread + " " + promise
 	default:
 		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + promise
 	}
 
-	card.Title = makeTitle(urgency, "Rolling restart: "+view.Course.describeRoll())
+	card.Title = makeTitle(urgency, "Rolling restart: "+view.Course.Brokers.describeRoll())
 	card.Summary = richtext.MarkTerms(summary)
 	card.Also = nil
 	card.Outcomes = nil
@@ -60,23 +60,23 @@ func tellRollingRestart(card *richtext.Message, view View) {
 }
 
 // describeRoll counts the brokers that have restarted. The others may be up and wait for their turn.
-func (c Course) describeRoll() string {
-	if c.BrokersBack == c.Brokers {
-		return fmt.Sprintf("all %d brokers are back", c.Brokers)
+func (b Brokers) describeRoll() string {
+	if b.Back == b.Rolling {
+		return fmt.Sprintf("all %d brokers are back", b.Rolling)
 	}
 
-	verb := say.Fitting(c.BrokersBack, "has", "have")
-	restarted := fmt.Sprintf("%d of %d brokers %s restarted", c.BrokersBack, c.Brokers, verb)
+	verb := say.Fitting(b.Back, "has", "have")
+	restarted := fmt.Sprintf("%d of %d brokers %s restarted", b.Back, b.Rolling, verb)
 
-	if len(c.BrokersOffline) == 0 {
+	if len(b.Offline) == 0 {
 		return restarted + ", and all are up"
 	}
-	return restarted + ", and " + c.describeOffline()
+	return restarted + ", and " + b.describeOffline()
 }
 
-func (c Course) describeOffline() string {
+func (b Brokers) describeOffline() string {
 	var offline []string
-	for _, id := range c.BrokersOffline {
+	for _, id := range b.Offline {
 		offline = append(offline, fmt.Sprint(id))
 	}
 	return nameBrokers(offline) + " " + say.Fitting(len(offline), "is", "are") + " offline"
@@ -88,43 +88,43 @@ func nameBrokers(ids []string) string {
 
 // tellOtherBrokers makes the open card of a restart or a cache say how each of its other brokers is doing.
 func tellOtherBrokers(card *richtext.Message, view View, shown diagnose.Finding) {
-	course := view.Course
-	isOpen := view.Phase != PhaseResolved && !view.Gone && !course.isClosed()
-	isRollingRestart := course.Brokers > 0
+	brokers := view.Course.Brokers
+	isOpen := !view.isGone() && !view.Course.isClosed()
+	isRollingRestart := brokers.Rolling > 0
 	hasCacheCause := shown.Class == diagnose.RestartBurst || shown.Class.Is(diagnose.FullCache)
-	isOfCaches := isRollingRestart || hasCacheCause || containsFinding(course.BrokerFindings, shown)
+	isOfCaches := isRollingRestart || hasCacheCause || containsFinding(brokers.Caches, shown)
 
 	if !isOpen {
 		return
 	}
 	if !isOfCaches { // worse trouble has the headline for now
-		card.Also = richtext.JoinSentences(card.Also, course.describeBrokersToFix())
+		card.Also = richtext.JoinSentences(card.Also, brokers.describeToFix())
 		return
 	}
 
-	others := richtext.Without(course.BrokerFindings, func(f diagnose.Finding) bool {
+	others := richtext.Without(brokers.Caches, func(f diagnose.Finding) bool {
 		isCountedInHeadline := isRollingRestart && f.Class == diagnose.RestartBurst
 		return isCountedInHeadline || isSameFinding(f, shown)
 	})
 
-	course.BrokersToFix = listBrokersToFix(view)
+	brokers.ToFix = listBrokersToFix(view)
 	if len(card.Also) > 0 {
 		card.Also = buildAlsoLineWithout(view, slices.Concat(others, listToldByRollout(view, shown)))
 	}
 
 	// The other causes of these errors warn against the larger cache that such a broker needs.
 	isOtherCause := !shown.Class.Is(diagnose.FullCache) && shown.Family != diagnose.FamilyBasics
-	if isOtherCause && (course.CacheElsewhere || slices.ContainsFunc(others, isFullCache)) {
+	if isOtherCause && (brokers.CacheElsewhere || slices.ContainsFunc(others, isFullCache)) {
 		card.Avoid = nil
 	}
 
-	rollout := course.describeRollout()
+	rollout := brokers.describeRollout()
 	others = richtext.Without(others, func(f diagnose.Finding) bool {
 		id := diagnose.ParseSubject(f.Subject).Name
-		isFixed := slices.Contains(course.BrokersFixed, id) && Urgency(f) == diagnose.NothingToDo
-		isToFix := slices.Contains(course.BrokersToFix, id) && shown.Class.Is(diagnose.FullCache)
+		isFixed := slices.Contains(brokers.Fixed, id) && Urgency(f) == diagnose.NothingToDo
+		isToFix := slices.Contains(brokers.ToFix, id) && shown.Class.Is(diagnose.FullCache)
 		isInRollout := len(rollout) > 0 && (isFixed || isToFix)
-		isPastBurst := f.Class == diagnose.RestartBurst && f.IsOver() && course.Ailed
+		isPastBurst := f.Class == diagnose.RestartBurst && f.IsOver() && view.Course.Stage.isMeasured()
 
 		return isInRollout || isPastBurst
 	})
@@ -136,8 +136,8 @@ func tellOtherBrokers(card *richtext.Message, view View, shown diagnose.Finding)
 // listBrokersToFix returns the ids of the brokers that need more cache slots. An incident knows them through their
 // restarts, and a single diagnosis has only its findings.
 func listBrokersToFix(view View) (ids []string) {
-	if view.Course.Ailed {
-		return view.Course.BrokersToFix
+	if view.Course.Stage.isMeasured() {
+		return view.Course.Brokers.ToFix
 	}
 
 	for _, finding := range view.Diagnosis.Findings {
@@ -172,7 +172,7 @@ func listToldByRollout(view View, shown diagnose.Finding) (told []diagnose.Findi
 	}
 
 	for _, finding := range view.Diagnosis.Findings[1:] {
-		isRestart := finding.Class == diagnose.RestartBurst && view.Course.Ailed
+		isRestart := finding.Class == diagnose.RestartBurst && view.Course.Stage.isMeasured()
 		isOtherCache := diagnose.NeedsMoreCacheSlots(finding) && finding.Subject != shown.Subject
 		if isRestart || isOtherCache {
 			told = append(told, finding)
@@ -188,31 +188,31 @@ func isFullCache(f diagnose.Finding) bool {
 
 // describeRollout says which brokers have got more cache slots, and which need them. It is nil where the headline's
 // broker is the only one that needs them, and none has got them.
-func (c Course) describeRollout() richtext.Rich {
-	fixed := len(c.BrokersFixed)
-	left := len(c.BrokersToFix)
+func (b Brokers) describeRollout() richtext.Rich {
+	fixed := len(b.Fixed)
+	left := len(b.ToFix)
 
 	switch {
 	case fixed == 0 && left < 2:
 		return nil
 	case fixed == 0:
-		return richtext.T(say.Upper(nameBrokers(c.BrokersToFix)) + " need more slots.")
+		return richtext.T(say.Upper(nameBrokers(b.ToFix)) + " need more slots.")
 	case left == 0:
-		return richtext.T("The fix is live on " + nameBrokers(c.BrokersFixed) + ".")
+		return richtext.T("The fix is live on " + nameBrokers(b.Fixed) + ".")
 	}
 
 	return richtext.T(fmt.Sprintf("The fix is live on %s (%d of %d), and %s still %s it.",
-		nameBrokers(c.BrokersFixed), fixed, fixed+left, nameBrokers(c.BrokersToFix), say.Fitting(left, "needs", "need")))
+		nameBrokers(b.Fixed), fixed, fixed+left, nameBrokers(b.ToFix), say.Fitting(left, "needs", "need")))
 }
 
-// describeBrokersToFix keeps full caches on a card whose headline is about something else. It is nil without any.
-func (c Course) describeBrokersToFix() richtext.Rich {
-	if len(c.BrokersToFix) == 0 {
+// describeToFix keeps full caches on a card whose headline is about something else. It is nil without any.
+func (b Brokers) describeToFix() richtext.Rich {
+	if len(b.ToFix) == 0 {
 		return nil
 	}
 
-	needs := say.Fitting(len(c.BrokersToFix), "needs", "need")
-	return richtext.T(say.Upper(nameBrokers(c.BrokersToFix)) + " still " + needs + " more fetch session slots.")
+	needs := say.Fitting(len(b.ToFix), "needs", "need")
+	return richtext.T(say.Upper(nameBrokers(b.ToFix)) + " still " + needs + " more fetch session slots.")
 }
 
 // buildAlsoLineWithout is [buildAlsoLine] without findings that the card tells elsewhere.

@@ -14,27 +14,27 @@ func TestRollingRestartSaysWhatWasMeasured(t *testing.T) {
 		Headline: "Broker 3's fetch session cache is thrashing",
 	}
 
-	for want, course := range map[string]Course{
+	for want, brokers := range map[string]Brokers{
 		"🟢 Rolling restart: 2 of 3 brokers have restarted, and all are up — Nothing to do": {
-			Brokers: 3, BrokersBack: 2,
+			Rolling: 3, Back: 2,
 		},
 		"🟢 Rolling restart: 1 of 3 brokers has restarted, and broker 2 is offline — Nothing to do": {
-			Brokers: 3, BrokersBack: 1, BrokersOffline: []int32{2},
+			Rolling: 3, Back: 1, Offline: []int32{2},
 		},
 		"🟢 Rolling restart: all 3 brokers are back — Nothing to do": {
-			Brokers: 3, BrokersBack: 3,
+			Rolling: 3, Back: 3,
 		},
 		"🟡 Rolling restart: all 3 brokers are back — Can wait": {
-			Brokers: 3, BrokersBack: 3, BrokerFindings: []diagnose.Finding{restart, thrash},
+			Rolling: 3, Back: 3, Caches: []diagnose.Finding{restart, thrash},
 		},
 	} {
 		d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
-		card := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course})
+		card := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: Course{Brokers: brokers}})
 		if got := card.Title.String(); got != want {
 			t.Errorf("got %s\nwant %s", got, want)
 		}
 
-		thrashes := len(course.BrokerFindings) > 0
+		thrashes := len(brokers.Caches) > 0
 		isNamed := strings.Contains(card.Also.String(), thrash.Headline)
 		isHarmless := strings.Contains(card.Summary.String(), "harmless")
 		if isNamed != thrashes || isHarmless == thrashes {
@@ -50,7 +50,7 @@ func TestEndedRollBlamesNoErrorsOnAFullCache(t *testing.T) {
 		Headline: "Broker 3's fetch session cache is full",
 	}
 	d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
-	course := Course{Brokers: 3, BrokersBack: 3, BrokerFindings: []diagnose.Finding{restart, full}}
+	course := Course{Brokers: Brokers{Rolling: 3, Back: 3, Caches: []diagnose.Finding{restart, full}}}
 
 	got := Root(View{Phase: PhaseResolved, Diagnosis: &d, Course: course}).Summary.String()
 
@@ -64,7 +64,7 @@ func TestCardOfAFullCacheSaysThatItsBrokerIsOffline(t *testing.T) {
 		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
 		Headline: "Broker 3's fetch session cache is thrashing",
 	}}}
-	course := Course{Ailed: true, Kept: true, BrokersOffline: []int32{3}}
+	course := Course{Stage: StageUnwell, Past: Past{Kept: true}, Brokers: Brokers{Offline: []int32{3}}}
 
 	got := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course}).Summary.String()
 
@@ -78,7 +78,7 @@ func TestACheckAmidARollChangesOnlyTheTenseOfThrashing(t *testing.T) {
 		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
 		Past: "Broker 3's fetch session cache was thrashing",
 	}}}
-	course := Course{Ailed: true, Kept: true, BrokersOffline: []int32{2}, BrokersToFix: []string{"1", "3"}}
+	course := Course{Stage: StageUnwell, Past: Past{Kept: true}, Brokers: Brokers{Offline: []int32{2}, ToFix: []string{"1", "3"}}}
 
 	got := Root(View{Phase: PhaseFiring, Diagnosis: &diagnosis, Course: course}).Title.String()
 

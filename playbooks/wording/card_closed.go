@@ -111,7 +111,7 @@ func describeReopening(view View) string {
 	course := view.Course
 	closure := course.Closure
 	finding := primary(view)
-	isUnwell := course.hasOpenTrouble() && !course.Well
+	isUnwell := course.Stage.isInTrouble() && !course.Stage.isWell()
 
 	switch {
 	case closure.Retired:
@@ -120,14 +120,14 @@ func describeReopening(view View) string {
 		return "I report nothing about it for as long as its rule stays, and still answer if you ask by name."
 	case closure.As == ClosedIgnored:
 		return "Until then I report nothing about it, and still answer if you ask by name."
-	case closure.As == ClosedJob && (!isUnwell || course.Empty):
+	case closure.As == ClosedJob && (!isUnwell || course.Present.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
 	case isUnwell && Urgency(finding) == diagnose.ActNow:
 		return describeRemainingTrouble(course, finding) +
 			" I'll open this again if it gets worse, or is still Act now at " + say.Clock(closure.Until) + "."
 	case isUnwell:
 		return describeRemainingTrouble(course, finding) + " I'll open this again if it gets worse."
-	case course.Ailed:
+	case course.Stage.isMeasured():
 		return describePast(finding) + " I'll open this again if it comes back."
 	}
 
@@ -137,11 +137,11 @@ func describeReopening(view View) string {
 // describeRemainingTrouble says what the latest check found under a card that was closed before its trouble ended.
 func describeRemainingTrouble(course Course, finding diagnose.Finding) string {
 	switch {
-	case course.Blind:
+	case course.Stage == StageUnseen:
 		return unseenNow
-	case course.Kept && course.Lead != "": // the finding's headline has out-of-date figures
-		state := cmp.Or(describeSign(course.Sign), "isn't confirmed healthy yet")
-		return "I still measure trouble: group " + richtext.Clean(course.Lead, richtext.MaxName) + " " + state + "."
+	case course.Past.Kept && course.Group != "": // the finding's headline has out-of-date figures
+		state := cmp.Or(describeSign(course.Present.Sign), "isn't confirmed healthy yet")
+		return "I still measure trouble: group " + richtext.Clean(course.Group, richtext.MaxName) + " " + state + "."
 	}
 
 	return "I still measure trouble: " + richtext.AsSentence(headlineInSentence(finding))

@@ -28,7 +28,7 @@ func tellCommonOutage(card *richtext.Message, view View, urgency mark) {
 
 	var headlines []string // the longest wording first
 	switch {
-	case course.hasRecovered():
+	case course.Stage.hasRecovered():
 		headlines = []string{describeResumed(view)}
 		tellGroupsRecovered(card, view)
 	case !slices.ContainsFunc(course.Groups, StoppedGroup.isUnwell):
@@ -44,7 +44,7 @@ func tellCommonOutage(card *richtext.Message, view View, urgency mark) {
 		}
 	}
 
-	if course.Blind || course.BehindBrokers {
+	if course.Stage.isHidden() {
 		card.Summary = lines{now: describeNow(view, primary(view), headline{})}.label()
 	}
 
@@ -83,7 +83,7 @@ func tellGroupsStopped(card *richtext.Message, view View) {
 	}
 
 	var example string
-	if len(card.Next) > 0 && !course.Kept {
+	if len(card.Next) > 0 && !course.Past.Kept {
 		example = "For example, " + richtext.AsSentence(headlineInSentence(primary(view)))
 	}
 

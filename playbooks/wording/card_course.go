@@ -18,15 +18,15 @@ func tellCourse(card *richtext.Message, view View, finding diagnose.Finding) {
 		tellClosure(card, view, nameWho(view, finding))
 	case course.Fix.Confirmed:
 		listGroups(card, course)
-	case course.Retired:
-		headline, summary := describeRetired(course, nameWho(view, finding))
+	case course.isRetired():
+		headline, summary := describeRetired(course.Retirement, nameWho(view, finding))
 		card.Title = makeTitle(urgency, headline)
 		card.Summary = richtext.T(summary)
 	case course.isCommonOutage():
 		tellCommonOutage(card, view, urgency)
-	case course.Brokers > 0 && Urgency(finding) != diagnose.ActNow:
+	case course.Brokers.Rolling > 0 && Urgency(finding) != diagnose.ActNow:
 		tellRollingRestart(card, view)
-	case course.BrokerElsewhere && !view.hasEnded():
+	case course.Brokers.OutageElsewhere && !view.hasEnded():
 		tellBrokerElsewhere(card, view, urgency)
 	}
 }
@@ -36,11 +36,11 @@ func tellBrokerElsewhere(card *richtext.Message, view View, urgency mark) {
 	finding := view.Diagnosis.Primary()
 
 	effect := " is affected by an outage of the brokers"
-	if !view.Course.Partial || finding.Urgency != diagnose.ActNow {
+	if !view.Course.Present.Partial || finding.Urgency != diagnose.ActNow {
 		effect = " runs on a cluster with broker trouble"
 	}
 
-	card.Title = makeTitle(urgency, "Group "+view.Course.Lead+effect)
+	card.Title = makeTitle(urgency, "Group "+view.Course.Group+effect)
 	card.Summary = richtext.JoinSentences(richtext.T(richtext.AsSentence(richtext.Clean(finding.Headline, richtext.MaxLine))), card.Summary)
 
 	if !view.isPlanned() {
@@ -50,12 +50,12 @@ func tellBrokerElsewhere(card *richtext.Message, view View, urgency mark) {
 }
 
 // describeRetired returns the headline and summary for a subject that needs nobody, although nothing was fixed.
-func describeRetired(course Course, who string) (headline, summary string) {
-	switch {
-	case course.NewLevel:
+func describeRetired(retirement Retirement, who string) (headline, summary string) {
+	switch retirement {
+	case RetiredNewLevel:
 		return who + " still gets fewer writes",
 			"That has lasted for 2 hours, so I take it as its new level. Nothing was fixed."
-	case course.Excused:
+	case RetiredBetweenRuns:
 		return who + " is between runs",
 			"Nobody reads it now, and that is allowed for this group. Nothing was fixed."
 	default:
@@ -71,10 +71,10 @@ func needsFollowUp(view View) bool {
 	}
 
 	course := view.Course
-	isDealtWith := course.isClosed() || course.Retired || course.Fix.wasMade()
-	if !course.hasRecovered() || isDealtWith {
+	isDealtWith := course.isClosed() || course.isRetired() || course.Fix.wasMade()
+	if !course.Stage.hasRecovered() || isDealtWith {
 		return false
 	}
 
-	return course.Missing > 0 || slices.ContainsFunc(course.Groups, view.isOtherToFollowUp)
+	return course.Losses.HungAtEnd > 0 || slices.ContainsFunc(course.Groups, view.isOtherToFollowUp)
 }

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -17,39 +18,39 @@ func TestCardTellsItsCourse(t *testing.T) {
 		course         Course
 		title, summary string
 	}{
-		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a has no consumers — Act now", "Why: The group hung. That comes from work that is slow or hung.\nNow: Lag is 1,200."},
-		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for several partitions — Act now", "Why: The group hung."},
-		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has stopped committing — Act now", "Now: No commit since 02:00 UTC."},
-		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has stopped committing on several partitions — Act now", "Now: No commit on 2 partitions since 02:00 UTC."},
-		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
-		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading since it stopped at 02:00 UTC."},
-		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
-		"blind":                {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
-		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
-		"well, with less lag":  {Course{Kept: true, Well: true, Lead: "a", Lag: 30, PeakLag: 900}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
-		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
-		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again — Over", "Why: The group hung.\nNow: I don't know what ended it. Nothing to do now."},
-		"still catching up":    {Course{Recovered: over, Backlog: 26000}, "🟢 Group a has recovered — Over", "still catching up on 26,000 records."},
-		"deleted":              {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
+		"a kept cause":         {Course{Past: Past{Kept: true}, Present: Reading{Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}}, "🔴 Group a has no consumers — Act now", "Why: The group hung. That comes from work that is slow or hung.\nNow: Lag is 1,200."},
+		"kept, and in part":    {Course{Past: Past{Kept: true}, Present: Reading{Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}}, "🔴 Group a has no consumer for several partitions — Act now", "Why: The group hung."},
+		"kept, and stuck":      {Course{Past: Past{Kept: true}, Present: Reading{Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}}, "🔴 Group a has stopped committing — Act now", "Now: No commit since 02:00 UTC."},
+		"kept, partly stuck":   {Course{Past: Past{Kept: true}, Present: Reading{Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}}, "🔴 Group a has stopped committing on several partitions — Act now", "Now: No commit on 2 partitions since 02:00 UTC."},
+		"kept, without a sign": {Course{Past: Past{Kept: true}}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
+		"one record is none":   {Course{Past: Past{Kept: true}, Present: Reading{Halted: stopped}, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading since it stopped at 02:00 UTC."},
+		"a first batch":        {Course{Past: Past{Kept: true}, Present: Reading{Halted: stopped, Moving: true}}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
+		"blind":                {Course{Stage: StageUnseen}, "🔴 Group a hangs — Act now", "I can't see"},
+		"well once":            {Course{Stage: StageWell, Past: Past{Kept: true}}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
+		"well, with less lag":  {Course{Stage: StageWell, Past: Past{Kept: true, PeakLag: 900}, Present: Reading{Lag: 30}, Group: "a"}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
+		"flapping":             {Course{Stage: StageWell, Past: Past{Kept: true, Flapping: true}}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
+		"recovered":            {Course{Stage: StageOver, Past: Past{Stopped: stopped, Recovered: over}}, "🟢 Group a is reading again — Over", "Why: The group hung.\nNow: I don't know what ended it. Nothing to do now."},
+		"still catching up":    {Course{Stage: StageOver, Past: Past{Recovered: over}, Present: Reading{Backlog: 26000}}, "🟢 Group a has recovered — Over", "still catching up on 26,000 records."},
+		"deleted":              {Course{Stage: StageOver, Past: Past{Recovered: over}, Retirement: RetiredUnused}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
 		"one trigger": {
 			Course{Groups: []StoppedGroup{{Name: "a", Since: stopped, Trigger: diagnose.PollInterval}, {Name: "b", Since: stopped}}},
 			"🔴 2 groups stopped committing at 02:00 UTC (1 exceeded max.poll.interval.ms): a and b — Act now", "They share no topic",
 		},
 		"a loop has ended": {
-			Course{Recovered: over, Fix: Fix{Mended: stopped, Confirmed: true}},
+			Course{Stage: StageOver, Past: Past{Recovered: over}, Fix: Fix{Mended: stopped, Confirmed: true}},
 			"🟢 Fixed: group a no longer loses consumers", "I have seen no eviction since 02:00 UTC.",
 		},
 		"common": {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1.\nNow: Still stopped: b."},
 		"fixed": {
-			Course{Recovered: over, Fix: Fix{Setting: "session.timeout.ms", Was: "10000", Now: "45000", Confirmed: true}},
+			Course{Stage: StageOver, Past: Past{Recovered: over}, Fix: Fix{Setting: "session.timeout.ms", Was: "10000", Now: "45000", Confirmed: true}},
 			"🟢 Fixed: group a no longer loses consumers", "is now 45000 (was 10000)",
 		},
 	} {
-		c.course.Ailed = true
+		c.course.Stage = cmp.Or(c.course.Stage, StageUnwell)
 		f := diagnose.Finding{Class: diagnose.SlowBatch, Subject: "group a", Headline: "Group a hangs", Past: "Group a hung", Urgency: diagnose.ActNow}
 		v := View{Phase: PhaseFiring, LastLook: over, Course: c.course, Diagnosis: &diagnose.Diagnosis{At: over, Findings: []diagnose.Finding{f}}}
-		if !c.course.Recovered.IsZero() {
-			v.Phase, v.Gone = PhaseResolved, true
+		if c.course.Stage == StageOver {
+			v.Phase = PhaseResolved
 		}
 		if m := Root(v); m.Title.String() != c.title || !strings.Contains(m.Summary.String(), c.summary) {
 			t.Errorf("%s:\n%s\n%s", name, m.Title, m.Summary)
@@ -69,7 +70,7 @@ func TestOpenIncidentKeepsAHeadlineWithATime(t *testing.T) {
 // viewOfGroups is a common outage that group a leads.
 func viewOfGroups(groups ...StoppedGroup) View {
 	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "Lag is 9.", richtext.StepView{Do: richtext.T("Take a thread dump")})
-	v.Diagnosis.Findings[0].Urgency, v.Course = diagnose.ActNow, Course{Ailed: true, Groups: groups}
+	v.Diagnosis.Findings[0].Urgency, v.Course = diagnose.ActNow, Course{Stage: StageUnwell, Groups: groups}
 	return v
 }
 
@@ -116,7 +117,7 @@ func TestLaterRepliesStandAlone(t *testing.T) {
 
 func TestAStepAfterTheEndSaysWhenToDoIt(t *testing.T) {
 	v := sentences(diagnose.PollInterval, "group a", "Group a lost a consumer", "", richtext.StepView{Do: richtext.T("Lower max.poll.records")})
-	v.Phase, v.Course = PhaseResolved, Course{Ailed: true, Recovered: at}
+	v.Phase, v.Course = PhaseResolved, Course{Stage: StageOver, Past: Past{Recovered: at}}
 	if got := Root(v).Title.String(); got != "🟢 Group a has recovered — Over. Follow up in working hours" {
 		t.Errorf("card: %q", got)
 	}
@@ -145,7 +146,7 @@ func TestAStallKeepsItsHeadlineThroughACheckThatCannotNameIt(t *testing.T) {
 		hang.Findings[0].Headline = "Group a hangs"
 
 		stall := diagnose.Sign{Kind: diagnose.SignStalled, Since: hang.At.Add(c.stalled)}
-		course := Course{Ailed: true, Kept: true, Lead: "a", Sign: stall}
+		course := Course{Stage: StageUnwell, Past: Past{Kept: true}, Present: Reading{Sign: stall}, Group: "a"}
 		view := View{Phase: PhaseFiring, Diagnosis: &hang, Course: course, LastLook: hang.At.Add(c.checked)}
 
 		if got := Root(view).Title.String(); !strings.Contains(got, c.want) {

@@ -16,8 +16,8 @@ func (v View) findEvictions() diagnose.Evictions {
 	}
 
 	group, _ := diagnose.ParseGroupSubject(v.Diagnosis.Primary().Subject)
-	if v.Course.Evictions.Group == group {
-		return v.Course.Evictions
+	if v.Course.Losses.Evictions.Group == group {
+		return v.Course.Losses.Evictions
 	}
 
 	return v.Diagnosis.EvictionsOf(group)
@@ -37,7 +37,7 @@ func countEvictions(view View) string {
 		evictions = diagnose.Evictions{Group: evictions.Group, Restart: evictions.Restart}
 	}
 
-	if view.Course.Blind {
+	if view.Course.Stage == StageUnseen {
 		evictions.Restart.IsCalm = false
 	}
 

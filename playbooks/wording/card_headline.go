@@ -32,28 +32,28 @@ var withoutPartitions = map[diagnose.Class]string{
 func chooseHeadline(view View, finding diagnose.Finding) headline {
 	course := view.Course
 	who := nameWho(view, finding)
-	if words := withoutPartitions[finding.Class]; words != "" && course.PartitionsVary && len(finding.Scope.Partitions) > 1 {
+	if words := withoutPartitions[finding.Class]; words != "" && course.Past.PartitionsVary && len(finding.Scope.Partitions) > 1 {
 		finding.Headline = who + " " + words
 	}
-	if finding.Class == diagnose.CrashLoop && course.PartitionsVary {
+	if finding.Class == diagnose.CrashLoop && course.Past.PartitionsVary {
 		finding.Headline = who + " keeps losing consumers: they probably crash"
 	}
 
 	past := headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
-	hadStopped := !course.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
+	hadStopped := !course.Past.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
 
 	switch {
 	case course.Fix.Confirmed:
 		return headline{text: "Fixed: " + describeFixed(course, finding)}
 	case view.tellsRecoveredLoss():
 		return headline{text: finding.Headline}
-	case course.hasRecovered() && hadStopped && (isGroupSubject(finding.Subject) || finding.Subject == ""):
+	case course.Stage.hasRecovered() && hadStopped && (isGroupSubject(finding.Subject) || finding.Subject == ""):
 		return headline{text: who + " " + cmp.Or(clients.ReaderProfileOf(finding.Reader.Kind).Resumed, "is reading again")}
-	case course.hasRecovered() && (finding.Past == "" || isGroupSubject(finding.Subject)):
+	case course.Stage.hasRecovered() && (finding.Past == "" || isGroupSubject(finding.Subject)):
 		return headline{text: who + " has recovered"}
-	case course.BetweenFlaps && !view.continuesLoop():
+	case course.Stage == StageBetweenFlaps && !view.continuesLoop():
 		return past
-	case course.Kept:
+	case course.Past.Kept:
 		return chooseKeptHeadline(view, finding)
 	case usesPastTense(view, finding):
 		return past
@@ -65,13 +65,13 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 // usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
 // would be false.
 func usesPastTense(view View, finding diagnose.Finding) bool {
-	return finding.Past != "" && (view.Phase == PhaseResolved || view.Gone)
+	return finding.Past != "" && view.isGone()
 }
 
 // continuesLoop reports whether the card's evictions go on, so that "keeps losing consumers" holds between two of them.
 func (v View) continuesLoop() bool {
 	evictions := v.findEvictions()
-	isStillStopped := v.Course.isStopped() && !evictions.Restart.IsCalm
+	isStillStopped := v.Course.Present.isStopped() && !evictions.Restart.IsCalm
 
 	return eviction.IsTold(primary(v)) && (evictions.LoopUntil.After(v.now()) || isStillStopped)
 }
@@ -84,14 +84,14 @@ func chooseKeptHeadline(view View, finding diagnose.Finding) headline {
 
 	// An eviction that nobody has acted on may be the first of a loop, so it keeps the headline.
 	mayStartLoop := eviction.IsTold(finding) && len(view.StepsDone) == 0
-	looksHealthy := course.Well && !course.Flapping && course.isAboutLead(finding) && !mayStartLoop
+	looksHealthy := course.Stage.isWell() && !course.Past.Flapping && course.isAboutLead(finding) && !mayStartLoop
 
 	// A check that sees nothing only puts the headline into the past tense. That of topics names the unseen ones.
-	isUnseen := (course.Blind || course.BehindBrokers) && finding.Past != "" && finding.Class != diagnose.TopicSilent
-	isOtherTrouble := course.Outlasted || (!course.Well && finding.Family != diagnose.FamilyEvictionTrigger)
+	isUnseen := course.Stage.isHidden() && finding.Past != "" && finding.Class != diagnose.TopicSilent
+	isOtherTrouble := course.Past.Outlasted || (!course.Stage.isWell() && finding.Family != diagnose.FamilyEvictionTrigger)
 
 	switch {
-	case looksHealthy && course.Sign.Kind == diagnose.SignBehind:
+	case looksHealthy && course.Present.Sign.Kind == diagnose.SignBehind:
 		return headline{text: who + " is catching up"}
 	case looksHealthy:
 		return headline{text: who + " looks healthy again"}
@@ -108,7 +108,7 @@ func chooseKeptHeadline(view View, finding diagnose.Finding) headline {
 func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 	course := view.Course
 	who := nameWho(view, finding)
-	state := describeSign(course.Sign)
+	state := describeSign(course.Present.Sign)
 	hasNoSign := state == "" || course.isFixHolding()
 
 	switch {
@@ -123,12 +123,12 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 		return headline{text: finding.Headline, isFindings: true} // its sign changes with each crash
 	case isStillLagging(course, finding), isSameStall(view):
 		return headline{text: finding.Headline, isFindings: true, tellsSign: true}
-	case course.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
+	case course.Present.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
 		state = "is still behind"
 	}
 
-	if course.Lead != "" && !course.isAboutLead(finding) {
-		who = "Group " + richtext.Clean(course.Lead, richtext.MaxName)
+	if course.Group != "" && !course.isAboutLead(finding) {
+		who = "Group " + richtext.Clean(course.Group, richtext.MaxName)
 	}
 
 	return headline{text: who + " " + state, tellsSign: true}
@@ -137,12 +137,12 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 // isStillLagging reports whether the headline of a finding about lag still holds. Rates swing with each burst, so a
 // lag that stays near its peak counts as well as one that grows.
 func isStillLagging(course Course, finding diagnose.Finding) bool {
-	sign := course.Sign
-	if sign.Kind != diagnose.SignBehind || !finding.Class.Is(diagnose.Lags) || course.Outlasted {
+	sign := course.Present.Sign
+	if sign.Kind != diagnose.SignBehind || !finding.Class.Is(diagnose.Lags) || course.Past.Outlasted {
 		return false
 	}
 
-	isNearPeak := sign.Urgency != diagnose.CanWait && course.Lag >= course.PeakLag*4/5
+	isNearPeak := sign.Urgency != diagnose.CanWait && course.Present.Lag >= course.Past.PeakLag*4/5
 	return sign.PerMinute > 0 || isNearPeak
 }
 
@@ -156,8 +156,9 @@ func isSameStall(view View) bool {
 		return false
 	}
 
-	goesOn := course.Sign.Kind == diagnose.SignStalled && course.Sign.Since.Before(view.Diagnosis.At)
-	hasChanged := course.Restarted || course.Relapsed || course.Outlasted
+	past, sign := course.Past, course.Present.Sign
+	goesOn := sign.Kind == diagnose.SignStalled && sign.Since.Before(view.Diagnosis.At)
+	hasChanged := past.Restarted || past.Relapsed || past.Outlasted
 
 	return goesOn && !hasChanged
 }
@@ -186,7 +187,7 @@ func describeSign(sign diagnose.Sign) string {
 // describeUnconfirmed continues the name of a group that shows no sign of trouble, but isn't measured to be healthy
 // either.
 func describeUnconfirmed(course Course) string {
-	if course.Unconfirmed {
+	if course.Stage == StageUnconfirmed {
 		return "looked healthy at my last full check"
 	}
 	return "isn't confirmed healthy yet"

@@ -47,16 +47,17 @@ func isProse(finding diagnose.Finding) bool {
 // isCurrent reports whether all that the card's finding says still holds.
 func (v View) isCurrent(finding diagnose.Finding) bool {
 	course := v.Course
-	isBetweenFlaps := course.BetweenFlaps && finding.Class != diagnose.Anomaly // an anomaly says when the stalls come
-	isUnseen := course.Blind || course.BehindBrokers
-	hasEnded := course.hasRecovered() || course.Fix.Confirmed || v.seemsOver() || usesPastTense(v, finding)
-	isFromEarlierCheck := course.Kept && !course.BetweenFlaps
+	hasEnded := course.Stage.hasRecovered() || course.Fix.Confirmed || v.seemsOver() || usesPastTense(v, finding)
 
-	return !hasEnded && !isUnseen && !isBetweenFlaps && !isFromEarlierCheck
+	switch {
+	case hasEnded, course.Stage.isHidden():
+		return false
+	case course.Stage == StageBetweenFlaps:
+		return finding.Class == diagnose.Anomaly // an anomaly says when the stalls come
+	}
+
+	return !course.Past.Kept
 }
-
-// seemsOver reports whether an alert still fires for a problem that the bot no longer sees.
-func (v View) seemsOver() bool { return v.Gone && v.Phase != PhaseResolved && !v.Course.Ailed }
 
 // describeWhy says what is behind the headline, and who says so.
 func describeWhy(view View, finding diagnose.Finding, top headline) richtext.Rich {
@@ -72,7 +73,7 @@ func describeWhy(view View, finding diagnose.Finding, top headline) richtext.Ric
 		reason = finding.Why
 	}
 
-	if course.Kept && course.Relapsed && course.isStopped() && !eviction.IsLoss(finding) {
+	if course.Past.Relapsed && course.Present.isStopped() && !eviction.IsLoss(finding) {
 		reason = say.Join(reason, "It was reading in between, so the cause may be another one now.")
 	}
 
@@ -127,7 +128,7 @@ func describeLookAlike(view View, finding diagnose.Finding) string {
 	other, exists := finding.Fact("look_alike")
 
 	switch {
-	case view.hasEnded() || view.Course.Well:
+	case view.hasEnded() || view.Course.Stage.isWell():
 		return ""
 	case exists:
 		return "It could also have been " + other.Text + "."
@@ -158,7 +159,7 @@ func namePast(finding diagnose.Finding) string {
 // more.
 func describeSoFar(view View, finding diagnose.Finding) richtext.Rich {
 	course := view.Course
-	hasEnded := course.hasRecovered() || usesPastTense(view, finding)
+	hasEnded := course.Stage.hasRecovered() || usesPastTense(view, finding)
 
 	var cost string
 	switch {
@@ -169,7 +170,7 @@ func describeSoFar(view View, finding diagnose.Finding) richtext.Rich {
 	}
 
 	var rebalances string
-	if course.Company.Rebalances > 0 && !hasEnded && !course.Well {
+	if course.Company.Rebalances > 0 && !hasEnded && !course.Stage.isWell() {
 		rebalances = say.Count(course.Company.Rebalances) + " rebalances lately."
 	}
 
@@ -181,11 +182,11 @@ func describeWatch(view View, finding diagnose.Finding) string {
 	course := view.Course
 
 	switch {
-	case course.Blind || course.BehindBrokers:
+	case course.Stage.isHidden():
 		return ""
 	case awaitsEviction(view, finding) && findLoopEnd(finding.Dropout()).After(view.LastLook):
 		return describeLoopEnd(finding.Dropout())
-	case course.Flapping:
+	case course.Past.Flapping:
 		return "It is flapping, so this stays open until it has been healthy for an hour."
 	}
 

@@ -14,23 +14,23 @@ func describeNow(view View, finding diagnose.Finding, top headline) richtext.Ric
 
 	var state string
 	switch {
-	case course.Blind:
+	case course.Stage == StageUnseen:
 		return markSentences(describeBlind(view))
-	case course.BrokersReturned:
+	case course.Stage == StageReconnecting:
 		return richtext.T("The brokers are back from an outage. I give it a few minutes to reconnect before I check it again.")
-	case course.BehindBrokers:
+	case course.Stage == StageHeldUp:
 		return richtext.T("Trouble with the brokers, or with my way to them, hides how it is doing. That has a thread of its own.")
 	case course.Fix.Confirmed:
 		return describeFix(course.Fix)
 	case view.tellsRecoveredLoss():
 		state = finding.Now
-	case course.hasRecovered():
+	case course.Stage.hasRecovered():
 		state = describeAftermath(view, top)
 	case view.isCurrent(finding):
 		state = finding.Now
-	case course.BetweenFlaps: // this has no figures, which would go out of date
+	case course.Stage == StageBetweenFlaps: // this has no figures, which would go out of date
 		state = "It is over for now."
-	case course.Kept:
+	case course.Past.Kept:
 		state = describeKeptPresent(view, finding, top)
 	case view.seemsOver():
 		state = "I don't see the problem any more. The alert still fires, and usually clears within minutes."
@@ -41,8 +41,8 @@ func describeNow(view View, finding diagnose.Finding, top headline) richtext.Ric
 
 // describeBlind says that the latest check measured nothing, and gives the last figures with their time.
 func describeBlind(view View) string {
-	last := view.Course.LastMeasured
-	if last.At.IsZero() {
+	last := view.Course.Present
+	if !last.isMeasured() {
 		return "I can't see how it is doing now, so this is what I saw at " + say.Clock(view.latest().At) + "."
 	}
 
@@ -51,7 +51,7 @@ func describeBlind(view View) string {
 		figures += ", and lag was " + say.Count(last.Lag)
 	}
 
-	return unseenNow + " At " + say.Clock(last.At) + " it had " + figures + "."
+	return unseenNow + " At " + say.Clock(last.MeasuredAt) + " it had " + figures + "."
 }
 
 // describeAftermath says what has ended the trouble, what is left of it, and whether anything is left to do.
@@ -65,15 +65,15 @@ func describeAftermath(view View, top headline) string {
 		}
 	}
 
-	backlog := say.Plural(course.Backlog, "record", "records")
+	backlog := say.Plural(course.Present.Backlog, "record", "records")
 	needsNothing := !needsFollowUp(view) && course.harmOf(primary(view)).Lost == ""
 
 	add(top.isFindings, "It has recovered.")
 	add(course.Fix.Setting != "", describeChange(course.Fix))
 	add(hasUnexplainedEnd(view), "I don't know what ended it.")
-	add(course.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
-	add(course.Missing > 0,
-		"It has "+richtext.Count(course.Missing, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
+	add(course.Present.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
+	add(course.Losses.HungAtEnd > 0,
+		"It has "+richtext.Count(course.Losses.HungAtEnd, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
 	add(course.Losses.AwayAtEnd > 0, "It recovered with "+richtext.Count(course.Losses.AwayAtEnd, "consumer")+" fewer than before.")
 	add(needsNothing, "Nothing to do now.")
 
@@ -83,7 +83,7 @@ func describeAftermath(view View, top headline) string {
 // hasUnexplainedEnd reports whether a group's trouble ended without a changed setting or a restart for the card to name.
 func hasUnexplainedEnd(view View) bool {
 	wasRestarted := !view.findEvictions().Restart.At.IsZero()
-	isGroupTrouble := view.Course.Ailed && isGroupSubject(primary(view).Subject)
+	isGroupTrouble := view.Course.Stage.isMeasured() && isGroupSubject(primary(view).Subject)
 
 	return isGroupTrouble && !wasRestarted && !view.Course.Fix.wasMade()
 }
@@ -91,50 +91,51 @@ func hasUnexplainedEnd(view View) bool {
 // describeKeptPresent tells the present under a cause that an earlier check found.
 func describeKeptPresent(view View, finding diagnose.Finding, top headline) string {
 	course := view.Course
-	state := describeSign(course.Sign)
-	figures := course.measurePresent().String()
-	isFixMade := course.Fix.wasMade() && !course.isStopped()
+	present := course.Present
+	state := describeSign(present.Sign)
+	figures := present.findStatus().String()
+	isFixMade := course.Fix.wasMade() && !present.isStopped()
 	evictions := view.findEvictions()
 	isToldSoFar := evictions.Restart.IsCalm || evictions.Last.After(course.Fix.Mended)
 
 	switch {
 	case top.tellsSign:
 		return figures
-	case course.restsSinceHalt() && state == "":
-		return say.Join("I haven't seen it resume reading since it stopped at "+say.Clock(course.Halted)+".", course.describeMeasured())
-	case course.StillHangs && course.Losses.Away.isOneOfSeveral():
+	case present.restsSinceHalt() && state == "":
+		return say.Join("I haven't seen it resume reading since it stopped at "+say.Clock(present.Halted)+".", present.describeMeasured())
+	case course.Stage == StageStillHangs && course.missesSeveral():
 		return "The others read on, but the lost consumers aren't back, so they may still hang. " +
 			"This card stays open until they are back or replaced."
-	case course.StillHangs:
+	case course.Stage == StageStillHangs:
 		return "The others read on, but the evicted consumer isn't back, so it may still hang. " +
 			"This card stays open until it is back or replaced."
 	case isFixMade && course.Fix.Setting == "" && isToldSoFar: // the line So far has the restart, or an eviction after it
 		return say.Join(figures, "I'm checking whether the problem stays away.")
 	case isFixMade:
 		return say.Join(figures, describeChange(course.Fix), "I'm checking whether the problem stays away.")
-	case course.Well:
+	case course.Stage.isWell():
 		return describeWell(course, finding)
-	case course.Sign.Kind == diagnose.SignStalled:
+	case present.Sign.Kind == diagnose.SignStalled:
 		return figures
 	case state != "":
 		return say.Join("The group "+state+".", figures)
-	case finding.Class.Is(diagnose.FullCache) && len(course.BrokersOffline) > 0:
-		return say.Upper(course.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again."
-	case finding.Class.Is(diagnose.FullCache) && len(course.BrokersToFix) > 0:
+	case finding.Class.Is(diagnose.FullCache) && len(course.Brokers.Offline) > 0:
+		return say.Upper(course.Brokers.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again."
+	case finding.Class.Is(diagnose.FullCache) && len(course.Brokers.ToFix) > 0:
 		return "I can't judge the cache until all brokers lead their partitions again."
 	case !top.isFindings: // the headline says that it isn't confirmed healthy
-		return course.describeMeasured()
+		return present.describeMeasured()
 	}
 
-	return say.Join(course.describeMeasured(), "I can't confirm yet that it has recovered.")
+	return say.Join(present.describeMeasured(), "I can't confirm yet that it has recovered.")
 }
 
 // describeWell says what has improved at the latest check, and what the card is waiting for.
 func describeWell(course Course, finding diagnose.Finding) string {
-	isBehind := course.Sign.Kind == diagnose.SignBehind
+	isBehind := course.Present.Sign.Kind == diagnose.SignBehind
 	if !isBehind && wentOnWithoutMember(finding) {
 		lost := "consumer"
-		if course.Losses.Away.isOneOfSeveral() {
+		if course.missesSeveral() {
 			lost = "consumers"
 		}
 
@@ -142,10 +143,10 @@ func describeWell(course Course, finding diagnose.Finding) string {
 			"I'm checking that the group stays healthy."
 	}
 
-	hasOldRecords := isBehind && course.Wait >= timeline.OutageWait
+	hasOldRecords := isBehind && course.Present.Wait >= timeline.OutageWait
 	condition := "if it stays healthy."
 	switch {
-	case hasOldRecords && course.Looped:
+	case hasOldRecords && course.Losses.Looped:
 		condition = "if it goes on catching up."
 	case hasOldRecords:
 		condition = "once no unread record is 5 minutes old."
@@ -156,35 +157,35 @@ func describeWell(course Course, finding diagnose.Finding) string {
 
 func describeImprovement(course Course) string {
 	// The peak includes a sign's records, which may be of a topic that the group's lag leaves out.
-	now := course.measurePresent()
+	now := course.Present.findStatus()
 
 	switch {
-	case course.Lag > 0 && now.Lag.Records < course.PeakLag && !course.Partial:
-		return "Lag is down from " + say.Count(course.PeakLag) + " to " + say.Count(now.Lag.Records) + "."
-	case course.Sign.Kind == diagnose.SignBehind:
+	case course.Present.Lag > 0 && now.Lag.Records < course.Past.PeakLag && !course.Present.Partial:
+		return "Lag is down from " + say.Count(course.Past.PeakLag) + " to " + say.Count(now.Lag.Records) + "."
+	case course.Present.Sign.Kind == diagnose.SignBehind:
 		return now.String()
 	}
 
 	return "I see no trouble now."
 }
 
-// measurePresent returns the leading group's commits and lag by the latest check.
-func (c Course) measurePresent() health.GroupStatus {
-	records := max(c.Lag, c.Sign.Lag())
-	lag := health.LagStatus{IsKnown: (c.Measured && !c.LagUnknown) || records > 0, Records: records, AtLeast: c.Partial, Behind: c.Wait}
+// findStatus returns the group's commits and lag.
+func (r Reading) findStatus() health.GroupStatus {
+	records := max(r.Lag, r.Sign.Lag())
+	lag := health.LagStatus{IsKnown: (r.isMeasured() && !r.LagUnknown) || records > 0, Records: records, AtLeast: r.Partial, Behind: r.Wait}
 
-	return health.GroupStatus{Stall: health.StallOf(c.Sign), Lag: lag}
+	return health.GroupStatus{Stall: health.StallOf(r.Sign), Lag: lag}
 }
 
-// describeMeasured gives the latest figures of a group that shows no sign of trouble.
-func (c Course) describeMeasured() string {
-	now := c.measurePresent()
-	if !c.Measured {
-		now.Lag.AtLeast = true
-		return now.String()
+// describeMeasured gives the figures of a group that shows no sign of trouble.
+func (r Reading) describeMeasured() string {
+	status := r.findStatus()
+	if !r.isMeasured() {
+		status.Lag.AtLeast = true
+		return status.String()
 	}
 
-	return say.Join("It has "+richtext.Count(c.Members, "consumer")+" now.", now.String())
+	return say.Join("It has "+richtext.Count(r.Members, "consumer")+" now.", status.String())
 }
 
 // findQueue returns the sign of a group that catches up while some of its partitions wait for their turn; else zero.

@@ -15,46 +15,51 @@ type Losses struct {
 	Last time.Time
 	// Away is zero unless a lost consumer is neither back nor replaced.
 	Away AwayConsumer
-	// AwayAtEnd counts the lost consumers that the group was still short of when it recovered.
-	AwayAtEnd int
+	// AwayAtEnd counts the lost consumers that the group was still short of when it recovered. After a hang, HungAtEnd
+	// counts them instead, by the latest check, because somebody may have to restart them.
+	AwayAtEnd, HungAtEnd int
+	// Looped says that the group kept losing consumers.
+	Looped bool
+	// Evictions are the group's by the latest check before its recovery.
+	Evictions diagnose.Evictions
 }
 
 // AwayConsumer is a lost consumer that its group is still short of.
 type AwayConsumer struct {
 	Name, Host string
 	Since      time.Time
-	// Members are the group's now, and MembersBefore those before the loss.
-	Members, MembersBefore int
+	// MembersBefore counts the group's consumers before the loss.
+	MembersBefore int
 }
 
 // describeSecondTrouble tells of lost consumers that the card's cause doesn't cover. It names no cause for them,
 // because a responder may have restarted them.
 func describeSecondTrouble(view View, finding diagnose.Finding) richtext.Rich {
 	course := view.Course
-	if !course.hasOpenTrouble() || course.isClosed() || course.Retired {
+	if !course.Stage.isInTrouble() || course.isClosed() || course.isRetired() {
 		return nil
 	}
-	if course.Blind || course.Empty || course.isCommonOutage() {
+	if course.Stage == StageUnseen || course.Present.Empty || course.isCommonOutage() {
 		return nil
 	}
 
 	listsMembers := len(finding.Members) > 0 && !finding.Class.Decides()
 	cardTellsLosses := finding.Class.Is(diagnose.TellsLosses) || finding.Class.Empties() || listsMembers
-	cardTellsWhoIsAway := cardTellsLosses && (!course.Kept || course.StillHangs)
+	cardTellsWhoIsAway := cardTellsLosses && (!course.Past.Kept || course.Stage == StageStillHangs)
 
 	// Until a second check confirms what ended a hang, its card still says that the consumer heartbeats.
 	losses := course.Losses
-	showsHang := finding.Class.Is(diagnose.Hangs) && !course.Kept
+	showsHang := finding.Class.Is(diagnose.Hangs) && !course.Past.Kept
 
 	switch {
 	case showsHang && timeline.Later(losses.Last, losses.Away.Since).After(view.Diagnosis.At):
 		return nil
 	case !losses.Away.Since.IsZero() && !cardTellsWhoIsAway:
 		if cardTellsLosses && losses.Away.Since.Equal(finding.Dropout().At) { // the card's own loss is no second trouble
-			return richtext.T(losses.Away.describeGroupSize())
+			return richtext.T(course.describeGroupSize())
 		}
 
-		return describeAway(losses.Away)
+		return describeAway(course)
 	case !losses.Last.IsZero() && !cardTellsLosses && view.findEvictions().Count < 2: // else the line So far counts it
 		return richtext.T("Also: a consumer left the group at " + say.Clock(losses.Last) + ".")
 	}
@@ -62,7 +67,8 @@ func describeSecondTrouble(view View, finding diagnose.Finding) richtext.Rich {
 	return nil
 }
 
-func describeAway(away AwayConsumer) richtext.Rich {
+func describeAway(course Course) richtext.Rich {
+	away := course.Losses.Away
 	line := richtext.T("Also: it lost a consumer")
 	if away.Name != "" {
 		line = richtext.Rich{{Text: "Also: it lost consumer "}, {Text: richtext.Clean(away.Name, richtext.MaxName), Style: richtext.Code}}
@@ -73,13 +79,14 @@ func describeAway(away AwayConsumer) richtext.Rich {
 		words = " on " + richtext.Clean(away.Host, richtext.MaxName)
 	}
 
-	words += " at " + say.Clock(away.Since) + ", which isn't back. " + away.describeGroupSize()
+	words += " at " + say.Clock(away.Since) + ", which isn't back. " + course.describeGroupSize()
 
 	return append(line, richtext.Span{Text: words})
 }
 
-func (a AwayConsumer) describeGroupSize() string {
-	return "It has " + richtext.Count(a.Members, "consumer") + " now, and had " + say.Count(a.MembersBefore) + "."
+func (c Course) describeGroupSize() string {
+	return "It has " + richtext.Count(c.Present.Members, "consumer") + " now, and had " + say.Count(c.Losses.Away.MembersBefore) + "."
 }
 
-func (a AwayConsumer) isOneOfSeveral() bool { return a.MembersBefore-a.Members > 1 }
+// missesSeveral reports whether more than one lost consumer is away.
+func (c Course) missesSeveral() bool { return c.Losses.Away.MembersBefore-c.Present.Members > 1 }

@@ -35,7 +35,7 @@ func (v View) markWaiting(title richtext.Rich) richtext.Rich {
 		return title
 	case shown == actNow:
 		shown.words = waitingForChange
-	case shown == v.markMuted(actNow) && v.Course.Ailed:
+	case shown == v.markMuted(actNow) && v.Course.Stage.isMeasured():
 		shown.words = v.describeMute() + " (" + waitingForChange + ")"
 	default:
 		return title

@@ -8,118 +8,99 @@ import (
 
 // Course is what a card knows of an incident over time, which no single diagnosis tells.
 type Course struct {
-	// Ailed says that trouble was measured. Stopped is when the group stopped consuming, and
-	// Recovered when the trouble was over; each is zero otherwise.
-	Ailed              bool
+	Stage   Stage
+	Past    Past
+	Present Reading
+	Brokers Brokers
+
+	// Group is the leading case's subject, if that is a group. The cause on its card may be a broker's.
+	Group  string
+	Losses Losses
+	Fix    Fix
+
+	// Groups are those of a common outage: they stopped together, and have Shared in common.
+	Groups []StoppedGroup
+	Shared Shared
+	// Company is what else happened at the time of the trouble.
+	Company Company
+	// UnexplainedAlerts names each firing alert that nothing explains, but for those that the headline is about.
+	UnexplainedAlerts []string
+
+	Retirement Retirement
+	// Closure is set where somebody closed the card.
+	Closure Closure
+	// SilencedBy is who silenced the card until the group has members again.
+	SilencedBy string
+	// AckedUntil is until when a relapse after the recovery keeps the acknowledgement; zero without one.
+	AckedUntil time.Time
+}
+
+// Past is what a card knows of its cause, and of what has happened since a check found that cause.
+type Past struct {
+	// Stopped is when the group stopped consuming, and Recovered when the trouble was over; each is zero otherwise.
 	Stopped, Recovered time.Time
 	// OwnSince is when the headline's trouble began, on a card that began with other groups or with a full cache.
 	OwnSince time.Time
-	// Halted is when the group last stopped; it is set until progress is measured. Moving says that the group has read
-	// a little since, or in other partitions.
-	Halted time.Time
-	Moving bool
-
-	// PeakLag is the highest lag that any check found. A finding has only that of its own check.
+	// PeakLag is the highest lag that any check found. A finding has only the lag of its own check.
 	PeakLag int64
-	// Backlog is the lag that the group was still working off at the latest check.
-	Backlog int64
-	// Missing is how many consumers fewer the group had at that check than when it began to hang.
-	Missing int
-	// StillHangs says that the group is healthy, but for a consumer that was evicted at its poll limit and stays away.
-	StillHangs bool
-	// Lag is the group's at the latest check; 0 may mean that it wasn't read.
-	Lag int64
-	// LagUnknown says that the check found no lag to read, as in a group that has committed nothing.
-	LagUnknown bool
-	// Wait is the age of the group's oldest unread record, and Members counts its consumers. Measured says that all of
-	// this was read.
-	Wait     time.Duration
-	Members  int
-	Measured bool
-	// Partial says that some of the group's partitions couldn't be read, and Looped that it kept losing consumers.
-	Partial, Looped bool
-	// Well says that the latest check found all the incident's subjects healthy, Blind that it could measure nothing.
-	Well, Blind bool
-
-	// Kept says that the card keeps the cause of an earlier diagnosis, whose figures are out of date. Sign then
-	// describes the present.
-	Kept bool
-	Sign diagnose.Sign
-	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
-	CatchUpBy time.Time
-	// Deadline is when the trouble is forecast to become urgent, if that can't wait for the morning.
-	Deadline time.Time
+	// Times is how often the present trouble has come. At 0, the view's occurrence counts.
+	Times int
+	// Flapping says that the trouble keeps coming back.
+	Flapping bool
 	// PartitionsVary says that checks have found the cause in different partitions.
 	PartitionsVary bool
+
+	// Kept says that the card keeps the cause of an earlier diagnosis, whose figures are out of date, while the
+	// trouble goes on. The fields below are set only then.
+	Kept bool
 	// Outlasted says that other trouble has outlasted the cause, and has its own steps.
 	Outlasted bool
 	// Relapsed says that the group has stopped again since the cause was found, and was healthy in between.
 	Relapsed bool
 	// Restarted says that the consumers are no longer those of the diagnosis that found the cause.
 	Restarted bool
-
-	// AckedUntil is until when a relapse after the recovery keeps the acknowledgement; zero without one.
-	AckedUntil time.Time
-	// Flapping says that the trouble keeps coming back, and BetweenFlaps that it is over for now.
-	Flapping, BetweenFlaps bool
-	// Times is how often its present trouble has come. At 0, the view's occurrence counts.
-	Times int
-	// Retired says that the incident ended because the group is abandoned or deleted. RetiredBy is who silenced
-	// it until the group has members again.
-	Retired   bool
-	RetiredBy string
-	// Excused says that the incident ended because the group's pauses are allowed.
-	Excused bool
-	// NewLevel says that the incident ended because a topic's writes have stayed low for hours.
-	NewLevel bool
-	// Closure is set where somebody closed the card.
-	Closure Closure
-	// Empty says that the group has no members.
-	Empty bool
-
-	// BehindBrokers says that an outage of brokers, which has its own thread, hides how the group is doing.
-	BehindBrokers bool
-	// BrokerElsewhere says that the card is Lead's, and that its offline broker has a card with the brokers' owner.
-	BrokerElsewhere bool
-	// BrokersReturned says that this outage is over, and that the group has time to reconnect.
-	BrokersReturned bool
-	// BrokersBack of Brokers have been restarted in a rolling restart, and BrokersOffline are away now.
-	BrokersBack, Brokers int
-	BrokersOffline       []int32
-	// BrokerFindings say how each broker's fetch session cache was doing at the latest check, one for each.
-	BrokerFindings []diagnose.Finding
-	// CacheElsewhere says that a full cache has another card.
-	CacheElsewhere bool
-	// BrokersFixed are the ids of the brokers that have got more cache slots, and BrokersToFix of those that need more.
-	BrokersFixed, BrokersToFix []string
-
-	// UnexplainedAlerts names each firing alert that nothing explains, but for those that the headline is about.
-	UnexplainedAlerts []string
-	// Lead is the group that Sign is about. The cause on its card may be a broker's.
-	Lead string
-	// Groups are those of a common outage: they stopped together, and have Shared in common.
-	Groups []StoppedGroup
-	Shared Shared
-	Fix    Fix
-	// Losses are those of the leading group.
-	Losses Losses
-	// Evictions are those of the leading group, by the latest check before its recovery.
-	Evictions diagnose.Evictions
-	// LastMeasured is what the last check found that could measure the leading group.
-	LastMeasured Figures
-	// Unconfirmed says that the group was last measured healthy, and that it is too early to tell whether it still is.
-	Unconfirmed bool
-	// Company is what else happened at the time of the trouble.
-	Company Company
 }
 
-// Figures are what one check has measured of a group.
-type Figures struct {
-	At      time.Time
-	Members int
-	Lag     int64
-	// LagUnknown is that of [Course].
+// Reading is how the leading group was doing at the last check that could see it.
+type Reading struct {
+	// MeasuredAt is the time of that check, and zero unless it read all of Members, Lag and Wait.
+	MeasuredAt time.Time
+	Members    int
+	Lag        int64
+	// Wait is the age of the group's oldest unread record.
+	Wait time.Duration
+	// LagUnknown says that the check found no lag to read, as in a group that has committed nothing.
 	LagUnknown bool
+	// Partial says that some of the group's partitions couldn't be read, and Empty that the group has no members.
+	Partial, Empty bool
+	// Sign is the group's worst symptom under a kept cause. Under a current cause, the finding tells the symptom.
+	Sign diagnose.Sign
+
+	// Halted is when the group last stopped; it is set until progress is measured. Moving says that the group has read
+	// a little since, or in other partitions.
+	Halted time.Time
+	Moving bool
+	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
+	CatchUpBy time.Time
+	// Deadline is when the trouble is forecast to become urgent, if that can't wait for the morning.
+	Deadline time.Time
+	// Backlog is the lag that the group is still working off after its recovery.
+	Backlog int64
+}
+
+// Brokers is how the cluster's brokers and their fetch session caches were doing at the latest check.
+type Brokers struct {
+	// Back of Rolling brokers have been restarted in a rolling restart. Both are 0 without one.
+	Back, Rolling int
+	Offline       []int32
+	// Caches say how each broker's cache is doing, in one finding for each broker.
+	Caches []diagnose.Finding
+	// Fixed are the ids of the brokers that have got more cache slots, and ToFix of those that need more.
+	Fixed, ToFix []string
+	// CacheElsewhere says that a full cache has another card.
+	CacheElsewhere bool
+	// OutageElsewhere says that the card is a group's, and that its offline broker has a card with the brokers' owner.
+	OutageElsewhere bool
 }
 
 // StoppedGroup is one group of a common outage.
@@ -158,17 +139,17 @@ type Fix struct {
 
 func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }
 
-// hasRecovered reports whether trouble was measured to be over.
-func (c Course) hasRecovered() bool { return !c.Recovered.IsZero() }
+// looksBetter reports whether the subject is healthy, while the card still shows the cause of its trouble.
+func (c Course) looksBetter() bool { return c.Past.Kept && c.Stage.isWell() }
 
 // needsNobodyNow reports whether trouble is over, or looks so without any change that the card waits for.
 func (c Course) needsNobodyNow() bool {
-	looksWellWithoutFix := c.Kept && c.Well && !c.Fix.wasMade()
-	return c.hasRecovered() || c.BetweenFlaps || looksWellWithoutFix
+	looksWellWithoutFix := c.looksBetter() && !c.Fix.wasMade()
+	return c.Stage.hasRecovered() || c.Stage == StageBetweenFlaps || looksWellWithoutFix
 }
 
-// hasOpenTrouble reports whether trouble was measured, and isn't known to be over.
-func (c Course) hasOpenTrouble() bool { return c.Ailed && !c.hasRecovered() }
+// isRetired reports whether the subject needs nobody, although nothing was fixed.
+func (c Course) isRetired() bool { return c.Retirement != "" }
 
 // isClosed reports whether somebody has closed the card.
 func (c Course) isClosed() bool { return c.Closure.As != "" }
@@ -177,23 +158,29 @@ func (c Course) isClosed() bool { return c.Closure.As != "" }
 func (c Course) isCommonOutage() bool { return len(c.Groups) > 0 }
 
 // isAboutLead reports whether a finding is about the leading group, and not about a broker that stopped it.
-func (c Course) isAboutLead(finding diagnose.Finding) bool { return finding.Subject == "group "+c.Lead }
+func (c Course) isAboutLead(finding diagnose.Finding) bool {
+	return finding.Subject == "group "+c.Group
+}
 
-// isStopped reports whether the latest check found that the group consumes nothing.
-func (c Course) isStopped() bool {
-	return c.Sign.State == diagnose.Unhealthy && (c.Sign.Kind == diagnose.SignStalled || c.Sign.Kind == diagnose.SignUnread)
+// isFixHolding reports whether a fix was made, and neither a stop nor other trouble speaks against it.
+func (c Course) isFixHolding() bool {
+	return c.Fix.wasMade() && !c.Present.isStopped() && !c.Past.Outlasted
+}
+
+func (r Reading) isMeasured() bool { return !r.MeasuredAt.IsZero() }
+
+// isStopped reports whether the group consumes nothing.
+func (r Reading) isStopped() bool {
+	return r.Sign.State == diagnose.Unhealthy && (r.Sign.Kind == diagnose.SignStalled || r.Sign.Kind == diagnose.SignUnread)
 }
 
 // restsSinceHalt reports whether the group has read no more than a record a partition since it stopped.
-func (c Course) restsSinceHalt() bool { return !c.Halted.IsZero() && !c.Moving }
-
-// isFixHolding reports whether a fix was made, and neither a stop nor other trouble speaks against it.
-func (c Course) isFixHolding() bool { return c.Fix.wasMade() && !c.isStopped() && !c.Outlasted }
+func (r Reading) restsSinceHalt() bool { return !r.Halted.IsZero() && !r.Moving }
 
 // readsBetweenEvictions reports whether a group in a loop of evictions is reading now.
 func readsBetweenEvictions(course Course, finding diagnose.Finding) bool {
-	isInLoop := finding.Dropout().Period > 0 && course.hasOpenTrouble() && !course.Kept
-	return isInLoop && course.Halted.IsZero() && !course.isCommonOutage()
+	isInLoop := finding.Dropout().Period > 0 && course.Stage.isInTrouble() && !course.Past.Kept
+	return isInLoop && course.Present.Halted.IsZero() && !course.isCommonOutage()
 }
 
 // awaitsEviction reports whether somebody has done a step against a loop, and only time can show that it helped.

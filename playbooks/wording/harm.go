@@ -35,7 +35,7 @@ func HarmOf(f diagnose.Finding) Harm {
 func (c Course) harmOf(f diagnose.Finding) Harm {
 	if f.Impact != nil && f.Impact.Lag > 0 {
 		whole := *f.Impact
-		whole.Lag, f.Impact = max(whole.Lag, c.PeakLag), &whole
+		whole.Lag, f.Impact = max(whole.Lag, c.Past.PeakLag), &whole
 	}
 	return HarmOf(f)
 }

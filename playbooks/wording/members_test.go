@@ -55,8 +55,8 @@ func TestACardCountsItsLostConsumers(t *testing.T) {
 		diagnose.FactTime("dropped_at", lostAt), diagnose.FactCount("away_seconds", 60), diagnose.FactCount("members", 11),
 	}}
 
-	away := AwayConsumer{Name: "a-9", Since: lostAt, Members: 11, MembersBefore: 15}
-	view.Course = Course{Ailed: true, Kept: true, Well: true, Losses: Losses{Away: away}}
+	away := AwayConsumer{Name: "a-9", Since: lostAt, MembersBefore: 15}
+	view.Course = Course{Stage: StageWell, Past: Past{Kept: true}, Present: Reading{Members: 11}, Losses: Losses{Away: away}}
 	if got := describeSecondTrouble(view, finding).String(); got != "It has 11 consumers now, and had 15." {
 		t.Errorf("of the headline's own loss: %q", got)
 	}
@@ -82,10 +82,10 @@ func TestACardDoesNotCallAConsumerBothHungAndLost(t *testing.T) {
 		"another consumer was lost before": {lostAfter: -time.Minute, isTold: true},
 	} {
 		lostAt := hang.At.Add(c.lostAfter)
-		losses := Losses{Last: lostAt, Away: AwayConsumer{Name: "a-1", Since: lostAt, Members: 3, MembersBefore: 4}}
+		losses := Losses{Last: lostAt, Away: AwayConsumer{Name: "a-1", Since: lostAt, MembersBefore: 4}}
 
 		view := View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &hang}
-		view.Course = Course{Ailed: true, Kept: c.isKept, Losses: losses}
+		view.Course = Course{Stage: StageUnwell, Past: Past{Kept: c.isKept}, Present: Reading{Members: 3}, Losses: losses}
 
 		if got := describeSecondTrouble(view, hang.Primary()).String(); (got != "") != c.isTold {
 			t.Errorf("%s: %q", name, got)

@@ -48,7 +48,7 @@ func TestACardPromisesNoTimeWhileItChecksAStep(t *testing.T) {
 
 func TestARecoveryNamesTheSettingThatWasRaised(t *testing.T) {
 	v := sentences(diagnose.SessionTimeout, "group a", "Group a lost a consumer", "", richtext.StepView{Do: richtext.T("Read its log")})
-	v.Phase, v.Course = PhaseResolved, Course{Ailed: true, Recovered: v.now(), Fix: Fix{Setting: "session.timeout.ms", Was: "6000", Now: "45000"}}
+	v.Phase, v.Course = PhaseResolved, Course{Stage: StageOver, Past: Past{Recovered: v.now()}, Fix: Fix{Setting: "session.timeout.ms", Was: "6000", Now: "45000"}}
 	for _, m := range []richtext.Message{Root(v), askAbout(v, "is it fixed?")} {
 		if !strings.Contains(m.Text, "is now 45000 (was 6000)") || strings.Contains(m.Text, "no fix") {
 			t.Error(show(m))

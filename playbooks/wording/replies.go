@@ -154,7 +154,7 @@ func EndReply(v View) richtext.Message {
 			"Alertmanager hasn't said anything about this alert for longer than usual. I can't tell whether it is over.")
 	}
 
-	if v.Course.Ailed {
+	if v.Course.Stage.isMeasured() {
 		message := repeatCard(v, "Over")
 		message.Title = message.Title[:1] // without the urgency's words
 		return finishReply(message, v)

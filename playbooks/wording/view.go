@@ -44,8 +44,6 @@ type View struct {
 	IncidentID string
 	Target     diagnose.Target
 	Phase      Phase
-	// Gone says that the problem isn't seen any more, though the alert may still fire.
-	Gone bool
 	// Course is what an incident has been through; zero for an answer.
 	Course Course
 	// Situation is what playbooks.Set.Fill goes by besides the diagnosis.
@@ -145,7 +143,7 @@ func primary(view View) diagnose.Finding {
 	finding := view.Diagnosis.Primary()
 	finding.Urgency = cmp.Or(view.Urgency, finding.Urgency)
 
-	return followLateAnswer(finding, view.Course.Evictions)
+	return followLateAnswer(finding, view.Course.Losses.Evictions)
 }
 
 // findSubject returns what a card is about, such as "group orders": the finding's subject, or else the view's target.
@@ -195,7 +193,7 @@ func (v View) latest() *diagnose.Diagnosis { return cmp.Or(v.Latest, v.Diagnosis
 
 // isCauseEarlier reports whether the evidence for the cause describes an earlier time than the present.
 func (v View) isCauseEarlier() bool {
-	return v.Latest != nil || v.Course.Kept || v.Course.hasRecovered()
+	return v.Latest != nil || v.Course.Past.Kept || v.Course.Stage.hasRecovered()
 }
 
 // now returns when the view was made, as far as its fields tell. The package reads no clock.
@@ -213,24 +211,32 @@ func (v View) now() time.Time {
 // findEnd returns when the incident was over, zero while it isn't. Its alert may fire for longer.
 func (v View) findEnd() time.Time {
 	if v.Phase == PhaseResolved {
-		return cmp.Or(v.EndedAt, v.Course.Recovered)
+		return cmp.Or(v.EndedAt, v.Course.Past.Recovered)
 	}
-	return v.Course.Recovered
+	return v.Course.Past.Recovered
 }
 
 // isPlanned reports whether planned work covers trouble that goes on.
 func (v View) isPlanned() bool {
-	return !v.PlannedUntil.IsZero() && v.Phase != PhaseResolved && !v.Gone
+	return !v.PlannedUntil.IsZero() && !v.isGone()
 }
 
 // awaitsLastStep reports whether the trouble goes on, and the step that was done last still has time to work.
 func (v View) awaitsLastStep() bool {
-	return v.Checking && !v.Course.hasRecovered() && v.CheckBy.After(v.now())
+	return v.Checking && !v.Course.Stage.hasRecovered() && v.CheckBy.After(v.now())
 }
 
 // hasEnded reports whether the incident is resolved, or its trouble was measured to be over. The card looks the same
 // in both cases, so that the end of a late alert doesn't edit it.
-func (v View) hasEnded() bool { return v.Phase == PhaseResolved || v.Course.hasRecovered() }
+func (v View) hasEnded() bool { return v.Phase == PhaseResolved || v.Course.Stage.hasRecovered() }
+
+// isGone reports whether the incident is resolved, or its checks no longer see its problem.
+func (v View) isGone() bool {
+	return v.Phase == PhaseResolved || v.Course.Stage == StageOver || v.Course.Stage == StageCleared
+}
+
+// seemsOver reports whether an alert still fires for a problem that the bot no longer sees.
+func (v View) seemsOver() bool { return v.Course.Stage == StageCleared && v.Phase != PhaseResolved }
 
 // findNamedAlert returns the alert that a card names, of at least one. That stays the first while others come and go,
 // unless the card has measured no trouble, and another alert is worse or outlasts it.
@@ -239,7 +245,7 @@ func (v View) findNamedAlert() AlertLine {
 
 	for _, alert := range v.Alerts {
 		isAsBad := alert.Severity == worst.Severity && alert.Firing == worst.Firing
-		if alert.Name == v.FirstAlert && (v.Course.Ailed || isAsBad) {
+		if alert.Name == v.FirstAlert && (v.Course.Stage.isMeasured() || isAsBad) {
 			return alert
 		}
 	}
