@@ -1,0 +1,41 @@
+package card
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+)
+
+func TestAStageFollowsTheLeadsSpell(t *testing.T) {
+	began := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
+	later := began.Add(10 * time.Minute)
+	hang := diagnose.Diagnosis{At: began, Findings: []diagnose.Finding{{Class: diagnose.SlowBatch, Subject: "group a"}}}
+
+	for want, change := range map[wording.Stage]func(*incident.Case){
+		wording.StageReported:     func(c *incident.Case) { c.Spell.Troubled = time.Time{} },
+		wording.StageCleared:      func(c *incident.Case) { c.Spell.Troubled, c.Spell.Ended = time.Time{}, later },
+		wording.StageUnwell:       func(*incident.Case) {},
+		wording.StageUnseen:       func(c *incident.Case) { c.Blind = incident.BlindSources },
+		wording.StageHeldUp:       func(c *incident.Case) { c.Blind = incident.BlindBrokers },
+		wording.StageReconnecting: func(c *incident.Case) { c.Blind = incident.BlindReconnecting },
+		wording.StageUnconfirmed: func(c *incident.Case) {
+			c.Spell.Level, c.Latest = incident.Calm, &hang
+			c.Last = incident.Reading{State: diagnose.HealthUnknown, Traits: incident.Traits{Measured: true}}
+		},
+		wording.StageStillHangs:   func(c *incident.Case) { c.Spell.WellSince, c.Spell.Losses.Missing.MayHang = later, true },
+		wording.StageWell:         func(c *incident.Case) { c.Spell.WellSince = later },
+		wording.StageBetweenFlaps: func(c *incident.Case) { c.Spell.Ended, c.Spell.Flaps.Relapses = later, 3 },
+		wording.StageOver:         func(c *incident.Case) { c.Spell.Ended = later },
+	} {
+		lead := incident.Case{Spell: incident.Spell{Cause: &hang, Troubled: began, Level: incident.Outage}}
+		lead.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: "a"}
+		change(&lead)
+
+		if got := findStage(incident.State{Cases: []incident.Case{lead}}); got != want {
+			t.Errorf("stage %d, want %d", got, want)
+		}
+	}
+}
