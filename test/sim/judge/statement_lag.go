@@ -61,7 +61,7 @@ var readingClaims = []claim{
 	newClaim(`commits again|\bCommitting\b`, func(s statement) bool {
 		return countCommitted(s.group.Partitions, truth.Span{From: s.now.From - hindsight, To: s.now.To}) > 0 || s.hasLag(0, s.now)
 	}),
-	newClaim(`(?:others|group) keeps? up|is healthy now`, func(s statement) bool {
+	newClaim(`(?:others|group) keeps? up`, func(s statement) bool {
 		return holdsOnce(s.now, func(at time.Duration) bool { return s.group.MeasureWait(at) < outageWait })
 	}),
 }
