@@ -86,6 +86,9 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 	isHealthy := r.State == diagnose.Healthy
 	hasJustResumed := s.Stop.Resumed.Equal(r.At) && !r.Traits.Partial
 
+	// Each new owner of a partition gets time to start, so no single diagnosis of a loop may see a stall.
+	isStuckInLoop := r.isLooping() && s.Stop.Holds() && r.Traits.Wait >= timeline.OutageWait && !r.Traits.Excused
+
 	switch {
 	case r.Retired:
 		return Calm
@@ -97,6 +100,8 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 		return min(r.level(), Trouble) // a consumer was evicted, and the others read on
 	case isHealthy:
 		return Calm
+	case isStuckInLoop:
+		return max(r.level(), Outage)
 	case r.State == diagnose.Unhealthy:
 		return cmp.Or(r.level(), Trouble)
 	case hasJustResumed:
@@ -140,13 +145,15 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
 
-	// A lag that would take hours to go doesn't count as falling.
+	// A lag that would take hours to go doesn't count as falling. Neither does one that falls between two bursts of
+	// writes, while a partition waits ever longer.
 	fallsPerHour := float64(before.Traits.Lag-r.Traits.Lag) / r.At.Sub(before.At).Hours()
+	isFalling := hasEarlierCheck && fallsPerHour >= float64(r.Traits.Lag) && r.Traits.Wait <= before.Traits.Wait
 
 	switch {
 	case level == Stopped && s.Level == Outage: // a restart stops the whole group too, for a while
 		return restartWithin, true
-	case isOnlyLag && hasEarlierCheck && fallsPerHour >= float64(r.Traits.Lag):
+	case isOnlyLag && isFalling:
 		return 0, false
 	case isOnlyLag && r.Traits.Measured && r.Traits.Wait < timeline.OutageWait: // no record is late yet
 		return confirmWithin / 2, true

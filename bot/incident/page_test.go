@@ -14,16 +14,16 @@ func TestWhichLagEscalates(t *testing.T) {
 	expiring.class, expiring.sign = diagnose.RecordsExpiring, diagnose.SignExpiring
 	unexplained := behind(3000, diagnose.ActNow, time.Hour)
 	unexplained.class = diagnose.Undecided
+	late := behind(4000, diagnose.Today, time.Hour)
 	forecast := behind(6000, diagnose.ActNow, time.Minute)
 
 	for name, test := range map[string]struct {
 		checks []trouble
 		rings  bool
 	}{
-		"falling lag": {
-			[]trouble{behind(4000, diagnose.ActNow, time.Hour), behind(3000, diagnose.ActNow, time.Hour)}, false,
-		},
-		"falling lag without a cause":          {[]trouble{unexplained}, false},
+		"falling lag":                          {[]trouble{late, behind(3000, diagnose.ActNow, time.Hour)}, false},
+		"falling lag without a cause":          {[]trouble{late, unexplained}, false},
+		"a record that waits ever longer":      {[]trouble{late, behind(3000, diagnose.ActNow, 2*time.Hour)}, true},
 		"growing lag of records that are late": {[]trouble{behind(6000, diagnose.ActNow, time.Hour)}, true},
 		"a stuck partition while lag falls":    {[]trouble{stuck}, true},
 		"a coming loss while lag falls":        {[]trouble{expiring}, true},
@@ -44,6 +44,19 @@ func TestWhichLagEscalates(t *testing.T) {
 			equal(t, "mentioned", r.countReplies(LineCall) > 0, test.rings)
 		})
 	}
+}
+
+func TestALoopIsAnOutageOnceItsRecordsHaveWaitedForFiveMinutes(t *testing.T) {
+	r := newRig(t)
+	loop := evicted(diagnose.SessionTimeout, r.now, 2, 30*time.Second)
+	loop.sign, loop.isPartial = diagnose.SignUnread, true
+
+	r.begin(orders, loop)
+	r.run(3 * time.Minute)
+	r.wantMentions(0)
+
+	r.run(3 * time.Minute)
+	r.wantMentions(1)
 }
 
 func TestAWarningGoesOnBesideTheCriticalPageOfItsOutage(t *testing.T) {

@@ -119,7 +119,8 @@ func (s *Spell) followBacklog(r, before *Reading) {
 	fallsBehind := r.Traits.Overdue || (isLate && hasGrown && !s.IsWell())
 	mustRead := !r.Retired && r.Sign.Kind != diagnose.SignBetweenRuns
 
-	if r.State == diagnose.Healthy && mustRead && fallsBehind {
+	hasNotStarted := !s.IsWell() && r.standsStillSince(before)
+	if r.State == diagnose.Healthy && mustRead && (fallsBehind || hasNotStarted) {
 		r.markPending()
 	}
 
