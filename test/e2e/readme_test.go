@@ -64,7 +64,9 @@ func TestReadme(t *testing.T) {
 
 	over, ended := make(chan struct{}), make(chan error, 1)
 	go func() {
-		_, err := c.Run(ctx, "process-gone", lab.Params{Release: over, Session: 10 * time.Second, Heartbeat: time.Second})
+		// Without metrics, only timers that lie far apart show which of them ran out.
+		params := lab.Params{Release: over, Session: 10 * time.Second, Heartbeat: time.Second, MaxPoll: time.Minute}
+		_, err := c.Run(ctx, "process-gone", params)
 		ended <- err
 	}()
 	var cards []*slackdouble.Message
