@@ -243,11 +243,12 @@ func (s State) alerts() iter.Seq[*Alert] {
 }
 
 // ListAlerts returns the alerts of all cases.
-func (s State) ListAlerts() (alerts []Alert) {
+func (s State) ListAlerts() []Alert {
+	var lists [][]Alert
 	for c := range s.each() {
-		alerts = append(alerts, c.Alerts...)
+		lists = append(lists, c.Alerts)
 	}
-	return alerts
+	return slices.Concat(lists...)
 }
 
 func (s State) isAlerting() bool { return s.has((*Case).isAlerting) }
