@@ -182,9 +182,12 @@ func TestTheDeadlineFollowsFromTheRatesOnTheCard(t *testing.T) {
 
 // Two consumers exceeded max.poll.interval.ms and rejoined. Before any card was open, somebody replaced them.
 func TestAConsumerThatRejoinsAndIsReplacedIsEvictedOnce(t *testing.T) {
-	diagnosis := classifyRecording(t, "restart-after-rejoin", func(*diagnose.Evidence) {})
+	// In the second recording, the first to rejoin had taken over the other's partition.
+	for _, name := range []string{"restart-after-rejoin", "restart-after-takeover"} {
+		diagnosis := classifyRecording(t, name, func(*diagnose.Evidence) {})
 
-	if got := diagnosis.EvictionsOf("triggers"); got.Count != 2 || diagnosis.Primary().Dropout().Period != 0 {
-		t.Errorf("want 2 evictions and no loop, got %d: %s", got.Count, diagnosis.Primary().Headline)
+		if got := diagnosis.EvictionsOf("triggers"); got.Count != 2 || diagnosis.Primary().Dropout().Period != 0 {
+			t.Errorf("%s: want 2 evictions and no loop, got %d: %s", name, got.Count, diagnosis.Primary().Headline)
+		}
 	}
 }

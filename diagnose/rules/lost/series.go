@@ -70,9 +70,9 @@ func (l *Loss) repeats(earlier *Loss) bool {
 		return false
 	}
 
-	// A process survives a recurring trigger. So one that survived it before, and now gives way to a new host without a
-	// sign of any timer, was stopped.
-	if l.previous == earlier && l.Row.Support == Open && l.NewHost && !l.HostGoesOn {
+	// A process survives a recurring trigger. So where one did before, a process that gives way to a new host without a
+	// sign of any timer was stopped.
+	if earlier.HostGoesOn && l.Row.Support == Open && l.NewHost && !l.HostGoesOn {
 		return false
 	}
 
