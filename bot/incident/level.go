@@ -145,10 +145,14 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
 
-	// A lag that would take hours to go doesn't count as falling. Neither does one that falls between two bursts of
-	// writes, while a partition waits ever longer.
-	fallsPerHour := float64(before.Traits.Lag-r.Traits.Lag) / r.At.Sub(before.At).Hours()
-	isFalling := hasEarlierCheck && fallsPerHour >= float64(r.Traits.Lag) && r.Traits.Wait <= before.Traits.Wait
+	// A lag that would take hours to go doesn't count as falling. Lag also falls between two bursts of writes, so it
+	// must be gone within minutes if a partition waits ever longer.
+	goneWithin := time.Hour
+	if r.Traits.Wait > before.Traits.Wait {
+		goneWithin = timeline.OutageWait
+	}
+	fallsPerSecond := float64(before.Traits.Lag-r.Traits.Lag) / r.At.Sub(before.At).Seconds()
+	isFalling := hasEarlierCheck && fallsPerSecond*goneWithin.Seconds() >= float64(r.Traits.Lag)
 
 	switch {
 	case level == Stopped && s.Level == Outage: // a restart stops the whole group too, for a while

@@ -23,7 +23,8 @@ func TestWhichLagEscalates(t *testing.T) {
 	}{
 		"falling lag":                          {[]trouble{late, behind(3000, diagnose.ActNow, time.Hour)}, false},
 		"falling lag without a cause":          {[]trouble{late, unexplained}, false},
-		"a record that waits ever longer":      {[]trouble{late, behind(3000, diagnose.ActNow, 2*time.Hour)}, true},
+		"a record waits ever longer":           {[]trouble{late, behind(3900, diagnose.ActNow, 2*time.Hour)}, true},
+		"its lag is about to be gone":          {[]trouble{late, behind(1000, diagnose.ActNow, 2*time.Hour)}, false},
 		"growing lag of records that are late": {[]trouble{behind(6000, diagnose.ActNow, time.Hour)}, true},
 		"a stuck partition while lag falls":    {[]trouble{stuck}, true},
 		"a coming loss while lag falls":        {[]trouble{expiring}, true},

@@ -72,7 +72,7 @@ func (t *Timeline) allowRecordWait(partition Partition, wait time.Duration) time
 
 // hasQueuedTooLong reports whether a partition waits for a turn that is overdue. A group that catches up with a backlog
 // which came at once, or while it was stopped, gets [LongestQueue]. One that has fallen behind at work gets
-// OutageWait, until its lag falls.
+// OutageWait, unless its lag falls so fast that it will be gone within that time too.
 func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) bool {
 	if !partition.Queued || t.Rebalancing {
 		return false
@@ -88,7 +88,7 @@ func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) 
 	case !t.CatchesUp():
 		return true
 	default:
-		return waited >= OutageWait && !t.lagFalls() && t.hasFallenBehindSince(partition.Arrived)
+		return waited >= OutageWait && !t.isLagGoneWithin(OutageWait) && t.hasFallenBehindSince(partition.Arrived)
 	}
 }
 
