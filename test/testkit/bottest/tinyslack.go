@@ -208,3 +208,10 @@ func (s *TinySlack) Set(do func(*TinySlack)) {
 	defer s.mu.Unlock()
 	do(s)
 }
+
+// Shown returns what the message says now. The bot may be editing it.
+func (m *Message) Shown() richtext.Message {
+	m.in.mu.Lock()
+	defer m.in.mu.Unlock()
+	return m.Post.Message
+}
