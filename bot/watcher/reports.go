@@ -48,22 +48,16 @@ type Reader struct {
 	unpaged      atomic.Int64
 }
 
-func (r *Reader) listReports() []Report {
+// ListReports returns what is in trouble now, for each cluster.
+func (r *Reader) ListReports() []Report {
 	if r.Reporter == nil {
 		return nil
 	}
 	return r.Reporter.Reports()
 }
 
-// ListForThreads returns the reports of the clusters in which trouble opens a thread without an alert.
-func (r *Reader) ListForThreads() []Report {
-	if !slices.ContainsFunc(r.Config().Clusters, func(c routing.Cluster) bool { return c.OpenThreads }) {
-		return nil
-	}
-	return slices.DeleteFunc(r.listReports(), func(report Report) bool { return !r.opensThreads(report.Cluster) })
-}
-
-func (r *Reader) opensThreads(cluster string) bool {
+// OpensThreads reports whether trouble in a cluster opens a thread without an alert.
+func (r *Reader) OpensThreads(cluster string) bool {
 	return slices.ContainsFunc(r.Config().Clusters, func(c routing.Cluster) bool { return c.Name == cluster && c.OpenThreads })
 }
 
@@ -95,7 +89,7 @@ func (r *Reader) IsOldNews(report Report, trouble Trouble) bool {
 
 // DescribeCoverage returns a line for each cluster whose report fits.
 func (r *Reader) DescribeCoverage(fits func(Report) bool) (lines []string) {
-	for _, report := range r.listReports() {
+	for _, report := range r.ListReports() {
 		if fits(report) {
 			lines = append(lines, "cluster "+report.Cluster+": "+report.Coverage.Describe())
 		}

@@ -81,7 +81,7 @@ func (r *Reader) listUnpaged(ctx context.Context, silences *Silences) (unpaged [
 		}
 	}
 
-	for _, report := range r.listReports() {
+	for _, report := range r.ListReports() {
 		if !r.expectsIncidents(report.Cluster) {
 			continue
 		}
@@ -103,7 +103,7 @@ func (r *Reader) listUnpaged(ctx context.Context, silences *Silences) (unpaged [
 // reported. They have no incident, and so no page.
 func (r *Reader) ListUnalerted() (all []Outage) {
 	decided := r.Pages.ListSubjects()
-	for _, report := range r.listReports() {
+	for _, report := range r.ListReports() {
 		if r.expectsIncidents(report.Cluster) {
 			continue
 		}
@@ -122,7 +122,7 @@ func (r *Reader) ListUnalerted() (all []Outage) {
 // expectsIncidents reports whether each outage of a cluster should have an incident. Without open_threads that is up to
 // the user's alerts, unless none of them could be stored.
 func (r *Reader) expectsIncidents(cluster string) bool {
-	return r.opensThreads(cluster) || r.StoreHealth.MeasureFailing() > 0
+	return r.OpensThreads(cluster) || r.StoreHealth.MeasureFailing() > 0
 }
 
 // isDecided reports whether an incident has decided on a trouble, or has lately measured that it is no outage.

@@ -31,6 +31,7 @@ type takenReport struct {
 
 type takenTrouble struct {
 	diagnosed time.Time
+	severity  string
 	silence   incident.Suppressed
 	// isKeptOff says that the silence keeps the trouble from getting a thread.
 	isKeptOff bool
@@ -63,9 +64,10 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 
 		alert := trouble.AsAlert(b.w.applied.Config, report.Cluster)
 		silence := findSilence(alert)
-		if isNews := !wasTaken || !trouble.At.Equal(last.diagnosed) || !silence.Until.Equal(last.silence.Until); isNews {
+		isNewDiagnosis := !trouble.At.Equal(last.diagnosed) && !trouble.IsOfCase
+		if !wasTaken || isNewDiagnosis || alert.Severity != last.severity || !silence.Until.Equal(last.silence.Until) {
 			isKeptOff := b.placeReport(&all, alert, trouble.FindLastSeen(), silence, isEarlier)
-			last = takenTrouble{trouble.At, silence, isKeptOff}
+			last = takenTrouble{trouble.At, alert.Severity, silence, isKeptOff}
 		}
 		taken.troubles[trouble.Subject] = last
 	}
@@ -77,6 +79,24 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 
 	b.takeCoverage(report, &taken, findSilence)
 	b.w.taken[report.Cluster] = taken
+}
+
+// checkOutages is for a cluster in which only alerts open threads. A group that has a case is checked as soon as the
+// watcher finds it in an outage, since its alerts may not change with that.
+func (b *Batch) checkOutages(report watcher.Report) {
+	for _, trouble := range report.Troubles {
+		if !trouble.Subject.IsGroup() || !trouble.IsUrgent() || trouble.IsOfCase {
+			continue
+		}
+
+		isUnaware := func(c *incident.Case) bool { return c.Subject == trouble.Subject && c.IsOpen() && !c.IsOutage() }
+		for _, state := range b.w.index.ListAbout(report.Cluster, trouble.Subject) {
+			isNewer := !state.Check.IsRunning && trouble.At.Sub(state.Check.Last) > time.Second
+			if isNewer && len(state.ListCases(isUnaware)) > 0 {
+				b.Step(state, incident.CheckAsked{})
+			}
+		}
+	}
 }
 
 // placeReport gives a trouble a case, unless it has one. It reports whether a silence keeps it from getting one.

@@ -31,11 +31,15 @@ type snapshot struct {
 func (w *Worker) Watch(ctx context.Context) {
 	w.Watcher.RecordWatched(ctx)
 
+	mayOpenThread := func(report watcher.Report) bool {
+		return w.Watcher.OpensThreads(report.Cluster) && report.HasFindings()
+	}
+
 	var silences watcher.Silences
 	for !w.Loops.Stopping(ctx) {
-		reports := w.Watcher.ListForThreads()
+		reports := w.Watcher.ListReports()
 		hasPages := len(w.Pages.ListDue()) > 0
-		if hasPages || slices.ContainsFunc(reports, watcher.Report.HasFindings) {
+		if hasPages || slices.ContainsFunc(reports, mayOpenThread) {
 			silences = w.Watcher.RefreshSilences(ctx, silences)
 		}
 
@@ -64,7 +68,11 @@ func (b *Batch) takeSnapshot() {
 	}
 
 	for _, report := range seen.reports {
-		b.takeReport(report, findSilence)
+		if b.w.Watcher.OpensThreads(report.Cluster) {
+			b.takeReport(report, findSilence)
+		} else {
+			b.checkOutages(report)
+		}
 	}
 
 	// An older list may lack the silence that somebody has just made on the card.

@@ -51,6 +51,23 @@ func TestWatcherOpensNoThreadUnlessAsked(t *testing.T) {
 	})
 }
 
+func TestAnAlertsCardIsCheckedAsSoonAsTheWatcherFindsAnOutage(t *testing.T) {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r, w := bottest.NewWatched(t)
+		r.Config.Clusters[0].OpenThreads = false
+		r.Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Lagging("orders")))
+		bottest.Pass(20*time.Minute + 10*time.Second) // its checks are minutes apart by now
+
+		w.Stop("orders", diagnose.StuckPartition, 2*time.Minute)
+		bottest.Pass(worker.WatchEvery + time.Second)
+		if got := r.Slack.Thread(); !strings.HasPrefix(got, "🔴 Group orders has stopped") {
+			t.Errorf("the thread is\n%s", got)
+		}
+	})
+}
+
 func TestAlertJoinsTheWatchersThread(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r, w := bottest.NewWatched(t)

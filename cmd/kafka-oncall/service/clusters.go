@@ -224,6 +224,7 @@ func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Ev
 
 	e := one.runner.Collect(ctx, r)
 	one.rememberTargets(e)
+	one.scanner.takeCheck(r, e)
 
 	return one.scanner.replaceBlind(r, e), nil
 }

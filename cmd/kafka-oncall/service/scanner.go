@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/calls"
 )
 
@@ -117,6 +118,8 @@ type suspectCase struct {
 	symptom        symptomState
 	// isNoDeploy says that a diagnosis has found something else, so that the next ones read the whole window.
 	isNoDeploy bool
+	// isOfCase is that of the latest assessment.
+	isOfCase bool
 }
 
 // assessment is what one diagnosis says of a suspect.
@@ -133,6 +136,8 @@ type assessment struct {
 	// mayMissEviction says that it found none, in commits of which it read too few to tell one from a deploy.
 	mayMissEviction bool
 	ratesChanged    bool
+	// isOfCase says that the check of the subject's case has read the evidence.
+	isOfCase bool
 }
 
 func newScanner(c *cluster, limits diagnose.Limits, log *slog.Logger, now func() time.Time) *scanner {
@@ -278,12 +283,15 @@ func (l *scanner) diagnose(ctx context.Context, sub incident.Subject) {
 		l.offerEvidence(evidence, x, l.now().Sub(start))
 	}
 
-	if lost := cmp.Or(x.Evicted, x.fellSilent); !lost.IsZero() {
-		l.noteLost(sub.Name, lost, !x.Evicted.IsZero())
-	}
-
+	l.noteLosses(x)
 	l.pace.Observe(start, l.now())
 	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
+}
+
+func (l *scanner) noteLosses(x assessment) {
+	if lost := cmp.Or(x.Evicted, x.fellSilent); !lost.IsZero() {
+		l.noteLost(x.Subject.Name, lost, !x.Evicted.IsZero())
+	}
 }
 
 func (l *scanner) request(sub incident.Subject) diagnose.Request {
@@ -357,6 +365,9 @@ func (l *scanner) keep(x assessment) {
 	}
 
 	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonest), latest))
+	if c.isOfCase = x.isOfCase; x.isOfCase {
+		c.due = timeline.Later(c.due, now.Add(caseChecksWithin))
+	}
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}
@@ -455,7 +466,7 @@ func (l *scanner) report() watcher.Report {
 	r := watcher.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
 		if signs := c.listSigns(now); (len(signs) > 0 || c.health.IsUnproven()) && sub != wholeCluster {
-			r.Troubles = append(r.Troubles, watcher.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
+			r.Troubles = append(r.Troubles, watcher.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted), IsOfCase: c.isOfCase})
 		}
 	}
 

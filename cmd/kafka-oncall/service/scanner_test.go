@@ -45,3 +45,32 @@ func TestOverdueJobHasASeriesAlthoughItHasLongBeenEmpty(t *testing.T) {
 		}
 	}
 }
+
+func TestACasesCheckStandsForTheScannersOwn(t *testing.T) {
+	stalled := watch.Suspect{Group: "orders", Sign: diagnose.SignStalled}
+
+	for name, test := range map[string]struct {
+		isRoutine bool
+		after     time.Duration
+		suspect   watch.Suspect
+		isDue     bool
+	}{
+		"until its next check":     {true, time.Minute, stalled, false},
+		"its checks have ceased":   {true, 2 * time.Minute, stalled, true},
+		"the samples have changed": {true, time.Second, watch.Suspect{Group: "orders", Sign: diagnose.SignUnread}, true},
+		"a person's question":      {false, time.Second, stalled, true},
+	} {
+		now := time.Unix(1e9, 0)
+		l := newScanner(&cluster{name: "prod"}, diagnose.DefaultLimits(), nil, func() time.Time { return now })
+		l.isIgnored = func(string) bool { return false }
+
+		request := l.request(l.listDue(watch.Suspicion{Groups: []watch.Suspect{stalled}}, now)[0])
+		request.Routine = test.isRoutine
+		l.takeCheck(request, diagnose.Evidence{At: now, Target: request.Target})
+
+		due := l.listDue(watch.Suspicion{Groups: []watch.Suspect{test.suspect}}, now.Add(test.after))
+		if isDue := len(due) > 0; isDue != test.isDue {
+			t.Errorf("%s: a diagnosis is due: %t", name, isDue)
+		}
+	}
+}
