@@ -146,9 +146,9 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
 
 	// A lag that would take hours to go doesn't count as falling. Lag also falls between two bursts of writes, so it
-	// must be gone within minutes if a partition waits ever longer.
+	// must be gone within minutes if a partition waits ever longer, and nobody has heard of an outage yet.
 	goneWithin := time.Hour
-	if r.Traits.Wait > before.Traits.Wait {
+	if r.Traits.Wait > before.Traits.Wait && s.Worst.Level < Outage {
 		goneWithin = timeline.OutageWait
 	}
 	fallsPerSecond := float64(before.Traits.Lag-r.Traits.Lag) / r.At.Sub(before.At).Seconds()

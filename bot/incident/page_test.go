@@ -47,6 +47,20 @@ func TestWhichLagEscalates(t *testing.T) {
 	}
 }
 
+func TestFallingLagDoesNotBringAnOutageBack(t *testing.T) {
+	r := newRig(t)
+	r.begin(orders, behind(9000, diagnose.ActNow, 10*time.Minute))
+	r.wantMentions(1)
+
+	r.set(orders, behind(8000, diagnose.Today, 9*time.Minute))
+	r.run(time.Minute)
+	equal(t, "is an outage", r.caseOf(orders).IsOutage(), false)
+
+	r.set(orders, behind(7500, diagnose.ActNow, 10*time.Minute))
+	r.run(time.Minute)
+	equal(t, "is an outage", r.caseOf(orders).IsOutage(), false)
+}
+
 func TestALoopIsAnOutageOnceItsRecordsHaveWaitedForFiveMinutes(t *testing.T) {
 	r := newRig(t)
 	loop := evicted(diagnose.SessionTimeout, r.now, 2, 30*time.Second)

@@ -125,7 +125,8 @@ func (s *Spell) followBacklog(r, before *Reading) {
 	}
 
 	wasCatchingUp := s.IsWell() && before.Sign.State == diagnose.Recovering
-	isOnlyBehind := r.isBehind() && !r.IsUrgent() && !r.isLooping()
+	// A backlog is read one partition after the other. After an outage, it is no news that one of them waits.
+	isOnlyBehind := r.isBehind() && !r.isLooping() && (!r.IsUrgent() || s.Worst.Level >= Outage)
 	hasShrunk := !r.Traits.Partial && r.Traits.Lag > r.Traits.Markers && r.Traits.Lag < before.Traits.Lag
 
 	if wasCatchingUp && isOnlyBehind && hasShrunk {
