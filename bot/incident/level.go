@@ -86,8 +86,10 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 	isHealthy := r.State == diagnose.Healthy
 	hasJustResumed := s.Stop.Resumed.Equal(r.At) && !r.Traits.Partial
 
-	// Each new owner of a partition gets time to start, so no single diagnosis of a loop may see a stall.
-	isStuckInLoop := r.isLooping() && s.Stop.Holds() && r.Traits.Wait >= timeline.OutageWait && !r.Traits.Excused
+	// After each eviction a diagnosis gives the next owner time to start, however long the records have waited.
+	hasHung := r.Class.Trigger() == diagnose.PollInterval && r.Sign.Kind == diagnose.SignUnread
+	staysUnread := hasHung || (r.isLooping() && s.Stop.Holds())
+	isOverdue := staysUnread && r.Traits.Wait >= timeline.OutageWait && !r.Traits.Excused
 
 	switch {
 	case r.Retired:
@@ -100,7 +102,7 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 		return min(r.level(), Trouble) // a consumer was evicted, and the others read on
 	case isHealthy:
 		return Calm
-	case isStuckInLoop:
+	case isOverdue:
 		return max(r.level(), Outage)
 	case r.State == diagnose.Unhealthy:
 		return cmp.Or(r.level(), Trouble)

@@ -47,6 +47,16 @@ func TestWhichLagEscalates(t *testing.T) {
 	}
 }
 
+func TestAGroupThatHungUntilItsEvictionIsAnOutageAtOnce(t *testing.T) {
+	r := newRig(t)
+	gone := evicted(diagnose.PollInterval, r.now, 1, 0)
+	gone.sign, gone.since = diagnose.SignUnread, r.now.Add(-5*time.Minute)
+
+	r.troubles[orders] = []trouble{gone}
+	r.fire(orders)
+	r.wantMentions(1)
+}
+
 func TestFallingLagDoesNotBringAnOutageBack(t *testing.T) {
 	r := newRig(t)
 	r.begin(orders, behind(9000, diagnose.ActNow, 10*time.Minute))
