@@ -213,10 +213,11 @@ func (s *Spell) findColourWait(r, before *Reading) time.Duration {
 		return 0
 	}
 
-	// The card would say "too early to tell", and change again when the pause becomes a stall or a restart ends.
+	// The card would say "too early to tell", and change again when the pause becomes a stall or a restart ends. But
+	// one pause may follow another, and the card's figures must not grow old meanwhile.
 	untilVerdict := r.Sign.Due.Sub(r.At)
-	mayBeRestarting := r.Sign.Kind == diagnose.SignUnread && r.At.Sub(before.At) < restartAfter+confirmWithin
-	if untilVerdict < shortestColour || mayBeRestarting {
+	isCardFresh := r.At.Sub(before.At) < restartAfter+confirmWithin
+	if isCardFresh && (untilVerdict < shortestColour || r.Sign.Kind == diagnose.SignUnread) {
 		return min(untilVerdict, shortestColour)
 	}
 	return 0
