@@ -89,7 +89,7 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 	// After each eviction a diagnosis gives the next owner time to start, however long the records have waited.
 	hasHung := r.Class.Trigger() == diagnose.PollInterval && r.Sign.Kind == diagnose.SignUnread
 	staysUnread := hasHung || (r.isLooping() && s.Stop.Holds())
-	isOverdue := staysUnread && r.Traits.Wait >= timeline.OutageWait && !r.Traits.Excused
+	hasWaitedTooLong := staysUnread && r.Traits.Wait >= timeline.OutageWait && !r.Traits.Excused
 
 	switch {
 	case r.Retired:
@@ -102,7 +102,7 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 		return min(r.level(), Trouble) // a consumer was evicted, and the others read on
 	case isHealthy:
 		return Calm
-	case isOverdue:
+	case hasWaitedTooLong:
 		return max(r.level(), Outage)
 	case r.State == diagnose.Unhealthy:
 		return cmp.Or(r.level(), Trouble)
@@ -147,8 +147,8 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
 
-	// A lag that would take hours to go doesn't count as falling. Lag also falls between two bursts of writes, so it
-	// must be gone within minutes if a partition waits ever longer, and nobody has heard of an outage yet.
+	// A lag that would take hours to go doesn't count as falling. Lag also falls between two bursts of writes. So
+	// while the oldest record waits ever longer, the lag must be gone within minutes, unless the spell has been an outage.
 	goneWithin := time.Hour
 	if r.Traits.Wait > before.Traits.Wait && s.Worst.Level < Outage {
 		goneWithin = timeline.OutageWait

@@ -125,7 +125,8 @@ func (s *Spell) followBacklog(r, before *Reading) {
 	}
 
 	wasCatchingUp := s.IsWell() && before.Sign.State == diagnose.Recovering
-	// A backlog is read one partition after the other. After an outage, it is no news that one of them waits.
+
+	// A consumer may read its backlog one partition after the other. After an outage, a partition that waits is no news.
 	isOnlyBehind := r.isBehind() && !r.isLooping() && (!r.IsUrgent() || s.Worst.Level >= Outage)
 	hasShrunk := !r.Traits.Partial && r.Traits.Lag > r.Traits.Markers && r.Traits.Lag < before.Traits.Lag
 
@@ -213,8 +214,8 @@ func (s *Spell) findColourWait(r, before *Reading) time.Duration {
 		return 0
 	}
 
-	// The card would say "too early to tell", and change again when the pause becomes a stall or a restart ends. But
-	// one pause may follow another, and the card's figures must not grow old meanwhile.
+	// The card would say "too early to tell", and change again when the pause becomes a stall or a restart ends. In a
+	// scale-down one pause follows another, so a reading waits only while the card's figures are recent.
 	untilVerdict := r.Sign.Due.Sub(r.At)
 	isCardFresh := r.At.Sub(before.At) < restartAfter+confirmWithin
 	if isCardFresh && (untilVerdict < shortestColour || r.Sign.Kind == diagnose.SignUnread) {

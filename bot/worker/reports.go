@@ -82,7 +82,7 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 }
 
 // checkOutages is for a cluster in which only alerts open threads. A group that has a case is checked as soon as the
-// watcher finds it in an outage, since its alerts may not change with that.
+// watcher finds it in an outage, since the group's alerts may stay the same.
 func (b *Batch) checkOutages(report watcher.Report) {
 	for _, trouble := range report.Troubles {
 		if !trouble.Subject.IsGroup() || !trouble.IsUrgent() || trouble.IsOfCase {

@@ -118,7 +118,7 @@ type suspectCase struct {
 	symptom        symptomState
 	// isNoDeploy says that a diagnosis has found something else, so that the next ones read the whole window.
 	isNoDeploy bool
-	// isOfCase is that of the latest assessment.
+	// isOfCase says that the latest assessment came from a check of the subject's case.
 	isOfCase bool
 }
 

@@ -21,7 +21,7 @@ func (l *scanner) takeCheck(request diagnose.Request, evidence diagnose.Evidence
 		return
 	}
 
-	// An alert makes the rules stricter, so one that fires on these metrics would keep itself firing.
+	// An alert makes the rules stricter, so an alert on the scanner's metrics would keep itself firing.
 	evidence.Trigger, evidence.Alert = nil, diagnose.Alert{}
 
 	found := l.assess(evidence, sub)
