@@ -117,6 +117,7 @@ func describePast(state incident.State, stage wording.Stage) wording.Past {
 		PeakLag:        state.PeakLag(),
 		Times:          lead.CountTimes(),
 		Flapping:       spell.Flaps.IsFlapping(),
+		StallsOnAndOff: lead.StallsOnAndOff(),
 		PartitionsVary: spell.PartitionsVary && lead.IsInTrouble(),
 		Kept:           isKept(lead),
 	}
@@ -157,7 +158,7 @@ func describePresent(lead *incident.Case, stage wording.Stage) wording.Reading {
 
 	present.Deadline = lead.Spell.Deadline
 	if stop.Holds() {
-		present.Halted, present.Moving = stop.Since, stop.Moves > 0 || stop.IsPartial
+		present.Halted, present.Moving, present.ReadsOthers = stop.Since, stop.Moves > 0, stop.IsPartial
 	}
 	if isKept(lead) {
 		present.Sign, present.CatchUpBy = findPresentSign(lead), lead.CatchUpBy()

@@ -137,6 +137,53 @@ func TestThePastOfAnEvictionStays(t *testing.T) {
 	}
 }
 
+func TestACauseReturnsOnlyWithAFurtherEviction(t *testing.T) {
+	r := newRig(t)
+	first := evicted(diagnose.PollInterval, r.now, 1, 5*time.Minute)
+	r.begin(orders, first)
+	r.run(5 * time.Minute)
+
+	r.set(orders, evicted(diagnose.JoinSyncRace, r.now, 2, 5*time.Minute))
+	r.run(2 * time.Minute)
+	r.wantCause(orders, diagnose.JoinSyncRace, diagnose.Today)
+
+	r.set(orders, first)
+	r.run(3 * time.Minute)
+	r.wantCause(orders, diagnose.JoinSyncRace, diagnose.Today)
+
+	r.set(orders, evicted(diagnose.PollInterval, r.now, 3, 5*time.Minute))
+	r.run(2 * time.Minute)
+	r.wantCause(orders, diagnose.PollInterval, diagnose.Today)
+}
+
+func TestTheHeadlineOfAnEvictionChangesOnlyWithNews(t *testing.T) {
+	r := newRig(t)
+	at := r.now
+	tell := func(headline, past string) trouble {
+		found := evicted(diagnose.PollInterval, at, 1, 5*time.Minute)
+		found.headline, found.past = headline, past
+		return found
+	}
+	r.begin(orders, tell("lost", "lost"))
+
+	for _, check := range []struct{ headline, past, want string }{
+		{"lost one", "lost one", "lost"},
+		{"can't finish", "couldn't finish", "can't finish"},
+		{"keeps losing", "lost repeatedly", "can't finish"},
+		{"lost", "lost", "couldn't finish"},
+		{"can't finish", "couldn't finish", "couldn't finish"},
+	} {
+		r.set(orders, tell(check.headline, check.past))
+		r.run(time.Minute)
+		equal(t, "headline after "+check.headline, r.caseOf(orders).Cause().Headline, check.want)
+	}
+
+	at = r.now
+	r.set(orders, tell("keeps losing", "lost repeatedly"))
+	r.run(time.Minute)
+	equal(t, "headline after a further eviction", r.caseOf(orders).Cause().Headline, "keeps losing")
+}
+
 func TestAnEvictionAfterTheRecoveryIsARelapse(t *testing.T) {
 	r := newRig(t)
 	r.begin(orders, evicted(diagnose.SessionTimeout, r.now, 1, 0))

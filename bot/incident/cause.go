@@ -57,9 +57,11 @@ func (c *Case) name(diagnosis *diagnose.Diagnosis, now time.Time) {
 	if !isNews {
 		cause := spell.Cause.Primary()
 		isSame := causeOf(cause) == causeOf(finding)
-		isSameLoss := isSame && finding.Dropout().At.Sub(cause.Dropout().At).Abs() < sameEviction
-		if isSameLoss && countLosses(finding) < countLosses(cause) {
-			return
+		if isSame && tellSameLoss(cause, finding) {
+			if countLosses(finding) < countLosses(cause) {
+				return
+			}
+			diagnosis = keepHeadline(*diagnosis, cause)
 		}
 
 		spell.PartitionsVary = isSame && (spell.PartitionsVary || !slices.Equal(cause.Scope.Partitions, finding.Scope.Partitions))
@@ -78,6 +80,27 @@ func (c *Case) name(diagnosis *diagnose.Diagnosis, now time.Time) {
 	if len(c.Verdicts) > maxVerdicts {
 		c.Verdicts = slices.Delete(c.Verdicts, 1, 2)
 	}
+}
+
+// keepHeadline returns a diagnosis that tells the card's eviction again, under the card's headline unless it knows more.
+// That headline may go into the past tense, and then stays there.
+func keepHeadline(diagnosis diagnose.Diagnosis, shown diagnose.Finding) *diagnose.Diagnosis {
+	finding := diagnosis.Primary()
+	goesOn, wentOn := finding.Headline != finding.Past, shown.Headline != shown.Past
+
+	isSurer := len(finding.Alternatives) < len(shown.Alternatives) || isConfirmed(finding) != isConfirmed(shown)
+	showsLoop := goesOn && !wentOn && finding.Past != shown.Past
+	if !eviction.IsTold(finding) || finding.IsOver() || isSurer || showsLoop || countLosses(finding) > countLosses(shown) {
+		return &diagnosis
+	}
+
+	finding.Headline, finding.Past = shown.Past, shown.Past
+	if goesOn {
+		finding.Headline = shown.Headline
+	}
+
+	diagnosis.Findings = slices.Concat([]diagnose.Finding{finding}, diagnosis.Findings[1:])
+	return &diagnosis
 }
 
 // knowsLess reports whether a finding is less sure than the card of the very same loss. Evidence leaves the window as
@@ -124,9 +147,8 @@ func (c *Case) findCauseIn(diagnosis *diagnose.Diagnosis) int {
 	}
 
 	return slices.IndexFunc(diagnosis.Findings, func(finding diagnose.Finding) bool {
-		isSameLoss := finding.Dropout().At.Sub(cause.Dropout().At).Abs() < sameEviction
 		isSameCause := causeOf(cause).includes(causeOf(finding)) && finding.Subject == cause.Subject
-		return isSameCause && (isSameLoss || cause.Class.Is(diagnose.KillsMembers))
+		return isSameCause && (tellSameLoss(cause, finding) || cause.Class.Is(diagnose.KillsMembers))
 	})
 }
 
@@ -160,12 +182,22 @@ func (c *Case) isSymptomOf(finding diagnose.Finding, r *Reading) bool {
 	return false
 }
 
-// isOldLoss reports whether a finding is about evictions that the card has shown, and has moved on from.
+// isOldLoss reports whether a finding is about evictions that the card has shown, and has moved on from. Such a cause
+// returns only with a further eviction, or with proof that the card's guess was wrong.
 func (c *Case) isOldLoss(finding diagnose.Finding) bool {
+	cause := c.Cause()
 	wasShown := slices.ContainsFunc(c.ListNamed(), func(v Verdict) bool {
-		return v.Class.IsSameCause(finding.Class) && areBoth(v.Class, finding.Class, diagnose.TellsLosses)
+		return v.Class == finding.Class || (v.Class.IsSameCause(finding.Class) && v.Class.Is(diagnose.TellsLosses) && v.Class != cause.Class)
 	})
-	return wasShown && !c.Cause().Class.Is(diagnose.TellsLosses) && c.Spell.Losses.Last.Before(c.findNamedAt())
+	if !wasShown || !finding.Class.Is(diagnose.TellsLosses) || finding.Class == cause.Class {
+		return false
+	}
+
+	isProven := isConfirmed(finding) && !isConfirmed(cause)
+	if isProven && tellSameLoss(cause, finding) {
+		return false
+	}
+	return cmp.Or(finding.Dropout().At, c.Spell.Losses.Last).Before(c.findNamedAt())
 }
 
 // isOwnEviction reports whether a finding about a healthy group tells the card's eviction anew, as with the news that
@@ -174,7 +206,7 @@ func (c *Case) isOwnEviction(finding diagnose.Finding, r *Reading) bool {
 	cause := c.Cause()
 	isStillUnexplained := eviction.IsUnexplained(finding) && cause.Class == diagnose.Undecided && !r.Evicted.IsZero()
 	isEviction := finding.Family == diagnose.FamilyEvictionTrigger || isStillUnexplained
-	if !isEviction || cause.Subject != finding.Subject || c.isRemedy(r) {
+	if !isEviction || cause.Subject != finding.Subject || c.isRemedy(r) || c.isOldLoss(finding) {
 		return false
 	}
 
@@ -283,8 +315,8 @@ func (c *Case) needsOtherSteps(finding diagnose.Finding, r *Reading) bool {
 		return false
 	}
 
-	areStepsOutdated := c.WasRestarted() || !cause.Class.Empties() || stallsAlive
-
+	isRestarting := r.Sign.Kind == diagnose.SignStalled && r.At.Sub(spell.Losses.Restarted) < calmAfterEviction
+	areStepsOutdated := (c.WasRestarted() && !isRestarting) || !cause.Class.Empties() || stallsAlive
 	hadTimeToCatchUp := r.At.Sub(timeline.Later(spell.Losses.Last, spell.Stop.Seen)) >= catchUpWindow
 	return (areStepsOutdated && r.HasStopped()) || (hadTimeToCatchUp && (areStepsOutdated || r.isBehind()))
 }
@@ -365,6 +397,12 @@ func (c *Case) FindFurtherLoss() time.Time {
 		return time.Time{}
 	}
 	return last
+}
+
+// StallsOnAndOff reports whether the group has committed and stopped again under the card's cause.
+func (c *Case) StallsOnAndOff() bool {
+	spell := &c.Spell
+	return c.IsInTrouble() && !spell.IsWell() && spell.Stops > 1 && spell.Stop.Since.After(c.findNamedAt())
 }
 
 // CountTimes returns how often the case's trouble has come. An eviction with a new cause is no repetition.

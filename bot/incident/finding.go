@@ -65,6 +65,13 @@ func countLosses(finding diagnose.Finding) float64 {
 	return lost.Number
 }
 
+// tellSameLoss is also true for two findings that tell no loss.
+func tellSameLoss(a, b diagnose.Finding) bool {
+	return a.Dropout().At.Sub(b.Dropout().At).Abs() < sameEviction
+}
+
+func isConfirmed(finding diagnose.Finding) bool { return finding.Confidence == diagnose.Confirmed }
+
 func saysYes(finding diagnose.Finding, fact string) bool {
 	value, _ := finding.Fact(fact)
 	return value.Text == "yes"

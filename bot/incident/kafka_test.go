@@ -30,6 +30,8 @@ type trouble struct {
 	offline int
 	// isUnmeasured says that the group's offsets can't be read.
 	isUnmeasured bool
+	// headline and past replace the class's own words.
+	headline, past string
 }
 
 var (
@@ -67,7 +69,7 @@ func (t trouble) hasStopped() bool {
 
 func (t trouble) describe(subject Subject) diagnose.Finding {
 	outcome := diagnose.Outcome{Answer: diagnose.Yes, Subject: subject.String(), Urgency: t.urgency}
-	outcome.Impact.Offline = t.offline
+	outcome.Impact.Offline, outcome.Headline, outcome.Past = t.offline, t.headline, t.past
 	if !t.evicted.IsZero() {
 		outcome.Facts = append(outcome.Facts, diagnose.FactTime("dropped_at", t.evicted))
 	}

@@ -146,15 +146,7 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 	hasNoOtherCause := r.Class.Is(diagnose.Lags) || (r.Class == diagnose.Undecided && !r.isLooping())
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
-
-	// A lag that would take hours to go doesn't count as falling. Lag also falls between two bursts of writes. So
-	// while the oldest record waits ever longer, the lag must be gone within minutes, unless the spell has been an outage.
-	goneWithin := time.Hour
-	if r.Traits.Wait > before.Traits.Wait && s.Worst.Level < Outage {
-		goneWithin = timeline.OutageWait
-	}
-	fallsPerSecond := float64(before.Traits.Lag-r.Traits.Lag) / r.At.Sub(before.At).Seconds()
-	isFalling := hasEarlierCheck && fallsPerSecond*goneWithin.Seconds() >= float64(r.Traits.Lag)
+	isFalling := hasEarlierCheck && r.Traits.Lag < before.Traits.Lag
 
 	switch {
 	case level == Stopped && s.Level == Outage: // a restart stops the whole group too, for a while

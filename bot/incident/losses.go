@@ -28,7 +28,7 @@ type Missing struct {
 	At       time.Time `json:"at"`
 	// MembersBefore is the size that the group had.
 	MembersBefore int `json:"members_before"`
-	// MayHang says that the consumer was evicted at max.poll.interval.ms. It would have rejoined with its next poll,
+	// MayHang says that the consumer was evicted because it didn't poll. It would have rejoined with its next poll,
 	// and no supervisor restarts it, because its process is alive.
 	MayHang bool `json:"may_hang,omitempty"`
 }
@@ -106,7 +106,7 @@ func findMissing(finding diagnose.Finding) Missing {
 		Host:          diagnose.MemberAddress(host.Text),
 		At:            finding.Dropout().At,
 		MembersBefore: countMembersBefore(finding),
-		MayHang:       finding.Class.Trigger() == diagnose.PollInterval,
+		MayHang:       finding.Class.Trigger() == diagnose.PollInterval || finding.Class == diagnose.RebalanceTimeout,
 	}
 }
 

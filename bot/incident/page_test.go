@@ -21,15 +21,14 @@ func TestWhichLagEscalates(t *testing.T) {
 		checks []trouble
 		rings  bool
 	}{
-		"falling lag":                          {[]trouble{late, behind(3000, diagnose.ActNow, time.Hour)}, false},
-		"falling lag without a cause":          {[]trouble{late, unexplained}, false},
-		"a record waits ever longer":           {[]trouble{late, behind(3900, diagnose.ActNow, 2*time.Hour)}, true},
-		"its lag is about to be gone":          {[]trouble{late, behind(1000, diagnose.ActNow, 2*time.Hour)}, false},
-		"growing lag of records that are late": {[]trouble{behind(6000, diagnose.ActNow, time.Hour)}, true},
-		"a stuck partition while lag falls":    {[]trouble{stuck}, true},
-		"a coming loss while lag falls":        {[]trouble{expiring}, true},
-		"a forecast of one check":              {[]trouble{forecast, behind(6000, diagnose.Today, time.Minute)}, false},
-		"a forecast of two checks":             {[]trouble{forecast, forecast}, true},
+		"falling lag":                           {[]trouble{late, behind(3000, diagnose.ActNow, time.Hour)}, false},
+		"falling lag without a cause":           {[]trouble{late, unexplained}, false},
+		"lag that falls slowly, and gets older": {[]trouble{late, behind(3990, diagnose.ActNow, 2*time.Hour)}, false},
+		"growing lag of records that are late":  {[]trouble{behind(6000, diagnose.ActNow, time.Hour)}, true},
+		"a stuck partition while lag falls":     {[]trouble{stuck}, true},
+		"a coming loss while lag falls":         {[]trouble{expiring}, true},
+		"a forecast of one check":               {[]trouble{forecast, behind(6000, diagnose.Today, time.Minute)}, false},
+		"a forecast of two checks":              {[]trouble{forecast, forecast}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)

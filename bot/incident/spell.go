@@ -81,7 +81,7 @@ func (s *Spell) IsWell() bool { return !s.WellSince.IsZero() }
 // followStop follows the group's stop, and corrects a reading that looks better than the offsets bear out.
 func (s *Spell) followStop(r *Reading) {
 	if r.HasStopped() {
-		if !s.Stop.Holds() {
+		if !s.Stop.Holds() || s.Stop.Moves > 0 {
 			s.Stops++
 		}
 		if s.Stopped.IsZero() && r.Class.Is(diagnose.Hangs) && r.Class.Decides() {
@@ -114,17 +114,19 @@ func (s *Spell) followStop(r *Reading) {
 // followBacklog corrects a reading by how the lag has changed since the check before. A diagnosis averages rates over
 // minutes, so it lags behind both a relapse and a catch-up.
 func (s *Spell) followBacklog(r, before *Reading) {
+	wasCatchingUp := s.IsWell() && before.Sign.State == diagnose.Recovering
+
+	// Lag rises between two commits, so it takes two checks to see that a catch-up has ended.
+	mayAwaitCommit := wasCatchingUp && r.Sign.State == diagnose.Recovering && !before.Traits.Overdue
 	isLate := r.isBehind() && r.Traits.Wait >= timeline.OutageWait
 	hasGrown := before.Traits.Measured && r.Traits.Lag > before.Traits.Lag && r.Traits.Wait >= before.Traits.Wait
-	fallsBehind := r.Traits.Overdue || (isLate && hasGrown && !s.IsWell())
+	fallsBehind := (r.Traits.Overdue && !mayAwaitCommit) || (isLate && hasGrown && !s.IsWell())
 	mustRead := !r.Retired && r.Sign.Kind != diagnose.SignBetweenRuns
 
 	hasNotStarted := !s.IsWell() && r.standsStillSince(before)
 	if r.State == diagnose.Healthy && mustRead && (fallsBehind || hasNotStarted) {
 		r.markPending()
 	}
-
-	wasCatchingUp := s.IsWell() && before.Sign.State == diagnose.Recovering
 
 	// A consumer may read its backlog one partition after the other. After an outage, a partition that waits is no news.
 	isOnlyBehind := r.isBehind() && !r.isLooping() && (!r.IsUrgent() || s.Worst.Level >= Outage)
@@ -173,7 +175,7 @@ func (s *Spell) hasRecovered(r, before *Reading) bool {
 	if !s.IsWell() || !isCalm || before.findsLag() || r.AwaitsSync || s.Losses.Missing.MayHang || s.isLate(r, before) {
 		return false
 	}
-	if r.standsStillSince(before) {
+	if r.standsStillSince(before) || (r.Traits.Overdue && r.Sign.State == diagnose.Recovering) {
 		return false
 	}
 

@@ -13,6 +13,7 @@ import (
 func TestCardTellsItsCourse(t *testing.T) {
 	stopped := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
 	over := stopped.Add(12 * time.Minute)
+	behind := diagnose.Sign{Kind: diagnose.SignBehind, Records: 90}
 	both := []StoppedGroup{{Name: "b", Since: stopped, Urgent: true}, {Name: "a", Since: stopped, Well: true}}
 	for name, c := range map[string]struct {
 		course         Course
@@ -25,6 +26,10 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"kept, without a sign": {Course{Past: Past{Kept: true}}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Past: Past{Kept: true}, Present: Reading{Halted: stopped}, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading since it stopped at 02:00 UTC."},
 		"a first batch":        {Course{Past: Past{Kept: true}, Present: Reading{Halted: stopped, Moving: true}}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
+		"behind, but unmoved":  {Course{Group: "a", Past: Past{Kept: true}, Present: Reading{Halted: stopped, Sign: behind}}, "🔴 Group a hangs — Act now", "Now: Lag is 90"},
+		"behind, and moving":   {Course{Group: "a", Past: Past{Kept: true}, Present: Reading{Halted: stopped, Moving: true, Sign: behind}}, "🔴 Group a commits again, but is still behind — Act now", "Now: Lag is 90"},
+		"a further stall":      {Course{Group: "a", Past: Past{StallsOnAndOff: true}}, "🔴 Group a stalls on and off — Act now", ""},
+		"between two stalls":   {Course{Group: "a", Past: Past{Kept: true, StallsOnAndOff: true}, Present: Reading{Sign: behind}}, "🔴 Group a stalls on and off — Act now", "Now: The group commits again"},
 		"blind":                {Course{Stage: StageUnseen}, "🔴 Group a hangs — Act now", "I can't see"},
 		"well once":            {Course{Stage: StageWell, Past: Past{Kept: true}}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
 		"well, with less lag":  {Course{Stage: StageWell, Past: Past{Kept: true, PeakLag: 900}, Present: Reading{Lag: 30}, Group: "a"}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
@@ -32,11 +33,8 @@ var withoutPartitions = map[diagnose.Class]string{
 func chooseHeadline(view View, finding diagnose.Finding) headline {
 	course := view.Course
 	who := nameWho(view, finding)
-	if words := withoutPartitions[finding.Class]; words != "" && course.Past.PartitionsVary && len(finding.Scope.Partitions) > 1 {
-		finding.Headline = who + " " + words
-	}
-	if finding.Class == diagnose.CrashLoop && course.Past.PartitionsVary {
-		finding.Headline = who + " keeps losing consumers: they probably crash"
+	if course.Past.PartitionsVary {
+		finding.Headline = leaveOutPartitions(view, finding)
 	}
 
 	past := headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
@@ -51,8 +49,10 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 		return headline{text: who + " " + cmp.Or(clients.ReaderProfileOf(finding.Reader.Kind).Resumed, "is reading again")}
 	case course.Stage.hasRecovered() && (finding.Past == "" || isGroupSubject(finding.Subject)):
 		return headline{text: who + " has recovered"}
-	case course.Stage == StageBetweenFlaps && !view.continuesLoop():
+	case course.Stage == StageBetweenFlaps && !view.continuesLoop(), lagsOnAndOff(course, finding):
 		return past
+	case course.Past.StallsOnAndOff && finding.Class.Is(diagnose.Hangs) && isStillStalling(course, finding):
+		return headline{text: who + " stalls on and off", isFindings: !course.Past.Kept}
 	case course.Past.Kept:
 		return chooseKeptHeadline(view, finding)
 	case usesPastTense(view, finding):
@@ -60,6 +60,39 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 	}
 
 	return headline{text: finding.Headline + countOtherBrokersToFix(view, finding), isFindings: true}
+}
+
+// leaveOutPartitions returns a finding's headline without its list of partitions.
+func leaveOutPartitions(view View, finding diagnose.Finding) string {
+	who := nameWho(view, finding)
+	sign, _ := finding.Fact("sign")
+	isUnexplainedStall := sign.Text == string(diagnose.SignStalled) && !view.Course.Present.Halted.IsZero()
+	stallsOnSeveral := func(health diagnose.Health) bool {
+		stall, _ := health.Sign(diagnose.SignStalled)
+		return health.Subject == finding.Subject && stall.Count > 1
+	}
+
+	switch words := withoutPartitions[finding.Class]; {
+	case words != "" && len(finding.Scope.Partitions) > 1:
+		return who + " " + words
+	case isUnexplainedStall && slices.ContainsFunc(view.Diagnosis.Health, stallsOnSeveral):
+		return who + " has stopped committing on several partitions"
+	case finding.Class == diagnose.CrashLoop:
+		return who + " keeps losing consumers: they probably crash"
+	}
+	return finding.Headline
+}
+
+// lagsOnAndOff reports whether a flapping group is behind once more. Its card is orange between the flaps too, so the tense
+// alone would change.
+func lagsOnAndOff(course Course, finding diagnose.Finding) bool {
+	return course.Past.Flapping && finding.Class.Is(diagnose.Lags) && finding.Urgency != diagnose.ActNow
+}
+
+// isStillStalling reports whether the stalls of a finding are all that the card has to tell of its group.
+func isStillStalling(course Course, finding diagnose.Finding) bool {
+	hasOtherTrouble := course.Past.Outlasted || course.Present.Empty || eviction.IsLoss(finding)
+	return course.Stage == StageUnwell && course.isAboutLead(finding) && !hasOtherTrouble
 }
 
 // usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
@@ -71,7 +104,8 @@ func usesPastTense(view View, finding diagnose.Finding) bool {
 // continuesLoop reports whether the card's evictions go on, so that "keeps losing consumers" holds between two of them.
 func (v View) continuesLoop() bool {
 	evictions := v.findEvictions()
-	isStillStopped := v.Course.Present.isStopped() && !evictions.Restart.IsCalm
+	present := v.Course.Present
+	isStillStopped := (present.isStopped() || !present.Halted.IsZero()) && !evictions.Restart.IsCalm
 
 	return eviction.IsTold(primary(v)) && (evictions.LoopUntil.After(v.now()) || isStillStopped)
 }
@@ -138,7 +172,8 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 // lag that stays near its peak counts as well as one that grows.
 func isStillLagging(course Course, finding diagnose.Finding) bool {
 	sign := course.Present.Sign
-	if sign.Kind != diagnose.SignBehind || !finding.Class.Is(diagnose.Lags) || course.Past.Outlasted {
+	isBetweenCommits := sign.Kind == diagnose.SignStalled && course.Past.StallsOnAndOff
+	if (sign.Kind != diagnose.SignBehind && !isBetweenCommits) || !finding.Class.Is(diagnose.Lags) || course.Past.Outlasted {
 		return false
 	}
 
@@ -157,7 +192,8 @@ func isSameStall(view View) bool {
 	}
 
 	past, sign := course.Past, course.Present.Sign
-	goesOn := sign.Kind == diagnose.SignStalled && sign.Since.Before(view.Diagnosis.At)
+	hasNotMoved := sign.Kind == diagnose.SignBehind && !course.Present.Halted.IsZero() && !course.Present.Moving
+	goesOn := hasNotMoved || (sign.Kind == diagnose.SignStalled && sign.Since.Before(view.Diagnosis.At))
 	hasChanged := past.Restarted || past.Relapsed || past.Outlasted
 
 	return goesOn && !hasChanged

@@ -47,6 +47,8 @@ type Past struct {
 	Times int
 	// Flapping says that the trouble keeps coming back.
 	Flapping bool
+	// StallsOnAndOff says that the group has committed and stopped again under the card's cause.
+	StallsOnAndOff bool
 	// PartitionsVary says that checks have found the cause in different partitions.
 	PartitionsVary bool
 
@@ -76,10 +78,10 @@ type Reading struct {
 	// Sign is the group's worst symptom under a kept cause. Under a current cause, the finding tells the symptom.
 	Sign diagnose.Sign
 
-	// Halted is when the group last stopped; it is set until progress is measured. Moving says that the group has read
-	// a little since, or in other partitions.
-	Halted time.Time
-	Moving bool
+	// Halted is when the group last stopped; it is set until progress is measured. Moving says that the stopped
+	// partitions have had commits since, and ReadsOthers that there are others, which never stopped.
+	Halted              time.Time
+	Moving, ReadsOthers bool
 	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
 	CatchUpBy time.Time
 	// Deadline is when the trouble is forecast to become urgent, if that can't wait for the morning.
@@ -175,7 +177,7 @@ func (r Reading) isStopped() bool {
 }
 
 // restsSinceHalt reports whether the group has read no more than a record a partition since it stopped.
-func (r Reading) restsSinceHalt() bool { return !r.Halted.IsZero() && !r.Moving }
+func (r Reading) restsSinceHalt() bool { return !r.Halted.IsZero() && !r.Moving && !r.ReadsOthers }
 
 // readsBetweenEvictions reports whether a group in a loop of evictions is reading now.
 func readsBetweenEvictions(course Course, finding diagnose.Finding) bool {

@@ -56,7 +56,8 @@ func (p Loop) tellPhase(outcome *diagnose.Outcome, l *Loss) {
 		isPartial := len(p.stuck) < len(g.Progress.Partitions) && !g.hasStoppedAsWhole()
 
 		outcome.Headline = g.Title() + " can't finish a batch within " + l.nameLimit()
-		outcome.Inferred = append(outcome.Inferred, "can't finish")
+		outcome.Past = g.Title() + " couldn't finish a batch within " + l.nameLimit()
+		outcome.Inferred = append(outcome.Inferred, "can't finish", "couldn't finish")
 		outcome.Members = nil
 		outcome.Now = "The same batch" + when(isPartial, " of "+p.findLongestStuck().Name()) + " gets redelivered."
 		outcome.SoFar = when(g.evictions.Count <= 1 && g.evictions.Restart.At.IsZero(), "A consumer was evicted at "+say.Clock(p.losses.Last().Out.To)+".")
@@ -65,8 +66,8 @@ func (p Loop) tellPhase(outcome *diagnose.Outcome, l *Loss) {
 	case p.batchesFinish():
 		behind, _ := g.Health().Sign(diagnose.SignBehind)
 
-		outcome.Headline = g.Title() + " is catching up; its batches now finish within " + l.nameLimit()
-		outcome.Now = "A batch now takes " + say.Seconds(time.Duration(behind.UsualPauseSeconds)*time.Second) + "."
+		outcome.Headline = outcome.Past
+		outcome.Now = "The group is catching up. A batch now takes " + say.Seconds(time.Duration(behind.UsualPauseSeconds)*time.Second) + "."
 		outcome.Summary = ""
 	case p.isOfBatches() && p.period == 0:
 		// The usual "the consumer is back" would read like a recovery.

@@ -61,6 +61,7 @@ func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 	switch {
 	case !demandExplainsFill:
 		outcome.Headline = fmt.Sprintf("All fetch session slots of broker %d are taken", broker.ID)
+		outcome.Past = fmt.Sprintf("All fetch session slots of broker %d were taken", broker.ID)
 		outcome.Summary = "I can't tell whether clients are refused a session, since stale sessions fill a cache too."
 		outcome.NamesOpen = true
 		outcome.Missing = append(outcome.Missing, "how many "+nameUncounted(cache)+" need a session")
@@ -77,6 +78,7 @@ func describeNearLimit(broker *facts.Broker, cache cacheState) diagnose.Outcome 
 
 	case cache.isDemandAbove(1):
 		outcome.Headline = fmt.Sprintf("Broker %d has more clients than fetch session slots", broker.ID)
+		outcome.Past = fmt.Sprintf("Broker %d had more clients than fetch session slots", broker.ID)
 		outcome.Summary = fmt.Sprintf("At least %s clients need one of %s slots. Those without one can read, but only with full fetches.",
 			clients, slots)
 		outcome.Missing = append(outcome.Missing, "what happens once all clients have come")
