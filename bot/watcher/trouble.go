@@ -26,8 +26,6 @@ type Trouble struct {
 	Signs []diagnose.SignKind
 	// Found is when the watcher first knew.
 	Found time.Time
-	// IsOfCase says that the reading comes from a check of the subject's own case, so the case knows the reading already.
-	IsOfCase bool
 	// Fall is set for a topic whose writes fell.
 	Fall diagnose.FallenTopic
 }

@@ -64,7 +64,7 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 
 		alert := trouble.AsAlert(b.w.applied.Config, report.Cluster)
 		silence := findSilence(alert)
-		isNewDiagnosis := !trouble.At.Equal(last.diagnosed) && !trouble.IsOfCase
+		isNewDiagnosis := !trouble.At.Equal(last.diagnosed)
 		if !wasTaken || isNewDiagnosis || alert.Severity != last.severity || !silence.Until.Equal(last.silence.Until) {
 			isKeptOff := b.placeReport(&all, alert, trouble.FindLastSeen(), silence, isEarlier)
 			last = takenTrouble{trouble.At, alert.Severity, silence, isKeptOff}
@@ -81,20 +81,26 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 	b.w.taken[report.Cluster] = taken
 }
 
-// checkOutages is for a cluster in which only alerts open threads. A group that has a case is checked as soon as the
-// watcher finds it in an outage, since the group's alerts may stay the same.
-func (b *Batch) checkOutages(report watcher.Report) {
+// askForChecks has a case checked at once if the watcher has since found it worse than its card shows. That holds
+// without open_threads too, since the group's alerts may stay the same.
+func (b *Batch) askForChecks(report watcher.Report) {
 	for _, trouble := range report.Troubles {
-		if !trouble.Subject.IsGroup() || !trouble.IsUrgent() || trouble.IsOfCase {
+		if !trouble.Urgency.Exceeds(diagnose.CanWait) || trouble.IsUnproven() {
 			continue
 		}
 
-		isUnaware := func(c *incident.Case) bool { return c.Subject == trouble.Subject && c.IsOpen() && !c.IsOutage() }
-		for _, state := range b.w.index.ListAbout(report.Cluster, trouble.Subject) {
-			isNewer := !state.Check.IsRunning && trouble.At.Sub(state.Check.Last) > time.Second
-			if isNewer && len(state.ListCases(isUnaware)) > 0 {
-				b.Step(state, incident.CheckAsked{})
-			}
+		place, hasCase := b.w.index.FindReported(incident.Alert{Cluster: report.Cluster, Subject: trouble.Subject}, trouble.FindLastSeen())
+		if !hasCase {
+			continue
+		}
+
+		state, _ := b.Incident(place.ID)
+		c := state.Find(place.Key)
+		isNewer := !state.Check.IsRunning && trouble.At.Sub(state.Check.Last) > time.Second
+		isWorse := !c.IsInTrouble() || (trouble.IsUrgent() && !c.IsOutage())
+
+		if c.IsOpen() && isNewer && isWorse {
+			b.Step(state, incident.CheckAsked{})
 		}
 	}
 }
@@ -124,8 +130,7 @@ func (b *Batch) placeReport(all *placements, report incident.Alert, seen time.Ti
 	return false
 }
 
-// updateReport tells a case what the watcher now finds: trouble that its checks haven't, a new severity, or a silence
-// that began or ended.
+// updateReport tells a case that its report has a new severity, or that a silence began or ended.
 func (b *Batch) updateReport(state incident.State, key incident.Key, report incident.Alert, silence incident.Suppressed) {
 	c := state.Find(key)
 
@@ -136,14 +141,10 @@ func (b *Batch) updateReport(state incident.State, key incident.Key, report inci
 		b.Step(state, incident.Deliveries{{Key: key, Report: &report}})
 		return
 	case c.Report == nil:
-		if isNews := !c.IsInTrouble() || (report.Rank() == incident.WorstRank && !c.IsOutage()); isNews && !c.IsWaiting() {
-			b.Step(state, incident.CheckAsked{})
-		}
 		return
 	case c.Report.Severity != report.Severity:
 		report.StartsAt, report.AtSender = c.Report.StartsAt, c.Report.AtSender
 		state = b.Step(state, incident.Deliveries{{Key: key, Report: &report}})
-		state = b.Step(state, incident.CheckAsked{})
 	}
 
 	if silence.Until.After(b.Now) || c.Report.AtSender == incident.SenderSilences {

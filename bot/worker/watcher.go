@@ -70,9 +70,8 @@ func (b *Batch) takeSnapshot() {
 	for _, report := range seen.reports {
 		if b.w.Watcher.OpensThreads(report.Cluster) {
 			b.takeReport(report, findSilence)
-		} else {
-			b.checkOutages(report)
 		}
+		b.askForChecks(report)
 	}
 
 	// An older list may lack the silence that somebody has just made on the card.

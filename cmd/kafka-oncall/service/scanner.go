@@ -118,8 +118,6 @@ type suspectCase struct {
 	symptom        symptomState
 	// isNoDeploy says that a diagnosis has found something else, so that the next ones read the whole window.
 	isNoDeploy bool
-	// isOfCase says that the latest assessment came from a check of the subject's case.
-	isOfCase bool
 }
 
 // assessment is what one diagnosis says of a suspect.
@@ -365,7 +363,7 @@ func (l *scanner) keep(x assessment) {
 	}
 
 	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonest), latest))
-	if c.isOfCase = x.isOfCase; x.isOfCase {
+	if x.isOfCase {
 		c.due = timeline.Later(c.due, now.Add(caseChecksWithin))
 	}
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
@@ -466,7 +464,7 @@ func (l *scanner) report() watcher.Report {
 	r := watcher.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
 		if signs := c.listSigns(now); (len(signs) > 0 || c.health.IsUnproven()) && sub != wholeCluster {
-			r.Troubles = append(r.Troubles, watcher.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted), IsOfCase: c.isOfCase})
+			r.Troubles = append(r.Troubles, watcher.Trouble{Reading: c.health, Signs: signs, Found: cmp.Or(c.unhealthy, c.health.Evicted)})
 		}
 	}
 
