@@ -184,6 +184,17 @@ func TestTheHeadlineOfAnEvictionChangesOnlyWithNews(t *testing.T) {
 	equal(t, "headline after a further eviction", r.caseOf(orders).Cause().Headline, "keeps losing")
 }
 
+func TestLagGivesWayWhenTheGroupLosesAllItsConsumers(t *testing.T) {
+	r := newRig(t)
+	r.begin(orders, lagging)
+
+	gone := empty
+	gone.class = diagnose.Undecided
+	r.set(orders, gone)
+	r.run(2 * time.Minute)
+	r.wantCause(orders, diagnose.Undecided, diagnose.ActNow)
+}
+
 func TestAnEvictionAfterTheRecoveryIsARelapse(t *testing.T) {
 	r := newRig(t)
 	r.begin(orders, evicted(diagnose.SessionTimeout, r.now, 1, 0))

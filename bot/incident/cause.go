@@ -225,6 +225,8 @@ func (c *Case) isConsequence(finding diagnose.Finding, r *Reading) bool {
 		return true
 	case !c.Subject.IsGroup(), !namesCause(cause), cause.Class == finding.Class, cause.Subject != c.Subject.String():
 		return false
+	case cause.Class.Is(diagnose.Lags) && r.HasStopped() && r.Traits.Measured && r.Traits.Members == 0:
+		return false // lag ends no consumer, and its steps start none
 	case eviction.ReadPattern(finding) == diagnose.PatternGrowth:
 		return false // a process abandons its consumers, which is why they stalled or were evicted
 	case c.isOldLoss(finding), c.isNextStall(finding), followsLag && (isSingleLoss || !finding.Class.Decides()):
@@ -399,10 +401,12 @@ func (c *Case) FindFurtherLoss() time.Time {
 	return last
 }
 
-// StallsOnAndOff reports whether the group has committed and stopped again under the card's cause.
+// StallsOnAndOff reports whether the group has committed and stopped again under the card's cause. The first
+// relapse after a healthy check doesn't count, since that is news.
 func (c *Case) StallsOnAndOff() bool {
 	spell := &c.Spell
-	return c.IsInTrouble() && !spell.IsWell() && spell.Stops > 1 && spell.Stop.Since.After(c.findNamedAt())
+	isRepeated := spell.Stops > 2 || (spell.Stops == 2 && spell.Improved.IsZero())
+	return c.IsInTrouble() && !spell.IsWell() && isRepeated && spell.Stop.Since.After(c.findNamedAt())
 }
 
 // CountTimes returns how often the case's trouble has come. An eviction with a new cause is no repetition.

@@ -143,7 +143,8 @@ func (s *Spell) hasOutlastedOutage(r *Reading) bool {
 // findPatience returns how long readings must show a higher level before the spell takes it, and whether it may take
 // it at all.
 func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, mayRise bool) {
-	hasNoOtherCause := r.Class.Is(diagnose.Lags) || (r.Class == diagnose.Undecided && !r.isLooping())
+	isPastOrUnknown := (r.Class.Is(diagnose.TellsLosses) || r.Class == diagnose.Undecided) && !r.isLooping()
+	hasNoOtherCause := r.Class.Is(diagnose.Lags) || isPastOrUnknown
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
 	isFalling := hasEarlierCheck && r.Traits.Lag < before.Traits.Lag

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
@@ -115,6 +116,7 @@ func (m *move) decideMention() (MentionReason, time.Time) {
 func (m *move) mentionIfDue() {
 	state := &m.state
 	m.extendLastMention()
+	m.shareOutageOfBrokers()
 
 	reason, at := m.decideMention()
 	if (reason == MentionNew || reason == MentionRepeat) && !state.Check.IsRunning && !at.After(m.now) {
@@ -150,6 +152,23 @@ func (m *move) extendLastMention() {
 
 		if c.isNews() && ((hadStopped && m.now.Sub(last) <= 2*togetherWithin && len(state.Cases) > 1) || isNextPhase) {
 			spell.Told = spell.Level
+		}
+	}
+}
+
+// shareOutageOfBrokers lets the mention for an outage of brokers stand for each further group whose alert it explains.
+func (m *move) shareOutageOfBrokers() {
+	for c := range m.state.each() {
+		class := c.Cause().Class
+		if !c.isNews() || c.Spell.IsTroubled() || !class.Is(diagnose.CutsOffClients) {
+			continue
+		}
+
+		wasMentioned := func(other *Case) bool {
+			return other.IsOutage() && other.Spell.Told >= Outage && other.Cause().Class == class
+		}
+		if m.state.has(wasMentioned) {
+			c.Spell.Told = c.Spell.Level
 		}
 	}
 }

@@ -14,6 +14,8 @@ func TestWhichLagEscalates(t *testing.T) {
 	expiring.class, expiring.sign = diagnose.RecordsExpiring, diagnose.SignExpiring
 	unexplained := behind(3000, diagnose.ActNow, time.Hour)
 	unexplained.class = diagnose.Undecided
+	afterLoss := behind(3000, diagnose.ActNow, time.Hour)
+	afterLoss.class = diagnose.SessionTimeout
 	late := behind(4000, diagnose.Today, time.Hour)
 	forecast := behind(6000, diagnose.ActNow, time.Minute)
 
@@ -23,6 +25,7 @@ func TestWhichLagEscalates(t *testing.T) {
 	}{
 		"falling lag":                           {[]trouble{late, behind(3000, diagnose.ActNow, time.Hour)}, false},
 		"falling lag without a cause":           {[]trouble{late, unexplained}, false},
+		"falling lag after an eviction":         {[]trouble{late, afterLoss}, false},
 		"lag that falls slowly, and gets older": {[]trouble{late, behind(3990, diagnose.ActNow, 2*time.Hour)}, false},
 		"growing lag of records that are late":  {[]trouble{behind(6000, diagnose.ActNow, time.Hour)}, true},
 		"a stuck partition while lag falls":     {[]trouble{stuck}, true},
@@ -44,6 +47,18 @@ func TestWhichLagEscalates(t *testing.T) {
 			equal(t, "mentioned", r.countReplies(LineCall) > 0, test.rings)
 		})
 	}
+}
+
+func TestAlertsThatOneOutageOfBrokersExplainsMentionOnce(t *testing.T) {
+	r := newRig(t)
+	r.set(Broker(1), unreachable)
+	for _, subject := range []Subject{orders, billing, mailer} {
+		r.begin(subject, unreachable)
+		r.run(time.Minute)
+	}
+
+	equal(t, "cards", len(r.listCards()), 1)
+	r.wantMentions(1)
 }
 
 func TestAGroupThatHungUntilItsEvictionIsAnOutageAtOnce(t *testing.T) {

@@ -293,9 +293,11 @@ func (r *rig) holdOutageToPromises(th *thread, c *Case) {
 	if isMuted || c.areAllAlerts(SenderInhibits) || th.look != nil {
 		return
 	}
-	// One mention stands for a group's flaps, and for the groups that had stopped by then.
+	// One mention stands for a group's flaps, for the groups that had stopped by then, and for those that its outage of
+	// brokers holds up.
 	since := c.Spell.Opened.Add(-2 * togetherWithin)
-	isMentioned := c.Spell.Told >= c.Spell.Level && (c.Spell.Flaps.IsFlapping() || !th.Mentions.Last.Before(since))
+	isHeldUp := !c.Spell.IsTroubled() && c.Cause().Class.Is(diagnose.CutsOffClients) && !th.Mentions.Last.IsZero()
+	isMentioned := c.Spell.Told >= c.Spell.Level && (c.Spell.Flaps.IsFlapping() || isHeldUp || !th.Mentions.Last.Before(since))
 	r.expect(isMentioned, mentionsOutage, th, "%v isn't, because of %q", c.Key, th.Mentions.Reason)
 }
 

@@ -85,11 +85,16 @@ func findLastCommit(f *facts.Facts, group *diagnose.Group) (at time.Time) {
 	}
 
 	// Without __consumer_offsets only the partitions that rest are dated. The others show in the sum of the offsets.
-	earlier := diagnose.FindLag(group, f.At().Add(-justCommitted))
-	latest, isSampled := diagnose.LastLag(group)
-	isRecent := earlier.At.After(at) && f.At().Sub(earlier.At) < timeline.MinStallTimeout
-	if group.Progress.Since.IsZero() && isSampled && isRecent && latest.CommittedTotal > earlier.CommittedTotal {
-		return f.At()
+	if !group.Progress.Since.IsZero() || !group.LagReading.Usable() {
+		return at
+	}
+
+	for i := len(group.Lag) - 1; i > 0 && group.Lag[i-1].At.After(at); i-- {
+		before, after := group.Lag[i-1], group.Lag[i]
+		isComparable := before.Hidden == after.Hidden && after.At.Sub(before.At) < timeline.MinStallTimeout
+		if isComparable && after.CommittedTotal > before.CommittedTotal {
+			return after.At
+		}
 	}
 
 	return at

@@ -142,7 +142,7 @@ func chooseKeptHeadline(view View, finding diagnose.Finding) headline {
 func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 	course := view.Course
 	who := nameWho(view, finding)
-	state := describeSign(course.Present.Sign)
+	state := course.describeSign()
 	hasNoSign := state == "" || course.isFixHolding()
 
 	switch {
@@ -199,6 +199,15 @@ func isSameStall(view View) bool {
 	return goesOn && !hasChanged
 }
 
+// describeSign is [describeSign] for the card's group, which may have stopped before.
+func (c Course) describeSign() string {
+	commitsAgain := !c.Past.Stopped.IsZero() && (c.Present.Halted.IsZero() || c.Present.Moving)
+	if c.Present.Sign.Kind == diagnose.SignBehind && commitsAgain {
+		return "commits again, but is still behind"
+	}
+	return describeSign(c.Present.Sign)
+}
+
 // describeSign continues a group's name with how it is doing. It is empty for other signs than those of lag and
 // rebalances.
 func describeSign(sign diagnose.Sign) string {
@@ -212,7 +221,7 @@ func describeSign(sign diagnose.Sign) string {
 	case sign.Kind == diagnose.SignStalled:
 		return "has stopped committing"
 	case sign.Kind == diagnose.SignBehind:
-		return "commits again, but is still behind"
+		return "is still behind"
 	case sign.Kind == diagnose.SignChurn:
 		return "keeps rebalancing"
 	}

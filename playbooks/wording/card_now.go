@@ -92,7 +92,7 @@ func hasUnexplainedEnd(view View) bool {
 func describeKeptPresent(view View, finding diagnose.Finding, top headline) string {
 	course := view.Course
 	present := course.Present
-	state := describeSign(present.Sign)
+	state := course.describeSign()
 	figures := present.findStatus().String()
 	isFixMade := course.Fix.wasMade() && !present.isStopped()
 	evictions := view.findEvictions()
