@@ -172,27 +172,3 @@ func (t *Timeline) MeasureShortfall() float64 {
 	rates := measureRatesBetween(atCommits[steps], atCommits[0])
 	return (rates.Written - rates.Read) * time.Minute.Seconds()
 }
-
-// hasFallenBehindSince reports whether, at some time after a moment, the lag has grown over OutageWait while the group
-// committed and records came in both halves of that span. A burst and a stop don't do that.
-func (t *Timeline) hasFallenBehindSince(at time.Time) bool {
-	group := withComparableLag(t.group)
-
-	return slices.ContainsFunc(group.Lag, func(last diagnose.LagPoint) bool {
-		if !last.At.After(at) {
-			return false
-		}
-
-		first := diagnose.FindLag(group, last.At.Add(-OutageWait))
-		middle := diagnose.FindLag(group, last.At.Add(-OutageWait/2))
-		written := last.EndTotal - first.EndTotal
-		read := last.CommittedTotal - first.CommittedTotal
-
-		// Each half must have a commit, and a quarter of the writes.
-		isAtWork := func(from, to diagnose.LagPoint) bool {
-			return to.CommittedTotal > from.CommittedTotal && 4*(to.EndTotal-from.EndTotal) >= written
-		}
-
-		return isAtWork(first, middle) && isAtWork(middle, last) && float64(written) > levelFactor*float64(read)
-	})
-}

@@ -51,18 +51,6 @@ func (t *Timeline) LagFalls() bool {
 	return slices.ContainsFunc(trendSpans, hasFallenOver)
 }
 
-// isLagGoneWithin reports whether the lag will be gone within a time, if it goes on falling as it has lately.
-func (t *Timeline) isLagGoneWithin(limit time.Duration) bool {
-	group := withComparableLag(t.group)
-	last, _ := diagnose.LastLag(group)
-
-	return t.lagFalls() && slices.ContainsFunc(trendSpans, func(span time.Duration) bool {
-		earlier := diagnose.FindLag(group, last.At.Add(-span))
-		fallsPerSecond := float64(earlier.Total-last.Total) / last.At.Sub(earlier.At).Seconds()
-		return areContinuous(earlier, last) && fallsPerSecond*limit.Seconds() >= float64(last.Total)
-	})
-}
-
 // hasOutwaitedQueue reports whether a partition has rested for LongestQueue since its owner joined.
 func (t *Timeline) hasOutwaitedQueue(partition Partition) bool {
 	return partition.hasRestedFor(LongestQueue) && !t.hasJoinedWithin(partition.Owner, LongestQueue)

@@ -70,26 +70,11 @@ func (t *Timeline) allowRecordWait(partition Partition, wait time.Duration) time
 	return max(partition.Delay+wait, partition.LongestPause(), partition.DeclaredBatch)
 }
 
-// hasQueuedTooLong reports whether a partition waits for a turn that is overdue. A group that catches up with a backlog
-// which came at once, or while it was stopped, gets [LongestQueue]. One that has fallen behind at work gets
-// OutageWait, unless its lag falls so fast that it will be gone within that time too.
+// hasQueuedTooLong reports whether a partition waits for its turn while the group's lag doesn't fall. As long as it does
+// fall, the partition gets [LongestQueue].
 func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) bool {
-	if !partition.Queued || t.Rebalancing {
-		return false
-	}
-
-	waited := t.now.Sub(partition.WaitingSince)
-	switch {
-	case waited < allowed:
-		return false
-	case waited < OutageWait && t.lagFalls():
-		// Rates that reach back to before a burst understate the pace, and the next commit may well end the wait.
-		return false
-	case !t.CatchesUp():
-		return true
-	default:
-		return waited >= OutageWait && !t.isLagGoneWithin(OutageWait) && t.hasFallenBehindSince(partition.Arrived)
-	}
+	isQueued := partition.Queued && !t.Rebalancing && t.now.Sub(partition.WaitingSince) >= allowed
+	return isQueued && !t.lagFalls() && !t.CatchesUp()
 }
 
 // IsOverdue reports whether nothing of a partition was read for almost OutageWait, or a record has waited for that long

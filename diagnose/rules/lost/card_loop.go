@@ -67,7 +67,7 @@ func (p Loop) tellPhase(outcome *diagnose.Outcome, l *Loss) {
 		behind, _ := g.Health().Sign(diagnose.SignBehind)
 
 		outcome.Headline = outcome.Past
-		outcome.Now = "The group is catching up. A batch now takes " + say.Seconds(time.Duration(behind.UsualPauseSeconds)*time.Second) + "."
+		outcome.Now = "A batch now takes " + say.Seconds(time.Duration(behind.UsualPauseSeconds)*time.Second) + "."
 		outcome.Summary = ""
 	case p.isOfBatches() && p.period == 0:
 		// The usual "the consumer is back" would read like a recovery.
