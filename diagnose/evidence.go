@@ -347,6 +347,10 @@ type Schedule struct {
 	// CommitPauseOnceSeconds and RunPauseOnceSeconds are the parts of those pauses that were seen only once.
 	CommitPauseOnceSeconds int `json:"commit_pause_once_seconds,omitempty"`
 	RunPauseOnceSeconds    int `json:"run_pause_once_seconds,omitempty"`
+	// Expected is about the wait that is under way, or would begin now. It is zero if none is expected.
+	Expected ExpectedWait `json:"expected,omitzero"`
+	// WaitedUntil is the last sample of an expected wait that isn't a job's or a sink's usual one.
+	WaitedUntil time.Time `json:"waited_until,omitzero"`
 	// DelaySeconds is how long it was seen to hold each record, as the reader of a delay topic does.
 	DelaySeconds int `json:"delay_seconds,omitempty"`
 	// CommitsRegularly says that its reader never joins, and has committed often enough to be meant to run for good.
@@ -376,6 +380,34 @@ type Schedule struct {
 	// InSeries says that it has ended like earlier short-lived groups. Only earlier releases' evidence has it.
 	InSeries bool `json:"in_series,omitempty"`
 }
+
+// ExpectedWait is a wait like one that its group has had before.
+type ExpectedWait struct {
+	Basis WaitBasis `json:"basis"`
+	// From is when it began, Seconds how long it should last, and Due when it becomes an outage.
+	From    time.Time `json:"from,omitzero"`
+	Seconds int       `json:"seconds,omitempty"`
+	Due     time.Time `json:"due,omitzero"`
+	// HasReaders says that the group's consumers stay meanwhile.
+	HasReaders bool `json:"has_readers,omitempty"`
+	// IsSure says that it rests on a person's word, or on a day of regular runs.
+	IsSure bool `json:"is_sure,omitempty"`
+}
+
+// WaitBasis is why a wait is expected.
+type WaitBasis string
+
+// The reasons to expect a wait.
+const (
+	// WaitUsual is that of a job or a sink, which waits for longer than it works.
+	WaitUsual WaitBasis = "usual"
+	// WaitByHour began at about the same time of day as an earlier one.
+	WaitByHour WaitBasis = "hour"
+	// WaitShort is under ten minutes, like two before it.
+	WaitShort WaitBasis = "short"
+	// WaitConfirmed is one whose length the bot hasn't seen, but which somebody has called expected.
+	WaitConfirmed WaitBasis = "confirmed"
+)
 
 // Seen says that the evidence holds a trace of the group: a check, a record, a commit.
 func (g Group) Seen() bool {

@@ -167,6 +167,8 @@ type Sign struct {
 	UsualPauseSeconds int `json:"habit_seconds,omitempty"`
 	// UnprovenSince is set where a wait is left open because a server hasn't seen the group work since then.
 	UnprovenSince time.Time `json:"unproven_since,omitzero"`
+	// Expected is set where a wait is left open, or is healthy, because the group has had such waits before.
+	Expected WaitBasis `json:"expected,omitempty"`
 	// Request and Error name failing requests: Fetch, TOPIC_AUTHORIZATION_FAILED.
 	Request string `json:"request,omitempty"`
 	Error   string `json:"error,omitempty"`

@@ -37,6 +37,8 @@ const (
 	TellsLosses
 	// Lags says why a group reads too slowly. Whether that is trouble yet is for its health to say.
 	Lags
+	// BareWait is what a healthy job or sink gets too, for nothing but its wait.
+	BareWait
 )
 
 var familyNatures = map[Family]Nature{
@@ -55,7 +57,7 @@ var classNatures = map[Class]Nature{
 	NoCoordinator:       CutsOffClients | BrokerAway,
 	PartitionsOffline:   CutsOffClients,
 	UnderReplicated:     BrokerAway,
-	GroupWithoutMembers: Symptom | StopsGroup,
+	GroupWithoutMembers: Symptom | StopsGroup | BareWait,
 	CacheNearLimit:      FullCache,
 	SessionTimeout:      Recurs | FollowsRestart,
 	ClientUnreachable:   Recurs | FollowsRestart,
@@ -67,17 +69,17 @@ var classNatures = map[Class]Nature{
 	SickLeader:          Recurs,
 	RebalanceTimeout:    Recurs,
 	RemovedByAdmin:      FollowsRestart,
-	RollingDeploy:       Symptom | FollowsRestart,
+	RollingDeploy:       Symptom | FollowsRestart | BareWait,
 	RebalanceStorm:      Symptom,
 	CrashLoop:           KillsMembers | TellsLosses,
 	ConnectTaskFailed:   KillsMembers,
 	OffsetOutOfRange:    KillsMembers,
-	StuckPartition:      Hangs,
-	SlowBatch:           Symptom | StopsGroup | Hangs,
+	StuckPartition:      Hangs | BareWait,
+	SlowBatch:           Symptom | StopsGroup | Hangs | BareWait,
 	HotPartition:        Symptom | Lags,
-	LagStableGroup:      Symptom | Lags,
+	LagStableGroup:      Symptom | Lags | BareWait,
 	Anomaly:             Symptom,
-	Undecided:           StopsGroup | Hangs | FollowsRestart,
+	Undecided:           StopsGroup | Hangs | FollowsRestart | BareWait,
 }
 
 // Is reports whether the class has any of these natures.

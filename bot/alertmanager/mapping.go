@@ -247,7 +247,7 @@ func (m Mapped) Subject() incident.Subject {
 	case incident.KindOther:
 		order = []incident.Subject{group, topic, broker, instance}
 	case incident.KindFetch, incident.KindBroker, incident.KindUnknownCluster, incident.KindRest,
-		incident.KindEarlier, incident.KindSelf, incident.KindTest:
+		incident.KindEarlier, incident.KindHabit, incident.KindSelf, incident.KindTest:
 		// These keep the order above.
 	}
 

@@ -25,6 +25,9 @@ func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
 	if state.List == incident.KindEarlier {
 		return renderEarlierCard(state)
 	}
+	if state.List == incident.KindHabit {
+		return w.renderHabitCard(state)
+	}
 
 	view := w.View(state)
 	view.Alerts = nil // one alert's runbook is not that of all
@@ -211,7 +214,7 @@ func renderEarlierCard(state incident.State) richtext.Message {
 	case len(unproven) > 0:
 		title = "Has lag, and wasn't seen at work yet"
 	default:
-		title = "What waited or was unhealthy before I started has recovered, has a thread now, or is no longer in use"
+		title = "What was listed here has recovered, runs regularly, has a thread now, or is no longer in use"
 		return richtext.Message{Text: title + ".", Title: boldTitle(title)}
 	}
 
@@ -223,9 +226,9 @@ func renderEarlierCard(state incident.State) richtext.Message {
 		details = append(details, richtext.Detail{Title: "Worst first", Lines: boundLines(lines)})
 	}
 	if len(unproven) > 0 {
-		summary += "A group that I haven't seen work may be a job or a sink, so I wake nobody for its wait yet. " +
+		summary += "A group that I haven't seen work regularly may be a job or a sink, so I wake nobody for its wait yet. " +
 			"If it should be reading now, it needs you. "
-		details = append(details, richtext.Detail{Title: "I haven't seen these groups work", Lines: listUnproven(unproven)})
+		details = append(details, richtext.Detail{Title: "I can't tell for these groups", Lines: listUnproven(unproven)})
 	}
 
 	return richtext.Message{
@@ -244,7 +247,7 @@ func listUnproven(alerts []incident.Alert) (lines []richtext.Rich) {
 	}
 
 	for _, alert := range alerts {
-		text := cmp.Or(alert.Summary, alert.Subject.String()) + " (" + alert.Cluster + ")"
+		text := "⚪ " + cmp.Or(alert.Summary, alert.Subject.String()) + " (" + alert.Cluster + ")"
 		lines = append(lines, richtext.Parted(text))
 	}
 

@@ -30,7 +30,9 @@ func (w *Writer) Reply(state incident.State, reply incident.Say) richtext.Messag
 	case incident.LineChanged, incident.LineWorse:
 		state = state.Narrow(reply.Case)
 		return wording.ChangeReply(w.View(state), *reply.Was, *state.Diagnosis())
-	case incident.LineResolved, incident.LineUnknown:
+	case incident.LineResolved:
+		return askAboutWait(wording.EndReply(w.View(state)), state)
+	case incident.LineUnknown:
 		return wording.EndReply(w.View(state))
 	case incident.LineFixed:
 		return wording.FixedReply(w.View(state))

@@ -114,6 +114,10 @@ func listActions() []action {
 			button: richtext.ActionJob, right: routing.ToMute, press: onCard((*batch).proposeJob),
 			underMore: "It's a job…", shownIf: (*Chat).canOverrideGroup,
 		},
+		{
+			button: richtext.ActionWait, right: routing.ToMute, press: onCard((*batch).answerWait),
+			underMore: "This wait is expected…", hint: "Stop the mentions for such waits, for good", shownIf: (*Chat).canAnswerWait,
+		},
 		closingButton("Ignore this group…", intent.Ignore, (*Chat).canOverrideGroup),
 		closingButton("Ignore this topic…", intent.Ignore, (*Chat).canOverrideTopic),
 		closingButton("Resolve…", intent.Resolve, (*Chat).canClose),

@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
@@ -173,7 +174,7 @@ func (b *batch) answerMessage(ask worker.Ask) richtext.Message {
 	message = addChoices(ask, message)
 
 	overrides, _ := b.ReadOverrides(b.chat.Loops.Context()) // the answer is right without them
-	if override, ok := overrides[routing.Ref{Cluster: view.Target.Cluster, Group: view.Target.Group}]; ok {
+	if override, ok := overrides[memory.Key{Ref: routing.Ref{Cluster: view.Target.Cluster, Group: view.Target.Group}}]; ok {
 		line := append(richtext.T("This group:"), b.chat.describeStoredOverride(override)...)
 		message.Footer = append(message.Footer, line)
 	}

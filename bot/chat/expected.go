@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -89,6 +90,13 @@ func (b *batch) readExpectation(expected expectation) (wanted proposal, problem 
 			return wanted, overOrClosed
 		}
 		return proposal{Command: intent.Command{Kind: intent.NothingWrong}, Incident: state.ID}, ""
+
+	case expected.Kind == asDailyWait, expected.Kind == asUsualWait, expected.Kind == asUsualEnd:
+		state, onCard := b.Incident(expected.Incident)
+		if !onCard || !b.chat.canAnswerWait(state) {
+			return wanted, changedSince
+		}
+		return b.proposeWaitAnswer(state, ledger.WaitAnswer(expected.Kind)), ""
 	}
 
 	return expected.asOverride()

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -39,6 +40,10 @@ const (
 	asJob        expectedKind = "job"
 	asRetired    expectedKind = "retired"
 	asFalseAlarm expectedKind = "false_alarm"
+	// These are a [ledger.WaitAnswer] each.
+	asDailyWait = expectedKind(ledger.ExpectedAtThisHour)
+	asUsualWait = expectedKind(ledger.ExpectedAtAnyHour)
+	asUsualEnd  = expectedKind(ledger.ExpectedEnd)
 )
 
 var expectedLabels = map[expectedKind]string{
@@ -46,6 +51,9 @@ var expectedLabels = map[expectedKind]string{
 	asJob:        "It is a job",
 	asRetired:    "It is retired or renamed",
 	asFalseAlarm: "It is a false alarm",
+	asDailyWait:  "It waits like this at this time of day",
+	asUsualWait:  "It waits like this at any hour",
+	asUsualEnd:   "Ids like this come and go",
 }
 
 // openExpectedForm opens the form for a card, or for work that has none yet.
@@ -65,6 +73,11 @@ func (ch *Chat) buildExpectedFormOfCard(
 	kinds := []expectedKind{asPlanned, asFalseAlarm}
 	if len(ch.Config().ListGroups(state)) > 0 {
 		kinds = []expectedKind{asPlanned, asJob, asRetired, asFalseAlarm}
+	}
+	if ch.canAnswerWait(state) {
+		for _, answer := range listWaitAnswers(state.Lead().Subject.Name) {
+			kinds = slices.Insert(kinds, len(kinds)-1, expectedKind(answer))
+		}
 	}
 
 	covers := writeCovers(state)

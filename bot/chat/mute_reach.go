@@ -71,11 +71,14 @@ func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
 
 // tryOverride returns a card as it would be with a proposal's groups or topics ignored, or marked as jobs.
 func (b *batch) tryOverride(state incident.State, wanted proposal) incident.State {
-	cfg := b.chat.Config()
+	if wanted.Answer == ledger.NotExpected || wanted.Answer == ledger.ExpectedEnd { // these close no card
+		return state
+	}
 
+	cfg := b.chat.Config()
 	for _, ref := range wanted.listRefs() {
 		closure := incident.Mute{Kind: incident.MuteIgnored, Group: ref.Group, Topic: ref.Topic, Until: b.Now.Add(maxIgnore)}
-		if wanted.Kind == intent.Job {
+		if wanted.Kind != intent.Ignore {
 			closure.Kind = incident.MuteJob
 		}
 

@@ -63,7 +63,7 @@ func (b *batch) listMutes(ctx context.Context, channel string) ([]mute, error) {
 }
 
 // listIncidentMutes lists the mutes of incidents. An incident may have two: the bot's own, and Alertmanager's.
-func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Override, channel string) (mutes []mute) {
+func (b *batch) listIncidentMutes(overrides map[memory.Key]memory.Override, channel string) (mutes []mute) {
 	for _, state := range b.ListOpen() {
 		if state.Hidden || state.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(state, channel) {
 			continue
@@ -94,7 +94,7 @@ func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Override, cha
 }
 
 // listSubjectMutes lists the mutes that belong to no incident, by name: silenced trouble, overrides and plans.
-func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Override, channel string) (mutes []mute) {
+func (b *batch) listSubjectMutes(overrides map[memory.Key]memory.Override, channel string) (mutes []mute) {
 	for trouble, silence := range b.ListSilencedTroubles() {
 		isShown := b.chat.Config().SpokenOf(trouble.Cluster, channel) &&
 			!b.chat.Config().HidesSubject(trouble.Cluster, trouble.Subject, channel)
@@ -142,11 +142,11 @@ func describeSilencer(by string, until time.Time) richtext.Rich {
 
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that an override closed is left out:
 // the override has its own row.
-func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Override) (how richtext.Rich) {
+func (ch *Chat) describeOwnMutes(state incident.State, overrides map[memory.Key]memory.Override) (how richtext.Rich) {
 	dismissal := state.Closure()
 	isClosedByHand := dismissal != nil && !dismissal.ByRule && !state.HasEnded()
 
-	if isClosedByHand && overrides[ch.Config().RefOfClosure(state)].At.IsZero() {
+	if isClosedByHand && overrides[memory.Key{Ref: ch.Config().RefOfClosure(state)}].At.IsZero() {
 		reasons := map[incident.MuteKind]string{
 			incident.MuteResolved:     "as resolved",
 			incident.MuteNothingWrong: "as “nothing is wrong”",
@@ -207,6 +207,10 @@ func (ch *Chat) describeStoredOverride(override memory.Override) richtext.Rich {
 
 	if override.Retired {
 		how = richtext.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(override.Until)}
+	}
+
+	if override.Answer != "" {
+		how = describeAnswer(override.Override)
 	}
 
 	how = append(how, describeAuthor(override.By, override.ByID, override.At)...)

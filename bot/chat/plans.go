@@ -20,7 +20,7 @@ func (b *batch) listRunningPlans() []ledger.Plan {
 
 // noteExpected adds to an answer that its leading trouble is planned or retired, so that nobody undoes a colleague's work.
 func (b *batch) noteExpected(
-	message *richtext.Message, view wording.View, overrides map[routing.Ref]memory.Override, channel string,
+	message *richtext.Message, view wording.View, overrides map[memory.Key]memory.Override, channel string,
 ) {
 	if view.Diagnosis == nil || !view.PlannedUntil.IsZero() || len(message.Next) == 0 {
 		return
@@ -32,7 +32,7 @@ func (b *batch) noteExpected(
 	}
 
 	subject := diagnose.ParseSubject(lead.Subject)
-	override := overrides[routing.Ref{Cluster: view.Target.Cluster, Group: subject.Name}]
+	override := overrides[memory.Key{Ref: routing.Ref{Cluster: view.Target.Cluster, Group: subject.Name}}]
 	isRetired := override.Retired && subject.Kind == diagnose.SubjectGroup
 
 	if isRetired && !b.chat.Config().HidesSubject(override.Cluster, override.Ref().Subject(), channel) {

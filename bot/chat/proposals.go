@@ -47,6 +47,9 @@ type proposal struct {
 	// More are the override's further groups. Retired is as in [ledger.Override].
 	More    []routing.Ref `json:"more,omitempty"`
 	Retired bool          `json:"retired,omitempty"`
+	// Answer and Waits are as in [ledger.Override].
+	Answer ledger.WaitAnswer `json:"answer,omitempty"`
+	Waits  []time.Time       `json:"waits,omitempty"`
 	// Plan is the work that is announced, without its author and its times.
 	Plan *ledger.Plan `json:"plan,omitempty"`
 	// Seen is the incident, and Silences are the matchers, as the proposal showed them. A silence without matchers is
@@ -71,7 +74,7 @@ func (p proposal) isLocalSilence() bool { return p.Kind == intent.Silence && len
 
 // listOverrides returns an override for each group or topic of a job, or of a command to ignore.
 func (p proposal) listOverrides(by person, now time.Time) (overrides []ledger.Override) {
-	override := ledger.Override{Period: p.Period, Retired: p.Retired, By: by.String(), ByID: by.id, At: now}
+	override := ledger.Override{Period: p.Period, Retired: p.Retired, Answer: p.Answer, Waits: p.Waits, By: by.String(), ByID: by.id, At: now}
 	if p.Kind == intent.Ignore {
 		override.Until = now.Add(p.length())
 	}
@@ -187,6 +190,9 @@ func (b *batch) propose(to addressee, wanted proposal) string {
 		choices = []proposal{wanted, wanted}
 		choices[0].Period = intent.Daily
 		choices[1].Period = intent.Weekly
+	}
+	if wanted.Kind == intent.AnswerWait && wanted.Answer == "" {
+		choices = listWaitChoices(wanted)
 	}
 
 	for i, choice := range choices {

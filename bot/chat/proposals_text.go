@@ -59,6 +59,9 @@ func (b *batch) word(p proposal) proposalWords {
 			done:   "marked " + name + " as " + say.Job(p.Period) + "." + listCanUndo,
 		}
 
+	case p.Kind == intent.AnswerWait:
+		return b.wordWaitAnswer(p, name, label)
+
 	case p.Retired:
 		graceEnd := say.Clock(b.Now.Add(memory.RetirementGrace))
 		return proposalWords{

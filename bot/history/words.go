@@ -316,5 +316,9 @@ func NameOwner(o incident.Owner) string {
 
 // DescribeClosure returns what a card shows of a dismissal.
 func DescribeClosure(d incident.Mute) wording.Closure {
-	return wording.Closure{As: wording.ClosedAs(d.Kind), By: d.By, Group: d.Group, Topic: d.Topic, Period: d.Period, Retired: d.Retired, ByRule: d.ByRule, Until: d.Until}
+	as := wording.ClosedAs(d.Kind)
+	if d.Kind == incident.MuteJob && d.Period == 0 {
+		as = wording.ClosedExpected
+	}
+	return wording.Closure{As: as, By: d.By, Group: d.Group, Topic: d.Topic, Period: d.Period, Retired: d.Retired, ByRule: d.ByRule, Until: d.Until}
 }

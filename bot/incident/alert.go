@@ -31,8 +31,11 @@ const (
 	KindUnknownCluster Kind = "unknown_cluster"
 	// KindRest lists the subjects that would exceed the limits on threads.
 	KindRest Kind = "rest"
-	// KindEarlier lists the subjects that were already unhealthy when the watcher started.
+	// KindEarlier lists the subjects that were already unhealthy when the watcher started, and the groups whose waits
+	// mention nobody because of a guess.
 	KindEarlier Kind = "earlier"
+	// KindHabit asks whether the recurring wait of one group is expected.
+	KindHabit Kind = "habit"
 	// KindSelf lists the alerts about the bot itself.
 	KindSelf Kind = "self"
 	// KindTest is one alert that somebody sent to see whether it arrives.

@@ -287,15 +287,25 @@ func (x *Index) FindRecovery(cluster string, subject Subject) (last time.Time) {
 }
 
 // FindList returns a channel's list of a kind, if it was opened within the last hour. Slack notifies nobody of an edit,
-// so later subjects get a new message.
+// so later subjects get a new message. That of [KindEarlier] is meant to notify nobody.
 func (x *Index) FindList(channel string, kind Kind, now time.Time) (newest State, found bool) {
 	for _, state := range x.byID {
-		isCurrent := state.List == kind && state.Owner.Channel == channel && now.Sub(state.Opened) < time.Hour
+		isCurrent := state.List == kind && state.Owner.Channel == channel && (kind == KindEarlier || now.Sub(state.Opened) < time.Hour)
 		if isCurrent && (!found || compareByAge(state, newest) > 0) {
 			newest, found = state, true
 		}
 	}
 	return newest, found
+}
+
+// ListOfKind returns the lists of a kind, in no order.
+func (x *Index) ListOfKind(kind Kind) (lists []State) {
+	for _, state := range x.byID {
+		if state.List == kind {
+			lists = append(lists, state)
+		}
+	}
+	return lists
 }
 
 // Threads counts the incidents that aren't lists, and those of them that were opened after a time.

@@ -161,6 +161,12 @@ func (r *Reading) markPending() { r.State, r.Pending = diagnose.HealthUnknown, t
 // HasStopped reports whether the group has records to read, and has committed nothing for too long.
 func (r *Reading) HasStopped() bool { return r.State == diagnose.Unhealthy && r.mayHaveStopped() }
 
+// IsBareWait reports whether the whole group has stopped, with no eviction and no cause but its own wait.
+func (r *Reading) IsBareWait() bool {
+	isOwn := r.Class.Is(diagnose.BareWait) && r.Cause == r.Subject.String() && !r.BrokersDown
+	return r.HasStopped() && !r.Sign.Partial && isOwn && r.Evicted.IsZero()
+}
+
 // mayHaveStopped is also true while the pause is too short to count.
 func (r *Reading) mayHaveStopped() bool {
 	return r.Sign.Kind == diagnose.SignStalled || r.Sign.Kind == diagnose.SignUnread

@@ -37,7 +37,7 @@ func (m *move) tellChanges() {
 	was, lead := before.Lead(), state.Lead()
 
 	switch {
-	case state.Phase == Closed:
+	case state.Phase == Closed, state.List == KindEarlier, state.List == KindHabit:
 	case state.Occurrence > before.Occurrence && before.Occurrence > 0:
 		isHarmlessSequel := was.Spell.IsTroubled() && lead.Cause().Urgency == diagnose.NothingToDo
 		if !was.Spell.Flaps.IsFlapping() && !isHarmlessSequel {
@@ -81,7 +81,7 @@ func (m *move) tellEnd() {
 	switch {
 	case spell.Fix.At.Equal(m.now) && (m.hasJustEnded() || !isInvolved):
 		m.reply(Say{Line: LineFixed})
-	case m.hasJustEnded() && (isInvolved || (state.IsList() && state.List != KindEarlier)):
+	case m.hasJustEnded() && (isInvolved || state.IsList()):
 		m.reply(Say{Line: LineResolved})
 	}
 }

@@ -93,6 +93,13 @@ func (s *Stop) isEndedByHealth(r *Reading) bool {
 	return (r.State == diagnose.Healthy && !hasNotRun) || (r.isBehind() && r.At.Sub(s.Seen) >= catchUpWindow)
 }
 
+// HasOnlyWaited reports whether the case's trouble is a stop of the whole group that may be its habit.
+func (c *Case) HasOnlyWaited() bool {
+	stop, cause := &c.Spell.Stop, c.Cause()
+	isOwn := cause.Class.Is(diagnose.BareWait) && cause.Subject == c.Subject.String()
+	return c.Subject.IsGroup() && !stop.Seen.IsZero() && !stop.IsPartial && isOwn && c.Spell.Losses.Last.Before(c.Spell.Began)
+}
+
 // commitsAgain reports whether a group that was stopped a moment ago has moved its offsets since.
 func (s *Stop) commitsAgain(now time.Time) bool {
 	return s.Moves > 0 && now.Sub(s.Seen) < catchUpWindow

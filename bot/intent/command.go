@@ -25,6 +25,8 @@ const (
 	Ignore       CommandKind = "ignore"
 	Resolve      CommandKind = "resolve"
 	NothingWrong CommandKind = "nothing_wrong"
+	// AnswerWait says whether a group's wait is expected. Only buttons and forms give it.
+	AnswerWait CommandKind = "answer_wait"
 	// Undo asks to take back one of those that mute.
 	Undo CommandKind = "undo"
 	// Maintenance announces planned work: see [ReadMaintenance].
@@ -35,7 +37,7 @@ const (
 func (k CommandKind) Mutes() bool { return k != Acknowledge && k != Release && k != Undo }
 
 // IsOverride reports whether the command is about a group, with or without an incident.
-func (k CommandKind) IsOverride() bool { return k == Job || k == Ignore }
+func (k CommandKind) IsOverride() bool { return k == Job || k == Ignore || k == AnswerWait }
 
 // The periods of a job.
 const (

@@ -38,10 +38,28 @@ func (o Override) Ref() routing.Ref {
 	return routing.Ref{Cluster: o.Cluster, Group: o.Group, Topic: o.Topic}
 }
 
+// Key tells overrides apart. A group or topic has one, and any number of answers about its waits.
+type Key struct {
+	routing.Ref
+	// Answered is when the answer was given, in milliseconds.
+	Answered int64
+}
+
+// Key returns the override's key.
+func (o Override) Key() Key {
+	if o.Answer == "" {
+		return Key{Ref: o.Ref()}
+	}
+	return Key{o.Ref(), o.At.UnixMilli()}
+}
+
 // LogAttrs say who gave which override, and until when.
 func (o Override) LogAttrs() []any {
 	subject := o.Ref().Subject()
 	attrs := []any{"cluster", o.Cluster, string(subject.Kind), subject.Name, "by", o.By}
+	if o.Answer != "" {
+		return append(attrs, "lesson", "wait", "answer", string(o.Answer))
+	}
 	if o.IsJob() {
 		return append(attrs, "lesson", "job", "period", o.Period.String())
 	}

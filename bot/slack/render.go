@@ -379,7 +379,7 @@ func countCommonStart(a, b []rune) (n int) {
 var opaque = regexp.MustCompile(`^[A-Za-z0-9._:=+/@-]*$`)
 
 // repeatableActions may stand in one message several times.
-var repeatableActions = []richtext.Action{richtext.ActionChoose, richtext.ActionChoice, richtext.ActionCommand}
+var repeatableActions = []richtext.Action{richtext.ActionChoose, richtext.ActionChoice, richtext.ActionCommand, richtext.ActionWait}
 
 // numbered parts an action that stands there several times from its number.
 const numbered = ":"

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
 // Reporter is an optional interface of a Collector. It watches clusters, and tells what is in trouble now.
@@ -30,6 +31,8 @@ type Report struct {
 	// Completed is when the report became complete.
 	Completed time.Time
 	Troubles  []Trouble
+	// Guesses are the groups whose waits are no trouble only because of a guess.
+	Guesses []ledger.Guess
 	// Coverage says what the troubles rest on, and what is unseen.
 	Coverage diagnose.Coverage
 }

@@ -119,7 +119,7 @@ func (t Trouble) AsAlert(cfg routing.Config, cluster string) incident.Alert {
 	if t.Urgency == diagnose.ActNow {
 		alert.Severity = "critical"
 	}
-	if alert.Unproven {
+	if alert.Unproven && t.Sign.Kind != "" { // a guess has no sign, and its headline says all
 		alert.Summary = t.describeWait()
 	}
 

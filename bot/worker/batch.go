@@ -45,7 +45,7 @@ type Batch struct {
 	// asks are the questions that the batch changed, by id.
 	asks map[string]*Ask
 	// overrides are those that the batch changed; zero where one was undone.
-	overrides map[routing.Ref]memory.Override
+	overrides map[memory.Key]memory.Override
 	// plans are all plans once the batch has changed any, and nil until then.
 	plans *[]ledger.Plan
 }
@@ -79,7 +79,7 @@ func newBatch(w *Worker) *Batch {
 		touched:   map[string]*touchedIncident{},
 		seenIDs:   map[string]bool{},
 		asks:      map[string]*Ask{},
-		overrides: map[routing.Ref]memory.Override{},
+		overrides: map[memory.Key]memory.Override{},
 	}
 }
 

@@ -14,23 +14,23 @@ import (
 )
 
 // ReadOverrides returns the overrides that hold, as the batch left them.
-func (b *Batch) ReadOverrides(ctx context.Context) (map[routing.Ref]memory.Override, error) {
+func (b *Batch) ReadOverrides(ctx context.Context) (map[memory.Key]memory.Override, error) {
 	stored, _, err := b.w.Overrides.ReadOverrides(ctx)
 	if err != nil {
 		b.w.Log.Error("the overrides for groups could not be read", "error", err)
 		return nil, err
 	}
 
-	overrides := map[routing.Ref]memory.Override{}
+	overrides := map[memory.Key]memory.Override{}
 	for _, override := range stored {
-		overrides[override.Ref()] = override
+		overrides[override.Key()] = override
 	}
 
-	for ref, override := range b.overrides {
+	for key, override := range b.overrides {
 		if override.At.IsZero() { // the batch has undone it
-			delete(overrides, ref)
+			delete(overrides, key)
 		} else {
-			overrides[ref] = override
+			overrides[key] = override
 		}
 	}
 
@@ -66,12 +66,20 @@ func (b *Batch) SaveOverride(given ledger.Override) error {
 		override.Row.Expires = override.At.Add(memory.JobKept)
 		closure.Kind = incident.MuteJob
 	}
+	if override.Answer != "" {
+		override.Row.Group = "wait " + strconv.FormatInt(override.Key().Answered, 10) + " " + override.Row.Group
+		override.Row.Expires = override.At.AddDate(100, 0, 0)
+		closure.Kind = incident.MuteJob
+	}
 
-	b.overrides[override.Ref()] = override
+	b.overrides[override.Key()] = override
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveOverride(ctx, override.Row) })
 	b.announceOverride(func() { b.w.Log.Info("lesson taught", override.LogAttrs()...) })
 
-	b.closeCases(override.Ref(), closure)
+	// Whether a group may end depends on its topics' other readers, so a check decides that.
+	if override.Answer != ledger.NotExpected && override.Answer != ledger.ExpectedEnd {
+		b.closeCases(override.Ref(), closure)
+	}
 	return nil
 }
 
@@ -92,7 +100,7 @@ func (b *Batch) closeCase(state incident.State, c *incident.Case, closure incide
 
 // UndoOverride removes an override, and takes back what it did to cards.
 func (b *Batch) UndoOverride(override memory.Override, by string) {
-	b.overrides[override.Ref()] = memory.Override{}
+	b.overrides[override.Key()] = memory.Override{}
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropOverride(ctx, override.Row) })
 	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(override.LogAttrs(), "undone_by", by)...) })
 
@@ -114,7 +122,7 @@ func (b *Batch) announceOverride(log func()) {
 // endRetirement undoes the override that has retired a group, because the group is back.
 func (b *Batch) endRetirement(ctx context.Context, group routing.Ref) {
 	overrides, _ := b.ReadOverrides(ctx) // an error is logged there, and the group's return will be reported again
-	if override := overrides[group]; override.Retired {
+	if override := overrides[memory.Key{Ref: group}]; override.Retired {
 		b.UndoOverride(override, "The return of "+b.w.Cards.NameGroup(group))
 	}
 }

@@ -37,6 +37,9 @@ type takenTrouble struct {
 	isKeptOff bool
 }
 
+// listedAfter is how long a group that hasn't been seen to work must wait to be listed. Any new group waits for a moment.
+const listedAfter = 5 * time.Minute
+
 // silenceFinder returns the silence that holds for a report, which is zero if none does.
 type silenceFinder func(incident.Alert) incident.Suppressed
 
@@ -48,15 +51,16 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 	taken.troubles, taken.wasComplete = map[incident.Subject]takenTrouble{}, report.Complete
 
 	var all placements
-	for _, trouble := range slices.Concat(report.Troubles, report.ListNeverSeen()) {
-		// Groups that have never been in view, or never been seen to work, are told of only in the opening list.
+	for _, trouble := range slices.Concat(report.Troubles, report.ListHeldBack(), report.ListNeverSeen()) {
 		last, wasTaken := before[trouble.Subject]
 		isForListOnly := trouble.IsUnproven() || trouble.Subject.Kind == card.SubjectUnseen
 		isEarlier := isForListOnly || b.w.Watcher.IsOldNews(report, trouble)
 
 		isWorthTelling := trouble.Urgency.Exceeds(diagnose.CanWait)
 		if isForListOnly {
-			isWorthTelling = opensList || wasTaken
+			// Groups that have never been in view are told of only in the opening list.
+			isHeldBack := trouble.IsUnproven() && trouble.At.Sub(trouble.Sign.Since) >= listedAfter
+			isWorthTelling = (opensList || wasTaken || isHeldBack) && !b.hasThread(report.Cluster, trouble.Subject)
 		}
 		if !isWorthTelling || (isEarlier && !report.Complete) {
 			continue
@@ -79,6 +83,14 @@ func (b *Batch) takeReport(report watcher.Report, findSilence silenceFinder) {
 
 	b.takeCoverage(report, &taken, findSilence)
 	b.w.taken[report.Cluster] = taken
+}
+
+// hasThread reports whether a subject has an open case that is on no list.
+func (b *Batch) hasThread(cluster string, subject incident.Subject) bool {
+	isOpen := func(c *incident.Case) bool { return c.Subject == subject && (c.IsWaiting() || c.IsOpen()) }
+	return slices.ContainsFunc(b.w.index.ListAbout(cluster, subject), func(state incident.State) bool {
+		return state.List != incident.KindEarlier && !state.HasEnded() && len(state.ListCases(isOpen)) > 0
+	})
 }
 
 // askForChecks has a case checked at once if the watcher has since found it worse than its card shows. That holds

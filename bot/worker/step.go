@@ -33,6 +33,7 @@ func (b *Batch) stepAndTouch(state incident.State, event incident.Event) *touche
 	touched := b.touch(next)
 	b.w.index.Put(next)
 	b.logDecisions(state, next)
+	b.noteAttended(state, next)
 
 	if next.Occurrence > state.Occurrence && state.Occurrence > 0 {
 		b.endOccurrence(state)

@@ -72,6 +72,7 @@ func (b *Batch) takeSnapshot() {
 			b.takeReport(report, findSilence)
 		}
 		b.askForChecks(report)
+		b.followHabits(report)
 	}
 
 	// An older list may lack the silence that somebody has just made on the card.

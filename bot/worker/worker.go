@@ -37,6 +37,8 @@ type Sampler interface {
 	// ReadSteadyHealth returns Well for a group that is in view and doesn't stand out, Unhealthy for one that has stood
 	// still since a moment, and otherwise HealthUnknown.
 	ReadSteadyHealth(cluster, group string, since time.Time) diagnose.HealthState
+	// NoteAttended takes that somebody deals with a group's trouble, so that its wait doesn't become a habit.
+	NoteAttended(cluster, group string, since time.Time)
 }
 
 // Deps are a Worker's neighbours.

@@ -151,6 +151,7 @@ func (g *group) findSigns(rated []timeline.Partition) []diagnose.Sign {
 		behind = g.judgeByWait(behind)
 		behind = g.noteQueuedPartitions(behind)
 		behind = g.allowForDelay(behind)
+		behind = g.allowForExpectedWait(behind)
 		signs = append(signs, behind...)
 	}
 

@@ -93,7 +93,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 
 	pause := g.findJobPause(stopped.lastRun)
 	isPausingJob := pause > 0 && !stopped.failed
-	isBetweenRuns := isPausingJob && idle < pause*3/2+time.Minute
+	isBetweenRuns := isPausingJob && g.now.Before(g.findEndOfPause(stopped.since, pause))
 
 	exceedsMaxLag := g.MaxLag > 0 && (stopped.since.IsZero() || idle > g.MaxLag)
 
@@ -111,7 +111,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 		// Samples don't show how soon the next checkpoint was due, and a restart delays it.
 		return g.deferSign(sign, stopped.since.Add(timeline.OutageWait))
 
-	case g.alerted() && (isPausingJob || g.assignsItself()):
+	case g.alerted() && (isBetweenRuns || g.assignsItself()):
 		return withUrgency(sign, diagnose.Today)
 
 	case stopped.since.IsZero():
@@ -125,6 +125,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	case g.MaxLag > 0, isBetweenRuns:
 		sign.Kind = diagnose.SignBetweenRuns
 		sign.UsualPauseSeconds = int(pause.Seconds())
+		sign.Expected = g.Schedule.Expected.Basis
 
 		return withUrgency(sign, diagnose.NothingToDo)
 
@@ -153,6 +154,21 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	}
 
 	return g.deferSign(sign, due)
+}
+
+// findEndOfPause returns when an expected pause becomes an outage. The watcher knows that, unless somebody has named the
+// job's period, or only the group's history shows its runs.
+func (g *group) findEndOfPause(since time.Time, pause time.Duration) time.Time {
+	byPause := since.Add(pause*3/2 + time.Minute)
+
+	switch expected := g.Schedule.Expected; {
+	case expected.Due.IsZero(), expected.HasReaders, !g.role.IsScheduled:
+		return byPause
+	case expected.Seconds == 0:
+		return timeline.Later(byPause, expected.Due)
+	default:
+		return expected.Due
+	}
 }
 
 // findOutageTime returns the moment from which a stop is an outage.
@@ -281,8 +297,13 @@ func (g *group) hasClosedOnQuietTopics(stopped stop) bool {
 		return false
 	}
 
+	closed := stopped.since
+	if expected := g.Schedule.Expected; expected.Seconds > 0 { // its wait may have begun with these very records
+		closed = timeline.Earlier(closed, expected.From.Add(-timeline.MinStallTimeout))
+	}
+
 	mayGetRecords := slices.ContainsFunc(stopped.parts, func(p timeline.Partition) bool {
-		return p.MayGrow() || p.Arrived.After(stopped.since)
+		return p.MayGrow() || p.Arrived.After(closed)
 	})
 
 	return !mayGetRecords && len(g.findLosses()) == 0

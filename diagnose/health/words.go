@@ -30,6 +30,9 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 	if !sign.UnprovenSince.IsZero() {
 		return describeUnproven(who, sign)
 	}
+	if sign.Expected != "" && sign.State == diagnose.HealthUnknown {
+		return describeExpected(who, sign)
+	}
 
 	switch sign.Kind {
 	case diagnose.SignStalled:
@@ -68,6 +71,10 @@ func Describe(subject string, sign diagnose.Sign, now time.Time) Words {
 		}
 
 	case diagnose.SignBetweenRuns:
+		if sign.Expected != "" && sign.Expected != diagnose.WaitUsual {
+			return Words{Headline: who + " waits, as expected", Detail: "It has read nothing since " + since + "."}
+		}
+
 		schedule := describeSchedule("I expect pauses of up to", sign)
 
 		return Words{

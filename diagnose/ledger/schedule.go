@@ -2,30 +2,19 @@ package ledger
 
 import "time"
 
-// Schedule is what a watcher has learned of how long a group lets records wait, and what it needs to go on
-// learning after a restart.
+// Schedule is what a watcher remembers of how a group has let records wait, and what it needs to go on learning after a
+// restart.
 type Schedule struct {
 	Cluster string `json:"cluster"`
 	Group   string `json:"group"`
-	// WatchedSince is the time of the group's first sample. It is zero in what earlier releases have stored.
+	// WatchedSince is the time of the group's first sample.
 	WatchedSince time.Time `json:"watched_since,omitzero"`
 	// Known says that the group was seen to keep up, or to end a wait whose beginning was seen too.
 	Known bool `json:"known,omitempty"`
 
-	// Uncommitted are the waits in which the group had members. Empty are those without members, up to 8 hours, and
-	// Night the longer ones.
-	Uncommitted Wait `json:"uncommitted,omitzero"`
-	Empty       Wait `json:"empty,omitzero"`
-	Night       Wait `json:"night,omitzero"`
-	// NightFrom is when the last night's wait began. WorksByDay says that the group is at work between its nights.
-	NightFrom  time.Time `json:"night_from,omitzero"`
-	WorksByDay bool      `json:"works_by_day,omitempty"`
-	// WorksWeekends says that a night's wait has ended on a weekend.
+	Habits []Habit `json:"habits,omitempty"`
+	// WorksWeekends says that the group was seen to read on a weekend.
 	WorksWeekends bool `json:"works_weekends,omitempty"`
-	// Backlog is how many records waited when the last run began. WaitsForBacklog says that runs begin at that number,
-	// however long it takes to come.
-	Backlog         int64 `json:"backlog,omitempty"`
-	WaitsForBacklog bool  `json:"waits_for_backlog,omitempty"`
 	// Delay is how long the group holds each record while it goes on committing older ones.
 	Delay time.Duration `json:"delay,omitempty"`
 	// Checkpoints counts the first ten commits of a reader that never joins its group.
@@ -35,10 +24,14 @@ type Schedule struct {
 	// doesn't end a run.
 	RunningSince time.Time     `json:"running_since,omitzero"`
 	LastRun      time.Duration `json:"last_run,omitempty"`
+	// LastPause is the length of the last pause between two runs.
+	LastPause time.Duration `json:"last_pause,omitempty"`
 	// ServedUntil is the end of the last run that lasted a day, as a service's does.
 	ServedUntil time.Time `json:"served_until,omitzero"`
-	// EvictedAt is when a diagnosis last found a member evicted.
-	EvictedAt time.Time `json:"evicted_at,omitzero"`
+	// EvictedAt is when a diagnosis last found a member evicted, and AttendedAt when somebody last acknowledged the
+	// group's trouble or did a step against it.
+	EvictedAt  time.Time `json:"evicted_at,omitzero"`
+	AttendedAt time.Time `json:"attended_at,omitzero"`
 	// IdleSince is the end of the last run; zero during a run and when unknown.
 	IdleSince time.Time `json:"idle_since,omitzero"`
 	// Committed is the sum of its offsets then.
@@ -55,50 +48,63 @@ type Schedule struct {
 	// Brief says that it is empty after a life of under an hour, Replaced that a successor took its topics over.
 	Brief    bool `json:"brief,omitempty"`
 	Replaced bool `json:"replaced,omitempty"`
+	// ReturnedAt is when it came back after it had been replaced, as in a rollback.
+	ReturnedAt time.Time `json:"returned_at,omitzero"`
+	// HasPredecessor says that it has replaced another group. IsSuccessor says that this was no short run of a job, so
+	// that somebody depends on it.
+	HasPredecessor bool `json:"has_predecessor,omitempty"`
+	IsSuccessor    bool `json:"is_successor,omitempty"`
 	// PausedWithOthers is when it last went on by itself, after it had stopped committing together with other groups.
 	PausedWithOthers time.Time `json:"paused_with_others,omitzero"`
-
-	// Only earlier releases have written the remaining fields. A watcher converts them as it restores a schedule.
-
-	// Commits are the pauses between commits with lag, Runs those between a job's runs.
-	Commits Rhythm `json:"commits,omitzero"`
-	Runs    Rhythm `json:"runs,omitzero"`
-	// Served says that the last run may have been a service's.
-	Served bool `json:"served,omitempty"`
-	// Weekdays has a bit for each day of the week, in UTC, on which a run began.
-	Weekdays uint8 `json:"weekdays,omitempty"`
-	// InSeries says that it has ended like earlier short-lived groups whose generated names have the same stem.
-	InSeries bool `json:"in_series,omitempty"`
-	// Life was kept only for a group with a generated name.
-	Life Life `json:"life,omitzero"`
 }
 
-// Wait is what is known of one kind of wait that a group has ended.
-type Wait struct {
-	// Longest is the longest wait that counts as a habit, and Repeated the longest that was seen at least twice.
-	Longest  time.Duration `json:"longest,omitempty"`
-	Repeated time.Duration `json:"repeated,omitempty"`
-	// Recent is the longest of them since RecentSince. It replaces Longest once the group's habits have changed.
-	Recent      time.Duration `json:"recent,omitempty"`
-	RecentSince time.Time     `json:"recent_since,omitzero"`
-	// Outage is a wait that was too long for a habit, and OutageAt its end. It counts if it comes again.
-	Outage   time.Duration `json:"outage,omitempty"`
-	OutageAt time.Time     `json:"outage_at,omitzero"`
+// Habit is a wait that a group has ended by itself, and the later waits that were like it.
+type Habit struct {
+	Kind WaitKind `json:"kind"`
+	// From and Length are those of the first wait.
+	From   time.Time     `json:"from"`
+	Length time.Duration `json:"length"`
+	// Times counts the waits, and Last is when the last one began.
+	Times int       `json:"times"`
+	Last  time.Time `json:"last,omitzero"`
+
+	// OutlastsWork says that the group waited for longer than it had worked, as a job or a sink does.
+	OutlastsWork bool `json:"outlasts_work,omitempty"`
+	// WasExcused says that the first wait was no outage, such as one before the group was known.
+	WasExcused bool `json:"was_excused,omitempty"`
+	// HourVaries says that the waits began at different times of day.
+	HourVaries bool `json:"hour_varies,omitempty"`
+	// WasAttended says that somebody may have ended the first wait, so the habit counts only once it is confirmed.
+	WasAttended bool `json:"was_attended,omitempty"`
+	// HasHeldBack says that a wait has mentioned nobody because of this habit.
+	HasHeldBack bool `json:"has_held_back,omitempty"`
+
+	// Backlog is how many records waited at the end of the last wait. WaitsForBacklog says that waits end at that
+	// number, however long it takes to come.
+	Backlog         int64 `json:"backlog,omitempty"`
+	WaitsForBacklog bool  `json:"waits_for_backlog,omitempty"`
 }
 
-// Life is the span in which a group was seen to have members. Only earlier releases have stored it.
-type Life struct {
-	From time.Time `json:"from"`
-	// To is zero while it has members.
-	To time.Time `json:"to,omitzero"`
-	// Partial says that the span isn't one whole run: its beginning or its end wasn't seen, or the group came back.
-	Partial bool `json:"partial,omitempty"`
-}
+// WaitKind is what a wait is measured by.
+type WaitKind string
 
-// Rhythm is a pause that was learned from its repetition. Only earlier releases have stored it; see [Wait].
-type Rhythm struct {
-	Usual time.Duration `json:"usual,omitempty"`
-	// Last is the latest pause. Repeats counts how many in a row were like it.
-	Last    time.Duration `json:"last,omitempty"`
-	Repeats int           `json:"repeats,omitempty"`
+// The kinds of waits.
+const (
+	// ForRun lasts from the end of one run to the start of the next.
+	ForRun WaitKind = "run"
+	// ForStart lasts from the first record to the start of a run, in a pause that mostly had no records.
+	ForStart WaitKind = "start"
+	// ForCommit is one in which the group's consumers stay, and commit nothing.
+	ForCommit WaitKind = "commit"
+)
+
+// Guess is a group whose waits mention nobody, on less than a person's word or a day of regular runs.
+type Guess struct {
+	Group string
+	// Topic is one that it reads.
+	Topic string
+	// Habits are what the guess rests on. There are none for a new group that has closed.
+	Habits []Habit
+	// KeepsUp says that the group works for longer than it waits, so that its waits may well be outages.
+	KeepsUp bool
 }

@@ -96,6 +96,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = explainSigns(f.Facts, rules, findings)
 	findings = raiseCauses(findings)
 	findings = dropOvertakenWarnings(findings)
+	tellMissedExpectations(f.Facts, findings)
 
 	// Without a finding the answer is quiet or undecided. A firing alert gets its answer in step 10.
 	foundNothing := len(findings) == 0

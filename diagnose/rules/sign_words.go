@@ -55,7 +55,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Decides = w.Check
 	}
 
-	if !s.UnprovenSince.IsZero() {
+	if !s.UnprovenSince.IsZero() || s.Expected != "" {
 		o.Summary = w.Detail
 		return o
 	}

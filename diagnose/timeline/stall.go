@@ -26,7 +26,7 @@ const (
 // StallTimeout is how long the partition may rest, given its delay, its usual pause and the commits that failovers have
 // cost it.
 func (p Partition) StallTimeout() time.Duration {
-	usual := max(p.Delay+MinStallTimeout, UsualPauses*p.Pause)
+	usual := max(p.Delay+MinStallTimeout, allowForPause(p.Pause))
 	if p.timeline == nil || p.RestingSince.IsZero() {
 		return usual
 	}
@@ -35,8 +35,11 @@ func (p Partition) StallTimeout() time.Duration {
 	failovers := p.timeline.countFailovers(Span{From: p.RestingSince, To: p.RestingSince.Add(usual)})
 	lost := time.Duration(failovers) * min(p.Pause, longestFailoverCost)
 
-	return max(usual, UsualPauses*p.Pause+lost)
+	return max(usual, allowForPause(p.Pause)+lost)
 }
+
+// allowForPause lets a partition miss a commit or two, but rest for no more than an hour longer than usual.
+func allowForPause(usual time.Duration) time.Duration { return min(UsualPauses*usual, usual+time.Hour) }
 
 // LongestPause is how long the partition's owner may go without a commit there, whatever it has fetched and however
 // often it is replaced.

@@ -162,6 +162,8 @@ const (
 	// false alarm.
 	ActionPasteLog Action = "paste_log"
 	ActionExpected Action = "expected"
+	// ActionWait says whether a group's wait is expected.
+	ActionWait Action = "wait"
 )
 
 // Button is one button. Value is an opaque id; state stays on the server.

@@ -17,6 +17,7 @@ const (
 	ClosedResolved     ClosedAs = "resolved"
 	ClosedNothingWrong ClosedAs = "nothing_wrong"
 	ClosedJob          ClosedAs = "job"
+	ClosedExpected     ClosedAs = "expected"
 	ClosedIgnored      ClosedAs = "ignored"
 )
 
@@ -47,6 +48,8 @@ func (c Closure) Words() string {
 	switch c.As {
 	case ClosedJob:
 		return "marked " + subject + " as " + say.Job(c.Period)
+	case ClosedExpected:
+		return "marked the wait of " + subject + " as expected"
 	case ClosedIgnored:
 		if c.Retired {
 			return "marked " + subject + " as retired"
@@ -66,6 +69,7 @@ func (c Closure) Words() string {
 // closedStates continue the subject in a closed card's headline.
 var closedStates = map[ClosedAs]string{
 	ClosedJob:          " is a job",
+	ClosedExpected:     " waits, as expected",
 	ClosedIgnored:      " is ignored",
 	ClosedNothingWrong: ": nothing is wrong",
 	ClosedResolved:     ": resolved",
@@ -120,6 +124,8 @@ func describeReopening(view View) string {
 		return "I report nothing about it for as long as its rule stays, and still answer if you ask by name."
 	case closure.As == ClosedIgnored:
 		return "Until then I report nothing about it, and still answer if you ask by name."
+	case closure.As == ClosedExpected:
+		return "Such waits are normal from now on. One that lasts clearly longer is an outage again."
 	case closure.As == ClosedJob && (!isUnwell || course.Present.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
 	case isUnwell && Urgency(finding) == diagnose.ActNow:

@@ -300,11 +300,19 @@ func (s *Clusters) ReadSteadyHealth(cluster, group string, since time.Time) diag
 	return one.scanner.readSteadyHealth(group, since)
 }
 
+// NoteAttended implements worker.Sampler.
+func (s *Clusters) NoteAttended(cluster, group string, since time.Time) {
+	if one, ok := s.byName[cluster]; ok {
+		one.watcher.NoteAttended(group, since)
+	}
+}
+
 // Reports tells what is in trouble in each cluster.
 func (s *Clusters) Reports() (all []watcher.Report) {
 	for _, name := range s.names {
 		r := s.byName[name].scanner.report()
 		w := s.byName[name].watcher
+		r.Guesses = w.ListGuesses()
 
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
 		r.Troubles = slices.DeleteFunc(r.Troubles, func(t watcher.Trouble) bool {

@@ -84,7 +84,7 @@ func TestFirstNightsWakeNobodyForAHabit(t *testing.T) {
 		w.wantCalm(2*hour, "delayed", "delayed-unevenly") // their writes triple as the bot starts, so their lag does grow
 		w.wantCalm(7*hour, "nightly")
 		w.wantMention("staging", evening, 5*minute)
-		w.wantCalm(day, "staging")
+		w.wantNoMention("staging", day, forever)
 		w.wantMention("stops-at-noon", noon, 5*minute)
 	})
 }

@@ -42,13 +42,21 @@ func (c *company) wantRedCards(want int) {
 	}
 }
 
-func TestBriefRunsWithGeneratedNamesGetNoCard(t *testing.T) {
+func (c *company) wantOnlyTheList() {
+	c.t.Helper()
+
+	if list := c.lastIn(ordersChannel, 1).Terminal(); !strings.Contains(list, "I wake nobody for its wait") {
+		c.t.Errorf("the only message is no list:\n%s", list)
+	}
+}
+
+func TestBriefRunsWithGeneratedNamesAreOnlyListed(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
 		for n := range 4 {
 			c.playRun(nameRun(n), 2*time.Minute, 18*time.Minute)
 		}
 
-		c.lastIn(ordersChannel, 0)
+		c.wantOnlyTheList()
 	})
 }
 
@@ -61,7 +69,7 @@ func TestRunsOfUnderAnHourWakeNobody(t *testing.T) {
 		c.restartAfter(time.Minute)
 		time.Sleep(15 * time.Minute)
 
-		c.lastIn(ordersChannel, 0)
+		c.wantOnlyTheList()
 	})
 }
 

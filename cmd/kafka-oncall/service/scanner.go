@@ -58,6 +58,7 @@ type scanner struct {
 	override    func(group string) ledger.Override
 	isIgnored   func(group string) bool
 	noteLost    func(group string, at time.Time, wasEvicted bool)
+	noteOutage  func(group string, at time.Time)
 	plans       atomic.Pointer[[]ledger.Plan]
 	offered     atomic.Pointer[diagnose.Evidence]
 	plannedDesc *prometheus.Desc
@@ -145,7 +146,7 @@ func newScanner(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 
 	return &scanner{
 		cluster: c.name, suspects: c.watcher.Suspects, override: c.watcher.Override, collect: c.runner.Collect, limits: limits, now: now, log: log,
-		isIgnored: c.watcher.IsIgnored, noteLost: c.watcher.NoteLostMember, recall: c.runner.Recall, pace: calls.NewPace(scannerParallel, slowDiagnosis),
+		isIgnored: c.watcher.IsIgnored, noteLost: c.watcher.NoteLostMember, noteOutage: c.watcher.NoteOutage, recall: c.runner.Recall, pace: calls.NewPace(scannerParallel, slowDiagnosis),
 		cases: map[incident.Subject]*suspectCase{}, faults: newFaultTally(), warmDesc: newWarmDesc(c.name),
 		coverage: c.watcher.Coverage, metrics: newCoverageMetrics(c.name), brokerDesc: newBrokerTroubleDesc(c.name), plannedDesc: newPlannedOutageDesc(c.name),
 		desc: prometheus.NewDesc(incident.TroubleSeries,
@@ -281,12 +282,16 @@ func (l *scanner) diagnose(ctx context.Context, sub incident.Subject) {
 		l.offerEvidence(evidence, x, l.now().Sub(start))
 	}
 
-	l.noteLosses(x)
+	l.tellWatcher(x)
 	l.pace.Observe(start, l.now())
 	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
 }
 
-func (l *scanner) noteLosses(x assessment) {
+// tellWatcher gives the watcher what its samples don't show, and what decides whether a wait may become a habit.
+func (l *scanner) tellWatcher(x assessment) {
+	if x.IsBareWait() {
+		l.noteOutage(x.Subject.Name, x.At)
+	}
 	if lost := cmp.Or(x.Evicted, x.fellSilent); !lost.IsZero() {
 		l.noteLost(x.Subject.Name, lost, !x.Evicted.IsZero())
 	}

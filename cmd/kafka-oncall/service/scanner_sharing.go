@@ -26,7 +26,7 @@ func (l *scanner) takeCheck(request diagnose.Request, evidence diagnose.Evidence
 
 	found := l.assess(evidence, sub)
 	found.isOfCase = true
-	l.noteLosses(found)
+	l.tellWatcher(found)
 	l.keep(found)
 }
 

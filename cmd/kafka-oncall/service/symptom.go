@@ -57,6 +57,8 @@ func (l *scanner) judgeOneBySamples(sub incident.Subject) {
 	}
 
 	x := l.assess(e, sub)
+	l.tellWatcher(x)
+
 	now := l.now()
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics}
 	l.mu.Lock()

@@ -1,79 +1,153 @@
 package watch
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
 // A group may be empty on purpose: it was brief, as a console consumer's is, or a deploy has replaced it by a new one.
 
 const (
-	// successorLead is how long before a pod's end its successor may start.
-	successorLead = 5 * time.Minute
-	// successorDelay is how long after that end the successor may start, once a failed deploy is fixed.
-	successorDelay = 50 * time.Minute
+	// longestOverlap is how long before a group's end its successor may have started. An older one is its sibling.
+	longestOverlap = day
 	// leastGap is the least time between two runs under new group ids. A deploy's next group comes sooner.
 	leastGap = timeline.MinStallTimeout
 )
 
-// generatedSuffix matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix
-// (which has no vowels), anything with a digit, a hash.
-var generatedSuffix = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|` +
-	`(-[2-9b-df-hj-np-tv-xz]{8,10})?-[2-9b-df-hj-np-tv-xz]{5}$|` +
-	`[-_.][0-9a-z]*[0-9][0-9a-z]*$|` +
-	`[-_.][a-f]{8,}$`)
-
 // chosenSuffix matches a version or a pod's ordinal. Such a group takes over its predecessor's duty after any gap.
 var chosenSuffix = regexp.MustCompile(`[-_.](v\d+|\d{1,2})$`)
-
-func cutGeneratedSuffix(id string) (stem string) { return generatedSuffix.ReplaceAllString(id, "") }
 
 // noteEndedGroups marks in their schedules the groups that are empty on purpose, so that a restart of the bot doesn't
 // take them for outages.
 func (gs *watchedGroups) noteEndedGroups(now time.Time) {
-	var young []*watchedGroup
-	for _, group := range gs.byID {
-		if group.hasMembers() && group.committedPartitions > 0 && now.Sub(group.createdAt) < 2*successorLead {
-			young = append(young, group)
-		}
-	}
-
+	var ended []*watchedGroup
 	for id, group := range gs.byID {
-		learner := gs.schedules[id]
-		if learner == nil || group.last() == nil {
-			continue
-		}
-
-		if group.hasMembers() || group.commitsWithoutJoining() {
+		switch learner := gs.schedules[id]; {
+		case learner == nil || group.last() == nil:
+		case group.hasMembers() || group.commitsWithoutJoining():
 			learner.setEnd(false, false)
-			continue
+		case !learner.Replaced:
+			learner.setEnd(learner.Brief || (now.Sub(group.lastRead) < longRun && gs.wasBrief(group)), false)
+			if group.stem() != id && now.Sub(group.lastRead) < longestOverlap {
+				ended = append(ended, group)
+			}
 		}
-
-		mayGetSuccessor := !learner.Replaced && now.Sub(group.lastRead) < successorDelay+successorLead
-		if !mayGetSuccessor {
-			continue
-		}
-
-		successor := slices.IndexFunc(young, group.isReplacedBy)
-		replaced := successor >= 0
-		learner.setEnd(learner.Brief || gs.wasBrief(group), replaced)
-
-		if !replaced {
-			continue
-		}
-
-		// The run after a gap takes over no duty, so its own end is no failed deploy.
-		next := young[successor]
-		isNextRun := learner.Brief && next.createdAt.Sub(group.lastRead) >= leastGap && !chosenSuffix.MatchString(next.id)
-
-		next.hasPredecessor = true
-		next.isSuccessor = !isNextRun
 	}
+	if len(ended) == 0 {
+		return
+	}
+
+	// The group that ended last has the first claim to a successor.
+	slices.SortFunc(ended, func(a, b *watchedGroup) int { return b.lastRead.Compare(a.lastRead) })
+	readers := gs.indexReaders()
+
+	for _, group := range ended {
+		learner := gs.schedules[group.id]
+		others := listReadersOfAll(readers, group.listTopics())
+
+		if i := slices.IndexFunc(others, func(next *watchedGroup) bool { return gs.isSuccessor(next, group) }); i >= 0 {
+			gs.handOver(group, others[i])
+			learner.setEnd(learner.Brief, true)
+		} else if gs.mayEnd(group, others) {
+			learner.setEnd(learner.Brief, true)
+		}
+	}
+}
+
+// indexReaders returns, by topic, the groups that keep up.
+func (gs *watchedGroups) indexReaders() map[string][]*watchedGroup {
+	readers := map[string][]*watchedGroup{}
+	for id, group := range gs.byID {
+		keepsUp := group.hasMembers() && group.committedPartitions > 0 && (group.health == nil || group.health.Healthy())
+		if !keepsUp || gs.schedules[id] == nil {
+			continue
+		}
+
+		for _, topic := range group.listTopics() {
+			readers[topic] = append(readers[topic], group)
+		}
+	}
+
+	return readers
+}
+
+func listReadersOfAll(readers map[string][]*watchedGroup, topics []string) []*watchedGroup {
+	if len(topics) == 0 {
+		return nil
+	}
+
+	lacksSome := func(group *watchedGroup) bool {
+		return slices.ContainsFunc(topics[1:], func(topic string) bool { return !slices.Contains(readers[topic], group) })
+	}
+	return slices.DeleteFunc(slices.Clone(readers[topics[0]]), lacksSome)
+}
+
+// isSuccessor reports whether next, which reads all topics of a group that has ended, has come in its place.
+func (gs *watchedGroups) isSuccessor(next, group *watchedGroup) bool {
+	old, young := gs.schedules[group.id], gs.schedules[next.id]
+	began := timeline.Later(young.WatchedSince, young.ReturnedAt)
+
+	isYounger := began.Sub(timeline.Later(old.WatchedSince, old.ReturnedAt)) >= time.Minute
+	tookOver := isYounger && !young.HasPredecessor && group.lastRead.Sub(began) < longestOverlap
+	endedBeforeWatch := old.RunningSince.IsZero() && group.createdAt.IsZero()
+
+	return next.stem() == group.stem() && (tookOver || endedBeforeWatch)
+}
+
+// handOver gives a successor its predecessor's record, so that its own stop is an outage from the start.
+func (gs *watchedGroups) handOver(group, next *watchedGroup) {
+	old, young := gs.schedules[group.id], gs.schedules[next.id]
+	if old.RunningSince.IsZero() {
+		return
+	}
+
+	// The run after a gap takes over no duty, so its own end is no failed deploy.
+	isNextRun := old.Brief && young.WatchedSince.Sub(group.lastRead) >= leastGap+time.Minute && !chosenSuffix.MatchString(next.id)
+	young.HasPredecessor, young.IsSuccessor, young.changed = true, !isNextRun, true
+
+	if young.IsSuccessor {
+		young.Known, young.WorksWeekends = young.Known || old.Known, young.WorksWeekends || old.WorksWeekends
+		young.Delay = cmp.Or(young.Delay, old.Delay)
+	}
+	if young.IsSuccessor && len(young.Habits) == 0 {
+		young.Habits = old.Habits
+	}
+}
+
+// mayEnd reports whether somebody has said that groups like this one come and go. That never holds for a topic's last
+// reader, or for the last of a line of successors.
+func (gs *watchedGroups) mayEnd(group *watchedGroup, others []*watchedGroup) bool {
+	learner := gs.schedules[group.id]
+	isAnswered := slices.ContainsFunc(learner.answers, func(answer ledger.Override) bool { return answer.Answer == ledger.ExpectedEnd })
+	readsOn := slices.ContainsFunc(others, func(other *watchedGroup) bool { return !learner.IsSuccessor || other.stem() == group.stem() })
+
+	return isAnswered && readsOn
+}
+
+// listTopics returns the topics that the group's members last held, or else those in which records wait for it.
+func (g *watchedGroup) listTopics() []string {
+	topics := g.listLastTopics()
+	for i := 0; len(g.snapshots) < 2 && i < len(g.rests); i++ {
+		topics = append(topics, g.rests[i].Topic)
+	}
+
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
+// stem is [ledger.StemOf] the group's id, which is too slow to work out in each round.
+func (g *watchedGroup) stem() string {
+	if g.knownStem == "" {
+		g.knownStem = ledger.StemOf(g.id)
+	}
+	return g.knownStem
 }
 
 // isEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by an override.
@@ -99,7 +173,7 @@ func (gs *watchedGroups) wasBrief(g *watchedGroup) bool {
 	switch {
 	case g.createdAt.IsZero():
 		return false
-	case g.isSuccessor: // a pod's successor that dies young is an outage
+	case gs.schedules[g.id] != nil && gs.schedules[g.id].IsSuccessor: // a pod's successor that dies young is an outage
 		return false
 	case g.hasMembers(), g.commitsWithoutJoining():
 		return false
@@ -124,31 +198,4 @@ func (gs *watchedGroups) wasBrief(g *watchedGroup) bool {
 // commitsWithoutJoining reports whether a reader runs that never is a member. A tool would have set the offsets once.
 func (g *watchedGroup) commitsWithoutJoining() bool {
 	return g.mostMembers == 0 && g.protocolType == "" && g.advances > 1
-}
-
-// isReplacedBy reports whether a new group with the same stem of its name took over all topics of this one when it ended.
-func (g *watchedGroup) isReplacedBy(next *watchedGroup) bool {
-	if next == g || next.hasPredecessor || !next.createdAt.After(g.createdAt) {
-		return false
-	}
-
-	if g.lastRead.Sub(next.createdAt) > successorLead || next.createdAt.Sub(g.lastRead) > successorDelay {
-		return false
-	}
-
-	stem := cutGeneratedSuffix(g.id)
-	if stem == g.id || stem != cutGeneratedSuffix(next.id) {
-		return false
-	}
-
-	topics := g.listLastTopics()
-	takenOver := next.listLastTopics()
-
-	for _, topic := range topics {
-		if !slices.Contains(takenOver, topic) {
-			return false
-		}
-	}
-
-	return len(topics) > 0
 }

@@ -25,8 +25,6 @@ type watchedGroup struct {
 	// The small fields stand together, because padding adds up over 20,000 groups.
 
 	coordinator int32
-	// hasPredecessor says that it has replaced another group. isSuccessor says that this was a pod's, and no short run.
-	hasPredecessor, isSuccessor bool
 	// wasCut says that it has lost snapshots to maxSnapshots or maxGroupEntries.
 	wasCut bool
 	// unlisted says that the group exists although no broker lists it.
@@ -70,6 +68,8 @@ type watchedGroup struct {
 	lastRead time.Time
 	// createdAt is when the group appeared, zero if it was there when the watch began.
 	createdAt time.Time
+	// knownStem caches [watchedGroup.stem].
+	knownStem string
 	// disruptedAt is when it last lost a member or repeated a rebalance, or its offsets went back.
 	disruptedAt time.Time
 	// mostMembers is the largest size that it had.

@@ -11,6 +11,13 @@ import (
 
 // A topic has moved if a service that shared a group id gets one of its own. Its offsets stay behind in the old group.
 
+const (
+	// successorLead is how long before a group gives up a topic another may have started on it, and successorDelay how
+	// long afterwards.
+	successorLead  = 5 * time.Minute
+	successorDelay = 50 * time.Minute
+)
+
 // findTopicSuccessor returns the new group that took a topic over from another, "" without one. lastMove is when the
 // old group's offsets there last changed. Of several groups it returns the first by name.
 // Only the watcher's samples show a move, so a restart of the bot forgets it.

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -31,8 +32,16 @@ func (w *Watcher) SetOverrides(all []ledger.Override) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
+	answers := w.overrides.answers
 	changed = w.overrides.setGiven(all)
 	w.groups.excuseByOverrides(changed)
+
+	if !reflect.DeepEqual(answers, w.overrides.answers) {
+		for id, learner := range w.groups.schedules {
+			learner.answers = w.overrides.listAnswers(id)
+		}
+		w.groups.noteEndedGroups(w.cfg.Now())
+	}
 
 	return changed
 }

@@ -21,6 +21,8 @@ type overrides struct {
 	byGroup map[string]ledger.Override
 	// byTopic has those about topics.
 	byTopic map[string]ledger.Override
+	// answers are those about waits, by the stem of the group's id, so that a successor inherits them.
+	answers map[string][]ledger.Override
 
 	// plans are the planned work that names groups of this cluster.
 	plans []ledger.Plan
@@ -33,7 +35,7 @@ func (o *overrides) setPolicies(groups GroupPolicies, topics TopicPolicies) {
 
 // setGiven returns the groups for which the new overrides change something.
 func (o *overrides) setGiven(all []ledger.Override) (changed []string) {
-	o.given = slices.Clone(all)
+	o.given = slices.SortedStableFunc(slices.Values(all), func(a, b ledger.Override) int { return a.At.Compare(b.At) })
 	return o.applyGiven()
 }
 
@@ -41,6 +43,7 @@ func (o *overrides) setGiven(all []ledger.Override) (changed []string) {
 func (o *overrides) applyGiven() (changed []string) {
 	byGroup := map[string]ledger.Override{}
 	byTopic := map[string]ledger.Override{}
+	o.answers = map[string][]ledger.Override{}
 
 	for _, override := range o.given {
 		if override.Cluster != o.cluster {
@@ -48,6 +51,9 @@ func (o *overrides) applyGiven() (changed []string) {
 		}
 
 		switch {
+		case override.Answer != "":
+			stem := ledger.StemOf(override.Group)
+			o.answers[stem] = append(o.answers[stem], override)
 		case override.Topic != "":
 			byTopic[override.Topic] = override
 		case !o.groups.Find(override.Group).beatsOverrides():
@@ -79,6 +85,14 @@ func (o *overrides) setPlans(all []ledger.Plan) {
 		// Work on the whole cluster says nothing about any one group.
 		return plan.Cluster != o.cluster || plan.Whole
 	})
+}
+
+// listAnswers returns what people have said of the waits of a group, or of one with the same stem.
+func (o *overrides) listAnswers(id string) []ledger.Override {
+	if len(o.answers) == 0 {
+		return nil
+	}
+	return o.answers[ledger.StemOf(id)]
 }
 
 // isIgnored reports whether the configuration or an override ignores a group.

@@ -39,14 +39,14 @@ func TestAGivenPeriodExcusesNoLaterRunThatFellShort(t *testing.T) {
 		learned ledger.Schedule
 		want    time.Duration
 	}{
-		"nothing is learned":     {ledger.Schedule{}, day},
-		"it fell short before":   {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(-time.Hour)}, day},
-		"it fell short since":    {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(time.Hour)}, 0},
-		"it rests for a weekend": {ledger.Schedule{Night: ledger.Wait{Longest: day}, IdleSince: givenAt.Add(3 * day)}, 3 * day},
+		"nothing is learned":   {ledger.Schedule{}, day},
+		"it fell short before": {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(-time.Hour)}, day},
+		"it fell short since":  {ledger.Schedule{Failed: true, IdleSince: givenAt.Add(time.Hour)}, 0},
+		"it rests for longer":  {ledger.Schedule{Habits: []ledger.Habit{{Kind: ledger.ForRun, Length: 3 * day, Times: 2, OutlastsWork: true}}, IdleSince: givenAt}, 3 * day},
 	} {
 		w := newIdleWatcher(t, Config{})
 		w.RestoreSchedules(nil)
-		w.groups.schedules = map[string]*scheduleLearner{"job": {Schedule: c.learned}}
+		w.groups.schedules = map[string]*scheduleLearner{"job": {Schedule: c.learned, last: scheduleSample{at: givenAt}}}
 		w.overrides.byGroup = map[string]ledger.Override{"job": {Period: day, At: givenAt}}
 		if got := time.Duration(w.groups.scheduleOf("job").RunPauseSeconds) * time.Second; got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)

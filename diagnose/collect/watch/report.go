@@ -76,6 +76,34 @@ func (w *Watcher) NoteLostMember(group string, at time.Time, wasEvicted bool) {
 	w.groups.noteLostMember(group, at, wasEvicted)
 }
 
+// NoteOutage takes that a diagnosis has found a group in an outage, with no cause beyond its own wait.
+func (w *Watcher) NoteOutage(group string, at time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if learner := w.groups.schedules[group]; learner != nil {
+		learner.outageAt = at
+	}
+}
+
+// NoteAttended takes that somebody has acknowledged a group's trouble, which began at a moment, or done a step against it.
+func (w *Watcher) NoteAttended(group string, since time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if learner := w.groups.schedules[group]; learner != nil {
+		learner.noteAttended(since, w.cfg.Now())
+	}
+}
+
+// ListGuesses returns the groups whose waits mention nobody because of a guess.
+func (w *Watcher) ListGuesses() []ledger.Guess {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	return w.groups.listGuesses(w.cfg.Now())
+}
+
 // LastRead returns when a group was last seen with a member, or to commit. It is zero for one that never was.
 func (w *Watcher) LastRead(group string) time.Time {
 	w.mu.Lock()

@@ -1,6 +1,8 @@
 package watch
 
 import (
+	"cmp"
+	"math"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -21,8 +23,6 @@ type commitTracker struct {
 	// with commits in that time.
 	keptUp time.Duration
 	prompt int32
-	// stalls counts the waits in a row that were too long for the group's habits.
-	stalls int32
 	// areFrequent says that the group was seen to commit promptly twice in a row.
 	areFrequent bool
 }
@@ -36,6 +36,8 @@ type commitWait struct {
 	isWhole bool
 	// hasMoved says that older records were committed meanwhile.
 	hasMoved bool
+	// followsWork says that a known group had committed promptly since its last wait.
+	followsWork bool
 }
 
 func (l *scheduleLearner) resumeCommits(sample scheduleSample) {
@@ -52,8 +54,9 @@ func (l *scheduleLearner) followCommits(sample scheduleSample) {
 	isWaiting := !wait.since.IsZero()
 
 	moved := sample.committed > l.last.committed
-	hasEnded := isWaiting && moved && sample.committed >= wait.goal
-	isLate := isWaiting && (!hasEnded || wait.since.Before(l.last.at))
+	isDone := moved && sample.committed >= wait.goal
+	hasEnded := isWaiting && (isDone || (moved && wait.followsWork)) // a group that keeps up may catch up bit by bit
+	isLate := isWaiting && (!isDone || wait.since.Before(l.last.at))
 
 	// A commit of new members ends no habit, since a stall ends so too. A job may commit only as it closes.
 	hasNewMembers := sample.rebalanced && sample.hasMembers
@@ -63,6 +66,7 @@ func (l *scheduleLearner) followCommits(sample scheduleSample) {
 
 	isAtWork := moved && sample.committed >= l.last.due()
 	isIdle := sample.hasMembers && sample.lag() == 0
+	hasWorked := tracker.prompt > 0
 	if (isAtWork || isIdle) && !isLate {
 		l.keepUp(sample, moved)
 	} else {
@@ -77,6 +81,7 @@ func (l *scheduleLearner) followCommits(sample scheduleSample) {
 	tracker.wait.hasMoved = wait.hasMoved || moved
 	if !isWaiting || hasEnded || sample.rebalanced {
 		tracker.wait = l.beginCommitWait(sample)
+		tracker.wait.followsWork = l.Known && (tracker.prompt > 0 || (hasWorked && !isLate))
 	}
 }
 
@@ -91,6 +96,18 @@ func (l *scheduleLearner) beginCommitWait(sample scheduleSample) commitWait {
 	}
 
 	return commitWait{since: sample.at, goal: sample.due(), lag: sample.lag(), isWhole: !sample.rebalanced}
+}
+
+// describeCommitWait returns the wait of the records that are followed, or else one that begins now.
+func (l *scheduleLearner) describeCommitWait() wait {
+	followed := l.commits.wait
+	described := wait{kind: ledger.ForCommit, from: cmp.Or(followed.since, l.last.at), isExcused: !l.Known}
+
+	// A sink does nothing between its waits. Else stalls that follow each other would pass for a sink's.
+	if followed.followsWork {
+		described.worked = math.MaxInt64
+	}
+	return described
 }
 
 // keepUp takes a sample by which the group has committed all that waited at the one before.
@@ -110,7 +127,6 @@ func (l *scheduleLearner) keepUp(sample scheduleSample, moved bool) {
 	}
 
 	tracker.prompt++
-	tracker.stalls = 0
 	tracker.areFrequent = tracker.areFrequent || tracker.prompt > 1
 
 	if tracker.prompt < promptCommits {
@@ -119,9 +135,10 @@ func (l *scheduleLearner) keepUp(sample scheduleSample, moved bool) {
 
 	// A wait that was seen only once, before the group was known, was a stall after all.
 	l.Delay = 0
-	if l.Uncommitted.Repeated == 0 || time.Duration(tracker.prompt)*interval >= 2*l.Uncommitted.Longest {
-		l.Uncommitted = ledger.Wait{}
-	}
+	l.forgetHabits(func(habit ledger.Habit) bool {
+		hasKeptUpForTwo := time.Duration(tracker.prompt)*interval >= 2*habit.Length
+		return habit.Kind == ledger.ForCommit && habit.OutlastsWork && (habit.Times == 1 || hasKeptUpForTwo)
+	})
 }
 
 func (l *scheduleLearner) endCommitWait(sample scheduleSample) {
@@ -133,36 +150,15 @@ func (l *scheduleLearner) endCommitWait(sample scheduleSample) {
 
 	switch {
 	case length < timeline.MinStallTimeout:
-	case wait.hasMoved || !hasFlushed:
+	case wait.hasMoved || (!hasFlushed && !wait.followsWork):
 		l.learnDelay(sample, length)
 	default:
-		l.learnCommitPause(sample, length)
+		ended := l.describeCommitWait()
+		ended.length, ended.backlog, ended.wasOutage = length, sample.committed-l.last.committed, l.outageAt.After(ended.from)
+
+		l.learn(ended)
 		l.Known = l.Known || wait.isWhole
 	}
-}
-
-func (l *scheduleLearner) learnCommitPause(sample scheduleSample, length time.Duration) {
-	tracker := &l.commits
-
-	if !l.Known || isUsual(l.Uncommitted, length) {
-		learnWait(&l.Uncommitted, length, sample.at)
-		tracker.stalls = 0
-
-		return
-	}
-
-	// Stalls teach only if the group does nothing else. A service needs one more, for a deploy that has changed its
-	// commit interval.
-	needed := int32(2)
-	if l.isService() {
-		needed++
-	}
-
-	if tracker.stalls++; tracker.stalls < needed {
-		l.Uncommitted.Outage = 0
-	}
-
-	noteOutage(&l.Uncommitted, length, sample.at)
 }
 
 // learnDelay learns that a group holds each record, from a wait at whose end its lag is much the same. A delay is

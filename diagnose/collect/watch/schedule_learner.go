@@ -2,6 +2,8 @@ package watch
 
 import (
 	"cmp"
+	"reflect"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -9,9 +11,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
-// A group may let records wait for as long as it has been seen to. Until it has been seen to work, it may be a nightly
-// job, or a sink that commits every 20 minutes. schedule_runs.go follows the waits without members, and
-// schedule_commits.go those with members.
+// Until a group has been seen to work, it may be a nightly job, or a sink that commits every 20 minutes. From then on it
+// may let records wait only as it has before. schedule_runs.go follows the waits without members, and
+// schedule_commits.go those with members. schedule_habits.go remembers both.
 
 const (
 	day     = 24 * time.Hour
@@ -29,7 +31,13 @@ type scheduleLearner struct {
 	changed bool
 	// isNamedJob says that an override called the group a job at the last sample.
 	isNamedJob bool
-	last       scheduleSample
+	// answers are what people have said of its waits, oldest first.
+	answers []ledger.Override
+	// outageAt is when a diagnosis last found an outage that was nothing but a wait.
+	outageAt time.Time
+	// waitedUntil is as in [diagnose.Schedule].
+	waitedUntil time.Time
+	last        scheduleSample
 
 	runs    runTracker
 	commits commitTracker
@@ -57,6 +65,7 @@ func (s scheduleSample) lag() int64 { return max(0, s.due()-s.committed) }
 func (l *scheduleLearner) add(sample scheduleSample, interval time.Duration) {
 	before := l.Schedule
 	l.WatchedSince = cmp.Or(l.WatchedSince, sample.at)
+	l.changeHabits(func(habit *ledger.Habit) { habit.Last = cmp.Or(habit.Last, sample.at) }) // earlier releases lacked it
 
 	if sample.at.Sub(l.last.at) > gapFactor*interval {
 		l.resumeCommits(sample)
@@ -67,55 +76,79 @@ func (l *scheduleLearner) add(sample scheduleSample, interval time.Duration) {
 	}
 
 	// A job that was found waiting or empty, and has now read everything, shows nothing by keeping up for a moment.
-	hasWaitToProve := l.Empty.Longest+l.Night.Longest+l.Uncommitted.Longest > 0
-	if l.commits.keptUp >= provingTime && !hasWaitToProve && !l.mayBeInFirstJobRun(sample) {
+	if l.commits.keptUp >= provingTime && len(l.Habits) == 0 && !l.mayBeInFirstJobRun(sample) {
 		l.Known = true
 	}
 
+	// From noon on Saturday to noon on Sunday in UTC, it is the weekend in every time zone.
+	hasRead := !l.last.at.IsZero() && sample.committed > l.last.committed
+	l.WorksWeekends = l.WorksWeekends || (hasRead && sample.at.UTC().Add(-day/2).Weekday() == time.Saturday)
+
 	// The store forgets schedules that were not written for long, so each is written daily.
 	isNewDay := sample.at.YearDay() != l.last.at.YearDay() && !l.last.at.IsZero()
-	if l.Schedule != before || isNewDay {
+	if !reflect.DeepEqual(l.Schedule, before) || isNewDay {
 		l.changed = true
 	}
 
 	l.last = sample
+	l.noteHeldBack()
 }
 
-// isUsual reports whether a wait is at most half as long again as the longest that was learned.
-func isUsual(learned ledger.Wait, length time.Duration) bool {
-	return learned.Longest > 0 && length <= learned.Longest*3/2+time.Minute
-}
-
-// learnWait takes a wait that was no outage. If a day has passed in which all waits were far shorter than the longest,
-// the group's habits have changed.
-func learnWait(learned *ledger.Wait, length time.Duration, end time.Time) {
-	learned.Recent = max(learned.Recent, length)
-
-	if end.Sub(learned.RecentSince) > max(day, 2*learned.Longest) {
-		if !learned.RecentSince.IsZero() && learned.Recent < learned.Longest/2 {
-			learned.Longest = learned.Recent
-			learned.Repeated = min(learned.Repeated, learned.Recent)
-		}
-
-		learned.Recent = length
-		learned.RecentSince = end
+// findWait returns the wait that is under way, or the one that would begin now, with what is expected of it.
+func (l *scheduleLearner) findWait() (wait, expectation) {
+	if l.last.hasMembers || l.last.neverJoins {
+		present := l.describeCommitWait()
+		return present, l.expect(present)
 	}
 
-	learned.Repeated = max(learned.Repeated, min(learned.Longest, length))
-	learned.Longest = max(learned.Longest, length)
-}
-
-// noteOutage takes a wait that was too long for the group's habits. It teaches only if another one came lately.
-func noteOutage(learned *ledger.Wait, length time.Duration, end time.Time) {
-	cameAgain := learned.Outage > 0 && end.Sub(learned.OutageAt) < length+2*day
-	if cameAgain {
-		shorter := min(learned.Outage, length)
-		learnWait(learned, shorter, end)
-		learned.Repeated = max(learned.Repeated, shorter)
+	if l.Failed || l.endedWithEviction() {
+		return l.describePause(), expectation{}
 	}
 
-	learned.Outage = length
-	learned.OutageAt = end
+	pause := l.describePause()
+	start, byRun := l.describeWaitForStart(pause), l.expect(pause)
+	if byStart := l.expect(start); byStart.due.After(byRun.due) && !l.runs.waitingSince.IsZero() {
+		return start, byStart
+	}
+	return pause, byRun
+}
+
+// noteHeldBack notes that the wait under way mentions nobody, and marks the habit to which it owes that.
+func (l *scheduleLearner) noteHeldBack() {
+	if len(l.Habits)+len(l.answers) == 0 || l.last.lag() == 0 {
+		return
+	}
+
+	present, expected := l.findWait()
+	if l.last.at.Sub(present.from) < timeline.MinStallTimeout || !expected.due.After(l.last.at) {
+		return
+	}
+
+	if expected.basis != diagnose.WaitUsual {
+		l.waitedUntil = l.last.at
+	}
+	if !expected.isConfirmed {
+		held := l.Habits[expected.habit]
+		l.changeHabits(func(habit *ledger.Habit) { habit.HasHeldBack = habit.HasHeldBack || *habit == held })
+	}
+}
+
+// isSure reports whether an expectation rests on a person's word, or on a day of regular runs.
+func (l *scheduleLearner) isSure(present wait, expected expectation) bool {
+	if expected.isConfirmed || expected.length == 0 {
+		return expected.isConfirmed
+	}
+
+	restsOnWeekend := l.last.at.After(present.from.Add(expected.length + measureSlack(expected.length)))
+	return l.hasRunForADay(l.Habits[expected.habit]) && !restsOnWeekend
+}
+
+// hasRunForADay reports whether a habit is that of a job or a sink whose waits have repeated for a day.
+func (l *scheduleLearner) hasRunForADay(habit ledger.Habit) bool {
+	isDayOld := func(other ledger.Habit) bool {
+		return other.OutlastsWork && other.Times > 1 && l.last.at.Sub(other.From) >= day
+	}
+	return habit.OutlastsWork && slices.ContainsFunc(l.Habits, isDayOld)
 }
 
 // evidence is the schedule as a diagnosis gets it. It may be called on nil.
@@ -124,22 +157,17 @@ func (l *scheduleLearner) evidence() diagnose.Schedule {
 		return diagnose.Schedule{}
 	}
 
-	pause, repeatedPause := l.expectPause()
-
 	schedule := diagnose.Schedule{
-		CommitPauseSeconds:     int(l.Uncommitted.Longest.Seconds()),
-		CommitPauseOnceSeconds: int((l.Uncommitted.Longest - l.Uncommitted.Repeated).Seconds()),
-		RunPauseSeconds:        int(pause.Seconds()),
-		RunPauseOnceSeconds:    int((pause - repeatedPause).Seconds()),
-		DelaySeconds:           int(l.Delay.Seconds()),
-		CommitsRegularly:       l.Known && l.Checkpoints >= timeline.RegularCommits,
+		WaitedUntil:      l.waitedUntil,
+		DelaySeconds:     int(l.Delay.Seconds()),
+		CommitsRegularly: l.Known && l.Checkpoints >= timeline.RegularCommits,
 
 		MayBeJob:        l.mayBeJob() && !l.Failed && !l.endedWithEviction(),
 		MayCommitRarely: !l.Known && !l.commits.areFrequent,
 
 		StartsOnDemand: l.StartsOnDemand,
 		PlannedPause:   l.Planned,
-		IsNoJob:        l.IsNoJob || l.stopsOutOfHours() || (l.endedWithEviction() && !l.sawOnlyEndOfRun()),
+		IsNoJob:        l.IsNoJob || (l.endedWithEviction() && !l.sawOnlyEndOfRun()),
 		Replaced:       l.Replaced,
 		Brief:          l.Brief,
 	}
@@ -149,7 +177,46 @@ func (l *scheduleLearner) evidence() diagnose.Schedule {
 		schedule.IdleSince = l.IdleSince
 	}
 
+	if len(l.Habits) > 0 || len(l.answers) > 0 {
+		l.addExpectations(&schedule)
+	}
+
 	return schedule
+}
+
+// addExpectations gives a schedule the usual waits of a sink or a job, and what is expected of the wait under way.
+func (l *scheduleLearner) addExpectations(schedule *diagnose.Schedule) {
+	// A user's alert goes by the waits that have repeated. For a group that keeps up, only its nights are such waits.
+	split := func(expected expectation) (seconds, once int) {
+		seconds = int(expected.length.Seconds())
+		if seconds == 0 || expected.isConfirmed {
+			return seconds, 0
+		}
+		if habit := l.Habits[expected.habit]; habit.Times > 1 && (habit.OutlastsWork || habit.Length >= night) {
+			return seconds, 0
+		}
+		return seconds, seconds
+	}
+
+	schedule.CommitPauseSeconds, schedule.CommitPauseOnceSeconds = split(l.expectUsual(l.describeCommitWait()))
+
+	present, expected := l.findWait()
+	pause := expected
+	if present.hasReaders() && !l.Failed && !l.endedWithEviction() {
+		pause = l.expectUsual(l.describePause())
+	} else if present.hasReaders() {
+		pause = expectation{}
+	}
+
+	schedule.RunPauseSeconds, schedule.RunPauseOnceSeconds = split(pause)
+	schedule.IsNoJob = schedule.IsNoJob || (pause.length == 0 && l.hasPaused())
+
+	if expected.length > 0 {
+		schedule.Expected = diagnose.ExpectedWait{
+			Basis: expected.basis, Seconds: int(expected.length.Seconds()), From: present.from, Due: expected.due,
+			HasReaders: present.hasReaders(), IsSure: l.isSure(present, expected),
+		}
+	}
 }
 
 // hasEnded reports whether the group is empty on purpose: it was brief, or was replaced. It may be called on nil.
@@ -158,6 +225,10 @@ func (l *scheduleLearner) hasEnded() bool { return l != nil && (l.Brief || l.Rep
 func (l *scheduleLearner) setEnd(brief, replaced bool) {
 	if brief != l.Brief || replaced != l.Replaced {
 		l.changed = true
+	}
+
+	if l.Replaced && !replaced {
+		l.ReturnedAt, l.HasPredecessor = l.last.at, false
 	}
 
 	l.Brief = brief

@@ -41,10 +41,16 @@ func (s *learnerScript) play(minutes string) diagnose.Schedule {
 		case 'E':
 			s.learner.EvictedAt = sample.at
 		case '|':
-			s.learner = &scheduleLearner{Schedule: upgradeSchedule(s.learner.Schedule)}
+			s.learner = &scheduleLearner{Schedule: s.learner.Schedule}
 		}
 
 		s.learner.add(*sample, time.Minute)
+
+		// A diagnosis calls every wait an outage that nothing excuses.
+		present, expected := s.learner.findWait()
+		if sample.at.Sub(present.from) >= 3*time.Minute && !present.isExcused && !expected.due.After(sample.at) {
+			s.learner.outageAt = sample.at
+		}
 	}
 
 	return s.learner.evidence()
@@ -60,7 +66,7 @@ func TestWhatAWaitTeaches(t *testing.T) {
 	}{
 		"a job's first pause":            {minutes: "C.....C.", run: 6},
 		"a job, through restarts":        {minutes: ".C..|..C..|..C.|.", run: 6},
-		"pauses that grow":               {minutes: "C...C.....C........C.", run: 9},
+		"pauses that grow":               {minutes: "C...C.....C........C.", run: 4},
 		"an overdue run":                 {minutes: ".C.....C.....C...............C.", run: 6},
 		"an overdue run, twice":          {minutes: ".C.....C...............C...............C.", run: 16},
 		"runs that don't catch up":       {minutes: ".c.....c.....c.....c."},
@@ -137,36 +143,80 @@ func TestAJobsPauseTeachesOnAQuietTopic(t *testing.T) {
 	}
 }
 
-func TestLongPauses(t *testing.T) {
+func TestHowLongAWaitMayLast(t *testing.T) {
 	const hour = time.Hour
 
 	workday := up(13*hour) + down(11*hour)
 	nightlyRun := "C" + down(day-time.Minute)
 	hourlyRun := "C" + down(hour-time.Minute)
+	stall := func(minutes int) string { return strings.Repeat("m", minutes) }
 
 	for name, c := range map[string]struct {
 		minutes string
 		want    time.Duration
 	}{
-		"staging's second evening":         {workday + up(13*hour), 11 * hour},
-		"staging stops at noon":            {workday + up(4*hour), 0},
-		"staging on Friday evening":        {strings.Repeat(workday, 4) + up(13*hour), 59 * hour},
-		"staging after its weekend":        {strings.Repeat(workday, 5) + down(weekend) + up(13*hour), 11 * hour},
-		"a job that runs on weekends too":  {strings.Repeat(nightlyRun, 11) + "C", day},
-		"a nightly job that became hourly": {strings.Repeat(nightlyRun, 2) + strings.Repeat(hourlyRun, 4*24) + "C", hour},
-		"a job that now runs more often":   {strings.Repeat("C"+down(6*hour), 3) + strings.Repeat(hourlyRun, 2*24) + "C", hour},
-		"a relapse after nine hours":       {up(2*hour) + down(9*hour) + up(hour/2), 0},
-		"the same, soon after the start":   {up(hour/6) + down(9*hour) + up(hour/2), 0},
-		"a service was down for a day":     {up(25*hour) + down(23*hour) + up(hour), 0},
-		"a service's third outage":         {up(25*hour) + strings.Repeat(down(hour)+up(hour/6), 3), 0},
-		"a night after an eviction":        {up(13*hour) + "E" + down(11*hour) + up(13*hour), 0},
-	} {
-		got := newLearnerScript().play(c.minutes + "..")
+		"staging's second evening":         {workday + up(13*hour) + "..", 12 * hour},
+		"staging stops at noon":            {workday + up(4*hour) + "..", 0},
+		"staging on Friday evening":        {strings.Repeat(workday, 4) + up(13*hour) + "..", weekend + 12*hour},
+		"staging after its weekend":        {strings.Repeat(workday, 5) + down(weekend) + up(13*hour) + "..", 12 * hour},
+		"a job that runs on weekends too":  {strings.Repeat(nightlyRun, 11) + "C..", day + hour},
+		"a nightly job that became hourly": {strings.Repeat(nightlyRun, 2) + strings.Repeat(hourlyRun, 4*24) + "C..", hour + hour/2},
+		"a job that now runs more often":   {strings.Repeat("C"+down(6*hour), 3) + strings.Repeat(hourlyRun, 2*24) + "C..", hour + hour/2},
+		"a relapse after nine hours":       {up(2*hour) + down(9*hour) + up(hour/2) + "..", 0},
+		"the same, soon after the start":   {up(hour/6) + down(9*hour) + up(hour/2) + "..", 0},
+		"a service's third outage":         {up(25*hour) + strings.Repeat(down(hour)+up(hour/6), 3) + "..", 0},
+		"a night after an eviction":        {up(13*hour) + "E" + down(11*hour) + up(13*hour) + "..", 0},
 
-		pause := time.Duration(got.RunPauseSeconds) * time.Second
-		if pause.Truncate(hour/6) != c.want || (c.want == 0 && !got.IsNoJob) {
-			t.Errorf("%s: a pause of %s, want %s: %+v", name, pause, c.want, got)
+		"a weekend off, and then a Tuesday": {up(4*day+9*hour) + down(62*hour) + up(34*hour) + "..", 0},
+		"a weekend off, and then a Friday":  {up(4*day+9*hour) + down(62*hour) + up(4*day+10*hour) + "..", 63 * hour},
+		"a wait that grows each night":      {up(hour) + down(40*time.Minute) + up(day-40*time.Minute) + down(55*time.Minute) + up(day-55*time.Minute) + "..", hour},
+
+		"a second short stall":            {up(hour) + stall(4) + up(2*hour) + "mm", 0},
+		"a third short stall":             {up(hour) + strings.Repeat(stall(4)+up(2*hour), 2) + "mm", shortWait},
+		"short stalls in one hour":        {up(hour) + strings.Repeat(stall(4)+up(hour/6), 3) + "mm", 0},
+		"no consumers, after such stalls": {up(hour) + strings.Repeat(stall(4)+up(2*hour), 2) + "..", 0},
+	} {
+		expected := newLearnerScript().play(c.minutes).Expected
+		if got := expected.Due.Sub(expected.From); got.Truncate(hour/6) != c.want {
+			t.Errorf("%s: %s, want %s: %+v", name, got, c.want, expected)
 		}
+	}
+}
+
+func TestAPoolThatScalesFromZeroIsTimedFromItsFirstRecord(t *testing.T) {
+	script := newLearnerScript()
+	idle := func(d time.Duration) {
+		for range int(d.Minutes()) {
+			script.sample.end -= 100
+			script.play(".")
+		}
+	}
+
+	for _, quiet := range []time.Duration{3 * time.Hour, 5 * time.Hour, 5 * time.Hour, time.Hour, 7 * time.Hour, 2 * time.Hour} {
+		idle(quiet)
+		script.play(down(12*time.Minute) + up(20*time.Minute))
+	}
+
+	idle(time.Hour)
+	expected := script.play("...").Expected
+	if left := expected.Due.Sub(script.sample.at); left < 10*time.Minute || left > 20*time.Minute {
+		t.Errorf("the records may wait for another %s: %+v", left, expected)
+	}
+}
+
+func TestAWaitThatSomebodyAttendedToCountsOnlyOnceItIsConfirmed(t *testing.T) {
+	script := newLearnerScript()
+	script.play(up(time.Hour) + down(10*time.Minute))
+
+	during := script.sample.at
+	script.learner.noteAttended(during, during)
+	if got := script.play(down(20*time.Minute) + up(day-30*time.Minute) + ".."); got.Expected.Seconds != 0 {
+		t.Errorf("unasked: %+v", got.Expected)
+	}
+
+	script.learner.answers = []ledger.Override{{Answer: ledger.ExpectedAtThisHour, Waits: []time.Time{during}}}
+	if got := script.play("."); got.Expected.Seconds != 31*60 || !got.Expected.IsSure {
+		t.Errorf("confirmed: %+v", got.Expected)
 	}
 }
 
@@ -182,6 +232,8 @@ func TestAPauseIsSeenOnceUntilItRepeats(t *testing.T) {
 }
 
 func TestWhatEarlierReleasesLearnedStillCounts(t *testing.T) {
+	const known = `"watched_since": "2026-12-01T00:00:00Z", "known": true, `
+
 	for stored, want := range map[string]diagnose.Schedule{
 		`{"weekdays": 2}`: {},
 		`{"commits": {"usual": 600000000000, "repeats": 3}}`:               {CommitPauseSeconds: 600},
@@ -191,6 +243,11 @@ func TestWhatEarlierReleasesLearnedStillCounts(t *testing.T) {
 		`{"runs": {"usual": 3600000000000, "repeats": 2}, "failed": true}`: {},
 		`{"served": true}`:    {IsNoJob: true},
 		`{"in_series": true}`: {Brief: true},
+
+		`{` + known + `"uncommitted": {"longest": 600000000000}}`:                       {CommitPauseSeconds: 600, CommitPauseOnceSeconds: 600},
+		`{` + known + `"empty": {"longest": 3600000000000, "repeated": 3600000000000}}`: {RunPauseSeconds: 3600},
+		`{` + known + `"night": {"longest": 39600000000000, "repeated": 39600000000000},
+			"night_from": "2026-12-04T09:00:00Z", "works_by_day": true}`: {RunPauseSeconds: 39600},
 	} {
 		var schedule ledger.Schedule
 		if err := json.Unmarshal([]byte(stored), &schedule); err != nil {
@@ -198,9 +255,10 @@ func TestWhatEarlierReleasesLearnedStillCounts(t *testing.T) {
 		}
 
 		script := newLearnerScript()
-		script.learner.Schedule = upgradeSchedule(schedule)
+		script.learner.Schedule = schedule
 
-		if got := script.play("..|."); got != want {
+		got := script.play("..|.")
+		if want.Expected, want.WaitedUntil = got.Expected, got.WaitedUntil; got != want {
 			t.Errorf("%s: %+v, want %+v", stored, got, want)
 		}
 	}

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/offsetstopic"
@@ -12,17 +13,6 @@ import (
 // A run is a time in which a group has members or commits. The pause before it teaches once the run has read
 // everything that had arrived.
 
-const (
-	// longRun is the length from which a run is a day's work or a service's, and no batch.
-	longRun = time.Hour
-	// night is a pause to which nobody would have left an outage.
-	night = 8 * time.Hour
-	// usualHourLeeway is how far from its usual hour a group that works by day may stop for the night.
-	usualHourLeeway = 2 * time.Hour
-	// serviceKept is how long a group stays a service after it has last run for a day.
-	serviceKept = 7 * day
-)
-
 // runTracker is what a restart of the bot may forget of a group's runs.
 type runTracker struct {
 	isRunning bool
@@ -31,22 +21,11 @@ type runTracker struct {
 	// isAfterFirstRun says that the pause under way follows the first run of a new group.
 	isAfterFirstRun bool
 
-	// goal is the sum of offsets that the run under way has to reach. pause is what it then teaches, if anything.
+	// goal is the sum of offsets that the run under way has to reach. waits are what it then teaches.
 	goal  int64
-	pause endedPause
-}
-
-// endedPause is a time without members in which records waited.
-type endedPause struct {
-	from, to time.Time
-	// backlog is how many records waited at its end.
-	backlog int64
-	// isWhole says that the run before it was seen. Else only its oldest record dates it.
-	isWhole bool
-	// followsLongerRun says that it is shorter than the run before it, as a job's pause isn't.
-	followsLongerRun bool
-	// isExcused says that it was no outage whatever its length, because the group may have been a job.
-	isExcused bool
+	waits []wait
+	// isPauseWhole says that the run before that pause was seen. Else only its oldest record dates it.
+	isPauseWhole bool
 }
 
 // resumeRuns forgets what was under way before a gap in the samples. Only a pause in which nothing moved goes on.
@@ -85,66 +64,112 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 		length = sample.at.Sub(l.IdleSince)
 	}
 
-	pause := endedPause{
-		from:             l.IdleSince,
-		to:               sample.at,
-		backlog:          l.last.lag(),
-		isWhole:          !l.RunningSince.IsZero(),
-		followsLongerRun: length > 0 && length < l.LastRun,
-		isExcused:        l.mayBeJob() || l.runs.isAfterFirstRun,
-	}
+	pause := l.describePause()
+	pause.length, pause.backlog, pause.wasOutage = length.Round(time.Minute), l.last.lag(), l.outageAt.After(l.IdleSince)
 
 	// KEDA starts a pod as soon as a record comes. The hours before that were the topic's pause, and not the group's.
 	haveRecordsWaited := !l.runs.waitingSince.IsZero() && l.runs.waitingSince.Before(l.last.at)
 	startsOnDemand := !haveRecordsWaited && length >= timeline.OutageWait && sample.due() > l.Committed
 
-	isUnscheduled := l.endedWithEviction() || l.isService() || l.Failed || sample.planned
+	isUnscheduled := l.endedWithEviction() || l.Failed || sample.planned
 	teaches := haveRecordsWaited && length >= timeline.MinStallTimeout && !isUnscheduled
 
 	// A job that exits without a LeaveGroup seems to be evicted too, so its pauses must still be able to show it.
 	mayHaveExited := l.LastRun < offsetstopic.DefaultWindow && length < night
-	wasOutage := l.isService() || pause.followsLongerRun || (l.endedWithEviction() && !mayHaveExited)
+	wasOutage := l.hasServedLately() || (length > 0 && length < pause.worked) || (l.endedWithEviction() && !mayHaveExited)
 
-	l.StartsOnDemand = startsOnDemand || (l.StartsOnDemand && l.Empty.Longest == 0)
-	l.IsNoJob = wasOutage || (l.IsNoJob && l.Empty.Longest == 0 && !startsOnDemand)
+	var waits []wait
+	if teaches {
+		waits = l.listWaitsOfPause(pause)
+	}
+
+	isJob := l.expectUsual(pause).length > 0
+	l.StartsOnDemand = startsOnDemand || (l.StartsOnDemand && !isJob)
+	l.IsNoJob = wasOutage || (l.IsNoJob && !isJob && !startsOnDemand)
 	l.Planned = sample.planned
 	l.IdleSince = time.Time{}
 
-	wasOnlyRestart := length == 0 || length < min(timeline.OutageWait, l.LastRun)
-	if l.RunningSince.IsZero() || !wasOnlyRestart {
+	hasSeenRun := !l.RunningSince.IsZero()
+	wasOnlyRestart := length == 0 || length < min(timeline.OutageWait, pause.worked)
+	if !hasSeenRun || !wasOnlyRestart {
 		l.RunningSince = sample.at
 	}
 
-	l.runs = runTracker{isRunning: true, goal: l.last.due()}
-	if teaches {
-		l.runs.pause = pause
+	if hasSeenRun {
+		l.LastPause = pause.length
 	}
+	l.runs = runTracker{isRunning: true, goal: l.last.due(), waits: waits, isPauseWhole: hasSeenRun}
+}
+
+// listWaitsOfPause returns what a pause teaches. If it mostly had no records, then they may have started the run, as they
+// do for a pool that scales from zero. Its own length counts then only if it is as long as the last one.
+func (l *scheduleLearner) listWaitsOfPause(pause wait) (waits []wait) {
+	start := l.describeWaitForStart(pause)
+	start.length = pause.from.Add(pause.length).Sub(start.from).Round(time.Minute)
+	start.isExcused = pause.isExcused || l.expect(pause).covers(pause)
+
+	isMostlyQuiet := 2*start.length < pause.length
+	isRegular := (l.LastPause == 0 && !pause.wasOutage) || (pause.length-l.LastPause).Abs() <= pause.length/10+time.Minute
+
+	if isMostlyQuiet && start.length >= timeline.MinStallTimeout {
+		waits = append(waits, start)
+	}
+	if !isMostlyQuiet || isRegular {
+		return append(waits, pause)
+	}
+
+	// Two such pauses may be alike by chance, so each unlike one counts against them.
+	l.changeHabits(func(habit *ledger.Habit) {
+		if habit.Kind == ledger.ForRun && habit.OutlastsWork {
+			habit.Times = max(0, habit.Times-1)
+		}
+	})
+	l.forgetHabits(func(habit ledger.Habit) bool { return habit.Times == 0 })
+
+	return waits
+}
+
+// describeWaitForStart returns the part of a pause in which records have waited.
+func (l *scheduleLearner) describeWaitForStart(pause wait) wait {
+	start := pause
+	start.kind, start.from = ledger.ForStart, timeline.Later(pause.from, l.runs.waitingSince)
+	start.worked = max(0, pause.worked-start.from.Sub(pause.from))
+	return start
+}
+
+// describePause returns the wait without members that is under way, or else one that begins now.
+func (l *scheduleLearner) describePause() wait {
+	if l.runs.isAfterFirstRun { // a new job's first run has the whole topic to read, so its length says nothing
+		return wait{kind: ledger.ForRun, from: l.findEndOfRun(), isExcused: true}
+	}
+	return wait{kind: ledger.ForRun, from: l.findEndOfRun(), worked: l.measureRun(), isExcused: l.mayBeJob()}
+}
+
+// hasPaused reports whether the group has a habit of having no members.
+func (l *scheduleLearner) hasPaused() bool {
+	return slices.ContainsFunc(l.Habits, func(habit ledger.Habit) bool { return habit.Kind == ledger.ForRun && !habit.HourVaries })
 }
 
 func (l *scheduleLearner) continueRun(sample scheduleSample) {
 	if sample.committed >= l.runs.goal {
 		l.Failed = false
 
-		if pause := l.runs.pause; !pause.from.IsZero() {
-			l.learnPause(pause)
-			l.runs.pause = endedPause{}
+		for _, ended := range l.runs.waits {
+			l.learn(ended)
+			l.Known = l.Known || l.runs.isPauseWhole
 		}
-	}
-
-	// A group that has run for twice as long as it used to pause no longer pauses.
-	lasted := sample.at.Sub(l.RunningSince)
-	if lasted >= max(2*l.Empty.Longest, l.Empty.Outage) {
-		l.Empty = ledger.Wait{}
-	}
-	if lasted >= min(2*l.Night.Longest, day) {
-		l.forgetNights()
+		l.runs.waits = nil
 	}
 
 	// A job closes once it has caught up. If the group stays, then its only pause was an outage after all, such as that
 	// of a service which was down when the bot started.
-	hasOnlyLongPause := l.Empty.Repeated == 0 && l.Empty.Longest > lasted
-	if hasOnlyLongPause && l.commits.keptUp >= provingStay {
-		l.Empty = ledger.Wait{Outage: l.Empty.Longest, OutageAt: l.RunningSince}
+	if l.commits.keptUp >= provingStay {
+		l.Known = true
+		l.changeHabits(func(habit *ledger.Habit) {
+			if habit.Times == 1 && habit.Kind == ledger.ForRun && habit.Length < night {
+				habit.WasExcused, habit.HourVaries = false, false
+			}
+		})
 	}
 }
 
@@ -180,107 +205,6 @@ func (l *scheduleLearner) continuePause(sample scheduleSample) {
 	l.runs.isAfterFirstRun = l.runs.isAfterFirstRun || l.Brief
 }
 
-func (l *scheduleLearner) learnPause(pause endedPause) {
-	length := pause.to.Sub(pause.from).Round(time.Minute)
-	l.Known = l.Known || pause.isWhole
-
-	// Under a lag threshold, KEDA lets a pause grow at night while its backlog stays the same.
-	hasSameBacklog := max(pause.backlog-l.Backlog, l.Backlog-pause.backlog) <= l.Backlog/10
-	hasGrown := length > l.Empty.Longest*6/5+time.Minute && isUsual(l.Empty, length)
-
-	l.WaitsForBacklog = hasSameBacklog && (l.WaitsForBacklog || hasGrown)
-	l.Backlog = pause.backlog
-
-	switch {
-	case length >= night:
-		l.learnNight(pause, length)
-	case pause.isExcused, l.WaitsForBacklog, isUsual(l.Empty, length):
-		learnWait(&l.Empty, length, pause.to)
-	case !pause.followsLongerRun:
-		noteOutage(&l.Empty, length, pause.to)
-	}
-
-	// A nightly job may have become an hourly one.
-	skipsNights := !l.NightFrom.IsZero() && pause.to.Sub(l.NightFrom) > l.Night.Longest+weekend+day
-	if length < night && skipsNights {
-		l.forgetNights()
-	}
-}
-
-func (l *scheduleLearner) learnNight(pause endedPause, length time.Duration) {
-	spansWeekend := length >= weekend+night && length < weekend+day*3/2 && !l.WorksWeekends
-	if spansWeekend && mayRestForWeekend(pause.from.Add(length-weekend)) {
-		length -= weekend
-	}
-
-	if l.isOutOfHours(pause.from) {
-		l.forgetNights()
-	}
-
-	// A first night that came as an outage must not excuse its own relapse.
-	isFirst := l.Night.Longest == 0
-	l.WorksByDay = l.WorksByDay || l.LastRun >= longRun || (isFirst && !pause.isExcused)
-
-	if isFirst || pause.isExcused || isUsual(l.Night, length) {
-		learnWait(&l.Night, length, pause.to)
-	} else {
-		noteOutage(&l.Night, length, pause.to)
-	}
-
-	l.NightFrom = pause.from
-
-	// From noon on Saturday to noon on Sunday in UTC, it is the weekend in every time zone.
-	l.WorksWeekends = l.WorksWeekends || pause.to.UTC().Add(-day/2).Weekday() == time.Saturday
-}
-
-func (l *scheduleLearner) forgetNights() {
-	l.Night = ledger.Wait{}
-	l.NightFrom = time.Time{}
-	l.WorksByDay = false
-	l.WorksWeekends = false
-}
-
-// expectPause returns how long the group may pause after its last run, and how much of that it was seen to repeat.
-func (l *scheduleLearner) expectPause() (longest, repeated time.Duration) {
-	switch {
-	case l.Failed, l.endedWithEviction():
-		return 0, 0
-	case l.Night.Longest == 0, l.stopsOutOfHours():
-		return max(l.Empty.Longest, l.estimateWaitForBacklog()), l.Empty.Repeated
-	}
-
-	longest = l.Night.Longest
-	repeated = max(l.Night.Repeated, l.Empty.Repeated)
-
-	isDaily := longest < weekend
-	if isDaily && !l.WorksWeekends && mayRestForWeekend(l.findEndOfRun().Add(longest)) {
-		longest += weekend
-	}
-
-	return longest, repeated
-}
-
-// estimateWaitForBacklog returns how long the pause under way takes to gather the backlog that the group waits for. It
-// is 0 for any other group, and never more than the pause has lasted.
-func (l *scheduleLearner) estimateWaitForBacklog() time.Duration {
-	if !l.WaitsForBacklog || l.Empty.Longest == 0 || l.IdleSince.IsZero() {
-		return 0
-	}
-
-	share := min(1, float64(l.Backlog)/float64(max(1, l.last.lag())))
-
-	return time.Duration(share * float64(l.last.at.Sub(l.IdleSince))).Round(time.Minute)
-}
-
-// mayRestForWeekend reports whether a run that is due at a moment may fall on a weekend. In UTC, Saturday's run in
-// Sydney is due on Friday afternoon, and Saturday's run in Los Angeles on Sunday.
-func mayRestForWeekend(due time.Time) bool {
-	due = due.UTC()
-	isFridayAfternoon := due.Weekday() == time.Friday && due.Hour() >= 12
-
-	return isFridayAfternoon || due.Weekday() == time.Saturday || due.Weekday() == time.Sunday
-}
-
 // findEndOfRun returns when the last run ended. One that is under way may end at any moment.
 func (l *scheduleLearner) findEndOfRun() time.Time { return cmp.Or(l.IdleSince, l.last.at) }
 
@@ -290,21 +214,6 @@ func (l *scheduleLearner) measureRun() time.Duration {
 		return l.last.at.Sub(l.RunningSince)
 	}
 	return l.LastRun
-}
-
-func (l *scheduleLearner) stopsOutOfHours() bool { return l.isOutOfHours(l.findEndOfRun()) }
-
-// isOutOfHours reports whether a stop is too far from the hour at which the group stopped for its last night. Staging
-// that is off from 20:30 has an outage if it stops at noon. A job that only runs once a day may do so at any hour.
-func (l *scheduleLearner) isOutOfHours(stop time.Time) bool {
-	worksByDay := l.WorksByDay || l.Empty.Longest > 0 || l.measureRun() >= longRun
-	if l.NightFrom.IsZero() || !worksByDay {
-		return false
-	}
-
-	offset := stop.Sub(l.NightFrom) % day
-
-	return min(offset, day-offset) > usualHourLeeway
 }
 
 // mayBeJob reports whether nothing has shown yet that the group is meant to run for good.
@@ -323,8 +232,9 @@ func (l *scheduleLearner) sawOnlyEndOfRun() bool {
 	return l.RunningSince.Equal(l.WatchedSince) && l.measureRun() < longRun
 }
 
-func (l *scheduleLearner) isService() bool {
-	return l.measureRun() >= day || l.last.at.Sub(l.ServedUntil) < serviceKept
+// hasServedLately reports whether a run of a day is under way, or has ended within the last day.
+func (l *scheduleLearner) hasServedLately() bool {
+	return l.measureRun() >= day || l.last.at.Sub(l.ServedUntil) < day
 }
 
 // endedWithEviction reports whether a member was evicted as the last run ended. Samples date that end up to two

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -18,7 +19,7 @@ func (gs *watchedGroups) learnSchedule(group *watchedGroup, sample *sweep.Group)
 
 	learner := gs.schedules[group.id]
 	if learner == nil {
-		learner = &scheduleLearner{Schedule: ledger.Schedule{Cluster: gs.cfg.Cluster, Group: group.id}}
+		learner = &scheduleLearner{Schedule: ledger.Schedule{Cluster: gs.cfg.Cluster, Group: group.id}, answers: gs.overrides.listAnswers(group.id)}
 		gs.schedules[group.id] = learner
 	}
 
@@ -84,11 +85,71 @@ func (gs *watchedGroups) noteLostMember(id string, at time.Time, wasEvicted bool
 	mayBeLongRun := ranAtStart || learner.measureRun() >= longRun
 
 	// A sink is silent most of the time.
-	if wasEvicted || (mayBeLongRun && learner.Uncommitted.Longest == 0) {
+	if wasEvicted || (mayBeLongRun && learner.evidence().CommitPauseSeconds == 0) {
 		learner.EvictedAt = at
 		learner.Brief = learner.Brief && gs.wasBrief(group)
 		learner.changed = true
 	}
+}
+
+// noteAttended keeps a group's waits since a moment from becoming habits, because somebody may have ended them.
+func (l *scheduleLearner) noteAttended(since, now time.Time) {
+	l.AttendedAt, l.changed = now, true
+	l.changeHabits(func(habit *ledger.Habit) {
+		habit.WasAttended = habit.WasAttended || (habit.From.Add(habit.Length).After(since) && !habit.WasExcused)
+	})
+}
+
+// listGuesses returns the groups whose waits are held back on a guess, by name.
+func (gs *watchedGroups) listGuesses(now time.Time) (guesses []ledger.Guess) {
+	for id, learner := range gs.schedules {
+		group := gs.byID[id]
+		if (len(learner.Habits) == 0 && !learner.Brief) || group == nil || !gs.isStored || learner.Replaced {
+			continue
+		}
+
+		_, hasOverride := gs.overrides.byGroup[id]
+		if hasOverride || gs.overrides.groups.Find(id).beatsOverrides() {
+			continue
+		}
+
+		guess := learner.describeGuess()
+		hasJustClosed := learner.Brief && group.lag.last.total() > 0 && now.Sub(group.lastRead) < day
+		if len(guess.Habits) == 0 && !hasJustClosed {
+			continue
+		}
+
+		if topics := group.listTopics(); len(topics) > 0 {
+			guess.Topic = topics[0]
+		}
+		guesses = append(guesses, guess)
+	}
+
+	slices.SortFunc(guesses, func(a, b ledger.Guess) int { return cmp.Compare(a.Group, b.Group) })
+	return guesses
+}
+
+// describeGuess has the habits that have held a mention back, and that nobody has confirmed. Those of a job or a sink
+// count only on its first day, and while it may be off for the weekend.
+func (l *scheduleLearner) describeGuess() ledger.Guess {
+	var ofService, ofJob []ledger.Habit
+	present, expected := l.findWait()
+	isHeldNow := expected.due.After(l.last.at) && !l.isSure(present, expected)
+
+	for i, habit := range l.Habits {
+		switch {
+		case !habit.HasHeldBack || l.findAnswer(habit) != "" || l.last.at.Sub(habit.Last) > habitKept:
+		case !habit.OutlastsWork:
+			ofService = append(ofService, habit)
+		case !l.hasRunForADay(habit), isHeldNow && expected.habit == i:
+			ofJob = append(ofJob, habit)
+		}
+	}
+
+	if len(ofService) > 0 {
+		return ledger.Guess{Group: l.Group, Habits: ofService, KeepsUp: true}
+	}
+	return ledger.Guess{Group: l.Group, Habits: ofJob}
 }
 
 // takeSchedules returns the schedules that changed since the last call.
@@ -108,50 +169,9 @@ func (gs *watchedGroups) restoreSchedules(schedules []ledger.Schedule) {
 
 	for _, schedule := range schedules {
 		if schedule.Cluster == gs.cfg.Cluster {
-			gs.schedules[schedule.Group] = &scheduleLearner{Schedule: upgradeSchedule(schedule)}
+			gs.schedules[schedule.Group] = &scheduleLearner{Schedule: schedule, answers: gs.overrides.listAnswers(schedule.Group)}
 		}
 	}
-}
-
-// upgradeSchedule converts what an earlier release has stored. That release stored only groups that it had seen at
-// work, so each of them is known.
-func upgradeSchedule(stored ledger.Schedule) ledger.Schedule {
-	if !stored.WatchedSince.IsZero() {
-		return stored
-	}
-
-	const (
-		// nightly is the pause from which a single one counted.
-		nightly     = 12 * time.Hour
-		weekendDays = 1<<time.Saturday | 1<<time.Sunday
-	)
-
-	upgraded := stored
-	upgraded.Commits, upgraded.Runs, upgraded.Life = ledger.Rhythm{}, ledger.Rhythm{}, ledger.Life{}
-	upgraded.Served, upgraded.Weekdays, upgraded.InSeries = false, 0, false
-
-	upgraded.Known = true
-	upgraded.Brief = stored.Brief || stored.InSeries
-	upgraded.IsNoJob = stored.Served
-	upgraded.WorksWeekends = stored.Weekdays&weekendDays == weekendDays
-	upgraded.Uncommitted = ledger.Wait{Longest: stored.Commits.Usual, Repeated: stored.Commits.Usual}
-
-	runs := ledger.Wait{Longest: stored.Runs.Usual, Repeated: stored.Runs.Usual}
-	if runs.Longest == 0 && stored.Runs.Last >= nightly {
-		runs.Longest = stored.Runs.Last
-	}
-
-	if stored.Served && runs.Longest == 0 {
-		upgraded.LastRun = longRun
-	}
-
-	if runs.Longest >= night {
-		upgraded.Night = runs
-	} else {
-		upgraded.Empty = runs
-	}
-
-	return upgraded
 }
 
 // scheduleOf is a group's learned schedule, with the period that somebody gave it.
@@ -191,6 +211,7 @@ func (gs *watchedGroups) scheduleOf(id string) diagnose.Schedule {
 	failedSinceOverride := learner != nil && learner.Failed && !learner.IdleSince.Before(override.At)
 	if !failedSinceOverride {
 		// The learned pause may be longer, since it may include a weekend.
+		schedule.Expected = diagnose.ExpectedWait{Basis: diagnose.WaitConfirmed, Due: schedule.Expected.Due, IsSure: true}
 		schedule.RunPauseSeconds = max(schedule.RunPauseSeconds, int(override.Period.Seconds()))
 		schedule.RunPauseOnceSeconds = 0
 	}

@@ -15,51 +15,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-func TestOnlyASuccessorReplacesAGroup(t *testing.T) {
-	end := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
-	ring := func(id, topic string, born time.Time) *watchedGroup {
-		r := &watchedGroup{id: id, createdAt: born}
-		r.addSnapshot(diagnose.GroupSnapshot{At: end, Members: []diagnose.Member{{ID: "m", Partitions: []diagnose.TopicPartition{{Topic: topic}}}}})
-		return r
-	}
-	for _, c := range []struct {
-		old, next, topic string
-		after            time.Duration
-		want             bool
-	}{
-		{"cache-1a075834", "cache-9f3c01de", "t", time.Second, true},
-		{"cache-7d9f8b6c54-x2x7k", "cache-5c6b7d8f9-bcdfg", "t", -time.Minute, true},
-		{"anonymous.0b0e3d1c-8f55-4c1e-9a57-3f1d2c4b5a69", "anonymous.7c9e6679-7425-40de-944b-e07fc1f90ae7", "t", 0, true},
-		{"cache-1a075834", "cache-9f3c01de", "other", 0, false},
-		{"cache-1a075834", "cache-9f3c01de", "t", time.Hour, false},
-		{"cache-1a075834", "mail-9f3c01de", "t", 0, false},
-		{"orders-audit", "orders-email", "t", 0, false},
-	} {
-		if got := ring(c.old, "t", time.Time{}).isReplacedBy(ring(c.next, c.topic, end.Add(c.after))); got != c.want {
-			t.Errorf("%+v: %v", c, got)
-		}
-	}
-}
-
-func TestWeekdayJobMayRestForTheWeekend(t *testing.T) {
-	const weekdays = 0b0111110
-	friday := time.Date(2026, 11, 27, 3, 0, 0, 0, time.UTC)
-	for name, c := range map[string]struct {
-		idle time.Time
-		days uint8
-		want time.Duration
-	}{
-		"after Friday's run":        {friday, weekdays, 3 * day},
-		"after Wednesday's":         {friday.Add(-2 * day), weekdays, day},
-		"one that runs on Saturday": {friday, 0b1111111, day},
-	} {
-		l := scheduleLearner{Schedule: upgradeSchedule(ledger.Schedule{Runs: ledger.Rhythm{Last: day}, IdleSince: c.idle, Weekdays: c.days})}
-		if got, _ := l.expectPause(); got != c.want {
-			t.Errorf("%s: %s, want %s", name, got, c.want)
-		}
-	}
-}
-
 func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
 	with := func(kind diagnose.SignKind) *watchedGroup {
 		return &watchedGroup{health: &diagnose.Health{Signs: []diagnose.Sign{{Kind: kind}}}}

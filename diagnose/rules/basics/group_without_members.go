@@ -129,9 +129,15 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	isOverdue := pause > 0 && !stopped.IsZero() && f.At().Sub(stopped) > pause
 
 	if isOverdue && sign.Kind != "" {
-		o.Headline = "Group " + g.ID + " has missed a run"
-		o.Past = "Group " + g.ID + " missed a run"
-		o.Summary = "It has no consumers, and I expect pauses of up to " + say.Span(pause) + ". " + o.Summary
+		missed := health.DescribeMissedExpectation(f, g)
+		o.Summary = say.Join(cmp.Or(missed, "I expect pauses of up to "+say.Span(pause)+"."), o.Summary)
+
+		if basis := g.Schedule.Expected.Basis; basis == diagnose.WaitShort || basis == diagnose.WaitByHour {
+			o.Headline, o.Past = "Group "+g.ID+" has no consumers, for longer than expected", "Group "+g.ID+" had no consumers, for longer than expected"
+		} else {
+			o.Headline, o.Past = "Group "+g.ID+" has missed a run", "Group "+g.ID+" missed a run"
+			o.Summary = "It has no consumers. " + o.Summary
+		}
 	}
 
 	o.Summary += health.DescribeBriefLife(f, g)

@@ -98,7 +98,7 @@ func isCrawl(samples []diagnose.OffsetSample) bool {
 // of the group's offsets will do.
 func (g *Group) findSamples(d Departure) []diagnose.OffsetSample {
 	if i := g.findOffsets(d); i >= 0 {
-		return g.LostMembers[i].Samples
+		return g.addLastCommit(d, g.LostMembers[i].Samples)
 	}
 
 	if d.Survivors == 0 && len(d.Member.Partitions) > 0 {
@@ -106,6 +106,32 @@ func (g *Group) findSamples(d Departure) []diagnose.OffsetSample {
 	}
 
 	return nil
+}
+
+// addLastCommit adds what a job has committed as it closed, after its last sample. The group's sums show that if it stayed
+// empty. A service's last commit shows no close, because aiokafka commits after an eviction too.
+func (g *Group) addLastCommit(d Departure, samples []diagnose.OffsetSample) []diagnose.OffsetSample {
+	next := slices.IndexFunc(g.Lag, func(point diagnose.LagPoint) bool { return !point.At.Before(d.Out.To) })
+	isJob := g.Schedule.RunPauseSeconds > 0 || g.Schedule.Brief
+	if !isJob || next <= 0 || len(samples) == 0 || d.Together > 1 || d.last+1 >= len(g.Listings) {
+		return samples
+	}
+
+	last, after, empty := samples[len(samples)-1], g.Lag[next], g.Listings[d.last+1]
+	before := diagnose.FindLag(g.Group, last.At)
+
+	unseen := after.CommittedTotal - before.CommittedTotal
+	for _, sample := range samples {
+		if sample.At.After(before.At) {
+			unseen -= sample.Read
+		}
+	}
+
+	stayedEmpty := len(empty.IDs) == 0 && !empty.Until.Add(WatchInterval).Before(after.At)
+	if !stayedEmpty || before.Hidden != after.Hidden || unseen <= last.Lag/2 {
+		return samples
+	}
+	return append(slices.Clone(samples), diagnose.OffsetSample{At: d.Out.To, Read: unseen})
 }
 
 // findOffsets returns the index of a member's samples, or -1. It goes by the time too, because a KIP-848 member keeps
