@@ -40,6 +40,11 @@ func (l *scheduleLearner) resumeRuns(sample scheduleSample) {
 		l.IdleSince = time.Time{}
 		l.Failed = false
 	}
+
+	// Nothing shows that the records came later than at the start of the pause.
+	if !sample.hasMembers && sample.lag() > 0 {
+		l.runs.waitingSince = cmp.Or(l.IdleSince, sample.lastRead)
+	}
 }
 
 func (l *scheduleLearner) followRuns(sample scheduleSample) {
