@@ -206,8 +206,8 @@ func (l *scheduleLearner) expectShort(w wait) (found expectation) {
 
 		times += habit.Times
 		found.isConfirmed = found.isConfirmed || isConfirmation(l.findAnswer(habit))
-		if habit.Length > found.length {
-			found.length, found.habit = habit.Length, i
+		if length := min(habit.Length, shortWait); length > found.length {
+			found.length, found.habit = length, i
 		}
 	}
 
@@ -219,7 +219,8 @@ func (l *scheduleLearner) expectShort(w wait) (found expectation) {
 	return found
 }
 
-func isShort(habit ledger.Habit) bool { return !habit.OutlastsWork && habit.Length < shortWait }
+// isShort also holds for a wait that is only as much longer as any expected one may be.
+func isShort(habit ledger.Habit) bool { return !habit.OutlastsWork && habit.Length < shortWait*3/2 }
 
 // listHabits yields the habits of one kind that count, with their indexes.
 func (l *scheduleLearner) listHabits(kind ledger.WaitKind) iter.Seq2[int, ledger.Habit] {
