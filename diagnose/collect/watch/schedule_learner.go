@@ -140,7 +140,8 @@ func (l *scheduleLearner) isSure(present wait, expected expectation) bool {
 	}
 
 	restsOnWeekend := l.last.at.After(present.from.Add(expected.length + measureSlack(expected.length)))
-	return l.hasRunForADay(l.Habits[expected.habit]) && !restsOnWeekend
+	habit := l.Habits[expected.habit]
+	return habit.Times > 1 && l.hasRunForADay(habit) && !restsOnWeekend
 }
 
 // hasRunForADay reports whether a habit is that of a job or a sink whose waits have repeated for a day.

@@ -206,6 +206,24 @@ func TestAPoolThatScalesFromZeroIsTimedFromItsFirstRecord(t *testing.T) {
 	}
 }
 
+func TestOnlyADayOfRegularRunsIsSure(t *testing.T) {
+	runs := func(n int) string { return strings.Repeat("C"+down(59*time.Minute), n) }
+
+	for name, c := range map[string]struct {
+		minutes string
+		want    bool
+	}{
+		"half a day":                 {runs(12), false},
+		"over a day":                 {runs(26), true},
+		"the hour of a missed run":   {runs(26) + down(4*time.Hour) + runs(20), false},
+		"a service's regular nights": {strings.Repeat(up(23*time.Hour)+down(time.Hour), 3) + up(23*time.Hour+10*time.Minute) + "...", false},
+	} {
+		if got := newLearnerScript().play(c.minutes).Expected; got.IsSure != c.want || got.Seconds == 0 {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
 func TestAWaitThatSomebodyAttendedToCountsOnlyOnceItIsConfirmed(t *testing.T) {
 	script := newLearnerScript()
 	script.play(up(time.Hour) + down(10*time.Minute))
