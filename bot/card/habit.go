@@ -54,7 +54,7 @@ func (w *Writer) renderHabitCard(state incident.State) richtext.Message {
 func askAboutWait(reply richtext.Message, state incident.State) richtext.Message {
 	lead := state.Lead()
 	isFix := func(step incident.Done) bool { return step.Occurrence == state.Occurrence && step.Question == "" }
-	if !lead.HasOnlyWaited() || lead.FindMute(incident.MuteAck) == nil || slices.ContainsFunc(state.Done, isFix) {
+	if !lead.HasOnlyWaited() || lead.FindAttention() == nil || slices.ContainsFunc(state.Done, isFix) {
 		return reply
 	}
 

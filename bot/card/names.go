@@ -66,6 +66,9 @@ func (w *Writer) nameGatheredOutages(state incident.State) string {
 // NameSubjects is "group orders and 2 more".
 func (w *Writer) NameSubjects(state incident.State) string {
 	subjects := state.ListSubjects()
+	if state.List == incident.KindHabit {
+		return w.NameInCluster("group "+state.Lead().Subject.Name, w.config().NameCluster(state.Cluster))
+	}
 	if state.IsList() || len(subjects) == 0 {
 		return "alerts without threads of their own"
 	}

@@ -18,7 +18,7 @@ import (
 // about a habit.
 
 func (ch *Chat) canAnswerWait(state incident.State) bool {
-	return !state.IsList() && state.Closure() == nil && len(state.ListCases((*incident.Case).HasOnlyWaited)) > 0
+	return !state.IsList() && state.Closure() == nil && len(state.ListCases((*incident.Case).MayWaitOnPurpose)) > 0
 }
 
 // answerWait handles a button whose value is an incident, and then an answer and a moment of the wait in Unix seconds.
@@ -65,7 +65,7 @@ func (b *batch) proposeWaitAnswer(state incident.State, answer ledger.WaitAnswer
 		return wanted
 	}
 
-	for i, c := range state.ListCases((*incident.Case).HasOnlyWaited) {
+	for i, c := range state.ListCases((*incident.Case).MayWaitOnPurpose) {
 		if ref := cfg.RefIn(state, c.Subject.Name); i == 0 {
 			wanted.Group = ref
 		} else {
@@ -98,7 +98,7 @@ func listWaitChoices(wanted proposal) (choices []proposal) {
 }
 
 func (b *batch) wordWaitAnswer(p proposal, name, label string) proposalWords {
-	const overdue = " It is an outage again when it lasts half as long again as this time, or an hour longer."
+	const overdue = " A wait that is under way may last a day. Later ones may last half as long again as this one, but at most an hour longer."
 
 	like := "groups whose ids are like " + cleanName(p.Group.Group)
 	mayEnd := " may stop for good, as long as another group reads their topics."
@@ -132,5 +132,5 @@ func describeAnswer(answer ledger.Override) richtext.Rich {
 		ledger.ExpectedAtAnyHour:  " is expected at any hour",
 		ledger.NotExpected:        " is an outage, however often it comes",
 	}
-	return richtext.Rich{{Text: " A wait like that of "}, card.Dated(answer.Waits[0]), {Text: verdict[answer.Answer]}}
+	return richtext.Rich{{Text: " A wait like the one under way at "}, card.Dated(answer.Waits[0]), {Text: verdict[answer.Answer]}}
 }

@@ -1,9 +1,11 @@
 package incident
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 )
 
@@ -95,9 +97,21 @@ func (s *Stop) isEndedByHealth(r *Reading) bool {
 
 // HasOnlyWaited reports whether the case's trouble is a stop of the whole group that may be its habit.
 func (c *Case) HasOnlyWaited() bool {
+	return c.MayWaitOnPurpose() && c.Cause().Class.Is(diagnose.BareWait) && !eviction.IsLoss(c.Cause()) && c.Spell.Losses.Last.Before(c.Spell.Began)
+}
+
+// MayWaitOnPurpose reports whether people may call the case's trouble expected. That includes consumers that go without
+// leaving their group, as static members do, or those behind a link that drops.
+func (c *Case) MayWaitOnPurpose() bool {
 	stop, cause := &c.Spell.Stop, c.Cause()
-	isOwn := cause.Class.Is(diagnose.BareWait) && cause.Subject == c.Subject.String()
-	return c.Subject.IsGroup() && !stop.Seen.IsZero() && !stop.IsPartial && isOwn && c.Spell.Losses.Last.Before(c.Spell.Began)
+	hasGoneSilently := cause.Class.Trigger() == diagnose.SessionTimeout && !c.Last.isLooping()
+	isOwn := (cause.Class.Is(diagnose.BareWait) || hasGoneSilently) && cause.Subject == c.Subject.String()
+	return c.Subject.IsGroup() && !stop.Seen.IsZero() && !stop.IsPartial && isOwn
+}
+
+// FindAttention returns the mute which shows that a person may have fixed the case's trouble, or nil.
+func (c *Case) FindAttention() *Mute {
+	return cmp.Or(c.FindMute(MuteResolved), c.FindMute(MuteAck), c.FindMute(MuteSilence))
 }
 
 // commitsAgain reports whether a group that was stopped a moment ago has moved its offsets since.

@@ -41,16 +41,16 @@ func (o Override) Ref() routing.Ref {
 // Key tells overrides apart. A group or topic has one, and any number of answers about its waits.
 type Key struct {
 	routing.Ref
-	// Answered is when the answer was given, in milliseconds.
-	Answered int64
+	// Wait is the Unix time of the first wait that an answer is about, so that a second press replaces the first.
+	Wait int64
 }
 
 // Key returns the override's key.
 func (o Override) Key() Key {
-	if o.Answer == "" {
+	if len(o.Waits) == 0 {
 		return Key{Ref: o.Ref()}
 	}
-	return Key{o.Ref(), o.At.UnixMilli()}
+	return Key{o.Ref(), o.Waits[0].Unix()}
 }
 
 // LogAttrs say who gave which override, and until when.

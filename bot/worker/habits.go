@@ -53,7 +53,7 @@ func (b *Batch) observeHabit(state incident.State, alert incident.Alert, why inc
 	})
 }
 
-// noteAttended tells the watcher of the groups whose trouble somebody has just acknowledged, or done a step against.
+// noteAttended tells the watcher of the groups whose trouble somebody has just taken on, or done a step against.
 func (b *Batch) noteAttended(previous, state incident.State) {
 	if b.w.Sampler == nil || state.IsList() {
 		return
@@ -63,8 +63,8 @@ func (b *Batch) noteAttended(previous, state incident.State) {
 	hasNewStep := len(state.Done) != len(previous.Done) && slices.ContainsFunc(state.Done, isFix)
 
 	isAttended := func(c *incident.Case) bool {
-		ack := c.FindMute(incident.MuteAck)
-		return c.Subject.IsGroup() && c.IsInTrouble() && (hasNewStep || (ack != nil && ack.At.Equal(b.Now)))
+		mute := c.FindAttention()
+		return c.Subject.IsGroup() && c.IsInTrouble() && (hasNewStep || (mute != nil && mute.At.Equal(b.Now)))
 	}
 
 	for _, c := range state.ListCases(isAttended) {

@@ -67,7 +67,7 @@ func (b *Batch) SaveOverride(given ledger.Override) error {
 		closure.Kind = incident.MuteJob
 	}
 	if override.Answer != "" {
-		override.Row.Group = "wait " + strconv.FormatInt(override.Key().Answered, 10) + " " + override.Row.Group
+		override.Row.Group = "wait " + strconv.FormatInt(override.Key().Wait, 10) + " " + override.Row.Group
 		override.Row.Expires = override.At.AddDate(100, 0, 0)
 		closure.Kind = incident.MuteJob
 	}

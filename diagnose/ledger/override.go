@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -46,12 +47,18 @@ func (o Override) IsJob() bool { return o.Period > 0 }
 // Ignores reports whether the group is ignored at a moment.
 func (o Override) Ignores(now time.Time) bool { return now.Before(o.Until) }
 
-// generatedSuffix matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix
-// (which has no vowels), anything with a digit, a hash.
-var generatedSuffix = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|` +
+// madeUp matches what a deploy makes up in an id: a UUID, a Kubernetes pod's suffix (which has no vowels), a word that is a
+// hash or mixes letters and digits at random, and any number.
+var madeUp = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|` +
 	`(-[2-9b-df-hj-np-tv-xz]{8,10})?-[2-9b-df-hj-np-tv-xz]{5}$|` +
-	`[-_.][0-9a-z]*[0-9][0-9a-z]*$|` +
-	`[-_.][a-f]{8,}$`)
+	`\b[0-9a-f]{7,}\b|\b[a-z]*([0-9]+[a-z]+){2,}[0-9]*\b|[0-9]+`)
 
-// StemOf returns a group's id without the number or hash at its end: checkout for checkout-r146.
-func StemOf(id string) string { return generatedSuffix.ReplaceAllString(id, "") }
+// StemOf returns a group's id with a star for each number or hash: checkout-r* for checkout-r146.
+func StemOf(id string) string {
+	// A regular expression sees no word's end at an underscore.
+	words := strings.Split(id, "_")
+	for i, word := range words {
+		words[i] = madeUp.ReplaceAllString(word, "*")
+	}
+	return strings.Join(words, "_")
+}

@@ -34,7 +34,9 @@ type Schedule struct {
 	AttendedAt time.Time `json:"attended_at,omitzero"`
 	// IdleSince is the end of the last run; zero during a run and when unknown.
 	IdleSince time.Time `json:"idle_since,omitzero"`
-	// Committed is the sum of its offsets then.
+	// StalledSince is since when the consumers of a group that otherwise keeps up have committed nothing.
+	StalledSince time.Time `json:"stalled_since,omitzero"`
+	// Committed is the sum of its offsets at the later of the two.
 	Committed int64 `json:"committed,omitempty"`
 	// Failed says that the last run did not read what had arrived before it.
 	Failed bool `json:"failed,omitempty"`
@@ -54,6 +56,8 @@ type Schedule struct {
 	// that somebody depends on it.
 	HasPredecessor bool `json:"has_predecessor,omitempty"`
 	IsSuccessor    bool `json:"is_successor,omitempty"`
+	// AnsweredAs are its predecessors about whose waits people have answered.
+	AnsweredAs []string `json:"answered_as,omitempty"`
 	// PausedWithOthers is when it last went on by itself, after it had stopped committing together with other groups.
 	PausedWithOthers time.Time `json:"paused_with_others,omitzero"`
 }
@@ -94,6 +98,8 @@ const (
 	ForRun WaitKind = "run"
 	// ForStart lasts from the first record to the start of a run, in a pause that mostly had no records.
 	ForStart WaitKind = "start"
+	// AfterEviction is like ForRun, after a run that ended with an eviction. Only a person's word makes it a habit.
+	AfterEviction WaitKind = "eviction"
 	// ForCommit is one in which the group's consumers stay, and commit nothing.
 	ForCommit WaitKind = "commit"
 )

@@ -125,7 +125,7 @@ func describeReopening(view View) string {
 	case closure.As == ClosedIgnored:
 		return "Until then I report nothing about it, and still answer if you ask by name."
 	case closure.As == ClosedExpected:
-		return "Such waits are normal from now on. One that lasts clearly longer is an outage again."
+		return "This wait may last a day. Later ones are an outage again if they last clearly longer than this one."
 	case closure.As == ClosedJob && (!isUnwell || course.Present.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
 	case isUnwell && Urgency(finding) == diagnose.ActNow:

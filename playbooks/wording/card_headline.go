@@ -159,6 +159,8 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 		return headline{text: finding.Headline, isFindings: true, tellsSign: true}
 	case course.Present.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
 		state = "is still behind"
+	case hasJustGotConsumers(view):
+		state = "has consumers again, but no commit yet"
 	}
 
 	if course.Group != "" && !course.isAboutLead(finding) {
@@ -166,6 +168,13 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 	}
 
 	return headline{text: who + " " + state, tellsSign: true}
+}
+
+// hasJustGotConsumers reports whether a group that had none has some now, and has committed nothing since it had none.
+func hasJustGotConsumers(view View) bool {
+	present := view.Course.Present
+	isSameStop := present.Sign.Kind == diagnose.SignStalled && !present.Sign.Partial && present.Sign.Since.Before(view.Diagnosis.At)
+	return primary(view).Class == diagnose.GroupWithoutMembers && isSameStop && !present.Empty
 }
 
 // isStillLagging reports whether the headline of a finding about lag still holds. Rates swing with each burst, so a

@@ -184,13 +184,80 @@ func TestOnePressEndsAFalseAlarm(t *testing.T) {
 		w.addStallingService("reindexes", outage{hour, hour + 25*minute}, outage{3 * hour, 3*hour + 30*minute}, outage{5 * hour, forever})
 
 		w.watchUntil(hour + 10*minute)
-		w.pressOnCardOrUnderMore(w.card("reindexes"), "This wait is expected…")
-		w.press(w.lastAnswer(), "Expected at any hour: reindexes")
+		w.sayExpected("reindexes", "Expected at any hour")
 		w.wantText(w.card("reindexes"), "waits, as expected")
 
 		w.watchUntil(6 * hour)
 		w.wantNoMention("reindexes", hour+11*minute, 5*hour+25*minute)
 		w.wantMention("reindexes", 5*hour+25*minute, 20*minute)
+	})
+}
+
+// sayExpected answers on a group's red card.
+func (w *firstWeek) sayExpected(group, answer string) {
+	w.t.Helper()
+
+	// A mention that is sent to the channel too names the group as well.
+	card := w.card(group)
+	for _, m := range w.slack.Messages(kafkaChannel) {
+		if m.TS == card.ThreadTS {
+			card = m
+		}
+	}
+
+	w.pressOnCardOrUnderMore(card, "This wait is expected…")
+	w.press(w.lastAnswer(), answer+": "+group)
+}
+
+func TestAPressOutlastsARestartAndCoversConsumersThatGoSilently(t *testing.T) {
+	for name, has := range map[string]rights{"Describe only": describeOnly, "with Read": withRead} {
+		t.Run(name, func(t *testing.T) {
+			inFirstWeek(t, has, func(w *firstWeek) {
+				w.addStallingService("reindexes", outage{hour, 110 * minute}, outage{3 * hour, 230 * minute})
+				w.addService("at-sea", w.crashes, outage{30 * minute, 50 * minute}, outage{2 * hour, 140 * minute}, outage{4 * hour, forever})
+
+				w.watchUntil(40 * minute)
+				w.sayExpected("at-sea", "Expected at any hour")
+				w.watchUntil(70 * minute)
+				w.sayExpected("reindexes", "Expected at any hour")
+
+				for _, at := range []time.Duration{90 * minute, 200 * minute} {
+					w.watchUntil(at)
+					w.restart()
+				}
+
+				w.watchUntil(5 * hour)
+				w.wantNoMention("reindexes", 72*minute, forever)
+				w.wantNoMention("at-sea", 42*minute, 4*hour+20*minute)
+				w.wantMention("at-sea", 4*hour+20*minute, 15*minute)
+			})
+		})
+	}
+}
+
+func TestAnAnswerAboutOneGroupSaysNothingOfItsSibling(t *testing.T) {
+	inFirstWeek(t, describeOnly, func(w *firstWeek) {
+		w.addService("tenant-1", w.closes, outage{hour, 90 * minute})
+		w.addService("tenant-2", w.closes, outage{40 * minute, 2 * hour}, outage{4 * hour, forever})
+
+		w.watchUntil(70 * minute)
+		w.sayExpected("tenant-1", "Expected at any hour")
+
+		w.watchUntil(4*hour + 10*minute)
+		w.wantMention("tenant-2", 4*hour, 5*minute)
+	})
+}
+
+func TestShortWaitsInALoopAreAnOutage(t *testing.T) {
+	inFirstWeek(t, describeOnly, func(w *firstWeek) {
+		waits := []outage{{hour, hour + 4*minute}, {3 * hour, 3*hour + 4*minute}}
+		for at := 5 * hour; at < 6*hour; at += 9 * minute {
+			waits = append(waits, outage{at, at + 8*minute})
+		}
+		w.addService("backs-off", w.closes, waits...)
+
+		w.watchUntil(6 * hour)
+		w.wantMention("backs-off", 5*hour, 15*minute)
 	})
 }
 
@@ -221,8 +288,20 @@ func TestEachReleaseHasANewGroupID(t *testing.T) {
 		w.addRelease("cart-r7", "cart", -hour, hour+10*time.Second)
 		w.addRelease("cart-r8", "cart", hour, hour+15*time.Second)
 
+		// A canary is taken back, and the next release goes well.
+		w.kafka.CreateTopic(topicFor("search"), 2, 5)
+		w.addRelease("search-r7", "search", -hour, 150*minute)
+		w.addRelease("search-r8", "search", 10*minute, 90*minute)
+		w.addRelease("search-r9", "search", 140*minute, forever)
+
+		// A shard stops long after another was added.
+		w.kafka.CreateTopic(topicFor("cache"), 2, 5)
+		w.addRelease("cache-1", "cache", -hour, 110*minute)
+		w.addRelease("cache-2", "cache", 10*minute, forever)
+
 		w.watchUntil(3 * hour)
-		w.wantCalm(0, "checkout-r146", "checkout-r147")
+		w.wantCalm(0, "checkout-r146", "checkout-r147", "search-r7", "search-r8")
+		w.wantMention("cache-1", 110*minute, 5*minute)
 		w.wantMention("checkout-r148", 2*hour+30*minute, 5*minute)
 		w.wantMention("cart-r7", hour, 6*minute)
 	})
@@ -236,10 +315,11 @@ func TestAPatternOfIDsNeverCoversATopicsLastReader(t *testing.T) {
 		}
 
 		w.watchUntil(hour + 10*minute)
-		w.pressOnCardOrUnderMore(w.card("preview-4710"), "This wait is expected…")
-		w.press(w.lastAnswer(), "Ids like this come and go: preview-4710")
+		w.sayExpected("preview-4710", "Ids like this come and go")
 
-		w.watchUntil(3*hour + 10*minute)
+		w.addRelease("console-consumer-55", "preview", 3*hour+10*minute, 3*hour+20*minute)
+		w.watchUntil(3*hour + 30*minute)
+		w.wantText(w.card("preview-4712"), "🔴")
 		w.wantNoMention("preview-4710", hour+11*minute, forever)
 		w.wantCalm(0, "preview-4711")
 		w.wantMention("preview-4712", 3*hour, 5*minute)

@@ -21,8 +21,12 @@ const (
 	leastGap = timeline.MinStallTimeout
 )
 
-// chosenSuffix matches a version or a pod's ordinal. Such a group takes over its predecessor's duty after any gap.
-var chosenSuffix = regexp.MustCompile(`[-_.](v\d+|\d{1,2})$`)
+var (
+	// chosenSuffix matches a version or an ordinal. Such a group takes over its predecessor's duty after any gap.
+	chosenSuffix = regexp.MustCompile(`[-_.](v\d+|\d{1,2})$`)
+	// ordinal matches the number of a shard, or of a StatefulSet's pod.
+	ordinal = regexp.MustCompile(`[-_.]\d{1,2}$`)
+)
 
 // noteEndedGroups marks in their schedules the groups that are empty on purpose, so that a restart of the bot doesn't
 // take them for outages.
@@ -55,7 +59,7 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 		if i := slices.IndexFunc(others, func(next *watchedGroup) bool { return gs.isSuccessor(next, group) }); i >= 0 {
 			gs.handOver(group, others[i])
 			learner.setEnd(learner.Brief, true)
-		} else if gs.mayEnd(group, others) {
+		} else if slices.ContainsFunc(others, func(other *watchedGroup) bool { return gs.isNeedless(group, other) }) {
 			learner.setEnd(learner.Brief, true)
 		}
 	}
@@ -95,10 +99,17 @@ func (gs *watchedGroups) isSuccessor(next, group *watchedGroup) bool {
 	began := timeline.Later(young.WatchedSince, young.ReturnedAt)
 
 	isYounger := began.Sub(timeline.Later(old.WatchedSince, old.ReturnedAt)) >= time.Minute
-	tookOver := isYounger && !young.HasPredecessor && group.lastRead.Sub(began) < longestOverlap
-	endedBeforeWatch := old.RunningSince.IsZero() && group.createdAt.IsZero()
+	overlap := group.lastRead.Sub(began)
 
-	return next.stem() == group.stem() && (tookOver || endedBeforeWatch)
+	switch {
+	case next.stem() != group.stem():
+		return false
+	case old.endedWithEviction() || ordinal.MatchString(group.id): // it may have died beside a sibling
+		return isYounger && !young.HasPredecessor && overlap < longRun
+	default:
+		endedBeforeWatch := old.RunningSince.IsZero() && group.createdAt.IsZero()
+		return (isYounger && overlap < longestOverlap) || endedBeforeWatch
+	}
 }
 
 // handOver gives a successor its predecessor's record, so that its own stop is an outage from the start.
@@ -118,17 +129,26 @@ func (gs *watchedGroups) handOver(group, next *watchedGroup) {
 	}
 	if young.IsSuccessor && len(young.Habits) == 0 {
 		young.Habits = old.Habits
+		young.AnsweredAs = slices.DeleteFunc(append(slices.Clone(old.AnsweredAs), group.id), func(id string) bool {
+			return !slices.ContainsFunc(old.answers, func(answer ledger.Override) bool { return answer.Group == id })
+		})
 	}
 }
 
-// mayEnd reports whether somebody has said that groups like this one come and go. That never holds for a topic's last
-// reader, or for the last of a line of successors.
-func (gs *watchedGroups) mayEnd(group *watchedGroup, others []*watchedGroup) bool {
-	learner := gs.schedules[group.id]
-	isAnswered := slices.ContainsFunc(learner.answers, func(answer ledger.Override) bool { return answer.Answer == ledger.ExpectedEnd })
-	readsOn := slices.ContainsFunc(others, func(other *watchedGroup) bool { return !learner.IsSuccessor || other.stem() == group.stem() })
+// isNeedless reports whether a group may stay empty because of another, which reads all its topics: it was a canary of
+// that one, or somebody has said that groups like it come and go.
+func (gs *watchedGroups) isNeedless(group, other *watchedGroup) bool {
+	learner, others := gs.schedules[group.id], gs.schedules[other.id]
+	isAlike := other.stem() == group.stem()
 
-	return isAnswered && readsOn
+	isYounger := learner.WatchedSince.Sub(others.WatchedSince) >= time.Minute && group.lastRead.Sub(learner.WatchedSince) < longestOverlap
+	wasCanary := isAlike && isYounger && !learner.endedWithEviction() && !ordinal.MatchString(group.id)
+
+	// Somebody who only looks into the topic afterwards is no reader of it.
+	isAnswered := slices.ContainsFunc(learner.answers, func(answer ledger.Override) bool { return answer.Answer == ledger.ExpectedEnd })
+	readsOn := isAlike || (!learner.IsSuccessor && group.lastRead.Sub(others.WatchedSince) > 0)
+
+	return wasCanary || (isAnswered && readsOn)
 }
 
 // listTopics returns the topics that the group's members last held, or else those in which records wait for it.

@@ -45,6 +45,10 @@ func (l *scheduleLearner) resumeCommits(sample scheduleSample) {
 
 	if sample.lag() > 0 && (sample.hasMembers || sample.neverJoins) {
 		l.commits.wait = commitWait{since: sample.at, goal: sample.due(), lag: sample.lag()}
+
+		if !l.StalledSince.IsZero() && sample.committed == l.Committed {
+			l.commits.wait.since, l.commits.wait.followsWork = l.StalledSince, true
+		}
 	}
 }
 
@@ -60,7 +64,7 @@ func (l *scheduleLearner) followCommits(sample scheduleSample) {
 
 	// A commit of new members ends no habit, since a stall ends so too. A job may commit only as it closes.
 	hasNewMembers := sample.rebalanced && sample.hasMembers
-	if hasEnded && isLate && !hasNewMembers {
+	if hasEnded && isLate && !hasNewMembers && !sample.planned {
 		l.endCommitWait(sample)
 	}
 
@@ -82,6 +86,11 @@ func (l *scheduleLearner) followCommits(sample scheduleSample) {
 	if !isWaiting || hasEnded || sample.rebalanced {
 		tracker.wait = l.beginCommitWait(sample)
 		tracker.wait.followsWork = l.Known && (tracker.prompt > 0 || (hasWorked && !isLate))
+	}
+
+	l.StalledSince = time.Time{}
+	if since := tracker.wait.since; tracker.wait.followsWork && !since.IsZero() && since.Before(sample.at) {
+		l.StalledSince, l.Committed = since, sample.committed
 	}
 }
 

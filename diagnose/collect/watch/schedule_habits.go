@@ -211,7 +211,9 @@ func (l *scheduleLearner) expectShort(w wait) (found expectation) {
 		}
 	}
 
-	if (times < 2 && !found.isConfirmed) || slices.ContainsFunc(l.Habits, isRefused) {
+	// Waits that follow each other closely are a loop.
+	isLoop := w.from.Sub(l.lastWaitEnded) < shortWait
+	if isLoop || (times < 2 && !found.isConfirmed) || slices.ContainsFunc(l.Habits, isRefused) {
 		return expectation{}
 	}
 
@@ -242,7 +244,8 @@ func (l *scheduleLearner) findAnswer(habit ledger.Habit) (found ledger.WaitAnswe
 	}
 
 	for _, answer := range l.answers {
-		if slices.ContainsFunc(answer.Waits, isDuringIt) {
+		isOwn := answer.Group == l.Group || slices.Contains(l.AnsweredAs, answer.Group)
+		if isOwn && slices.ContainsFunc(answer.Waits, isDuringIt) {
 			found = answer.Answer
 		}
 	}
@@ -253,7 +256,7 @@ func isConfirmation(answer ledger.WaitAnswer) bool {
 	return answer == ledger.ExpectedAtThisHour || answer == ledger.ExpectedAtAnyHour
 }
 
-// learn takes a wait that has ended without an eviction.
+// learn takes a wait that has ended.
 func (l *scheduleLearner) learn(w wait) {
 	expected := l.expect(w)
 	isAnswered := expected.basis == diagnose.WaitConfirmed
@@ -271,11 +274,13 @@ func (l *scheduleLearner) learn(w wait) {
 
 	l.forgetHabits(func(habit ledger.Habit) bool { return w.from.Sub(habit.Last) > max(habitKept, 3*habit.Length) })
 	l.Habits, l.changed = slices.Clone(l.Habits), true
+	l.lastWaitEnded = w.from.Add(w.length)
 
 	// An answer is about a habit's first wait, so a wait that has or may get one is no repetition.
 	switch like := l.findLike(ended); {
 	case like != nil && !ended.WasAttended && !isAnswered:
 		l.repeat(like, ended)
+	case w.kind == ledger.AfterEviction && !isAnswered:
 	case ended.OutlastsWork || ended.WasExcused || w.wasOutage || isAnswered:
 		l.addHabit(ended)
 	}

@@ -35,9 +35,9 @@ type scheduleLearner struct {
 	answers []ledger.Override
 	// outageAt is when a diagnosis last found an outage that was nothing but a wait.
 	outageAt time.Time
-	// waitedUntil is as in [diagnose.Schedule].
-	waitedUntil time.Time
-	last        scheduleSample
+	// waitedUntil is as in [diagnose.Schedule]. lastWaitEnded is also of waits that weren't expected.
+	waitedUntil, lastWaitEnded time.Time
+	last                       scheduleSample
 
 	runs    runTracker
 	commits commitTracker
@@ -53,7 +53,7 @@ type scheduleSample struct {
 	hasMembers, neverJoins bool
 	// rebalanced says that the members have changed since the sample before.
 	rebalanced bool
-	// planned says that planned work has named the group since its last run.
+	// planned says that planned work has named the group during its wait.
 	planned bool
 }
 
@@ -101,13 +101,13 @@ func (l *scheduleLearner) findWait() (wait, expectation) {
 		return present, l.expect(present)
 	}
 
-	if l.Failed || l.endedWithEviction() {
-		return l.describePause(), expectation{}
+	pause := l.describePause()
+	if l.Failed {
+		return pause, expectation{}
 	}
 
-	pause := l.describePause()
 	start, byRun := l.describeWaitForStart(pause), l.expect(pause)
-	if byStart := l.expect(start); byStart.due.After(byRun.due) && !l.runs.waitingSince.IsZero() {
+	if byStart := l.expect(start); byStart.due.After(byRun.due) && !l.runs.waitingSince.IsZero() && pause.kind == ledger.ForRun {
 		return start, byStart
 	}
 	return pause, byRun
@@ -135,13 +135,11 @@ func (l *scheduleLearner) noteHeldBack() {
 
 // isSure reports whether an expectation rests on a person's word, or on a day of regular runs.
 func (l *scheduleLearner) isSure(present wait, expected expectation) bool {
-	if expected.isConfirmed || expected.length == 0 {
-		return expected.isConfirmed
-	}
-
 	restsOnWeekend := l.last.at.After(present.from.Add(expected.length + measureSlack(expected.length)))
-	habit := l.Habits[expected.habit]
-	return habit.Times > 1 && l.hasRunForADay(habit) && !restsOnWeekend
+	if restsOnWeekend || expected.length == 0 {
+		return false
+	}
+	return expected.isConfirmed || (l.Habits[expected.habit].Times > 1 && l.hasRunForADay(l.Habits[expected.habit]))
 }
 
 // hasRunForADay reports whether a habit is that of a job or a sink whose waits have repeated for a day.
@@ -203,7 +201,7 @@ func (l *scheduleLearner) addExpectations(schedule *diagnose.Schedule) {
 
 	present, expected := l.findWait()
 	pause := expected
-	if present.hasReaders() && !l.Failed && !l.endedWithEviction() {
+	if present.hasReaders() && !l.Failed {
 		pause = l.expectUsual(l.describePause())
 	} else if present.hasReaders() {
 		pause = expectation{}

@@ -32,7 +32,8 @@ func (gs *watchedGroups) learnSchedule(group *watchedGroup, sample *sweep.Group)
 	learner.isNamedJob = isNamedJob
 
 	rebalanced := len(group.snapshots) > 1 && snapshot.At.After(learner.last.at)
-	planned := !learner.IdleSince.IsZero() && gs.overrides.isPlannedSince(group.id, learner.IdleSince)
+	waitsSince := cmp.Or(learner.IdleSince, learner.commits.wait.since)
+	planned := !waitsSince.IsZero() && gs.overrides.isPlannedSince(group.id, waitsSince)
 
 	next := scheduleSample{
 		at:         sample.Lag.At,
@@ -130,7 +131,7 @@ func (gs *watchedGroups) listGuesses(now time.Time) (guesses []ledger.Guess) {
 }
 
 // describeGuess has the habits that have held a mention back, and that nobody has confirmed. Those of a job or a sink
-// count only on its first day, and while it may be off for the weekend.
+// count only until they are sure, and any counts while the group may be off for the weekend.
 func (l *scheduleLearner) describeGuess() ledger.Guess {
 	var ofService, ofJob []ledger.Habit
 	present, expected := l.findWait()
@@ -138,6 +139,8 @@ func (l *scheduleLearner) describeGuess() ledger.Guess {
 
 	for i, habit := range l.Habits {
 		switch {
+		case isHeldNow && expected.habit == i && expected.isConfirmed:
+			ofJob = append(ofJob, habit)
 		case !habit.HasHeldBack || l.findAnswer(habit) != "" || l.last.at.Sub(habit.Last) > habitKept:
 		case !habit.OutlastsWork:
 			ofService = append(ofService, habit)
