@@ -5,13 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
-// takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.
-// pasted is what the mention's own log lines say.
+// takeAttached has the files and forwards of a mention read, as if somebody had chosen "Diagnose these logs" on its
+// message. pasted is what the mention's own log lines say.
 func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, pasted diagnose.LogText) error {
 	cmd = ch.addUserName(ctx, cmd)
 	message := slack.Shortcut{
@@ -24,13 +26,15 @@ func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, pasted diag
 		UserName:  cmd.UserName,
 	}
 
-	return ch.storeShortcut(ctx, message, pasted)
+	forwarded := intent.ReadLog(cmd.Attached.Forwarded, logs.Options{Now: ch.Now()})
+	return ch.storeShortcut(ctx, message, logs.Join(pasted, forwarded))
 }
 
 func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }
 
-// onlyIntroducesFiles reports whether the answer about a mention's files is all that its words ask for.
-func (c typed) onlyIntroducesFiles() bool {
+// onlyIntroducesAttached reports whether the answer about a mention's files and forwards is all that its words ask for.
+// Outside an incident's thread, "is this urgent?" is about them, and an all-clear for the cluster would mislead.
+func (c typed) onlyIntroducesAttached(inThread bool) bool {
 	if c.Attached == nil {
 		return false
 	}
@@ -49,5 +53,7 @@ func (c typed) onlyIntroducesFiles() bool {
 		return q.Kind != question.Why
 	})
 
-	return !asksAboutSubject && !asksMoreThanWhy
+	asksAboutIncident := inThread && asksMoreThanWhy
+
+	return !asksAboutSubject && !asksAboutIncident
 }

@@ -66,7 +66,7 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 	result := "usage"
 
 	switch {
-	case cmd.onlyIntroducesFiles(): // the files are answered as an event of their own
+	case cmd.onlyIntroducesAttached(inThread): // files and forwards are answered as an event of their own
 		verb = string(slack.VerbDiagnose)
 		result = "logs"
 		if inThread && cmd.isRemark() && !cmd.hasPastedLines() {

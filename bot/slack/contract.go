@@ -97,7 +97,7 @@ type Command struct {
 	// mentions other people too, so that it may be meant for them.
 	Question bool `json:"question,omitempty"`
 	ToOthers bool `json:"to_others,omitempty"`
-	// Attached holds the files of a mention, nil if it has none.
+	// Attached holds the files and forwards of a mention, nil if it has none.
 	Attached *Attached `json:"attached,omitempty"`
 	// Trigger opens a form, within three seconds. A mention has none.
 	Trigger string `json:"-"`

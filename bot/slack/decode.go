@@ -152,6 +152,7 @@ type messageEvent struct {
 
 	Edited      struct{ TS string }
 	Files       json.RawMessage
+	Attachments json.RawMessage
 	ChannelType string `json:"channel_type"`
 	ThreadTS    string `json:"thread_ts"`
 	BotID       string `json:"bot_id"`
@@ -204,7 +205,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	text := extractCommand(m.Text, botUser)
 	return Command{
 		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,
-		Attached: decodeAttached(m.Files),
+		Attached: decodeAttached(m.Files, m.Attachments),
 		Question: strings.Contains(closing.FindString(m.Text), "?"), ToOthers: m.mentionsOthers(botUser),
 	}, from, outer.EventID != ""
 }

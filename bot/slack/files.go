@@ -20,9 +20,11 @@ type File struct {
 	Size int64  `json:"size"`
 }
 
-// Attached is what came with a mention.
+// Attached is what came with a mention: its files, and the messages that it forwards.
 type Attached struct {
 	Files []File `json:"files"`
+	// Forwarded is the text of those messages. It is somebody else's, so it is only read as a log, and never stored.
+	Forwarded string `json:"-"`
 }
 
 // sharedFile is a file as Slack describes it. One that is kept elsewhere, or hidden from the bot, has no address.
@@ -40,15 +42,19 @@ func listFiles(shared []sharedFile) []File {
 	return files
 }
 
-// decodeAttached returns the files of a mention, nil without any.
-func decodeAttached(raw json.RawMessage) *Attached {
-	var shared []sharedFile
-	_ = json.Unmarshal(raw, &shared) // a field of an unexpected type stays empty, and must not cost the mention
+// decodeAttached returns the files and forwards of a mention, nil without any.
+func decodeAttached(files, attachments json.RawMessage) *Attached {
+	// A field of an unexpected type stays empty, and must not cost the mention.
+	var message sharedMessage
+	_ = json.Unmarshal(files, &message.Files)
+	_ = json.Unmarshal(attachments, &message.Attachments)
 
-	if len(shared) == 0 {
+	message.Attachments = listForwards(message.Attachments)
+	if len(message.Files)+len(message.Attachments) == 0 {
 		return nil
 	}
-	return &Attached{Files: listFiles(shared)}
+
+	return &Attached{Files: gatherFiles(message), Forwarded: clip(gatherText(message), maxShortcutText)}
 }
 
 // Files fetches what is attached to messages. The token goes to Slack's own hosts and

@@ -15,12 +15,36 @@ type sharedMessage struct {
 	Subtype     string
 	ThreadTS    string `json:"thread_ts"`
 	Blocks      []json.RawMessage
-	Attachments []struct {
-		Pretext, Title, Text, Fallback string
-		Blocks                         []json.RawMessage
-		Fields                         []struct{ Value string }
+	Attachments []attachment
+	Files       []sharedFile
+}
+
+// attachment is a forwarded message, a link's preview, or a part of an app's message.
+type attachment struct {
+	Pretext, Title, Text, Fallback string
+	Blocks                         []json.RawMessage
+	Fields                         []struct{ Value string }
+	Files                          []sharedFile
+	// IsForward is false for a preview, even if the link leads to a message.
+	IsForward bool `json:"is_share"`
+	// Originals hold the blocks of a forwarded message.
+	Originals []struct {
+		Message struct{ Blocks []json.RawMessage }
+	} `json:"message_blocks"`
+}
+
+func listForwards(attachments []attachment) []attachment {
+	return slices.DeleteFunc(slices.Clone(attachments), func(a attachment) bool { return !a.IsForward })
+}
+
+// gatherFiles returns a message's own files, and those of the messages that it forwards.
+func gatherFiles(m sharedMessage) []File {
+	shared := slices.Clone(m.Files)
+	for _, forward := range listForwards(m.Attachments) {
+		shared = append(shared, forward.Files...)
 	}
-	Files []sharedFile
+
+	return listFiles(shared)
 }
 
 // decodeBlocks leaves out the blocks that slack-go can't read.
@@ -38,7 +62,12 @@ func decodeBlocks(raw []json.RawMessage) (out []slackapi.Block) {
 func gatherText(m sharedMessage) string {
 	parts := []string{chooseText(m.Text, m.Blocks)}
 	for _, a := range m.Attachments {
-		body := []string{chooseText(a.Text, a.Blocks)}
+		blocks := a.Blocks
+		if len(a.Originals) > 0 {
+			blocks = a.Originals[0].Message.Blocks
+		}
+
+		body := []string{chooseText(a.Text, blocks)}
 		for _, f := range a.Fields {
 			body = append(body, unescape(f.Value))
 		}

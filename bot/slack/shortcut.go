@@ -36,6 +36,6 @@ func decodeShortcut(p interaction) (Shortcut, bool) {
 		s.ThreadTS = p.Message.TS
 	}
 
-	s.Files = listFiles(p.Message.Files)
+	s.Files = gatherFiles(p.Message)
 	return s, s.Name == ShortcutLogs && s.UserID != "" && s.ThreadTS != ""
 }
