@@ -262,7 +262,7 @@ clusters:
       # kube-state-metrics in Prometheus. Don't filter that query's lines.
       queries:
         - '{app="kafka"} |= "{{group}}"'
-        - '{namespace="{{member_namespace}}", pod="{{member_pod}}"}'
+        - '{namespace="{{member_namespace}}"} | pod="{{member_pod}}"'
       # Bounds: lines of each query (0 = 5000) and bytes of one answer (0 = 16 MiB).
       max_lines: 0
       max_body_bytes: 0

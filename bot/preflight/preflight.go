@@ -44,8 +44,8 @@ type Site struct {
 
 // LogQueries are the configured queries for Loki.
 type LogQueries interface {
-	// TryQueries runs each query once, and returns how that went.
-	TryQueries(ctx context.Context, now time.Time) []diagnose.Reading
+	// TryQueries runs each query once, and returns how that went. One that needs a label that isn't in labels fails.
+	TryQueries(ctx context.Context, now time.Time, labels []string) []diagnose.Reading
 }
 
 // Setup is what the configuration says.

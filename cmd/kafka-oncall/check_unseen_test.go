@@ -91,6 +91,13 @@ func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 		{"Loki takes its queries", func(w *world) {
 			w.more = `    loki: {url: "` + w.serve(lokiRefusing("{{")) + `", queries: ['{pod="{{member_pod}}"} |= "{{group}}"']}`
 		}, 0, "Loki answers each query", "! "},
+		{"Loki lacks a query's label", func(w *world) {
+			w.more = `    loki: {url: "` + w.serve(lokiRefusing("oops")) + `", queries: ['{app="a"} | node="b"', '{app="a", node="b"}']}`
+		}, 0, "clusters[0].loki.queries[1] fails: Loki has no label node", "queries[0]"},
+		{"Loki has no logs for the tenant", func(w *world) {
+			noLabels := func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(`{"status":"success"}`)) }
+			w.more = `    loki: {url: "` + w.serve(http.HandlerFunc(noLabels)) + `", queries: ['{app="kafka"}']}`
+		}, 0, "Loki has no recent logs", "Loki answers"},
 		{"an unused database", func(w *world) { w.write("bot.db", "") }, 0, "✓ Storage", "! "},
 		{"an older database", func(w *world) { w.seedDatabase(schema + "(1)") }, 0, "✓ Storage", "! "},
 		{"a newer database", func(w *world) { w.seedDatabase(schema + "(999)") }, 1, "A newer version has written", "✓ Storage"},
@@ -112,9 +119,15 @@ func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 	}
 }
 
-// lokiRefusing stands in for a Loki that has no lines, and can't parse a query with a certain text.
+// lokiRefusing stands in for a Loki that has the labels app and pod, finds no lines, and can't parse a query with a
+// certain text.
 func lokiRefusing(text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/labels") {
+			_, _ = w.Write([]byte(`{"status":"success","data":["app","pod"]}`))
+			return
+		}
+
 		if strings.Contains(r.FormValue("query"), text) {
 			http.Error(w, "parse error", http.StatusBadRequest)
 			return

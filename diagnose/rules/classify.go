@@ -603,6 +603,11 @@ func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []
 		}
 	}
 
+	// No rule waits for Loki, so none would tell of a query that its owner can mend.
+	if logs := f.Evidence.Logs; logs.Error != "" && logs.Hint != "" {
+		out = addBlindSpot(out, diagnose.NeedLogs, logs, nil)
+	}
+
 	out = addCutPartitions(out, f.Facts, found)
 
 	for i := range out {

@@ -175,6 +175,21 @@ func TestBlindSpots(t *testing.T) {
 	}
 }
 
+func TestALogQueryWithoutLinesIsABlindSpot(t *testing.T) {
+	e := synthetic.World(synthetic.Stable(1)).Evidence()
+
+	e.Logs = diagnose.Reading{Status: diagnose.StatusEmpty, Hint: "check the query"}
+	if spots := Classify(e, diagnose.DefaultLimits()).BlindSpots; len(spots) > 0 {
+		t.Errorf("a filter that finds nothing gives %+v", spots)
+	}
+
+	e.Logs.Error = "Loki has no lines"
+	want := []diagnose.BlindSpot{{Reading: "logs", Status: diagnose.StatusEmpty, Detail: "Loki has no lines; check the query"}}
+	if spots := Classify(e, diagnose.DefaultLimits()).BlindSpots; fmt.Sprint(spots) != fmt.Sprint(want) {
+		t.Errorf("%+v, want %+v", spots, want)
+	}
+}
+
 // TestNextLook: a provisional burst is looked at when time has told.
 func TestNextLook(t *testing.T) {
 	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Burst3(time.Minute, 20)).Evidence(), diagnose.DefaultLimits())

@@ -82,7 +82,7 @@ func TestLokiFailuresAreReadings(t *testing.T) {
 		"wrong path":      {one, 404, "", diagnose.StatusFailed, "loki.url"},
 		"no Loki":         {one, 200, "<html>", diagnose.StatusFailed, "loki.url"},
 		"a metric query":  {one, 200, `{"data":{"resultType":"matrix","result":[]}}`, diagnose.StatusFailed, "log queries"},
-		"no line":         {one, 200, streams(), diagnose.StatusEmpty, "match no line"},
+		"no line":         {one, 200, streams(), diagnose.StatusEmpty, "no lines for loki.queries[0]"},
 		"too large":       {Config{Queries: one.Queries, MaxBodyBytes: 10}, 200, streams([2]string{"1", "x"}), diagnose.StatusFailed, "max_body_bytes"},
 		"more than asked": {Config{Queries: one.Queries, MaxLines: 1}, 200, streams([2]string{"2", "x"}, [2]string{"1", "y"}), diagnose.StatusPartial, "more lines"},
 		"nothing to ask":  {Config{Queries: []string{`{g="{{group}}"}`}}, 200, "", diagnose.StatusSkipped, "no log query fits"},

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -71,7 +70,8 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, awaitLosses func(
 		losses: sync.OnceValue(func() []Loss { return awaitLosses(asking) }),
 	}
 
-	pages := slices.Concat(mapInParallel(l.cfg.Queries, func(template string) []page { return f.ask(asking, template) })...)
+	answers := mapInParallel(l.cfg.Queries, func(template string) []page { return f.ask(asking, template) })
+	pages := slices.Concat(answers...)
 	if len(pages) == 0 {
 		return Result{Reading: failure(diagnose.StatusSkipped, "no log query fits this question: each needs a value that it does not name", "")}
 	}
@@ -82,7 +82,7 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, awaitLosses func(
 
 	text, err := recognise(ctx, pages, logs.Options{Now: q.At, Group: q.Target.Group, Fetched: true})
 
-	reading := judgePages(pages, text)
+	reading := judgeAnswers(answers, text)
 	if err != nil {
 		reading = explainError(err)
 	}
@@ -104,8 +104,9 @@ func (f fetch) isOfNamesake(line entry) bool {
 	return slices.ContainsFunc(f.losses(), hasName) && !slices.ContainsFunc(f.losses(), isItsPod)
 }
 
-// TryQueries runs each query over the span of a usual diagnosis, with a made-up name for each placeholder.
-func (l *Client) TryQueries(ctx context.Context, now time.Time) []diagnose.Reading {
+// TryQueries runs each query over the span of a usual diagnosis, with a made-up name for each placeholder. Such a name
+// finds no lines in any case, so the selector is also compared with the labels that Loki has.
+func (l *Client) TryQueries(ctx context.Context, now time.Time, labels []string) []diagnose.Reading {
 	values := map[string]string{}
 	for _, name := range placeholders {
 		values[name] = "kafka-oncall-check"
@@ -115,6 +116,13 @@ func (l *Client) TryQueries(ctx context.Context, now time.Time) []diagnose.Readi
 		query, _ := bind(template, values)
 		if _, err := l.query(ctx, query, now.Add(-2*logMargin), now, newestFirst); err != nil {
 			return explainError(err)
+		}
+
+		for _, label := range listRequiredLabels(query) {
+			if !slices.Contains(labels, label) {
+				hint := fmt.Sprintf(`correct the name, or if it is structured metadata, filter after the selector: {…} | %s="…"`, label)
+				return failure(diagnose.StatusEmpty, "Loki has no label "+label, hint)
+			}
 		}
 
 		return diagnose.Reading{Status: diagnose.StatusOK}
@@ -198,16 +206,13 @@ func (f fetch) readAround(ctx context.Context, query string, at time.Time) page 
 	return after
 }
 
-// bareSelector matches a query that filters no lines.
-var bareSelector = regexp.MustCompile(`^\s*\{(?:"(?:[^"\\]|\\.)*"|[^"}])*\}\s*$`)
-
 func (f fetch) readSpan(ctx context.Context, query string, from, to time.Time, order direction) page {
 	entries, err := f.query(ctx, query, from, to, order)
 	if err != nil {
 		return page{failure: explainError(err)}
 	}
 
-	return page{query: query, entries: entries, isWhole: bareSelector.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
+	return page{query: query, entries: entries, isWhole: wholeLogQuery.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
 }
 
 // recognise reads each origin's lines as one log. A line that several queries found counts once.
@@ -278,7 +283,14 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 	return text, nil
 }
 
-func judgePages(pages []page, text diagnose.LogText) diagnose.Reading {
+// isEmptyLog reports whether a query found no line although it filters none. Its labels are then probably wrong.
+func (p page) isEmptyLog() bool { return p.isWhole && len(p.entries) == 0 }
+
+// judgeAnswers says how reading went. answers has the pages of each configured query.
+func judgeAnswers(answers [][]page, text diagnose.LogText) diagnose.Reading {
+	emptyLog := slices.IndexFunc(answers, func(pages []page) bool { return slices.ContainsFunc(pages, page.isEmptyLog) })
+
+	pages := slices.Concat(answers...)
 	failed := slices.DeleteFunc(slices.Clone(pages), func(p page) bool { return p.failure.Status == "" })
 
 	switch {
@@ -287,6 +299,14 @@ func judgePages(pages []page, text diagnose.LogText) diagnose.Reading {
 	case len(failed) > 0: // the others' lines still count
 		first := failed[0].failure
 		return failure(diagnose.StatusPartial, fmt.Sprintf("%d of %d queries failed: %s", len(failed), len(pages), first.Error), first.Hint)
+	case emptyLog >= 0:
+		status := diagnose.StatusPartial
+		if text.Lines == 0 {
+			status = diagnose.StatusEmpty
+		}
+
+		const hint = "kafka-oncall check compares its selector with Loki's labels"
+		return failure(status, fmt.Sprintf("Loki has no lines for loki.queries[%d]", emptyLog), hint)
 	case text.Lines == 0:
 		return failure(diagnose.StatusEmpty, "", "the queries match no line; check loki.queries")
 	case text.Dropped > 0 || slices.ContainsFunc(pages, func(p page) bool { return p.isCut }):

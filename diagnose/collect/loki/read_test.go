@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	memberQuery    = `{namespace="{{member_namespace}}", pod="{{member_pod}}"}`
+	memberQuery    = `{namespace="{{member_namespace}}"} | pod="{{member_pod}}"`
+	podLabelQuery  = `{namespace="{{member_namespace}}", pod="{{member_pod}}"}`
 	namespaceQuery = `{namespace="shop"}`
 	pollTimeout    = "[Consumer clientId=a, groupId=g] consumer poll timeout has expired."
 )
@@ -43,7 +44,9 @@ func (store logStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	query := r.FormValue("query")
 
 	lines := slices.DeleteFunc(slices.Clone(store), func(line storedLine) bool {
-		isOtherPod := strings.Contains(query, "pod=") && !strings.Contains(query, `namespace="shop", pod="`+line.origin+`"`)
+		namesIt := strings.Contains(query, `namespace="shop"`) && strings.Contains(query, `pod="`+line.origin+`"`)
+		isOtherPod := strings.Contains(query, "pod=") && !namesIt
+
 		return isOtherPod || line.at.UnixNano() < start || line.at.UnixNano() >= end
 	})
 
@@ -92,6 +95,7 @@ func TestMemberPlaceholdersAreTheLostMembersPods(t *testing.T) {
 
 	for query, want := range map[string][]string{
 		memberQuery:                         {"a-0", "a-1"},
+		podLabelQuery:                       {"a-0", "a-1"},
 		`{namespace="shop", pod="{{pod}}"}`: {"exporter-0"},
 	} {
 		var origins []string
@@ -150,7 +154,18 @@ func TestABusyLogIsReadAroundTheLoss(t *testing.T) {
 func TestOnlyAnUnfilteredLogKeepsItsOutline(t *testing.T) {
 	store := logStore{{minutesAgo(5), "a-0", `Exception in thread "main" java.lang.IllegalStateException: no database`}}
 
-	for query, entries := range map[string]int{memberQuery: 1, namespaceQuery: 1, memberQuery + ` |= "}"`: 0} {
+	for query, entries := range map[string]int{
+		memberQuery:                           1,
+		podLabelQuery:                         1,
+		namespaceQuery:                        1,
+		memberQuery + ` | container!="proxy"`: 1,
+		namespaceQuery + `|k8s_pod_name =~ "a-.*"`:  1,
+		podLabelQuery + ` |= "}"`:                   0,
+		memberQuery + ` |= "main"`:                  0,
+		memberQuery + ` != "INFO"`:                  0,
+		memberQuery + ` | detected_level="error"`:   0,
+		memberQuery + ` and detected_level="error"`: 0,
+	} {
 		got := store.read(t, Config{Queries: []string{query}}, Loss{minutesAgo(4), "a-0", "shop"}).Text.Outline
 		if len(got) != entries {
 			t.Errorf("%s: %+v", query, got)
@@ -232,5 +247,46 @@ func TestALineFromLokiComesWithACommandThatPrintsIt(t *testing.T) {
 	const want = `logcli query --forward --limit=200 --from=2031-03-01T10:01:01.5Z --to=2031-03-01T10:01:02.5Z '{app="it'\''s"}'`
 	if citation.Source != want || citation.Value != "no space, in Loki's log" {
 		t.Errorf("got %+v", citation)
+	}
+}
+
+func TestAnEmptyLogIsAGapInTheReading(t *testing.T) {
+	const brokersQuery = `{app="kafka"} |= "{{group}}"`
+
+	loss := Loss{minutesAgo(5), "a-0", "shop"}
+	ofBroker := logStore{{minutesAgo(5), "kafka-0", "INFO Stabilized group g generation 2"}}
+
+	for name, c := range map[string]struct {
+		store  logStore
+		losses []Loss
+		status diagnose.Status
+		error  string
+	}{
+		"only the broker has lines": {ofBroker, []Loss{loss}, diagnose.StatusPartial, "Loki has no lines for loki.queries[1]"},
+		"nobody has lines":          {nil, []Loss{loss}, diagnose.StatusEmpty, "Loki has no lines for loki.queries[1]"},
+		"a filter finds nothing":    {nil, nil, diagnose.StatusEmpty, ""},
+		"the pod has lines":         {logStore{{minutesAgo(6), "a-0", pollTimeout}}, []Loss{loss}, diagnose.StatusOK, ""},
+	} {
+		got := c.store.read(t, Config{Queries: []string{brokersQuery, memberQuery}}, c.losses...).Reading
+		if got.Status != c.status || got.Error != c.error {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestASelectorNeedsLabelsThatLokiHas(t *testing.T) {
+	for query, want := range map[string]string{
+		memberQuery:                               "",
+		podLabelQuery:                             "Loki has no label pod",
+		`{ namespace = "shop", app =~ "a|b" }`:    "Loki has no label app",
+		"{app=`kafka`}":                           "Loki has no label app",
+		`{namespace="shop", app!="a", pod=""}`:    "",
+		`{namespace="shop", app=~".*"}`:           "",
+		`{namespace="a\", app=\"b"} |= "c=\"d\""`: "",
+	} {
+		got := newClient(t, logStore{}, Config{Queries: []string{query}}).TryQueries(t.Context(), lokiAt, []string{"namespace"})[0]
+		if got.Error != want || got.OK() != (want == "") {
+			t.Errorf("%s: %+v", query, got)
+		}
 	}
 }
