@@ -279,8 +279,20 @@ func (l *Client) query(ctx context.Context, query string, from, to time.Time, or
 type entry struct {
 	at           time.Time
 	origin, text string
-	// namespace is empty unless the origin is a pod.
-	namespace string
+	// namespace and container are empty unless the origin is a pod.
+	namespace, container string
+}
+
+// containerMark divides a pod's name from its container's. Kubernetes allows it in neither.
+const containerMark = "#"
+
+// nameLog names the log that a line belongs to. Each container has its own, or a sidecar's lines would fill the
+// consumer's silences.
+func (e entry) nameLog() string {
+	if e.container == "" {
+		return e.origin
+	}
+	return e.origin + containerMark + e.container
 }
 
 func (a answer) lines(most int, order direction) []entry {
@@ -289,14 +301,15 @@ func (a answer) lines(most int, order direction) []entry {
 		pod := cmp.Or(r.Stream["pod"], r.Stream["pod_name"], r.Stream["k8s_pod_name"])
 		origin := cmp.Or(pod, r.Stream["instance"], r.Stream["host"])
 
-		namespace := ""
+		var namespace, container string
 		if pod != "" {
 			namespace = cmp.Or(r.Stream["namespace"], r.Stream["namespace_name"], r.Stream["k8s_namespace_name"])
+			container = cmp.Or(r.Stream["container"], r.Stream["container_name"], r.Stream["k8s_container_name"])
 		}
 
 		for _, v := range r.Values {
 			if n, err := strconv.ParseInt(v[0], 10, 64); err == nil && len(all) < most {
-				all = append(all, entry{time.Unix(0, n).UTC(), origin, v[1], namespace})
+				all = append(all, entry{time.Unix(0, n).UTC(), origin, v[1], namespace, container})
 			}
 		}
 	}

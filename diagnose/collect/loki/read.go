@@ -215,16 +215,16 @@ func (f fetch) readSpan(ctx context.Context, query string, from, to time.Time, o
 	return page{query: query, entries: entries, isWhole: wholeLogQuery.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
 }
 
-// recognise reads each origin's lines as one log. A line that several queries found counts once.
+// recognise reads the lines of each container or host as one log. A line that several queries found counts once.
 func recognise(ctx context.Context, pages []page, options logs.Options) (diagnose.LogText, error) {
-	byOrigin := map[string][]entry{}
+	byLog := map[string][]entry{}
 	isWhole := map[entry]bool{}
 	queries := map[entry]string{}
 
 	for _, p := range pages {
 		for _, line := range p.entries {
 			if _, isKnown := isWhole[line]; !isKnown {
-				byOrigin[line.origin] = append(byOrigin[line.origin], line)
+				byLog[line.nameLog()] = append(byLog[line.nameLog()], line)
 				queries[line] = p.query
 			}
 
@@ -238,12 +238,12 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 	// numbered has the entry of each line that the reader counts. One entry may hold a whole stack trace.
 	var numbered []entry
 
-	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
-		lines := byOrigin[origin]
+	for _, name := range slices.Sorted(maps.Keys(byLog)) {
+		lines := byLog[name]
 		slices.SortStableFunc(lines, func(a, b entry) int { return a.at.Compare(b.at) })
 
-		if origin != "" && !slices.ContainsFunc(lines, func(line entry) bool { return !isWhole[line] }) {
-			wholeLogs = append(wholeLogs, origin)
+		if name != "" && !slices.ContainsFunc(lines, func(line entry) bool { return !isWhole[line] }) {
+			wholeLogs = append(wholeLogs, name)
 		}
 
 		// The collector's stamp counts where the line has none of its own.
@@ -259,7 +259,7 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 		if err := ctx.Err(); err != nil {
 			return diagnose.LogText{}, err // nobody waits any more
 		}
-		if err := reader.AddFrom(origin, strings.NewReader(log.String())); err != nil {
+		if err := reader.AddFrom(name, strings.NewReader(log.String())); err != nil {
 			return diagnose.LogText{}, err
 		}
 	}
@@ -275,8 +275,9 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 
 	for _, findings := range [][]diagnose.LogFinding{text.Findings, text.Outline} {
 		for i, finding := range findings {
-			lines := byOrigin[finding.Origin]
+			lines := byLog[finding.Origin]
 			findings[i].OriginIsPod = finding.OriginIsPod || (len(lines) > 0 && lines[0].namespace != "")
+			findings[i].Origin, _, _ = strings.Cut(finding.Origin, containerMark) // the rules know a member by its pod
 		}
 	}
 

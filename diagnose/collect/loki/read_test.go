@@ -290,3 +290,38 @@ func TestASelectorNeedsLabelsThatLokiHas(t *testing.T) {
 		}
 	}
 }
+
+func TestASidecarHidesNoSilence(t *testing.T) {
+	began := minutesAgo(6)
+	frozeAt, wokeAt := began.Add(10*time.Second), began.Add(70*time.Second)
+
+	stream := func(container string, at time.Time, text string) string {
+		return fmt.Sprintf(`{"stream":{"namespace":"shop","pod":"a-0","container":%q},"values":[["%d",%q]]}`, container, at.UnixNano(), text)
+	}
+
+	results := []string{stream("app", wokeAt, pollTimeout)}
+	for at := began; at.Before(wokeAt); at = at.Add(time.Second) {
+		results = append(results, stream("proxy", at, "GET /ready 200"))
+		if !at.After(frozeAt) {
+			results = append(results, stream("app", at, "INFO stored an order"))
+		}
+	}
+
+	serve := func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"data":{"resultType":"streams","result":[%s]}}`, strings.Join(results, ","))
+	}
+	got := readLoki(t, serve, Config{Queries: []string{namespaceQuery}}, lokiQuestion("g")).Text
+
+	if len(got.Findings) != 1 || len(got.Outline) != 1 {
+		t.Fatalf("%+v", got)
+	}
+	if line := got.Findings[0]; line.Origin != "a-0" || !line.OriginIsPod || !line.Place.At.Equal(wokeAt) {
+		t.Errorf("the line is %+v", line)
+	}
+
+	silence := got.Outline[0]
+	isFreeze := silence.Kind == diagnose.LogSilence && silence.First.Equal(frozeAt) && silence.Last.Equal(wokeAt)
+	if !isFreeze || silence.Origin != "a-0" || !silence.OriginIsPod {
+		t.Errorf("the outline has %+v", silence)
+	}
+}
