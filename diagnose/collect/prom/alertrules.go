@@ -61,7 +61,7 @@ func (p *Client) AlertRules(ctx context.Context, at time.Time) ([]diagnose.Alert
 }
 
 var (
-	mentionsKafka = regexp.MustCompile(`(?i)kafka|redpanda|burrow|kminion|strimzi|mirror_?maker|\bmsk\b`)
+	mentionsKafka = regexp.MustCompile(`(?i)kafka|redpanda|burrow|kminion|strimzi|mirror_?maker|\bmsk\b|\bklag`)
 	// exclusion is a negative matcher: a rule for all but Kafka mentions it too.
 	exclusion = regexp.MustCompile(`![=~]\s*"[^"]*"`)
 	// labelTemplate is the usual way to copy a label.
