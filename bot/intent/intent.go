@@ -124,6 +124,9 @@ func Read(text string, k Known) Intent {
 	if r.asksForHandover() {
 		return Intent{Verb: List}
 	}
+	if len(r.words) == 0 && thankingEmoji.MatchString(text) {
+		return Intent{Verb: Thanks}
+	}
 
 	r.takePostmortem()
 	r.takeSummary()
@@ -226,6 +229,8 @@ var (
 	asksList   = regexp.MustCompile(`^(list|ls|open)( all)?$|\bincidents?\b|\b(whats|what is|anything) (still |currently )?(open|firing)\b|\b(open|active|firing|current|list|any) alerts\b`)
 	asksStatus = regexp.MustCompile(`^(status|ping|version|uptime)$|\b(your|bot) (own )?(status|health)\b|\b(you|u|bot) (still )?(up|alive|there|ok|awake|working|running|connected)$`)
 	thanks     = regexp.MustCompile(`^((ok|okay|great|cool|nice|many) )*(thanks?|thx|ty|cheers)( you| a lot| bot| mate)*$`)
+
+	thankingEmoji = regexp.MustCompile(`:(\+1|thumbsup|ok_hand|pray|raised_hands|clap|heart|100|white_check_mark):`)
 
 	asksRestart = regexp.MustCompile(`\b(did|has|was|when|any)\b.*\b(restart|bounc|reboot|recycl|crash|start|go down)|\b(restarted|bounced|rebooted|uptime)\b`)
 	// weighsRestart is about a restart that somebody has made or plans.

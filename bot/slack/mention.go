@@ -13,6 +13,7 @@ var (
 	// opening and closing are what people put around a command when they write a sentence.
 	opening      = regexp.MustCompile(`(?i)^[\s,:;.!?–—-]*((hey|hi|hello|please|pls|(can|could|would) you|check|((have|take) a )?look at)([\s,:.!?]+|$))*`)
 	closing      = regexp.MustCompile(`(?i)([\s,?!]+(please|pls|thanks|thank you)\.?)*[\s,?!]*$`)
+	leadingEmoji = regexp.MustCompile(`^:[a-z0-9_+-]+:(\W|$)`)
 	isCheckAgain = regexp.MustCompile(`(?i)\b(check|look at)[\s,:.!?]+((it|this|that) )?(again|now|once more)\b`)
 )
 
@@ -46,10 +47,17 @@ func splitAtMention(text, user string) (before, after string) {
 }
 
 func trimCourtesy(text string) string {
-	rest := closing.ReplaceAllString(opening.ReplaceAllString(text, ""), "")
+	lead := opening.FindString(text)
+
+	// An emoji's first colon is no punctuation. Without it, :+1: would name broker 1.
+	if shorter := strings.TrimSuffix(lead, ":"); leadingEmoji.MatchString(text[len(shorter):]) {
+		lead = shorter
+	}
+
+	rest := closing.ReplaceAllString(text[len(lead):], "")
 
 	// "check" only leads up to a subject, but for "check again".
-	if isCheckAgain.MatchString(opening.FindString(text)+rest) && !isCheckAgain.MatchString(rest) {
+	if isCheckAgain.MatchString(lead+rest) && !isCheckAgain.MatchString(rest) {
 		return "check " + rest
 	}
 	return rest

@@ -18,6 +18,9 @@ func TestMentionAnywhereInASentence(t *testing.T) {
 		"<@UBOT> history group checkout":              "history group checkout",
 		"<@UBOT> group thanks":                        "group thanks",
 		`so <@UBOT> group "really?"`:                  `group "really?"`,
+		":+1:":                                        ":+1:",
+		"hey <@UBOT> :100: group orders":              ":100: group orders",
+		"<@UBOT>:broker 0":                            "broker 0",
 		"hey <@UBOT>":                                 "",
 		"<@UBOT>":                                     "",
 	} {

@@ -52,6 +52,16 @@ func TestADirectMessageIsAnswered(t *testing.T) {
 			}
 		}
 
+		if _, err := r.Double.WriteDirect(slackdouble.DefaultUser, conversation, "", ":+1:"); err != nil {
+			t.Fatal(err)
+		}
+		bottest.Pass(time.Minute)
+
+		written := r.Double.Messages(conversation)
+		if thread := r.Double.Thread(conversation, written[len(written)-1].TS); len(thread) > 1 {
+			t.Errorf("a thumbs-up is answered with\n%s", thread[1].Terminal())
+		}
+
 		if posted := r.Double.Messages(slackdouble.DefaultChannel); len(posted) > 0 {
 			t.Errorf("the channel got %q", posted[0].Text)
 		}
