@@ -101,9 +101,11 @@ func (ch *Chat) sendFiles(ctx context.Context, request fileRequest) (problem, re
 // explainFailedUpload says why an upload failed. It adds the workaround where trying again won't help.
 func explainFailedUpload(err error, workaround string) string {
 	switch slack.ErrorCode(err) {
-	case "file_uploads_disabled", "file_type_not_allowed":
+	case "file_uploads_disabled", "file_uploads_except_images_disabled", "file_type_not_allowed":
 		return "This workspace doesn't allow these files, so trying again won't help." +
 			strings.Replace(workaround, " Until then,", "", 1)
+	case "storage_limit_reached":
+		return "This workspace has no room for more files. A Slack admin can make some." + workaround
 	case "accesslimited":
 		return "This workspace doesn't take calls from my network. A Slack admin can allow it." + workaround
 	}

@@ -119,6 +119,17 @@ func TestPostmortemInSlack(t *testing.T) {
 		if got := slash(r, "postmortem billing").Text; !strings.HasPrefix(got, "I know of no incident") {
 			t.Errorf("without an incident: %s", got)
 		}
+
+		for word, want := range map[string]string{
+			"file_uploads_except_images_disabled": "trying again won't help",
+			"storage_limit_reached":               "no room for more files",
+		} {
+			r.Double.Inject(slackdouble.Fault{Method: "files.getUploadURLExternal", Word: word})
+			if got := slash(r, "postmortem orders").Text; !strings.Contains(got, want) || !strings.Contains(got, "incident export inc1") {
+				t.Errorf("after %s: %s", word, got)
+			}
+		}
+
 		r.Double.Revoke("files:write")
 		if got := slash(r, "postmortem orders").Text; !strings.Contains(got, "files:write") || !strings.Contains(got, "incident export inc1") {
 			t.Errorf("without the scope: %s", got)
