@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -42,5 +43,16 @@ func TestRebalancesWithoutAVisibleReasonAskForTheConsumersLog(t *testing.T) {
 
 	if ids := listStepIDs(t, storm); !slices.Equal(ids[:2], []string{"read-the-consumers-log", "read-the-reasons"}) {
 		t.Errorf("the steps are %v", ids)
+	}
+}
+
+func TestAnAutoscalerOfKEDAIsChangedInItsScaledObject(t *testing.T) {
+	storm := diag(diagnose.RebalanceStorm, diagnose.Likely, "group mail", txt("group", "mail"), txt("changed", "swings"))
+
+	step := defaultSet(t).Steps(storm)[slices.Index(listStepIDs(t, storm), "steady-the-autoscaler")]
+	for _, want := range []string{"ScaledObject", "advanced.horizontalPodAutoscalerConfig.behavior", "minReplicaCount"} {
+		if !strings.Contains(step.Text, want) {
+			t.Errorf("the step lacks %s: %s", want, step.Text)
+		}
 	}
 }

@@ -74,8 +74,9 @@ steps:
     if: the group keeps growing and shrinking
     when: changed == "swings"
     text: >-
-      On Kubernetes, those are `behavior.scaleDown.stabilizationWindowSeconds` and `minReplicas`. Also let a consumer that is
-      stopped close promptly, since nobody reads its partitions until then.
+      On Kubernetes, those are `behavior.scaleDown.stabilizationWindowSeconds` and `minReplicas`. If a KEDA `ScaledObject`
+      owns the HPA, change its `advanced.horizontalPodAutoscalerConfig.behavior` and `minReplicaCount` instead, because KEDA
+      overwrites the HPA. Also let a consumer that is stopped close promptly, since nobody reads its partitions until then.
     verify: *settles
   - id: find-the-added-consumers
     title: Find the code{on_host} that keeps creating consumers like `{client}`
