@@ -67,7 +67,7 @@ func (s *Scheduler) readLogs(ctx context.Context, message slack.Shortcut, pasted
 	case text.Lines == 0 && len(message.Files) > 0:
 		return diagnose.Evidence{}, shownError(richtext.Clean(message.Files[0].Name, 80) + " is empty.")
 	case text.Lines == 0:
-		return diagnose.Evidence{}, shownError("There is no text in this message.")
+		return diagnose.Evidence{}, shownError("I find no log lines in this message.")
 	}
 
 	evidence := logs.Evidence(text, now)

@@ -94,6 +94,7 @@ func (s *intake) interactive(e envelope) (job func(context.Context), id string) 
 			return s.guardJob(from, func(ctx context.Context) { s.handler.OnSubmit(ctx, f) }), f.ID
 		}
 	case slackapi.InteractionTypeMessageAction:
+		p.Message = p.Message.withoutOwnWords(s.home().UserID)
 		if c, ok := decodeShortcut(p); ok {
 			return s.guardJob(from, func(ctx context.Context) { s.handler.OnShortcut(ctx, c) }), c.ID
 		}
@@ -205,7 +206,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	text := extractCommand(m.Text, botUser)
 	return Command{
 		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,
-		Attached: decodeAttached(m.Files, m.Attachments),
+		Attached: decodeAttached(m.Files, m.Attachments, botUser),
 		Question: strings.Contains(closing.FindString(m.Text), "?"), ToOthers: m.mentionsOthers(botUser),
 	}, from, outer.EventID != ""
 }

@@ -43,7 +43,7 @@ func listFiles(shared []sharedFile) []File {
 }
 
 // decodeAttached returns the files and forwards of a mention, nil without any.
-func decodeAttached(files, attachments json.RawMessage) *Attached {
+func decodeAttached(files, attachments json.RawMessage, botUser string) *Attached {
 	// A field of an unexpected type stays empty, and must not cost the mention.
 	var message sharedMessage
 	_ = json.Unmarshal(files, &message.Files)
@@ -54,6 +54,7 @@ func decodeAttached(files, attachments json.RawMessage) *Attached {
 		return nil
 	}
 
+	message = message.withoutOwnWords(botUser)
 	return &Attached{Files: gatherFiles(message), Forwarded: clip(gatherText(message), maxShortcutText)}
 }
 

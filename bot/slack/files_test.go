@@ -117,11 +117,11 @@ func TestRedirectsStayAmongSlacksFileHosts(t *testing.T) {
 }
 
 func TestOddFilesOfAMentionAreKept(t *testing.T) {
-	attached := decodeAttached([]byte(`[{"id":"F1","file_access":"check_file_info"},{"name":"a.log","size":"big"}]`), nil)
+	attached := decodeAttached([]byte(`[{"id":"F1","file_access":"check_file_info"},{"name":"a.log","size":"big"}]`), nil, "UBOT")
 	if attached == nil || len(attached.Files) != 2 || attached.Files[1].Name != "a.log" {
 		t.Errorf("%+v", attached)
 	}
-	if attached := decodeAttached(nil, nil); attached != nil {
+	if attached := decodeAttached(nil, nil, "UBOT"); attached != nil {
 		t.Errorf("a mention without files has %+v", attached)
 	}
 }

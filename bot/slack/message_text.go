@@ -11,12 +11,12 @@ import (
 
 // sharedMessage is the message that a shortcut or a button belongs to.
 type sharedMessage struct {
-	TS, Text    string
-	Subtype     string
-	ThreadTS    string `json:"thread_ts"`
-	Blocks      []json.RawMessage
-	Attachments []attachment
-	Files       []sharedFile
+	TS, Text      string
+	Subtype, User string
+	ThreadTS      string `json:"thread_ts"`
+	Blocks        []json.RawMessage
+	Attachments   []attachment
+	Files         []sharedFile
 }
 
 // attachment is a forwarded message, a link's preview, or a part of an app's message.
@@ -25,12 +25,25 @@ type attachment struct {
 	Blocks                         []json.RawMessage
 	Fields                         []struct{ Value string }
 	Files                          []sharedFile
+	AuthorID                       string `json:"author_id"`
 	// IsForward is false for a preview, even if the link leads to a message.
 	IsForward bool `json:"is_share"`
 	// Originals hold the blocks of a forwarded message.
 	Originals []struct {
 		Message struct{ Blocks []json.RawMessage }
 	} `json:"message_blocks"`
+}
+
+// withoutOwnWords leaves out what the bot itself wrote. A card quotes the log lines to search for, and they would be
+// taken for lines that were found.
+func (m sharedMessage) withoutOwnWords(botUser string) sharedMessage {
+	isBot := func(user string) bool { return user != "" && user == botUser }
+	if isBot(m.User) {
+		return sharedMessage{TS: m.TS, ThreadTS: m.ThreadTS}
+	}
+
+	m.Attachments = slices.DeleteFunc(slices.Clone(m.Attachments), func(a attachment) bool { return isBot(a.AuthorID) })
+	return m
 }
 
 func listForwards(attachments []attachment) []attachment {

@@ -35,7 +35,7 @@ func TestAForwardBringsItsTextAndFilesAndAPreviewDoesNot(t *testing.T) {
 
 	want := []File{{Name: "own.log"}, {Name: "forwarded.log"}}
 
-	attached := decodeAttached([]byte(`[{"name":"own.log"}]`), []byte(attachments))
+	attached := decodeAttached([]byte(`[{"name":"own.log"}]`), []byte(attachments), "UBOT")
 	if attached.Forwarded != "ERROR a & b" || !slices.Equal(attached.Files, want) {
 		t.Errorf("a mention has %+v", attached)
 	}

@@ -13,9 +13,10 @@ import (
 
 // attachment is a forwarded message or a link's preview, as Slack describes it.
 type attachment struct {
-	IsShare bool           `json:"is_share,omitempty"`
-	Text    string         `json:"text,omitempty"`
-	Files   []attachedFile `json:"files,omitempty"`
+	IsShare  bool           `json:"is_share,omitempty"`
+	AuthorID string         `json:"author_id,omitempty"`
+	Text     string         `json:"text,omitempty"`
+	Files    []attachedFile `json:"files,omitempty"`
 }
 
 type attachedFile struct {
@@ -47,13 +48,15 @@ func TestAForwardIsReadAsALog(t *testing.T) {
 	const (
 		conversation = "D0ANNA0001"
 		verdict      = "Group payments lost a consumer: it exceeded"
+		unreadable   = "I find no log lines in this message"
+		botUser      = "U0BOT00001"
 		unknown      = "1 line read; I know no cause in them"
 	)
 
 	cases := map[string]struct {
-		comment, text, file string
-		isPreview           bool
-		want                []string
+		comment, text, file, author string
+		isPreview                   bool
+		want                        []string
 	}{
 		"a line":              {text: pollLine, want: []string{verdict}},
 		"a file":              {file: pollLine, want: []string{verdict}},
@@ -63,9 +66,10 @@ func TestAForwardIsReadAsALog(t *testing.T) {
 		"a line beside":       {comment: pollLine, text: "it happened again", want: []string{verdict}},
 		"a command inside":    {text: "mute orders for 2h", want: []string{unknown}},
 		"a question inside":   {text: "group orders", want: []string{unknown}},
-		"nothing":             {want: []string{"There is no text in this message"}},
-		"nothing, but asked":  {comment: "is this urgent?", want: []string{"There is no text in this message"}},
-		"nothing, and a fear": {comment: "is the cluster down?", want: []string{"There is no text in this message"}},
+		"nothing":             {want: []string{unreadable}},
+		"nothing, but asked":  {comment: "is this urgent?", want: []string{unreadable}},
+		"nothing, and a fear": {comment: "is the cluster down?", want: []string{unreadable}},
+		"the bot's own words": {text: pollLine, author: botUser, want: []string{unreadable}},
 		"a link's preview":    {comment: "status", text: pollLine, file: pollLine, isPreview: true, want: []string{"I am up"}},
 	}
 
@@ -80,7 +84,7 @@ func TestAForwardIsReadAsALog(t *testing.T) {
 
 		for eventType, channel := range map[string]string{"app_mention": slackdouble.DefaultChannel, "message": conversation} {
 			for name, c := range cases {
-				forward := attachment{IsShare: !c.isPreview, Text: c.text}
+				forward := attachment{IsShare: !c.isPreview, Text: c.text, AuthorID: c.author}
 				if c.file != "" {
 					forward.Files = postLog(t, r.Double, c.file)
 				}
@@ -108,6 +112,28 @@ func TestAForwardIsReadAsALog(t *testing.T) {
 					}
 				}
 			}
+		}
+	})
+}
+
+func TestTheBotsOwnCardIsNoLog(t *testing.T) {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewReal(t)
+		r.Up()
+		defer r.Close()
+
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(10 * time.Second)
+
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		if _, err := r.Double.Shortcut(slackdouble.DefaultUser, card.Channel, card.TS, "Diagnose these logs"); err != nil {
+			t.Fatal(err)
+		}
+		bottest.Pass(10 * time.Second)
+
+		thread := r.Double.Thread(card.Channel, card.TS)
+		if answer := thread[len(thread)-1].Text; !strings.Contains(answer, "I find no log lines in this message") {
+			t.Error(answer)
 		}
 	})
 }
