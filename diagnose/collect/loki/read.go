@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -71,7 +70,8 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, awaitLosses func(
 		losses: sync.OnceValue(func() []Loss { return awaitLosses(asking) }),
 	}
 
-	pages := slices.Concat(mapInParallel(l.cfg.Queries, func(template string) []page { return f.ask(asking, template) })...)
+	answers := mapInParallel(l.cfg.Queries, func(template string) []page { return f.ask(asking, template) })
+	pages := slices.Concat(answers...)
 	if len(pages) == 0 {
 		return Result{Reading: failure(diagnose.StatusSkipped, "no log query fits this question: each needs a value that it does not name", "")}
 	}
@@ -82,7 +82,7 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, awaitLosses func(
 
 	text, err := recognise(ctx, pages, logs.Options{Now: q.At, Group: q.Target.Group, Fetched: true})
 
-	reading := judgePages(pages, text)
+	reading := judgeAnswers(answers, text)
 	if err != nil {
 		reading = explainError(err)
 	}
@@ -104,8 +104,9 @@ func (f fetch) isOfNamesake(line entry) bool {
 	return slices.ContainsFunc(f.losses(), hasName) && !slices.ContainsFunc(f.losses(), isItsPod)
 }
 
-// TryQueries runs each query over the span of a usual diagnosis, with a made-up name for each placeholder.
-func (l *Client) TryQueries(ctx context.Context, now time.Time) []diagnose.Reading {
+// TryQueries runs each query over the span of a usual diagnosis, with a made-up name for each placeholder. Such a name
+// finds no lines in any case, so the selector is also compared with the labels that Loki has.
+func (l *Client) TryQueries(ctx context.Context, now time.Time, labels []string) []diagnose.Reading {
 	values := map[string]string{}
 	for _, name := range placeholders {
 		values[name] = "kafka-oncall-check"
@@ -115,6 +116,13 @@ func (l *Client) TryQueries(ctx context.Context, now time.Time) []diagnose.Readi
 		query, _ := bind(template, values)
 		if _, err := l.query(ctx, query, now.Add(-2*logMargin), now, newestFirst); err != nil {
 			return explainError(err)
+		}
+
+		for _, label := range listRequiredLabels(query) {
+			if !slices.Contains(labels, label) {
+				hint := fmt.Sprintf(`correct the name, or if it is structured metadata, filter after the selector: {…} | %s="…"`, label)
+				return failure(diagnose.StatusEmpty, "Loki has no label "+label, hint)
+			}
 		}
 
 		return diagnose.Reading{Status: diagnose.StatusOK}
@@ -198,28 +206,25 @@ func (f fetch) readAround(ctx context.Context, query string, at time.Time) page 
 	return after
 }
 
-// bareSelector matches a query that filters no lines.
-var bareSelector = regexp.MustCompile(`^\s*\{(?:"(?:[^"\\]|\\.)*"|[^"}])*\}\s*$`)
-
 func (f fetch) readSpan(ctx context.Context, query string, from, to time.Time, order direction) page {
 	entries, err := f.query(ctx, query, from, to, order)
 	if err != nil {
 		return page{failure: explainError(err)}
 	}
 
-	return page{query: query, entries: entries, isWhole: bareSelector.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
+	return page{query: query, entries: entries, isWhole: wholeLogQuery.MatchString(query), isCut: len(entries) >= f.cfg.MaxLines}
 }
 
-// recognise reads each origin's lines as one log. A line that several queries found counts once.
+// recognise reads the lines of each container or host as one log. A line that several queries found counts once.
 func recognise(ctx context.Context, pages []page, options logs.Options) (diagnose.LogText, error) {
-	byOrigin := map[string][]entry{}
+	byLog := map[string][]entry{}
 	isWhole := map[entry]bool{}
 	queries := map[entry]string{}
 
 	for _, p := range pages {
 		for _, line := range p.entries {
 			if _, isKnown := isWhole[line]; !isKnown {
-				byOrigin[line.origin] = append(byOrigin[line.origin], line)
+				byLog[line.nameLog()] = append(byLog[line.nameLog()], line)
 				queries[line] = p.query
 			}
 
@@ -233,12 +238,12 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 	// numbered has the entry of each line that the reader counts. One entry may hold a whole stack trace.
 	var numbered []entry
 
-	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
-		lines := byOrigin[origin]
+	for _, name := range slices.Sorted(maps.Keys(byLog)) {
+		lines := byLog[name]
 		slices.SortStableFunc(lines, func(a, b entry) int { return a.at.Compare(b.at) })
 
-		if origin != "" && !slices.ContainsFunc(lines, func(line entry) bool { return !isWhole[line] }) {
-			wholeLogs = append(wholeLogs, origin)
+		if name != "" && !slices.ContainsFunc(lines, func(line entry) bool { return !isWhole[line] }) {
+			wholeLogs = append(wholeLogs, name)
 		}
 
 		// The collector's stamp counts where the line has none of its own.
@@ -254,7 +259,7 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 		if err := ctx.Err(); err != nil {
 			return diagnose.LogText{}, err // nobody waits any more
 		}
-		if err := reader.AddFrom(origin, strings.NewReader(log.String())); err != nil {
+		if err := reader.AddFrom(name, strings.NewReader(log.String())); err != nil {
 			return diagnose.LogText{}, err
 		}
 	}
@@ -270,15 +275,23 @@ func recognise(ctx context.Context, pages []page, options logs.Options) (diagnos
 
 	for _, findings := range [][]diagnose.LogFinding{text.Findings, text.Outline} {
 		for i, finding := range findings {
-			lines := byOrigin[finding.Origin]
+			lines := byLog[finding.Origin]
 			findings[i].OriginIsPod = finding.OriginIsPod || (len(lines) > 0 && lines[0].namespace != "")
+			findings[i].Origin, _, _ = strings.Cut(finding.Origin, containerMark) // the rules know a member by its pod
 		}
 	}
 
 	return text, nil
 }
 
-func judgePages(pages []page, text diagnose.LogText) diagnose.Reading {
+// isEmptyLog reports whether a query found no line although it filters none. Its labels are then probably wrong.
+func (p page) isEmptyLog() bool { return p.isWhole && len(p.entries) == 0 }
+
+// judgeAnswers says how reading went. answers has the pages of each configured query.
+func judgeAnswers(answers [][]page, text diagnose.LogText) diagnose.Reading {
+	emptyLog := slices.IndexFunc(answers, func(pages []page) bool { return slices.ContainsFunc(pages, page.isEmptyLog) })
+
+	pages := slices.Concat(answers...)
 	failed := slices.DeleteFunc(slices.Clone(pages), func(p page) bool { return p.failure.Status == "" })
 
 	switch {
@@ -287,6 +300,14 @@ func judgePages(pages []page, text diagnose.LogText) diagnose.Reading {
 	case len(failed) > 0: // the others' lines still count
 		first := failed[0].failure
 		return failure(diagnose.StatusPartial, fmt.Sprintf("%d of %d queries failed: %s", len(failed), len(pages), first.Error), first.Hint)
+	case emptyLog >= 0:
+		status := diagnose.StatusPartial
+		if text.Lines == 0 {
+			status = diagnose.StatusEmpty
+		}
+
+		const hint = "kafka-oncall check compares its selector with Loki's labels"
+		return failure(status, fmt.Sprintf("Loki has no lines for loki.queries[%d]", emptyLog), hint)
 	case text.Lines == 0:
 		return failure(diagnose.StatusEmpty, "", "the queries match no line; check loki.queries")
 	case text.Dropped > 0 || slices.ContainsFunc(pages, func(p page) bool { return p.isCut }):
