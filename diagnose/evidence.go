@@ -349,7 +349,7 @@ type Schedule struct {
 	RunPauseOnceSeconds    int `json:"run_pause_once_seconds,omitempty"`
 	// Expected is about the wait that is under way, or would begin now. It is zero if none is expected.
 	Expected ExpectedWait `json:"expected,omitzero"`
-	// WaitedUntil is the last sample of an expected wait that isn't a job's or a sink's usual one.
+	// WaitedUntil is the last sample of a wait that was held back, unless that was a job's or a sink's of under an hour.
 	WaitedUntil time.Time `json:"waited_until,omitzero"`
 	// DelaySeconds is how long it was seen to hold each record, as the reader of a delay topic does.
 	DelaySeconds int `json:"delay_seconds,omitempty"`

@@ -98,8 +98,8 @@ const (
 	ForRun WaitKind = "run"
 	// ForStart lasts from the first record to the start of a run, in a pause that mostly had no records.
 	ForStart WaitKind = "start"
-	// AfterEviction is like ForRun, after a run that ended with an eviction. Only a person's word makes it a habit.
-	AfterEviction WaitKind = "eviction"
+	// AfterFailure is like ForRun, after a run that fell short or ended with an eviction. Only a person's word makes it a habit.
+	AfterFailure WaitKind = "failure"
 	// ForCommit is one in which the group's consumers stay, and commit nothing.
 	ForCommit WaitKind = "commit"
 )

@@ -58,6 +58,7 @@ var gatedActions = map[string]gated{
 	"button " + string(richtext.ActionWrongVerdict): {group: mayCorrect},
 	"button " + string(richtext.ActionSilence):      {group: mayMute},
 	"button " + string(richtext.ActionExpected):     {group: mayMute},
+	"button " + string(richtext.ActionWait):         {group: mayMute},
 	"button " + string(richtext.ActionJob):          {group: mayMute},
 	"button " + string(richtext.ActionMore):         {group: everybody},
 	"button " + string(richtext.ActionFiles):        {group: everybody},

@@ -83,6 +83,16 @@ func TestAWaitThatKeepsComingBackIsAHabit(t *testing.T) {
 			}
 		})
 
+		// Each run takes 25 minutes for a day's records.
+		w.kafka.CreateTopic(topicFor("nightly"), 2, 5)
+		nightly := w.kafka.AddGroup("nightly", topicFor("nightly"), 0, 60, time.Now())
+		w.scripts.Go(func() {
+			for _, run := range eachDay(3, 26*hour, 30*minute) {
+				w.sleepUntil(run[0])
+				w.run(nightly, 30*minute)
+			}
+		})
+
 		midnights := eachDay(3, day, 3*minute)
 		midnights[0][1] += minute
 		w.addStallingService("logstash", midnights...)
@@ -113,6 +123,7 @@ func TestAWaitThatKeepsComingBackIsAHabit(t *testing.T) {
 		w.wantText(w.card("off-at-night has no consumers"), "🔴", "for longer than expected", "I expected this wait to end by about 06:0")
 
 		w.wantNoMention("slow-to-catch-up", on(1, 9*hour), forever)
+		w.wantCalm(0, "nightly")
 		w.wantNoMention("logstash", midnights[0][1]+minute, forever)
 
 		w.wantNoMention("on-spot-nodes", 11*hour, 60*hour)

@@ -90,6 +90,11 @@ func (l *scheduleLearner) isCalledExpected(w wait) bool {
 
 // expectByHour takes the longest of the habits that began at about the same time of day.
 func (l *scheduleLearner) expectByHour(w wait) (found expectation) {
+	// If somebody expects a group to wait at any hour, then its other waits of some minutes have no hour either.
+	hasNoHours := slices.ContainsFunc(l.Habits, func(habit ledger.Habit) bool {
+		return habit.Kind == w.kind && l.findAnswer(habit) == ledger.ExpectedAtAnyHour
+	})
+
 	for i, habit := range l.listHabits(w.kind) {
 		answer := l.findAnswer(habit)
 		early, isSameHour := l.compareHours(habit, w.from)
@@ -97,7 +102,8 @@ func (l *scheduleLearner) expectByHour(w wait) (found expectation) {
 		isWeekly := habit.Length > day+measureSlack(day) || (answer == "" && hasLapsed(habit, w.from))
 		isOtherWeekday := w.from.Add(early).UTC().Weekday() != habit.From.UTC().Weekday()
 
-		holdsNow := answer == ledger.ExpectedAtAnyHour || (isSameHour && (!isWeekly || !isOtherWeekday))
+		isOfAnyHour := answer == ledger.ExpectedAtAnyHour || (hasNoHours && habit.Length < time.Hour)
+		holdsNow := isOfAnyHour || (isSameHour && (!isWeekly || !isOtherWeekday))
 		if !isSameHour || early < 0 {
 			early = 0
 		}
@@ -107,7 +113,9 @@ func (l *scheduleLearner) expectByHour(w wait) (found expectation) {
 			continue
 		}
 
-		found.isConfirmed = found.isConfirmed || isConfirmation(answer)
+		if isConfirmation(answer) && due.After(l.last.at) {
+			found.isConfirmed = true
+		}
 		if due.After(found.due) {
 			found = expectation{early + habit.Length, due, diagnose.WaitByHour, i, found.isConfirmed}
 		}
@@ -117,11 +125,13 @@ func (l *scheduleLearner) expectByHour(w wait) (found expectation) {
 }
 
 // hasLapsed reports whether a wait has failed to come daily. It may be a weekly one then, or may have been an outage.
-// One that has repeated may stay away for a long weekend.
+// Any may stay away for the weekend after a Friday, and one that has repeated for a long weekend.
 func hasLapsed(habit ledger.Habit, now time.Time) bool {
 	longestGap := day + day/2
 	if habit.Times > 1 {
 		longestGap += weekend + day
+	} else if habit.Last.UTC().Weekday() == time.Friday {
+		longestGap += weekend
 	}
 	return now.Sub(habit.Last) > longestGap
 }
@@ -280,7 +290,7 @@ func (l *scheduleLearner) learn(w wait) {
 	switch like := l.findLike(ended); {
 	case like != nil && !ended.WasAttended && !isAnswered:
 		l.repeat(like, ended)
-	case w.kind == ledger.AfterEviction && !isAnswered:
+	case w.kind == ledger.AfterFailure && !isAnswered:
 	case ended.OutlastsWork || ended.WasExcused || w.wasOutage || isAnswered:
 		l.addHabit(ended)
 	}

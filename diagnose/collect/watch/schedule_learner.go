@@ -102,10 +102,6 @@ func (l *scheduleLearner) findWait() (wait, expectation) {
 	}
 
 	pause := l.describePause()
-	if l.Failed {
-		return pause, expectation{}
-	}
-
 	start, byRun := l.describeWaitForStart(pause), l.expect(pause)
 	if byStart := l.expect(start); byStart.due.After(byRun.due) && !l.runs.waitingSince.IsZero() && pause.kind == ledger.ForRun {
 		return start, byStart
@@ -115,19 +111,20 @@ func (l *scheduleLearner) findWait() (wait, expectation) {
 
 // noteHeldBack notes that the wait under way mentions nobody, and marks the habit to which it owes that.
 func (l *scheduleLearner) noteHeldBack() {
-	if len(l.Habits)+len(l.answers) == 0 || l.last.lag() == 0 {
+	if l.last.lag() == 0 {
 		return
 	}
 
 	present, expected := l.findWait()
-	if l.last.at.Sub(present.from) < timeline.MinStallTimeout || !expected.due.After(l.last.at) {
-		return
-	}
+	length := l.last.at.Sub(present.from)
+	isHeld := length >= timeline.MinStallTimeout && expected.due.After(l.last.at)
 
-	if expected.basis != diagnose.WaitUsual {
+	// A job or sink with short waits must still be able to fall behind.
+	if (isHeld && expected.basis != diagnose.WaitUsual) || (length >= longRun && (isHeld || present.isExcused)) {
 		l.waitedUntil = l.last.at
 	}
-	if !expected.isConfirmed {
+
+	if isHeld && !expected.isConfirmed {
 		held := l.Habits[expected.habit]
 		l.changeHabits(func(habit *ledger.Habit) { habit.HasHeldBack = habit.HasHeldBack || *habit == held })
 	}
@@ -201,10 +198,8 @@ func (l *scheduleLearner) addExpectations(schedule *diagnose.Schedule) {
 
 	present, expected := l.findWait()
 	pause := expected
-	if present.hasReaders() && !l.Failed {
+	if present.hasReaders() {
 		pause = l.expectUsual(l.describePause())
-	} else if present.hasReaders() {
-		pause = expectation{}
 	}
 
 	schedule.RunPauseSeconds, schedule.RunPauseOnceSeconds = split(pause)

@@ -171,6 +171,9 @@ func TestHowLongAWaitMayLast(t *testing.T) {
 		"a weekend off, and then a Friday":  {up(4*day+9*hour) + down(62*hour) + up(4*day+10*hour) + "..", 63 * hour},
 		"a wait that grows each night":      {up(hour) + down(40*time.Minute) + up(day-40*time.Minute) + down(55*time.Minute) + up(day-55*time.Minute) + "..", hour},
 
+		"a Friday's wait, on Monday":   {up(4*day) + down(hour) + up(3*day-hour) + "..", hour + hour/2},
+		"a Monday's wait, on Thursday": {up(hour) + down(hour) + up(3*day-hour) + "..", 0},
+
 		"a second short stall":            {up(hour) + stall(4) + up(2*hour) + "mm", 0},
 		"a third short stall":             {up(hour) + strings.Repeat(stall(4)+up(2*hour), 2) + "mm", shortWait},
 		"stalls of around ten minutes":    {up(hour) + stall(7) + up(2*hour) + stall(13) + up(2*hour) + "mm", shortWait},

@@ -77,8 +77,7 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 	haveRecordsWaited := !l.runs.waitingSince.IsZero() && l.runs.waitingSince.Before(l.last.at)
 	startsOnDemand := !haveRecordsWaited && length >= timeline.OutageWait && sample.due() > l.Committed
 
-	isUnscheduled := l.Failed || sample.planned
-	teaches := haveRecordsWaited && length >= timeline.MinStallTimeout && !isUnscheduled
+	teaches := haveRecordsWaited && length >= timeline.MinStallTimeout && !sample.planned
 
 	// A job that exits without a LeaveGroup seems to be evicted too, so its pauses must still be able to show it.
 	mayHaveExited := l.LastRun < offsetstopic.DefaultWindow && length < night
@@ -110,7 +109,7 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 // listWaitsOfPause returns what a pause teaches. If it mostly had no records, then they may have started the run, as they
 // do for a pool that scales from zero. Its own length counts then only if it is as long as the last one.
 func (l *scheduleLearner) listWaitsOfPause(pause wait) (waits []wait) {
-	if pause.kind == ledger.AfterEviction {
+	if pause.kind == ledger.AfterFailure {
 		return []wait{pause}
 	}
 
@@ -149,8 +148,8 @@ func (l *scheduleLearner) describeWaitForStart(pause wait) wait {
 
 // describePause returns the wait without members that is under way, or else one that begins now.
 func (l *scheduleLearner) describePause() wait {
-	if l.endedWithEviction() {
-		return wait{kind: ledger.AfterEviction, from: l.findEndOfRun(), worked: math.MaxInt64}
+	if l.Failed || l.endedWithEviction() {
+		return wait{kind: ledger.AfterFailure, from: l.findEndOfRun(), worked: math.MaxInt64}
 	}
 	if l.runs.isAfterFirstRun { // a new job's first run has the whole topic to read, so its length says nothing
 		return wait{kind: ledger.ForRun, from: l.findEndOfRun(), isExcused: true}
