@@ -223,6 +223,7 @@ func (r *Real) SayUrgency(u diagnose.Urgency) {
 		o.Say = func(context.Context, diagnose.Request) (diagnose.Diagnosis, error) {
 			d := NewDiagnosis(diagnose.ProcessGone, diagnose.Confirmed)
 			d.Findings[0].Urgency, d.Findings[0].Headline = u, fmt.Sprintf("%d records wait", time.Now().Unix()/60)
+			d.Findings[0].Summary = d.Findings[0].Headline + "." // a card keeps the headline of an eviction
 			return d, nil
 		}
 	})
