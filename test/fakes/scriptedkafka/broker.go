@@ -155,7 +155,7 @@ func (c *Cluster) answer(req kmsg.Request, broker int32) kmsg.Response {
 	case *kmsg.ListGroupsRequest:
 		resp := &kmsg.ListGroupsResponse{Groups: make([]kmsg.ListGroupsResponseGroup, 0, len(c.groups))}
 		for id, g := range c.groups {
-			if !g.isHidden() && !g.isDenied() {
+			if !g.isHidden() && !g.isDenied() && !g.isUnloaded() {
 				resp.Groups = append(resp.Groups, kmsg.ListGroupsResponseGroup{Group: id, ProtocolType: g.protocolType(), GroupState: g.state(), GroupType: string(g.protocol)})
 			}
 		}
@@ -218,7 +218,7 @@ func (c *Cluster) describeGroups(req *kmsg.DescribeGroupsRequest) kmsg.Response 
 		out := &resp.Groups[i]
 		out.Group, out.State = id, "Dead"
 		g := c.groups[id]
-		if g != nil && g.isDenied() { // whatever its protocol: the authorizer comes first
+		if g != nil && (g.isDenied() || g.isUnloaded()) { // whatever its protocol: both are checked first
 			out.ErrorCode = g.refusal
 			continue
 		}

@@ -113,6 +113,9 @@ func (c *Cluster) commitGroups(phase int, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, g := range c.groups {
+		if g.isUnloaded() {
+			continue
+		}
 		if g.phase == phase && len(g.members) > 0 {
 			g.commit(now)
 		}

@@ -82,7 +82,7 @@ func (c *Cluster) HideEmptyGroups() { c.change(func() { c.hidesEmpty = true }) }
 func (c *Cluster) HideHosts() { c.change(func() { c.hidesHosts = true }) }
 
 // Refuse answers requests about the group with an error, and with nil no longer. A group that may not be described
-// isn't listed either.
+// isn't listed either. Nor is one that gets NOT_COORDINATOR, as from a Kafka 4 broker that failed to load its partition.
 func (g *Group) Refuse(with *kerr.Error) {
 	g.c.change(func() {
 		if g.refusal = 0; with != nil {
@@ -103,6 +103,8 @@ func (c *Cluster) RefuseOffsets(topic string, with *kerr.Error) {
 }
 
 func (g *Group) isDenied() bool { return g.refusal == kerr.GroupAuthorizationFailed.Code }
+
+func (g *Group) isUnloaded() bool { return g.refusal == kerr.NotCoordinator.Code }
 
 func (g *Group) isHidden() bool { return g.c.hidesEmpty && len(g.members) == 0 }
 
