@@ -24,7 +24,7 @@ type Basics struct {
 	HeldUp *HeldUpGroups `json:"held_up,omitempty"`
 	// Silent are brokers that the cluster lists and that don't answer at their advertised address.
 	Silent []SilentBroker `json:"silent,omitempty"`
-	// NoCoordinator is set where the group asked about, or every group, has no coordinator.
+	// NoCoordinator is set where the group asked about has no coordinator, or without one, where other groups have none.
 	NoCoordinator *MissingCoordinator `json:"no_coordinator,omitempty"`
 	// Partitions sums up all partitions of the cluster.
 	Partitions Partitions `json:"partitions,omitzero"`
@@ -143,16 +143,21 @@ type MissingCoordinator struct {
 	// Replicas is offsets.topic.replication.factor, where it exceeds the number of Brokers.
 	Replicas int `json:"replicas,omitempty"`
 	Brokers  int `json:"brokers,omitempty"`
+	// Leader leads Partition and answers NOT_COORDINATOR. Where an ACL hides the topic it is nil, and every broker answers so.
+	Leader *int32 `json:"leader,omitempty"`
+	// RefusedSeconds is the time from the first to the last of these answers in a row, 0 for a single one.
+	RefusedSeconds int `json:"refused_seconds,omitempty"`
 }
 
 // CoordinatorReason is one way of having no coordinator.
 type CoordinatorReason string
 
 // The group's partition of __consumer_offsets has no leader, its leader doesn't serve it
-// yet, or the topic can't be created.
+// yet, its leader answers NOT_COORDINATOR, or the topic can't be created.
 const (
 	CoordinatorLeaderless CoordinatorReason = "leaderless"
 	CoordinatorLoading    CoordinatorReason = "loading"
+	CoordinatorRefusing   CoordinatorReason = "refusing"
 	CoordinatorUncreated  CoordinatorReason = "uncreated"
 )
 

@@ -54,7 +54,7 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, state incident.State, grou
 		title := "An outage of the brokers holds up " +
 			say.Fitting(len(names), "group ", "groups ") + say.Some(names, len(names))
 		message := b.describeForOthers(ctx, state, channel, title,
-			"A partition's leader or the group's coordinator is offline, so restarting the consumers won't help. I will say here when it is over.")
+			"A partition's leader or the group's coordinator is unavailable, so restarting the consumers won't help. I will say here when it is over.")
 		b.PostToChannel(channel, message)
 	}
 

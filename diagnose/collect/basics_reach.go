@@ -74,6 +74,9 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 	if c.kafkaDown() || c.q.past || c.sweep.Sweep == nil {
 		return nil
 	}
+	if refusing := c.findRefusingCoordinator(); refusing != nil {
+		return refusing
+	}
 	if c.topo.Topics[cluster.OffsetsTopic] == nil {
 		return c.checkOffsetsReplicas()
 	}
@@ -92,6 +95,33 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 	}
 
 	return nil
+}
+
+// findRefusingCoordinator returns the longest refusal that concerns the question, nil without any.
+func (c *collection) findRefusingCoordinator() *diagnose.MissingCoordinator {
+	target := c.q.Target
+	var longest *diagnose.MissingCoordinator
+
+	for _, group := range slices.Sorted(maps.Keys(c.sweep.Refused)) {
+		refusal := c.sweep.Refused[group]
+		isOfOtherGroup := target.Group != "" && target.Group != group
+		isOfOtherBroker := target.Group == "" && target.Broker != nil && *target.Broker != refusal.Leader
+		if isOfOtherGroup || isOfOtherBroker {
+			continue
+		}
+
+		seconds := int(refusal.Last.Sub(refusal.First).Seconds())
+		if longest != nil && seconds <= longest.RefusedSeconds {
+			continue
+		}
+
+		longest = &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorRefusing, Partition: refusal.Partition, RefusedSeconds: seconds}
+		if refusal.Leader >= 0 {
+			longest.Leader = &refusal.Leader
+		}
+	}
+
+	return longest
 }
 
 // checkOffsetsReplicas finds a cluster too small to create __consumer_offsets. Where a group

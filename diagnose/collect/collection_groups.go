@@ -284,6 +284,11 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 		}
 	}
 
+	if refusal, isRefused := c.sweep.Refused[id]; isRefused {
+		return diagnose.Reading{Status: diagnose.StatusFailed, AsOf: refusal.Last, Source: sweep.SrcDescribe,
+			Error: "its coordinator answers NOT_COORDINATOR"}
+	}
+
 	partition, broker, ok := cluster.FindOffsetsPartition(c.topo, id)
 	if c.topo.Topics[cluster.OffsetsTopic] != nil && broker < 0 {
 		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
@@ -300,7 +305,8 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
 		// hides which broker that is, it may be one that is offline or didn't list its groups.
-		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
+		_, isUndecided := c.sweep.Undecided[id]
+		askedCoordinator := ok && (isUndecided || !errors.Is(err, kerr.NotCoordinator))
 		if f := readkafka.NewFailure(err, sweep.NeedGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
 			return f.Reading(sweep.SrcDescribe, c.now())
 		}

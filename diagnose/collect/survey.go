@@ -62,6 +62,13 @@ func (c *collection) lostMembers(id string) bool {
 // chooseSuspects picks the groups that their lag doesn't clear, those with members first.
 func (c *collection) chooseSuspects(all []string) choice {
 	c.survey.Groups = len(all)
+	for id := range c.sweep.Refused { // no list has them
+		if !c.ignores(id) {
+			c.survey.Groups++
+			c.survey.Unjudged++
+		}
+	}
+
 	var ids []string
 	for _, id := range all {
 		switch g := c.sweep.Groups[id]; {

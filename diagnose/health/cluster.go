@@ -3,6 +3,7 @@ package health
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -129,16 +130,29 @@ func measureCoordinators(f *facts.Facts) []diagnose.Sign {
 	})
 
 	if missing := f.Evidence.Basics.NoCoordinator; missing != nil && len(leaderless) == 0 {
-		return countSign(diagnose.SignNoCoordinator, CoordinatorUrgency(*missing), 1)
+		return countSign(diagnose.SignNoCoordinator, CoordinatorUrgency(f, *missing), 1)
 	}
 
 	return partitionSign(f, diagnose.SignNoCoordinator, diagnose.ActNow, len(leaderless), leaderless)
 }
 
-// CoordinatorUrgency is lower for a coordinator that is loading: every broker restart has
-// such a moment.
-func CoordinatorUrgency(missing diagnose.MissingCoordinator) diagnose.Urgency {
-	if missing.Reason == diagnose.CoordinatorLoading {
+// LongestHandover is how long a partition's leader may answer NOT_COORDINATOR. In a change of leader it does so only
+// until it has applied the new metadata. While it loads the partition, it answers COORDINATOR_LOAD_IN_PROGRESS.
+const LongestHandover = time.Minute
+
+// MayBeHandover reports whether a refusal is still too short to tell a failed coordinator from a change of leader.
+func MayBeHandover(missing diagnose.MissingCoordinator) bool {
+	refused := time.Duration(missing.RefusedSeconds) * time.Second
+	return missing.Reason == diagnose.CoordinatorRefusing && refused < LongestHandover
+}
+
+// CoordinatorUrgency is lower for a coordinator that is loading or may be moving: every broker restart has such a
+// moment. Without a watcher nobody asks again, and one refusal may as well be an old outage.
+func CoordinatorUrgency(f *facts.Facts, missing diagnose.MissingCoordinator) diagnose.Urgency {
+	switch {
+	case MayBeHandover(missing) && !f.Evidence.Watcher.Usable():
+		return diagnose.UrgencyUnknown
+	case MayBeHandover(missing), missing.Reason == diagnose.CoordinatorLoading:
 		return diagnose.CanWait
 	}
 

@@ -38,7 +38,7 @@ var detection = map[diagnose.Class]string{
 	"login-failed":          "Logins keep failing on a broker, or began to fail just as a group's trouble began. A failed login in a log counts too.",
 	"misrouted-sessions":    "Brokers get requests that were meant for another broker. They answer with `NOT_LEADER_OR_FOLLOWER` or `FETCH_SESSION_ID_NOT_FOUND`. The bot first rules out the usual reasons: an election, a restart or a full cache.",
 	"near-eviction":         "A consumer's own metrics show a poll of over half of `max.poll.interval.ms`, or a GC pause of over a third of the session timeout. Garbage collection counts as one pause only if a poll was held up as long, and the process missed a scrape or collected little before and after. The bot checks this when you ask or an alert fires, and opens no thread for it by itself.",
-	"no-coordinator":        "The group's partition of `__consumer_offsets` has no leader, or there are too few brokers to create that topic.",
+	"no-coordinator":        "The group's partition of `__consumer_offsets` has no leader, or its leader has answered `NOT_COORDINATOR` for a minute, or there are too few brokers to create that topic. A single `NOT_COORDINATOR` is provisional, because a change of leader looks the same.",
 	"offset-out-of-range":   "The group's committed offset lies before the partition's first record or after its last, and doesn't move.",
 	"offset-rewound":        "The group committed an offset well below its previous one.",
 	"open-transaction":      "The group's committed offset stays at the partition's last stable offset, although more records follow. The bot waits at least 2 minutes before it reports this, because a healthy transaction also holds consumers back for a moment.",

@@ -50,6 +50,8 @@ type Sweep struct {
 	Groups             map[string]*Group
 	// Undecided are expected groups that are neither listed nor known to be deleted, with the answer that they got.
 	Undecided map[string]diagnose.Reading
+	// Refused are the groups whose coordinator answers NOT_COORDINATOR, whether this sweep expected them or an earlier one.
+	Refused map[string]Refusal
 	// Ends are those of the partitions that groups commit to; nil where lag was not read.
 	Ends map[diagnose.TopicPartition]int64
 	// EndsAsked are those partitions, answered or not, and EndsAt is when they were read.

@@ -21,13 +21,14 @@ type Sweeper struct {
 	client *cluster.Client
 	// polled outlasts a diagnosis, which is too short for groups that commit rarely.
 	polled *polledCommits
-	// silences also outlast a diagnosis: the first cannot know when a silence began.
+	// silences and refusals also outlast a diagnosis: the first cannot know when one began.
 	silences *silences
+	refusals *refusals
 }
 
 // NewSweeper sends no request.
 func NewSweeper(c *cluster.Client) *Sweeper {
-	return &Sweeper{client: c, polled: &polledCommits{}, silences: &silences{}}
+	return &Sweeper{client: c, polled: &polledCommits{}, silences: &silences{}, refusals: &refusals{byGroup: map[string]Refusal{}}}
 }
 
 // SweepAll reads topology and groups. With a topology that is still known from
@@ -101,6 +102,8 @@ func (sw *Sweeper) finish(ctx context.Context, s *Sweep, want Want, now func() t
 	}
 
 	sw.findUnlisted(ctx, s, want.Expected, now)
+	sw.findRefusals(ctx, s, now)
+
 	if want.Offsets != nil {
 		sw.readLag(ctx, s, want, now)
 		return

@@ -30,6 +30,8 @@ type watchedBrokers struct {
 
 	// failed are the brokers that did not list their groups in the last round.
 	failed map[int32]diagnose.Reading
+	// refused counts the groups whose coordinator answered NOT_COORDINATOR in the last round.
+	refused int
 	// roundFailed is why the last round got no metadata, "" if it did.
 	roundFailed diagnose.GapReason
 	logins      loginLog
@@ -77,6 +79,7 @@ type watchedBasics struct {
 func (bs *watchedBrokers) noteSweep(swept *sweep.Sweep, now time.Time) (complete bool) {
 	bs.lastTopo = swept.Topology
 	bs.isrs = bs.isrs.Add(swept.Topology)
+	bs.refused = len(swept.Refused)
 
 	bs.rememberBrokers(swept, now)
 	complete = bs.noteAnswers(swept, now)

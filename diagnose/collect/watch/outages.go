@@ -32,7 +32,7 @@ func (bs *watchedBrokers) followOutages(swept *sweep.Sweep, groups map[string]*w
 	leaderless := findLeaderless(swept)
 
 	// On a sound cluster without earlier outages there is no need to go through the groups.
-	if swept == nil || len(bs.failed)+len(leaderless)+len(outages.byGroup) > 0 {
+	if swept == nil || len(bs.failed)+bs.refused+len(leaderless)+len(outages.byGroup) > 0 {
 		for id, group := range groups {
 			outage, isOut := bs.findOutage(swept, group, leaderless)
 
@@ -79,7 +79,8 @@ func (bs *watchedBrokers) findOutage(
 	}
 
 	offsetsPartition, _, hasLeader := cluster.FindOffsetsPartition(swept.Topology, group.id)
-	lacksCoordinator := offsetsPartition >= 0 && !hasLeader
+	_, isRefused := swept.Refused[group.id]
+	lacksCoordinator := isRefused || (offsetsPartition >= 0 && !hasLeader)
 
 	if isUnanswered(bs.failed[group.coordinator].Status) || lacksCoordinator {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCoordinator, Broker: group.coordinator}, true

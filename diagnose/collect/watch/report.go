@@ -1,6 +1,8 @@
 package watch
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -66,6 +68,11 @@ func (w *Watcher) RestoreSchedules(schedules []ledger.Schedule) {
 	defer w.mu.Unlock()
 
 	w.groups.restoreSchedules(schedules)
+
+	// A coordinator may have failed before this start, and then no list has its groups.
+	if sweeper := w.poller.sweeper; sweeper != nil {
+		sweeper.CheckCoordinators(slices.Collect(maps.Keys(w.groups.schedules)))
+	}
 }
 
 // NoteLostMember takes what a diagnosis has found: a member was evicted, or only fell silent before it was dropped.

@@ -215,7 +215,7 @@ func (w *Watcher) noteSweep(swept *sweep.Sweep) []judgement {
 	defer w.mu.Unlock()
 
 	complete := w.brokers.noteSweep(swept, now)
-	w.poller.staleTopo = len(w.brokers.failed) > 0
+	w.poller.staleTopo = len(w.brokers.failed)+w.brokers.refused > 0
 
 	due, missesGroup := w.groups.noteSweep(swept, complete, now)
 	if missesGroup {

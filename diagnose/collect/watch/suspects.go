@@ -271,7 +271,7 @@ func (bs *watchedBrokers) suspectsCluster(now time.Time) bool {
 		return false
 	}
 
-	faults := len(basics.absent) + len(bs.failed) + basics.partitions.Leaderless + basics.partitions.UnderReplicated
+	faults := len(basics.absent) + len(bs.failed) + bs.refused + basics.partitions.Leaderless + basics.partitions.UnderReplicated
 	lacksController := basics.controllers.OK() && basics.controllers.Leader < 0
 
 	return !basics.reachable || faults > 0 || lacksController
