@@ -305,6 +305,13 @@ var requestRows = []*Cause{
 			"kafkajsgroupcoordinatornotfound",
 		},
 	}, {
+		ID: "coordinator-load-failed", Class: diagnose.NoCoordinator, Urgency: diagnose.ActNow,
+		Headline: "A broker failed to load a partition of __consumer_offsets",
+		Means:    "While it leads that partition, its groups get NOT_COORDINATOR and can neither join nor commit. Restarting consumers doesn't help.",
+		Check:    "the exception in that line, and move that partition's leadership to another replica",
+		// A load also fails when the partition moves away or the broker stops.
+		Lines: []string{"failed to load metadata from __consumer_offsets !~ NotLeaderOrFollower|loader is closed"},
+	}, {
 		ID: "transactions-unavailable", Class: diagnose.NoCoordinator, Urgency: diagnose.ActNow,
 		Headline: "A producer can't initialize transactions",
 		Means:    "No transaction coordinator answers. By default __transaction_state needs three brokers.",

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"cmp"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -70,6 +71,11 @@ func (r *Reader) fill(f *diagnose.LogFinding, p *pattern, text string) (reason s
 	if n, err := strconv.ParseInt(cmp.Or(named["node"], first(nodeForms, text)), 10, 32); err == nil && n >= 0 {
 		id := int32(n)
 		f.Node = &id
+	}
+
+	// A Java client gives the connection to its coordinator the largest int minus the broker's id.
+	if n, err := strconv.ParseInt(named["coordinator"], 10, 32); err == nil && n > math.MaxInt32/2 {
+		f.Node = new(math.MaxInt32 - int32(n))
 	}
 
 	if n, err := strconv.ParseFloat(named["n"], 64); err == nil && n >= 0 && n < 1e15 {

@@ -400,7 +400,7 @@ func javaRoutinePatterns() []pattern {
 		p(diagnose.LogRejoin, java, "revoke previously assigned partitions", ""),
 		p(diagnose.LogRejoin, java, "(re-)joining group", ""),
 		p(diagnose.LogRejoin, java, "request joining group due to", `due to: (?P<detail>.*)`),
-		p(diagnose.LogCoordinatorFound, java, "discovered group coordinator", ""),
+		p(diagnose.LogCoordinatorFound, java, "discovered group coordinator", `(?i)group coordinator(?:.*\(id: (?P<coordinator>\d+))?`),
 		p(diagnose.LogJoined, java, "successfully joined group with generation", ""),
 		p(diagnose.LogJoined, java, "adding newly assigned partitions", ""),
 		p(diagnose.LogJoined, java, "setting newly assigned partitions", ""),
@@ -420,6 +420,7 @@ func clientPatterns() []pattern {
 		p(diagnose.LogSessionTimedOut, rdkafka, "consumer group session timed out", `after (?P<n>\d+) ?ms(?:.*\(broker (?P<node>-?\d+)(?:, last error was (?P<detail>[^)]*)\))?)?`),
 		p(diagnose.LogFenced, rdkafka, "static consumer fenced by other consumer", ""),
 		p(diagnose.LogMemberLeft, rdkafka, "leave (in state", `Group "(?P<group>[^"]+)": (?P<detail>leave)`),
+		p(diagnose.LogCoordinatorFound, rdkafka, "|cgrpcoord|", `Group "(?P<group>[^"]+)" coordinator is \S+ id (?P<node>\d+)`),
 		p(diagnose.LogHeartbeatOK, rdkafka, "|heartbeat|", `Heartbeat for group "(?P<group>[^"]+)"`),
 
 		// kafka-python and aiokafka.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -262,6 +263,14 @@ var groupRules = []rule{
 		headline: "A consumer didn't rejoin within the rebalance timeout",
 		says:     "It wasn't silent: its heartbeats were answered with REBALANCE_IN_PROGRESS until it was evicted. A handler or revoke callback kept it from rejoining.",
 		decides:  "what its handler was doing then, and the time per batch against its rebalance timeout (in Java and librdkafka, max.poll.interval.ms)", facts: useOwnStep,
+	},
+	{
+		class: diagnose.NoCoordinator, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogCoordinatorFound},
+		when: Scope.isRefusedByItsCoordinator, recurs: true,
+		headline: "A group's coordinator keeps refusing it", urgency: diagnose.ActNow,
+		says:    "A client got NOT_COORDINATOR {n} times in {time}, although every lookup named {where}. Its group can neither join nor commit.",
+		decides: "whether that broker has failed to load the group's partition of __consumer_offsets",
+		facts:   func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactText("refusal", "lasting")} },
 	},
 	{
 		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogCoordinatorLost}, without: reasons, stalls: true,
@@ -577,6 +586,21 @@ func (c Scope) keepsAskingWrongCoordinator() bool {
 	firstLoss, _ := c.findTimeSpan(LossKinds...)
 
 	return c.countLines(diagnose.LogNotCoordinator) >= 2 && !c.JoinedBetween(lastError, firstLoss)
+}
+
+// isRefusedByItsCoordinator reports whether NOT_COORDINATOR has outlasted a change of leader, while the client's lookups
+// kept naming one broker. In a roll of the brokers they name different ones, or the client gets through in between.
+func (c Scope) isRefusedByItsCoordinator() bool {
+	const fewestTries = 3
+
+	first, last := c.findTimeSpan(diagnose.LogNotCoordinator)
+	hasLasted := c.countLines(diagnose.LogNotCoordinator) >= fewestTries && last.Sub(first) >= health.LongestHandover
+	isOver := c.S.E.LogText.To.Sub(last) > staleAfter
+
+	since := c.Where(func(line diagnose.LogFinding) bool { return line.Last.After(first) })
+	namesOneBroker := since.countLines(diagnose.LogCoordinatorFound) >= fewestTries && len(since.listBrokerIDs(diagnose.LogCoordinatorFound)) == 1
+
+	return hasLasted && !isOver && namesOneBroker && !since.Has(diagnose.LogJoined, diagnose.LogSynced)
 }
 
 // keepsLosingCoordinator: one client lost it more often than a restart explains, and never joined after that.
