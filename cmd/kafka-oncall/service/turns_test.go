@@ -46,6 +46,7 @@ func startLoad(t *testing.T, suspects []watch.Suspect, draw func() time.Duration
 	}
 	x.coverage = func() diagnose.Coverage { return diagnose.Coverage{Groups: diagnose.Census{Judged: 5000}} }
 	x.collect, x.recall = x.collectSlowly, func(q diagnose.Request) (diagnose.Evidence, bool) { return makeStopped(q), true }
+	x.noteOutage = func(string, time.Time) {}
 	var running sync.WaitGroup
 	running.Go(func() { x.run(t.Context()) })
 	t.Cleanup(running.Wait)

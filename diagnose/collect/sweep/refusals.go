@@ -23,7 +23,7 @@ const refusalGap = 2 * time.Minute
 // Refusal is a group's coordinator answering NOT_COORDINATOR.
 type Refusal struct {
 	// Partition is the group's partition of __consumer_offsets, and Leader leads it. Both are -1 where an ACL hides that
-	// topic. Then every broker has refused.
+	// topic.
 	Partition, Leader int32
 	// First and Last are the first and the latest of these answers in a row.
 	First, Last time.Time
@@ -83,10 +83,10 @@ func (s *Sweep) listPossibleCoordinators(group string) []int32 {
 	switch {
 	case s.Groups[group] != nil:
 		return nil
+	case (hasLeader || isTopicHidden) && len(s.Topology.Absent) == 0: // other implementations hash a group to another leader
+		return s.Topology.BrokerIDs()
 	case hasLeader:
 		return []int32{leader}
-	case isTopicHidden && len(s.Topology.Absent) == 0:
-		return s.Topology.BrokerIDs()
 	}
 
 	return nil
