@@ -22,7 +22,7 @@ func MeasurePresent(f *facts.Facts, group *diagnose.Group) GroupStatus {
 		now.Lag = addTrend(MeasureLag(groupTimeline), groupHealth)
 	}
 
-	lastCommit := findLastCommit(f, group)
+	lastCommit := findLastCommit(group)
 	state, _ := diagnose.LatestState(group)
 	shouldCommit := len(state.Members) > 0 || groupHealth.State == diagnose.Unhealthy
 
@@ -47,7 +47,7 @@ func MeasurePresent(f *facts.Facts, group *diagnose.Group) GroupStatus {
 // FindStallAcross returns the stall of a group that has committed nothing since before a moment, while records wait. A
 // loop of evictions with short timers stops a group long before health calls that a stall.
 func FindStallAcross(f *facts.Facts, group *diagnose.Group, at time.Time) (_ StallStatus, found bool) {
-	lastCommit := findLastCommit(f, group)
+	lastCommit := findLastCommit(group)
 	hasRecordsWaiting := timeline.Of(f, group).CountUnread() > 0
 
 	return StallStatus{Since: lastCommit}, !lastCommit.IsZero() && lastCommit.Before(at) && hasRecordsWaiting
@@ -79,7 +79,7 @@ func addTrend(lag LagStatus, groupHealth diagnose.Health) LagStatus {
 }
 
 // findLastCommit returns when any offset of the group last moved; zero if that is unknown.
-func findLastCommit(f *facts.Facts, group *diagnose.Group) (at time.Time) {
+func findLastCommit(group *diagnose.Group) (at time.Time) {
 	for _, partition := range group.Progress.Partitions {
 		at = timeline.Later(at, partition.Still)
 	}
@@ -89,15 +89,7 @@ func findLastCommit(f *facts.Facts, group *diagnose.Group) (at time.Time) {
 		return at
 	}
 
-	for i := len(group.Lag) - 1; i > 0 && group.Lag[i-1].At.After(at); i-- {
-		before, after := group.Lag[i-1], group.Lag[i]
-		isComparable := before.Hidden == after.Hidden && after.At.Sub(before.At) < timeline.MinStallTimeout
-		if isComparable && after.CommittedTotal > before.CommittedTotal {
-			return after.At
-		}
-	}
-
-	return at
+	return timeline.Later(at, timeline.FindSampledCommit(group, at))
 }
 
 // findStallWithoutSign finds records that have waited through a rebalance. Health gives each new owner time for its first

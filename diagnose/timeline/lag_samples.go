@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -51,4 +52,31 @@ func measureRatesBetween(from, to diagnose.LagPoint) Rates {
 		Written: float64(to.EndTotal-from.EndTotal) / seconds,
 		Read:    float64(to.CommittedTotal-from.CommittedTotal) / seconds,
 	}
+}
+
+// FindSampledCommit returns the last sample that shows a commit after a moment, and zero without any.
+func FindSampledCommit(group *diagnose.Group, since time.Time) time.Time {
+	for i := len(group.Lag) - 1; i > 0 && group.Lag[i-1].At.After(since); i-- {
+		before, after := group.Lag[i-1], group.Lag[i]
+		isComparable := before.Hidden == after.Hidden && after.At.Sub(before.At) < MinStallTimeout
+		if isComparable && after.CommittedTotal > before.CommittedTotal {
+			return after.At
+		}
+	}
+	return time.Time{}
+}
+
+// CountCommitted returns how many records the group has committed between the two samples around a span, and their times.
+// It is zero if there are no such samples.
+func (t *Timeline) CountCommitted(span Span) (records int64, sampled Span) {
+	next := slices.IndexFunc(t.group.Lag, func(sample diagnose.LagPoint) bool { return !sample.At.Before(span.To) })
+	if next <= 0 {
+		return 0, Span{}
+	}
+
+	before, after := diagnose.FindLag(t.group, span.From), t.group.Lag[next]
+	if !areContinuous(before, after) {
+		return 0, Span{}
+	}
+	return after.CommittedTotal - before.CommittedTotal, Span{From: before.At, To: after.At}
 }

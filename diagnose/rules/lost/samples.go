@@ -111,24 +111,21 @@ func (g *Group) findSamples(d Departure) []diagnose.OffsetSample {
 // addLastCommit adds what a job has committed as it closed, after its last sample. The group's sums show that if it stayed
 // empty. A service's last commit shows no close, because aiokafka commits after an eviction too.
 func (g *Group) addLastCommit(d Departure, samples []diagnose.OffsetSample) []diagnose.OffsetSample {
-	next := slices.IndexFunc(g.Lag, func(point diagnose.LagPoint) bool { return !point.At.Before(d.Out.To) })
 	isJob := g.Schedule.RunPauseSeconds > 0 || g.Schedule.Brief
-	if !isJob || next <= 0 || len(samples) == 0 || d.Together > 1 || d.last+1 >= len(g.Listings) {
+	if !isJob || len(samples) == 0 || d.Together > 1 || d.last+1 >= len(g.Listings) {
 		return samples
 	}
 
-	last, after, empty := samples[len(samples)-1], g.Lag[next], g.Listings[d.last+1]
-	before := diagnose.FindLag(g.Group, last.At)
-
-	unseen := after.CommittedTotal - before.CommittedTotal
+	last, next := samples[len(samples)-1], g.Listings[d.last+1]
+	unseen, sampled := g.Timeline.CountCommitted(timeline.Span{From: last.At, To: d.Out.To})
 	for _, sample := range samples {
-		if sample.At.After(before.At) {
+		if sample.At.After(sampled.From) {
 			unseen -= sample.Read
 		}
 	}
 
-	stayedEmpty := len(empty.IDs) == 0 && !empty.Until.Add(WatchInterval).Before(after.At)
-	if !stayedEmpty || before.Hidden != after.Hidden || unseen <= last.Lag/2 {
+	stayedEmpty := len(next.IDs) == 0 && !next.Until.Add(WatchInterval).Before(sampled.To)
+	if !stayedEmpty || unseen <= last.Lag/2 {
 		return samples
 	}
 	return append(slices.Clone(samples), diagnose.OffsetSample{At: d.Out.To, Read: unseen})
