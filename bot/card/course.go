@@ -118,7 +118,7 @@ func describePast(state incident.State, stage wording.Stage) wording.Past {
 		Times:          lead.CountTimes(),
 		Flapping:       spell.Flaps.IsFlapping(),
 		StallsOnAndOff: lead.StallsOnAndOff(),
-		PartitionsVary: spell.PartitionsVary && lead.IsInTrouble(),
+		DetailsVary:    spell.DetailsVary && lead.IsInTrouble(),
 		Kept:           isKept(lead),
 	}
 

@@ -64,7 +64,8 @@ func (c *Case) name(diagnosis *diagnose.Diagnosis, now time.Time) {
 			diagnosis = keepHeadline(*diagnosis, cause)
 		}
 
-		spell.PartitionsVary = isSame && (spell.PartitionsVary || !slices.Equal(cause.Scope.Partitions, finding.Scope.Partitions))
+		hasOtherRates := cause.EarlierRates() != nil && finding.EarlierRates() != nil && cause.Headline != finding.Headline
+		spell.DetailsVary = isSame && (spell.DetailsVary || hasOtherRates || !slices.Equal(cause.Scope.Partitions, finding.Scope.Partitions))
 		isNews = !isSame || cause.Confidence != finding.Confidence || cause.Urgency != finding.Urgency
 	}
 

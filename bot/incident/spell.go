@@ -42,8 +42,8 @@ type Spell struct {
 	Rival Cause                  `json:"rival,omitzero"`
 	Rates *diagnose.EarlierRates `json:"rates,omitempty"`
 
-	// PartitionsVary says that checks have found the present cause in different partitions.
-	PartitionsVary bool `json:"partitions_vary,omitempty"`
+	// DetailsVary says that checks have found the present cause in different partitions, or with different rates.
+	DetailsVary bool `json:"details_vary,omitempty"`
 
 	// WellSince is since when every check has found the subject healthy. Improved is when that last began.
 	WellSince time.Time `json:"well_since,omitzero"`

@@ -33,8 +33,8 @@ var withoutPartitions = map[diagnose.Class]string{
 func chooseHeadline(view View, finding diagnose.Finding) headline {
 	course := view.Course
 	who := nameWho(view, finding)
-	if course.Past.PartitionsVary {
-		finding.Headline = leaveOutPartitions(view, finding)
+	if course.Past.DetailsVary {
+		finding.Headline = leaveOutDetails(view, finding)
 	}
 
 	past := headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
@@ -62,8 +62,8 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 	return headline{text: finding.Headline + countOtherBrokersToFix(view, finding), isFindings: true}
 }
 
-// leaveOutPartitions returns a finding's headline without its list of partitions.
-func leaveOutPartitions(view View, finding diagnose.Finding) string {
+// leaveOutDetails returns a finding's headline without its list of partitions, or the factor by which writes rose.
+func leaveOutDetails(view View, finding diagnose.Finding) string {
 	who := nameWho(view, finding)
 	sign, _ := finding.Fact("sign")
 	isUnexplainedStall := sign.Text == string(diagnose.SignStalled) && !view.Course.Present.Halted.IsZero()
@@ -72,11 +72,19 @@ func leaveOutPartitions(view View, finding diagnose.Finding) string {
 		return health.Subject == finding.Subject && stall.Count > 1
 	}
 
+	rates := finding.EarlierRates()
+	writes := "writes"
+	if topic, isKnown := finding.Fact("topic"); isKnown {
+		writes += " to " + topic.Text
+	}
+
 	switch words := withoutPartitions[finding.Class]; {
 	case words != "" && len(finding.Scope.Partitions) > 1:
 		return who + " " + words
 	case isUnexplainedStall && slices.ContainsFunc(view.Diagnosis.Health, stallsOnSeveral):
 		return who + " has stopped committing on several partitions"
+	case rates != nil && rates.WritesRose && !rates.ReadsFell:
+		return who + " is falling behind: " + writes + " rose"
 	case finding.Class == diagnose.CrashLoop:
 		return who + " keeps losing consumers: they probably crash"
 	}

@@ -49,8 +49,8 @@ type Past struct {
 	Flapping bool
 	// StallsOnAndOff says that the group has committed and stopped again under the card's cause.
 	StallsOnAndOff bool
-	// PartitionsVary says that checks have found the cause in different partitions.
-	PartitionsVary bool
+	// DetailsVary says that checks have found the cause in different partitions, or with different rates.
+	DetailsVary bool
 
 	// Kept says that the card keeps the cause of an earlier diagnosis, whose figures are out of date, while the
 	// trouble goes on. The fields below are set only then.
