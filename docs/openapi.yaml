@@ -297,6 +297,7 @@ components:
                     due: {type: string, format: date-time, description: "When it has caught up, loses records, or can be judged."}
                     count: {type: integer, description: "Partitions, members or requests."}
                     partial: {type: boolean, description: "With `stalled` and `unread`: another consumer of the group makes progress, or has nothing to read."}
+                    expected: {type: string, enum: [usual, hour, short, confirmed], description: "Why the wait is expected: it is a job's or a sink's usual one, has come at this time of day, is short and has come twice, or somebody has said so."}
                     brokers_served: {type: boolean, description: "The bot has lately reached no broker, and that doesn't explain this sign: it began earlier, or other groups went on committing."}
                     same_members: {type: boolean, description: "With `churn`: the group keeps rebalancing, and no member comes or goes."}
                     pattern: {type: string, enum: [restarts, swings, growth], description: "With `churn`: the same hosts keep restarting, the group keeps growing and shrinking, or one host keeps adding members."}

@@ -194,7 +194,8 @@ func (c *Case) isOldLoss(finding diagnose.Finding) bool {
 		return false
 	}
 
-	isProven := isConfirmed(finding) && !isConfirmed(cause)
+	hasReturned := cause.Class == diagnose.ProcessGone && c.Spell.Losses.Missing.At.IsZero()
+	isProven := (isConfirmed(finding) || hasReturned) && !isConfirmed(cause)
 	if isProven && tellSameLoss(cause, finding) {
 		return false
 	}

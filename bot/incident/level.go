@@ -147,7 +147,7 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 	hasNoOtherCause := r.Class.Is(diagnose.Lags) || isPastOrUnknown
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
 	hasEarlierCheck := before.Traits.Measured && !before.Traits.Partial && !s.Changed.IsZero()
-	isFalling := hasEarlierCheck && r.Traits.Lag < before.Traits.Lag
+	isFalling := hasEarlierCheck && r.Traits.Lag < before.Traits.Lag && !r.Traits.Overdue
 
 	switch {
 	case level == Stopped && s.Level == Outage: // a restart stops the whole group too, for a while

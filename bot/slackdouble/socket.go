@@ -73,6 +73,10 @@ func (d *Double) welcome(l *link) bool {
 		d.mu.Unlock()
 		d.report("an app may have %d sockets; one more was opened", d.lim.Connections)
 		l.send(object{"type": "disconnect", "reason": "too_many_websockets", "debug_info": debugInfo()})
+
+		// A client that is still ending its handshake would take an immediate close for a failure to connect.
+		_ = l.ws.SetReadDeadline(time.Now().Add(time.Second))
+		_, _, _ = l.ws.NextReader()
 		return false
 	}
 	d.serial["link"]++

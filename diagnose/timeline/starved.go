@@ -70,11 +70,17 @@ func (t *Timeline) allowRecordWait(partition Partition, wait time.Duration) time
 	return max(partition.Delay+wait, partition.LongestPause(), partition.DeclaredBatch)
 }
 
-// hasQueuedTooLong reports whether a partition waits for its turn while the group's lag doesn't fall. As long as it does
-// fall, the partition gets [LongestQueue].
+// hasQueuedTooLong reports whether a partition waits for its turn in a group that doesn't catch up. While the lag falls the
+// partition gets [LongestQueue], unless the group has slowed down: between two bursts any pace makes the lag fall.
 func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) bool {
-	isQueued := partition.Queued && !t.Rebalancing && t.now.Sub(partition.WaitingSince) >= allowed
-	return isQueued && !t.lagFalls() && !t.CatchesUp()
+	waited := t.now.Sub(partition.WaitingSince)
+	if !partition.Queued || t.Rebalancing || waited < allowed || t.CatchesUp() {
+		return false
+	}
+
+	_, read := t.measurePace()
+	readsUnderHalf := (read > 0 && read < t.measureEarlierPace()/2) || t.hasSlowedDown()
+	return !t.lagFalls() || (readsUnderHalf && waited >= OutageWait)
 }
 
 // IsOverdue reports whether nothing of a partition was read for almost OutageWait, or a record has waited for that long

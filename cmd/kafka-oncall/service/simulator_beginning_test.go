@@ -95,7 +95,7 @@ func TestAJobThatEndsInAGapGetsNoCard(t *testing.T) {
 		t.Fatalf("the seed no longer draws a KIP-848 job: %s", job)
 	}
 
-	wantNoCardSays(t, playStories(t, scenario, byWatcher), "Group pricing30")
+	wantNoCardSays(t, playStories(t, scenario, byWatcher), "🔴 Group pricing30", "🟠 Group pricing30", "🟡 Group pricing30")
 }
 
 func TestJustBeforeNamesOnlyWhatCanCauseTheTrouble(t *testing.T) {

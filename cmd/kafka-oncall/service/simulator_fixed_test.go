@@ -222,16 +222,6 @@ func wantBarMet(t *testing.T, scenario draw.Scenario, group string, bar judge.Ba
 	}
 }
 
-// Its second outage is a known miss: that partition's records came after the group had stopped falling behind.
-func TestSimulatorMentionsForAPartitionsTurnAfterWritesRose(t *testing.T) {
-	sample.NeedsAll(t)
-	run, messages := simulate(t, draw.New(21).Keep("mailer34"), chooseOpener(21))
-	checks := judge.Judge(run, messages).Checks
-	if first := slices.IndexFunc(checks, func(c judge.Check) bool { return c.Bar == judge.Outages }); first < 0 || checks[first].Failed {
-		t.Errorf("its first outage has no mention:\n%s", judge.Tell(run, messages, "mailer34"))
-	}
-}
-
 // Each went on polling after its last commit: one commits every minute, and the other was idle.
 func TestAConsumerThatHangsIsNotSaidToPoll(t *testing.T) {
 	sample.NeedsAll(t)

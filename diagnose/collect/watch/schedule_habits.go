@@ -188,9 +188,9 @@ func (l *scheduleLearner) expectUsual(w wait) (found expectation) {
 	return found
 }
 
-// mayBeJobsWait is false for a group that has lately run for a day, and for the night of one that works by day.
+// mayBeJobsWait is false after a failure, for a group that has lately run for a day, and for the night of one that works by day.
 func (l *scheduleLearner) mayBeJobsWait(length time.Duration, w wait) bool {
-	return (w.hasReaders() || !l.hasServedLately()) && (w.worked < longRun || length < night)
+	return w.kind != ledger.AfterFailure && (w.hasReaders() || !l.hasServedLately()) && (w.worked < longRun || length < night)
 }
 
 // estimateWaitForBacklog returns how long a wait takes to gather the backlog that the group waits for, as under KEDA. It is
@@ -324,8 +324,9 @@ func (l *scheduleLearner) repeat(habit *ledger.Habit, ended ledger.Habit) {
 
 	// Waits that follow each other closely are one trouble, unless the group does little else.
 	if habit.OutlastsWork || ended.From.Sub(habit.Last) >= time.Hour {
-		habit.Times, habit.Last = habit.Times+1, ended.From
+		habit.Times++
 	}
+	habit.Last = ended.From
 
 	hasSameBacklog := max(ended.Backlog-habit.Backlog, habit.Backlog-ended.Backlog) <= habit.Backlog/10
 	hasOtherLength := (ended.Length - habit.Length).Abs() > habit.Length/5+time.Minute

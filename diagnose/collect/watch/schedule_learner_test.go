@@ -178,6 +178,7 @@ func TestHowLongAWaitMayLast(t *testing.T) {
 		"a third short stall":             {up(hour) + strings.Repeat(stall(4)+up(2*hour), 2) + "mm", shortWait},
 		"stalls of around ten minutes":    {up(hour) + stall(7) + up(2*hour) + stall(13) + up(2*hour) + "mm", shortWait},
 		"stalls of a quarter of an hour":  {up(hour) + strings.Repeat(stall(15)+up(2*hour), 2) + "mm", 0},
+		"short stalls each half hour":     {up(hour) + strings.Repeat(stall(7)+up(24*time.Minute), 5) + "mm", 0},
 		"short stalls in one hour":        {up(hour) + strings.Repeat(stall(4)+up(hour/6), 3) + "mm", 0},
 		"no consumers, after such stalls": {up(hour) + strings.Repeat(stall(4)+up(2*hour), 2) + "..", 0},
 	} {

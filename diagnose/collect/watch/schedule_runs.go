@@ -2,7 +2,6 @@ package watch
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -149,7 +148,7 @@ func (l *scheduleLearner) describeWaitForStart(pause wait) wait {
 // describePause returns the wait without members that is under way, or else one that begins now.
 func (l *scheduleLearner) describePause() wait {
 	if l.Failed || l.endedWithEviction() {
-		return wait{kind: ledger.AfterFailure, from: l.findEndOfRun(), worked: math.MaxInt64}
+		return wait{kind: ledger.AfterFailure, from: l.findEndOfRun(), worked: l.measureRun()}
 	}
 	if l.runs.isAfterFirstRun { // a new job's first run has the whole topic to read, so its length says nothing
 		return wait{kind: ledger.ForRun, from: l.findEndOfRun(), isExcused: true}
@@ -168,7 +167,7 @@ func (l *scheduleLearner) continueRun(sample scheduleSample) {
 
 		for _, ended := range l.runs.waits {
 			l.learn(ended)
-			l.Known = l.Known || l.runs.isPauseWhole
+			l.Known = l.Known || (l.runs.isPauseWhole && ended.kind != ledger.AfterFailure)
 		}
 		l.runs.waits = nil
 	}
