@@ -172,7 +172,7 @@ func (l *scheduleLearner) expectUsual(w wait) (found expectation) {
 		}
 
 		length := max(habit.Length, l.estimateWaitForBacklog(habit, w))
-		if habit.Times == 1 && !habit.From.After(l.WatchedSince) && length >= night { // only a record dates its start
+		if l.isRoughlyDated(habit) && length >= night {
 			length = max(length, day)
 		}
 
@@ -190,7 +190,8 @@ func (l *scheduleLearner) expectUsual(w wait) (found expectation) {
 
 // mayBeJobsWait is false after a failure, for a group that has lately run for a day, and for the night of one that works by day.
 func (l *scheduleLearner) mayBeJobsWait(length time.Duration, w wait) bool {
-	return w.kind != ledger.AfterFailure && (w.hasReaders() || !l.hasServedLately()) && (w.worked < longRun || length < night)
+	worksByDay := length >= night && w.worked >= min(length, day)/4
+	return w.kind != ledger.AfterFailure && (w.hasReaders() || !l.hasServedLately()) && !worksByDay
 }
 
 // estimateWaitForBacklog returns how long a wait takes to gather the backlog that the group waits for, as under KEDA. It is
@@ -316,8 +317,13 @@ func (l *scheduleLearner) findLike(ended ledger.Habit) (like *ledger.Habit) {
 	return like
 }
 
-// repeat counts a further wait of a habit. That never lengthens it, so that an outage can't creep up.
+// repeat counts a further wait of a habit. That never lengthens one whose length was seen, so that an outage can't creep up.
 func (l *scheduleLearner) repeat(habit *ledger.Habit, ended ledger.Habit) {
+	hasOtherLength := (ended.Length - habit.Length).Abs() > habit.Length/5+time.Minute
+	if l.isRoughlyDated(*habit) {
+		habit.Length = max(habit.Length, ended.Length)
+	}
+
 	_, isSameHour := l.compareHours(*habit, ended.From)
 	habit.HourVaries = habit.HourVaries || (habit.OutlastsWork && !isSameHour)
 	habit.HasHeldBack = habit.HasHeldBack || ended.HasHeldBack
@@ -328,10 +334,18 @@ func (l *scheduleLearner) repeat(habit *ledger.Habit, ended ledger.Habit) {
 	}
 	habit.Last = ended.From
 
+	if habit.WaitsForBacklog && ended.Backlog >= habit.Backlog*2/3 {
+		return
+	}
+
 	hasSameBacklog := max(ended.Backlog-habit.Backlog, habit.Backlog-ended.Backlog) <= habit.Backlog/10
-	hasOtherLength := (ended.Length - habit.Length).Abs() > habit.Length/5+time.Minute
-	habit.WaitsForBacklog = habit.OutlastsWork && habit.Kind != ledger.ForStart && hasSameBacklog && (habit.WaitsForBacklog || hasOtherLength)
+	habit.WaitsForBacklog = habit.OutlastsWork && habit.Kind != ledger.ForStart && hasSameBacklog && hasOtherLength
 	habit.Backlog = ended.Backlog
+}
+
+// isRoughlyDated reports whether a habit is one wait that began before the watch did, and so may have been longer.
+func (l *scheduleLearner) isRoughlyDated(habit ledger.Habit) bool {
+	return habit.Times == 1 && !habit.From.After(l.WatchedSince)
 }
 
 // addHabit makes room by forgetting the unanswered habit that was seen least.
