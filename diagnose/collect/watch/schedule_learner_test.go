@@ -109,6 +109,20 @@ func TestALostMemberRulesOutAJobUnlessOnlyTheEndOfItsRunWasSeen(t *testing.T) {
 	}
 }
 
+func TestAPauseThatWasAnOutageRulesOutAJob(t *testing.T) {
+	if got := newLearnerScript().play(up(2*time.Hour) + down(9*time.Hour) + up(time.Hour/2) + ".."); !got.IsNoJob {
+		t.Errorf("after an outage: %+v", got)
+	}
+
+	// Only __consumer_offsets has shown this job's earlier runs, so that no diagnosis called its pause an outage.
+	script := newLearnerScript()
+	script.play("CCCC..........")
+	script.learner.outageAt = time.Time{}
+	if got := script.play("CCC."); got.IsNoJob {
+		t.Errorf("after a pause that was none: %+v", got)
+	}
+}
+
 func TestAGroupIsUnprovenUntilItWasSeenToWork(t *testing.T) {
 	for minutes, want := range map[string]struct{ mayBeJob, mayCommitRarely bool }{
 		"......":                      {true, true},

@@ -89,7 +89,7 @@ func (l *scheduleLearner) beginRun(sample scheduleSample) {
 
 	isJob := l.expectUsual(pause).length > 0
 	l.StartsOnDemand = startsOnDemand || (l.StartsOnDemand && !isJob)
-	l.IsNoJob = wasOutage || (l.IsNoJob && !isJob && !startsOnDemand)
+	l.IsNoJob = wasOutage || ((l.IsNoJob || pause.wasOutage) && !isJob && !startsOnDemand)
 	l.Planned = sample.planned
 	l.IdleSince = time.Time{}
 
@@ -156,9 +156,9 @@ func (l *scheduleLearner) describePause() wait {
 	return wait{kind: ledger.ForRun, from: l.findEndOfRun(), worked: l.measureRun(), isExcused: l.mayBeJob()}
 }
 
-// hasPaused reports whether the group has a habit of having no members.
+// hasPaused reports whether a group that otherwise keeps up has a habit of having no members.
 func (l *scheduleLearner) hasPaused() bool {
-	return slices.ContainsFunc(l.Habits, func(habit ledger.Habit) bool { return habit.Kind == ledger.ForRun && !habit.HourVaries })
+	return slices.ContainsFunc(l.Habits, func(habit ledger.Habit) bool { return habit.Kind == ledger.ForRun && !habit.OutlastsWork })
 }
 
 func (l *scheduleLearner) continueRun(sample scheduleSample) {
