@@ -118,7 +118,6 @@ func TestEndToEndMention(t *testing.T) {
 		for _, c := range []struct{ name, text, thread, want string }{
 			{"state", "status", "", "I am up"},
 			{"help", "help", "", "What I can do"},
-			{"mistake", "group", "", "“group” needs a value"},
 			{"bare name", "orders", "", "A broker's restart"},
 			{"group", "group orders", "", "A broker's restart"},
 			{"this incident", "", root.TS, "🟢 A broker's restart — Nothing to do. A sentence"},

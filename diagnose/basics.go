@@ -186,7 +186,7 @@ type Partitions struct {
 // MaxFaulty bounds Partitions.Faulty.
 const MaxFaulty = 200
 
-// FaultyPartition is a partition that lacks a leader or a copy.
+// FaultyPartition is a partition with its copies. Except in an [Overview], it lacks a leader or one of them.
 type FaultyPartition struct {
 	TopicPartition
 	// Leader is -1 where there is none.

@@ -86,6 +86,8 @@ type Evidence struct {
 	Earlier *Earlier `json:"earlier,omitempty"`
 	// Silence answers [Request.Silence].
 	Silence *Silence `json:"silence,omitempty"`
+	// Overview answers [Request.Listing]. It is nil where Kafka didn't answer.
+	Overview *Overview `json:"overview,omitempty"`
 }
 
 // MaxNear is one more than a person is asked to choose from.

@@ -27,6 +27,8 @@ type Request struct {
 	Silence *Silence `json:",omitempty"`
 	// Connectors asks only how these are doing.
 	Connectors *Connectors `json:",omitempty"`
+	// Listing asks for [Evidence.Overview].
+	Listing Listing `json:",omitempty"`
 	// Routine says that no person and no new alert asks. Such a check may share what other diagnoses have just read.
 	Routine bool `json:",omitempty"`
 }
@@ -39,3 +41,17 @@ func NewRequest(t Target, window time.Duration) Request {
 
 // IsCluster reports whether the target names no group, broker or topic.
 func (t Target) IsCluster() bool { return t.Group == "" && t.Broker == nil && t.Topic == "" }
+
+// Kind returns what the target is about. A group's incident may name its topic too, and is still about the group.
+func (t Target) Kind() SubjectKind {
+	switch {
+	case t.Group != "":
+		return SubjectGroup
+	case t.Broker != nil:
+		return SubjectBroker
+	case t.Topic != "":
+		return SubjectTopic
+	}
+
+	return SubjectCluster
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
+	"github.com/kafka-oncall/kafka-oncall/test/cardtest"
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
@@ -21,8 +22,7 @@ func askAbout(v wording.View, text string) richtext.Message {
 		subject = v.Diagnosis.Primary().Subject
 	}
 
-	about := diagnose.ParseSubject(subject)
-	return Replies(v, wording.Background{}, question.Read(text, question.Thread{About: about, Names: []diagnose.Subject{about, diagnose.ParseSubject("group payouts")}}).Sure)
+	return Replies(v, wording.Background{}, cardtest.Ask(text, subject))
 }
 
 // inPhases changes a firing view into each of the others.
@@ -117,25 +117,21 @@ func TestAnswers(t *testing.T) {
 		{stuck, "ailing", "still broken?", "Yes, it is still going on", "isn't over"},
 		{stuck, "ailing", "anything different before it broke?", "what changed", "Yes"},
 		{stuck, "ailing", "reset to latest?", "No. Don't skip records", "dry run"},
-		{stuck, "ailing", "what does max.poll.records do", "one poll returns", "Next"},
 		{stuck, "ailing", "should I scale up?", "No. Don't add consumers", ""},
 		{stuck, "ailing", "can I skip it?", "No. Don't skip records on a guess", "--dry-run"},
 		{stuck, "ailing", "is data lost?", "I can't tell", "no sign"},
-		{stuck, "ailing", "should I restart payouts?", "not payouts", "Next"},
 		{stuck, "over", "can I skip it?", "isn't needed now", "--dry-run"},
 		{stuck, "better", "should I restart it?", "I'm checking", "Yes"},
 		{"process-gone/near-88s", "over", "should I restart the consumer?", "didn't see it rejoin", "isn't needed"},
 		{"process-gone/near-88s", "over", "is it fixed?", "didn't see the lost consumer rejoin", "Yes"},
 		{"process-gone/killed-twice", "over", "is it fixed?", "Yes, it is over", "rejoin"},
 		{stuck, "pending", "should I restart it?", "I don't know yet", ""},
-		{stuck, "common", "is payouts affected?", "Group payouts is affected", ""},
+		{down, "ailing", "should I restart the other brokers?", "No. Don't restart other brokers", "Yes"},
 		{stuck, "common", "who else?", "payouts and group refunds", ""},
-		{stuck, "ailing", "is checkout ok?", "I haven't measured checkout", ""},
 		{down, "ailing", "should I restart it?", "Yes", ""},
 		{down, "ailing", "is it bad to restart it?", "That is the next step", "Yes"},
 		{stuck, "ailing", "is it bad to scale up?", "Don't add consumers", "No."},
 		{stuck, "ailing", "is it dangerous to sleep on this?", "This needs somebody now", "No,"},
-		{down, "ailing", "should I restart broker 2?", "No. Don't restart other brokers", "Yes"},
 		{down, "ailing", "is data lost?", "may be lost", ""},
 		{burst, "firing", "more slots?", "No. Don't add cache slots", ""},
 		{burst, "firing", "is data lost?", "Not from this cause", ""},

@@ -48,7 +48,7 @@ var layers = []patterns{
 	// The words.
 	{"playbooks/question", "playbooks/richtext"},
 	{"playbooks/wording"},
-	{"playbooks"},
+	{"playbooks", "playbooks/lookup"},
 
 	// The bot.
 	{"bot/incident", "bot/intent", "bot/slack"},

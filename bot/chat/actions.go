@@ -52,7 +52,7 @@ type action struct {
 	checkForm func(*Chat, context.Context, slack.Submission, formState) slack.FieldErrors
 
 	// answer handles the verb, and takeGivenCommand the command, both in the worker.
-	answer           func(*batch, context.Context, typed, slack.Query) string
+	answer           func(*batch, context.Context, typed) string
 	takeGivenCommand func(*batch, context.Context, slack.Command, givenCommand, addressee) string
 	// announce handles a command that may open a form, as it arrives.
 	announce func(*Chat, context.Context, slack.Command, intent.Announcement) error
@@ -143,7 +143,11 @@ func listActions() []action {
 		{verb: intent.List, answer: (*batch).showList},
 		{verb: intent.Status, answer: (*batch).showStatus},
 		{verb: intent.Help, answer: (*batch).showHelp},
-		{verb: intent.Thanks, answer: (*batch).answerNothing},
+		{verb: intent.Lookup, answer: onSubject((*batch).startLookup)},
+		{verb: intent.Owner, answer: onSubject((*batch).showOwner)},
+		{verb: intent.Explanation, answer: (*batch).explainTerm},
+		{verb: intent.FollowUp, answer: (*batch).answerFollowUp},
+		{verb: intent.Thanks, answer: (*batch).answerThanks},
 
 		// Typed commands.
 		{command: intent.Acknowledge, right: routing.ToAcknowledge, takeGivenCommand: (*batch).takeIncidentCommand},
@@ -188,10 +192,10 @@ func findButton(button richtext.Action, value string) action {
 }
 
 // findVerb returns the row of a typed question. A verb without a row is taken as a request for a diagnosis.
-func findVerb(verb slack.Verb) action {
-	row, found := findAction(func(row action) bool { return verb != "" && row.verb == intent.Verb(verb) })
+func findVerb(verb intent.Verb) action {
+	row, found := findAction(func(row action) bool { return verb != "" && row.verb == verb })
 	if !found {
-		return findVerb(slack.VerbDiagnose)
+		return findVerb(intent.Diagnose)
 	}
 	return row
 }

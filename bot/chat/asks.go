@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
@@ -14,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
@@ -81,7 +83,7 @@ func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
 		ask.Diagnosis = verdict.Diagnosis
 		ask.Trouble = verdict.Trouble
 		ask.Near = verdict.Near
-		ask.Started = verdict.Started
+		ask.Answer = verdict.Answer
 		ask.LogEffect = verdict.LogEffect
 		b.KeepAsk(&ask)
 
@@ -94,6 +96,11 @@ func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
 func (b *batch) answerAsk(ctx context.Context, ask worker.Ask, verdict check.Verdict) {
 	if state, ok := b.Incident(ask.Incident); ok && len(ask.Questions) > 0 {
 		message := b.answerQuestions(ctx, state, ask.Questions)
+		if ask.Intent != nil && !ask.Intent.IsOfThread { // no card stands above the answer
+			message = ask.Intent.Frame(message, b.chat.Config().Playbooks)
+			message.Details = append(message.Details, richtext.Detail{Title: "Open incident:", Text: b.describeOpenIncident(ctx, state)})
+		}
+
 		b.enqueueAnswer(ask.ID, outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, message))
 		return
 	}
@@ -109,7 +116,7 @@ func (b *batch) answerAsk(ctx context.Context, ask worker.Ask, verdict check.Ver
 	out.Instead = ask.URL
 
 	origin := slack.Command{ID: ask.ID, ChannelID: ask.Channel, ThreadTS: ask.Thread}
-	state, inThread := b.findThreadIncident(ctx, origin, slack.Query{})
+	state, inThread := b.findThreadIncident(ctx, origin)
 	if inThread && verdict.Diagnosis != nil && takesLogs(state, verdict.LogText) {
 		b.checkRefusal = ask.CheckRefusal
 		b.takeLog(state, verdict.LogText, person{ask.UserName, ask.User}, addressee{ask.ID, out})
@@ -153,8 +160,17 @@ func (b *batch) answerView(ask worker.Ask) wording.View {
 
 // answerMessage is the private answer, with its buttons.
 func (b *batch) answerMessage(ask worker.Ask) richtext.Message {
+	var questions []question.Question
+
+	switch reading := ask.Intent; {
+	case reading != nil && (reading.Verb == intent.Lookup || reading.Verb == intent.Owner):
+		return b.lookupMessage(ask)
+	case reading != nil && reading.ErrorName == "":
+		questions = reading.Sure
+	}
+
 	view := b.answerView(ask)
-	message := wording.Answer(view)
+	message := b.chat.Config().Playbooks.Answer(view, questions)
 	if !logHasHeadline(ask) {
 		message = b.chat.Cards.AddCluster(message, view.Target.Cluster)
 	}
@@ -165,10 +181,6 @@ func (b *batch) answerMessage(ask worker.Ask) richtext.Message {
 
 	if ask.Intent != nil {
 		message = ask.Intent.Frame(message, b.chat.Config().Playbooks)
-		if ask.Intent.Restart && ask.Diagnosis != nil {
-			restart := ask.Intent.DescribeRestart(ask.Started, ask.Created)
-			message.Summary = richtext.AddParagraph(richtext.T(restart), message.Summary)
-		}
 	}
 
 	message = addChoices(ask, message)

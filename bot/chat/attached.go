@@ -30,7 +30,7 @@ func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, pasted diag
 	return ch.storeShortcut(ctx, message, logs.Join(pasted, forwarded))
 }
 
-func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }
+func (c typed) hasPastedLines() bool { return c.Intent.Pasted }
 
 // onlyIntroducesAttached reports whether the answer about a mention's files and forwards is all that its words ask for.
 // Outside an incident's thread, "is this urgent?" is about them, and an all-clear for the cluster would mislead.
@@ -42,18 +42,10 @@ func (c typed) onlyIntroducesAttached(inThread bool) bool {
 		return true
 	}
 
-	if c.Intent == nil { // the text is a plain command, and needed no interpreting
-		words := strings.ToLower(strings.TrimSpace(c.Text))
-		return words == "" || words == string(slack.VerbDiagnose)
-	}
+	reading := c.Intent
+	isCommand := slices.Contains([]intent.Verb{intent.List, intent.Status, intent.Help, intent.History, intent.Playbook, intent.Postmortem}, reading.Verb)
+	asksAboutSubject := reading.Named() && !reading.Loose && !reading.Guessed && !c.isRemark()
+	asksAboutIncident := inThread && slices.ContainsFunc(reading.Sure, func(q question.Question) bool { return q.Kind != question.Why })
 
-	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
-	questions := question.Read(c.Text, question.Thread{}).Sure
-	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool {
-		return q.Kind != question.Why
-	})
-
-	asksAboutIncident := inThread && asksMoreThanWhy
-
-	return !asksAboutSubject && !asksAboutIncident
+	return !(isCommand && len(strings.Fields(c.Text)) <= 2) && !asksAboutSubject && !asksAboutIncident
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
@@ -15,11 +14,11 @@ import (
 
 // showChanges answers "what changed?" about any subject and span. In a thread, a question without a name is about the
 // incident's subject.
-func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query) string {
+func (b *batch) showChanges(ctx context.Context, asked typed) string {
 	cmd := asked.Command
 	reading := *asked.Intent
 
-	target, ok := b.resolveTarget(cmd, targetOf(query))
+	target, ok := b.resolveTarget(cmd, asked.target())
 	if !ok {
 		return "cluster"
 	}
@@ -28,7 +27,7 @@ func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query)
 		// A name that the cluster lacks can be in the change log only as a deleted topic.
 		target = diagnose.Target{Cluster: target.Cluster, Topic: reading.Unknown}
 	} else {
-		here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
+		here, inThread := b.findThreadIncident(ctx, cmd)
 		if inThread && target.IsCluster() && here.Cluster == target.Cluster {
 			target = here.Target()
 		}

@@ -94,7 +94,7 @@ func (b *batch) answerAtOnce(cmd typed) string {
 		return "logs"
 	}
 
-	b.reply(cmd.Command, addChoices(*ask, reading.Choice(b.chat.Config().Playbooks)))
+	b.reply(cmd.Command, addChoices(*ask, reading.Choice()))
 	return "choice"
 }
 
@@ -134,25 +134,16 @@ func (b *batch) choose(ctx context.Context, click pressed) string {
 		return "unknown"
 	}
 
-	again := typed{
-		Command: newRepeatedCommand(*ask, click.Click),
-		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: choices[i : i+1], Since: ask.Since},
-		Logged:  ask.Logged,
-		LogText: ask.LogText,
+	reading := intent.Intent{Verb: intent.Diagnose, Since: ask.Since}
+	if ask.Intent != nil {
+		reading = *ask.Intent
 	}
 
-	if original := ask.Intent; original != nil {
-		again.Intent.Verb = original.Verb
-		again.Intent.Since = original.Since
-		again.Intent.Term = original.Term
-		again.Intent.Pasted = original.Pasted
-		again.Intent.Past = original.Past
-		again.Intent.ErrorName = original.ErrorName
-		again.Intent.AsksMeaning = original.AsksMeaning
-	}
+	reading.Fits = choices[i : i+1]
+	reading.Others, reading.Typed, reading.Unknown, reading.Notes = nil, "", "", nil
+	reading.Nearest, reading.TellsMore, reading.IsOfThread = nil, false, false
 
-	query, _ := again.query() // it can't fail for a command with an intent
-	return b.answerQuery(ctx, again, query)
+	return b.answerTyped(ctx, typed{Command: newRepeatedCommand(*ask, click.Click), Intent: &reading, Logged: ask.Logged, LogText: ask.LogText})
 }
 
 // parseIndex reads the number in a button's value as an index into a list of the given length.

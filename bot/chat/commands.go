@@ -12,7 +12,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
@@ -57,17 +56,21 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 
 	b.checkRefusal = cmd.CheckRefusal
 
-	query, parseErr := cmd.query()
-	here, inThread := b.findThreadIncident(ctx, cmd.Command, slack.Query{})
+	if cmd.Intent == nil {
+		cmd.Intent = new(intent.Read(cmd.Plain(), b.chat.describePlace(ctx, cmd.Command)))
+	}
+
+	here, inThread := b.findThreadIncident(ctx, cmd.Command)
 	author := person{cmd.UserName, cmd.UserID}
 
 	// These two label the command in the metrics.
-	verb := string(query.Verb)
-	result := "usage"
+	verb := string(cmd.Intent.Verb)
+
+	var result string
 
 	switch {
 	case cmd.onlyIntroducesAttached(inThread): // files and forwards are answered as an event of their own
-		verb = string(slack.VerbDiagnose)
+		verb = string(intent.Diagnose)
 		result = "logs"
 		if inThread && cmd.isRemark() && !cmd.hasPastedLines() {
 			b.keepNote(here, author, cmd.Plain())
@@ -79,36 +82,25 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 			b.diagnoseErrorInThread(ctx, cmd, here)
 		}
 
-	case inThread && cmd.asksMeaningOfTerm():
-		verb = "question"
-		result = string(question.Meaning)
-		b.reply(cmd.Command, intent.Explain(cmd.Intent.Term, b.chat.Config().Playbooks))
-
 	case inThread && cmd.asksCauseOfError():
-		if cmd.saysMoreThanTheError() {
-			b.takeThreadMessage(ctx, cmd.Command, here, cmd.listNamed()...)
+		if rest, saysMore := cmd.findRestBesideError(); saysMore {
+			b.answerTyped(ctx, rest)
 		}
 		result = b.diagnoseErrorInThread(ctx, cmd, here)
-
-	case inThread && cmd.isFollowUp(here):
-		verb = "question"
-		result = string(b.takeThreadMessage(ctx, cmd.Command, here, cmd.listNamed()...))
-
-	case parseErr != nil:
-		verb = "unknown"
-		b.reply(cmd.Command, card.Sentence(parseErr.Error()))
 
 	case !inThread && cmd.isEmpty() && len(b.listOwnIncidents(cmd.ChannelID)) > 0:
 		result = b.answerAboutOwnIncidents(ctx, cmd.Command)
 
 	default:
-		result = b.answerQuery(ctx, cmd, query)
+		result = b.answerTyped(ctx, cmd)
 	}
 
 	b.countCommand(cmd.ID, verb, result)
 }
 
-func (c typed) isEmpty() bool { return c.Intent == nil && strings.TrimSpace(c.Text) == "" }
+func (c typed) isEmpty() bool {
+	return !c.Intent.Pasted && c.Intent.Refused == "" && strings.TrimSpace(c.Text) == ""
+}
 
 func (b *batch) countCommand(id, verb, result string) {
 	b.AfterCommit(func() {
@@ -117,11 +109,9 @@ func (b *batch) countCommand(id, verb, result string) {
 	})
 }
 
-// findThreadIncident returns the incident in whose thread a command was typed. It finds none if the query names a
-// subject of its own, so an empty query asks for the thread's incident whatever the command says.
-func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command, query slack.Query) (incident.State, bool) {
-	namesSubject := query.Group+query.Topic+query.Cluster != "" || query.Broker != nil
-	if cmd.ThreadTS == "" || namesSubject {
+// findThreadIncident returns the incident in whose thread a command was typed, whatever the command says.
+func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command) (incident.State, bool) {
+	if cmd.ThreadTS == "" {
 		return incident.State{}, false
 	}
 
@@ -141,12 +131,12 @@ func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command, query
 	return state, found && !state.IsList()
 }
 
-func toBrokerID(n *int) *int32 {
-	if n == nil {
-		return nil
+// findAskedIncident returns the incident in whose thread a command was typed, unless the command names a subject.
+func (b *batch) findAskedIncident(ctx context.Context, cmd typed) (incident.State, bool) {
+	if !cmd.Intent.IsOfThread || cmd.Intent.Named() {
+		return incident.State{}, false
 	}
-	id := int32(*n)
-	return &id
+	return b.findThreadIncident(ctx, cmd.Command)
 }
 
 // clusterFor returns the cluster that a command is about, or else why there is none. A channel may imply a cluster,

@@ -3,6 +3,8 @@ package chat
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
@@ -11,44 +13,62 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
-// answerQuery hands a typed question to its handler, and returns the result for the metric.
-func (b *batch) answerQuery(ctx context.Context, cmd typed, query slack.Query) string {
-	if reading := cmd.Intent; reading != nil && reading.Doubted && reading.Refused == "" {
-		return b.offerVerbs(cmd)
+// answerTyped hands each part of a message to its handler, and admits what it didn't understand. It returns the first
+// part's result, for the metric.
+func (b *batch) answerTyped(ctx context.Context, cmd typed) (result string) {
+	reading := *cmd.Intent
+	lacksSubject := reading.Unknown != "" && !reading.AsksOfPast()
+
+	if reading.Refused == "" && (reading.Doubted || lacksSubject) {
+		b.admitUnread(ctx, cmd)
+		return string(question.Unknown)
 	}
-	return findVerb(query.Verb).answer(b, ctx, cmd, query)
+
+	for _, part := range reading.Split() {
+		answered := findVerb(part.Verb).answer(b, ctx, cmd.asking(part))
+		result = cmp.Or(result, answered)
+	}
+
+	if len(reading.Nearest) > 0 || (reading.TellsMore && reading.IsOfThread) {
+		b.admitUnread(ctx, cmd)
+	}
+
+	return result
 }
 
 // questionHandler answers a typed question.
-type questionHandler = func(*batch, context.Context, typed, slack.Query) string
+type questionHandler = func(*batch, context.Context, typed) string
 
 // onSubject calls a handler only if the words fit exactly one subject.
 func onSubject(handle questionHandler) questionHandler {
-	return func(b *batch, ctx context.Context, cmd typed, query slack.Query) string {
-		if reading := cmd.Intent; reading != nil && len(reading.Fits) != 1 && reading.Refused == "" {
+	return func(b *batch, ctx context.Context, cmd typed) string {
+		if len(cmd.Intent.Fits) != 1 && cmd.Intent.Refused == "" {
 			return b.answerAtOnce(cmd)
 		}
-		return handle(b, ctx, cmd, query)
+		return handle(b, ctx, cmd)
 	}
 }
 
 // orPeriod calls a handler unless the words name a past span of time. Then it tells what happened in that span.
 func orPeriod(handle questionHandler) questionHandler {
-	return func(b *batch, ctx context.Context, cmd typed, query slack.Query) string {
-		if cmd.Intent != nil && cmd.Intent.Past != nil {
-			return b.showPeriod(ctx, cmd, query)
+	return func(b *batch, ctx context.Context, cmd typed) string {
+		if cmd.Intent.Past != nil {
+			return b.showPeriod(ctx, cmd)
 		}
-		return handle(b, ctx, cmd, query)
+		return handle(b, ctx, cmd)
 	}
 }
 
-func (b *batch) answerNothing(context.Context, typed, slack.Query) string { return "ok" }
-
-func targetOf(query slack.Query) diagnose.Target {
-	return diagnose.Target{Cluster: query.Cluster, Group: query.Group, Topic: query.Topic, Broker: toBrokerID(query.Broker)}
+// answerThanks offers Acknowledge to somebody who says in a thread that they are looking into it.
+func (b *batch) answerThanks(ctx context.Context, cmd typed) string {
+	if state, inThread := b.findThreadIncident(ctx, cmd.Command); inThread {
+		b.offerToAcknowledge(cmd.Command, state)
+	}
+	return "ok"
 }
 
 // resolveTarget fills in a target's cluster. If there is none that the command may ask about, it replies with why.
@@ -65,11 +85,13 @@ func (b *batch) resolveTarget(cmd slack.Command, target diagnose.Target) (_ diag
 }
 
 // startDiagnosis has a subject diagnosed. A bare mention in an open thread waits for that incident's diagnosis.
-func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Query) string {
+func (b *batch) startDiagnosis(ctx context.Context, asked typed) string {
+	asked = b.assumeWorstIncident(asked)
 	cmd := asked.Command
-	here, inThread := b.findThreadIncident(ctx, cmd, query)
+	window := asked.Intent.Window()
+	here, inThread := b.findAskedIncident(ctx, asked)
 
-	target := targetOf(query)
+	target := asked.target()
 	if inThread {
 		target.Cluster = here.Cluster
 	}
@@ -80,7 +102,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	}
 
 	ask := b.newAsk(asked)
-	ask.Since = query.Since
+	ask.Since = window
 	ask.Target = target
 	if inThread {
 		ask.Target = here.Target()
@@ -88,7 +110,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 
 	// The key recognises a repeated question.
 	ask.Key = strings.Join([]string{
-		cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, incident.SubjectOf(ask.Target).String(), query.Since.String(),
+		cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, incident.SubjectOf(ask.Target).String(), window.String(),
 	}, "|")
 	if wordsShapeAnswer(*ask) {
 		ask.Key += "|" + cmd.ID
@@ -112,14 +134,17 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 
 	if hasIncident {
 		ask.Incident = state.ID
-		if query.Since == 0 { // so that the card doesn't lag behind the answer
+		if playbooks.NeedsReplies(asked.Intent.Sure) && window == 0 && findErrorName(*ask) == "" {
+			ask.Questions = asked.Intent.Sure
+		}
+		if window == 0 { // so that the card doesn't lag behind the answer
 			b.Step(state, incident.CheckAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
 		}
 	}
 
 	// An incident's diagnosis is made for its alert. So it stands in only for "check again" in its thread, and for a
 	// question about the one group whose trouble it measures, where answer and card must agree.
-	if query.Since == 0 && findErrorName(*ask) == "" {
+	if window == 0 && findErrorName(*ask) == "" {
 		if inOpenThread {
 			if here.Diagnosis() != nil && isBareQuestion(*ask) { // the thread has the card, so the status is enough
 				ask.Questions = []question.Question{{Kind: question.Status}}
@@ -132,14 +157,14 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 		}
 	}
 
-	request := diagnose.NewRequest(ask.Target, query.Since)
+	request := diagnose.NewRequest(ask.Target, window)
 	request.ErrorName = findErrorName(*ask)
 
 	ask.Job = "ask " + ask.ID
 	job := check.Job{ID: ask.Job, Purpose: check.PurposeCommand, Request: request, Log: b.offerLog(*ask, request)}
 	job.Earlier = &diagnose.Earlier{}
 
-	if hasIncident && query.Since == 0 && state.Lead().Subject == incident.SubjectOf(ask.Target) { // both go by the same beginning and logs
+	if hasIncident && window == 0 && state.Lead().Subject == incident.SubjectOf(ask.Target) { // both go by the same beginning and logs
 		job.Earlier = b.RecallEarlier(state)
 		job.Lines = state.ListGivenLines()
 	}
@@ -167,10 +192,32 @@ func isBareQuestion(ask worker.Ask) bool {
 // wordsShapeAnswer reports whether an ask's answer depends on more of its words than the target's name.
 func wordsShapeAnswer(ask worker.Ask) bool {
 	reading := ask.Intent
-	if reading == nil {
-		return false
+	namesCause := slices.ContainsFunc(reading.Sure, func(q question.Question) bool { return len(q.Classes) > 0 })
+
+	return reading.Pasted || reading.Term != "" || playbooks.NeedsReplies(reading.Sure) || (namesCause && ask.Target.Group == "")
+}
+
+// assumeWorstIncident takes "can I sleep?" without a name for a question about the most urgent open incident.
+func (b *batch) assumeWorstIncident(cmd typed) typed {
+	reading := *cmd.Intent
+	isOfCluster := slices.ContainsFunc(reading.Sure, func(q question.Question) bool {
+		return len(q.Classes) > 0 || slices.Contains([]question.Kind{question.Unseen, question.Brokers, question.Else}, q.Kind)
+	})
+	if reading.Named() || reading.IsOfThread || isOfCluster || !playbooks.NeedsReplies(reading.Sure) {
+		return cmd
 	}
 
-	hasOtherWords := reading.Term != "" || reading.Unknown != ""
-	return reading.Pasted || reading.Restart || hasOtherWords
+	open := slices.DeleteFunc(b.listByUrgency(cmd.ChannelID), func(state incident.State) bool {
+		return state.IsList() || state.Cluster != cmd.target().Cluster
+	})
+	if len(open) == 0 {
+		return cmd
+	}
+
+	reading.Fits = []diagnose.Target{open[0].Target()}
+	if len(open) > 1 {
+		reading.Notes = append(reading.Notes, fmt.Sprintf("That is the first of %d open incidents; name another to ask about it.", len(open)))
+	}
+
+	return cmd.asking(reading)
 }

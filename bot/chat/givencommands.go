@@ -42,9 +42,9 @@ func (b *batch) takeGivenCommands(ctx context.Context, cmd givenCommands) {
 	isOnlyProposed := func(given givenCommand) bool { return given.Asked || given.Kind.Mutes() }
 	asksBesides := cmd.Question && !slices.ContainsFunc(cmd.Given, isOnlyProposed)
 
-	here, inThread := b.findThreadIncident(ctx, cmd.Command, slack.Query{})
-	if inThread && asksBesides {
-		b.takeThreadMessage(ctx, cmd.Command, here)
+	if _, inThread := b.findThreadIncident(ctx, cmd.Command); inThread && asksBesides {
+		reading := intent.Read(cmd.Plain(), b.chat.describePlace(ctx, cmd.Command))
+		b.answerTyped(ctx, typed{Command: cmd.Command, Intent: &reading})
 	}
 }
 

@@ -77,7 +77,7 @@ func (ch *Chat) readGivenCommands(ctx context.Context, cmd slack.Command) (event
 
 	first := event.Given[0]
 	if first.Name == "" {
-		return event, ch.threadCluster(ctx, cmd) != ""
+		return event, ch.readThreadIncident(ctx, cmd).ID != ""
 	}
 	return event, len(first.Groups) > 0
 }

@@ -3,11 +3,10 @@ package chat
 import (
 	"context"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-func (b *batch) showHelp(_ context.Context, cmd typed, _ slack.Query) string {
+func (b *batch) showHelp(_ context.Context, cmd typed) string {
 	b.reply(cmd.Command, helpMessage(cmd.ResponseURL != ""))
 	return "ok"
 }

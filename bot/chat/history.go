@@ -23,10 +23,10 @@ const maxHistory = 10
 
 // listHistory lists a subject's incidents, newest first. In an incident's thread the subject is that incident's, and
 // the incident itself is left out.
-func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query) string {
+func (b *batch) listHistory(ctx context.Context, asked typed) string {
 	cmd := asked.Command
-	target := targetOf(query)
-	here, inThread := b.findThreadIncident(ctx, cmd, query)
+	target := asked.target()
+	here, inThread := b.findAskedIncident(ctx, asked)
 	noun := "incident"
 	repeats := ""
 
@@ -42,8 +42,8 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	}
 
 	search := history.Query{Cluster: target.Cluster, Subject: incident.SubjectOf(target), Most: maxHistory + 1}
-	if query.Since > 0 {
-		search.Since = b.Now.Add(-query.Since)
+	if asked.Intent.Since > 0 {
+		search.Since = b.Now.Add(-asked.Intent.Since)
 	}
 
 	if search.Subject.Kind == incident.SubjectCluster {

@@ -20,7 +20,7 @@ import (
 // has no room for more.
 const PageSize = 8
 
-func (b *batch) showList(_ context.Context, cmd typed, _ slack.Query) string {
+func (b *batch) showList(_ context.Context, cmd typed) string {
 	b.reply(cmd.Command, b.listMessage(cmd.ChannelID))
 	return "ok"
 }

@@ -2,12 +2,14 @@ package chat
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // findErrorName is the error whose cause a question asks for, if any.
@@ -21,7 +23,7 @@ func findErrorName(ask worker.Ask) diagnose.ErrorName {
 // asksCauseOfError reports whether a command names an error, and doesn't just ask what it means.
 func (c typed) asksCauseOfError() bool {
 	reading := c.Intent
-	if reading == nil || reading.ErrorName == "" {
+	if reading.ErrorName == "" {
 		return false
 	}
 
@@ -31,44 +33,32 @@ func (c typed) asksCauseOfError() bool {
 		return false
 	}
 
-	return !reading.AsksMeaning && reading.Verb == intent.Diagnose && reading.Refused == ""
+	isForDiagnosis := slices.Contains([]intent.Verb{intent.Diagnose, intent.FollowUp, intent.Thanks}, reading.Verb)
+	return !reading.AsksMeaning && isForDiagnosis && reading.Refused == ""
 }
 
-// asksMeaningOfTerm reports whether a command only asks what an error or a setting means. Those have pages of their own.
-func (c typed) asksMeaningOfTerm() bool {
-	namesOnlyTerm := c.Intent != nil && c.Intent.OnlyExplains()
-	if !namesOnlyTerm {
-		return false
-	}
-
-	asked := question.Read(c.Text, question.Thread{}).Sure
-	asksOnlyMeaning := len(asked) == 1 && asked[0].Kind == question.Meaning
-	asksAboutError := c.Intent.AsksMeaning || c.Intent.AsksForPage
-
-	return asksAboutError || asksOnlyMeaning
-}
-
-// saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the
-// timeline, or a question such as "is data lost?".
-func (c typed) saysMoreThanTheError() bool {
-	switch {
-	case c.Intent.Pasted:
-		return false
-	case c.isRemark():
-		return true
-	}
-
+// findRestBesideError returns what a mention also holds for its thread's incident: a remark for the timeline, or a
+// question such as "is data lost?".
+func (c typed) findRestBesideError() (_ typed, saysMore bool) {
 	answeredByDiagnosis := []question.Kind{
 		question.Why, question.Meaning, question.Suspect, question.Where, question.Status, question.Subject,
-		question.Else, question.Brokers, question.Next, question.CheckAgain, question.Unknown,
+		question.Else, question.Brokers, question.Next, question.CheckAgain,
 	}
 
-	return asksOtherThan(c.Text, answeredByDiagnosis)
+	rest := *c.Intent
+	rest.Sure = richtext.Without(rest.Sure, func(q question.Question) bool { return slices.Contains(answeredByDiagnosis, q.Kind) })
+	rest.Nearest = nil
+	rest.TellsMore = c.isRemark()
+	rest.Doubted = len(rest.Sure) == 0
+
+	return c.asking(rest), !rest.Pasted && rest.IsOfThread && (rest.TellsMore || len(rest.Sure) > 0)
 }
 
 // diagnoseErrorInThread looks for a named error in the subject that the words name, or else in the incident's own.
 func (b *batch) diagnoseErrorInThread(ctx context.Context, cmd typed, here incident.State) string {
 	reading := *cmd.Intent
+	reading.Verb = intent.Diagnose
+	reading.Reading = question.Reading{}
 	reading.Doubted = false
 	reading.Past = nil
 
@@ -80,8 +70,5 @@ func (b *batch) diagnoseErrorInThread(ctx context.Context, cmd typed, here incid
 		reading.Unknown = ""
 	}
 
-	cmd.Intent = &reading
-	query, _ := cmd.query() // it can't fail for a command with an intent
-
-	return b.answerQuery(ctx, cmd, query)
+	return b.answerTyped(ctx, cmd.asking(reading))
 }

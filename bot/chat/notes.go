@@ -9,7 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/secret"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -29,35 +28,6 @@ func (b *batch) keepNote(state incident.State, by person, text string) string {
 	}
 
 	return "I noted that for the timeline, the handover and the postmortem."
-}
-
-// answerRemark answers words that weren't understood. They may be a note or a request, so their author decides. What
-// somebody says that they did is a note at once.
-func (b *batch) answerRemark(cmd slack.Command, state incident.State, read question.Reading) {
-	text := cmd.Plain()
-	author := person{cmd.UserName, cmd.UserID}
-
-	switch {
-	case cmd.Question || question.IsAsked(text):
-		b.answerUnclear(cmd, state, read)
-		return
-	case slices.ContainsFunc(read.Sure, func(q question.Question) bool { return q.Kind == question.Did }):
-		b.replyWithNote(cmd, state, author, text)
-		return
-	}
-
-	message := card.Sentence("Is the rest of that a note for the handover and the postmortem?")
-	if len(read.Sure) == 0 {
-		message = b.describeUnclear(state)
-	}
-
-	offers := listQuestionOffers(read)
-	if state.Phase != incident.Closed {
-		note := &offeredNote{By: author.name, ByID: author.id, Text: secret.Mask(text)}
-		offers = slices.Insert(offers, 0, offer{Label: keepAsNote, Note: note})
-	}
-
-	b.reply(cmd, b.addOffers(message, cmd, offers...))
 }
 
 const keepAsNote = "Keep as a note"

@@ -13,16 +13,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // offer is a question that a button asks. One of its pointers is set, or Postmortem.
 type offer struct {
 	Label string `json:"label"`
-	// Question is about the incident in whose thread it was offered.
+	// Question is about the incident in whose thread it was offered. Only an earlier release's buttons have it.
 	Question *question.Question `json:"question,omitempty"`
 	Intent   *intent.Intent     `json:"intent,omitempty"`
 	Note     *offeredNote       `json:"note,omitempty"`
@@ -78,16 +78,15 @@ func (b *batch) takeOffer(ctx context.Context, click slack.Click, id, number str
 	case chosen.Postmortem != "":
 		return b.givePostmortem(ctx, again, chosen.Postmortem)
 	case chosen.Intent != nil:
-		asked := typed{Command: again, Intent: chosen.Intent}
-		query, _ := asked.query() // it can't fail for a command with an intent
-		return b.answerQuery(ctx, asked, query)
+		return b.answerTyped(ctx, typed{Command: again, Intent: chosen.Intent})
 	}
 
-	state, ok := b.findThreadIncident(ctx, again, slack.Query{})
+	state, ok := b.findThreadIncident(ctx, again)
 
 	switch {
 	case ok && chosen.Question != nil:
-		b.answerInThread(ctx, again, state, []question.Question{*chosen.Question})
+		here := intent.Intent{Thread: new(state.Target()), IsOfThread: true, Fits: []diagnose.Target{{Cluster: state.Cluster}}}
+		return b.answerTyped(ctx, typed{Command: again, Intent: new(here.Ask(*chosen.Question))})
 	case !ok || chosen.Note == nil:
 		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
@@ -111,80 +110,46 @@ func (b *batch) readOffered(ctx context.Context, id string) (kept offered, found
 	return kept, err == nil
 }
 
-// askWhich says that something wasn't understood. unread is the word at fault, if one is known.
-func askWhich(unread string) richtext.Message {
-	if unread == "" {
-		return card.Sentence("I'm not sure what you ask. Is it one of these?")
-	}
-	return card.Sentence("I'm not sure what you mean by “" + cleanName(unread) + "”. Is it one of these?")
-}
+// admitUnread says that a message, or the rest of it, wasn't understood, and offers the nearest questions. In a thread,
+// what isn't a question may be a note, which its author decides. What somebody says that they did is one at once.
+func (b *batch) admitUnread(ctx context.Context, cmd typed) {
+	reading := cmd.Intent
+	state, inThread := b.findThreadIncident(ctx, cmd.Command)
+	mayBeNote := inThread && !cmd.Question && !reading.IsAsked && state.Phase != incident.Closed
+	author := person{cmd.UserName, cmd.UserID}
 
-// answerUnclear answers a question in a thread that wasn't understood. It gives the cause and the step, unless the rest
-// of the message has asked for them, and offers the nearest questions.
-func (b *batch) answerUnclear(cmd slack.Command, state incident.State, read question.Reading) {
-	isExplained := slices.ContainsFunc(read.Sure, func(q question.Question) bool {
-		return q.Kind == question.Why || q.Kind == question.Suspect || q.Kind == question.Unknown
-	})
-
-	message := askWhich("")
-	if !isExplained {
-		message = b.describeUnclear(state, read.Nearest...)
+	var offers []offer
+	for _, nearest := range reading.ListOffers() {
+		offers = append(offers, offerIntent(nearest))
 	}
 
-	offers := listQuestionOffers(read)
+	words := reading.NotUnderstood()
+	if len(reading.Sure) > 0 && reading.Unknown == "" {
+		words = "I don't understand the rest of your message."
+	}
 
 	switch {
-	case len(offers) > 0:
-		b.reply(cmd, b.addOffers(message, cmd, offers...))
-	case isExplained:
-		b.reply(cmd, card.Sentence("I didn't understand the rest of your message."))
+	case inThread && slices.ContainsFunc(reading.Sure, func(q question.Question) bool { return q.Kind == question.Did }) && !reading.IsAsked:
+		b.replyWithNote(cmd.Command, state, author, cmd.Plain())
+		return
+	case mayBeNote && reading.Unknown == "":
+		words = "Is that a note for the handover and the postmortem?"
+		note := &offeredNote{By: author.name, ByID: author.id, Text: secret.Mask(cmd.Plain())}
+		offers = slices.Insert(offers, 0, offer{Label: keepAsNote, Note: note})
+	case len(offers) == 0: // the rest was a remark beside a question
+		return
 	default:
-		b.reply(cmd, message)
-	}
-}
-
-// describeUnclear gives the cause and the step, and the evidence too if the nearest questions name a cause.
-func (b *batch) describeUnclear(state incident.State, nearest ...question.Question) richtext.Message {
-	unknown := question.Question{Kind: question.Unknown}
-	for _, q := range nearest {
-		unknown.Classes = append(unknown.Classes, q.Classes...)
+		words += " I can answer these:"
 	}
 
-	return playbooks.Replies(b.chat.Cards.View(state), wording.Background{}, []question.Question{unknown})
-}
-
-func listQuestionOffers(read question.Reading) (offers []offer) {
-	for _, q := range read.Nearest {
-		offers = append(offers, offer{Label: q.Label(), Question: &q})
-	}
-	return offers
-}
-
-// offerVerbs answers an unclear command with how it was read, and with what else can be asked about its subject.
-func (b *batch) offerVerbs(cmd typed) string {
-	verbs := []intent.Verb{intent.Diagnose, intent.List, intent.Help}
-	if cmd.Intent.Named() {
-		verbs = []intent.Verb{intent.Diagnose, intent.History, intent.Help}
+	message := card.Sentence(words)
+	if reading.Named() {
+		message.Subject = cmd.describeReading()
 	}
 
-	offers := []offer{offerIntent(*cmd.Intent)}
-	for _, verb := range verbs {
-		lacksSubject := verb == intent.Diagnose && len(cmd.Intent.Fits) == 0
-		if verb == cmd.Intent.Verb || lacksSubject {
-			continue
-		}
-
-		alternative := *cmd.Intent
-		alternative.Verb = verb
-		alternative.Past = nil
-		offers = append(offers, offerIntent(alternative))
-	}
-
-	b.reply(cmd.Command, b.addOffers(askWhich(cmd.Intent.Unread), cmd.Command, offers...))
-	return "choice"
+	b.reply(cmd.Command, b.addOffers(message, cmd.Command, offers...))
 }
 
 func offerIntent(reading intent.Intent) offer {
-	reading.Doubted = false
 	return offer{Label: reading.Caption(), Intent: &reading}
 }

@@ -9,17 +9,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/intent"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // showPeriod lists the incidents of a past span, and what groups went through in it.
-func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) string {
+func (b *batch) showPeriod(ctx context.Context, asked typed) string {
 	cmd := asked.Command
 	reading := *asked.Intent
-	target, ok := b.resolveTarget(cmd, targetOf(query))
+	target, ok := b.resolveTarget(cmd, asked.target())
 	if !ok {
 		return "cluster"
 	}

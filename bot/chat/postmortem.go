@@ -11,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -33,20 +32,17 @@ func (b *batch) findNamedIncident(ctx context.Context, cmd slack.Command) string
 
 // choosePostmortem gives the postmortem of the incident that is named, of the thread's incident, or of a subject's
 // newest. For a whole cluster, the person gets a choice of incidents.
-func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Query) string {
+func (b *batch) choosePostmortem(ctx context.Context, asked typed) string {
 	cmd := asked.Command
 	reading := asked.Intent
-	if reading == nil {
-		reading = &intent.Intent{}
-	}
 
 	if id := b.findNamedIncident(ctx, cmd); id != "" {
 		return b.givePostmortem(ctx, cmd, id)
 	}
 
-	target := diagnose.Target{Group: query.Group, Topic: query.Topic, Broker: toBrokerID(query.Broker)}
+	target := asked.target()
 	namesNothing := target.IsCluster() && reading.Past == nil && reading.Refused == ""
-	if here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{}); inThread && namesNothing {
+	if here, inThread := b.findThreadIncident(ctx, cmd); inThread && namesNothing {
 		return b.givePostmortem(ctx, cmd, here.ID)
 	}
 
@@ -58,7 +54,7 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Q
 		return b.givePostmortem(ctx, cmd, only)
 	}
 
-	target, ok := b.resolveTarget(cmd, targetOf(query))
+	target, ok := b.resolveTarget(cmd, target)
 	if !ok {
 		return "cluster"
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -16,37 +17,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// takeThreadMessage answers the questions in a message in an incident's thread, and offers to keep the rest as a note.
-// It returns the kind of the first question. named are subjects that the text is known to name.
-func (b *batch) takeThreadMessage(
-	ctx context.Context, cmd slack.Command, state incident.State, named ...incident.Subject,
-) question.Kind {
-	known := b.readBackground(ctx, state)
-	thread := describeThread(b.chat.Cards.View(state), known, named)
-	read := question.Read(cmd.Text, thread)
-
-	kind := question.Kind("none")
-	switch {
-	case len(read.Sure) > 0:
-		kind = read.Sure[0].Kind
-		b.answerInThread(ctx, cmd, state, read.Sure)
-	case len(read.Nearest) > 0:
-		kind = question.Unknown
-	default:
-		b.offerToAcknowledge(cmd, state)
+// answerFollowUp answers questions about the incident in whose thread they stand, and returns the kind of the first.
+func (b *batch) answerFollowUp(ctx context.Context, cmd typed) string {
+	state, ok := b.findThreadIncident(ctx, cmd.Command)
+	if !ok {
+		b.reply(cmd.Command, card.Sentence(notKept))
+		return "unknown"
 	}
 
-	if current, open := b.Incident(state.ID); open { // an answer may have changed the incident
-		state = current
-	}
-
-	if read.TellsMore {
-		b.answerRemark(cmd, state, read)
-	} else if len(read.Nearest) > 0 {
-		b.answerUnclear(cmd, state, read)
-	}
-
-	return kind
+	b.answerInThread(ctx, cmd.Command, state, cmd.Intent.Sure)
+	return string(cmd.Intent.Sure[0].Kind)
 }
 
 // checkFreshFor is how long a check is recent enough to answer questions from.
@@ -73,18 +53,15 @@ func (b *batch) answerInThread(ctx context.Context, cmd slack.Command, state inc
 		b.reply(cmd, message)
 	}
 
-	if has(question.Before) {
-		b.listHistory(ctx, typed{Command: cmd}, slack.Query{})
-	}
 	if wantsCheck && !canCheck {
-		b.startDiagnosis(ctx, typed{Command: cmd}, slack.Query{})
+		b.startDiagnosis(ctx, typed{Command: cmd, Intent: &intent.Intent{Verb: intent.Diagnose, IsOfThread: true}})
 	}
 }
 
 // isAboutThePresent is false for the questions whose answers no check can change.
 func isAboutThePresent(q question.Question) bool {
 	timeless := []question.Kind{
-		question.Help, question.Unknown, question.Before, question.Happened, question.Owner, question.Meaning, question.DoIt,
+		question.Help, question.Happened, question.Owner, question.Meaning, question.DoIt,
 	}
 	return !slices.Contains(timeless, q.Kind)
 }
@@ -140,57 +117,6 @@ func (b *batch) readBackground(ctx context.Context, state incident.State) wordin
 	}
 
 	return known
-}
-
-// describeThread lists the names that a question in a thread may hold, the incident's own first.
-func describeThread(view wording.View, known wording.Background, named []incident.Subject) question.Thread {
-	names := slices.Clone(known.Explained)
-	if diagnosis := view.Diagnosis; diagnosis != nil {
-		finding := diagnosis.Primary()
-		names = slices.Insert(names, 0, finding.Subject)
-		for _, health := range diagnosis.Health {
-			names = append(names, health.Subject)
-		}
-
-		for _, touched := range finding.Touched {
-			names = append(names, touched.Subject)
-		}
-
-		for _, group := range diagnosis.Blast.Groups {
-			names = append(names, "group "+group)
-		}
-
-		for _, topic := range diagnosis.Blast.Topics {
-			names = append(names, "topic "+topic)
-		}
-
-		for _, name := range []string{"who", "client", "pod"} {
-			if consumer, ok := finding.Fact(name); ok {
-				names = append(names, "instance "+consumer.Text)
-			}
-		}
-	}
-
-	for subject := range known.Others {
-		names = append(names, subject)
-	}
-
-	for _, x := range named {
-		names = append(names, x.String())
-	}
-
-	var thread question.Thread
-	for _, subject := range names {
-		if parsed := diagnose.ParseSubject(subject); parsed.Kind != diagnose.SubjectCluster && parsed.Name != "" {
-			thread.Names = append(thread.Names, parsed)
-		}
-	}
-
-	if len(names) > 0 {
-		thread.About = diagnose.ParseSubject(names[0])
-	}
-
-	return thread
 }
 
 // readTimeline returns an incident's timeline in lines, each with its time.

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -16,11 +17,11 @@ import (
 
 // showPlaybook answers with the runbook that the words lead to, or with a choice of several. In an
 // incident's thread it is that incident's, unless the words ask for another.
-func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query) string {
+func (b *batch) showPlaybook(ctx context.Context, asked typed) string {
 	cmd := asked.Command
-	words := query.Class
+	words := cmp.Or(string(asked.Intent.Class), asked.Intent.Term, asked.Intent.Typed)
 
-	state, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
+	state, inThread := b.findThreadIncident(ctx, cmd)
 
 	cfg := b.chat.Config()
 	set := cfg.Playbooks.ForTeam(cfg.FindOnlyTeamIn(cmd.ChannelID).Name)
@@ -29,11 +30,11 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 	}
 
 	found := intent.FindPlaybooks(words, set)
-	if asked.Intent != nil && asked.Intent.OfLine != nil {
+	if asked.Intent.OfLine != nil {
 		found = *asked.Intent.OfLine
 	}
 
-	wantsAll := asked.Intent != nil && asked.Intent.AllSteps
+	wantsAll := asked.Intent.AllSteps
 
 	if inThread && !wantsAll {
 		own, ok := set.IncidentRunbook(b.chat.Cards.View(state), state.DoneSteps())

@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/watcher"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-func (b *batch) showStatus(_ context.Context, cmd typed, _ slack.Query) string {
+func (b *batch) showStatus(_ context.Context, cmd typed) string {
 	b.reply(cmd.Command, b.statusMessage(cmd.ChannelID))
 	return "ok"
 }

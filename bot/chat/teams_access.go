@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/history"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/intent"
 	"github.com/kafka-oncall/kafka-oncall/bot/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/worker"
@@ -173,9 +174,7 @@ func (b *batch) answerAboutOwnIncidents(ctx context.Context, cmd slack.Command) 
 		return "ok"
 	}
 
-	target := own[0].Target()
-	query := slack.Query{Verb: slack.VerbDiagnose, Cluster: target.Cluster, Group: target.Group, Topic: target.Topic}
-	return b.startDiagnosis(ctx, typed{Command: cmd}, query)
+	return b.startDiagnosis(ctx, typed{Command: cmd, Intent: &intent.Intent{Verb: intent.Diagnose, Fits: []diagnose.Target{own[0].Target()}}})
 }
 
 // listPastIncidents returns the past incidents that a channel may see, newest first.

@@ -12,7 +12,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
@@ -71,9 +70,6 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 
 		if evidence.Mistyped() {
 			verdict.Near = evidence.Near
-		}
-		if job.Purpose == PurposeCommand {
-			verdict.Started = findBrokerStart(evidence, s.Limits)
 		}
 	}
 
@@ -190,27 +186,6 @@ func ExplainFailure(err error, budget time.Duration) string {
 	}
 
 	return "The diagnosis could not be made; the bot's log has the reason."
-}
-
-// findBrokerStart returns when the diagnosed broker last started. It is zero unless the target is a broker whose
-// current metrics tell its start.
-func findBrokerStart(evidence diagnose.Evidence, limits diagnose.Limits) time.Time {
-	const staleAfter = 5 * time.Minute
-
-	if evidence.Target.Broker == nil {
-		return time.Time{}
-	}
-
-	evidence = evidence.Sorted()
-	broker := facts.New(&evidence, limits).Broker(*evidence.Target.Broker)
-	if broker == nil || broker.Start.IsZero() || broker.Estimated {
-		return time.Time{}
-	}
-	if evidence.At.Sub(broker.Scrapes.Last()) > staleAfter {
-		return time.Time{}
-	}
-
-	return broker.Start
 }
 
 func (s *Scheduler) readTraits(evidence diagnose.Evidence) incident.Traits {

@@ -9,6 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Job is a diagnosis to make, or a request to Alertmanager. It is stored until its result is in the inbox, so a crash
@@ -42,6 +44,9 @@ type Job struct {
 	// Lines are those of the incident's logs, and Log is a further one to weigh.
 	Lines []diagnose.LogFinding `json:"lines,omitempty"`
 	Log   *OfferedLog           `json:"log,omitempty"`
+	// Lookups are answered in place of a diagnosis, with what may be shown in Channel.
+	Lookups []question.Question `json:"lookups,omitempty"`
+	Channel string              `json:"channel,omitempty"`
 }
 
 // The purposes of a job.
@@ -96,8 +101,8 @@ type Verdict struct {
 	HeldUp []string `json:"held_up,omitempty"`
 	// Near are the names that a question may have meant, where nothing has the name that it gave.
 	Near []string `json:"near,omitempty"`
-	// Started is when the broker that a question is about last started.
-	Started time.Time `json:"started,omitzero"`
+	// Answer is that to the job's lookups.
+	Answer *richtext.Message `json:"answer,omitempty"`
 	// LogText is what a message's lines and files hold, and LogEffect what the job's log has done to the diagnosis.
 	LogText   diagnose.LogText `json:"log_text,omitzero"`
 	LogEffect logs.Effect      `json:"log_effect,omitempty"`

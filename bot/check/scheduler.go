@@ -117,6 +117,8 @@ func (s *Scheduler) doJob(ctx context.Context, job Job) {
 		s.makeSilences(ctx, job)
 	case job.Expiry != nil:
 		s.expireSilences(ctx, job)
+	case len(job.Lookups) > 0:
+		s.runLookup(ctx, job)
 	case job.OnlyFurther:
 		verdict := Verdict{Job: job}
 		verdict.Further, verdict.Failed = s.diagnoseFurther(ctx, job)

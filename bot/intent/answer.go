@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
@@ -25,7 +26,7 @@ func Label(t diagnose.Target) string {
 	if t.Broker != nil {
 		name = fmt.Sprint(*t.Broker)
 	}
-	return strings.TrimSpace(string(kindOf(t)) + " " + name)
+	return strings.TrimSpace(string(t.Kind()) + " " + name)
 }
 
 // Window is the span to judge, within what a diagnosis can; 0 if none was said.
@@ -49,8 +50,6 @@ func (in Intent) Understood() string {
 	case in.Pasted && in.Named():
 		what = "log lines, and " + what + " as it is now"
 	case in.Pasted:
-	case !in.Named() && in.Term != "" && in.Unknown == "":
-		what = richtext.Clean(in.Term, maxShown) + ", and the whole " + what
 	case !in.Named():
 		what = "the whole " + what
 	case in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
@@ -93,35 +92,64 @@ func (in Intent) Caption() string {
 		what = Label(in.Fits[0])
 	}
 
-	if in.Past != nil && in.Verb != Postmortem && in.Verb != Changes {
+	switch {
+	case in.Verb == Changes:
+		return "Changes of " + what
+	case in.Past != nil:
 		return "Incidents of " + what
-	}
-	if in.Since > 0 && in.Verb == Diagnose {
+	case in.Verb == History:
+		return "History of " + what
+	case in.Verb == Explanation:
+		return "Explain " + in.Term
+	case len(in.Sure) > 0 && (in.Verb != Diagnose || in.Sure[0].Kind != question.Status):
+		return in.Sure[0].Label()
+	case in.Since > 0:
 		what += ", last " + say.WholeSpan(in.Window())
 	}
 
-	return map[Verb]string{
-		Diagnose: "Diagnose " + what, History: "History of " + what, Postmortem: "Postmortem of " + what, Playbook: "Playbook " + cmp.Or(string(in.Class), in.Term),
-		Changes: "Changes of " + what, List: "Open incidents", Status: "Are you up?", Help: "What can I ask?", Thanks: "Just thanks",
-	}[in.Verb]
+	return "Diagnose " + what
 }
 
-// DescribeRestart answers whether the broker restarted. started is zero where its start is unknown.
-func (in Intent) DescribeRestart(started, now time.Time) string {
-	broker := Label(in.Fits[0])
-	age := max(0, now.Sub(started))
-	last := "last started " + say.Ago(age) + " ago."
-
-	switch {
-	case started.IsZero():
-		return "I can't tell whether " + broker + " restarted: I have no current metric of its start time."
-	case in.Since == 0:
-		return say.Upper(broker) + " " + last
-	case age <= in.Since:
-		return say.Upper(broker) + " restarted in that span: it " + last
+// ListOffers returns what is offered in place of an answer: the same question about the names that an unknown one may
+// have meant, and else the nearest questions.
+func (in Intent) ListOffers() (offers []Intent) {
+	if in.Unknown == "" {
+		for _, q := range in.Nearest {
+			offers = append(offers, in.Ask(q))
+		}
+		return offers
 	}
 
-	return say.Upper(broker) + " didn't restart in that span: it " + last
+	known := in
+	known.Unknown, known.Typed, known.Others, known.Notes = "", "", nil, nil
+
+	for _, other := range in.Others {
+		known.Fits = []diagnose.Target{other}
+		offers = append(offers, known.Ask(slices.Concat(in.Sure, []question.Question{{Kind: question.Status}})[0]))
+	}
+	if len(offers) > 0 {
+		return offers
+	}
+
+	known.Fits = in.Fits
+	known.Past = nil
+	for _, kind := range []question.Kind{question.Groups, question.Topics, question.Status} {
+		offers = append(offers, known.Ask(question.Question{Kind: kind}))
+	}
+
+	return offers
+}
+
+// NotUnderstood says that the words weren't understood, and which of them is at fault.
+func (in Intent) NotUnderstood() string {
+	switch {
+	case in.Unknown != "":
+		return say.Join(append([]string{in.NotFound() + "."}, in.Notes...)...)
+	case in.Unread != "":
+		return "I don't understand " + quote(in.Unread) + " in that question."
+	}
+
+	return "I don't understand that question, or can't answer it."
 }
 
 // NotFound says that a name fits nothing.
@@ -131,13 +159,8 @@ func (in Intent) NotFound() string {
 
 func quote(typed string) string { return "“" + richtext.Clean(typed, maxShown) + "”" }
 
-// OnlyExplains reports whether a term's explanation is an answer that needs no cluster.
-func (in Intent) OnlyExplains() bool {
-	return in.Term != "" && (in.ErrorName == "" || in.AsksMeaning)
-}
-
 // Choice asks which of several fits is meant.
-func (in Intent) Choice(set *playbooks.Set) richtext.Message {
+func (in Intent) Choice() richtext.Message {
 	var labels []string
 	for _, t := range in.Fits {
 		label := Label(t)
@@ -149,22 +172,16 @@ func (in Intent) Choice(set *playbooks.Set) richtext.Message {
 
 	title := "Which cluster?"
 	summary := ""
-	switch {
-	case in.Unknown != "":
-		title = "⚪ " + in.NotFound()
-	case in.Named():
+	if in.Named() {
 		title = "Which one do you mean?"
 		summary = "Several fit: " + say.Some(labels, len(in.Fits)) + "."
-	case in.OnlyExplains():
-		return Explain(in.Term, set)
 	}
 
 	return richtext.Message{Text: richtext.Clean(title+" "+summary, maxText), Title: richtext.Rich{{Text: title, Style: richtext.Bold}}, Summary: richtext.T(summary)}
 }
 
-// Frame adds to an answer how its question was understood. An unknown name takes the headline,
-// and so does a term that was asked about alone: a healthy cluster answers neither. The diagnosis
-// does answer a named error. Its explanation follows where it was asked for, or the bare error did no harm.
+// Frame adds to an answer how its question was understood, and what a term in it means. A diagnosis answers a named
+// error, whose explanation follows only where it was asked for, or where the bare error did no harm.
 func (in Intent) Frame(m richtext.Message, set *playbooks.Set) richtext.Message {
 	line := richtext.T(in.Understood())
 	if len(m.Subject) == 0 && in.Named() && in.Fits[0].Cluster != "" {
@@ -182,47 +199,12 @@ func (in Intent) Frame(m richtext.Message, set *playbooks.Set) richtext.Message 
 	}
 
 	switch {
-	case in.Unknown != "":
-		m = demote(m, in.NotFound(), nil)
 	case in.AsksMeaning, in.ErrorName != "" && in.Term != "" && !in.Named() && m.IsGreen():
 		meaning := richtext.Detail{Title: term.Title.String() + ":", Text: term.Summary}
 		m.Details = slices.Concat([]richtext.Detail{meaning}, term.Details, m.Details)
-	case in.ErrorName != "":
-	case in.Term != "" && !in.Named():
-		m = demote(m, term.Title.String(), term.Summary)
-		if classes := FindPlaybooks(in.Term, set).Classes; len(classes) > 0 {
-			term.Details = append(term.Details, richtext.Detail{Title: "For a cause's steps:", Text: richtext.Rich{{Text: "playbook " + string(classes[0]), Style: richtext.Code}}})
-		}
-		m.Details = append(term.Details, m.Details...)
-	case in.Term != "":
+	case in.Term != "" && in.ErrorName == "" && in.Verb != Lookup:
 		m.Details = slices.Insert(m.Details, 0, richtext.Detail{Title: term.Title.String() + ":", Text: term.Summary})
 	}
 
-	return m
-}
-
-// demote gives a message another headline, and tells the old one after lead.
-func demote(m richtext.Message, headline string, lead richtext.Rich) richtext.Message {
-	old := m.Title.String()
-	if m.IsGreen() || len(m.Title) == 0 {
-		old = cmp.Or(m.Headline().String(), m.Summary.String())
-		m.Summary = nil
-		m.Next = nil
-		m.Command = ""
-		m.Diff = ""
-		m.Avoid = nil
-		m.Outcomes = nil
-		m.Details = nil
-	}
-
-	m.Title = richtext.Rich{{Text: "⚪ "}, {Text: headline, Style: richtext.Bold}}
-	meanwhile := richtext.AddParagraph(richtext.T("Meanwhile: "+say.Sentence(old)), m.Summary)
-	m.Also = richtext.AddParagraph(meanwhile, m.Also)
-	if m.Summary = lead; len(lead) == 0 {
-		m.Summary = m.Also
-		m.Also = nil
-	}
-
-	m.Text = richtext.Clean(say.Sentence(headline)+" "+m.Summary.String()+" "+m.Also.String(), maxText)
 	return m
 }

@@ -8,15 +8,17 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
 var (
 	// asksErrorMeaning is what is left of "what does X mean?" or "what is X?" once the error was taken out.
 	asksErrorMeaning = regexp.MustCompile(`\b(means?|meaning)\b|^(whats|what is|what are)( an?| the)?( errors?)?( code)?$`)
 
-	cacheWords = regexp.MustCompile(`\b(thrash\w*|fetch.?sessions?|session cache|restart bursts?)\b`)
+	cacheWords = regexp.MustCompile(`\b(thrash\w*|fetch.?sessions?|session cache|(restart )?bursts?|cache slots)\b`)
 	epochWords = regexp.MustCompile(`\bsession epochs?\b`)
 )
 
@@ -48,21 +50,44 @@ func (r *reader) asksForErrorPage() bool {
 	return isOtherError && !r.Named() && (said == "" || asksErrorMeaning.MatchString(said))
 }
 
-// takeCacheWords takes a question about fetch sessions for one about their error, since only that has the caches lead
-// the answer.
-func (r *reader) takeCacheWords() {
-	if r.Verb != Diagnose || r.ErrorName != "" {
-		return
+// readErrorWords settles what is asked of an error. Its name is a whole question, whatever stands beside it. A question
+// about fetch sessions is one about their error, since only that has the caches lead the answer.
+func (r *reader) readErrorWords() {
+	said := r.said()
+	asks := func(kind question.Kind) bool {
+		return slices.ContainsFunc(r.Sure, func(q question.Question) bool { return q.Kind == kind })
 	}
 
-	switch said := r.said(); {
+	r.AsksMeaning = r.ErrorName != "" && asksErrorMeaning.MatchString(said)
+
+	needsCaches := !slices.ContainsFunc(r.Sure, func(q question.Question) bool {
+		verb := r.findVerb(q)
+		return verb != Diagnose && verb != FollowUp
+	})
+
+	switch {
+	case r.ErrorName != "" || !needsCaches:
 	case epochWords.MatchString(said):
 		r.ErrorName = diagnose.InvalidFetchSessionEpoch
+		r.ImpliesError = true
 	case cacheWords.MatchString(said):
 		r.ErrorName = diagnose.FetchSessionIDNotFound
+		r.ImpliesError = true
 	}
 
-	r.ImpliesError = r.ErrorName != ""
+	if r.ImpliesError && asks(question.Meaning) && !r.IsOfThread {
+		r.Term = string(r.ErrorName)
+		r.AsksMeaning = true
+	}
+
+	namesError := r.Term != "" && !kafkaconfig.HasKey(r.Term)
+
+	switch {
+	case r.AsksMeaning || r.asksForErrorPage():
+		r.Reading = question.Reading{Sure: []question.Question{{Kind: question.Meaning}}, IsAsked: true}
+	case len(r.Sure) == 0 && !r.IsOfThread && (namesError || r.ImpliesError):
+		r.Reading = question.Reading{Sure: []question.Question{{Kind: question.Status}}}
+	}
 }
 
 // noteWhereAndWhen says what pasted session errors tell beyond their group: the brokers' counters answer for all of its

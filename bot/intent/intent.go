@@ -1,5 +1,5 @@
-// Package intent reads what a person asks for: it matches typed words against the names of
-// clusters, spans of time and Kafka's terms. It is pure. Slack and the command line share it.
+// Package intent reads what a person asks for. It finds the names, times and Kafka's terms among typed words, and matches
+// the rest against the phrases of package question. It is pure. Slack and the command line share it.
 package intent
 
 import (
@@ -10,9 +10,10 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
-// Verb is what is asked for. The values are those of the slash command's grammar.
+// Verb says which part of the bot answers. Its value is stored with buttons, and is a label of the commands' metric.
 type Verb string
 
 // The verbs.
@@ -24,8 +25,13 @@ const (
 	Status     Verb = "status"
 	Playbook   Verb = "playbook"
 	Postmortem Verb = "postmortem"
-	// Changes asks the change log. The grammar has no such verb.
-	Changes Verb = "changes"
+	// Changes asks the change log, Lookup asks Kafka, Owner the configuration, and Explanation what a term means.
+	Changes     Verb = "changes"
+	Lookup      Verb = "lookup"
+	Owner       Verb = "owner"
+	Explanation Verb = "explain"
+	// FollowUp asks about the incident in whose thread it stands.
+	FollowUp Verb = "question"
 	// Thanks asks for nothing.
 	Thanks Verb = "thanks"
 )
@@ -49,11 +55,33 @@ type Known struct {
 	Playbooks *playbooks.Set
 	// Now dates times of day, which are read in its zone.
 	Now time.Time
+	// Incident is nil outside a thread.
+	Incident *Incident
+	// HasQuestionMark says that one was cut from the end of the text.
+	HasQuestionMark bool
+}
+
+// Incident is the one in whose thread words stand.
+type Incident struct {
+	Target diagnose.Target
+	// Subjects are all that its answers hold for: those on its card, and their topics.
+	Subjects []diagnose.Target
+}
+
+func (i *Incident) has(target diagnose.Target) bool {
+	return slices.ContainsFunc(i.Subjects, func(own diagnose.Target) bool {
+		return own.Cluster == target.Cluster && Label(own) == Label(target)
+	})
 }
 
 // Intent is what was understood.
 type Intent struct {
+	// Verb is that of the first question; see [Intent.Split].
 	Verb Verb `json:"verb"`
+	question.Reading
+	// Thread is what the incident is about in whose thread the words stand. IsOfThread says that they name nothing else.
+	Thread     *diagnose.Target `json:"thread,omitempty"`
+	IsOfThread bool             `json:"is_of_thread,omitempty"`
 	// Fits are what may be meant: one is answered, of several the person chooses. Without a
 	// name they are whole clusters.
 	Fits []diagnose.Target `json:"fits,omitempty"`
@@ -71,9 +99,8 @@ type Intent struct {
 	Since   time.Duration `json:"since,omitempty"`
 	// Past is the span whose incidents are asked for; nil where the question is about now.
 	Past *Period `json:"past,omitempty"`
-	// Doubted says that the words may ask for something else. Unread is one that couldn't be placed.
-	Doubted bool   `json:"doubted,omitempty"`
-	Unread  string `json:"unread,omitempty"`
+	// Doubted says that nothing was understood, so that the nearest questions are only offered.
+	Doubted bool `json:"doubted,omitempty"`
 	// Term is an error code, exception, setting, alert or class.
 	Term  string         `json:"term,omitempty"`
 	Class diagnose.Class `json:"class,omitempty"`
@@ -85,20 +112,21 @@ type Intent struct {
 	// words ask what it means.
 	ErrorName   diagnose.ErrorName `json:"error_name,omitempty"`
 	AsksMeaning bool               `json:"asks_meaning,omitempty"`
-	// AsksForPage says that the words are any other error's name, alone or with the question what it means.
-	AsksForPage bool `json:"asks_for_page,omitempty"`
 	// ImpliesError says that ErrorName wasn't typed, and stands for words such as "thrashing".
 	ImpliesError bool `json:"implies_error,omitempty"`
 	// Pasted says that the text is log lines.
 	Pasted bool `json:"pasted,omitempty"`
-	// Restart says that it asks whether a broker restarted.
-	Restart bool `json:"restart,omitempty"`
 	// Notes are sentences on what was assumed.
 	Notes []string `json:"notes,omitempty"`
 }
 
 // Named reports whether a group, a topic or a broker was found.
 func (in Intent) Named() bool { return len(in.Fits) > 0 && !in.Fits[0].IsCluster() }
+
+// AsksOfPast reports whether the answer comes from what the bot has stored, which may have a name that Kafka has no more.
+func (in Intent) AsksOfPast() bool {
+	return in.Verb == History || in.Verb == Postmortem || in.Verb == Changes || in.Past != nil
+}
 
 // reader holds one text while its words are taken, the least ambiguous first.
 type reader struct {
@@ -110,24 +138,64 @@ type reader struct {
 	// calendar says that the span is named by days or has two ends; length is 0 where it has no end.
 	calendar bool
 	length   time.Duration
-	// mended is a word that was taken for a keyword's typo.
-	mended string
 }
 
 // Read understands a text. It never fails: what says nothing is about the cluster.
 func Read(text string, k Known) Intent {
-	r := &reader{Known: k, Intent: Intent{Verb: Diagnose}, words: splitWords(text)}
-	if r.readPlaybook(text) || r.readPasted(text) {
+	r := newReader(splitWords(text), k)
+
+	switch {
+	case r.readPlaybook(text), r.readPasted(text):
+		return r.Intent
+	case len(r.words) == 0 && thankingEmoji.MatchString(text):
+		return Intent{Verb: Thanks, Thread: r.Thread, IsOfThread: r.IsOfThread}
+	}
+
+	if r.read(); !r.Doubted && r.Unknown == "" {
 		return r.Intent
 	}
 
-	if r.asksForHandover() {
-		return Intent{Verb: List}
-	}
-	if len(r.words) == 0 && thankingEmoji.MatchString(text) {
-		return Intent{Verb: Thanks}
+	// Without a dictionary, a mended word may have been a real one. So what is read from it is only offered.
+	words, typo := r.mendTypos()
+	if typo == "" {
+		return r.Intent
 	}
 
+	mended := newReader(words, k)
+	if mended.read(); mended.Verb == Thanks {
+		return mended.Intent
+	}
+	if mended.Doubted || mended.Unknown != "" || mended.Verb == Playbook {
+		return r.Intent
+	}
+
+	mended.Nearest = mended.Sure
+	mended.Sure = nil
+	mended.Unread = typo
+	mended.TellsMore = true
+	mended.doubt()
+
+	return mended.Intent
+}
+
+func newReader(words []word, k Known) *reader {
+	r := &reader{Known: k, Intent: Intent{Verb: Diagnose}, words: words}
+	if k.HasQuestionMark && len(words) > 0 {
+		words[len(words)-1].asks = true
+	}
+
+	if k.Incident != nil {
+		r.Thread = &k.Incident.Target
+		r.IsOfThread = true
+	}
+
+	return r
+}
+
+var thankingEmoji = regexp.MustCompile(`:(\+1|thumbsup|ok_hand|pray|raised_hands|clap|heart|100|white_check_mark):|[👍🙏👌]`)
+
+// read takes the words, the least ambiguous first, and leaves the rest to the table of phrases.
+func (r *reader) read() {
 	r.takePostmortem()
 	r.takeSummary()
 	r.indexNames()
@@ -140,47 +208,60 @@ func Read(text string, k Known) Intent {
 	}
 
 	r.takeTerms()
-	r.correctKeywords()
 	r.takeBrokers()
 
 	if r.takeClass() {
-		r.Doubted, r.Unread = r.findDoubt()
-		return r.Intent
+		return
 	}
 
 	r.takeNames()
 	r.settle()
-	r.Verb = r.findVerb()
-	r.AsksMeaning = r.ErrorName != "" && asksErrorMeaning.MatchString(r.said())
-	r.AsksForPage = r.asksForErrorPage()
-	r.takeCacheWords()
-	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
-	r.Past = r.findPast()
-	r.Doubted, r.Unread = r.findDoubt()
+	r.adaptQuestions()
+	r.readErrorWords()
 
-	return r.Intent
+	switch {
+	case r.has(verbWord) && r.at(0).low != "why":
+		r.Verb = Postmortem
+		r.Reading = question.Reading{}
+	case r.onlyNames() && r.Term == "":
+		r.Reading = question.Reading{}
+	case len(r.Sure)+len(r.Nearest) == 0:
+		r.Verb = Thanks
+	case len(r.Sure) > 0:
+		r.Verb = r.findVerb(r.Sure[0])
+	}
+
+	r.Past = r.findPast()
+	r.withdrawUnanswerable()
+
+	if len(r.Sure) > 0 {
+		r.Verb = r.findVerb(r.Sure[0])
+	} else if len(r.Nearest) > 0 {
+		r.doubt()
+	}
+
+	r.keepTypedName()
 }
 
-var (
-	asksMuted = regexp.MustCompile(`^(handover|(whats|what is|is anything|anything) (still )?(muted|silenced|ignored))$`)
-	asksOwner = regexp.MustCompile(`^(whos|who is) (on|handling) \S+$`)
-)
+// onlyNames reports whether the words are no more than what to diagnose: "group orders since 2h".
+func (r *reader) onlyNames() bool {
+	return !r.has(summaryWord) && !slices.ContainsFunc(r.words, func(w word) bool {
+		return w.role == free && !r.isTypedName(w) && keywordKinds[w.flat] == "" && !slices.Contains([]string{"broker", "diagnose"}, w.low)
+	})
+}
 
-// asksForHandover reports whether all of the question is what is muted, or who is on a group's incident.
-func (r *reader) asksForHandover() bool {
-	var words []string
-	for _, w := range r.words {
-		words = append(words, w.low)
+// isTypedName reports whether a word that is still free is part of the name: an everyday word, or a guess.
+func (r *reader) isTypedName(w word) bool { return slices.Contains(strings.Fields(r.Typed), w.text) }
+
+// doubt fills the nearest questions up to three.
+func (r *reader) doubt() {
+	place := question.Place{InThread: r.IsOfThread, About: diagnose.SubjectCluster}
+	if r.Named() {
+		place.About = r.Fits[0].Kind()
 	}
 
-	text := strings.Join(words, " ")
-	hasGroup := func(name string) bool {
-		return slices.ContainsFunc(r.Clusters, func(c Cluster) bool {
-			return slices.ContainsFunc(c.Groups, func(g string) bool { return strings.EqualFold(g, name) })
-		})
-	}
-
-	return (asksMuted.MatchString(text) && !hasGroup(text)) || (asksOwner.MatchString(text) && hasGroup(r.words[len(r.words)-1].text))
+	r.Doubted = true
+	r.Nearest = question.FillNearest(r.Nearest, place)
 }
 
 // takePostmortem takes the word that asks for one, unless it is said to be a name.
@@ -216,54 +297,6 @@ func (r *reader) said() string {
 		}
 	}
 	return strings.Join(left, " ")
-}
-
-var (
-	asksHistory = regexp.MustCompile(`\b(history|(past|previous|earlier|recent|old|last|prior|closed) (incidents?|outages?|problems|issues)|` +
-		`(happen\w*|seen|had|broken?|failed|been|done) .*before$|last time|how often|incidents (of|for|on|with)$)`)
-	asksChanges = regexp.MustCompile(`\b(what|whats|anything|something)( has| have| had| was| got| else| recently| exactly)* changed\b|` +
-		`^((show|list|any|recent|latest|last|the|all|me|are|were|was|there|config|configuration|setting|acl|quota) )*changes\b|\bany( \S+)? changes?\b|` +
-		`^(did|has|have) (\S+ ){0,2}changed?( anything| something| recently| lately)*( (in|on|for|to|about|with))?$`)
-	asksHelp = regexp.MustCompile(`^(help( me)?|h|usage|commands|man|examples?|options|syntax|docs)$|\b(what (can|do) you (do|understand)|what can i (ask|type|say)|` +
-		`how (do i|to|can i) (use|ask)|how (do you|does (this|it)( bot| thing)?) work|who are you|(what|which|your|show|list|available) commands)\b`)
-	asksList   = regexp.MustCompile(`^(list|ls|open)( all)?$|\bincidents?\b|\b(whats|what is|anything) (still |currently )?(open|firing)\b|\b(open|active|firing|current|list|any) alerts\b`)
-	asksStatus = regexp.MustCompile(`^(status|ping|version|uptime)$|\b(your|bot) (own )?(status|health)\b|\b(you|u|bot) (still )?(up|alive|there|ok|awake|working|running|connected)$`)
-	thanks     = regexp.MustCompile(`^((ok|okay|great|cool|nice|many) )*(thanks?|thx|ty|cheers)( you| a lot| bot| mate)*$`)
-
-	thankingEmoji = regexp.MustCompile(`:(\+1|thumbsup|ok_hand|pray|raised_hands|clap|heart|100|white_check_mark):`)
-
-	asksRestart = regexp.MustCompile(`\b(did|has|was|when|any)\b.*\b(restart|bounc|reboot|recycl|crash|start|go down)|\b(restarted|bounced|rebooted|uptime)\b`)
-	// weighsRestart is about a restart that somebody has made or plans.
-	weighsRestart = regexp.MustCompile(`^(i|we|ive|weve|restarted|bounced|rebooted)\b|\b(should|safe|help|fix|work|because|cause)`)
-)
-
-func (r *reader) findVerb() Verb {
-	switch said := r.said(); {
-	case r.has(verbWord):
-		return Postmortem
-	case asksChanges.MatchString(said) && r.Term == "":
-		return Changes
-	case asksHistory.MatchString(said):
-		return History
-	case r.Named() || r.Term != "":
-		return Diagnose
-	case asksHelp.MatchString(said):
-		return Help
-	case r.Unknown != "":
-		return Diagnose
-	case r.has(summaryWord) && !hasGroupCue(said): // "lag summary" is about now
-		return History
-	case asksStatus.MatchString(said) && !r.has(clusterWord):
-		return Status
-	case asksList.MatchString(said) && r.Since > 0:
-		return History
-	case asksList.MatchString(said):
-		return List
-	case thanks.MatchString(said):
-		return Thanks
-	}
-
-	return Diagnose
 }
 
 // has reports whether a word was taken in a role.

@@ -3,6 +3,7 @@ package intent
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -50,10 +51,11 @@ func summarize(in Intent, withCluster bool) string {
 	if in.Refused != "" {
 		return "refused " + in.Refused
 	}
-	add(in.Verb != Diagnose, strings.TrimSpace(string(in.Verb)+" "+string(in.Class)))
+	isOfSubject := slices.Contains([]Verb{Diagnose, Lookup, Explanation}, in.Verb)
+	add(!isOfSubject, strings.TrimSpace(string(in.Verb)+" "+string(in.Class)))
 	add(in.Pasted, "log")
 	add(in.Unknown != "", "unknown "+in.Unknown)
-	add(len(fits) > 0 && (in.Verb == Diagnose || in.Verb == History), strings.Join(fits, " | "))
+	add(len(fits) > 0 && (isOfSubject || in.Verb == History), strings.Join(fits, " | "))
 	add(in.Term != "", in.Term)
 	add(in.Since > 0, fmt.Sprint(in.Since.Minutes(), "m"))
 	return strings.Join(out, ", ")
@@ -179,17 +181,6 @@ func TestAPastSpan(t *testing.T) {
 	}
 }
 
-func TestWhatAsksForSomethingElseIsDoubted(t *testing.T) {
-	for _, typed := range []string{
-		"restart billing", "please mute billing", "how do I delete the consumer group billing", "reset the offsets of billing", "who is on it?", "should I silence it?", "leave billing over the weekend",
-		"statue", "is billing in stock", // one typo from status and stuck
-	} {
-		if in := Read(typed, Known{Clusters: []Cluster{prod}, Now: night}); !in.Doubted {
-			t.Errorf("%q: %+v", typed, in)
-		}
-	}
-}
-
 func TestUnderstood(t *testing.T) {
 	for typed, want := range map[string]string{
 		"billing":                   "Understood as group billing.",
@@ -221,24 +212,6 @@ func TestASpanCoversItsStart(t *testing.T) {
 		in := Read("billing "+typed, Known{Clusters: []Cluster{prod}, Now: evening})
 		if in.Since.Hours() != hours || in.Unknown != "" || in.Fits[0].Group != "billing" {
 			t.Errorf("%q: %+v, want %v h", typed, in, hours)
-		}
-	}
-}
-
-func TestWhetherABrokerRestarted(t *testing.T) {
-	for typed, want := range map[string]string{
-		"did broker #1 bounce overnight?":       "Broker 1 restarted in that span: it last started 3 hours ago.",
-		"has broker 1 restarted in the last 2h": "Broker 1 didn't restart in that span: it last started 3 hours ago.",
-		"when did b1 reboot":                    "Broker 1 last started 3 hours ago.",
-		"should I restart broker 1":             "",
-		"did billing restart":                   "",
-	} {
-		in, got := Read(typed, Known{Clusters: []Cluster{prod}, Now: night}), ""
-		if in.Restart {
-			got = in.DescribeRestart(night.Add(-3*time.Hour), night)
-		}
-		if got != want {
-			t.Errorf("%q: %q", typed, got)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
 // maxNameWords is how many words one name may be typed as.
@@ -19,19 +20,6 @@ type name struct {
 }
 
 func (n name) text() string { return n.target.Group + n.target.Topic }
-
-func kindOf(t diagnose.Target) diagnose.SubjectKind {
-	switch {
-	case t.Group != "":
-		return diagnose.SubjectGroup
-	case t.Broker != nil:
-		return diagnose.SubjectBroker
-	case t.Topic != "":
-		return diagnose.SubjectTopic
-	}
-
-	return diagnose.SubjectCluster
-}
 
 func (r *reader) indexNames() {
 	for _, c := range r.Clusters {
@@ -46,6 +34,16 @@ func (r *reader) indexNames() {
 		for source, t := range c.Sources {
 			if _, isTopic := c.Topics[source]; !isTopic && !slices.Contains(c.Groups, source) {
 				r.names = append(r.names, name{spell(source), diagnose.Target{Cluster: c.Name, Topic: t}})
+			}
+		}
+	}
+
+	// An incident's group may be gone from Kafka, or Kafka may be down.
+	if r.Incident != nil {
+		for _, target := range r.Incident.Subjects {
+			isListed := slices.ContainsFunc(r.names, func(n name) bool { return n.target == target })
+			if own := (name{spell(target.Group + target.Topic), target}); own.text() != "" && !isListed {
+				r.names = append(r.names, own)
 			}
 		}
 	}
@@ -126,6 +124,8 @@ type mention struct {
 	grade     grade
 	// common says that the words are everyday ones too.
 	common bool
+	// isPartition says that a partition's number follows a topic's name, and isInstance that a pod's suffix follows a group's.
+	isPartition, isInstance bool
 }
 
 // match finds the best names for n words from i on. A keyword beside them picks the kind, if any of that kind fits.
@@ -140,7 +140,7 @@ func (r *reader) match(i, n int, typed string, worst grade) mention {
 		}
 
 		g := gradeOf(s, c.spelling)
-		wanted := kindOf(c.target) == kind && g < similar
+		wanted := c.target.Kind() == kind && g < similar
 		if g > worst || (ofKind && !wanted) || (g > m.grade && wanted == ofKind) {
 			continue
 		}
@@ -161,7 +161,7 @@ func (r *reader) match(i, n int, typed string, worst grade) mention {
 	}
 
 	for _, c := range best {
-		hasExactTwin := func(o name) bool { return o.text() == typed && kindOf(o.target) == kindOf(c.target) }
+		hasExactTwin := func(o name) bool { return o.text() == typed && o.target.Kind() == c.target.Kind() }
 		if m.grade != whole || c.text() == typed || !slices.ContainsFunc(best, hasExactTwin) {
 			m.fits = append(m.fits, c.target)
 		}
@@ -227,7 +227,11 @@ func (r *reader) takeWholeNames(n int) {
 			continue
 		}
 
-		if m := r.match(i, n, typed, whole); len(m.fits) > 0 {
+		// "Group payments" may mean payments-processor, although a topic has that very name.
+		kind := r.keywordBefore(i)
+		isOfKind := func(t diagnose.Target) bool { return kind == "" || kind == diagnose.SubjectCluster || kind == t.Kind() || n > 1 }
+
+		if m := r.match(i, n, typed, whole); slices.ContainsFunc(m.fits, isOfKind) {
 			m.common = n > 1 && !slices.ContainsFunc(r.words[i:i+n], func(w word) bool { return !isCommon(w.low) })
 			r.add(m)
 		}
@@ -259,21 +263,23 @@ func (r *reader) takeNames() {
 func (r *reader) takeName(i int) {
 	w := r.words[i]
 	common := isCommon(w.low) && !w.quoted
+	isEveryday := common || (question.IsInPhrase(w.low) && !w.quoted)
 	worst := misspeltPart
 
 	switch {
-	case common && r.couldBeName(i):
+	case isEveryday && r.couldBeName(i), !common && len(r.words) == 1 && isEveryday && r.Incident == nil:
 		worst = partial
-	case common:
+	case isEveryday:
 		worst = whole
 	case !w.isDistinctive() && !r.expectsName(i, 1) && len(w.flat) < 6: // short words are near too many others
 		worst = partial
 	}
 
 	m := r.match(i, 1, w.text, worst)
-	if core := trimPadding(w.parts); len(m.fits) == 0 && core != "" {
+	if core := trimPadding(w.parts); len(m.fits) == 0 && core != "" && !isPhrase(w) {
 		m = r.match(i, 1, core, misspelt)
 		m.typed, m.grade, m.fits = w.text, max(m.grade, partial), prefer(m.fits, isGroup)
+		m.isInstance = slices.ContainsFunc(w.parts, generated.MatchString)
 	}
 
 	if len(m.fits) > 0 {
@@ -308,7 +314,7 @@ func (r *reader) couldBeName(i int) bool {
 	// As the last word, one of the vocabulary keeps its everyday meaning if it stands alone or after "the".
 	isLast := after.low == ""
 	isAloneOrAfterThe := len(r.words) <= 1 || r.at(i-1).low == "the"
-	isEveryday := isLast && isAloneOrAfterThe && vocabulary[low]
+	isEveryday := isLast && isAloneOrAfterThe && slices.Contains(likelyNames, low) && !strings.HasSuffix(low, "ing")
 
 	return !isEveryday
 }
@@ -324,6 +330,11 @@ func isNeverName(low string) bool {
 
 	reserved := slices.Concat(keywords, applicationWords, leadIns)
 	return slices.ContainsFunc(reserved, func(keyword string) bool { return samePart(low, keyword) })
+}
+
+// isPhrase reports whether a word such as under-replicated is made of the words of phrases.
+func isPhrase(w word) bool {
+	return !w.quoted && !slices.ContainsFunc(w.parts, func(part string) bool { return !question.IsInPhrase(part) && !isCommon(part) })
 }
 
 func isGroup(t diagnose.Target) bool { return t.Group != "" }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
 // Period is a span of the past.
@@ -89,9 +91,9 @@ func (r *reader) findPast() *Period {
 	said := r.said()
 	isOver := r.length > 0 && r.length < r.Since
 	switch {
-	case r.Since == 0, r.Restart, r.Verb != Diagnose && r.Verb != History && r.Verb != Postmortem && r.Verb != Changes:
+	case r.Since == 0, len(r.Sure) > 0 && r.Sure[0].Kind == question.Started:
 		return nil
-	case r.Verb != Diagnose, tellsPast.MatchString(said):
+	case r.Verb == History, r.Verb == Postmortem, r.Verb == Changes, len(r.Sure) > 0 && r.Sure[0].Kind == question.Changed, tellsPast.MatchString(said):
 	case presentTense.MatchString(said), r.Term != "" && (!isOver || !r.calendar):
 		return nil
 	case isOver && r.calendar:

@@ -18,8 +18,8 @@ var (
 	codeFence   = regexp.MustCompile("\n?```\n?")
 	sinceStamp  = regexp.MustCompile(`\b(since|from)[ =]\d{4}-\d\d-\d\d`)
 	groupInLine = regexp.MustCompile(`(?i)\b(?:group[._ ]?id|consumer_?group|group)["']?(?:[=:] ?| )["']?([^\s,;:"'\])]+)`)
-	// question is how a sentence of a person begins or ends.
-	question = regexp.MustCompile(`(?i)^(why|what|how|is|are|does|can|should|we|i|getting|seeing|any)\b|\?$`)
+	// personsWords is how a sentence of a person begins or ends.
+	personsWords = regexp.MustCompile(`(?i)^(why|what|which|who|how|is|are|was|did|has|does|can|should|we|i|getting|seeing|any)\b|\?$`)
 )
 
 // ReadLog recognises pasted log lines.
@@ -58,7 +58,7 @@ func (r *reader) isPastedLog(text string, log diagnose.LogText) bool {
 	switch {
 	case logShape.MatchString(sinceStamp.ReplaceAllString(text, "")):
 		return true
-	case log.Recognised == 0, len(r.words) < sentence, question.MatchString(text):
+	case log.Recognised == 0, len(r.words) < sentence, personsWords.MatchString(text):
 		return false
 	default:
 		return !r.namesTerm() || strings.Contains(text, ":")

@@ -40,7 +40,7 @@ func (r *reader) takeClusters() {
 func (r *reader) matchCluster(i, n int, typed string) []Cluster {
 	spelled := spell(typed)
 	stage := environments[spelled.flat]
-	isRare := !isCommon(r.words[i].low)
+	isRare := !isCommon(r.words[i].low) || r.at(i-2).quoted
 	saysCluster := r.kindBeside(i, n) == diagnose.SubjectCluster
 	saysWhere := slices.Contains([]string{"in", "on"}, r.at(r.skipArticles(i)).low)
 
@@ -266,30 +266,41 @@ func (r *reader) takePartition(i int) bool {
 		return false
 	}
 
+	m.isPartition = true
 	r.add(m)
+
 	return true
 }
 
-// notePartition says that a partition is answered with its topic.
-func (r *reader) notePartition() {
-	t := r.Fits[0]
+// findPartition returns the number of the partition that the words name, or nil.
+func (r *reader) findPartition() *int32 {
 	number := ""
-	if found := partitionName.FindStringSubmatch(r.Typed); found != nil && digits(r.Typed) != digits(t.Topic) {
-		number = found[2]
+	if i := slices.IndexFunc(r.mentions, func(m mention) bool { return m.isPartition }); i >= 0 {
+		number = partitionName.FindStringSubmatch(r.mentions[i].typed)[2]
 	} else if found := partitionNumber.FindStringSubmatch(r.said()); found != nil {
 		number = found[1]
 	}
 
-	n, ok := parseNumber(number)
-	if !ok || len(r.Fits) > 1 || t.Topic == "" {
+	if n, ok := parseNumber(number); ok {
+		return &n
+	}
+	return nil
+}
+
+// notePartition says that a partition is diagnosed with its topic, or that there is no such partition.
+func (r *reader) notePartition() {
+	t := r.Fits[0]
+	n := r.findPartition()
+	if n == nil || len(r.Fits) > 1 || t.Topic == "" {
 		return
 	}
 
 	c := r.Clusters[slices.IndexFunc(r.Clusters, func(c Cluster) bool { return c.Name == t.Cluster })]
-	note := fmt.Sprintf("Partition %d is checked with the whole topic.", n)
-	if count := c.Topics[t.Topic]; int(n) >= count {
-		r.Unknown, note = t.Topic+"-"+number, "The topic has "+say.Plural(count, "partition", "partitions")+"."
+	switch count, isListed := c.Topics[t.Topic]; {
+	case isListed && int(*n) >= count:
+		r.Unknown = fmt.Sprint(t.Topic, "-", *n)
+		r.Notes = append(r.Notes, "The topic has "+say.Plural(count, "partition", "partitions")+".")
+	case len(r.Sure) == 0 || !r.Sure[0].Kind.IsLookup():
+		r.Notes = append(r.Notes, fmt.Sprintf("Partition %d is checked with the whole topic.", *n))
 	}
-
-	r.Notes = append(r.Notes, note)
 }

@@ -3,9 +3,12 @@ package intent
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
 // maxSuggested bounds the names that are offered for an unknown one.
@@ -28,13 +31,107 @@ func (r *reader) settle() {
 		}
 	}
 
+	named := slices.Clone(meant)
+	if unknown >= 0 {
+		named = append(named, mention{at: unknown, words: r.measureUnknown(unknown), grade: unlike})
+	}
+
+	r.Reading = r.readQuestions(named)
+	if r.staysInThread(named) {
+		meant = slices.DeleteFunc(meant, r.isOfOtherSubject)
+		unknown = -1
+		r.Reading = r.readQuestions(meant)
+	}
+
 	r.Fits = r.listClusters()
 	if len(meant) > 0 {
 		r.choose(meant)
 	}
-
 	if unknown >= 0 {
 		r.settleUnknown(unknown)
+	}
+
+	r.IsOfThread = r.Thread != nil && r.Unknown == "" && r.Refused == "" && r.Fits[0].Cluster == r.Thread.Cluster &&
+		(!r.Named() || slices.ContainsFunc(r.Fits, r.Incident.has))
+	if r.IsOfThread && r.Named() {
+		r.Fits = prefer(prefer(r.Fits, r.Incident.has), func(t diagnose.Target) bool { return Label(t) == Label(*r.Thread) })[:1]
+	}
+
+	r.narrowQuestions()
+}
+
+// staysInThread reports whether words in a thread are about its incident, although they name something else. That holds
+// for a remark, and where a word that only may be a name leads to no question.
+func (r *reader) staysInThread(named []mention) bool {
+	const shortestRemark = 5
+
+	if r.Incident == nil || !slices.ContainsFunc(named, r.isOfOtherSubject) {
+		return false
+	}
+
+	isCertain := func(m mention) bool { return (m.grade == whole && !m.common) || r.keywordBefore(m.at) != "" }
+	isDone := slices.ContainsFunc(r.Sure, func(q question.Question) bool { return q.Kind == question.Did })
+
+	switch {
+	case isDone, !r.IsAsked && len(r.words) >= shortestRemark && !r.has(spanWord) && !r.has(termWord):
+		return true
+	case slices.ContainsFunc(named, isCertain), len(r.words) == 1 && !named[0].common:
+		return false
+	}
+
+	return !r.IsAsked || len(r.Sure) == 0
+}
+
+// measureUnknown counts the words of an unknown name.
+func (r *reader) measureUnknown(i int) int {
+	k := i + 1
+	for r.at(k).low != "" && r.at(k).role == free && !r.at(k-1).ends && !isCommon(r.at(k).low) && !question.IsInPhrase(r.at(k).low) {
+		k++
+	}
+
+	return k - i
+}
+
+// narrowQuestions gives the questions what the words say beyond their subject: a partition, a group's topic, or which
+// group of a card is meant.
+func (r *reader) narrowQuestions() {
+	partition := r.findPartition()
+
+	topic := ""
+	if i := slices.IndexFunc(r.Others, func(t diagnose.Target) bool { return t.Topic != "" }); i >= 0 && len(r.mentions) > 1 {
+		topic = r.Others[i].Topic
+	}
+
+	for i, q := range r.Sure {
+		if q.Kind.IsLookup() || q.Kind == question.Lag {
+			r.Sure[i].Partition = partition
+			r.Sure[i].Topic = topic
+		}
+		if r.IsOfThread && r.Named() {
+			r.Sure[i].About = diagnose.ParseSubject(Label(r.Fits[0]))
+		}
+	}
+}
+
+// keepTypedName takes "group NAME" as it stands where the cluster has only other names for it: a group that is gone must
+// not be answered with the topic of the same name, nor with the past of a group whose name is like it.
+func (r *reader) keepTypedName() {
+	if len(r.mentions) != 1 || !r.Named() || r.Fits[0].Broker != nil {
+		return
+	}
+
+	kind := r.keywordBefore(r.mentions[0].at)
+	isOfOtherKind := kind != r.Fits[0].Kind()
+	asksOfPast := r.Verb == History || r.Verb == Postmortem
+
+	if (kind == diagnose.SubjectGroup || kind == diagnose.SubjectTopic) && (isOfOtherKind || (asksOfPast && r.Loose)) {
+		asked := diagnose.Target{Cluster: r.Fits[0].Cluster, Group: r.Typed}
+		if kind == diagnose.SubjectTopic {
+			asked = diagnose.Target{Cluster: asked.Cluster, Topic: r.Typed}
+		}
+
+		r.Others = r.Fits
+		r.Fits = []diagnose.Target{asked}
 	}
 }
 
@@ -95,8 +192,8 @@ func (r *reader) choose(meant []mention) {
 
 	r.Fits = distinct(named)
 	if len(meant) > 1 {
-		lead := kindOf(prefer(r.Fits, isGroup)[0])
-		r.Fits = prefer(r.Fits, func(t diagnose.Target) bool { return kindOf(t) == lead })
+		lead := prefer(r.Fits, isGroup)[0].Kind()
+		r.Fits = prefer(r.Fits, func(t diagnose.Target) bool { return t.Kind() == lead })
 	}
 
 	r.Others = distinct(slices.Concat(r.Fits, twins))[len(r.Fits):]
@@ -110,16 +207,35 @@ func (r *reader) preferCued(m mention, fits []diagnose.Target) []diagnose.Target
 	}
 	isTopic := func(t diagnose.Target) bool { return t.Topic != "" }
 
+	// A lookup knows what it is about. But a partition has one holder in each group that reads its topic.
+	if len(r.Sure) > 0 && len(r.Sure[0].Kind.Subjects()) > 0 {
+		q := r.Sure[0]
+		likeliest := q.Kind.Subjects()[0]
+		if q.Kind == question.Holder || (q.Kind == question.Value && !isConsumerSetting(q.Remedy.Setting)) {
+			likeliest = diagnose.SubjectTopic
+		}
+
+		return prefer(fits, func(t diagnose.Target) bool { return t.Kind() == likeliest })
+	}
+
+	asksOfTrouble := len(r.Sure) > 0 && r.Sure[0].Kind != question.Status && r.Sure[0].Kind != question.Fixed
+
 	switch {
 	case says(topicCues) || partitionNumber.MatchString(r.said()) || readersOf.MatchString(r.at(m.at-2).low+" "+r.at(m.at-1).low):
 		return prefer(fits, isTopic)
 	case says(groupCues) || r.Term != "":
 		return prefer(fits, isGroup)
-	case says(storageCues):
+	case says(storageCues) && !asksOfTrouble:
 		return prefer(fits, isTopic)
+	case asksOfTrouble:
+		return prefer(fits, isGroup)
 	}
 
 	return fits
+}
+
+func isConsumerSetting(key string) bool {
+	return key == diagnose.AnyTimeout || strings.Contains(kafkaconfig.KeysTSV, "\nconsumer\t"+key+"\t")
 }
 
 var readersOf = regexp.MustCompile(`^(consumers|groups) (of|on|for)$|\b(reads?|reading|consumes?|consuming|uses)( from| the)?$`)
@@ -146,7 +262,7 @@ func (r *reader) findUnknown() int {
 		case w.role != free || mentioned, len(r.mentions) > 0 && partitionNumber.FindString(w.low) == w.low:
 		case w.quoted, hasCue(w.low, likelyNames) && r.couldBeName(i) && hasCue(r.at(i+1).low, slices.Concat(groupCues, applicationWords)):
 			found = append(found, i)
-		case isCommon(w.low), english && !padded, unicode.IsDigit(rune(w.flat[0])) && r.keywordBefore(i) == "":
+		case isCommon(w.low), question.IsInPhrase(w.low) && r.keywordBefore(i) == "", isPhrase(w) && !padded && r.keywordBefore(i) == "", english && !padded, unicode.IsDigit(rune(w.flat[0])) && r.keywordBefore(i) == "":
 		case w.isDistinctive() || r.expectsName(i, 1):
 			found = append(found, i)
 		}
@@ -181,10 +297,7 @@ func (r *reader) settleUnknown(i int) {
 		}
 	}
 
-	r.Unknown = typed
-	for k := i + 1; r.at(k).low != "" && r.at(k).role == free && !r.at(k-1).ends && !isCommon(r.at(k).low); k++ {
-		r.Unknown += " " + r.at(k).text
-	}
+	r.Unknown, _ = r.phrase(i, r.measureUnknown(i))
 
 	near := r.preferHome(r.match(i, 1, typed, similar).fits)
 	r.Others = append(r.Others, near[:min(maxSuggested, len(near))]...)

@@ -120,7 +120,8 @@ func (r *reader) takeClass() bool {
 	typed := said
 	worst := whole
 
-	if m := asksMeaning.FindStringSubmatch(said); m != nil {
+	// In a thread, "what is the session timeout?" asks about that incident's.
+	if m := asksMeaning.FindStringSubmatch(said); m != nil && (r.Incident == nil || m[len(m)-3] != " the") {
 		typed = m[len(m)-2]
 	} else if strings.Contains(said, " ") || !strings.Contains(said, "-") {
 		typed = ""
@@ -159,6 +160,7 @@ func (r *reader) takeClass() bool {
 		r.Class = found[0]
 	} else if explicit && len(r.mentions) == 0 && (typed == "" || (r.Term == "" && r.match(0, 1, typed, whole).grade != whole)) {
 		r.Verb = Playbook
+		r.Typed = typed
 	}
 
 	return r.Verb == Playbook

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 )
 
 // role is what a word was taken as.
@@ -56,9 +56,9 @@ type word struct {
 	// text is as typed, without quotes and punctuation; low is in lower case, without apostrophes.
 	text, low string
 	quoted    bool
-	// ends says that punctuation follows.
-	ends bool
-	role role
+	// ends says that punctuation follows, and asks that it is a question mark.
+	ends, asks bool
+	role       role
 }
 
 // maxWords bounds the work: a question has fewer.
@@ -69,14 +69,21 @@ var (
 	// noise is emoji codes, people and addresses.
 	noise = regexp.MustCompile(`(^|\s)(:[a-z0-9_+-]+:)+|(^|\s)@\S+|https?://\S+|^/kafka-diagnose\b`)
 	// numbered is a partition as clients write it: orders[3], orders/3, orders:3.
-	numbered  = regexp.MustCompile(`(\pL)(?: ?\[|[/:])(\d{1,3})\b`)
-	adjective = regexp.MustCompile(`^[a-z]{3,}(ous|ible|ful|ish|ally|ously|ingly|edly)$`)
+	numbered = regexp.MustCompile(`(\pL)(?: ?\[|[/:])(\d{1,3})\b`)
+	// bareName is all of "group NAME", in which any word is a name, whatever characters it has.
+	bareName = regexp.MustCompile(`(?i)^((?:history |postmortem |diagnose )?(?:group|topic)[ =])([^\s\x60"“„«'‘*_][^\s\x60]*[^\s\x60?!,.])( (?:cluster|since) \S+)*$`)
 	// shortFlags are those that the keywords would have on a command line.
 	shortFlags = map[string]string{"-g": "group", "-t": "topic", "-b": "broker", "-c": "cluster", "-p": "partition", "-s": "since"}
 )
 
 func splitWords(text string) (words []word) {
-	text = numbered.ReplaceAllString(noise.ReplaceAllString(text, " "), "$1-$2")
+	text = strings.TrimSpace(text)
+	if at := bareName.FindStringSubmatchIndex(text); at != nil {
+		text = text[:at[4]] + "`" + text[at[4]:at[5]] + "`" + text[at[5]:]
+	} else {
+		text = numbered.ReplaceAllString(noise.ReplaceAllString(text, " "), "$1-$2")
+	}
+
 	for _, at := range token.FindAllStringIndex(text, maxWords) {
 		raw := text[at[0]:at[1]]
 		inner := strings.Trim(raw, "`\"“”„«»'‘’")
@@ -87,7 +94,10 @@ func splitWords(text string) (words []word) {
 			continue
 		}
 
-		w := word{text: inner, quoted: quoted, ends: strings.HasSuffix(raw, ".") || strings.IndexAny(text[at[1]:], ",;?!\n") == 0}
+		after := strings.TrimLeft(text[at[1]:], " ")
+		w := word{text: inner, quoted: quoted, asks: strings.HasPrefix(after, "?")}
+		w.ends = strings.HasSuffix(raw, ".") || strings.IndexAny(after, ",;?!\n—") == 0
+
 		if long, ok := shortFlags[raw]; ok {
 			w.text = long
 		} else if !quoted {
@@ -95,7 +105,7 @@ func splitWords(text string) (words []word) {
 		}
 
 		w.low = strings.NewReplacer("'", "", "’", "").Replace(strings.ToLower(w.text))
-		if vocabulary[w.low] {
+		if isContraction(w.low) {
 			w.spelling = spell(w.low)
 		} else {
 			w.text = strings.TrimSuffix(strings.TrimSuffix(w.text, "'s"), "’s")
@@ -108,6 +118,12 @@ func splitWords(text string) (words []word) {
 	}
 
 	return words
+}
+
+// isContraction tells "what's" from "billing's", which is a name.
+func isContraction(low string) bool {
+	return slices.Contains(strings.Fields("whats hows whys whos wheres its thats theres lets isnt arent dont doesnt didnt wasnt werent "+
+		"hasnt havent cant couldnt wont shouldnt im ive ill youre weve theyre"), low)
 }
 
 // at returns the word at a position, or an empty one.
@@ -142,49 +158,11 @@ func (r *reader) take(i, n int, as role) {
 }
 
 // isCommon reports whether a word in lower case is everyday English or Kafka's own, in any inflection.
-func isCommon(low string) bool {
-	return isInflected(low, vocabulary) || strings.Trim(low, "0123456789.,:%km") == "" || adjective.MatchString(low)
-}
-
-// isInflected reports whether a word is one of some stems, in any inflection.
-func isInflected(low string, stems map[string]bool) bool {
-	for _, suffix := range []string{"s", "es", "ed", "d", "ing", "ly", "y"} {
-		stem, ok := strings.CutSuffix(low, suffix)
-		if !ok || len(stem) <= 2 {
-			continue
-		}
-
-		last := len(stem) - 1
-		switch {
-		case stems[stem]:
-			return true
-		case suffix == "ing" && stems[stem+"e"]: // consuming
-			return true
-		case stem[last] == stem[last-1] && stems[stem[:last]]: // lagging
-			return true
-		}
-	}
-
-	return stems[low]
-}
+func isCommon(low string) bool { return question.IsPlain(low) || question.IsInflected(low, vocabulary) }
 
 // isDistinctive reports whether a word looks like an identifier, not like English.
 func (w word) isDistinctive() bool {
 	return w.quoted || len(w.parts) > 1 || (strings.ContainsAny(w.flat, "0123456789") && unicode.IsLetter(rune(w.flat[0])))
-}
-
-// isMisspelt reports whether a typed word is within the typing errors that its length allows.
-// Other digits make another name.
-func isMisspelt(typed, right string) bool {
-	allowed := 0
-	switch n := max(len(typed), len(right)); {
-	case n >= 7:
-		allowed = 2
-	case n >= 4:
-		allowed = 1
-	}
-
-	return len(typed)-len(right) <= allowed && len(right)-len(typed) <= allowed && digits(typed) == digits(right) && say.EditDistance(typed, right) <= allowed
 }
 
 func digits(s string) string {
@@ -194,28 +172,4 @@ func digits(s string) string {
 		}
 		return -1
 	}, s)
-}
-
-// correctKeywords mends "brokr" and "laging", unless a name is as near. Without a dictionary that
-// may replace a real word, so the reading is doubted.
-func (r *reader) correctKeywords() {
-	for i, w := range r.words {
-		if w.role != free || w.isDistinctive() || isCommon(w.low) {
-			continue
-		}
-
-		right := say.NearestWord(w.low, keywords)
-		if right == "" || right[0] != w.low[0] || !isMisspelt(w.low, right) {
-			continue
-		}
-
-		far := say.EditDistance(w.low, right)
-		isAsNear := func(part string) bool {
-			return strings.HasPrefix(part, w.low) || (!isCommon(part) && isMisspelt(w.low, part) && say.EditDistance(w.low, part) <= far)
-		}
-
-		if far == 1 && !slices.ContainsFunc(r.names, func(n name) bool { return n.flat == w.flat || slices.ContainsFunc(n.parts, isAsNear) }) {
-			r.words[i].low, r.words[i].spelling, r.mended = right, spell(right), w.text
-		}
-	}
 }

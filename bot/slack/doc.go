@@ -2,8 +2,7 @@
 //
 // In: commands, mentions and clicks over Socket Mode ([Socket]) are acknowledged
 // at once and then handed to a [Handler], once each. Two of slack-go's socketmode
-// clients run, so that one is connected while the other reconnects. [ParseCommand]
-// reads what was typed.
+// clients run, so that one is connected while the other reconnects.
 //
 // Render (render.go): a neutral richtext.Message becomes Block Kit inside every
 // limit, with all outside text inert. It is pure; the goldens in testdata show

@@ -14,6 +14,8 @@ var (
 	opening      = regexp.MustCompile(`(?i)^[\s,:;.!?–—-]*((hey|hi|hello|please|pls|(can|could|would) you|check|((have|take) a )?look at)([\s,:.!?]+|$))*`)
 	closing      = regexp.MustCompile(`(?i)([\s,?!]+(please|pls|thanks|thank you)\.?)*[\s,?!]*$`)
 	leadingEmoji = regexp.MustCompile(`^:[a-z0-9_+-]+:(\W|$)`)
+	// wholeCommand needs none of the words that stand before the mention.
+	wholeCommand = regexp.MustCompile(`(?i)^((diagnose |history |postmortem )?(group|topic|broker)[ =](\S+|["“].*["”])( (cluster|since)[ =]\S+)*|list|playbook \S+)$`)
 	isCheckAgain = regexp.MustCompile(`(?i)\b(check|look at)[\s,:.!?]+((it|this|that) )?(again|now|once more)\b`)
 )
 
@@ -21,19 +23,15 @@ var (
 // mentioned: the whole message, unless what follows the mention is a command with a subject.
 func extractCommand(text, botUser string) string {
 	before, after := splitAtMention(text, botUser)
-	all := trimCourtesy(before + " " + after)
-	if _, err := ParseCommand(all); err == nil && all != "" {
-		return all
-	}
 
 	// The last is for a group that is called "thanks".
-	for _, candidate := range []string{trimCourtesy(after), after} {
-		if q, err := ParseCommand(candidate); err == nil && (len(subjects(q)) > 0 || q.Verb == VerbList || q.Verb == VerbPlaybook) {
+	for _, candidate := range []string{trimCourtesy(before + " " + after), trimCourtesy(after), after} {
+		if wholeCommand.MatchString(candidate) {
 			return candidate
 		}
 	}
 
-	return all
+	return trimCourtesy(before + " " + after)
 }
 
 // splitAtMention cuts at the mention of a user, or at the first one if none has that id.

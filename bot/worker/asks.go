@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // Ask is a question from Slack. It is stored so that it is answered after a restart too, and for the button Share.
@@ -44,9 +45,9 @@ type Ask struct {
 	// Near are the names to choose from, where nothing has the one that was asked about.
 	Near  []string      `json:"near,omitempty"`
 	Since time.Duration `json:"since,omitempty"`
-	// Started is when the broker that it is about last started; see [check.Verdict].
-	Started time.Time `json:"started,omitzero"`
-	// Questions were asked in the incident's own thread, and get short answers from its card.
+	// Answer is that to a lookup, which has no diagnosis.
+	Answer *richtext.Message `json:"answer,omitempty"`
+	// Questions get short answers from the incident's card.
 	Questions []question.Question `json:"questions,omitempty"`
 	// CheckRefusal is why its author may not add those logs to an incident, "" if they may.
 	CheckRefusal string `json:"check_refusal,omitempty"`

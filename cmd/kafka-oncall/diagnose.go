@@ -23,6 +23,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
@@ -39,8 +40,9 @@ type diagnoseFlags struct {
 	historyMB                       uint32
 	budget, watch                   time.Duration
 	verbose                         bool
-	// words are the arguments that are no files.
-	words string
+	// words are the arguments that are no files, and questions what they ask of a diagnosis.
+	words     string
+	questions []question.Question
 }
 
 func (a *app) diagnoseCommand() *cobra.Command {
@@ -55,6 +57,11 @@ NAME is a group, a topic, a partition, a broker or a cluster: whole, a part of i
 or within a sentence, also with a span of time, an error code or a setting. A FILE
 that exists is read as with --logs. "What changed" is answered from the bot's database,
 where there is one; the exit code and the JSON stay those of the diagnosis.
+
+A plain question gets its answer, and no diagnosis: who has a partition, a group's
+members, which groups use the classic protocol, how full the disks are, or what a
+broker's restart would break. It exits with 10 if a restart would break something,
+and with 20 if the answer can't be seen.
 
 --error, or the error's name among the words or in the log, asks what causes
 FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or UNKNOWN_MEMBER_ID. For
@@ -81,6 +88,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
   kafka-oncall diagnose --config config.yaml --cluster kafka-prod --group orders --since 30m
   kafka-oncall diagnose --config config.yaml why is orders lagging since 2am
   kafka-oncall diagnose --config config.yaml what changed in orders since 3d
+  kafka-oncall diagnose --config config.yaml can I restart broker 2
   kafka-oncall diagnose --config config.yaml --group orders --error FETCH_SESSION_ID_NOT_FOUND
   kafka-oncall diagnose app.log
   kafka-oncall diagnose --config config.yaml --broker 3 -o json --record evidence.json
@@ -188,6 +196,11 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 		return err
 	}
 
+	if len(f.questions) > 0 && f.output == outputText && !f.verbose {
+		write = func(d diagnose.Diagnosis) error {
+			return a.writeCard(d, set.Answer(viewOf(d, set), f.questions), false)
+		}
+	}
 	if changes != nil {
 		write = changes.wrap(write, set)
 	}
@@ -485,9 +498,12 @@ const (
 // cardOf builds the message that the human forms print: the card with why, or with
 // everything.
 func cardOf(d diagnose.Diagnosis, set *playbooks.Set, everything bool) richtext.Message {
-	v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 	if everything {
-		return wording.Full(v)
+		return wording.Full(viewOf(d, set))
 	}
-	return wording.Answer(v)
+	return wording.Answer(viewOf(d, set))
+}
+
+func viewOf(d diagnose.Diagnosis, set *playbooks.Set) wording.View {
+	return set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 }

@@ -132,6 +132,10 @@ func (s *assistant) server() *mcp.Server {
 	tool(m, "partitions", "Say how far a consumer group is in each partition, who reads it, and which broker leads it. What stands out comes first. For a topic, say each partition's leader and last write.", s.partitions)
 	tool(m, "blind_spots", "Say what could not be read for the last diagnosis of the same question, why, how to make it readable, and which causes that leaves open.", s.blindSpots)
 
+	tool(m, "lookup", "Answer a plain question without a diagnosis. members: a group's members, timeouts, library and protocol. "+
+		"holder: which consumer, host or pod has a partition. owner: which team has a group or topic. "+
+		"restart: what would break if a broker stopped now, and what could not be checked.", s.lookUp)
+
 	if !s.flags.direct() {
 		tool(m, "incidents", "List past and present incidents, and when groups rebalanced, lost consumers or were stuck without an alert, newest first. since leaves out what had ended before, for example 7d.", s.incidents)
 		tool(m, "changes", "List what changed about a group, a topic, a broker or the cluster, newest first: deploys, settings, quotas, ACLs. since is 24h unless given, for example 7d.", s.changes)

@@ -191,7 +191,7 @@ func TestAssistantTools(t *testing.T) {
 			t.Errorf("%s: %+v %s", x.Name, x.Annotations, x.Description)
 		}
 	}
-	if got := strings.Join(names, " "); got != "blind_spots diagnose explain partitions" {
+	if got := strings.Join(names, " "); got != "blind_spots diagnose explain lookup partitions" {
 		t.Errorf("without a configuration there are: %s", got)
 	}
 	for _, class := range classes() {

@@ -94,7 +94,7 @@ func TestMCPOverHTTPAnswersFromAnyReplica(t *testing.T) {
 	s.must(err)
 	t.Cleanup(clusters.Close)
 	s.connect(s.app.newMCPHandler(s.cfg, clusters, s.getPlaybooks), s.app.newMCPHandler(s.cfg, clusters, s.getPlaybooks))
-	if list, err := s.client.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 6 {
+	if list, err := s.client.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 7 {
 		t.Fatalf("tools: %v, %v", list, err)
 	}
 	prod, second := diagnose.Question{Cluster: "prod"}, new(int32(1))

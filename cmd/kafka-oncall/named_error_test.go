@@ -107,7 +107,7 @@ func TestEveryWayToNameAnErrorFindsItsCause(t *testing.T) {
 	wantHeadline(t, "the bare name in Slack", site.askByCommand(name), thrashing)
 	wantHeadline(t, "the bare name", diagnoseWith(name), thrashing)
 	wantHeadline(t, "a topic", diagnoseWith("--topic", "orders", "--error", name), thrashing, "leads 2 partitions of topic orders")
-	wantHeadline(t, "its meaning", site.askByCommand("what does "+name+" mean?"), thrashing, "Kafka's error 70")
+	wantHeadline(t, "its meaning", site.askByCommand("what does "+name+" mean?"), name, "Kafka's error 70")
 
 	assistant := site.connectAssistant()
 	_, fromAPI := site.request("POST /api/v1/diagnose", `{"group": "feed-3", "error": "`+name+`"}`)

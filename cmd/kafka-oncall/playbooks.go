@@ -194,7 +194,7 @@ func noPlaybook(words string) error {
 // printChoice says what a term means, and lists the playbooks that it leads to.
 func (a *app) printChoice(found intent.Found, set *playbooks.Set, flags runbookFlags) error {
 	choice := found.Explain(set, flags.options().Library)
-	if err := render.Choice(a.stdout, a.env, choice); err != nil || len(found.Classes) == 0 {
+	if err := render.Answer(a.stdout, a.env, a.now().Location(), choice); err != nil || len(found.Classes) == 0 {
 		return err
 	}
 	_, err := fmt.Fprintf(a.stdout, "\nFor a cause's steps: kafka-oncall explain %s\n", found.Classes[0])

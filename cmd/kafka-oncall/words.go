@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -100,8 +101,8 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		return a.printChoice(*in.OfLine, set, runbookFlags{})
 	case in.Verb == intent.Playbook && (in.Class != "" || in.Term != ""):
 		return a.explain(cmp.Or(string(in.Class), in.Term), set, runbookFlags{})
-	case in.Term != "" && len(f.logs) == 0 && lacksOneTarget:
-		if !nowhere && !in.OnlyExplains() {
+	case in.Term != "" && len(f.logs) == 0 && (lacksOneTarget || in.Verb == intent.Explanation):
+		if !nowhere && in.Verb != intent.Explanation {
 			_, _ = fmt.Fprintln(a.stderr, "To look for this error in a cluster, add --cluster NAME.")
 		}
 		return a.printChoice(intent.Found{Term: in.Term, Classes: intent.FindPlaybooks(in.Term, set).Classes}, set, runbookFlags{})
@@ -113,6 +114,28 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		return err
 	}
 
+	if f.cluster = in.Fits[0].Cluster; !nowhere && f.offline() {
+		f.config = a.getenv(config.EnvConfig)
+	}
+
+	// Of several answers, the first that isn't a plain one sets the exit code.
+	for _, part := range in.Split() {
+		err = cmp.Or(err, a.answerPart(ctx, f, r, part, set))
+	}
+	if len(in.Nearest) > 0 {
+		_, _ = fmt.Fprintln(a.stderr, "\nI don't understand the rest of your message.")
+	}
+
+	return err
+}
+
+// answerPart answers those of a message's questions that need the same reading.
+func (a *app) answerPart(ctx context.Context, f diagnoseFlags, r diagnose.Request, in intent.Intent, set *playbooks.Set) error {
+	if in.Verb == intent.Lookup || in.Verb == intent.Owner {
+		a.sayUnderstood(in, set)
+		return a.lookUp(ctx, f, in)
+	}
+
 	t, at, query := in.Fits[0], r.At, a.newChangeQuery(r, in)
 	r = diagnose.NewRequest(t, cmp.Or(r.Window, in.Window()))
 	r.ErrorName = in.ErrorName
@@ -120,11 +143,11 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	f.group = t.Group
 	f.topic = t.Topic
 
-	if f.cluster = t.Cluster; !nowhere && f.offline() {
-		f.config = a.getenv(config.EnvConfig)
+	if in.ErrorName == "" {
+		f.questions = in.Sure
 	}
 
-	if in.Verb == intent.Changes && !nowhere {
+	if in.Verb == intent.Changes && !f.offline() {
 		in.Since = 0 // the answer names its span
 		a.sayUnderstood(in, set)
 		return a.answerChanges(ctx, f, r, query)
@@ -138,7 +161,7 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 
 	a.sayUnderstood(in, set)
 
-	err = a.answer(ctx, f, r, nil)
+	err := a.answer(ctx, f, r, nil)
 	if in.AsksMeaning {
 		_, _ = fmt.Fprintf(a.stderr, "\n%s\n", intent.Explain(in.Term, set).Text)
 	}
@@ -148,14 +171,18 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 
 // sayUnderstood tells what is diagnosed.
 func (a *app) sayUnderstood(in intent.Intent, set *playbooks.Set) {
+	explainsTerm := in.Term != "" && in.ErrorName == "" && in.Verb != intent.Lookup
+
 	in.Verb = intent.Diagnose
 	in.Past = nil
 	_, _ = fmt.Fprintln(a.stderr, in.Understood())
-	if in.Term != "" && in.ErrorName == "" {
+	if explainsTerm {
 		_, _ = fmt.Fprintln(a.stderr, intent.Explain(in.Term, set).Text)
 	}
 	_, _ = fmt.Fprintln(a.stderr)
 }
+
+var terminalVerbs = []intent.Verb{intent.Diagnose, intent.Changes, intent.Postmortem, intent.Lookup, intent.Owner, intent.Explanation}
 
 // checkIntent refuses words that don't lead to one diagnosis: a script must not get another's exit code.
 func checkIntent(in intent.Intent, known intent.Known) error {
@@ -169,11 +196,21 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 	case in.Unknown != "" && len(in.Others) > 0:
 		return usage("%s; did you mean %s?", in.NotFound(), asFlags(in.Others, len(known.Clusters) > 1))
 	case in.Unknown != "":
-		return usage("%s", strings.Join(append([]string{in.NotFound() + "."}, in.Notes...), " "))
+		return usage("%s", in.NotUnderstood())
+	case in.Doubted:
+		var nearest []string
+		for _, offer := range in.ListOffers() {
+			nearest = append(nearest, offer.Caption())
+		}
+		return usage("%s I can answer these:\n  %s", in.NotUnderstood(), strings.Join(nearest, "\n  "))
 	case len(in.Fits) > 1:
 		return usage("several fit; ask with %s", asFlags(in.Fits, len(known.Clusters) > 1))
-	case in.Verb != intent.Diagnose && in.Verb != intent.Changes && (in.Verb != intent.Postmortem || len(in.Fits) == 0):
-		return usage("that is no question for diagnose; 'kafka-oncall --help' lists the commands")
+	}
+
+	for _, part := range in.Split() {
+		if len(part.Fits) == 0 || !slices.Contains(terminalVerbs, part.Verb) {
+			return usage("that is no question for diagnose; 'kafka-oncall --help' lists the commands")
+		}
 	}
 
 	return nil

@@ -67,11 +67,17 @@ func TestOwnWordsInSlackAndOnTheCommandLine(t *testing.T) {
 	site.logCommits("orders", append(readers, "orders")...)
 	site.serveToday(time.Now)
 	for words, want := range map[string][]string{
-		"who reads Orders?":     {"Understood as topic orders", "Topic orders: ", " of 12 readers", "audit-k"},
-		"is b0 ok, last 20 min": {"Understood as broker 0", "last 20 min"},
-		"why is ordrs lagging":  {"Understood as group orders"},
-		"is checkout stuck":     {"I know no group, topic or broker “checkout”"},
-		"orders":                {"group orders", "topic orders"},
+		"who reads Orders?":                            {"Understood as topic orders", "I see 12 groups that read topic orders", "audit-k: lag"},
+		"which consumer has partition 1 of orders?":    {"(group orders) has orders-1"},
+		"what are the members of group orders?":        {"Group orders has 1 member", "uses the classic protocol"},
+		"which groups still use the classic protocol?": {"1 still uses the classic protocol", "lint --to-consumer-protocol"},
+		"can I restart broker 0?":                      {"Not without harm: if broker 0 stops now", "Would go offline", "I checked", "I couldn't see"},
+		"which team owns group orders?":                {"No team is configured for group orders"},
+		"how warm is broker 0?":                        {"I don't understand “warm”", "How full are the disks?"},
+		"is b0 ok, last 20 min":                        {"Understood as broker 0", "last 20 min"},
+		"why is ordrs lagging":                         {"Understood as group orders"},
+		"is checkout stuck":                            {"I know no group, topic or broker “checkout”"},
+		"orders":                                       {"group orders", "topic orders"},
 	} {
 		var out bytes.Buffer
 		run(t.Context(), append([]string{"diagnose", "--config", site.config}, strings.Fields(words)...), strings.NewReader(""), &out, &out, site.env)

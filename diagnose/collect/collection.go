@@ -58,6 +58,7 @@ type collection struct {
 	history    *offsetstopic.Reader
 	advances   sweep.Advances
 	departures diagnose.Departures
+	overview   *diagnose.Overview
 	// exists says whether what was asked about does.
 	exists diagnose.Reading
 	// near are names that the target may have meant.
@@ -122,6 +123,7 @@ func (c *collection) run(outer context.Context) {
 	unread := c.beginUnread(ctx)
 	advances := c.beginAdvances(ctx)
 	flows := c.beginFlows(ctx)
+	overview := c.beginOverview(ctx)
 	var chosen choice
 	var ends section[*probe.LogEnds]
 
@@ -186,6 +188,7 @@ func (c *collection) run(outer context.Context) {
 	c.alert = alert.wait(outer)
 	c.logs = logs.wait(outer)
 	c.departures = departures.wait(outer)
+	c.overview = overview.wait(outer)
 	reread.wait(outer)
 	c.ended = c.now()
 }
@@ -547,7 +550,7 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 	switch {
 	case p == nil:
 		return never(podsResult{reading: readkafka.ReadingSkipped("no Prometheus is configured")})
-	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
+	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan && c.q.Listing == ""):
 		return never(podsResult{reading: readkafka.ReadingSkipped("only read for a question about groups")})
 	case hosts.all == 0:
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",

@@ -40,6 +40,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		Logs:           c.logs.Reading,
 		LogText:        c.logs.Text,
 		Connect:        c.connect,
+		Overview:       c.overview,
 	}
 }
 

@@ -120,7 +120,7 @@ var fields = map[string]treatment{
 	"Cluster.Version": kept, "Cluster.Flavour": kept, "Cluster.CommandConfig": dropped, "Setting.Value": kept, "Setting.Origin": kept,
 	"Software.Name": kept, "Software.Version": kept,
 	"Group.Protocol": kept, "Group.ProtocolType": kept, "GroupSnapshot.State": kept, "GroupSnapshot.Assignor": kept,
-	"LogSettings.Protocol": kept,
+	"LogSettings.Protocol": kept, "ListedGroup.Protocol": kept, "ListedGroup.ProtocolType": kept,
 	"GroupRecord.Protocol": kept, "GroupRecord.Assignor": kept, "RecordMember.State": kept, "Transaction.State": kept,
 	"SubscriptionFormat.UserData": kept, "SubscriptionFormat.Rack": kept,
 	"ClientQuota.Key": kept, "StreamsTopic.Role": kept, "ExportedGroup.Exporter": kept, "ExportedGroup.Doubt": text, "StateSpan.State": kept,

@@ -111,7 +111,6 @@ var answersByKind = map[question.Kind]answerMethod{
 	question.Did:      {label: "Done", answer: answerer.answerDid},
 	question.DoIt:     {label: "Doing it", answer: answerer.answerDoIt},
 	question.Help:     {label: "Help", answer: answerer.answerHelp},
-	question.Unknown:  {label: "", answer: answerer.answerUnknown},
 
 	question.Lost:    {label: "Data loss", answer: answerer.answerLost, needsDiagnosis: true},
 	question.Twice:   {label: "Processed twice", answer: answerer.answerTwice, needsDiagnosis: true},
@@ -126,7 +125,7 @@ var answersByKind = map[question.Kind]answerMethod{
 	question.Suspect: {label: "That cause", answer: answerer.answerSuspect, needsDiagnosis: true},
 	question.Where:   {label: "Where", answer: answerer.answerWhere, needsDiagnosis: true},
 	question.Meaning: {label: "Meaning", answer: answerer.answerMeaning, needsDiagnosis: true},
-	question.Value:   {label: "Setting", answer: answerer.answerValue, needsDiagnosis: true},
+	question.Unseen:  {label: "Not seen", answer: answerer.answerUnseen, needsDiagnosis: true},
 	question.Next:    {label: "To do", answer: answerer.answerNext, needsDiagnosis: true},
 	question.Steps:   {label: "Steps", answer: answerer.answerSteps, needsDiagnosis: true},
 	question.Avoid:   {label: "Avoid", answer: answerer.answerAvoid, needsDiagnosis: true},
@@ -229,8 +228,8 @@ func addLeads(message richtext.Message, leads details) richtext.Message {
 
 // answer returns the reply to the question, and its label among several.
 func (a answerer) answer() (string, reply) {
-	if a.isAboutOtherSubject() {
-		return richtext.Clean(a.About.Name, richtext.MaxName), a.answerForOtherSubject()
+	if a.isAboutOtherGroup() {
+		return richtext.Clean(a.About.Name, richtext.MaxName), a.answerForOtherGroup()
 	}
 
 	method, isKnown := answersByKind[a.Kind]
@@ -249,37 +248,25 @@ func (a answerer) answer() (string, reply) {
 	return label, method.answer(a)
 }
 
-// isAboutOtherSubject reports whether the question names another group or topic, for which the incident's answers
-// don't hold.
-func (a answerer) isAboutOtherSubject() bool {
-	if a.Kind == question.Subject { // that kind has an answer for any subject
-		return false
-	}
-	return a.About.Name != "" && a.About.Kind != diagnose.SubjectBroker && !a.isOwn(a.About)
+// isAboutOtherGroup reports whether the question names another group of a shared card. What holds for one group doesn't
+// for another, even in a common outage.
+func (a answerer) isAboutOtherGroup() bool {
+	return a.About.Kind == diagnose.SubjectGroup && isGroupSubject(a.subject()) && nameSubject(a.About) != a.subject()
 }
 
-// answerForOtherSubject says what is known of the subject that the question names, whatever it asks.
-func (a answerer) answerForOtherSubject() reply {
-	name := richtext.Clean(a.About.Name, richtext.MaxLine)
-	own := richtext.Clean(a.subject(), richtext.MaxName)
-	isOnCard := slices.Contains(a.view.Course.listGroupNames(), name)
-	asksForSteps := a.Kind == question.Next || a.Kind == question.Steps
+// answerForOtherGroup says what is known of the group that the question names, whatever it asks.
+func (a answerer) answerForOtherGroup() reply {
+	advice := richtext.T("The card's steps are for " + richtext.Clean(a.subject(), richtext.MaxName) + ", so ")
+	advice = append(advice, referToCommand([]string{richtext.Clean(a.About.Name, richtext.MaxLine)})...)
 
-	answer := a.answerSubject()
-	switch {
-	case a.Kind == question.Should: // the subject's status would read as advice
-		answer = askByName(a.About)
-	case asksForSteps && isOnCard:
-		caveat := richtext.T(" The card's steps are for " + own + ", so ")
-		answer.lead = slices.Concat(answer.lead, caveat, referToCommand([]string{name}))
+	switch a.Kind {
+	case question.Should: // the group's status would read as advice
+		return reply{lead: advice}
+	case question.Next, question.Steps:
+		return reply{lead: richtext.JoinSentences(a.answerSubject().lead, advice)}
+	default:
+		return a.answerSubject()
 	}
-
-	if !isOnCard {
-		caveat := richtext.T("This thread is about " + own + ", not " + richtext.Clean(a.About.Name, richtext.MaxName) + ". ")
-		answer.lead = slices.Concat(caveat, answer.lead)
-	}
-
-	return answer
 }
 
 func (a answerer) answerWithoutDiagnosis() reply {
@@ -294,26 +281,12 @@ func (a answerer) answerWithoutDiagnosis() reply {
 }
 
 const (
-	questionExamples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
+	questionExamples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed? · who has partition 3?"
 	commandExamples  = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
 )
 
 func (answerer) answerHelp() reply {
 	return replyWith("Ask me about this incident:", questionExamples, commandExamples)
-}
-
-// answerUnknown answers a question that wasn't understood. Most of those ask about the cause or the step.
-func (a answerer) answerUnknown() reply {
-	if !a.hasDiagnosis() {
-		return replyWith("I don't know how to answer that. Try:", questionExamples)
-	}
-
-	const lead = "I'm not sure what you mean. What I found:"
-	if len(a.Classes) > 0 {
-		return a.explainCause(lead, a.stateCause())
-	}
-
-	return a.stateCauseAndStep(lead, a.stateCause())
 }
 
 // confirm opens a sentence with yes or no, unless the question is an open one. holds is the answer to the question's

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -214,7 +213,7 @@ func (a answerer) answerBrokers() reply {
 	case len(unwell) > 0:
 		return replyWith("I measured trouble in", richtext.ListNames(unwell, maxAnswered), "at", at+".")
 	case isAnyWell && !isAnyUnknown:
-		return replyWith("The brokers were healthy when I measured them at", at+".", a.describeCause())
+		return replyWith("The brokers were healthy when I measured them at", at+".")
 	}
 
 	return replyWith("I don't know: I couldn't measure the brokers' health.")
@@ -270,37 +269,6 @@ func (a answerer) answerWhere() reply {
 	namesOnlySubject := len(places) == 1 && len(answer.details) == 0
 	if namesOnlySubject {
 		return replyWith(a.describeCause()).andList(TitleWhy, a.listEvidence(MaxReasons))
-	}
-
-	return answer
-}
-
-// settingFacts name the fact that holds a setting's value, for the settings that rules read.
-var settingFacts = map[string]string{
-	"max.poll.interval.ms":                      "rebalance_timeout_seconds",
-	"session.timeout.ms":                        "session_timeout_seconds",
-	"max.incremental.fetch.session.cache.slots": "slots",
-}
-
-// answerValue says what a setting does, and its value if the diagnosis has read that. It adds the card's step if
-// that changes the setting.
-func (a answerer) answerValue() reply {
-	diagnosis := *a.view.Diagnosis
-	setting := a.Remedy.Setting
-	meaning := cmp.Or(kafkaconfig.Meaning(setting), "I don't know what it does.")
-
-	if setting == kafkaconfig.InventedKey {
-		return replyWith(setting+":", meaning)
-	}
-
-	answer := replyWith(setting+":", meaning, "I can't see its value here.")
-	if fact, isKnown := a.readFacts(diagnosis)[settingFacts[setting]]; isKnown {
-		answer = replyWith(setting, "was", fact.Human(false), "when I read it at", say.Clock(diagnosis.At)+".", meaning)
-	}
-
-	changesSetting := func(r diagnose.Remedy) bool { return r.Setting == setting }
-	if a.step() != nil && slices.ContainsFunc(richtext.TraitsOf(a.view.Step).Does, changesSetting) {
-		return a.addCalculatedStep(answer)
 	}
 
 	return answer

@@ -119,7 +119,7 @@ func (a answerer) listFoundRivals() []richtext.Rich {
 // mergeSuspects makes one question of "is it this or that?" where one of the two is the cause. That gets the cause first,
 // and what speaks against the other.
 func mergeSuspects(questions []question.Question, cause diagnose.Class) []question.Question {
-	isSuspect := func(q question.Question) bool { return q.Kind == question.Suspect && q.About.Name == "" }
+	isSuspect := func(q question.Question) bool { return q.Kind == question.Suspect }
 
 	choice := question.Question{Kind: question.Why}
 	for _, q := range questions {

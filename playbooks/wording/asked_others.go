@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -34,24 +33,6 @@ func (a answerer) listReached() []string {
 	return slices.DeleteFunc(reached, func(subject string) bool {
 		return subject == a.subject() || diagnose.ParseSubject(subject).Kind == diagnose.SubjectCluster
 	})
-}
-
-// isOwn reports whether the incident's answers hold for a subject: the incident is about it, or about its topic or
-// consumer.
-func (a answerer) isOwn(subject diagnose.Subject) bool {
-	name := string(subject.Kind) + " " + subject.Name
-	diagnosis := a.view.Diagnosis
-
-	switch {
-	case name == a.subject(), subject.Kind == diagnose.SubjectInstance:
-		return true
-	case subject.Kind == diagnose.SubjectTopic && diagnosis != nil && slices.Contains(diagnosis.Blast.Topics, subject.Name):
-		return true
-	case subject.Kind == diagnose.SubjectGroup && isGroupSubject(a.subject()):
-		return false // what holds for one group doesn't for another, even in a common outage
-	}
-
-	return slices.Contains(a.listReached(), name)
 }
 
 // answerElse answers "who else is affected?".
@@ -114,39 +95,14 @@ func (a answerer) answerSubject() reply {
 		return replyWith(who, "is affected: it stopped committing at", say.Clock(group.Since)+".")
 	}
 
-	health, isMeasured := a.findHealth(name)
-	incident, hasIncident := a.Others[name]
-
-	switch {
-	case name == a.subject() || a.About.Kind == diagnose.SubjectInstance:
+	if name == a.subject() || a.About.Name == "" {
 		return a.answerStatus()
-	case hasIncident:
-		return reply{lead: slices.Concat(richtext.T(who+" has an incident of its own: "), linkIncident(incident))}
-	case isMeasured && health.State == diagnose.Unhealthy && !a.isOver():
-		return replyWith(who, "wasn't healthy either at", say.Clock(a.view.Diagnosis.At)+".")
-	case slices.Contains(a.listReached(), name) || a.isOwn(a.About):
-		return replyWith(who, "is part of this incident.", a.headline())
-	case isMeasured && health.Healthy():
-		return replyWith(who, "was healthy when I measured it at", say.Clock(a.view.Diagnosis.At)+".")
 	}
 
-	unmeasured := "I don't know: I haven't measured " + richtext.Clean(a.About.Name, richtext.MaxName) +
-		", and this incident is about " + richtext.Clean(a.subject(), richtext.MaxName) + "."
-
-	return reply{lead: richtext.JoinSentences(richtext.T(unmeasured), askByName(a.About).lead)}
+	return replyWith(who, "is part of this incident.", a.headline())
 }
 
-// nameSubject writes a subject such as "topic orders". A name of unknown kind is taken for a group's.
+// nameSubject writes a subject such as "topic orders".
 func nameSubject(subject diagnose.Subject) string {
-	kind := cmp.Or(subject.Kind, diagnose.SubjectGroup)
-	return richtext.Clean(string(kind)+" "+subject.Name, richtext.MaxName)
-}
-
-// askByName says how to get a diagnosis of another subject.
-func askByName(subject diagnose.Subject) reply {
-	return reply{lead: richtext.Rich{
-		{Text: "Mention me with "},
-		{Text: nameSubject(subject), Style: richtext.Code},
-		{Text: " and I'll diagnose it."},
-	}}
+	return richtext.Clean(string(subject.Kind)+" "+subject.Name, richtext.MaxName)
 }

@@ -128,7 +128,7 @@ func (a answerer) judgeRemedy(match remedyMatch) reply {
 
 	switch {
 	case a.isCardsStep(match):
-		return replyWith(a.chooseWording("Yes, in this way:", "That is the next step:")).andNext()
+		return a.addCalculatedStep(replyWith(a.chooseWording("Yes, in this way:", "That is the next step:")))
 	case match.isWarnedOf:
 		lead := DescribeDont(match.warning)
 		if a.Form == question.Direct {

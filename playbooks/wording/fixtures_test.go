@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/test/cardtest"
 )
@@ -38,6 +37,5 @@ func sentences(c diagnose.Class, subject, headline, summary string, step richtex
 
 // askAbout asks what needs no facts of a playbook.
 func askAbout(v View, text string) richtext.Message {
-	about := diagnose.ParseSubject(primary(v).Subject)
-	return Replies(v, Background{}, question.Read(text, question.Thread{About: about, Names: []diagnose.Subject{about, diagnose.ParseSubject("group payouts")}}).Sure, nil)
+	return Replies(v, Background{}, cardtest.Ask(text, primary(v).Subject), nil)
 }

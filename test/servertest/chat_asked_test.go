@@ -178,8 +178,8 @@ func TestADoubtedCommandBecomesButtons(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := newNamingRig(t)
 		defer r.Stop()
-		m := r.AnswerTo("how do I delete group billing")
-		if got := bottest.AllWords(m); !strings.Contains(got, "“delete”") || !strings.Contains(got, "[Diagnose group billing] [History of group billing]") || len(r.Oracle.Requests()) > 0 {
+		m := r.AnswerTo("how much memory does billing use?")
+		if got := bottest.AllWords(m); !strings.Contains(got, "“memory”") || !strings.Contains(got, "[Diagnose group billing] [Who are the members?] [Lag by partition?]") || len(r.Oracle.Requests()) > 0 {
 			t.Fatalf("to choose:\n%s", got)
 		}
 		r.Click("k1", m.Buttons[0].Action, m.Buttons[0].Value)

@@ -107,14 +107,14 @@ func TestSmallCommands(t *testing.T) {
 		r.Command("c0", "list")
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		for i, text := range []string{"help", "list", "status", "playbook cache-thrash", "playbook nonsense", "group"} {
+		for i, text := range []string{"help", "list", "status", "playbook cache-thrash", "playbook nonsense"} {
 			r.Command("c"+string(rune('1'+i)), text)
 			bottest.Pass(time.Second)
 		}
 		got := r.Answers()
 		for _, want := range []string{
 			"url-c0: No open incident.", "url-c1: What I can do", "url-c2: Open incidents: 1", "url-c3: I am up",
-			"url-c4: Fetch session cache thrashing", "url-c5: There is no playbook for “nonsense”", "url-c6: “group” needs a value",
+			"url-c4: Fetch session cache thrashing", "url-c5: There is no playbook for “nonsense”",
 		} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%q is missing in\n%s", want, got)

@@ -151,8 +151,8 @@ func TestAQuestionAfterTheEndGetsANewCheck(t *testing.T) {
 func TestAQuestionThatWasNotUnderstoodIsNoNote(t *testing.T) {
 	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
 		d.Mention(bottest.DeskAnna, "does anybody know where the pager rota for march lives?")
-		request := d.Mention(bottest.DeskAnna, "Show me the lag per partition")
-		d.WantText(request, "What I found:", "Next: ", "Keep as a note")
+		request := d.Mention(bottest.DeskAnna, "Show me the last record")
+		d.WantText(request, "I don't understand", "How urgent is it?")
 
 		remark := d.Mention(bottest.DeskAnna, "ben is rolling my release back")
 		d.Press(bottest.DeskAnna, remark, "Keep as a note")

@@ -37,7 +37,7 @@ func TestQuestionsOnThrashingGetTheCauseAndTheCalculation(t *testing.T) {
 	wantAnswers(t, diagnoseCase(t, "cache-thrash/after-restart"), map[string][]string{
 		"is this a restart burst or thrashing?": {"\n" + cause, noBurst, calculation},
 		"why 10000?":                            {cause, noBurst, calculation},
-		"where does that number come from?":     {"I'm not sure what you mean.", cause, calculation},
+		"where does that number come from?":     {cause, calculation},
 		"why? and is it a burst?":               {noBurst, calculation},
 		"how many slots do I need?":             {"slots=10000", calculation},
 	})

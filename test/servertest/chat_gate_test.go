@@ -83,6 +83,10 @@ var gatedActions = map[string]gated{
 	"question list":       {everybody, "list"},
 	"question status":     {everybody, "status"},
 	"question help":       {everybody, "help"},
+	"question lookup":     {everybody, "members of group billing"},
+	"question owner":      {everybody, "who owns group billing"},
+	"question explain":    {everybody, "max.poll.records"},
+	"question question":   {everybody, "is data lost?"},
 	"question thanks":     {everybody, "thanks"},
 
 	"order acknowledge":   {mayAcknowledge, "ack billing"},

@@ -38,23 +38,22 @@ func TestOwnWordsAreAnswered(t *testing.T) {
 			{"group Biling since 2h", "🟢", "group billing (you typed “Biling”), last 2 h"},
 			{"*<http://shop.example.com|shop.example.com>* in <#C7|billing>", "🟢", "Understood as group shop.example.com"},
 			{"is r&amp;d ok", "🟢", "Understood as group r&d"},
-			{"is checkout stuck?", "⚪ I know no group, topic or broker “checkout”", "Meanwhile: [kafka-prod] No problem found."},
-			{"billing-archive", "⚪ I know no", "[group billing]"},
+			{"is checkout stuck?", "", "I know no group, topic or broker “checkout”. I can answer these:"},
+			{"billing-archive", "", "[Diagnose group billing]"},
 			{"group payments", "", "[topic payments]"},
-			{"NOT_COORDINATOR", "⚪ NOT_COORDINATOR", "Kafka's error 16"},
-			{"what does UNKNOWN_MEMBER_ID mean?", "🟢", "Kafka's error 25"},
+			{"NOT_COORDINATOR", "NOT_COORDINATOR", "Kafka's error 16"},
+			{"what does UNKNOWN_MEMBER_ID mean?", "UNKNOWN_MEMBER_ID", "Kafka's error 25"},
 			{"billing CommitFailedException", "🟢", "CommitFailedException:"},
-			{"max.poll.records", "⚪ max.poll.records", "consumer (default 500)"},
+			{"max.poll.records", "max.poll.records", "consumer (default 500)"},
 			{"WARN [Consumer clientId=c1, groupId=billing] consumer poll timeout has expired.", "", "Group billing now:\nNo problem found."},
 			{"ERROR [main] java.io.IOException: No space left on device", "🔴", "Understood as log lines"},
-			{"did broker #1 bounce overnight?", "", "I can't tell whether broker 1 restarted"},
-			{"min.insync.replicas", "⚪ min.insync.replicas", "rejects writes with acks=all"},
-			{"fetch.min.bytes", "⚪ fetch.min.bytes", "I don't know what it does"},
+			{"min.insync.replicas", "min.insync.replicas", "rejects writes with acks=all"},
+			{"fetch.min.bytes", "fetch.min.bytes", "I don't know what it does"},
 			{"help", "What I can do", "Only you see"},
 			{"billing history", "", "Understood as group billing"},
 			{"runbook for cache thrash", "Fetch session cache thrashing", ""},
 			{"orders in kafka-hr", "", "answered in its own channel only"},
-			{"salary", "⚪ I know no", ""},
+			{"salary", "", "I know no"},
 			{"cluster nowhere", "", "I know: kafka-prod."},
 		} {
 			got := bottest.AllWords(r.AnswerTo(c.typed))
@@ -112,8 +111,8 @@ func TestAnotherSubjectInAThread(t *testing.T) {
 		bottest.Pass(10 * time.Second)
 		for text, want := range map[string]string{
 			"what about billing?": "group billing", "why is biling lagging": "group billing", "group billing": "group billing", "payments": "topic payments",
-			"is broker 2 ok?": "broker 2", "check pipeline": "group data-pipeline", "is payments affected too?": "", "should I restart billing?": "",
-			"why is orders lagging?": "", "is data lost?": "", "is the pipeline ok": "", "what is UNKNOWN_MEMBER_ID": "", "what changed since 2am": "",
+			"is broker 2 ok?": "broker 2", "check pipeline": "group data-pipeline", "is payments affected too?": "topic payments", "should I restart billing?": "group billing",
+			"why is orders lagging?": "", "is data lost?": "", "is the pipeline ok": "group data-pipeline", "what is UNKNOWN_MEMBER_ID": "", "what changed since 2am": "",
 		} {
 			before, got := len(r.Oracle.Requests()), ""
 			r.Server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: r.Slack.Cards()[0].TS, UserID: text, Text: text})

@@ -91,7 +91,7 @@ func TestAConversationInAThread(t *testing.T) {
 			text string
 			want []string
 		}{
-			{"can i go back to slep", []string{"I'm not sure what you mean.", "How urgent is it?"}},
+			{"can i go back to slep", []string{"I don't understand “slep”", "How urgent is it?"}},
 			{"can i go back to sleep", []string{"No, this needs somebody now.", "Next: "}},
 			{"are we losing data, and should I add pods?", []string{"Data loss: I can't tell", "Adding consumers: No. Don't add consumers."}},
 			{"thanks :pray:", nil},

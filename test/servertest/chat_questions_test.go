@@ -31,7 +31,7 @@ func TestQuestionsInAThread(t *testing.T) {
 			{"what now?", step},
 			{"status", "— "},
 			{"help", "Ask me about this incident: can I sleep?"},
-			{"<!channel> sing a song", step},
+			{"<!channel> sing a song", "Is that a note"},
 			{"What is UNKNOWN_MEMBER_ID?", "UNKNOWN_MEMBER_ID"},
 			{"What is CommitFailedException?", "the commit was rejected"},
 			{"CommitFailedException", "the commit was rejected"},

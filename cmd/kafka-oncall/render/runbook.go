@@ -44,10 +44,10 @@ func Runbook(out io.Writer, env []string, r playbooks.Runbook) error {
 	return p.Err
 }
 
-// Choice prints what a term means, and all the playbooks that it leads to.
-func Choice(out io.Writer, env []string, m richtext.Message) error {
+// Answer prints a message that has no diagnosis: a lookup, or what a term means. Its lists are never cut.
+func Answer(out io.Writer, env []string, zone *time.Location, m richtext.Message) error {
 	p := &Printer{Out: colorprofile.NewWriter(out, env), Width: WidthOf(out), keepBackticks: true}
-	w := Terminal{Zone: time.UTC, live: IsTerminal(out) && hyperlinks(env)}
+	w := Terminal{Zone: zone, live: IsTerminal(out) && hyperlinks(env)}
 	p.Line("%s", Bold(w.Text(m.Title)))
 	p.Wrapped("", w.Text(m.Summary))
 

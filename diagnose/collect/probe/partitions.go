@@ -36,7 +36,7 @@ func (pr *Prober) ReadPartitions(ctx context.Context, topo *cluster.Topology, no
 		return out
 	}
 
-	wanted, reading := pr.readReplication(ctx, topo, now)
+	wanted, reading := pr.readReplication(ctx, topo, topo.Faults, maxMinTopics, now)
 	out.MinReading = reading
 	moving := pr.readMoving(ctx, topo.Faults)
 
@@ -106,10 +106,12 @@ type replication struct {
 	placements map[string]placement
 }
 
-// readReplication reads the settings of the topics that lack a replica.
-func (pr *Prober) readReplication(ctx context.Context, topo *cluster.Topology, now func() time.Time) (replication, diagnose.Reading) {
-	topics := make([]string, 0, len(topo.Faults))
-	for _, p := range topo.Faults {
+// readReplication reads the settings of some partitions' topics.
+func (pr *Prober) readReplication(
+	ctx context.Context, topo *cluster.Topology, partitions []diagnose.FaultyPartition, mostTopics int, now func() time.Time,
+) (replication, diagnose.Reading) {
+	var topics []string
+	for _, p := range partitions {
 		topics = append(topics, p.Topic)
 	}
 
@@ -120,7 +122,7 @@ func (pr *Prober) readReplication(ctx context.Context, topo *cluster.Topology, n
 	}
 
 	start := now()
-	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(maxMinTopics, len(topics))], minInSyncConfig, placementConfig)
+	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(mostTopics, len(topics))], minInSyncConfig, placementConfig)
 	at := now()
 	const need = "DescribeConfigs on the topics"
 	if err != nil {

@@ -199,6 +199,16 @@ func (g *Group) findLibrary(member diagnose.RecordMember, logged []diagnose.Libr
 	}
 }
 
+// DescribeMember returns what kind of member a present one is: its library, its protocol and its timers.
+func (g *Group) DescribeMember(member diagnose.RecordMember) Features {
+	var features Features
+	features.Member = g.CompleteMember(member, nil)
+	features.Out.To = g.cluster.At()
+	g.readTimers(&features)
+
+	return features
+}
+
 // LibraryOfAll returns the library of the present members, which is zero if they differ.
 func (g *Group) LibraryOfAll() (common Library) {
 	for i, member := range g.Present().Members {
