@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
@@ -62,6 +63,47 @@ func TestEachScenarioAnswersAboutANamedError(t *testing.T) {
 			if !name.CanComeFrom(lead.Class) && !strings.Contains(said, string(name)) {
 				t.Errorf("%s, asked about %s: %s", scenario.Name, name, said)
 			}
+		}
+	}
+}
+
+// The session of the recorded consumer is 45 s.
+func TestFailuresWhileASessionRunsOutPointToTheNetwork(t *testing.T) {
+	const (
+		noAnswer     = "Disconnecting from node 2147483646 due to request timeout."
+		noConnection = "Disconnecting from node 1 due to socket connection setup timeout. The timeout value is 10034 ms."
+		timedOut     = "Group coordinator 10.20.0.11:9092 (id: 2147483646 rack: null) is unavailable or invalid due to cause: " +
+			"session timed out without receiving a heartbeat response. isDisconnected: false. Rediscovery will be attempted."
+	)
+
+	recording, err := LoadRecording("session-timeout")
+	if err != nil {
+		t.Fatal(err)
+	}
+	evidence := recording.Snapshots[0]
+	lost := rules.Classify(evidence, diagnose.DefaultLimits()).Primary().Dropout().At
+
+	line := func(before time.Duration, words string) string {
+		return lost.Add(-before).UTC().Format(time.DateTime) + " INFO [Consumer clientId=consumer-checkout-2, groupId=checkout] " + words + "\n"
+	}
+
+	for name, c := range map[string]struct {
+		failure string
+		want    diagnose.Class
+	}{
+		"a request times out":        {line(15*time.Second, noAnswer), diagnose.ClientUnreachable},
+		"a connection times out":     {line(20*time.Second, noConnection), diagnose.ClientUnreachable},
+		"both, as the process wakes": {line(time.Second, noAnswer) + line(0, noConnection), diagnose.SessionTimeout},
+		"before the process froze":   {line(44*time.Second, noConnection), diagnose.SessionTimeout},
+	} {
+		text, err := logs.Read(strings.NewReader(c.failure+line(0, timedOut)), logs.Options{Now: evidence.At})
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines, _ := logs.SelectGiven(text, "checkout", lost, evidence.At)
+
+		if got := rules.Classify(logs.AttachGiven(evidence, lines), diagnose.DefaultLimits()).Primary(); got.Class != c.want {
+			t.Errorf("%s: got %s (%s), want %s", name, got.Class, got.Headline, c.want)
 		}
 	}
 }

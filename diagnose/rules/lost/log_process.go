@@ -106,7 +106,7 @@ func (g *Group) readProcessLog(l *Loss) {
 	if l.lacksPollTimeout(lossLine) {
 		l.Log.Said |= NoPollTimeout
 	}
-	if l.said(NoAnswer) && !l.said(WokeLate) && l.keptFailingToConnect(lossLine) {
+	if l.said(NoAnswer) && !l.said(WokeLate) && (l.keptFailingToConnect(lossLine) || l.failedDuringSession(lossLine)) {
 		l.Log.Said |= LostConnection
 	}
 
@@ -126,6 +126,19 @@ func (l *Loss) keptFailingToConnect(timeout diagnose.LogFinding) bool {
 	return slices.ContainsFunc(l.Log.own.of(diagnose.LogNoConnection), func(line diagnose.LogFinding) bool {
 		later := line.Last.Sub(timeout.Last)
 		return later > wakeUp && later < logs.CausePause
+	})
+}
+
+// failedDuringSession reports whether requests or connections failed while a session was running out. A frozen process
+// logs nothing then. It may have run for a heartbeat interval after its last heartbeat, which is up to a third of the session.
+func (l *Loss) failedDuringSession(timeout diagnose.LogFinding) bool {
+	isDuring := func(at time.Time) bool {
+		earlier := timeout.Last.Sub(at)
+		return earlier > wakeUp && earlier < l.Session.known()*2/3
+	}
+
+	return slices.ContainsFunc(l.Log.own.of(diagnose.LogNoConnection, diagnose.LogNoAnswer), func(line diagnose.LogFinding) bool {
+		return isDuring(line.First) || isDuring(line.Last)
 	})
 }
 
