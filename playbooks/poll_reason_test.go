@@ -244,7 +244,7 @@ func TestABacklogGetsFewerMessagesWithoutABatchSetting(t *testing.T) {
 		t.Errorf("the first step is %q", got)
 	}
 
-	for answer, want := range map[diagnose.Answer]string{diagnose.No: "more-time", diagnose.Yes: "dump-the-next-owner"} {
+	for answer, want := range map[diagnose.Answer]string{diagnose.No: "more-time", diagnose.Yes: "limit-the-call"} {
 		if got := answerStep(t, defaultSet(t), d, "rule-out-a-hang", answer).Step.ID; got != want {
 			t.Errorf("%v leads to %s, want %s", answer, got, want)
 		}

@@ -64,6 +64,8 @@ conditions:
   batch_has_no_setting: poll_delay == "too-much-work" and not has(records_per_poll)
   # While a service stalls, its callers may hang in a call, or have stopped polling on purpose.
   hang_is_known: (unhealthy_dependency == "yes" and not has(stopped_together)) or never_ends == "yes"
+  # Whoever has said that a call hung has read a log or a thread dump already.
+  needs_no_dump: has(stopped_together) or never_ends == "yes"
   all_stopped_at_once: reason == "shared-service" and poll_delay in ["too-much-work", "slow-call", "blocked-call"]
   batch_may_be_large: >-
     (not has(batches) or batches == "full") and not has(dependency_errors) and
@@ -208,7 +210,7 @@ branches:
 
       - id: dump-the-next-owner
         when: has(next_owner)
-        unless: has(stopped_together)
+        unless: needs_no_dump
         if: the next owner of its records hangs too
         title: Find what blocks `{next_owner}` on {next_owner_host}, with {stack_dump}
         tells: Call the owner of whatever it waits for.
