@@ -88,3 +88,20 @@ func TestAnAnswerAboutTheLogReplacesTheReasonsThatItDecides(t *testing.T) {
 		t.Errorf("after the answer: %q", why)
 	}
 }
+
+func TestWhyExplainsAPollTimeout(t *testing.T) {
+	d := diagnosisOf(t, "poll-interval/loop-5-third-round")
+	view := defaultSet(t).Fill(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d}, nil)
+	readWhy := func() string { return richtext.FindLine(wording.Root(view).Summary, richtext.LabelWhy).String() }
+
+	if why := readWhy(); why != "There was a backlog, which points to batches that are too big." {
+		t.Errorf("before the answer: %q", why)
+	}
+
+	view.Situation.Answers = map[string]diagnose.Answer{"rule-out-a-hang" + richtext.ChoiceMark + string(eviction.SignHung): diagnose.Yes}
+	view.LastAnswer = richtext.T("somebody pressed “A call hung”")
+
+	if why := readWhy(); why != "Somebody pressed “A call hung”. That points to a call without a timeout, or a deadlock." {
+		t.Errorf("after the answer: %q", why)
+	}
+}

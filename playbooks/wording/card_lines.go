@@ -81,10 +81,14 @@ func describeWhy(view View, finding diagnose.Finding, top headline) richtext.Ric
 		return markSentences(reason)
 	}
 
-	// An answer about the log takes the place of the reasons that it has decided between.
-	answered := findAnsweredReason(view.Situation)
-	if answered != "" && top.isFindings && finding.Class.Timeout() == diagnose.SessionTimeout {
-		return richtext.JoinSentences(startSentence(view.LastAnswer), richtext.T("That points to "+answered+"."))
+	// An answer takes the place of the reasons that it has decided between.
+	answered := findHangReason(view.Situation)
+	if finding.Class.Timeout() == diagnose.SessionTimeout {
+		answered = findAnsweredReason(view.Situation)
+	}
+
+	if answered != "" && top.isFindings {
+		return richtext.JoinSentences(startSentence(view.LastAnswer), markSentences("That points to "+answered+"."))
 	}
 
 	return richtext.JoinSentences(markSentences(reason), startSentence(view.LastAnswer))

@@ -43,6 +43,26 @@ var hangChoices = map[eviction.HangSign]richtext.Choice{
 	eviction.SignNotPolling: {Label: "It isn't calling poll()", Found: "the application had stopped calling poll()"},
 }
 
+// reasonsByHang has what an answer about a hang says of why a poll was late.
+var reasonsByHang = map[eviction.HangSign]string{
+	eviction.SignHung:       "a call without a timeout, or a deadlock",
+	eviction.SignSlow:       "work that takes longer than max.poll.interval.ms",
+	eviction.SignNotPolling: "an application that has suspended or abandoned its consumer",
+}
+
+// findHangReason returns that reason for the answer that somebody has given, or "".
+func findHangReason(situation Situation) string {
+	for _, step := range eviction.ListHangSteps() {
+		for sign, reason := range reasonsByHang {
+			if situation.Answers[step+richtext.ChoiceMark+string(sign)] == diagnose.Yes {
+				return reason
+			}
+		}
+	}
+
+	return ""
+}
+
 // LookupChoice returns the choice with an id, whether or not a step offers it now.
 func LookupChoice(id string) (_ richtext.Choice, found bool) {
 	var choice richtext.Choice

@@ -42,6 +42,8 @@ func (p Loop) describeReason(isSure bool) string {
 		return "The group kept up until a deploy or restart at " + say.Clock(l.Work.ReleasedAt) + ", and has committed nothing since."
 	case eviction.ReasonNoWork:
 		return "It had no records to process, so its work isn't slow."
+	case eviction.ReasonBacklog:
+		return when(isSure, "There was a backlog, which points to batches that are too big.")
 	default:
 		return when(isSure && p.findBacklog() == no, "There was no backlog, which points to a slow call, not a big batch.")
 	}
