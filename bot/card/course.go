@@ -231,7 +231,7 @@ func describeBrokers(state incident.State) wording.Brokers {
 func describeFix(state incident.State) wording.Fix {
 	lead := state.Lead()
 	spell := &lead.Spell
-	fix := wording.Fix{Mended: spell.Fix.Mended, Confirmed: !spell.Fix.At.IsZero()}
+	fix := wording.Fix{Mended: spell.Fix.Mended, Confirmed: !spell.Fix.At.IsZero(), Step: findStepBeforeEnd(state)}
 
 	// A deploy after the end may be any deploy, so the card stays as it is until that has proved to be a fix.
 	if !fix.Confirmed && !spell.Ended.IsZero() && fix.Mended.After(spell.Ended) {
@@ -260,6 +260,27 @@ func describeFix(state incident.State) wording.Fix {
 		fix.Mended = timeline.Later(fix.Mended, spell.WellSince)
 	}
 	return fix
+}
+
+// findStepBeforeEnd returns the title of the last step that was done during the lead's trouble, unless it had failed.
+func findStepBeforeEnd(state incident.State) string {
+	lead := state.Lead()
+
+	for _, done := range slices.Backward(state.Done) {
+		isOfTrouble := done.Occurrence == state.Occurrence && done.Subject == lead.Subject && done.At.Before(lead.Spell.Ended)
+		if !isOfTrouble || done.Question != "" {
+			continue
+		}
+
+		// A step may be judged long after the end, but a card that has ended stays as it is.
+		if done.HasFailed() && done.Judged.Before(lead.Spell.Ended) {
+			return ""
+		}
+
+		return done.Title
+	}
+
+	return ""
 }
 
 // findPresentSign returns what a card tells of a group whose diagnosis it doesn't show. An outage stands until progress

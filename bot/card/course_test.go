@@ -39,3 +39,30 @@ func TestAStageFollowsTheLeadsSpell(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAStepThatMayHaveHelpedIsNamedAtTheEnd(t *testing.T) {
+	began := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
+	ended := began.Add(10 * time.Minute)
+
+	for name, c := range map[string]struct {
+		change func(*incident.Done)
+		want   string
+	}{
+		"done during the trouble": {func(*incident.Done) {}, "End the pause"},
+		"done after the end":      {func(d *incident.Done) { d.At = ended.Add(time.Minute) }, ""},
+		"done for another group":  {func(d *incident.Done) { d.Subject.Name = "b" }, ""},
+		"only a question":         {func(d *incident.Done) { d.Question = "Is it running?" }, ""},
+		"judged to have failed":   {func(d *incident.Done) { d.Judged = ended.Add(-time.Minute) }, ""},
+		"judged after the end":    {func(d *incident.Done) { d.Judged = ended.Add(time.Hour) }, "End the pause"},
+	} {
+		lead := incident.Case{Spell: incident.Spell{Troubled: began, Ended: ended}}
+		lead.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: "a"}
+
+		done := incident.Done{Title: "End the pause", Subject: lead.Subject, At: began.Add(time.Minute)}
+		c.change(&done)
+
+		if got := findStepBeforeEnd(incident.State{Cases: []incident.Case{lead}, Done: []incident.Done{done}}); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

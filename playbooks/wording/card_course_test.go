@@ -37,6 +37,10 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"recovered":            {Course{Stage: StageOver, Past: Past{Stopped: stopped, Recovered: over}}, "🟢 Group a is reading again — Over", "Why: The group hung.\nNow: I don't know what ended it. Nothing to do now."},
 		"still catching up":    {Course{Stage: StageOver, Past: Past{Recovered: over}, Present: Reading{Backlog: 26000}}, "🟢 Group a has recovered — Over", "still catching up on 26,000 records."},
 		"deleted":              {Course{Stage: StageOver, Past: Past{Recovered: over}, Retirement: RetiredUnused}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
+		"recovered after a step": {
+			Course{Stage: StageOver, Past: Past{Stopped: stopped, Recovered: over}, Fix: Fix{Step: "End the pause"}},
+			"🟢 Group a is reading again — Over", "Now: It ended after the step “End the pause”. Nothing to do now.",
+		},
 		"one trigger": {
 			Course{Groups: []StoppedGroup{{Name: "a", Since: stopped, Trigger: diagnose.PollInterval}, {Name: "b", Since: stopped}}},
 			"🔴 2 groups stopped committing at 02:00 UTC (1 exceeded max.poll.interval.ms): a and b — Act now", "They share no topic",

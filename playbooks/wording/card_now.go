@@ -70,7 +70,7 @@ func describeAftermath(view View, top headline) string {
 
 	add(top.isFindings, "It has recovered.")
 	add(course.Fix.Setting != "", describeChange(course.Fix))
-	add(hasUnexplainedEnd(view), "I don't know what ended it.")
+	add(hasUnexplainedEnd(view), describeUnexplainedEnd(course.Fix))
 	add(course.Present.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
 	add(course.Losses.HungAtEnd > 0,
 		"It has "+richtext.Count(course.Losses.HungAtEnd, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
@@ -86,6 +86,14 @@ func hasUnexplainedEnd(view View) bool {
 	isGroupTrouble := view.Course.Stage.isMeasured() && isGroupSubject(primary(view).Subject)
 
 	return isGroupTrouble && !wasRestarted && !view.Course.Fix.wasMade()
+}
+
+// describeUnexplainedEnd says only what came first, because Kafka doesn't show what a step such as "end the pause" did.
+func describeUnexplainedEnd(fix Fix) string {
+	if fix.Step == "" {
+		return "I don't know what ended it."
+	}
+	return "It ended after the step “" + fix.Step + "”."
 }
 
 // describeKeptPresent tells the present under a cause that an earlier check found.

@@ -137,6 +137,8 @@ type Fix struct {
 	// After is what was observed after the change. Confirmed says that the fault has stayed away.
 	After     string
 	Confirmed bool
+	// Step is the title of the last step that somebody did before the trouble ended, unless it had failed by then.
+	Step string
 }
 
 func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }
