@@ -11,7 +11,7 @@ import (
 
 // checkKafka proves that all brokers can be reached and read.
 func (s Setup) checkKafka(ctx context.Context, site Site) []Result {
-	f := &findings{about: "Kafka " + site.Name}
+	f := &findings{about: "Brokers of " + site.Name}
 	a := site.Access(ctx)
 	if !f.bootstrap(site, a.Bootstrap) || !f.brokers(a.Brokers) {
 		return f.all

@@ -76,7 +76,7 @@ const (
 
 // Result is one thing that was proved, or that is wrong.
 type Result struct {
-	// About is the system: Kafka prod, Slack.
+	// About is the system: Brokers of prod, Slack.
 	About string `json:"about"`
 	State State  `json:"state"`
 	What  string `json:"what"`

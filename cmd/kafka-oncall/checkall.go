@@ -127,7 +127,7 @@ func listUnchecked(cfg config.Config, s preflight.Setup) []preflight.Result {
 
 	for _, c := range cfg.Clusters {
 		if !slices.ContainsFunc(s.Sites, func(site preflight.Site) bool { return site.Name == c.Name }) {
-			warn("Kafka " + c.Name)
+			warn("Brokers of " + c.Name)
 		}
 	}
 

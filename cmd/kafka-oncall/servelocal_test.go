@@ -18,7 +18,7 @@ func TestLocalNeedsOnlyABroker(t *testing.T) {
 	b := startLocalBot(t, []string{config.EnvConfig + "=no-such-file"}, "--bootstrap-server", newWorld(t).startKafka())
 	wantParts(t, "the greeting", b.greeting, []string{"threads end with this process", "No Prometheus is set"}, []string{"level="})
 	wantParts(t, "the page", b.await("", "What the bot can see"), []string{"threads end with the process"}, []string{"demo", "recording"})
-	wantParts(t, "the checks", b.await("checks", "1 broker answers"), []string{"see fetch sessions", "set --prometheus"}, nil)
+	wantParts(t, "the checks", b.await("checks", "1 broker answers"), []string{"<b>Brokers of kafka:</b>", "see fetch sessions", "set --prometheus"}, nil)
 
 	b.sendAlert(b.find(`curl .* -d '(.*)'`, b.greeting))
 	card := b.find(`data-ts="(.*?)"`, b.await("fragment", `data-action="more"`))

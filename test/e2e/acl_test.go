@@ -267,7 +267,7 @@ func (c *securedCluster) paste(t *testing.T, line string) string {
 // listFindings returns check's faults and warnings about Kafka.
 func (c *securedCluster) listFindings(t *testing.T) []preflight.Result {
 	t.Helper()
-	return slices.DeleteFunc(runCheck(t.Context(), t, c.bot), func(r preflight.Result) bool { return r.About != "Kafka acl" || r.State == preflight.Fine })
+	return slices.DeleteFunc(runCheck(t.Context(), t, c.bot), func(r preflight.Result) bool { return r.About != "Brokers of acl" || r.State == preflight.Fine })
 }
 
 // followAdvice runs check's commands until it prints no new one. It returns them, and what
