@@ -11,6 +11,8 @@ import (
 	"net"
 	"net/http"
 	"strings"
+
+	"github.com/gorilla/websocket"
 )
 
 //go:embed page
@@ -24,6 +26,10 @@ type Front struct {
 	Menu []Link
 	// Intro stands above the messages, and Alert names the one that led to the first.
 	Intro, Alert string
+	// DoneHint follows Intro while a card has the button Done.
+	DoneHint string
+	// Restart, if set, gets a button that takes the place of DoneHint. The page is loaded again afterwards.
+	Restart func()
 	// OpensThread shows the first thread beside the channel at once, where there is room.
 	OpensThread bool
 	// Commands are offered below the channel, Mentions of the bot below the thread: a click sends one.
@@ -113,23 +119,32 @@ func loopback(host string) bool {
 	return name == "localhost" || (ip != nil && ip.IsLoopback())
 }
 
-// serveEvents tells the page that something changed.
+// serveEvents tells the page that something changed. It uses a WebSocket because a browser allows only six HTTP
+// connections to a host, and a stream of events would hold one for each tab.
 func (d *Double) serveEvents(w http.ResponseWriter, r *http.Request) {
-	flusher, ok := w.(http.Flusher)
-	if !ok {
-		http.Error(w, "no streaming", http.StatusInternalServerError)
-		return
+	socket, err := (&websocket.Upgrader{}).Upgrade(w, r, nil)
+	if err != nil {
+		return // Upgrade has answered
 	}
-	w.Header().Set("Content-Type", "text/event-stream")
+	defer func() { _ = socket.Close() }()
+
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		_, _, _ = socket.NextReader() // the page sends nothing, so this returns when its tab closes
+	}()
+
 	for {
 		changed := d.Changed()
-		if _, err := fmt.Fprint(w, "data: changed\n\n"); err != nil {
+		if socket.WriteMessage(websocket.TextMessage, []byte("changed")) != nil {
 			return
 		}
-		flusher.Flush()
+
 		select {
 		case <-changed:
-		case <-r.Context().Done():
+		case <-closed:
+			return
+		case <-d.stopped:
 			return
 		}
 	}
@@ -161,8 +176,13 @@ func (d *Double) serveDo(w http.ResponseWriter, r *http.Request, front Front) {
 		d.Dismiss(user)
 	case do.Kind == "shortcut":
 		v, err = d.Shortcut(user, do.Channel, do.TS, do.Button)
+	case do.Kind == "restart" && front.Restart != nil:
+		front.Restart()
 	default:
 		v, err = d.sendTyped(seat{user, do.Channel}, do.TS, do.Text, front)
+		if v == nil && err == nil {
+			_, _ = fmt.Fprint(w, notForBot)
+		}
 	}
 	if err != nil {
 		http.Error(w, strings.TrimPrefix(err.Error(), "slackdouble: "), http.StatusConflict)

@@ -12,6 +12,9 @@ const (
 	maxTyped = 12_000
 	// maxPasteMB bounds what the page takes at once.
 	maxPasteMB = 4
+
+	// notForBot is shown below a message that the bot doesn't get.
+	notForBot = "As in Slack, the bot answers only if you begin with @" + botName + " or /kafka-diagnose."
 )
 
 // slashCommand doesn't match a log line that begins with a path.

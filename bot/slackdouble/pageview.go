@@ -186,8 +186,16 @@ func mrkdwnHTML(s string) string {
 // permalink is the double's link to a message: its channel, the two parts of its ts, and the ts of its thread.
 var permalink = regexp.MustCompile(`^https://double\.slack\.com/archives/(\w+)/p(\d+)(\d{6})(?:\?thread_ts=([\d.]+))?`)
 
+// endOfKey finds the last word of a setting's key, as in max.poll.records=10 or KAFKA_NODE_ID=1.
+var endOfKey = regexp.MustCompile(`([._])([A-Za-z]+=)`)
+
 func (r run) html() string {
 	text := html.EscapeString(r.text)
+	if r.pre || r.code {
+		// A narrow screen would otherwise break a setting within its value, where 10000 reads as 10.
+		text = endOfKey.ReplaceAllString(text, "$1<wbr>$2")
+	}
+
 	switch {
 	case r.pre:
 		return "<pre>" + text + "</pre>"
@@ -197,9 +205,6 @@ func (r run) html() string {
 		text = strings.ReplaceAll(text, "\n", "<br>")
 	}
 	if r.code {
-		if r.at.IsZero() { // a narrow screen must not part a setting within its value
-			text = strings.ReplaceAll(text, "=", "<wbr>=")
-		}
 		text = "<code>" + text + "</code>"
 	}
 	if at := permalink.FindStringSubmatch(r.url); at != nil { // that host is made up

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"sync"
 	"time"
 )
 
@@ -16,6 +17,7 @@ type Server struct {
 	dial func(ctx context.Context, network, addr string) (net.Conn, error)
 	http *http.Server
 	ln   net.Listener
+	once sync.Once
 }
 
 // Start serves a double on 127.0.0.1. addr is its port, "127.0.0.1:0" for any.
@@ -65,6 +67,7 @@ func (s *Server) Dial() func(ctx context.Context, network, addr string) (net.Con
 
 // Close ends the server and every connection.
 func (s *Server) Close() {
+	s.once.Do(func() { close(s.stopped) })
 	s.Drop()
 	_ = s.http.Close()
 	_ = s.ln.Close()

@@ -123,6 +123,8 @@ type Double struct {
 	changed  chan struct{}
 	serial   map[string]int
 	sock     sockets
+	// stopped is closed with the [Server].
+	stopped chan struct{}
 }
 
 type channel struct {
@@ -145,8 +147,8 @@ func New(o Options) (*Double, error) {
 		uploads: map[string]*upload{}, channels: map[string]*channel{}, users: map[string]User{},
 		calls: map[string][]time.Time{}, posts: map[string]time.Time{}, paused: map[string]time.Time{},
 		links: map[string]*responseLink{}, triggers: map[string]*trigger{}, modals: map[string]*Modal{}, audit: map[string]bool{}, serial: map[string]int{},
-		changed: make(chan struct{}),
-		sock:    sockets{tickets: map[string]bool{}, pending: map[string]*Delivery{}},
+		changed: make(chan struct{}), stopped: make(chan struct{}),
+		sock: sockets{tickets: map[string]bool{}, pending: map[string]*Delivery{}},
 	}
 	if o.Limits != nil {
 		d.lim = *o.Limits

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gorilla/websocket"
+
 	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 )
 
@@ -134,16 +136,17 @@ func (b *localBot) do(action pageAction) {
 // await reads a part of the page at each change, as its script does, until it has the words.
 func (b *localBot) await(part, words string) (shown string) {
 	b.t.Helper()
-	events, err := http.Get(b.page + "events")
+	events, answer, err := websocket.DefaultDialer.Dial(strings.Replace(b.page, "http", "ws", 1)+"events", nil)
 	noError(b.t, err)
-	defer events.Body.Close()
+	defer answer.Body.Close()
+	defer events.Close()
 
-	for changes := bufio.NewScanner(events.Body); changes.Scan(); {
+	for {
+		if _, _, err := events.ReadMessage(); err != nil {
+			b.t.Fatalf("%s never showed %q: %v\n%s", part, words, err, shown)
+		}
 		if _, shown = b.request(b.page+part, ""); strings.Contains(shown, words) {
 			return shown
 		}
 	}
-
-	b.t.Fatalf("%s never showed %q:\n%s", part, words, shown)
-	return ""
 }

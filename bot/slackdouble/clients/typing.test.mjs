@@ -32,6 +32,32 @@ test("a long log is read to its end, and the answer's thread opens", async () =>
   await page.locator("#replies").getByText("disk is full").first().waitFor();
 });
 
+test("a message without a mention gets a hint", async () => {
+  await send("why is orders lagging?");
+  await page.locator("main").getByRole("alert").getByText("only if you begin with @kafka-oncall").waitFor();
+});
+
+test("Enter twice sends a command once", async () => {
+  const requests = await page.getByLabel("Message or command").evaluate((box) => {
+    const realFetch = window.fetch;
+    let count = 0;
+    window.fetch = (...args) => {
+      count++;
+      return realFetch(...args);
+    };
+
+    box.value = "/kafka-diagnose list";
+    box.form.requestSubmit();
+    box.form.requestSubmit();
+
+    window.fetch = realFetch;
+    return count;
+  });
+  assert.equal(requests, 1);
+  await page.locator("#messages").getByText("Open incidents: 1").waitFor();
+  await page.waitForFunction(() => document.querySelector("main textarea").value === "");
+});
+
 test("a form shows what the bot refuses, and keeps what was typed", async () => {
   await send("/kafka-diagnose maintenance");
   const covers = page.getByLabel("What does it cover?");

@@ -11,7 +11,8 @@ const stopped = "kafka-oncall has stopped";
 let awaitsReply = false; // the bot answers a message in its thread, which then opens
 let loading = false;
 let again = false;
-const narrow = matchMedia("(max-width: 800px)"); // there a thread covers the channel
+const pending = new Set(); // the requests that have no answer yet
+const narrow = matchMedia("(max-width: 1000px)"); // there a thread covers the channel
 let opensThread = "opensThread" in document.body.dataset && !narrow.matches;
 
 // refresh fetches what there is and changes what differs.
@@ -64,7 +65,11 @@ function update(list, news) {
   else if (focus) focus.focus({ preventScroll: true });
   const last = list.lastElementChild;
   if (last && narrow.matches && !thread.contains(list)) { // the page scrolls, and only to an answer
-    if (!old.has(last.id) && Date.now() < answers) last.scrollIntoView();
+    const isNew = (item) => !first && !old.has(item.id);
+    const forReader = items.findLast((item) => isNew(item) && item.matches(".private"));
+    if (forReader && open) closeThread(); // Slack answers a card's buttons in the channel, which the thread covers
+    if (forReader) forReader.scrollIntoView();
+    else if (isNew(last) && Date.now() < answers) last.scrollIntoView();
     return;
   }
   if (!last || !atEnd && (old.has(last.id) || Date.now() > answers)) return;
@@ -104,13 +109,24 @@ function localTimes(within) {
   }
 }
 
-async function act(body, where) {
+// act tells the server what the reader did, and reports whether that worked. A double click or Enter counts once.
+async function act(what, where) {
+  const body = JSON.stringify(what);
+  if (pending.has(body)) return false;
+  pending.add(body);
+
   answers = Date.now() + 5000;
   const problem = $(".problem[role=alert]", where);
   if (problem) problem.textContent = "";
-  const answer = await fetch("do" + location.search, { method: "POST", headers: { "X-Slack-Double": "1" }, body: JSON.stringify(body) })
+  const answer = await fetch("do" + location.search, { method: "POST", headers: { "X-Slack-Double": "1" }, body })
     .catch(() => new Response(stopped, { status: 503 }));
-  if (!answer.ok && problem) problem.textContent = await answer.text();
+  const remark = await answer.text();
+  pending.delete(body);
+
+  if (problem) {
+    problem.textContent = remark;
+    problem.classList.toggle("mild", answer.ok);
+  }
   return answer.ok;
 }
 
@@ -119,18 +135,30 @@ async function showThread(ts) {
   awaitsReply = false;
   open = ts;
   $("#replies").replaceChildren();
-  thread.hidden = false;
-  for (const behind of document.querySelectorAll("nav, main")) behind.inert = narrow.matches;
+  if (narrow.matches && !history.state) history.pushState(ts, ""); // so that Back closes the thread
+  layOut();
   await refresh();
 }
+
+function layOut() {
+  thread.hidden = !open;
+  for (const behind of document.querySelectorAll("nav, main")) behind.inert = !thread.hidden && narrow.matches;
+}
+narrow.addEventListener("change", layOut);
 
 function closeThread() {
   const opener = $(`[data-thread="${open}"]`);
   open = "";
-  thread.hidden = true;
-  for (const behind of document.querySelectorAll("nav, main")) behind.inert = false;
+  layOut();
   if (opener) opener.focus();
+  if (history.state) history.back();
 }
+
+history.scrollRestoration = "manual"; // or going back would scroll away from the answer that has closed the thread
+addEventListener("popstate", () => {
+  if (history.state) showThread(history.state);
+  else if (open) closeThread();
+});
 
 document.addEventListener("click", async (e) => {
   const b = e.target.closest("button");
@@ -141,7 +169,8 @@ document.addEventListener("click", async (e) => {
   if (b.dataset.say) say(b.dataset.say, b.closest("main, aside"));
   if ("close" in b.dataset) closeThread();
   if ("dismiss" in b.dataset) dismiss();
-  if (!action && !shortcut || b.ariaBusy) return;
+  if ("restart" in b.dataset && await act({ Kind: "restart" }, $("main"))) location.reload();
+  if (!action && !shortcut) return;
   b.ariaBusy = true; // not disabled, which would lose the focus
   await act({ Kind: action ? "click" : "shortcut", Channel, TS, Button: action || shortcut }, b.closest("main, aside"));
   b.ariaBusy = null;
@@ -186,9 +215,15 @@ async function showChecks(list) {
 }
 
 if ($("#checks")) showChecks($("#checks"));
-if (address.has("thread")) showThread(address.get("thread"));
+if (history.state || address.has("thread")) showThread(history.state || address.get("thread"));
 
-const events = new EventSource("events");
-events.onmessage = refresh;
-events.onopen = () => { $("#state").textContent = ""; };
-events.onerror = () => { $("#state").textContent = stopped; };
+function listen() {
+  const events = new WebSocket(new URL("events", location.href).href.replace("http", "ws"));
+  events.onmessage = refresh;
+  events.onopen = () => { $("#state").textContent = ""; };
+  events.onclose = () => {
+    $("#state").textContent = stopped;
+    setTimeout(listen, 2000);
+  };
+}
+listen();

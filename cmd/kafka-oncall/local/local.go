@@ -105,7 +105,7 @@ func listen(ctx context.Context, address, flag string) (net.Listener, error) {
 	return listener, nil
 }
 
-// serveHTTP answers until the context ends. It has no write timeout, because the page holds a stream of events open.
+// serveHTTP answers until the context ends. It has no write timeout, because the page's checks wait for each source.
 func serveHTTP(ctx context.Context, listener net.Listener, handler http.Handler) error {
 	server := &http.Server{
 		Handler:           handler,
