@@ -199,4 +199,84 @@ test("the menu leads to the other incidents", async () => {
   assert.equal(headlines.size, 7);
 });
 
+const phone = { width: 390, height: 844 };
+const isInSight = (element) => {
+  const { top, bottom } = element.getBoundingClientRect();
+  return top < innerHeight && bottom > 0;
+};
+
+test("a phone never breaks a setting within its value", async () => {
+  await page.setViewportSize(phone);
+  await open("cache-thrash");
+  await page.getByRole("button", { name: /^1 reply/ }).waitFor();
+  const lines = await card().locator("pre").evaluate((block) => {
+    const setting = "slots=10000";
+    const text = [...block.childNodes].find((node) => node.textContent.includes(setting));
+    const range = new Range();
+    range.setStart(text, text.data.indexOf(setting));
+    range.setEnd(text, range.startOffset + setting.length);
+    return range.getClientRects().length;
+  });
+  assert.equal(lines, 1);
+});
+
+test("on a phone, Back closes the thread", async () => {
+  await page.getByRole("button", { name: /^1 reply/ }).click();
+  await replies().first().waitFor();
+  await page.goBack();
+  await page.locator("#thread").waitFor({ state: "hidden" });
+  assert.equal(page.url(), at + "cache-thrash/");
+});
+
+test("on a phone, the thread makes way for an answer in the channel", async () => {
+  await page.getByRole("button", { name: /^1 reply/ }).click();
+  await page.locator("#replies").getByRole("button", { name: "More" }).click();
+  await page.locator("#thread").waitFor({ state: "hidden" });
+  await page.waitForFunction(() => history.state === null);
+  assert.ok(await page.locator("#messages .private .who").evaluate(isInSight));
+});
+
+test("a phone that lies sideways has room for the channel", async () => {
+  await page.setViewportSize({ width: 844, height: 390 });
+  await open("cache-thrash");
+  await page.getByRole("button", { name: /^1 reply/ }).waitFor();
+  const hidden = await page.locator("main .scroll").evaluate((list) => list.scrollHeight - list.clientHeight);
+  assert.equal(hidden, 0);
+  assert.ok(await card().locator("h3").evaluate(isInSight));
+  await page.setViewportSize({ width: 1280, height: 820 });
+});
+
+test("a silence has its Undo", async () => {
+  await button("Silence…").click();
+  await page.getByRole("dialog").getByRole("button", { name: "Silence" }).click();
+  await card().locator("h3", { hasText: "Silenced" }).waitFor();
+  const list = await ask("Message or command", "#messages", "/kafka-diagnose undo");
+  await list.getByRole("button", { name: /^Undo/ }).click();
+  await card().locator("h3", { hasText: "Can wait" }).waitFor();
+});
+
+test("the end names the step that was done, and the incident can be played again", async () => {
+  const hint = page.getByText("Press Done as if");
+  await open("stuck-partition");
+  await hint.waitFor();
+  await button("Done → next").click();
+  await card().getByText("It ended after the step “Search the log of payments-2").waitFor({ timeout: 30000 });
+  assert.equal(await hint.isVisible(), false);
+
+  await button("Play again").click();
+  await card().locator("h3", { hasText: "Act now" }).waitFor();
+  assert.equal(await hint.isVisible(), true);
+});
+
+test("all incidents can be open in tabs of one browser", async () => {
+  const tabs = await browser.newContext();
+  for (const url of await page.locator("nav a").evaluateAll((links) => links.map((link) => link.href))) {
+    const tab = await tabs.newPage();
+    await tab.goto(url, { waitUntil: "domcontentloaded" });
+    await tab.locator("#messages h3").first().waitFor();
+  }
+  assert.equal(tabs.pages().length, 7);
+  await tabs.close();
+});
+
 test("nothing went wrong, and nobody else was asked", () => assert.deepEqual(wrong, []));

@@ -109,10 +109,31 @@ func (d *demo) startStack(p Scenario) (*stack, error) {
 		t.clock.SlowDown(readingTime)
 	}
 
+	ctx, cancel := context.WithCancel(d.ctx)
+	ended := make(chan struct{})
+	t.stop = func() {
+		cancel()
+		<-ended
+	}
+
 	d.open[p.Name] = t
-	d.group.Go(func() error { return t.run(d.ctx) })
+	d.group.Go(func() error {
+		defer close(ended)
+		return t.run(ctx)
+	})
 
 	return t, nil
+}
+
+// stopStack ends the one that plays p, so that the next request for its page starts it anew.
+func (d *demo) stopStack(p Scenario) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	if t := d.open[p.Name]; t != nil {
+		t.stop()
+		delete(d.open, p.Name)
+	}
 }
 
 func (d *demo) newStack(p Scenario) (*stack, error) {
@@ -165,7 +186,9 @@ func (d *demo) pageHandler(p Scenario) http.Handler {
 			return
 		}
 
-		t.slack.Page(t.front()).ServeHTTP(w, r)
+		front := t.front()
+		front.Restart = func() { d.stopStack(p) }
+		t.slack.Page(front).ServeHTTP(w, r)
 	})
 }
 
@@ -175,8 +198,11 @@ const sleepQuestion = "can I go back to sleep?"
 func (t *stack) front() slackdouble.Front {
 	p := t.scenario
 	front := slackdouble.Front{
-		Purpose: purpose, Intro: p.story + " " + p.hint, Alert: t.nameAlert(), OpensThread: true,
+		Purpose: purpose, Intro: p.story, DoneHint: p.hint, Alert: t.nameAlert(), OpensThread: true,
 		Commands: []string{"/kafka-diagnose " + p.question}, Mentions: []string{sleepQuestion, "is data lost?", "is it fixed?"},
+	}
+	if p.passes {
+		front.Intro += " This one ends by itself, after about two minutes here."
 	}
 
 	for _, other := range Scenarios() {

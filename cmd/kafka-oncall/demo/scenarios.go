@@ -22,7 +22,7 @@ type Scenario struct {
 	aliases []string
 	// Title is what people see of it. Below that the page's menu has cause, for the main ones.
 	Title, cause string
-	// story says what has happened, and hint what to do on the page.
+	// story says what has happened, and hint what pressing Done stands for.
 	story, hint string
 	// question is offered as a command.
 	question string
@@ -56,7 +56,6 @@ func Scenarios() []Scenario {
 		{
 			Name: "restart-burst", Title: "Fetch errors after a restart", cause: "restart burst",
 			story:    "Consumers log FETCH_SESSION_ID_NOT_FOUND after a broker's restart.",
-			hint:     "This one ends by itself, after about two minutes here.",
 			question: "what happened to broker 3?",
 			expect:   diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true, heals: 7 * time.Minute,
 		},

@@ -42,6 +42,8 @@ type stack struct {
 	service  *service.Service
 	// onAlert hears that the alert fires or is resolved, before the bot does.
 	onAlert func(at time.Time, words string)
+	// stop ends the play, and returns once the bot's address is free.
+	stop func()
 }
 
 // A scenario begins a little in the past and soon catches up, so that the first reply needn't be waited for.
@@ -70,7 +72,7 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 
 	tokens.APIURL = t.slack.APIURL()
 	tokens.Connections = 1
-	if err := t.buildService(tokens, listen, filepath.Join(dir, p.Name+".db"), log); err != nil {
+	if err := t.buildService(tokens, listen, filepath.Join(dir, rand.Text()+".db"), log); err != nil {
 		t.slack.Close()
 		return nil, err
 	}
@@ -111,6 +113,9 @@ type noSilencer struct{}
 
 // Silence does nothing, and says that it worked.
 func (noSilencer) Silence(context.Context, alertmanager.Silence, time.Time) error { return nil }
+
+// ExpireSilences does the same.
+func (noSilencer) ExpireSilences(context.Context, string) error { return nil }
 
 // run plays until the context ends.
 func (t *stack) run(ctx context.Context) error {
