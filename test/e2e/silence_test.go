@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -18,7 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slackdouble"
 )
 
-// TestSilence has a real Alertmanager keep quiet about one group, and not about another.
+// TestSilence has a real Alertmanager keep quiet about one group, and not about another, until Undo is pressed.
 // It needs no broker and takes some ten seconds.
 func TestSilence(t *testing.T) {
 	t.Parallel()
@@ -84,7 +86,7 @@ clusters: [{name: prod, budget: 1s, kafka: {bootstrap_servers: [%q]}, prometheus
 	}
 	wait("the line in the thread", func() bool {
 		all := slack.Thread(root.Channel, root.TS)
-		return bytes.HasPrefix([]byte(all[len(all)-1].Text), []byte("anna silenced this until "))
+		return strings.HasPrefix(all[len(all)-1].Text, "anna silenced this until ")
 	})
 
 	var silences []struct {
@@ -118,6 +120,34 @@ clusters: [{name: prod, budget: 1s, kafka: {bootstrap_servers: [%q]}, prometheus
 	if err != nil || len(asked.Firing) != 2 || len(asked.Muted) != 1 || asked.Muted[0].By != "anna" || !asked.Muted[0].Until.Equal(silences[0].EndsAt) {
 		t.Errorf("asked whether they still fire, Alertmanager says %+v, %v", asked, err)
 	}
+
+	if _, err := slack.Command(slackdouble.DefaultUser, slackdouble.DefaultChannel, "/kafka-diagnose undo"); err != nil {
+		t.Fatal(err)
+	}
+	wait("the list of what is muted", func() bool { return len(private()) == 2 })
+
+	buttons := private()[1].Buttons()
+	if len(buttons) != 1 || !strings.HasPrefix(buttons[0].Label, "Undo") {
+		t.Fatalf("the list should have one Undo:\n%s", private()[1].Terminal())
+	}
+	press(private()[1], buttons[0].Label)
+	wait("the answer to Undo", func() bool {
+		return slices.ContainsFunc(private(), func(m *slackdouble.Message) bool { return m.Text == "I ended the silence in Alertmanager." })
+	})
+	wait("a card without its silence", func() bool {
+		return !strings.Contains(strings.ToLower(slack.Thread(root.Channel, root.TS)[0].Terminal()), "silenced")
+	})
+
+	var silencesAfter, alertsAfter []struct{ Status struct{ State string } }
+	get(ctx, t, am+"/api/v2/silences", &silencesAfter)
+	if len(silencesAfter) != 1 || silencesAfter[0].Status.State != "expired" {
+		t.Errorf("after Undo, Alertmanager holds %+v", silencesAfter)
+	}
+	get(ctx, t, am+"/api/v2/alerts?silenced=false", &alertsAfter)
+	if len(alertsAfter) != 2 {
+		t.Errorf("after Undo, %d of 2 alerts are heard", len(alertsAfter))
+	}
+
 	if wrong := slack.Audit(); len(wrong) > 0 {
 		t.Errorf("Slack would not have liked: %s", wrong)
 	}
