@@ -23,7 +23,7 @@ var (
 		question.Happened, question.Meaning,
 	}
 	// needIncident are those that only an incident has more to say on.
-	needIncident = []question.Kind{question.Since, question.Else, question.Silence, question.Notify, question.Verify}
+	needIncident = []question.Kind{question.Else, question.Silence, question.Notify, question.Verify}
 	// needNoTrouble are those that have an answer of their own where all is well.
 	needNoTrouble = []question.Kind{question.Lost, question.Twice, question.Should, question.DoIt, question.Unseen, question.Brokers}
 )
@@ -45,7 +45,7 @@ func (s *Set) Answer(v wording.View, questions []question.Question) richtext.Mes
 	asksForTrouble := first.Kind == question.Suspect || (first.Kind == question.Where && len(first.Classes) > 0)
 
 	// A group has one trouble. Among those of many subjects, the question picks.
-	if v.Target.Group == "" || isWell {
+	if v.Target.Group == "" || isWell || !v.Diagnosis.Primary().Class.Decides() {
 		picked, isFound := pickFinding(*v.Diagnosis, first)
 
 		switch {

@@ -133,6 +133,14 @@ func (b *batch) answerView(ask worker.Ask) wording.View {
 		target = ask.Diagnosis.Target
 	}
 
+	// A log names no cluster, so its group is taken to be of the channel's.
+	if ask.Logs && ask.Diagnosis != nil {
+		if group, isGroup := diagnose.ParseGroupSubject(ask.Diagnosis.Primary().Subject); isGroup {
+			target.Group = group
+			target.Cluster, _ = b.chat.clusterFor("", ask.Channel)
+		}
+	}
+
 	view := wording.View{Target: target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble, LastLook: b.Now, AnswerID: ask.ID}
 	logLeads := logHasHeadline(ask)
 	if logLeads {
@@ -144,7 +152,7 @@ func (b *batch) answerView(ask worker.Ask) wording.View {
 		view.EndedIncidents = b.listJustEnded(ask)
 	}
 
-	if !ask.Logs && (ask.Job != "" || ask.Incident != "") {
+	if (!ask.Logs || target.Group != "") && (ask.Job != "" || ask.Incident != "") {
 		shown := b.listShownIn(ask.Channel)
 		view.OpenIncidents = b.chat.ListOpenIncidents(context.Background(), shown, target, ask.Diagnosis)
 	}
@@ -176,7 +184,7 @@ func (b *batch) answerMessage(ask worker.Ask) richtext.Message {
 	}
 
 	if hasSecondOpinion(ask) {
-		message.Details = slices.Insert(message.Details, 0, describeSecondOpinion(ask))
+		message.Details = slices.Insert(message.Details, 0, b.describeSecondOpinion(ask))
 	}
 
 	if ask.Intent != nil {
@@ -215,7 +223,7 @@ func hasSecondOpinion(ask worker.Ask) bool {
 }
 
 // describeSecondOpinion words the verdict that doesn't have the headline: that of the pasted lines, or the cluster's.
-func describeSecondOpinion(ask worker.Ask) richtext.Detail {
+func (b *batch) describeSecondOpinion(ask worker.Ask) richtext.Detail {
 	title := "The lines alone:"
 	view := wording.View{Diagnosis: ask.Logged}
 	if logHasHeadline(ask) {
@@ -227,6 +235,13 @@ func describeSecondOpinion(ask worker.Ask) richtext.Detail {
 	text := richtext.AddParagraph(richtext.T(say.Sentence(message.Headline().String())), message.Summary)
 	if view.Diagnosis != nil && view.Diagnosis.ErrorNote != "" {
 		text = richtext.AddParagraph(text, message.Also)
+	}
+
+	// Without Kafka the lines are all that is known of the group, so their cause gets its step too.
+	if !logHasHeadline(ask) && ask.Diagnosis != nil && ask.Diagnosis.Primary().Class == diagnose.KafkaUnreachable {
+		if next := wording.Answer(b.chat.Config().Playbooks.Fill(view, nil)).Next; len(next) > 0 {
+			text = richtext.AddParagraph(text, append(richtext.T("For that, "), next...))
+		}
 	}
 
 	return richtext.Detail{Title: title, Text: text}

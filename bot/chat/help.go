@@ -21,6 +21,8 @@ func helpMessage(private bool) richtext.Message {
 		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
 		{"/kafka-diagnose orders logs UNKNOWN_MEMBER_ID", "what causes this error or a fetch session error; or paste a log line"},
 		{"/kafka-diagnose max.poll.records", "what a common setting or any other error means"},
+		{"/kafka-diagnose who has orders-3?", "also: members of orders · which groups are there? · how full are the disks?"},
+		{"/kafka-diagnose can I restart broker 2?", "what would break, and what I couldn't check"},
 		{"/kafka-diagnose list", "what is open, who is on it, and what is muted"},
 		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
 		{"/kafka-diagnose summary", "the recent incidents"},

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 // PageSize is how many incidents a page of the list holds, and also how many mutes. With long names, a Slack message
@@ -49,6 +50,7 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn com
 	open := b.listByUrgency(channel)
 	mutes, err := b.listMutes(ctx, channel)
 	unpaged := b.listUnpaged(channel)
+	followUps := b.listFollowUps(channel)
 
 	title := fmt.Sprintf("Open incidents: %d", len(open))
 	if len(open) == 0 {
@@ -61,11 +63,11 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn com
 	message := richtext.Message{Text: title, Title: boldText(title)}
 	if err != nil {
 		message.Summary = richtext.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
-	} else if len(open)+len(mutes)+len(unpaged) == 0 {
+	} else if len(open)+len(mutes)+len(unpaged)+len(followUps) == 0 {
 		return card.Sentence(title)
 	}
 
-	lastPage := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1) / PageSize
+	lastPage := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1, len(followUps)-1) / PageSize
 	page = min(max(page, 0), lastPage)
 
 	incidents := richtext.Detail{Title: "Most urgent first"}
@@ -74,6 +76,7 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn com
 	}
 	muted := richtext.Detail{Title: "Muted"}
 	heldBack := richtext.Detail{Title: "Outages without a page"}
+	ended := richtext.Detail{Title: "Over, with a step left"}
 
 	for i := page * PageSize; i < (page+1)*PageSize; i++ {
 		if i < len(open) {
@@ -81,6 +84,10 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn com
 		}
 		if i < len(unpaged) {
 			heldBack.Lines = append(heldBack.Lines, unpaged[i])
+		}
+		if i < len(followUps) {
+			line := slices.Concat(b.chat.Cards.DescribeIncident(followUps[i]), b.linkThread(ctx, followUps[i].ID), describeLastNote(followUps[i]))
+			ended.Lines = append(ended.Lines, line)
 		}
 		if i >= len(mutes) {
 			continue
@@ -97,7 +104,7 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn com
 	}
 
 	isEmpty := func(detail richtext.Detail) bool { return len(detail.Lines) == 0 }
-	message.Details = slices.DeleteFunc([]richtext.Detail{incidents, heldBack, muted}, isEmpty)
+	message.Details = slices.DeleteFunc([]richtext.Detail{incidents, heldBack, muted, ended}, isEmpty)
 
 	if lastPage > 0 {
 		footer := fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, lastPage+1)
@@ -161,6 +168,17 @@ func (b *batch) listByUrgency(channel string) []incident.State {
 	own := slices.DeleteFunc(slices.Clone(open), isForeign)
 	foreign := slices.DeleteFunc(open, func(state incident.State) bool { return !isForeign(state) })
 	return append(own, foreign...)
+}
+
+// listFollowUps lists the incidents that are over, and whose cards leave a step for working hours, the newest first.
+func (b *batch) listFollowUps(channel string) []incident.State {
+	ended := slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
+		isShown := state.HasEnded() && !state.Hidden && !state.IsList() && b.chat.Config().IsSpokenOf(state, channel)
+		return !isShown || !wording.WantsFollowUp(b.chat.Cards.View(state))
+	})
+
+	slices.SortStableFunc(ended, func(x, y incident.State) int { return y.Ended.Compare(x.Ended) })
+	return ended
 }
 
 func (b *batch) describeOpenIncident(ctx context.Context, state incident.State) richtext.Rich {

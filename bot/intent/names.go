@@ -229,7 +229,9 @@ func (r *reader) takeWholeNames(n int) {
 
 		// "Group payments" may mean payments-processor, although a topic has that very name.
 		kind := r.keywordBefore(i)
-		isOfKind := func(t diagnose.Target) bool { return kind == "" || kind == diagnose.SubjectCluster || kind == t.Kind() || n > 1 }
+		isOfKind := func(t diagnose.Target) bool {
+			return kind == "" || kind == diagnose.SubjectCluster || kind == t.Kind() || n > 1
+		}
 
 		if m := r.match(i, n, typed, whole); slices.ContainsFunc(m.fits, isOfKind) {
 			m.common = n > 1 && !slices.ContainsFunc(r.words[i:i+n], func(w word) bool { return !isCommon(w.low) })

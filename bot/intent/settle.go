@@ -260,6 +260,7 @@ func (r *reader) findUnknown() int {
 
 		switch mentioned := slices.ContainsFunc(r.mentions, func(m mention) bool { return m.at == i }); {
 		case w.role != free || mentioned, len(r.mentions) > 0 && partitionNumber.FindString(w.low) == w.low:
+		case !w.isDistinctive() && slices.Contains([]string{"how", "what", "which"}, r.at(i-1).low): // "how warm is broker 2?"
 		case w.quoted, hasCue(w.low, likelyNames) && r.couldBeName(i) && hasCue(r.at(i+1).low, slices.Concat(groupCues, applicationWords)):
 			found = append(found, i)
 		case isCommon(w.low), question.IsInPhrase(w.low) && r.keywordBefore(i) == "", isPhrase(w) && !padded && r.keywordBefore(i) == "", english && !padded, unicode.IsDigit(rune(w.flat[0])) && r.keywordBefore(i) == "":

@@ -195,9 +195,7 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 		return usage("there is no cluster %q; there are: %s", richtext.Clean(in.Refused, 200), strings.Join(names, ", "))
 	case in.Unknown != "" && len(in.Others) > 0:
 		return usage("%s; did you mean %s?", in.NotFound(), asFlags(in.Others, len(known.Clusters) > 1))
-	case in.Unknown != "":
-		return usage("%s", in.NotUnderstood())
-	case in.Doubted:
+	case in.Unknown != "", in.Doubted:
 		var nearest []string
 		for _, offer := range in.ListOffers() {
 			nearest = append(nearest, offer.Caption())

@@ -51,7 +51,10 @@ func (r reader) answerWithGroups(title string, groups []diagnose.ListedGroup, se
 		return cantRead("the groups", r.GroupsReading)
 	}
 
-	var lines []string
+	return reply{title: title, sentences: append(sentences, r.explainUnlistedGroups()), lists: []list{{"Groups", describeGroups(groups)}}}
+}
+
+func describeGroups(groups []diagnose.ListedGroup) (lines []string) {
 	for _, g := range groups {
 		lines = append(lines, clean(g.ID)+": "+dotted(
 			cmp.Or(when(g.Lag < 0, "lag unknown"), "lag "+say.Count(g.Lag)),
@@ -63,7 +66,7 @@ func (r reader) answerWithGroups(title string, groups []diagnose.ListedGroup, se
 		))
 	}
 
-	return reply{title: title, sentences: append(sentences, r.explainUnlistedGroups()), lists: []list{{"Groups", lines}}}
+	return lines
 }
 
 func (r reader) listGroups() reply {
@@ -97,11 +100,9 @@ func (r reader) listClassicGroups() reply {
 	moved := richtext.Without(all, func(g diagnose.ListedGroup) bool { return g.Protocol != "consumer" || g.ClassicMembers > 0 })
 
 	title := fmt.Sprintf("Of %s of consumers, %s the classic protocol", r.countGroups(all), say.Plural(len(classic), "still uses", "still use"))
-	answer := r.answerWithGroups(title, classic, when(len(classic) > 0, migrationHint))
 
-	for _, l := range r.answerWithGroups("", moved).lists {
-		answer.lists = append(answer.lists, list{"On the consumer protocol", l.lines})
-	}
+	answer := r.answerWithGroups(title, nil, when(len(classic) > 0, migrationHint))
+	answer.lists = []list{{"On the classic protocol", describeGroups(classic)}, {"On the consumer protocol", describeGroups(moved)}}
 
 	return answer
 }

@@ -55,6 +55,8 @@ type reader struct {
 	Place
 
 	facts *facts.Facts
+	// asked are the kinds of all questions of the message.
+	asked []question.Kind
 }
 
 type method struct {
@@ -107,9 +109,14 @@ func Answer(evidence diagnose.Evidence, questions []question.Question, place Pla
 	evidence = evidence.Sorted()
 	r := reader{Evidence: &evidence, Place: place, facts: facts.New(&evidence, diagnose.DefaultLimits())}
 
-	var all reply
 	for _, q := range questions {
+		r.asked = append(r.asked, cmp.Or(groupSettings[q.Remedy.Setting], q.Kind))
+	}
+
+	var all reply
+	for i, q := range questions {
 		r.Question = q
+		r.Kind = r.asked[i]
 		all = all.join(r.answer())
 	}
 
@@ -120,10 +127,6 @@ func Answer(evidence diagnose.Evidence, questions []question.Question, place Pla
 }
 
 func (r reader) answer() reply {
-	if kind, isOfGroup := groupSettings[r.Remedy.Setting]; isOfGroup {
-		r.Kind = kind
-	}
-
 	how := methods[r.Kind]
 	isController := r.Target.Broker != nil && r.isVoter(*r.Target.Broker)
 
@@ -280,7 +283,7 @@ func DescribeOwner(target diagnose.Target, team Team) richtext.Message {
 	answer := reply{title: say.Upper(subject) + " belongs to team " + clean(team.Name)}
 	if team.Name == "" {
 		answer.title = "No team is configured for " + subject
-		answer.sentences = []string{"Kafka doesn't know who owns it. The key teams in my configuration says that."}
+		answer.sentences = []string{"Kafka doesn't record owners, so I know only the teams in my configuration."}
 	}
 
 	if team.Channel != "" {

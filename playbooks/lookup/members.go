@@ -46,25 +46,29 @@ func (r reader) describeMembers(group *diagnose.Group) reply {
 		{question.Coordinator, describeCoordinator(group)},
 	}
 
-	answer := reply{lists: []list{{"Members", lines}}}
+	var answer reply
+	var unasked []string
+
 	for _, part := range parts {
 		if part.kind == r.Kind {
 			answer.title = say.Upper(r.subject()) + " " + part.says
-		} else if len(members) > 0 {
-			answer.sentences = append(answer.sentences, "It "+part.says+".")
+		} else if len(members) > 0 && !slices.Contains(r.asked, part.kind) {
+			unasked = append(unasked, part.says)
 		}
 	}
 
+	answer.lists = []list{{"Members", lines}, {"The group also", unasked}}
+
 	lacksTimeouts := slices.ContainsFunc(members, func(m lost.Features) bool { return !m.Session.Known })
 	if lacksTimeouts && r.Kind == question.Timeouts {
-		answer.sentences = slices.Insert(answer.sentences, 0, "Timeouts are in __consumer_offsets.", explainReading(group.History.Reading))
+		answer.sentences = append(answer.sentences, "Timeouts are in __consumer_offsets.", explainReading(group.History.Reading))
 		answer.outcome = Unseen
 	}
 	if meaning := kafkaconfig.Meaning(r.Remedy.Setting); meaning != "" {
-		answer.sentences = slices.Insert(answer.sentences, 0, r.Remedy.Setting+": "+meaning)
+		answer.sentences = append(answer.sentences, r.Remedy.Setting+": "+meaning)
 	}
 	if r.Kind == question.Library {
-		answer.sentences = slices.Insert(answer.sentences, 0, "Kafka doesn't show a member's version.")
+		answer.sentences = append(answer.sentences, "Kafka doesn't show a member's version.")
 	}
 	if r.Kind == question.Protocol && history.IsClassic() && group.ProtocolType == "consumer" {
 		answer.sentences = append(answer.sentences, migrationHint)
@@ -127,13 +131,13 @@ func describeAssignment(member diagnose.Member) string {
 
 func describeState(group *diagnose.Group, now diagnose.GroupSnapshot) string {
 	state := diagnose.GroupStateOf(now)
-	words := "is " + string(state) + " now, and isn't rebalancing"
+	words := "isn't rebalancing now (" + string(state) + ")"
 	if state.IsRebalancing() {
 		words = "is rebalancing now (" + string(state) + ")"
 	}
 
-	if last, found := diagnose.LastRecord(group); found && group.History.OK() {
-		words += "; it last rebalanced at " + say.Clock(last.At)
+	if last, found := diagnose.LastRecord(group); found && group.History.OK() && !state.IsRebalancing() {
+		words += ", and last did so at " + say.Clock(last.At)
 	}
 
 	return words

@@ -250,7 +250,7 @@ func (r reader) listLackingReplicas() reply {
 	})
 
 	if len(lacking) == 0 {
-		return reply{title: fmt.Sprintf("None of the %s partitions that I see of %s is offline or under-replicated", say.Count(len(asked)), r.subject())}
+		return reply{title: fmt.Sprintf("No partition of %s is offline or under-replicated, of the %s that I see", r.subject(), say.Count(len(asked)))}
 	}
 
 	var offline, belowMin int

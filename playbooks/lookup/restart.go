@@ -20,6 +20,8 @@ type outage struct {
 	offline, belowMin []diagnose.FaultyPartition
 	// checked counts the partitions with a replica there, and minUnknown those of them whose min.insync.replicas wasn't read.
 	checked, minUnknown int
+	// unguarded counts those that would go on with a single in-sync replica.
+	unguarded int
 	// votersLeft is how many controllers would go on, and losesQuorum says that those are too few.
 	votersLeft  int
 	losesQuorum bool
@@ -43,6 +45,7 @@ func (r reader) judgeRestart() reply {
 		sentences: []string{
 			when(len(cost.offline) > 0, "Offline partitions can be neither read nor written until it is back."),
 			when(len(cost.belowMin) > 0, "Below min.insync.replicas, writes with acks=all fail, and so do commits if __consumer_offsets is among them."),
+			when(cost.unguarded > 0, say.Plural(cost.unguarded, "partition", "partitions")+" would go on with a single in-sync replica."),
 			when(cost.losesQuorum, "Without a quorum, no partition gets a new leader."),
 		},
 		lists: []list{
@@ -109,6 +112,8 @@ func (r reader) predictOutage(broker int32) outage {
 			cost.minUnknown++
 		case left < p.MinInSync:
 			cost.belowMin = append(cost.belowMin, p)
+		case left == 1:
+			cost.unguarded++
 		}
 	}
 
@@ -174,7 +179,7 @@ func (r reader) qualify(answer reply, costs ...outage) reply {
 		}
 	}
 
-	seen := []string{"for " + say.Plural(checked, "replica", "replicas") + ", how many others are in sync"}
+	seen := []string{"for each of " + say.Plural(checked, "replica", "replicas") + ", whether enough others are in sync"}
 	unseen := []string{"topics that I may not describe, clients that know only one broker's address, and whether the others can take its load"}
 
 	if minUnknown > 0 {

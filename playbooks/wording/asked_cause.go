@@ -25,7 +25,17 @@ func (a answerer) listEvidence(limit int) []richtext.Rich {
 	return richtext.First(limit, citationLines(a.finding.Citations))
 }
 
-func (a answerer) answerWhy() reply { return a.explainCause(a.stateCause()) }
+// answerWhy gives the cause. Once that is past, it adds the present lag, which may be what was asked about.
+func (a answerer) answerWhy() reply {
+	answer := a.explainCause(a.stateCause())
+
+	if latest := a.view.latest(); a.isOver() && len(latest.Blast.Groups) == 1 && latest.Blast.LagRecords >= 0 {
+		present := "lag was " + say.Count(latest.Blast.LagRecords) + " at " + say.Clock(latest.At) + "."
+		answer.details = slices.Insert(answer.details, 0, richtext.Detail{Title: "It is over:", Text: richtext.T(present)})
+	}
+
+	return answer
+}
 
 var sureWords = map[diagnose.Confidence]string{
 	diagnose.Confirmed:   "It is confirmed: I read all that it takes, and no other cause is left.",

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -133,9 +134,11 @@ func (a answerer) answerUntil() reply {
 }
 
 func (a answerer) answerSince() reply {
-	began := a.view.Since
+	sign, _ := a.findLagSign()
+
+	began := cmp.Or(a.view.Since, sign.Since, a.finding.Dropout().At)
 	if began.IsZero() {
-		return replyWith("I don't know when it began.")
+		return replyWith("I don't know when it began.", a.describeLag())
 	}
 
 	if ended := a.view.findEnd(); a.isOver() && ended.After(began) {

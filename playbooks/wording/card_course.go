@@ -64,6 +64,11 @@ func describeRetired(retirement Retirement, who string) (headline, summary strin
 	}
 }
 
+// WantsFollowUp reports whether a card is over, and leaves a step for working hours.
+func WantsFollowUp(view View) bool {
+	return view.hasEnded() && !view.Course.isClosed() && needsFollowUp(view)
+}
+
 // needsFollowUp reports whether a card that has ended leaves a step, for any of its groups.
 func needsFollowUp(view View) bool {
 	if shownStep(view) != nil {

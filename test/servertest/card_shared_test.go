@@ -131,6 +131,11 @@ func TestGreenSharedCardSaysWhichGroupToFollowUp(t *testing.T) {
 				if got := r.Ask("m1", card.TS, "what now?"); !strings.Contains(got, strings.TrimSuffix(c.do, ".")) {
 					t.Errorf("what now? %s", got)
 				}
+
+				list := bottest.AllWords(r.AnswerTo("list"))
+				if strings.Contains(list, followUp) != (c.title == followUp) || !strings.Contains(list, "No open incident") {
+					t.Errorf("the list is\n%s", list)
+				}
 			})
 		})
 	}
