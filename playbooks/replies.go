@@ -25,7 +25,7 @@ var (
 	// needIncident are those that only an incident has more to say on.
 	needIncident = []question.Kind{question.Else, question.Silence, question.Notify, question.Verify}
 	// needNoTrouble are those that have an answer of their own where all is well.
-	needNoTrouble = []question.Kind{question.Lost, question.Twice, question.Should, question.DoIt, question.Unseen, question.Brokers}
+	needNoTrouble = []question.Kind{question.Lost, question.Twice, question.Should, question.DoIt, question.Unseen, question.Brokers, question.Writes}
 )
 
 // NeedsReplies reports whether questions ask more than a diagnosis tells by itself.
@@ -62,11 +62,20 @@ func (s *Set) Answer(v wording.View, questions []question.Question) richtext.Mes
 		}
 	}
 
+	// Only the cluster's card weighs all its groups and its open incidents.
+	asksUrgency := first.Kind == question.Sleep && (v.Target.Group == "" || isWell)
 	asked := richtext.Without(questions, func(q question.Question) bool {
 		return slices.Contains(needIncident, q.Kind) || (isWell && !slices.Contains(needNoTrouble, q.Kind))
 	})
-	if !NeedsReplies(asked) {
+
+	switch {
+	case asksUrgency, !NeedsReplies(questions):
 		return wording.Answer(v)
+	case NeedsReplies(asked):
+	case isWell && !slices.Contains(needIncident, first.Kind):
+		return wording.AnswerWithLead(v, "I can't answer that, because I found no trouble here")
+	default:
+		return wording.AnswerWithLead(v, "That takes an open incident, and there is none here")
 	}
 
 	return wording.AddHeadline(Replies(v, wording.Background{}, asked), v, first)

@@ -3,7 +3,6 @@ package chat
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -134,7 +133,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed) string {
 
 	if hasIncident {
 		ask.Incident = state.ID
-		if playbooks.NeedsReplies(asked.Intent.Sure) && window == 0 && findErrorName(*ask) == "" {
+		if asksOfIncident(asked.Intent.Sure) && window == 0 && findErrorName(*ask) == "" {
 			ask.Questions = asked.Intent.Sure
 		}
 		if window == 0 { // so that the card doesn't lag behind the answer
@@ -197,11 +196,17 @@ func wordsShapeAnswer(ask worker.Ask) bool {
 	return reading.Pasted || reading.Term != "" || playbooks.NeedsReplies(reading.Sure) || (namesCause && ask.Target.Group == "")
 }
 
+// asksOfIncident reports whether a subject's open incident answers questions better than a new diagnosis. Its checks
+// don't measure a topic's writes.
+func asksOfIncident(questions []question.Question) bool {
+	return playbooks.NeedsReplies(questions) && questions[0].Kind != question.Writes
+}
+
 // assumeWorstIncident takes "can I sleep?" without a name for a question about the most urgent open incident.
 func (b *batch) assumeWorstIncident(cmd typed) typed {
 	reading := *cmd.Intent
 	isOfCluster := slices.ContainsFunc(reading.Sure, func(q question.Question) bool {
-		return len(q.Classes) > 0 || slices.Contains([]question.Kind{question.Unseen, question.Brokers, question.Else}, q.Kind)
+		return len(q.Classes) > 0 || slices.Contains([]question.Kind{question.Unseen, question.Brokers, question.Else, question.Writes}, q.Kind)
 	})
 	if reading.Named() || reading.IsOfThread || isOfCluster || !playbooks.NeedsReplies(reading.Sure) {
 		return cmd
@@ -214,10 +219,14 @@ func (b *batch) assumeWorstIncident(cmd typed) typed {
 		return cmd
 	}
 
-	reading.Fits = []diagnose.Target{open[0].Target()}
-	if len(open) > 1 {
-		reading.Notes = append(reading.Notes, fmt.Sprintf("That is the first of %d open incidents; name another to ask about it.", len(open)))
+	// One incident can say that it is urgent. That nothing is, only the whole cluster can say.
+	asksUrgency := slices.ContainsFunc(reading.Sure, func(q question.Question) bool { return q.Kind == question.Sleep })
+	if asksUrgency && b.chat.Cards.ReadUrgency(open[0]) != diagnose.ActNow {
+		return cmd
 	}
+
+	reading.Fits = []diagnose.Target{open[0].Target()}
+	reading.Notes = append(reading.Notes, "That is the most urgent open incident; name a group to ask about another.")
 
 	return cmd.asking(reading)
 }

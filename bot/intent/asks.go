@@ -198,6 +198,8 @@ func (in Intent) findVerb(q question.Question) Verb {
 		return History
 	case q.Kind == question.Changed && (!in.IsOfThread || in.Past != nil):
 		return Changes
+	case q.Kind == question.Writes && in.Named():
+		return Diagnose
 	case in.IsOfThread && !asksOfPeriod && !asksForWindow, in.Thread != nil && restartsBroker:
 		return FollowUp
 	case q.Kind == question.Help:

@@ -221,7 +221,7 @@ func (r *reader) preferCued(m mention, fits []diagnose.Target) []diagnose.Target
 	asksOfTrouble := len(r.Sure) > 0 && r.Sure[0].Kind != question.Status && r.Sure[0].Kind != question.Fixed
 
 	switch {
-	case says(topicCues) || partitionNumber.MatchString(r.said()) || readersOf.MatchString(r.at(m.at-2).low+" "+r.at(m.at-1).low):
+	case len(r.Sure) > 0 && r.Sure[0].Kind == question.Writes, says(topicCues) || partitionNumber.MatchString(r.said()) || readersOf.MatchString(r.at(m.at-2).low+" "+r.at(m.at-1).low):
 		return prefer(fits, isTopic)
 	case says(groupCues) || r.Term != "":
 		return prefer(fits, isGroup)

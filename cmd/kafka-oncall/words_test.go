@@ -89,6 +89,20 @@ func TestOwnWordsInSlackAndOnTheCommandLine(t *testing.T) {
 			}
 		}
 	}
+
+	assistant := site.connectAssistant()
+	for want, asked := range map[string]lookupQuestion{
+		"(group orders) has orders-1": {What: "holder", Topic: "orders", Partition: new(int32(1))},
+		"Group orders has 1 member":   {What: "members", Group: "orders"},
+		"Not without harm":            {What: "restart", Broker: new(int32(0))},
+		"No team is configured":       {What: "owner", Group: "orders"},
+		"refused: disks can't be":     {What: "disks", Group: "orders"},
+	} {
+		answer, err := tell(assistant, "lookup", asked)
+		if got := fmt.Sprint(answer, err); !strings.Contains(got, want) {
+			t.Errorf("%+v: the assistant gets %s, want %q", asked, got, want)
+		}
+	}
 }
 
 func TestArgumentsWithoutACluster(t *testing.T) {

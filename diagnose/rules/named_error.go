@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -183,7 +182,6 @@ func answerWithoutCause(f *groups.Membership, all []diagnose.Finding) (_ []diagn
 
 	if group := describeGroup(f); group != "" {
 		answer.Summary += " As for " + f.TargetSubject() + ", " + say.Sentence(group)
-		answer.Summary = say.Join(answer.Summary, health.MeasurePresent(f.Facts, f.Group(f.Evidence.Target.Group)).String())
 	}
 
 	class := diagnose.Undecided

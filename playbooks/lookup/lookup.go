@@ -78,6 +78,7 @@ var methods = map[question.Kind]method{
 	question.Groups:   {answer: reader.listGroups},
 	question.Value:    {answer: reader.describeSetting, needsReplicas: true},
 
+	question.LastCommit:  {answer: reader.askForGroup, ofGroup: reader.listOffsets},
 	question.Coordinator: {answer: reader.listGroups, ofGroup: reader.describeMembers},
 	question.Topics:      {answer: reader.listTopics},
 	question.Leaders:     {answer: reader.listLeaders, needsReplicas: true},

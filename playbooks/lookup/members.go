@@ -6,14 +6,17 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/clients"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/kafkaconfig"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/lost"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
 // The answers about one group's members.
@@ -39,7 +42,7 @@ func (r reader) describeMembers(group *diagnose.Group) reply {
 		says string
 	}{
 		{question.Members, "has " + countMembers(now.Members)},
-		{question.State, describeState(group, now)},
+		{question.State, r.describeState(history, now)},
 		{question.Protocol, describeProtocol(group, now)},
 		{question.Library, describeLibraries(members)},
 		{question.Timeouts, describeTimeouts(members)},
@@ -129,15 +132,25 @@ func describeAssignment(member diagnose.Member) string {
 	return cmp.Or(dotted(topics...), "no partitions")
 }
 
-func describeState(group *diagnose.Group, now diagnose.GroupSnapshot) string {
+func (r reader) describeState(group *lost.Group, now diagnose.GroupSnapshot) string {
 	state := diagnose.GroupStateOf(now)
 	words := "isn't rebalancing now (" + string(state) + ")"
 	if state.IsRebalancing() {
 		words = "is rebalancing now (" + string(state) + ")"
 	}
 
-	if last, found := diagnose.LastRecord(group); found && group.History.OK() && !state.IsRebalancing() {
-		words += ", and last did so at " + say.Clock(last.At)
+	if !group.History.OK() || !group.HasRecords() {
+		return words
+	}
+
+	window := time.Duration(r.WindowSeconds) * time.Second
+	recent := richtext.Without(group.Membership.ListRecordedRebalances(), func(step timeline.Step) bool {
+		return r.At.Sub(step.After.At()) > window
+	})
+
+	words += ", and finished " + say.Plural(len(recent), "rebalance", "rebalances") + " in the last " + say.Span(window)
+	if len(recent) > 0 {
+		words += ", the last at " + say.Clock(recent[len(recent)-1].After.At())
 	}
 
 	return words

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
@@ -133,12 +134,16 @@ func (r reader) listOffsets(group *diagnose.Group) reply {
 	answer := r.sumLag(measured, group.Progress.Rest)
 	answer.lists = []list{{wording.TitlePartitions, lines}}
 
+	committed := say.Upper(r.subject()) + " last committed at " + say.Clock(lastCommit) + ", " + say.Span(r.At.Sub(lastCommit)) + " ago"
 	if lastCommit.IsZero() {
-		answer.sentences = append(answer.sentences, "I can't see when it last committed.")
-	} else {
-		answer.sentences = append(answer.sentences, "Its last commit was at "+say.Clock(lastCommit)+".")
+		committed = "I can't see when " + r.subject() + " last committed"
 	}
 
+	if r.Kind == question.LastCommit {
+		answer.title, committed = committed, answer.title
+	}
+
+	answer.sentences = append(answer.sentences, say.Sentence(committed))
 	return answer
 }
 

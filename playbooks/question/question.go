@@ -35,6 +35,7 @@ const (
 	Why        Kind = "why"
 	Sure       Kind = "sure"
 	Unseen     Kind = "unseen"
+	Writes     Kind = "writes"
 	Side       Kind = "side"    // is it Kafka or the application?
 	Suspect    Kind = "suspect" // is it the network?
 	Where      Kind = "where"
@@ -67,6 +68,7 @@ const (
 const (
 	Holder      Kind = "holder"
 	Offsets     Kind = "offsets"
+	LastCommit  Kind = "last_commit"
 	Members     Kind = "members"
 	Timeouts    Kind = "timeouts"
 	Library     Kind = "library"
@@ -96,11 +98,11 @@ var labels = map[Kind]string{
 	Status: "What is wrong?", Next: "What now?", Steps: "What are the steps?", Avoid: "What should I avoid?",
 	Verify: "How do I know it worked?", Rights: "Do I need admin rights?", Risk: "Is the step safe?", DoIt: "Can you do it?",
 	Should: "What about REMEDY?", Silence: "Should I silence it?", Owner: "Who owns it?", Notify: "Will you tell me?",
-	Did: "I did something: check", CheckAgain: "Check again",
+	Writes: "What is the write rate?", Did: "I did something: check", CheckAgain: "Check again",
 
 	Help: "What can I ask?", Incidents: "Which incidents are open?", BotStatus: "Are you up?",
 
-	Holder: "Who has the partitions?", Offsets: "Lag by partition?", Members: "Who are the members?",
+	Holder: "Who has the partitions?", Offsets: "Lag by partition?", LastCommit: "When was the last commit?", Members: "Who are the members?",
 	Timeouts: "What are the timeouts?", Library: "Which client library?", Protocol: "Which protocol?", State: "Is it rebalancing now?",
 	Coordinator: "Who is the coordinator?", Value: "What is SETTING set to?", Groups: "Which groups are there?",
 	Topics: "Which topics?", Leaders: "Who leads the partitions?", Replication: "Anything under-replicated?",
@@ -157,7 +159,7 @@ const (
 )
 
 var lookupSubjects = map[Kind][]diagnose.SubjectKind{
-	Holder: {group, topic}, Offsets: {group, topic}, Members: {group, topic}, Timeouts: {group}, Library: {group},
+	Holder: {group, topic}, Offsets: {group, topic}, LastCommit: {group}, Members: {group, topic}, Timeouts: {group}, Library: {group},
 	Protocol: {group, topic}, State: {group, topic}, Coordinator: {group, broker}, Value: {group, topic, broker},
 	Groups: {topic, broker}, Topics: {topic, group}, Leaders: {topic, group}, Replication: {topic, broker, group},
 	BrokerList: nil, Controller: nil, Version: nil, Started: {broker}, Disks: {broker}, SafeRestart: {broker},

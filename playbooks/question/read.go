@@ -50,6 +50,14 @@ func Read(words []Word, place Place) Reading {
 
 		found, isVague := c.read(asked.Sure)
 		isSure := len(found.Sure) > 0
+
+		// "Is it growing or shrinking?" is one question.
+		continues := c.followsOr && len(asked.Sure) > 0 && c.findUnread(asked.Sure[len(asked.Sure)-1:]) == ""
+		if continues && (!isSure || (isVague && found.Sure[0].Kind == Status)) {
+			asked.Sure[len(asked.Sure)-1].Form = Open
+			continue
+		}
+
 		isAnyUnread = isAnyUnread || !isSure
 		isQuestionUnread = isQuestionUnread || (!isSure && c.isAsked())
 		asked.IsAsked = asked.IsAsked || c.isAsked()

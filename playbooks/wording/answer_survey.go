@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
@@ -259,7 +260,13 @@ func addGroupCount(answer *richtext.Message, view View) {
 		return
 	}
 
-	answer.Title = makeTitle(chooseMark(view, finding), richtext.Clean(target, richtext.MaxLine)+": "+count)
+	// The whole can wait no longer than any of its groups.
+	urgency := chooseMark(view, finding)
+	if soonest, found := findSoonestUrgent(diagnosis); found && urgency.urgency() == diagnose.Today && soonest.Subject != finding.Subject {
+		urgency.words = markFinding(soonest).words + " for " + richtext.Clean(soonest.Subject, richtext.MaxName)
+	}
+
+	answer.Title = makeTitle(urgency, richtext.Clean(target, richtext.MaxLine)+": "+count)
 	answer.Subject = nil
 	if isAboutNamedGroup(finding) {
 		moveHeadlineToSummary(answer, finding)
@@ -281,7 +288,7 @@ func surveyDetail(view View, limit int) []richtext.Detail {
 
 	var lines []richtext.Rich
 	for _, finding := range richtext.First(limit, groups.troubled) {
-		urgency := marks[finding.Urgency]
+		urgency := markFinding(finding)
 		line := urgency.symbol + " " + richtext.Clean(finding.Headline, maxHeadline) + " — " + urgency.words
 		if keepsUpAfterLoss(diagnosis, finding) {
 			line += "; it keeps up now"
@@ -325,6 +332,34 @@ func surveyDetail(view View, limit int) []richtext.Detail {
 	var sections details
 	sections.addList(title, lines)
 	return sections
+}
+
+// hasDeadline reports whether a finding is orange, and can't wait for working hours.
+func hasDeadline(finding diagnose.Finding) bool {
+	if finding.Urgency != diagnose.Today || finding.Impact == nil {
+		return false
+	}
+
+	left := time.Duration(finding.Impact.UrgentInSeconds) * time.Second
+	return left > 0 && left < diagnose.Night
+}
+
+func markFinding(finding diagnose.Finding) mark {
+	urgency := marks[finding.Urgency]
+	if hasDeadline(finding) {
+		urgency.words = "Act within " + say.Ago(time.Duration(finding.Impact.UrgentInSeconds)*time.Second)
+	}
+
+	return urgency
+}
+
+func findSoonestUrgent(diagnosis diagnose.Diagnosis) (_ diagnose.Finding, found bool) {
+	timed := richtext.Without(diagnosis.Findings, func(f diagnose.Finding) bool { return !hasDeadline(f) })
+	if len(timed) == 0 {
+		return diagnose.Finding{}, false
+	}
+
+	return slices.MinFunc(timed, func(a, b diagnose.Finding) int { return a.Impact.UrgentInSeconds - b.Impact.UrgentInSeconds }), true
 }
 
 func describeFurthestBehind(groups []diagnose.GroupLag) richtext.Rich {

@@ -111,3 +111,25 @@ func TestUnjudgedReadersAreNotCountedAsUnhealthy(t *testing.T) {
 		}
 	}
 }
+
+func TestAClusterCanWaitNoLongerThanItsGroups(t *testing.T) {
+	diagnosis := diagnose.Diagnosis{
+		Target: diagnose.Target{Cluster: "prod"},
+		Survey: diagnose.Survey{Groups: 2},
+		Findings: []diagnose.Finding{
+			{Class: diagnose.SessionTimeout, Urgency: diagnose.Today, Subject: "group pay", Headline: "Group pay lost a consumer"},
+			{
+				Class: diagnose.LagStableGroup, Urgency: diagnose.Today, Subject: "group ship", Headline: "Group ship is falling behind",
+				Impact: &diagnose.Impact{UrgentInSeconds: 2400},
+			},
+		},
+	}
+
+	answer := Answer(View{Target: diagnosis.Target, Diagnosis: &diagnosis})
+	if got := answer.Title.String(); !strings.HasSuffix(got, "Act within 40 minutes for group ship") {
+		t.Errorf("the title is %q", got)
+	}
+	if got := answer.Details[0].Lines[1].String(); !strings.HasSuffix(got, "Act within 40 minutes") {
+		t.Errorf("its line is %q", got)
+	}
+}

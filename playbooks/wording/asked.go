@@ -125,6 +125,7 @@ var answersByKind = map[question.Kind]answerMethod{
 	question.Suspect: {label: "That cause", answer: answerer.answerSuspect, needsDiagnosis: true},
 	question.Where:   {label: "Where", answer: answerer.answerWhere, needsDiagnosis: true},
 	question.Meaning: {label: "Meaning", answer: answerer.answerMeaning, needsDiagnosis: true},
+	question.Writes:  {label: "Writes", answer: answerer.answerWrites, needsDiagnosis: true},
 	question.Unseen:  {label: "Not seen", answer: answerer.answerUnseen, needsDiagnosis: true},
 	question.Next:    {label: "To do", answer: answerer.answerNext, needsDiagnosis: true},
 	question.Steps:   {label: "Steps", answer: answerer.answerSteps, needsDiagnosis: true},

@@ -14,7 +14,7 @@ import (
 
 // AddHeadline follows the replies to a question with the headline that they speak of.
 func AddHeadline(replies richtext.Message, v View, q question.Question) richtext.Message {
-	if q.Kind != question.Unseen && q.Kind != question.Brokers {
+	if q.Kind != question.Unseen && q.Kind != question.Brokers && q.Kind != question.Writes {
 		replies.Details = append(replies.Details, richtext.Detail{Title: "Diagnosis:", Text: BuildCard(v).Title})
 	}
 
@@ -43,11 +43,11 @@ func AnswerNotFound(v View, questions []question.Question) richtext.Message {
 		}
 	}
 
-	title := "I found no trouble of that kind (“" + richtext.Clean(questions[0].Cause, richtext.MaxName) + "”)"
+	title := "I found no trouble of that kind"
 	if !diagnosis.HistoryFrom.IsZero() {
 		title += " in the last " + say.Span(diagnosis.At.Sub(diagnosis.HistoryFrom).Round(time.Minute))
 	}
-	if len(unseen) > 0 {
+	if len(unseen) > 0 || len(excluded) == 0 {
 		title += ", but can't rule it out"
 	}
 
@@ -61,6 +61,29 @@ func AnswerNotFound(v View, questions []question.Question) richtext.Message {
 	}
 
 	return richtext.WithTimes(richtext.Message{Text: say.Sentence(title), Title: richtext.InBold(title), Details: sections}, v.now())
+}
+
+// AnswerWithLead puts a sentence above a diagnosis that doesn't answer the question by itself.
+func AnswerWithLead(v View, lead string) richtext.Message {
+	answer := Answer(v)
+	answer.Summary = richtext.JoinLines(richtext.WithPeriod(answer.Title), answer.Summary)
+	answer.Title = richtext.InBold(lead)
+	answer.Text = richtext.Clean(say.Sentence(lead)+" "+answer.Text, richtext.MaxOneLine)
+
+	return answer
+}
+
+// answerWrites gives a topic's rate of writes.
+func (a answerer) answerWrites() reply {
+	topic := a.view.latest().Topic
+	if topic == nil {
+		return replyWith("I measure writes by topic: name one, and ask again.")
+	}
+
+	if writes := describeWrites(*topic); writes != "" {
+		return replyWith("Writes:", richtext.AsSentence(writes))
+	}
+	return replyWith("I can't tell: I couldn't measure its writes.")
 }
 
 // answerUnseen says which sources couldn't be read, and what would help.

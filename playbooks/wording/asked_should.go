@@ -214,7 +214,7 @@ func (a answerer) answerUnadvised() reply {
 	}
 
 	return replyWith("I can't judge", asked.Words()+": none of my steps for this case advises it, or warns of it.",
-		asked.Cost()).andNext()
+		a.chooseWording("", "So I have no command for it."), asked.Cost()).andNext()
 }
 
 // findDeploy returns when the group was deployed, if that was just before its trouble. Otherwise it is zero.
