@@ -155,7 +155,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	if len(c.Incident.Looks) > 0 && !slices.IsSorted(c.Incident.Looks) {
+	if len(c.Incident.CheckTimes) > 0 && !slices.IsSorted(c.Incident.CheckTimes) {
 		errs = append(errs, errors.New("incident.looks: must be in ascending order"))
 	}
 

@@ -90,7 +90,7 @@ func cutAt(t *testing.T, n int, after bool) (calls int) {
 	t.Helper()
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
-		r.Config.Incident.Looks = []time.Duration{20 * time.Second}
+		r.Config.Incident.CheckTimes = []time.Duration{20 * time.Second}
 		c := &cutter{r: r, n: n, after: after, reborn: make(chan struct{})}
 		r.Slack.Before, r.Slack.After = c.hook(false), c.hook(true)
 		r.Start()
@@ -114,7 +114,7 @@ func TestLostAnswersAreSearchedFor(t *testing.T) {
 			t.Parallel()
 			bottest.InFakeTime(t, func(t *testing.T) {
 				r := bottest.NewRig(t)
-				r.Config.Incident.Looks = []time.Duration{20 * time.Second}
+				r.Config.Incident.CheckTimes = []time.Duration{20 * time.Second}
 				calls := 0
 				r.Slack.After = func(slack.Post) error {
 					if calls++; calls == n {
@@ -192,7 +192,7 @@ func TestRateLimitHoldsOneChannelOnly(t *testing.T) {
 // A deleted card is noticed by the edit or by a reply that
 // went astray, and posted again once, with a link; nothing is left in the
 // channel.
-func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
+func TestDeletedCardIsPostedAgainOnce(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t).Start()
 		defer r.Stop()
@@ -265,9 +265,9 @@ func TestFallbackChannel(t *testing.T) {
 				r.Slack.Set(func(*bottest.TinySlack) { archived = true })
 				r.Post(bottest.Webhook(a.Over()))
 				bottest.Pass(10 * time.Second)
-				root := r.Slack.Cards()[len(r.Slack.Cards())-1]
-				if root.Channel != "C-fallback" || !strings.Contains(bottest.TextOf(root), "This belongs in #kafka") || !strings.Contains(bottest.TextOf(root), "Over") {
-					t.Errorf("%s: %s", root.Channel, bottest.TextOf(root))
+				card := r.Slack.Cards()[len(r.Slack.Cards())-1]
+				if card.Channel != "C-fallback" || !strings.Contains(bottest.TextOf(card), "This belongs in #kafka") || !strings.Contains(bottest.TextOf(card), "Over") {
+					t.Errorf("%s: %s", card.Channel, bottest.TextOf(card))
 				}
 				if got := r.Slack.Thread(); strings.Count(got, "  Over\n") != 1 || strings.Count(got, "  Why I think so\n") > 2 {
 					t.Error(got)

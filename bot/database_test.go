@@ -164,33 +164,33 @@ func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(30 * time.Second)
-		root := r.Slack.Cards()[0]
-		card, seq := bottest.Title(root.Post.Message), root.Post.Seq
+		posted := r.Slack.Cards()[0]
+		card, seq := bottest.Title(posted.Post.Message), posted.Post.Seq
 		r.Slack.Set(func(s *bottest.TinySlack) {
-			late := root.Post
+			late := posted.Post
 			if _, err := s.Apply(late); err != nil {
 				t.Error(err)
 			}
-			late.Channel, late.UpdateTS, late.Message = root.Channel, root.TS, richtext.Message{Text: "of an hour ago"}
+			late.Channel, late.UpdateTS, late.Message = posted.Channel, posted.TS, richtext.Message{Text: "of an hour ago"}
 			if _, err := s.Apply(late); err != nil {
 				t.Error(err)
 			}
 		})
 		for _, kind := range []string{store.KindCard, store.KindEdit} {
-			event := outbox.Overtaken{Thread: root.Post.IncidentID, Search: outbox.DuplicateSearch{Channel: root.Channel, Seq: seq, Kind: kind, Since: time.Now().Add(-time.Hour)}}
+			event := outbox.Overtaken{Thread: posted.Post.IncidentID, Search: outbox.DuplicateSearch{Channel: posted.Channel, Seq: seq, Kind: kind, Since: time.Now().Add(-time.Hour)}}
 			if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), env.EventOvertaken, event); err != nil {
 				t.Fatal(err)
 			}
 		}
 		bottest.Pass(2 * time.Minute)
-		if all := r.Slack.Cards(); len(all) != 1 || all[0].TS != root.TS || bottest.Title(all[0].Post.Message) != card {
-			t.Errorf("the thread is\n%s\nwant one root: %s", r.Slack.Thread(), card)
+		if all := r.Slack.Cards(); len(all) != 1 || all[0].TS != posted.TS || bottest.Title(all[0].Post.Message) != card {
+			t.Errorf("the thread is\n%s\nwant one card: %s", r.Slack.Thread(), card)
 		}
 	})
 }
 
 // Earlier releases dropped the card's row and left the thread's other rows waiting.
-func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
+func TestDroppedCardIsRestoredAtTheStart(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
 		r.Slack.Before = func(slack.Post) error { return &slack.RetryError{After: time.Hour, Err: errCut} }
@@ -209,7 +209,7 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 		defer r.Stop()
 		bottest.Pass(time.Second)
 		if n := len(r.Slack.Cards()); n != 1 {
-			t.Fatalf("%d roots after the start", n)
+			t.Fatalf("%d cards after the start", n)
 		}
 		if err := bot.EnvOf(r.Server).Inbox.Append(t.Context(), env.EventRepost, outbox.RepostEvent{Incident: "inc1"}); err != nil {
 			t.Fatal(err)

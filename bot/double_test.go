@@ -42,20 +42,20 @@ func TestEndToEnd(t *testing.T) {
 			Dead process. Fix in working hours
 			  Why I think so, dead process
 		`)
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
 		if code, text := r.Rig.Get("/-/ready"); code != 200 {
 			t.Errorf("not ready: %s", text)
 		}
 
 		for _, button := range []string{"Done → next", "Acknowledge"} {
-			if _, err := r.Double.Click(slackdouble.DefaultUser, root.Channel, root.TS, button); err != nil {
+			if _, err := r.Double.Click(slackdouble.DefaultUser, card.Channel, card.TS, button); err != nil {
 				t.Fatalf("%s: %v", button, err)
 			}
 			bottest.Pass(3 * time.Second)
 		}
-		root = r.Double.Messages(slackdouble.DefaultChannel)[0]
+		card = r.Double.Messages(slackdouble.DefaultChannel)[0]
 		anna := `\u003c@` + slackdouble.DefaultUser + `\u003e` // her name, as Slack shows it
-		if got := bottest.BlocksText(root); !strings.Contains(got, anna+" is on it") || len(r.ListOpen()[0].Done) != 1 {
+		if got := bottest.BlocksText(card); !strings.Contains(got, anna+" is on it") || len(r.ListOpen()[0].Done) != 1 {
 			t.Errorf("the card does not show what was pressed: %s", got)
 		}
 
@@ -114,14 +114,14 @@ func TestEndToEndMention(t *testing.T) {
 		defer r.Close()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(10 * time.Second)
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
 		for _, c := range []struct{ name, text, thread, want string }{
 			{"state", "status", "", "I am up"},
 			{"help", "help", "", "What I can do"},
 			{"bare name", "orders", "", "A broker's restart"},
 			{"group", "group orders", "", "A broker's restart"},
-			{"this incident", "", root.TS, "🟢 A broker's restart — Nothing to do. A sentence"},
-			{"this incident, longer", "since 30m", root.TS, "A broker's restart"},
+			{"this incident", "", card.TS, "🟢 A broker's restart — Nothing to do. A sentence"},
+			{"this incident, longer", "since 30m", card.TS, "A broker's restart"},
 		} {
 			if _, err := r.Double.Mention(slackdouble.DefaultUser, slackdouble.DefaultChannel, c.thread, c.text); err != nil {
 				t.Fatal(err)
@@ -194,8 +194,8 @@ func TestEndToEndFaults(t *testing.T) {
 			  Why I think so, a broker's restart
 			  Over
 		`)
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-		if err := r.Double.DeleteMessage(root.Channel, root.TS); err != nil {
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		if err := r.Double.DeleteMessage(card.Channel, card.TS); err != nil {
 			t.Fatal(err)
 		}
 		r.Post(bottest.Webhook(a.Again()))
@@ -221,9 +221,9 @@ func TestEndToEndLink(t *testing.T) {
 			t.Fatal(err)
 		}
 		bottest.Pass(5 * time.Second)
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
 		private := r.Double.PrivateTo(slackdouble.DefaultUser, slackdouble.DefaultChannel)
-		want := "https://double.slack.com/archives/" + root.Channel + "/p" + strings.ReplaceAll(root.TS, ".", "")
+		want := "https://double.slack.com/archives/" + card.Channel + "/p" + strings.ReplaceAll(card.TS, ".", "")
 		if got := bottest.BlocksText(private[len(private)-1]); !strings.Contains(got, want) {
 			t.Errorf("no link %s in %s", want, got)
 		}
@@ -240,19 +240,19 @@ func TestEndToEndNoEditForATime(t *testing.T) {
 		defer r.Close()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(time.Minute)
-		root := func() *slackdouble.Message { return r.Double.Messages(slackdouble.DefaultChannel)[0] }
-		before, checks := root().Edits, len(r.Oracle.Requests())
+		card := func() *slackdouble.Message { return r.Double.Messages(slackdouble.DefaultChannel)[0] }
+		before, checks := card().Edits, len(r.Oracle.Requests())
 		bottest.Pass(30 * time.Minute)
-		if more := len(r.Oracle.Requests()) - checks; root().Edits > before+1 || more < 3 {
-			t.Errorf("%d edits before, %d after %d looks that found the same", before, root().Edits, more)
+		if more := len(r.Oracle.Requests()) - checks; card().Edits > before+1 || more < 3 {
+			t.Errorf("%d edits before, %d after %d looks that found the same", before, card().Edits, more)
 		}
-		if _, err := r.Double.Click(slackdouble.DefaultUser, root().Channel, root().TS, "Done → next"); err != nil {
+		if _, err := r.Double.Click(slackdouble.DefaultUser, card().Channel, card().TS, "Done → next"); err != nil {
 			t.Fatal(err)
 		}
 		bottest.Pass(10 * time.Second)
-		before = root().Edits
+		before = card().Edits
 		bottest.Pass(2 * time.Minute)
-		if got := root(); got.Edits != before {
+		if got := card(); got.Edits != before {
 			t.Errorf("%d edits while a step was checked: %s", got.Edits-before, bottest.BlocksText(got))
 		}
 	})
@@ -267,11 +267,11 @@ func TestEndToEndFullLists(t *testing.T) {
 		defer r.Close()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(10 * time.Second)
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-		r.Press(slackdouble.DefaultUser, root, "More")
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		r.Press(slackdouble.DefaultUser, card, "More")
 		more := r.Private(slackdouble.DefaultUser)
 		r.Press(slackdouble.DefaultUser, more, "Full lists")
-		thread := r.Double.Thread(root.Channel, root.TS)
+		thread := r.Double.Thread(card.Channel, card.TS)
 		files := thread[len(thread)-1].Files
 		if len(files) != 2 || files[0].Name != "incident-inc1.txt" || files[1].Name != "evidence-inc1.json" {
 			t.Fatalf("the thread ends with %+v", files)
@@ -322,16 +322,16 @@ func TestNobodyIsMentionedInAMuteTimeInterval(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r, am := bottest.NewReal(t), &timedAlertmanager{}
 		r.Asker = am
-		root := r.OpenCard(diagnose.ActNow)
+		card := r.OpenCard(diagnose.ActNow)
 		defer r.Close()
 		am.muted.Store(true)
 		bottest.Pass(2 * time.Hour)
-		if n := len(bottest.KeepMentions(r.Double.Thread(root.Channel, root.TS))); n != 1 {
+		if n := len(bottest.KeepMentions(r.Double.Thread(card.Channel, card.TS))); n != 1 {
 			t.Fatalf("%d mentions, want only the one before the interval:\n%s", n, r.Shown())
 		}
 		am.muted.Store(false)
 		bottest.Pass(bot.AskEvery + time.Minute)
-		if n := len(bottest.KeepMentions(r.Double.Thread(root.Channel, root.TS))); n != 2 {
+		if n := len(bottest.KeepMentions(r.Double.Thread(card.Channel, card.TS))); n != 2 {
 			t.Errorf("%d mentions, want a second one after the interval:\n%s", n, r.Shown())
 		}
 	})

@@ -20,7 +20,7 @@ func TestNoNewsEndsInUnknown(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
 		r.Config.Incident.News = 3 * time.Minute
-		r.Config.Incident.Looks, r.Config.Incident.Every = nil, time.Hour
+		r.Config.Incident.CheckTimes, r.Config.Incident.Every = nil, time.Hour
 		r.Start()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
@@ -38,7 +38,7 @@ func TestNoNewsEndsInUnknown(t *testing.T) {
 
 // A restart looks again when it was due, posts nothing twice, and
 // edits what was posted into a channel that was configured by its name.
-func TestRestartResumesLooks(t *testing.T) {
+func TestRestartResumesChecks(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t).Start()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
@@ -61,12 +61,12 @@ func TestRestartResumesLooks(t *testing.T) {
 }
 
 // The worker wakes for a timer though nothing else happens.
-func TestTheNextLookIsOnTime(t *testing.T) {
+func TestTheNextCheckIsOnTime(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t).Start()
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
-		bottest.Pass(r.Config.Incident.Looks[0] - time.Millisecond)
+		bottest.Pass(r.Config.Incident.CheckTimes[0] - time.Millisecond)
 		before := len(r.Oracle.Requests())
 		bottest.Pass(time.Second)
 		if after := len(r.Oracle.Requests()); before != 1 || after != 2 {
@@ -144,7 +144,7 @@ func TestFullFile(t *testing.T) {
 		defer r.Stop()
 		bottest.Pass(time.Minute)
 		if n := len(r.Slack.Cards()); n != kept {
-			t.Errorf("%d roots for %d kept alerts", n, kept)
+			t.Errorf("%d cards for %d kept alerts", n, kept)
 		}
 	})
 }
@@ -232,7 +232,7 @@ func TestHugeDelivery(t *testing.T) {
 		}
 		bottest.Pass(7 * time.Second)
 		if n := len(r.Slack.Cards()); n != 1 {
-			t.Fatalf("%d roots", n)
+			t.Fatalf("%d cards", n)
 		}
 		if got := r.More(r.ListOpen()[0].ID); !strings.Contains(got, "Lag (1,500 alerts)") {
 			t.Error(got)

@@ -121,7 +121,7 @@ func TestConfigProblemsAreNamed(t *testing.T) {
 	c.Parallel, c.CheckTimeout, c.Store = 0, 0, ""
 	c.Routes = []routing.Route{{Channel: "#x"}}
 	c.Clusters, c.LinkHosts, c.MaxNewThreads, c.MaxOpenIncidents = []routing.Cluster{{}}, []string{"https://wiki"}, 0, 0
-	c.Incident.Looks = []time.Duration{time.Minute, time.Second}
+	c.Incident.CheckTimes = []time.Duration{time.Minute, time.Second}
 	err := c.Validate()
 	for _, want := range []string{"channel:", "store:", "parallel:", "look_timeout:", "routes[0]:", "clusters[0]:", "link_hosts[0]:", "max_new_threads:", "max_open_incidents:", "incident.looks:"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -195,7 +195,7 @@ func TestSilenceIsAskedAbout(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
 		r.Config.Incident.News = 2 * time.Minute
-		r.Config.Incident.Looks, r.Config.Incident.Every = nil, time.Hour
+		r.Config.Incident.CheckTimes, r.Config.Incident.Every = nil, time.Hour
 		asked := 0
 		r.Asker = asker(func(fps []string) (incident.Asked, error) {
 			if asked++; asked == 1 {

@@ -32,8 +32,8 @@ func TestOneThreadFromFiringToResolved(t *testing.T) {
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
 		`)
-		root := r.Slack.Cards()[0]
-		if b := bottest.ButtonNames(root); b != "acknowledge look_again more" {
+		card := r.Slack.Cards()[0]
+		if b := bottest.ButtonNames(card); b != "acknowledge look_again more" {
 			t.Errorf("buttons %q", b)
 		}
 		r.Oracle.Set(diagnose.RestartBurst, diagnose.Confirmed)
@@ -50,8 +50,8 @@ func TestOneThreadFromFiringToResolved(t *testing.T) {
 		if why := r.Slack.Messages[1]; why.Edits < 1 {
 			t.Error("the reasons were not brought up to date")
 		}
-		if root.Edits < 2 || !strings.Contains(bottest.TextOf(root), "Over") {
-			t.Errorf("%d edits: %s", root.Edits, bottest.TextOf(root))
+		if card.Edits < 2 || !strings.Contains(bottest.TextOf(card), "Over") {
+			t.Errorf("%d edits: %s", card.Edits, bottest.TextOf(card))
 		}
 	})
 }
@@ -112,7 +112,7 @@ func TestUpgradeIsBroadcast(t *testing.T) {
 }
 
 // 50 concurrent deliveries of the same group give one card.
-func TestConcurrentDeliveriesGiveOneRoot(t *testing.T) {
+func TestConcurrentDeliveriesGiveOneCard(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t).Start()
 		defer r.Stop()
@@ -154,7 +154,7 @@ func TestGroupsThatLostMembersHaveTheirOwnThreads(t *testing.T) {
 			r.Deliver(bottest.Webhook(members...))
 			bottest.Pass(7 * time.Second)
 			if len(r.Slack.Cards()) != n {
-				t.Fatalf("want a root for each of %d groups:\n%s", n, r.Slack.Thread())
+				t.Fatalf("want a card for each of %d groups:\n%s", n, r.Slack.Thread())
 			}
 		}
 		for _, group := range all {
@@ -180,11 +180,11 @@ func TestRealPayloads(t *testing.T) {
 				postSample(r, version+"/webhook_group_by_all_firing.json")
 				bottest.Pass(2 * time.Second)
 				if n := len(r.Slack.Cards()); n != 1 {
-					t.Fatalf("%d roots:\n%s", n, r.Slack.Thread())
+					t.Fatalf("%d cards:\n%s", n, r.Slack.Thread())
 				}
-				root := r.Slack.Cards()[0]
+				card := r.Slack.Cards()[0]
 				id := r.ListOpen()[0].ID
-				if got := bottest.TextOf(root) + r.More(id); !strings.Contains(got, "(page)") || !strings.Contains(got, "(8 alerts)") || !strings.Contains(got, "demo") {
+				if got := bottest.TextOf(card) + r.More(id); !strings.Contains(got, "(page)") || !strings.Contains(got, "(8 alerts)") || !strings.Contains(got, "demo") {
 					t.Error(got)
 				}
 				postSample(r, version+"/webhook_lag_partially_resolved.json")
@@ -200,9 +200,9 @@ func TestRealPayloads(t *testing.T) {
 				postSample(r, version+"/webhook_group_by_all_resolved.json")
 				bottest.Pass(2 * time.Second)
 				if n := len(r.Slack.Cards()); n != 2 {
-					t.Fatalf("%d roots:\n%s", n, r.Slack.Thread())
+					t.Fatalf("%d cards:\n%s", n, r.Slack.Thread())
 				}
-				if got := r.Slack.Thread(); strings.Count(got, "— Over\n") != 1 || strings.Contains(bottest.Title(root.Post.Message), "Over") {
+				if got := r.Slack.Thread(); strings.Count(got, "— Over\n") != 1 || strings.Contains(bottest.Title(card.Post.Message), "Over") {
 					t.Errorf("billing was silenced, so lag is not over; the sessions are:\n%s", got)
 				}
 			})
@@ -247,7 +247,7 @@ func TestExplainedAlertsJoin(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Alert{Name: "KafkaGroupMemberLost", Labels: map[string]string{"group": "payments"}, Starts: time.Now()}))
 		bottest.Pass(12 * time.Second)
 		if n := len(r.Slack.Cards()); n != 3 {
-			t.Fatalf("%d roots, want 3 (the full disk, and the group that the restart did not touch):\n%s", n, r.Slack.Thread())
+			t.Fatalf("%d cards, want 3 (the full disk, and the group that the restart did not touch):\n%s", n, r.Slack.Thread())
 		}
 		if got := r.More(r.Slack.Cards()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "KafkaGroupRebalanceStorm") || !strings.Contains(got, "(3 alerts)") {
 			t.Error(got)
@@ -344,7 +344,7 @@ func TestTheWorstIsToldFirst(t *testing.T) {
 			}
 		}
 		if n := len(r.Slack.Cards()); n != len(all) {
-			t.Errorf("%d roots for %d alerts", n, len(all))
+			t.Errorf("%d cards for %d alerts", n, len(all))
 		}
 	})
 }

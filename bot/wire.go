@@ -39,7 +39,7 @@ func (s *Server) lead(ctx context.Context) {
 	run(s.worker.Run)
 
 	// Step 4: the job collects evidence and classifies it. Its verdict goes into the inbox, and so back to the worker.
-	// That steps the incident again, and puts the card that card.Writer.Root has written into the outbox.
+	// That steps the incident again, and puts the card that card.Writer.Card has written into the outbox.
 	run(s.checks.Run)
 
 	// Step 7: the outbox posts the card, and later its edits and replies.

@@ -76,7 +76,7 @@ type Diagnosis struct {
 	Topic *TopicSummary `json:"topic,omitempty"`
 	// Connection decides the form of the commands in its steps.
 	Connection Connection `json:"connection,omitzero"`
-	// Chart is the course that tells the story; only set where messages are made of it.
+	// Chart is the series that tells the story; only set where messages are made of it.
 	Chart *Chart `json:"chart,omitempty"`
 	// NextCheckSeconds is when to look again, 0 = no need.
 	NextCheckSeconds int `json:"next_look_seconds"`

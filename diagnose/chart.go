@@ -2,7 +2,7 @@ package diagnose
 
 import "time"
 
-// Chart is the course of one thing that tells the story, in steps of equal length.
+// Chart is a time series of one thing that tells the story, in steps of equal length.
 type Chart struct {
 	// Title is what is counted, Unit what it is counted in.
 	Title string `json:"title"`

@@ -630,7 +630,7 @@ type CoordinatorGroups struct {
 	Hurt   int   `json:"hurt"`
 }
 
-// Loss is one member that left a group between two looks of the watcher.
+// Loss is one member that left a group between two samples of the watcher.
 type Loss struct {
 	Group       string `json:"group"`
 	Coordinator int32  `json:"coordinator"`

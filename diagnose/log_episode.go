@@ -15,7 +15,7 @@ func (f LogFinding) ListEpisodes() []LogEpisode {
 		return []LogEpisode{all}
 	}
 
-	// Evidence without a Course doesn't say how many lines came before the pause. One did for sure.
+	// Evidence without a History doesn't say how many lines came before the pause. One did for sure.
 	earlier := all
 	earlier.Last = f.First
 	earlier.Count = 1

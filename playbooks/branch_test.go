@@ -205,7 +205,7 @@ func TestTheCardNamesASettingOnlyInItsDiff(t *testing.T) {
 	view := wording.View{Diagnosis: diagnoseLostSession(diagnose.Confirmed, txt("library", "java"), txt("protocol", "classic")), Phase: wording.PhaseFiring}
 	view = loadBranched(t).Fill(view, []string{"end-the-pause"})
 
-	for _, message := range []richtext.Message{wording.Root(view), wording.StepReply(view, wording.StepResult{Title: "End the pause"})} {
+	for _, message := range []richtext.Message{wording.Card(view), wording.StepReply(view, wording.StepResult{Title: "End the pause"})} {
 		text := show(message)
 		if strings.Count(text, "session.timeout.ms") != 1 || !strings.Contains(text, "+ session.timeout.ms=60000") {
 			t.Error(text)

@@ -69,7 +69,7 @@ func wrapped(text string, width int) int {
 	return lines
 }
 
-// replyWords bounds the first reply below a root.
+// replyWords bounds the first reply below a card.
 const replyWords = 120
 
 func checkReply(t *testing.T, m richtext.Message) {
@@ -98,12 +98,12 @@ func TestCardsAreShort(t *testing.T) {
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
 		v := set.Fill(wording.View{
-			IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: d.At, LastLook: d.At, Watched: true,
+			IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: d.At, LastCheck: d.At, Watched: true,
 			Firing: 1, Alerts: []wording.AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Summary: "17 partitions of broker 3 have a copy less than they should", Firing: true}},
 		}, nil)
 		t.Run(name, func(t *testing.T) {
 			checkReply(t, wording.Thread(v))
-			checkShort(t, wording.Root(v))
+			checkShort(t, wording.Card(v))
 		})
 	}
 }
@@ -122,7 +122,7 @@ func sentences(c diagnose.Class, subject, headline, summary string, step richtex
 	step.Number, step.Of, step.Title = 1, 2, step.Do.String()
 	since := time.Date(2026, 11, 30, 2, 1, 0, 0, time.UTC)
 	return wording.View{
-		IncidentID: "i1", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: since, LastLook: at, Watched: true, Firing: 1,
+		IncidentID: "i1", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: since, LastCheck: at, Watched: true, Firing: 1,
 		Step: &richtext.Step{View: step, Title: step.Title, Safety: richtext.Restart}, Alerts: []wording.AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Firing: true}},
 	}
 }
@@ -152,7 +152,7 @@ func TestACardIsReadInFiveSeconds(t *testing.T) {
 		"broker-down": down, "broker-down-over": over, "group-without-members": unread, "kafka-unreachable": gone, "unexplained-alert": unknown,
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := wording.Root(v)
+			m := wording.Card(v)
 			checkShort(t, m)
 			golden(t, "brief/"+name+".txt", show(m))
 		})

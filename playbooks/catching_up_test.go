@@ -32,7 +32,7 @@ func askForLag(view wording.View) string {
 
 func TestPartitionsThatWaitInACatchUpAreNoOutage(t *testing.T) {
 	view := viewCatchUp(t, func(*diagnose.Group) {})
-	card := show(wording.Root(view))
+	card := show(wording.Card(view))
 	answer := askForLag(view)
 
 	if !strings.Contains(card, "🟠") {
@@ -68,7 +68,7 @@ func TestAWaitingPartitionIsAnOutageUnlessTheGroupCatchesUp(t *testing.T) {
 		"the owners have had over 15 minutes": keepPresentOwners,
 	} {
 		t.Run(name, func(t *testing.T) {
-			card := show(wording.Root(viewCatchUp(t, change)))
+			card := show(wording.Card(viewCatchUp(t, change)))
 
 			if !strings.Contains(card, "🔴") || strings.Contains(card, "catching up") {
 				t.Errorf("want an outage:\n%s", card)
@@ -86,7 +86,7 @@ func keepPresentOwners(group *diagnose.Group) {
 func TestAFallingLagIsNotCalledGrowingBesideAStall(t *testing.T) {
 	view := viewCatchUp(t, keepPresentOwners)
 
-	for _, message := range []string{show(wording.Root(view)), askForLag(view)} {
+	for _, message := range []string{show(wording.Card(view)), askForLag(view)} {
 		if !strings.Contains(message, "1,443") || strings.Contains(message, "growing") {
 			t.Errorf("want the group's lag, which doesn't grow:\n%s", message)
 		}

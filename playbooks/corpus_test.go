@@ -113,11 +113,11 @@ var unfilled = regexp.MustCompile(`\{[a-z_]+\}`)
 func TestEveryCorpusCaseHasItsWords(t *testing.T) {
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		v := set.Fill(wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil)
 		if v.Step == nil {
 			t.Errorf("%s (%s): no next step", name, d.Primary().Class)
 		}
-		m := wording.Root(v)
+		m := wording.Card(v)
 		if m.Text == "" || len(m.Title) == 0 || len(m.Summary) == 0 {
 			t.Errorf("%s: the root lacks text, title or summary: %+v", name, m)
 		}
@@ -146,7 +146,7 @@ func TestCorpusCards(t *testing.T) {
 	}
 	for class, name := range chosen {
 		d := diagnosisOf(t, name)
-		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil)
 		more := wording.Full(v).Details
 		if entry, _ := diagnose.Lookup(diagnose.Class(class)); findFirstOfFamily(entry.Family) != entry.Class {
 			more = slices.DeleteFunc(more, func(d richtext.Detail) bool { return d.Title == wording.TitleWhyNot })

@@ -6,7 +6,7 @@
 //	set, err := playbooks.Default()            // the embedded ones
 //	step, ok := set.Next(diagnosis, done)      // the next step, values filled in
 //	runbook, ok := set.Runbook(class)          // all branches, without an incident
-//	msg := wording.Root(view)                  // what to say about an incident
+//	msg := wording.Card(view)                  // what to say about an incident
 //
 // [Set.Next] picks the first step that applies to the facts of the primary finding
 // and that is not done yet, and computes its values with the arithmetic shown. Package wording builds the

@@ -26,7 +26,7 @@ var stoppedGroup = diagnose.Diagnosis{
 	}},
 }
 
-// A diagnosis becomes a card in two steps: Fill picks the playbook's next step, and Root words the card.
+// A diagnosis becomes a card in two steps: Fill picks the playbook's next step, and Card words the card.
 func Example() {
 	set, err := playbooks.Default()
 	if err != nil {
@@ -34,7 +34,7 @@ func Example() {
 	}
 
 	view := wording.View{Target: stoppedGroup.Target, Diagnosis: &stoppedGroup}
-	card := wording.Root(set.Fill(view, nil))
+	card := wording.Card(set.Fill(view, nil))
 
 	fmt.Println(card.Title)
 	fmt.Println(card.Subject)

@@ -34,7 +34,7 @@ func TestAnEndedCardTellsTheHarm(t *testing.T) {
 		f := d.Primary()
 		f.Headline, f.Summary = "", ""
 		d.Findings = []diagnose.Finding{f}
-		m := wording.Root(wording.View{IncidentID: "i1", Target: d.Target, Phase: wording.PhaseResolved, Diagnosis: &d, Since: d.At, EndedAt: d.At})
+		m := wording.Card(wording.View{IncidentID: "i1", Target: d.Target, Phase: wording.PhaseResolved, Diagnosis: &d, Since: d.At, EndedAt: d.At})
 		if f.Past != "" && !strings.Contains(m.Summary.String(), want[f.Class]) {
 			t.Errorf("%s: %q, want %q", name, m.Summary, want[f.Class])
 		}

@@ -17,7 +17,7 @@ func TestLayout(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return l.Lay(wording.Root(v), v).Own
+		return l.Lay(wording.Card(v), v).Own
 	}
 	got := lay("{urgency} **{headline}**\n\n{cluster}: {alert}\nNext: {next}\nOurs: https://wiki.example/{class}/{alert} or ask\nAlways there")
 	var text []string

@@ -27,7 +27,7 @@ func TestACardAboutAGroupSaysEachThingOnce(t *testing.T) {
 			continue
 		}
 
-		card := wording.Root(set.Fill(wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
+		card := wording.Card(set.Fill(wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil))
 		headline := card.Headline().String()
 		summary := card.Summary.String()
 
@@ -56,7 +56,7 @@ func TestAFindingOfAnEarlierReleaseKeepsItsSummary(t *testing.T) {
 	stored.Why, stored.Now, stored.SoFar = "", "", ""
 	stored.Summary = "Recovered: it returned; lag is 4."
 
-	card := wording.Root(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d})
+	card := wording.Card(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d})
 	if got := card.Summary.String(); !strings.HasPrefix(got, stored.Summary) {
 		t.Errorf("the summary is %q", got)
 	}
@@ -65,7 +65,7 @@ func TestAFindingOfAnEarlierReleaseKeepsItsSummary(t *testing.T) {
 func TestANotificationHasOnlyTheLineNow(t *testing.T) {
 	d := diagnosisOf(t, "poll-interval/loop-5-third-round")
 
-	card := wording.Root(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d})
+	card := wording.Card(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d})
 	if !strings.Contains(card.Summary.String(), "evictions since") || strings.Contains(card.Text, "evictions since") || !strings.Contains(card.Text, "Lag is") {
 		t.Errorf("the notification is %q", card.Text)
 	}
@@ -75,7 +75,7 @@ func TestAnAnswerAboutTheLogReplacesTheReasonsThatItDecides(t *testing.T) {
 	d := diagnosisOf(t, "process-gone/away")
 	view := defaultSet(t).Fill(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d}, nil)
 
-	if why := richtext.FindLine(wording.Root(view).Summary, richtext.LabelWhy).String(); !strings.HasPrefix(why, "Either ") {
+	if why := richtext.FindLine(wording.Card(view).Summary, richtext.LabelWhy).String(); !strings.HasPrefix(why, "Either ") {
 		t.Fatalf("before the answer: %q", why)
 	}
 
@@ -84,7 +84,7 @@ func TestAnAnswerAboutTheLogReplacesTheReasonsThatItDecides(t *testing.T) {
 	view.LastAnswer = richtext.T("somebody pressed “Gap in the log”")
 
 	const want = "Somebody pressed “Gap in the log”. That points to a freeze or a crash."
-	if why := richtext.FindLine(wording.Root(view).Summary, richtext.LabelWhy).String(); why != want {
+	if why := richtext.FindLine(wording.Card(view).Summary, richtext.LabelWhy).String(); why != want {
 		t.Errorf("after the answer: %q", why)
 	}
 }
@@ -92,7 +92,7 @@ func TestAnAnswerAboutTheLogReplacesTheReasonsThatItDecides(t *testing.T) {
 func TestWhyExplainsAPollTimeout(t *testing.T) {
 	d := diagnosisOf(t, "poll-interval/loop-5-third-round")
 	view := defaultSet(t).Fill(wording.View{IncidentID: "i", Phase: wording.PhaseFiring, Diagnosis: &d}, nil)
-	readWhy := func() string { return richtext.FindLine(wording.Root(view).Summary, richtext.LabelWhy).String() }
+	readWhy := func() string { return richtext.FindLine(wording.Card(view).Summary, richtext.LabelWhy).String() }
 
 	if why := readWhy(); why != "There was a backlog, which points to batches that are too big." {
 		t.Errorf("before the answer: %q", why)

@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// Limits of length, in characters before values are put in. A root card has to
+// Limits of length, in characters before values are put in. A card has to
 // fit one phone screen, so a step is short.
 const (
 	maxTitle   = 110

@@ -45,7 +45,7 @@ func showCards(t *testing.T, diagnosis diagnose.Diagnosis) string {
 
 	for _, step := range defaultSet(t).Steps(diagnosis) {
 		view := defaultSet(t).Fill(wording.View{Target: diagnosis.Target, Phase: wording.PhaseFiring, Diagnosis: &diagnosis}, done)
-		cards.WriteString(show(wording.Root(view)))
+		cards.WriteString(show(wording.Card(view)))
 		done = append(done, step.ID)
 	}
 

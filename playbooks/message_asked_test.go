@@ -28,33 +28,33 @@ func askAbout(v wording.View, text string) richtext.Message {
 // inPhases changes a firing view into each of the others.
 var inPhases = map[string]func(*wording.View){
 	"firing":  func(*wording.View) {},
-	"ailing":  func(v *wording.View) { v.Course.Stage = wording.StageUnwell },
+	"ailing":  func(v *wording.View) { v.History.Stage = wording.StageUnhealthy },
 	"pending": func(v *wording.View) { v.Phase, v.Diagnosis = wording.PhaseLooking, nil },
 	"failed": func(v *wording.View) {
 		v.Phase, v.Diagnosis, v.Trouble = wording.PhaseLooking, nil, "Prometheus didn't answer."
 	},
-	"blind":   func(v *wording.View) { v.Course = wording.Course{Stage: wording.StageUnseen} },
+	"blind":   func(v *wording.View) { v.History = wording.History{Stage: wording.StageUnseen} },
 	"no news": func(v *wording.View) { v.Phase = wording.PhaseUnknown },
 	"better": func(v *wording.View) {
-		v.Course = wording.Course{Stage: wording.StageWell, Past: wording.Past{Kept: true}}
+		v.History = wording.History{Stage: wording.StageWell, Past: wording.Past{Kept: true}}
 	},
 	"loop": func(v *wording.View) {
-		v.Course, v.Occurrence = wording.Course{Stage: wording.StageUnwell, Past: wording.Past{Flapping: true}}, 3
+		v.History, v.Occurrence = wording.History{Stage: wording.StageUnhealthy, Past: wording.Past{Flapping: true}}, 3
 	},
 	"common": func(v *wording.View) {
-		v.Course = wording.Course{Stage: wording.StageUnwell, Groups: []wording.StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
+		v.History = wording.History{Stage: wording.StageUnhealthy, Groups: []wording.StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
 	},
-	"ended": func(v *wording.View) { v.Phase, v.EndedAt = wording.PhaseResolved, v.LastLook },
+	"ended": func(v *wording.View) { v.Phase, v.EndedAt = wording.PhaseResolved, v.LastCheck },
 	"over": func(v *wording.View) {
-		v.Phase, v.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastLook}}
+		v.Phase, v.History = wording.PhaseResolved, wording.History{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastCheck}}
 	},
 	"fixed": func(v *wording.View) {
-		v.Phase, v.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastLook}, Fix: wording.Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
+		v.Phase, v.History = wording.PhaseResolved, wording.History{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastCheck}, Fix: wording.Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
 	},
 }
 
 func viewIn(set *Set, d diagnose.Diagnosis, phase string) wording.View {
-	v := wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: d.At.Add(-time.Minute), LastLook: d.At}
+	v := wording.View{IncidentID: "i", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: d.At.Add(-time.Minute), LastCheck: d.At}
 	inPhases[phase](&v)
 	return set.Fill(v, nil)
 }
@@ -78,7 +78,7 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 				continue
 			}
 			v := viewIn(set, d, phase)
-			card, urgency := wording.Root(v), wording.NewOpenIncident(v).Urgency
+			card, urgency := wording.Card(v), wording.NewOpenIncident(v).Urgency
 			answers := map[question.Kind]string{}
 			kinds := []question.Kind{question.Sleep, question.Fixed, question.Lost, question.Twice, question.Silence}
 			if everyKind || phase == "ailing" {

@@ -30,10 +30,10 @@ func TestDoneAfterASeenFixKeepsWaiting(t *testing.T) {
 		}
 
 		view := set.Fill(wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis}, done)
-		if got := wording.Root(view).Next.String(); !strings.HasPrefix(got, want) {
+		if got := wording.Card(view).Next.String(); !strings.HasPrefix(got, want) {
 			t.Errorf("after %v, Next is %q, want %q", done, got, want)
 		}
-		if title := wording.Root(view).Title.String(); strings.HasSuffix(title, waitingWords) != (want == "wait.") {
+		if title := wording.Card(view).Title.String(); strings.HasSuffix(title, waitingWords) != (want == "wait.") {
 			t.Errorf("above %q stands %q", want, title)
 		}
 	}
@@ -47,7 +47,7 @@ func TestOnlyARedCardThatWaitsSaysSo(t *testing.T) {
 		diagnosis := evicted(diagnose.SessionTimeout, diagnose.Likely, facts...)
 		diagnosis.Findings[0].Urgency = urgency
 
-		view := wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis, Course: wording.Course{Stage: wording.StageUnwell}}
+		view := wording.View{IncidentID: "a", Phase: wording.PhaseFiring, Diagnosis: &diagnosis, History: wording.History{Stage: wording.StageUnhealthy}}
 		return defaultSet(t).Fill(view, nil)
 	}
 
@@ -55,17 +55,17 @@ func TestOnlyARedCardThatWaitsSaysSo(t *testing.T) {
 	silenced := waiting
 	silenced.SilencedUntil = at.Add(time.Hour)
 	shared := waiting
-	shared.Course.Groups = []wording.StoppedGroup{{Name: "mail", Since: at, Urgent: true}, {Name: "refunds", Since: at, Urgent: true}}
+	shared.History.Groups = []wording.StoppedGroup{{Name: "mail", Since: at, Urgent: true}, {Name: "refunds", Since: at, Urgent: true}}
 
 	for name, c := range map[string]struct {
 		message      richtext.Message
 		begins, ends string
 	}{
-		"a raised timeout":      {wording.Root(waiting), "🔴", "— " + waitingWords},
-		"silenced":              {wording.Root(silenced), "🔴", "— Silenced (" + waitingWords + ")"},
-		"no change":             {wording.Root(viewWith(diagnose.ActNow)), "🔴", "— Act now"},
-		"other groups stand":    {wording.Root(shared), "🔴", "— Act now"},
-		"orange":                {wording.Root(viewWith(diagnose.Today, raised)), "🟠", "— Fix in working hours"},
+		"a raised timeout":      {wording.Card(waiting), "🔴", "— " + waitingWords},
+		"silenced":              {wording.Card(silenced), "🔴", "— Silenced (" + waitingWords + ")"},
+		"no change":             {wording.Card(viewWith(diagnose.ActNow)), "🔴", "— Act now"},
+		"other groups stand":    {wording.Card(shared), "🔴", "— Act now"},
+		"orange":                {wording.Card(viewWith(diagnose.Today, raised)), "🟠", "— Fix in working hours"},
 		"a mention":             {wording.CallReply(waiting), "Act now: ", ""},
 		"a mention after plans": {wording.OverrunReply(waiting), "The planned work is over", "— Act now"},
 	} {

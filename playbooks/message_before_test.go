@@ -42,7 +42,7 @@ func TestChangesOnTheCardAndInTheThread(t *testing.T) {
 		d := stuck
 		d.Changes = changelog.Report(&diagnose.Evidence{At: d.At, Target: diagnose.Target{Group: group}, Changes: c.changes}, d)
 		v := viewIn(set, d, "ailing")
-		for _, line := range []richtext.Rich{wording.Root(v).Before, wording.Answer(v).Before} {
+		for _, line := range []richtext.Rich{wording.Card(v).Before, wording.Answer(v).Before} {
 			if got := line.String(); (got == "") != (c.card == "") || !strings.HasSuffix(got, c.card) {
 				t.Errorf("%s: the card has %q, want %q", name, got, c.card)
 			}

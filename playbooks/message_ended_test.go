@@ -38,7 +38,7 @@ func TestMoreMarksAStepAsNextOnlyWhereTheCardShowsOne(t *testing.T) {
 	for _, name := range []string{"cache-thrash/waves", "restart-burst/over", "poll-interval/aiokafka"} {
 		for _, phase := range []string{"firing", "ailing", "better", "ended", "over", "fixed"} {
 			v := viewIn(set, diagnosisOf(t, name), phase)
-			if marked, shown := strings.Contains(show(wording.More(v)), "(next)"), len(wording.Root(v).Next) > 0; marked != shown {
+			if marked, shown := strings.Contains(show(wording.More(v)), "(next)"), len(wording.Card(v).Next) > 0; marked != shown {
 				t.Errorf("%s, %s: More marks a step: %t, the card shows one: %t", name, phase, marked, shown)
 			}
 		}
@@ -47,15 +47,15 @@ func TestMoreMarksAStepAsNextOnlyWhereTheCardShowsOne(t *testing.T) {
 
 func TestEvictionsThatEndedWithARestartKeepTheirStepUntilFixed(t *testing.T) {
 	view := viewIn(defaultSet(t), evicted(diagnose.JoinSyncRace, diagnose.Likely), "over")
-	view.Course.Fix = wording.Fix{Mended: at}
+	view.History.Fix = wording.Fix{Mended: at}
 
-	if got := wording.Root(view).Next.String(); !strings.HasPrefix(got, "if its last restart brought no fix, ") {
+	if got := wording.Card(view).Next.String(); !strings.HasPrefix(got, "if its last restart brought no fix, ") {
 		t.Errorf("the step is %q", got)
 	}
 
-	view.Course.Fix.Confirmed = true
+	view.History.Fix.Confirmed = true
 
-	if got := wording.Root(view).Next.String(); got != "" {
+	if got := wording.Card(view).Next.String(); got != "" {
 		t.Errorf("once it is fixed, the step is %q", got)
 	}
 }
@@ -65,8 +65,8 @@ func TestACardCountsItsLostConsumersToTheEnd(t *testing.T) {
 	lostAt := view.Diagnosis.At
 
 	view.Phase = wording.PhaseResolved
-	view.Course = wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: lostAt}, Losses: wording.Losses{AwayAtEnd: 4}}
-	if got := wording.Root(view).Summary.String(); !strings.Contains(got, "It recovered with 4 consumers fewer than before.") {
+	view.History = wording.History{Stage: wording.StageOver, Past: wording.Past{Recovered: lostAt}, Losses: wording.Losses{AwayAtEnd: 4}}
+	if got := wording.Card(view).Summary.String(); !strings.Contains(got, "It recovered with 4 consumers fewer than before.") {
 		t.Errorf("at the end: %q", got)
 	}
 }

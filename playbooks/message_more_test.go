@@ -15,7 +15,7 @@ func TestMoreIsShort(t *testing.T) {
 
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		m := wording.More(set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil))
+		m := wording.More(set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil))
 		m.Text = ""
 		if n := len(strings.Fields(show(m))); n > moreWords && d.Survey.Groups == 0 {
 			t.Errorf("%s: %d words, want at most %d", name, n, moreWords)

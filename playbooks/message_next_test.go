@@ -14,10 +14,10 @@ import (
 func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
 	v := view(t, thrash(), "raise-slots")
 	v.Checking = true
-	v.CheckBy = v.LastLook.Add(time.Minute)
+	v.CheckBy = v.LastCheck.Add(time.Minute)
 	v.AwaitedStep = "raise-slots"
 
-	card := wording.Root(v)
+	card := wording.Card(v)
 	if !strings.HasPrefix(card.Next.String(), "wait for your last step to take effect. Expected: no eviction") {
 		t.Errorf("the card doesn't say what it waits for:\n%s", show(card))
 	}
@@ -36,7 +36,7 @@ func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
 
 func TestWithoutButtonsEachAnswerHasItsLine(t *testing.T) {
 	v := view(t, withRates("no", "yes", "yes"))
-	if card := wording.Root(v); len(card.Outcomes) > 0 {
+	if card := wording.Card(v); len(card.Outcomes) > 0 {
 		t.Errorf("a card with buttons:\n%s", show(card))
 	}
 
@@ -66,7 +66,7 @@ func TestAStaticMembersPollTimeoutKeepsTheTriggerOpen(t *testing.T) {
 func TestAnAnswersLineReplacesTheWarningThatItLifts(t *testing.T) {
 	v := view(t, withRates("no", "yes", "yes"))
 
-	if card := wording.Root(v); !strings.HasPrefix(card.Avoid.String(), "Don't add consumers yet") {
+	if card := wording.Card(v); !strings.HasPrefix(card.Avoid.String(), "Don't add consumers yet") {
 		t.Errorf("the card doesn't warn:\n%s", show(card))
 	}
 	if answer := wording.Answer(v); len(answer.Avoid) > 0 {

@@ -25,7 +25,7 @@ func TestAStepsReplyClaimsNoCredit(t *testing.T) {
 		{wording.StepResult{}, falling, "No change so far — Fix in working hours"},
 	} {
 		v := view(t, pollBreach())
-		v.Course = wording.Course{Stage: wording.StageUnwell, Present: wording.Reading{Sign: c.sign}}
+		v.History = wording.History{Stage: wording.StageUnhealthy, Present: wording.Reading{Sign: c.sign}}
 		c.result.Title = "Restart it"
 
 		reply := wording.StepReply(v, c.result)
@@ -62,7 +62,7 @@ func TestACommitEndsTheStepsAgainstAHang(t *testing.T) {
 		diagnose.SignBehind:  "let it catch up",
 	} {
 		v := defaultSet(t).Fill(wording.View{Diagnosis: &diagnosis, Phase: wording.PhaseFiring}, nil)
-		v.Course = wording.Course{Stage: wording.StageUnwell, Past: wording.Past{Kept: true}, Present: wording.Reading{Halted: diagnosis.At, Sign: diagnose.Sign{Kind: sign}}, Group: "reports"}
+		v.History = wording.History{Stage: wording.StageUnhealthy, Past: wording.Past{Kept: true}, Present: wording.Reading{Halted: diagnosis.At, Sign: diagnose.Sign{Kind: sign}}, Group: "reports"}
 
 		card := wording.BuildCard(v)
 		if !strings.Contains(card.Next.String(), want) {

@@ -30,7 +30,7 @@ func view(t *testing.T, d diagnose.Diagnosis, done ...string) wording.View {
 	t.Helper()
 	v := wording.View{
 		IncidentID: "i1", Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, Since: at.Add(-63 * time.Second),
-		LastLook: at, Watched: true, Occurrence: 1, Firing: 1,
+		LastCheck: at, Watched: true, Occurrence: 1, Firing: 1,
 		Alerts: []wording.AlertLine{{Name: "KafkaFetchSessionErrors", Firing: true, Severity: "warning"}},
 	}
 	return defaultSet(t).Fill(v, done)
@@ -57,7 +57,7 @@ func TestRootsAndThreads(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := view(t, d)
-			golden(t, "messages/"+name+".txt", show(wording.Root(v))+"\n===== thread\n\n"+show(wording.Thread(v)))
+			golden(t, "messages/"+name+".txt", show(wording.Card(v))+"\n===== thread\n\n"+show(wording.Thread(v)))
 		})
 	}
 }
@@ -76,7 +76,7 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 	resolved.Phase, resolved.EndedAt, resolved.Resolved, resolved.Firing = wording.PhaseResolved, at.Add(4*time.Minute), 1, 0
 	open := view(t, pollBreach())
 	open.Phase, open.EndedAt = wording.PhaseResolved, at.Add(10*time.Minute)
-	open.Course = wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: open.EndedAt}}
+	open.History = wording.History{Stage: wording.StageOver, Past: wording.Past{Recovered: open.EndedAt}}
 	unknown := view(t, sessionDoubt())
 	unknown.Phase = wording.PhaseUnknown
 	looking := wording.View{IncidentID: "i1", Target: thrash().Target, Phase: wording.PhaseLooking, Since: at, Firing: 1}
@@ -89,13 +89,13 @@ func TestCardsOfAnIncidentsLife(t *testing.T) {
 	partly := view(t, pollBreach())
 	partly.Phase, partly.Firing, partly.Resolved = wording.PhasePartly, 2, 3
 	vanished := view(t, pollBreach())
-	vanished.Course.Stage = wording.StageCleared
+	vanished.History.Stage = wording.StageCleared
 	answer := view(t, sessionDoubt())
 	answer.IncidentID, answer.AnswerID, answer.Since = "", "a1", time.Time{}
 	for name, m := range map[string]richtext.Message{
-		"root-upgraded": wording.Root(upgraded), "thread-upgraded": wording.Thread(upgraded), "root-resolved": wording.Root(resolved),
-		"root-resolved-open-step": wording.Root(open), "root-unknown": wording.Root(unknown), "looking": wording.Root(looking), "trouble": wording.Root(trouble),
-		"root-ended-unexplained": wording.Root(unexplained), "root-silenced": wording.Root(silenced), "root-partly": wording.Root(partly), "root-gone": wording.Root(vanished),
+		"root-upgraded": wording.Card(upgraded), "thread-upgraded": wording.Thread(upgraded), "root-resolved": wording.Card(resolved),
+		"root-resolved-open-step": wording.Card(open), "root-unknown": wording.Card(unknown), "looking": wording.Card(looking), "trouble": wording.Card(trouble),
+		"root-ended-unexplained": wording.Card(unexplained), "root-silenced": wording.Card(silenced), "root-partly": wording.Card(partly), "root-gone": wording.Card(vanished),
 		"answer": wording.Answer(answer), "end-harmless": wording.EndReply(resolved), "end-unknown": wording.EndReply(unknown),
 		"change-upgraded":  changed(on("broker 5", restartBurst(diagnose.Provisional, "no")), thrash()),
 		"change-apart":     changed(restartBurst(diagnose.Provisional, "no"), thrash()),
@@ -127,7 +127,7 @@ func on(subject string, d diagnose.Diagnosis) diagnose.Diagnosis {
 func TestEveryMessageHasOneLineOfText(t *testing.T) {
 	for _, d := range []diagnose.Diagnosis{hostile(), thrash(), {}} {
 		v := view(t, d)
-		for _, m := range []richtext.Message{wording.Root(v), wording.Thread(v), wording.Answer(v), wording.EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
+		for _, m := range []richtext.Message{wording.Card(v), wording.Thread(v), wording.Answer(v), wording.EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
 			if m.Text == "" && !reflect.DeepEqual(m, richtext.Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > richtext.MaxOneLine {
 				t.Errorf("text is not one short line: %q", m.Text)
 			}
@@ -149,7 +149,7 @@ func TestButtonsFollowTheState(t *testing.T) {
 	base := view(t, pollBreach())
 	acked, over, noStep, looking := base, base, base, base
 	acked.AckedBy = "ana"
-	over.Phase, over.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: at}}
+	over.Phase, over.History = wording.PhaseResolved, wording.History{Stage: wording.StageOver, Past: wording.Past{Recovered: at}}
 	noStep.Step = nil
 	looking.Diagnosis, looking.Phase = nil, wording.PhaseLooking
 	for _, c := range []struct {
@@ -162,7 +162,7 @@ func TestButtonsFollowTheState(t *testing.T) {
 		{"no step left", "acknowledge look_again more", noStep},
 		{"looking", "acknowledge", looking},
 	} {
-		if got := labels(wording.Root(c.v)); got != c.want {
+		if got := labels(wording.Card(c.v)); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -170,7 +170,7 @@ func TestButtonsFollowTheState(t *testing.T) {
 
 func TestOutsideTextStaysInSpans(t *testing.T) {
 	v := view(t, hostile())
-	for _, m := range []richtext.Message{wording.Root(v), wording.Thread(v), wording.Answer(v)} {
+	for _, m := range []richtext.Message{wording.Card(v), wording.Thread(v), wording.Answer(v)} {
 		all := []richtext.Rich{m.Title, m.Subject, m.Summary, m.Also, m.Next, m.Avoid}
 		for _, d := range m.Details {
 			all = append(all, d.Lines...)

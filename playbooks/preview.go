@@ -53,7 +53,7 @@ func (s *Set) Preview(rule diagnose.Rule, now time.Time) []wording.View {
 	var situation wording.Situation
 	*wording.ExtraFactsOf(&situation) = wording.ExtraFacts{Team: s.team, Examples: book.exampleFacts()}
 
-	first := s.Fill(wording.View{Target: diagnosis.Target, Phase: wording.PhaseFiring, Diagnosis: &diagnosis, LastLook: now, Situation: situation}, nil)
+	first := s.Fill(wording.View{Target: diagnosis.Target, Phase: wording.PhaseFiring, Diagnosis: &diagnosis, LastCheck: now, Situation: situation}, nil)
 	cards := []wording.View{first}
 
 	facts, _ := book.prepareFacts(diagnosis, situation)

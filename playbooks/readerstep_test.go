@@ -240,7 +240,7 @@ func TestARestartWithoutLeaveGroupIsNormalOnlyForItsKind(t *testing.T) {
 		}
 		d := rules.Classify(e, diagnose.DefaultLimits())
 		step, _ := defaultSet(t).Next(d, nil)
-		card := wording.Root(wording.View{Diagnosis: &d, Step: step})
+		card := wording.Card(wording.View{Diagnosis: &d, Step: step})
 		isNormal := d.Primary().Urgency == diagnose.NothingToDo && strings.Contains(card.Text, "restarted; all 3 consumers are back") && len(card.Next)+len(card.Avoid) == 0
 		if isNormal != tc.normal || !tc.normal && !d.Primary().Urgency.Exceeds(diagnose.CanWait) {
 			t.Errorf("%s:\n%s", name, show(card))

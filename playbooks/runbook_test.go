@@ -95,7 +95,7 @@ func TestMainCausesSayHowToPreventThem(t *testing.T) {
 func showIncidentRunbook(t *testing.T, d diagnose.Diagnosis, done ...string) string {
 	t.Helper()
 	set := defaultSet(t)
-	r, ok := set.IncidentRunbook(set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, done), done)
+	r, ok := set.IncidentRunbook(set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, done), done)
 	if !ok {
 		t.Fatal("no runbook")
 	}
@@ -114,7 +114,7 @@ func TestIncidentRunbooksHaveTheirStepsOnly(t *testing.T) {
 
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil)
 		r, _ := set.IncidentRunbook(v, nil)
 		var ids, present []string
 		for _, s := range r.Sections {
@@ -130,7 +130,7 @@ func TestIncidentRunbooksHaveTheirStepsOnly(t *testing.T) {
 		if !slices.EqualFunc(ids, v.Steps, func(id string, s richtext.Step) bool { return id == s.ID }) {
 			t.Errorf("%s: steps %q", name, ids)
 		}
-		if hasNext := v.Step != nil && len(wording.Root(v).Next) > 0; hasNext && !slices.Equal(present, []string{v.Step.ID}) || !hasNext && present != nil {
+		if hasNext := v.Step != nil && len(wording.Card(v).Next) > 0; hasNext && !slices.Equal(present, []string{v.Step.ID}) || !hasNext && present != nil {
 			t.Errorf("%s: the present step is %q", name, present)
 		}
 	}
@@ -141,7 +141,7 @@ func TestTheCardHasSpringsPropertyOnlyForSpring(t *testing.T) {
 	for framework, want := range map[string]bool{"spring": true, "": false} {
 		d := pollBreach()
 		d.Findings[0].Facts = append(d.Findings[0].Facts, txt("framework", framework))
-		if next := wording.Root(defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil)).Diff; strings.Contains(next, property) != want {
+		if next := wording.Card(defaultSet(t).Fill(wording.View{Diagnosis: &d}, nil)).Diff; strings.Contains(next, property) != want {
 			t.Errorf("%q: %s", framework, next)
 		}
 	}

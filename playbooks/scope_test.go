@@ -24,7 +24,7 @@ func TestCardsAgreeWithThemselves(t *testing.T) {
 		d, g := diagnoses[name], all.progress[name]
 		f := d.Primary()
 		v := set.Fill(wording.View{Diagnosis: &d, Phase: wording.PhaseFiring}, nil)
-		problems := slices.Concat(checkNamesAreCited(f, g), checkOneLag(wording.Root(v), wording.Thread(v)), checkTable(d))
+		problems := slices.Concat(checkNamesAreCited(f, g), checkOneLag(wording.Card(v), wording.Thread(v)), checkTable(d))
 		for _, st := range v.Steps {
 			problems = append(problems, checkCommand(st, f, g)...)
 			if commandTopic.MatchString(st.View.Command) {

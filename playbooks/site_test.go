@@ -110,7 +110,7 @@ func TestEveryCauseHasAPreviewWithAUsersStep(t *testing.T) {
 
 	for _, rule := range rules.Rules() {
 		cards := set.Preview(rule, at)
-		if len(cards) > 2 || !strings.Contains(wording.Root(cards[len(cards)-1]).Next.String(), "call us") {
+		if len(cards) > 2 || !strings.Contains(wording.Card(cards[len(cards)-1]).Next.String(), "call us") {
 			t.Errorf("%s: its %d cards don't end with the user's step", rule.Class, len(cards))
 		}
 		if rule.Class.Decides() && cards[0].Step == nil {

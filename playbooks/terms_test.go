@@ -59,7 +59,7 @@ func TestCardsUseKafkasTerms(t *testing.T) {
 func TestEveryDontHasItsReason(t *testing.T) {
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		if dont := wording.Root(set.Fill(wording.View{Diagnosis: &d}, nil)).Avoid.String(); dont != "" && !strings.Contains(dont, ": ") {
+		if dont := wording.Card(set.Fill(wording.View{Diagnosis: &d}, nil)).Avoid.String(); dont != "" && !strings.Contains(dont, ": ") {
 			t.Errorf("%s: %s", name, dont)
 		}
 	}

@@ -34,7 +34,7 @@ func tellCard(t *testing.T, diagnosis diagnose.Diagnosis) string {
 		view.Step = step
 	}
 
-	card := wording.Root(view)
+	card := wording.Card(view)
 	text := strings.Join([]string{card.Title.String(), card.Summary.String(), card.Next.String()}, "\n")
 
 	for _, span := range slices.Backward(say.Moments(text)) {

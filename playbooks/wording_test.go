@@ -36,7 +36,7 @@ func TestNoCaseMiscountsOne(t *testing.T) {
 	miscounted := regexp.MustCompile(`\b[Aa]ll 1 |(^|[^f] )1 (consumer|member|reader|group|record|partition|session|task)(s| are| were| have)\b|of 1 [a-z]+s? are\b`)
 	set := defaultSet(t)
 	for name, d := range corpus(t) {
-		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		v := set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil)
 		if found := miscounted.FindString(show(wording.Full(v))); found != "" {
 			t.Errorf("%s: %q", name, found)
 		}

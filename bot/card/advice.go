@@ -22,7 +22,7 @@ func FillSteps(v wording.View, st incident.State, set *playbooks.Set) wording.Vi
 
 	lead := st.Lead()
 	lacksEvidence := v.Step != nil && v.Step.Safety != richtext.Look && !lead.HasEvidenceForChanges()
-	if lacksEvidence || lead.IsCatchingUp() || v.Course.Brokers.OutageElsewhere {
+	if lacksEvidence || lead.IsCatchingUp() || v.History.Brokers.OutageElsewhere {
 		v.Step = nil
 	}
 

@@ -20,7 +20,7 @@ func (w *Writer) Card(state incident.State) richtext.Message {
 		return wording.Note(view, "Same cause as another thread", text)
 	}
 
-	message := w.AddCluster(wording.Root(view), state.Cluster)
+	message := w.AddCluster(wording.Card(view), state.Cluster)
 	message = w.config().Layout.Lay(message, view)
 
 	if line := w.config().DescribeTeam(state); line != nil {

@@ -34,7 +34,7 @@ func (w *Writer) renderGatheringCard(state incident.State) richtext.Message {
 	alerts, clusters := listCurrentAlerts(state)
 	title, summary := w.describeGathering(state, alerts, clusters)
 
-	message := wording.Root(view)
+	message := wording.Card(view)
 	message.Text = title + "."
 	message.Title = boldTitle(title)
 	message.Subject = nil
@@ -142,7 +142,7 @@ func (w *Writer) leadWithUnhealthy(message *richtext.Message, state incident.Sta
 		return
 	}
 
-	slices.SortStableFunc(unhealthy, func(a, b *incident.Case) int { return cmp.Compare(b.Spell.Level, a.Spell.Level) })
+	slices.SortStableFunc(unhealthy, func(a, b *incident.Case) int { return cmp.Compare(b.Episode.Level, a.Episode.Level) })
 	worst := unhealthy[0]
 
 	var lines []richtext.Rich
@@ -173,7 +173,7 @@ func (w *Writer) leadWithUnhealthy(message *richtext.Message, state incident.Sta
 
 // markUrgency returns the urgency of a listed case's symbol, which is yellow once it looks better, as on its own card.
 func markUrgency(c *incident.Case) diagnose.Urgency {
-	if c.Spell.Level == incident.Calm {
+	if c.Episode.Level == incident.Calm {
 		return diagnose.CanWait
 	}
 	return c.Cause().Urgency

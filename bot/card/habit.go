@@ -59,7 +59,7 @@ func askAboutWait(reply richtext.Message, state incident.State) richtext.Message
 	}
 
 	reply.Footer = append(reply.Footer, richtext.T("Was this wait expected? If so, I mention nobody for the next one, unless it lasts clearly longer."))
-	reply.Buttons = listWaitButtons(state.ID, lead.Spell.Stop.Seen, ledger.ExpectedAtThisHour, ledger.ExpectedAtAnyHour)
+	reply.Buttons = listWaitButtons(state.ID, lead.Episode.Stop.Seen, ledger.ExpectedAtThisHour, ledger.ExpectedAtAnyHour)
 	return reply
 }
 

@@ -32,7 +32,7 @@ func (w *Writer) DescribeIncident(state incident.State) richtext.Rich {
 	if state.IsList() {
 		card = w.renderGatheringCard(state)
 	} else {
-		card = wording.Root(w.View(state))
+		card = wording.Card(w.View(state))
 	}
 
 	about := " · " + w.NameSubjects(state)
@@ -122,7 +122,7 @@ func (w *Writer) NameGroups(refs []routing.Ref) string {
 // ReadBeginning returns the time that an incident's card gives after "since".
 func (w *Writer) ReadBeginning(state incident.State) time.Time {
 	began, _ := state.Span()
-	return cmp.Or(describeCourse(state).Past.OwnSince, began)
+	return cmp.Or(describeHistory(state).Past.OwnSince, began)
 }
 
 // nameAlert names an alert with its severity.

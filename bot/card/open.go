@@ -65,7 +65,7 @@ func concerns(state incident.State, target diagnose.Target, diagnosis *diagnose.
 // reads such a topic has no lag, and yet gets no records.
 func feeds(c *incident.Case, target diagnose.Target, diagnosis *diagnose.Diagnosis) bool {
 	if c.Subject.Kind == incident.SubjectConnector {
-		affected := c.Spell.Cause.Blast
+		affected := c.Episode.Cause.Blast
 		return slices.Contains(affected.Groups, target.Group) || slices.Contains(affected.Topics, target.Topic)
 	}
 

@@ -26,7 +26,7 @@ func (w *Writer) Reply(state incident.State, reply incident.Say) richtext.Messag
 
 	switch reply.Line {
 	case incident.LineVerdict:
-		return dropEvidenceAndButtons(wording.Root(w.View(state)))
+		return dropEvidenceAndButtons(wording.Card(w.View(state)))
 	case incident.LineChanged, incident.LineWorse:
 		state = state.Narrow(reply.Case)
 		return wording.ChangeReply(w.View(state), *reply.Was, *state.Diagnosis())

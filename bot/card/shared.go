@@ -10,16 +10,16 @@ import (
 )
 
 // fillGroups adds the groups that stopped together. If only one of them is left, the card is that group's own.
-func fillGroups(course *wording.Course, state incident.State) {
+func fillGroups(history *wording.History, state incident.State) {
 	lead := state.Lead()
 	stopped := listSharing(state)
 
 	for _, link := range state.Links {
 		switch link.Kind {
 		case incident.LinkStopped:
-			course.Company.Stopped = append(course.Company.Stopped, link.Subject.Name)
+			history.ConcurrentEvents.Stopped = append(history.ConcurrentEvents.Stopped, link.Subject.Name)
 		case incident.LinkSlowed:
-			course.Company.Slowed = append(course.Company.Slowed, link.Subject.Name)
+			history.ConcurrentEvents.Slowed = append(history.ConcurrentEvents.Slowed, link.Subject.Name)
 		case incident.LinkCause:
 		}
 	}
@@ -27,7 +27,7 @@ func fillGroups(course *wording.Course, state incident.State) {
 	var remaining []*incident.Case
 	for _, c := range stopped {
 		if state.HasReleased(c.Subject) {
-			course.Company.Recovered = append(course.Company.Recovered, c.Subject.Name)
+			history.ConcurrentEvents.Recovered = append(history.ConcurrentEvents.Recovered, c.Subject.Name)
 		} else {
 			remaining = append(remaining, c)
 		}
@@ -35,15 +35,15 @@ func fillGroups(course *wording.Course, state incident.State) {
 
 	if len(remaining) < 2 {
 		if len(state.Cases) > 1 && lead.IsInTrouble() {
-			course.Past.OwnSince = lead.Spell.Began
+			history.Past.OwnSince = lead.Episode.Began
 		}
 		return
 	}
 
 	for _, c := range remaining {
-		course.Groups = append(course.Groups, describeStoppedGroup(c, lead))
+		history.Groups = append(history.Groups, describeStoppedGroup(c, lead))
 	}
-	course.Shared = describeShared(remaining)
+	history.Shared = describeShared(remaining)
 }
 
 // listSharing returns the groups of a common outage, and nil unless the card is about at least two.
@@ -59,20 +59,20 @@ func listSharing(state incident.State) []*incident.Case {
 
 // describeStoppedGroup returns one group of a shared card.
 func describeStoppedGroup(c, lead *incident.Case) wording.StoppedGroup {
-	isWell := c.Spell.IsWell()
+	isWell := c.Episode.IsWell()
 	cause := c.Cause()
 
 	return wording.StoppedGroup{
 		Name:            c.Subject.Name,
-		Since:           c.Spell.Stopped,
+		Since:           c.Episode.Stopped,
 		Well:            isWell,
 		Urgent:          c.IsOutage(),
 		Unsettled:       !isWell && !c.Last.HasStopped(),
 		Class:           cause.Class,
-		Trigger:         c.Spell.Losses.Trigger,
+		Trigger:         c.Episode.Losses.Trigger,
 		FollowUp:        cause.Family == diagnose.FamilyEvictionTrigger && !c.IsOutage(),
 		Reader:          c.Last.Traits.Reader,
-		Together:        cause.Class == diagnose.SlowBatch && c.Last.Traits.Members > 1 && !c.Spell.Stop.IsPartial,
+		Together:        cause.Class == diagnose.SlowBatch && c.Last.Traits.Members > 1 && !c.Episode.Stop.IsPartial,
 		AfterLikeChange: c.Last.After != 0 && c.Last.After == lead.Last.After,
 	}
 }
@@ -102,7 +102,7 @@ func findShared(groups []*incident.Case, listValues func(incident.Traits) []stri
 // describeHealth says how one group of a card is doing. A group that reads again gets a sentence of its own,
 // because its headline still tells of its trouble.
 func describeHealth(c *incident.Case) string {
-	if resumed := c.Spell.Stop.Resumed; c.Spell.IsWell() && !c.Last.Retired && !resumed.IsZero() {
+	if resumed := c.Episode.Stop.Resumed; c.Episode.IsWell() && !c.Last.Retired && !resumed.IsZero() {
 		return "Group " + c.Subject.Name + " was reading again by " + say.Clock(resumed)
 	}
 	return c.Cause().Headline

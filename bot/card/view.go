@@ -39,11 +39,11 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 		Latest:    lead.Latest,
 		Trouble:   state.Check.Failure,
 		Urgency:   lead.Cause().Urgency,
-		Course:    describeCourse(state),
+		History:   describeHistory(state),
 
-		LastLook: state.Check.Last,
-		Watched:  state.Check.IsRunning || !state.Check.Next.IsZero(),
-		CheckBy:  state.CheckBy(),
+		LastCheck: state.Check.Last,
+		Watched:   state.Check.IsRunning || !state.Check.Next.IsZero(),
+		CheckBy:   state.CheckBy(),
 
 		Alerts:     listAlertLines(state),
 		FirstAlert: nameFirstAlert(state),
@@ -86,7 +86,7 @@ func View(state incident.State, words *playbooks.Set, now time.Time) wording.Vie
 	}
 
 	if state.IsList() { // it tells of no single case
-		view.Latest, view.Course = nil, wording.Course{Closure: view.Course.Closure}
+		view.Latest, view.History = nil, wording.History{Closure: view.History.Closure}
 		return view
 	}
 
@@ -125,7 +125,7 @@ func nameFirstAlert(state incident.State) string {
 func findAwaitedStep(state incident.State) (id string, found bool) {
 	lead := state.Lead()
 	for _, done := range slices.Backward(state.Done) {
-		if done.Pending() && (lead.Advised() == lead.Spell.Cause || done.Class == lead.Advised().Primary().Class) {
+		if done.Pending() && (lead.Advised() == lead.Episode.Cause || done.Class == lead.Advised().Primary().Class) {
 			return done.Step, true
 		}
 	}

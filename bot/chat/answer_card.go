@@ -24,7 +24,7 @@ func measuresOnly(state incident.State, target diagnose.Target) bool {
 	}
 
 	// The incident's own diagnosis doesn't recall a consumer that was lost before its window.
-	if !state.Lead().Spell.Losses.Missing.At.IsZero() {
+	if !state.Lead().Episode.Losses.Missing.At.IsZero() {
 		return false
 	}
 
@@ -49,7 +49,7 @@ func (b *batch) listJustEnded(ask worker.Ask) (ended []wording.OpenIncident) {
 		}
 
 		hasRecovered := state.Closure() == nil && state.IsTroubled() && !state.IsInTrouble()
-		if hasRecovered && b.Now.Sub(cmp.Or(state.Ended, state.Lead().Spell.Ended)) <= time.Hour {
+		if hasRecovered && b.Now.Sub(cmp.Or(state.Ended, state.Lead().Episode.Ended)) <= time.Hour {
 			listed := wording.NewOpenIncident(b.chat.Cards.View(state))
 			listed.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
 			ended = append(ended, listed)

@@ -141,7 +141,7 @@ func (b *batch) answerView(ask worker.Ask) wording.View {
 		}
 	}
 
-	view := wording.View{Target: target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble, LastLook: b.Now, AnswerID: ask.ID}
+	view := wording.View{Target: target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble, LastCheck: b.Now, AnswerID: ask.ID}
 	logLeads := logHasHeadline(ask)
 	if logLeads {
 		view.Diagnosis = ask.Logged

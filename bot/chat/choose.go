@@ -81,7 +81,7 @@ func addChoices(ask worker.Ask, message richtext.Message) richtext.Message {
 	return message
 }
 
-// answerAtOnce answers what needs no look at a cluster: log lines that name nothing in it, and
+// answerAtOnce answers what needs no reading of a cluster: log lines that name nothing in it, and
 // words that fit several names.
 func (b *batch) answerAtOnce(cmd typed) string {
 	ask := b.newAsk(cmd)

@@ -116,7 +116,7 @@ func (b *batch) takeLog(state incident.State, text diagnose.LogText, by person, 
 	}
 
 	request := diagnose.Request{Target: target, Scan: target.Group == "" && state.Lead().Origin().Kind == incident.KindMembership}
-	if lost := state.Lead().Spell.Losses.Last; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
+	if lost := state.Lead().Episode.Losses.Last; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
 		request.Window = min(b.Now.Sub(lost)+lossMargin, logReach)
 	}
 

@@ -222,7 +222,7 @@ func (b *batch) describePastIncident(ctx context.Context, summary history.Summar
 
 // describeRepeats says how often an incident's own trouble has come. It is empty the first time.
 func describeRepeats(state incident.State) string {
-	if count := eviction.DescribeCount(state.Lead().Spell.Losses.Evictions); count != "" {
+	if count := eviction.DescribeCount(state.Lead().Episode.Losses.Evictions); count != "" {
 		return richtext.Clean(count, card.MaxLine)
 	}
 

@@ -71,7 +71,7 @@ func (b *batch) proposeWaitAnswer(state incident.State, answer ledger.WaitAnswer
 		} else {
 			wanted.More = append(wanted.More, ref)
 		}
-		wanted.Waits = append(wanted.Waits, c.Spell.Stop.Seen)
+		wanted.Waits = append(wanted.Waits, c.Episode.Stop.Seen)
 	}
 	return wanted
 }

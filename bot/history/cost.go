@@ -15,7 +15,7 @@ import (
 const NotKnown = "not known"
 
 // Cost is what became of records, each in a sentence, or [NotKnown]. Nothing is worked
-// out that no look has seen or no rule has said.
+// out that no check has seen or no rule has said.
 type Cost struct{ Late, Twice, Lost string }
 
 // Cost reads it from the kept checks: records that waited from all, the rest from what the
@@ -61,11 +61,11 @@ func (r Record) late() string {
 
 	// The incident has seen every check, and is what its card goes by. Those of earlier releases have only their evidence.
 	peak := cmp.Or(r.Incident.PeakLag(), most)
-	longest := max(time.Duration(oldest)*time.Second, r.Incident.Lead().Spell.Worst.Wait)
+	longest := max(time.Duration(oldest)*time.Second, r.Incident.Lead().Episode.Worst.Wait)
 	records := say.Plural(peak, "record", "records")
 
 	// The peaks of earlier occurrences aren't kept.
-	mayMissPeak := r.Incident.Occurrence > 1 || r.Incident.Lead().Spell.Worst.HasGap
+	mayMissPeak := r.Incident.Occurrence > 1 || r.Incident.Lead().Episode.Worst.HasGap
 
 	switch {
 	case mayMissPeak && max(peak, most) > 0:

@@ -22,7 +22,7 @@ type Occurrence struct {
 
 // ListTroubledGroups names the groups that have had trouble in an incident's present occurrence.
 func ListTroubledGroups(st incident.State) (names []string) {
-	for _, c := range st.ListCases(func(c *incident.Case) bool { return c.Subject.IsGroup() && !c.Spell.Troubled.Before(st.Since) }) {
+	for _, c := range st.ListCases(func(c *incident.Case) bool { return c.Subject.IsGroup() && !c.Episode.Troubled.Before(st.Since) }) {
 		names = append(names, c.Subject.Name)
 	}
 

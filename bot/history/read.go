@@ -301,7 +301,7 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	}
 
 	out.setCause(st)
-	if plan := st.Lead().Spell.Plan; plan != nil {
+	if plan := st.Lead().Episode.Plan; plan != nil {
 		out.PlannedBy = plan.By
 		out.Headline = say.Upper(NamePlan(*plan)) + " on " + out.Subject
 	}

@@ -121,7 +121,7 @@ func words(e incident.Entry, before *incident.Verdict) string {
 		return alert(e) + " ended."
 	case incident.VerdictGiven:
 		return verdict(*e.Verdict, before)
-	case incident.LookMissed:
+	case incident.CheckFailed:
 		return "No diagnosis: " + say.Sentence(e.Text)
 	case incident.StepTaken:
 		if e.Step.Question != "" {

@@ -73,7 +73,7 @@ func (a *api) serveDiagnosis(w http.ResponseWriter, r *http.Request) (any, error
 	return a.server.Config().Playbooks.ReportAnswer(wording.View{
 		Target:        request.Target,
 		Diagnosis:     &diagnosis,
-		LastLook:      a.server.Now(),
+		LastCheck:     a.server.Now(),
 		OpenIncidents: a.server.Chat.ListOpenIncidents(r.Context(), incidents, request.Target, &diagnosis),
 	}), nil
 }

@@ -12,13 +12,13 @@ import (
 // One check of brokers finds all that is wrong with them. Each fault is a case, which takes its own findings from
 // that check and leaves the others.
 
-// Brokers is what a spell remembers of brokers.
+// Brokers is what an episode remembers of brokers.
 type Brokers struct {
 	// Affected are the brokers that have had the fault, or else the cluster.
 	Affected []Subject `json:"affected,omitempty"`
 	// Restarted are the ids of the brokers that are back from a restart. A check sees only recent restarts.
 	Restarted []int32 `json:"restarted,omitempty"`
-	// Slots has the size of each broker's fetch session cache, in a spell of full caches.
+	// Slots has the size of each broker's fetch session cache, in an episode of full caches.
 	Slots []CacheSlots `json:"slots,omitempty"`
 	// CutOff is the last check that found an urgent outage which cuts clients off.
 	CutOff time.Time `json:"cut_off,omitzero"`
@@ -59,7 +59,7 @@ func (c *Case) readBrokers(diagnosis diagnose.Diagnosis, traits Traits) (Reading
 	isPresent := own >= 0 && needsAction(diagnosis.Primary())
 
 	switch {
-	case !c.Spell.IsTroubled(), r.State == "", r.Retired:
+	case !c.Episode.IsTroubled(), r.State == "", r.Retired:
 	case c.Fault == FaultCache && c.IsOpen() && c.awaitsBrokerOfCache(diagnosis, traits, isPresent):
 		r.markPending()
 	case isPresent:
@@ -95,11 +95,11 @@ func (c *Case) holds(finding diagnose.Finding, leads bool) bool {
 	switch {
 	case c.IsWaiting() && c.Due.IsZero():
 		return leads
-	case c.IsWaiting(), hasItsFault && c.Spell.IsTroubled():
+	case c.IsWaiting(), hasItsFault && c.Episode.IsTroubled():
 		return hasItsFault && needsAction(finding)
 	case !cause.Class.Decides():
-		return leads && (!c.Spell.IsTroubled() || !subjectOf(finding).IsGroup())
-	case !c.Spell.IsTroubled() && isRestart(cause) && (isRestart(finding) || faultOf(finding) == FaultOutage):
+		return leads && (!c.Episode.IsTroubled() || !subjectOf(finding).IsGroup())
+	case !c.Episode.IsTroubled() && isRestart(cause) && (isRestart(finding) || faultOf(finding) == FaultOutage):
 		return true // it is the next broker's turn, or the restart has gone wrong
 	}
 
@@ -160,7 +160,7 @@ func isUnseen(cause diagnose.Finding, diagnosis diagnose.Diagnosis, traits Trait
 // RollingRestart returns how many brokers are back from a restart, and how many there are. ok is false unless the case
 // shows a restart that has reached a second broker.
 func (c *Case) RollingRestart() (back, all int, ok bool) {
-	back = len(c.Spell.Brokers.Restarted)
+	back = len(c.Episode.Brokers.Restarted)
 	return back, c.Last.Traits.Brokers, isRestart(c.Cause()) && back+len(c.Last.Traits.Offline) > 1
 }
 
@@ -196,10 +196,10 @@ func (m *move) noteFaults(finder Case, result Result, around Surroundings) {
 			return c.Fault == key.Fault && (c.IsWaiting() || c.IsOpen())
 		})
 		isEarlier := around.HasEarlierFault && finding.Urgency == diagnose.Today
-		isOnlyBlindness := finding.Class == diagnose.KafkaUnreachable && finder.Spell.IsTroubled()
+		isOnlyBlindness := finding.Class == diagnose.KafkaUnreachable && finder.Episode.IsTroubled()
 
 		blamesBrokers := finder.IsHeldUp() || (finder.Subject.IsGroup() && i == 0 && isOutageOfBrokers(finding))
-		isWhatAlertMeans := blamesBrokers && !finder.Spell.IsTroubled() && !around.BrokersHaveOtherOwner
+		isWhatAlertMeans := blamesBrokers && !finder.Episode.IsTroubled() && !around.BrokersHaveOtherOwner
 
 		switch {
 		case key.Fault == "", isKnown, isEarlier, isOnlyBlindness, !needsAction(finding), !finding.Class.Decides():

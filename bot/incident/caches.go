@@ -100,19 +100,19 @@ func (c *Case) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits, 
 	}
 
 	shown, found := c.Cause().Subject, diagnosis.Primary()
-	awaitsSlots := c.Spell.Fix.ChangesSetting() || slices.ContainsFunc(c.Spell.Brokers.Slots, CacheSlots.NeedsMore)
+	awaitsSlots := c.Episode.Fix.ChangesSetting() || slices.ContainsFunc(c.Episode.Brokers.Slots, CacheSlots.NeedsMore)
 	return found.Subject != shown && (slices.Contains(idle, shown) || (found.IsEnding() && awaitsSlots))
 }
 
-// mayBeEmptiedByRestart reports whether a broker has restarted during a spell of full caches. That empties its cache
+// mayBeEmptiedByRestart reports whether a broker has restarted during an episode of full caches. That empties its cache
 // and its counters, and so looks like a fix.
-func (s *Spell) mayBeEmptiedByRestart(r *Reading) bool {
+func (s *Episode) mayBeEmptiedByRestart(r *Reading) bool {
 	return s.Cause.Primary().Class.Is(diagnose.FullCache) && r.Traits.LastStart.After(s.Began)
 }
 
 // IsRefillingCache reports whether the case's cache may look better only because a restart has emptied it.
 func (c *Case) IsRefillingCache() bool {
-	return c.IsInTrouble() && c.Spell.mayBeEmptiedByRestart(&c.Last) && !c.Spell.Fix.ChangesSetting()
+	return c.IsInTrouble() && c.Episode.mayBeEmptiedByRestart(&c.Last) && !c.Episode.Fix.ChangesSetting()
 }
 
 // ListCaches returns the most urgent finding about each broker's fetch session cache or restart. The card of a case
@@ -124,7 +124,7 @@ func (c *Case) ListCaches() (caches []diagnose.Finding) {
 
 	diagnosis := c.LatestDiagnosis()
 	if !c.IsOpen() {
-		diagnosis = c.Spell.Cause
+		diagnosis = c.Episode.Cause
 	}
 
 	for _, finding := range diagnosis.Findings {

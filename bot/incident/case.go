@@ -22,15 +22,15 @@ type Case struct {
 	Report *Alert    `json:"report,omitempty"`
 	Due    time.Time `json:"due,omitzero"`
 
-	// Last is the latest reading that measured something, and Latest its diagnosis unless that is the spell's Cause.
+	// Last is the latest reading that measured something, and Latest its diagnosis unless that is the episode's Cause.
 	// Blind says why a later check measured nothing.
 	Last   Reading             `json:"last,omitzero"`
 	Latest *diagnose.Diagnosis `json:"latest,omitempty"`
 	Blind  Blindness           `json:"blind,omitempty"`
 
-	// Spell is the present trouble, or the last. Times counts how often that trouble has come, and Recovered is when
+	// Episode is the present trouble, or the last. Times counts how often that trouble has come, and Recovered is when
 	// the subject last recovered before it.
-	Spell     Spell     `json:"spell,omitzero"`
+	Episode   Episode   `json:"spell,omitzero"`
 	Times     int       `json:"times,omitempty"`
 	Recovered time.Time `json:"recovered,omitzero"`
 	// Verdicts has the first verdict of the case and the newest ones, oldest first.
@@ -57,21 +57,21 @@ const (
 )
 
 // IsWaiting reports whether the case has had no verdict yet.
-func (c *Case) IsWaiting() bool { return c.Spell.Cause == nil }
+func (c *Case) IsWaiting() bool { return c.Episode.Cause == nil }
 
 // IsOpen reports whether the case has had a verdict, and its trouble isn't over.
 func (c *Case) IsOpen() bool {
-	return !c.IsWaiting() && (c.Spell.Ended.IsZero() || c.Spell.IsBetweenFlaps())
+	return !c.IsWaiting() && (c.Episode.Ended.IsZero() || c.Episode.IsBetweenFlaps())
 }
 
 // IsInTrouble reports whether checks have measured trouble, and no recovery yet. An alert alone doesn't make it true.
-func (c *Case) IsInTrouble() bool { return c.IsOpen() && c.Spell.IsTroubled() }
+func (c *Case) IsInTrouble() bool { return c.IsOpen() && c.Episode.IsTroubled() }
 
 // IsHeldUp reports whether an outage of brokers hides how the group is doing.
 func (c *Case) IsHeldUp() bool { return c.Blind == BlindBrokers || c.Blind == BlindReconnecting }
 
 // IsOutage reports whether the subject is Act now.
-func (c *Case) IsOutage() bool { return c.IsOpen() && c.Spell.Level >= Outage }
+func (c *Case) IsOutage() bool { return c.IsOpen() && c.Episode.Level >= Outage }
 
 // Cause returns the finding that the case's card shows, at the card's urgency. It is zero before the first verdict.
 func (c *Case) Cause() diagnose.Finding {
@@ -79,30 +79,30 @@ func (c *Case) Cause() diagnose.Finding {
 		return diagnose.Finding{}
 	}
 
-	finding := c.Spell.Cause.Primary()
-	if c.Spell.IsTroubled() {
+	finding := c.Episode.Cause.Primary()
+	if c.Episode.IsTroubled() {
 		// Trouble that looks better isn't over yet, and is no more urgent than it was.
-		finding.Urgency = cmp.Or(c.Spell.Level, min(c.Spell.Worst.Level, Trouble)).Urgency()
+		finding.Urgency = cmp.Or(c.Episode.Level, min(c.Episode.Worst.Level, Trouble)).Urgency()
 	}
 	return finding
 }
 
 // LatestDiagnosis returns the newest diagnosis that measured something, and nil before the first verdict.
-func (c *Case) LatestDiagnosis() *diagnose.Diagnosis { return cmp.Or(c.Latest, c.Spell.Cause) }
+func (c *Case) LatestDiagnosis() *diagnose.Diagnosis { return cmp.Or(c.Latest, c.Episode.Cause) }
 
 // IsCurrent reports whether all that the cause's finding says holds now. Otherwise the finding words the past, and the
 // last reading words the present.
 func (c *Case) IsCurrent() bool {
-	spell := &c.Spell
+	episode := &c.Episode
 	switch {
-	case !spell.IsTroubled():
+	case !episode.IsTroubled():
 		return true
 	case c.Latest != nil, c.Blind != "":
 		return false
 	case c.Last.Class != c.Cause().Class && c.Cause().Class.Is(diagnose.TellsLosses):
 		return false
 	}
-	return c.Last.State == diagnose.Unhealthy || spell.Stopped.IsZero() || spell.IsBetweenFlaps()
+	return c.Last.State == diagnose.Unhealthy || episode.Stopped.IsZero() || episode.IsBetweenFlaps()
 }
 
 // Origin returns the alert or the report by which the case is routed. It is zero for a fault that a check came across.
@@ -144,29 +144,29 @@ func (c *Case) follow(result Result, around Surroundings, now time.Time) (rechec
 	blind := c.findBlindness(&r, around)
 	c.answerAlerts(&diagnosis, now)
 
-	if c.Subject.IsGroup() && r.State == diagnose.Healthy && !c.Spell.IsTroubled() && isOutageOfBrokers(diagnosis.Primary()) {
+	if c.Subject.IsGroup() && r.State == diagnose.Healthy && !c.Episode.IsTroubled() && isOutageOfBrokers(diagnosis.Primary()) {
 		diagnosis = withNoProblem(diagnosis, c.Subject)
 	}
 
 	showsTrouble := blind == "" && c.showsTrouble(&r)
-	if showsTrouble && c.Spell.IsTroubled() && !c.Spell.Ended.IsZero() && c.takesBack(diagnosis.Primary(), around, now) {
-		c.beginSpell(now)
+	if showsTrouble && c.Episode.IsTroubled() && !c.Episode.Ended.IsZero() && c.takesBack(diagnosis.Primary(), around, now) {
+		c.beginEpisode(now)
 	}
 
-	if c.Blind != "" && blind == "" && !c.Spell.IsTroubled() && c.Cause().Class.Is(diagnose.CutsOffClients) { // people have only heard of the brokers
-		c.Spell.Told = Calm
+	if c.Blind != "" && blind == "" && !c.Episode.IsTroubled() && c.Cause().Class.Is(diagnose.CutsOffClients) { // people have only heard of the brokers
+		c.Episode.Told = Calm
 	}
 
-	shown := c.Spell.Cause
-	switch spell := &c.Spell; {
-	case !spell.IsTroubled() && showsTrouble:
+	shown := c.Episode.Cause
+	switch episode := &c.Episode; {
+	case !episode.IsTroubled() && showsTrouble:
 		c.beginTrouble(&r, &diagnosis, now)
-	case !spell.IsTroubled():
+	case !episode.IsTroubled():
 		c.followAlert(&r, &diagnosis, blind, around, now)
 	case blind != "":
 		c.loseSight(blind)
 		return 0
-	case spell.Ended.IsZero():
+	case episode.Ended.IsZero():
 		if recheck = c.followTrouble(&r, &diagnosis, now); recheck > 0 {
 			return recheck
 		}
@@ -175,11 +175,11 @@ func (c *Case) follow(result Result, around Surroundings, now time.Time) (rechec
 	}
 
 	c.Blind, c.Last, c.Latest = blind, r, nil
-	if isKept := c.Spell.Cause == shown; isKept {
+	if isKept := c.Episode.Cause == shown; isKept {
 		c.Latest = &diagnosis
 	}
 
-	// These lists are too large to store, and the spell has kept what later checks compare.
+	// These lists are too large to store, and the episode has kept what later checks compare.
 	c.Last.Traits.Offsets, c.Last.Traits.Resting, c.Last.Traits.Joins = nil, nil, nil
 	return 0
 }
@@ -200,29 +200,29 @@ func (c *Case) read(result Result, now time.Time) (Reading, diagnose.Diagnosis) 
 }
 
 // readGroup corrects a group's reading for what only looks like trouble: the restart that is to fix it, the pause of a
-// job, and a loop whose last eviction the spell has seen.
+// job, and a loop whose last eviction the episode has seen.
 func (c *Case) readGroup(diagnosis diagnose.Diagnosis, traits Traits, now time.Time) (Reading, diagnose.Diagnosis) {
-	spell := &c.Spell
+	episode := &c.Episode
 	diagnosis = leaveOutOfflineBroker(diagnosis, c.Subject, traits)
 	r := Read(diagnosis, c.Subject, traits)
 	r.At = now
 
-	wasOnlyEmpty := spell.Stop.Class == diagnose.GroupWithoutMembers && spell.Losses.Trigger == ""
+	wasOnlyEmpty := episode.Stop.Class == diagnose.GroupWithoutMembers && episode.Losses.Trigger == ""
 	wasReported := c.Report != nil || slices.ContainsFunc(c.Alerts, Alert.IsOwn)
 	if c.FindMute(MuteJob) != nil || (wasOnlyEmpty && !wasReported) {
 		r.Traits.Excused = r.Traits.Excused || r.Sign.Kind == diagnose.SignBetweenRuns
 	}
 
 	// As old evictions leave the evidence, a loop's period seems longer, as if another were still due.
-	if !spell.Ended.IsZero() && r.isLooping() && r.Sign.Kind == "" && !c.isNewEviction(r.Evicted) {
+	if !episode.Ended.IsZero() && r.isLooping() && r.Sign.Kind == "" && !c.isNewEviction(r.Evicted) {
 		r.State, r.Period = diagnose.Healthy, 0
 	}
 
 	showsOnlyRestart := c.isRemedy(&r) && r.State == diagnose.Unhealthy && r.Sign.State != diagnose.Unhealthy && !r.isLooping()
 	switch {
-	case showsOnlyRestart && r.Sign.State == diagnose.HealthUnknown, spell.stallsRepeatedly(&r) && r.AtRest:
+	case showsOnlyRestart && r.Sign.State == diagnose.HealthUnknown, episode.stallsRepeatedly(&r) && r.AtRest:
 		r.markPending()
-	case showsOnlyRestart, spell.stallsRepeatedly(&r):
+	case showsOnlyRestart, episode.stallsRepeatedly(&r):
 		r.State = diagnose.Healthy
 	}
 	return r, diagnosis
@@ -231,8 +231,8 @@ func (c *Case) readGroup(diagnosis diagnose.Diagnosis, traits Traits, now time.T
 // isRemedy reports whether a reading's deploy is somebody's attempt to fix the group. A deploy that stops a group
 // which was reading is a cause instead.
 func (c *Case) isRemedy(r *Reading) bool {
-	beginsOutage := r.HasStopped() && !c.Spell.Stop.Holds()
-	return r.Class == diagnose.RollingDeploy && c.Spell.IsTroubled() && !beginsOutage
+	beginsOutage := r.HasStopped() && !c.Episode.Stop.Holds()
+	return r.Class == diagnose.RollingDeploy && c.Episode.IsTroubled() && !beginsOutage
 }
 
 func (c *Case) showsTrouble(r *Reading) bool {
@@ -242,7 +242,7 @@ func (c *Case) showsTrouble(r *Reading) bool {
 // takesBack reports whether trouble that a case finds after its recovery is its own. A group's trouble of another kind
 // gets another thread.
 func (c *Case) takesBack(finding diagnose.Finding, around Surroundings, now time.Time) bool {
-	if !c.Subject.IsGroup() || c.Spell.IsBetweenFlaps() || around.isLastResort {
+	if !c.Subject.IsGroup() || c.Episode.IsBetweenFlaps() || around.isLastResort {
 		return true
 	}
 	isMuted := c.hasLasting(MuteIgnored, now) || c.hasLasting(MuteSilence, now)
@@ -252,44 +252,44 @@ func (c *Case) takesBack(finding diagnose.Finding, around Surroundings, now time
 // isNewEviction is false for a member that left before the recovery, even if a diagnosis only now calls that an eviction.
 func (c *Case) isNewEviction(at time.Time) bool {
 	recovered := c.Recovered
-	if c.Spell.IsTroubled() {
-		recovered = timeline.Later(recovered, c.Spell.Ended)
+	if c.Episode.IsTroubled() {
+		recovered = timeline.Later(recovered, c.Episode.Ended)
 	}
-	return at.After(timeline.Later(c.Spell.Losses.Last, recovered.Add(-time.Minute)).Add(sameEviction))
+	return at.After(timeline.Later(c.Episode.Losses.Last, recovered.Add(-time.Minute)).Add(sameEviction))
 }
 
-// beginSpell begins the next spell. What people know of the trouble is kept only while it flaps.
-func (c *Case) beginSpell(now time.Time) {
-	previous := c.Spell
-	c.Spell = Spell{Flaps: c.sumUpFlaps(now), Losses: Losses{Last: previous.Losses.Last}}
+// beginEpisode begins the next episode. What people know of the trouble is kept only while it flaps.
+func (c *Case) beginEpisode(now time.Time) {
+	previous := c.Episode
+	c.Episode = Episode{Flaps: c.sumUpFlaps(now), Losses: Losses{Last: previous.Losses.Last}}
 	c.Recovered = previous.Ended
 	c.Times++
 
 	if wasNeverOver := previous.IsTroubled() && now.Sub(previous.Ended) <= alertLeadsBy; wasNeverOver {
-		c.Spell.Began = previous.Began
+		c.Episode.Began = previous.Began
 	}
 	if previous.Flaps.IsFlapping() {
-		c.Spell.Told = previous.Told
+		c.Episode.Told = previous.Told
 	}
 
 	c.Mutes = without(c.Mutes, func(mute Mute) bool {
-		return muteRules[mute.Kind].endsWithSpell || (mute.Kind == MuteAck && now.Sub(previous.Ended) >= ackOutlasts)
+		return muteRules[mute.Kind].endsWithEpisode || (mute.Kind == MuteAck && now.Sub(previous.Ended) >= ackOutlasts)
 	})
 }
 
-// beginTrouble takes the first reading of a spell that measures trouble.
+// beginTrouble takes the first reading of an episode that measures trouble.
 func (c *Case) beginTrouble(r *Reading, diagnosis *diagnose.Diagnosis, now time.Time) {
-	spell := &c.Spell
-	spell.Began = c.dateTrouble(r, diagnosis)
-	spell.Troubled, spell.Ended, spell.WellSince = now, time.Time{}, time.Time{}
+	episode := &c.Episode
+	episode.Began = c.dateTrouble(r, diagnosis)
+	episode.Troubled, episode.Ended, episode.WellSince = now, time.Time{}, time.Time{}
 	c.name(diagnosis, now)
 
-	spell.followStop(r)
-	spell.Losses.follow(r, &Reading{})
-	spell.Brokers.follow(r, diagnosis)
-	spell.followLevel(r, &c.Last)
-	spell.followHealth(r, &c.Last)
-	spell.Changed = now
+	episode.followStop(r)
+	episode.Losses.follow(r, &Reading{})
+	episode.Brokers.follow(r, diagnosis)
+	episode.followLevel(r, &c.Last)
+	episode.followHealth(r, &c.Last)
+	episode.Changed = now
 	c.reviewFlapping(now)
 }
 
@@ -298,7 +298,7 @@ const alertLeadsBy = 2 * time.Minute
 
 // dateTrouble returns when the trouble of a reading began: by its evidence, or by its alert if that is earlier.
 func (c *Case) dateTrouble(r *Reading, diagnosis *diagnose.Diagnosis) time.Time {
-	began := c.leaveOutStrayAlert(cmp.Or(c.Spell.Began, c.dateAlerts(r.At)), r)
+	began := c.leaveOutStrayAlert(cmp.Or(c.Episode.Began, c.dateAlerts(r.At)), r)
 
 	var onset time.Time
 	switch {
@@ -313,7 +313,7 @@ func (c *Case) dateTrouble(r *Reading, diagnosis *diagnose.Diagnosis) time.Time 
 // leaveOutStrayAlert moves a beginning up to what a reading shows, if the last check found the group healthy long after it. The alert
 // that fired then had another reason.
 func (c *Case) leaveOutStrayAlert(began time.Time, r *Reading) time.Time {
-	if c.Spell.IsWell() && c.Last.At.Sub(began) >= alertLeadsBy {
+	if c.Episode.IsWell() && c.Last.At.Sub(began) >= alertLeadsBy {
 		return timeline.Later(c.Last.At, cmp.Or(r.Onset, r.Sign.Since))
 	}
 	return began
@@ -332,17 +332,17 @@ func (c *Case) dateAlerts(now time.Time) time.Time {
 
 // followAlert takes a reading of a subject in which no check has measured trouble.
 func (c *Case) followAlert(r *Reading, diagnosis *diagnose.Diagnosis, blind Blindness, around Surroundings, now time.Time) {
-	spell := &c.Spell
+	episode := &c.Episode
 	cause, finding := c.Cause(), diagnosis.Primary()
 	hasCause := !c.IsWaiting() && cause.Class.Decides()
-	spell.Began = cmp.Or(spell.Began, c.dateAlerts(now))
+	episode.Began = cmp.Or(episode.Began, c.dateAlerts(now))
 	if r.Pending && r.Sign.Kind != "" {
-		spell.Began = c.leaveOutStrayAlert(spell.Began, r)
+		episode.Began = c.leaveOutStrayAlert(episode.Began, r)
 	}
 	if r.mayHaveStopped() && r.Sign.Since.After(c.Recovered) && blind == "" {
-		spell.Began = timeline.Earlier(spell.Began, r.Sign.Since)
+		episode.Began = timeline.Earlier(episode.Began, r.Sign.Since)
 	}
-	spell.Brokers.follow(r, diagnosis)
+	episode.Brokers.follow(r, diagnosis)
 
 	lacksEvidence := r.State == diagnose.HealthUnknown && (blind != "" || (!r.Pending && !r.Class.Decides()))
 	corrects := finding.Subject == cause.Subject && (finding.Class == cause.Class || cause.Confidence == diagnose.Provisional)
@@ -356,31 +356,31 @@ func (c *Case) followAlert(r *Reading, diagnosis *diagnose.Diagnosis, blind Blin
 	case hasCause && c.Last.Pending && r.State == diagnose.Healthy && r.standsStillSince(&c.Last):
 		r.markPending()
 	case hasCause && c.findsOnlyTheEnd(finding), wasHeldUp && finding.Urgency == diagnose.NothingToDo:
-		spell.Ended = cmp.Or(spell.Ended, now)
+		episode.Ended = cmp.Or(episode.Ended, now)
 	case hasCause && lacksEvidence && cause.Subject == c.Subject.String():
-	case spell.Ended.IsZero(), c.isAlerting(), isBrieflyAway(finding):
-		spell.Ended = time.Time{}
+	case episode.Ended.IsZero(), c.isAlerting(), isBrieflyAway(finding):
+		episode.Ended = time.Time{}
 		c.name(diagnosis, now)
 	case corrects:
 		c.name(diagnosis, now)
 	}
 
-	spell.Level, spell.WellSince = Calm, time.Time{}
+	episode.Level, episode.WellSince = Calm, time.Time{}
 
 	// An alert on a group that brokers hold up mentions its team, unless that team hears of the brokers anyway.
 	isNewsToTeam := len(c.Alerts) > 0 && (around.BrokersHaveOtherOwner || finding.Class == diagnose.KafkaUnreachable)
-	if spell.Ended.IsZero() && (blind == "" || blind == BlindSources || (finding.Class.Is(diagnose.CutsOffClients) && isNewsToTeam)) {
-		spell.Level = levelOfUrgency[c.Cause().Urgency]
+	if episode.Ended.IsZero() && (blind == "" || blind == BlindSources || (finding.Class.Is(diagnose.CutsOffClients) && isNewsToTeam)) {
+		episode.Level = levelOfUrgency[c.Cause().Urgency]
 	}
 	if r.State == diagnose.Healthy && r.Traits.Measured {
-		spell.WellSince = now
+		episode.WellSince = now
 	}
 }
 
 // followTrouble takes a reading of a subject that is in trouble.
 func (c *Case) followTrouble(r *Reading, diagnosis *diagnose.Diagnosis, now time.Time) (recheck time.Duration) {
 	before := &c.Last
-	next := c.Spell
+	next := c.Episode
 	next.followStop(r)
 	next.followBacklog(r, before)
 	next.Losses.follow(r, before)
@@ -390,7 +390,7 @@ func (c *Case) followTrouble(r *Reading, diagnosis *diagnose.Diagnosis, now time
 	}
 
 	// A loop's stalls and evictions take turns, and are all one outage.
-	last := c.Spell.Stop
+	last := c.Episode.Stop
 	stopsAnew := r.HasStopped() && !last.Resumed.IsZero() && (next.Level < Outage || r.Class.Decides())
 	if stopsAnew && !last.Class.IsSameCause(r.Class) && next.Losses.Gap == 0 {
 		next.Told = Calm
@@ -398,28 +398,28 @@ func (c *Case) followTrouble(r *Reading, diagnosis *diagnose.Diagnosis, now time
 	}
 
 	wasOutage, cause := next.Level >= Outage, c.Cause().Class
-	c.Spell = next
-	spell := &c.Spell
-	spell.Brokers.follow(r, diagnosis)
+	c.Episode = next
+	episode := &c.Episode
+	episode.Brokers.follow(r, diagnosis)
 
 	awaitsRival := c.followCause(r, diagnosis, now)
-	spell.followLevel(r, before)
-	spell.followHealth(r, before)
+	episode.followLevel(r, before)
+	episode.followHealth(r, before)
 
-	if !wasOutage && spell.Level >= Outage {
+	if !wasOutage && episode.Level >= Outage {
 		c.noteReturn(cause, r)
 	}
-	if wasOutage && spell.Level < Outage && r.isLooping() && !spell.Flaps.IsFlapping() {
-		spell.HasEased, spell.Told = true, Calm
+	if wasOutage && episode.Level < Outage && r.isLooping() && !episode.Flaps.IsFlapping() {
+		episode.HasEased, episode.Told = true, Calm
 	}
 
 	switch {
 	case awaitsRival:
 		return confirmWithin
-	case spell.IsWell() && spell.stallsRepeatedly(r):
+	case episode.IsWell() && episode.stallsRepeatedly(r):
 		c.pauseBetweenStalls(diagnosis, now)
-	case spell.hasRecovered(r, before):
-		c.endSpell(r, now)
+	case episode.hasRecovered(r, before):
+		c.endEpisode(r, now)
 	default:
 		c.reviewFlapping(now)
 	}
@@ -429,70 +429,70 @@ func (c *Case) followTrouble(r *Reading, diagnosis *diagnose.Diagnosis, now time
 // noteReturn makes an outage news if the group had been healthy for a while, and its card stayed open only to see whether
 // a loop would go on. An acknowledgement covers it as it would a relapse. cause is what the card showed until now.
 func (c *Case) noteReturn(cause diagnose.Class, r *Reading) {
-	spell := &c.Spell
-	healthyFor := cmp.Or(r.Sign.Since, r.At).Sub(spell.Improved)
+	episode := &c.Episode
+	healthyFor := cmp.Or(r.Sign.Since, r.At).Sub(episode.Improved)
 	needed := calmAfterEviction
 	if c.Closure() != nil { // a closed card promises to open again when its trouble returns
 		needed = shortestRecovery
 	}
-	if spell.Improved.IsZero() || healthyFor < needed || spell.Flaps.IsFlapping() {
+	if episode.Improved.IsZero() || healthyFor < needed || episode.Flaps.IsFlapping() {
 		return
 	}
 
-	spell.Told = Calm
-	c.Mutes = without(c.Mutes, func(mute Mute) bool { return muteRules[mute.Kind].endsWithSpell })
+	episode.Told = Calm
+	c.Mutes = without(c.Mutes, func(mute Mute) bool { return muteRules[mute.Kind].endsWithEpisode })
 
 	if healthyFor >= ackOutlasts || !cause.IsSameCause(c.Cause().Class) {
-		c.forgetTold(spell.Improved.Add(healthyFor))
+		c.forgetTold(episode.Improved.Add(healthyFor))
 	}
 }
 
-func (c *Case) endSpell(r *Reading, now time.Time) {
-	spell := &c.Spell
-	spell.Ended = now
+func (c *Case) endEpisode(r *Reading, now time.Time) {
+	episode := &c.Episode
+	episode.Ended = now
 
 	// From here on the card tells how the group was at its recovery.
 	members := r.Traits.Members
-	spell.Losses.Fewer = max(0, spell.Losses.Missing.MembersBefore-members)
+	episode.Losses.Fewer = max(0, episode.Losses.Missing.MembersBefore-members)
 	if members == 0 {
-		spell.Losses.Fewer = 0
+		episode.Losses.Fewer = 0
 	}
-	if members == 0 || members >= spell.Losses.HungWith {
-		spell.Losses.HungWith = 0
+	if members == 0 || members >= episode.Losses.HungWith {
+		episode.Losses.HungWith = 0
 	} else {
-		spell.Losses.Fewer = spell.Losses.HungWith - members
+		episode.Losses.Fewer = episode.Losses.HungWith - members
 	}
 
 	if r.Retired {
-		spell.Flaps = Flaps{}
+		episode.Flaps = Flaps{}
 	}
 }
 
-// followRecovery takes a reading without trouble after the spell's end. The past stays as it is: members that leave
+// followRecovery takes a reading without trouble after the episode's end. The past stays as it is: members that leave
 // now may belong to any deploy.
 func (c *Case) followRecovery(r *Reading, now time.Time) {
-	spell := &c.Spell
-	spell.Losses.followAnswer(r)
-	spell.Losses.Restarted = timeline.Later(spell.Losses.Restarted, r.Restarted)
+	episode := &c.Episode
+	episode.Losses.followAnswer(r)
+	episode.Losses.Restarted = timeline.Later(episode.Losses.Restarted, r.Restarted)
 
 	// A backlog that is worked off doesn't return to the card if the group falls behind later.
 	if c.Last.Sign.State != diagnose.Recovering && r.Sign.State == diagnose.Recovering {
 		r.Sign = diagnose.Sign{}
 	}
 
-	hasStayedAway := r.State == diagnose.Healthy && now.Sub(spell.WellSince) >= relapseWithin
-	if spell.IsBetweenFlaps() && (hasStayedAway || r.Retired) {
-		spell.Flaps, spell.Ended, spell.Level = Flaps{}, now, Calm
+	hasStayedAway := r.State == diagnose.Healthy && now.Sub(episode.WellSince) >= relapseWithin
+	if episode.IsBetweenFlaps() && (hasStayedAway || r.Retired) {
+		episode.Flaps, episode.Ended, episode.Level = Flaps{}, now, Calm
 	}
 }
 
-// loseSight keeps the spell's level and cause, but starts the count towards a recovery again.
+// loseSight keeps the episode's level and cause, but starts the count towards a recovery again.
 func (c *Case) loseSight(why Blindness) {
-	if !c.Spell.Ended.IsZero() {
+	if !c.Episode.Ended.IsZero() {
 		return
 	}
 
 	c.Blind = why
-	c.Spell.Worst.HasGap = c.Spell.Worst.HasGap || (!c.Spell.IsWell() && c.Last.Traits.Measured)
-	c.Spell.WellSince = time.Time{}
+	c.Episode.Worst.HasGap = c.Episode.Worst.HasGap || (!c.Episode.IsWell() && c.Last.Traits.Measured)
+	c.Episode.WellSince = time.Time{}
 }

@@ -27,7 +27,7 @@ func TestAnOutageIsPostedMentionedPagedAndResolved(t *testing.T) {
 func TestAReportThatNoCheckConfirmsPostsNothing(t *testing.T) {
 	r := newRig(t)
 	r.report(orders)
-	equal(t, "cards", len(listEffects[OpenRoot](r.threads...)), 0)
+	equal(t, "cards", len(listEffects[PostCard](r.threads...)), 0)
 	equal(t, "phase", r.threads[0].Phase, Closed)
 }
 
@@ -130,9 +130,9 @@ func TestThePastOfAnEvictionStays(t *testing.T) {
 			c := r.caseOf(orders)
 			equal(t, "cause", c.Cause().Class, diagnose.PollInterval)
 			equal(t, "confidence", c.Cause().Confidence, diagnose.Confirmed)
-			equal(t, "evictions", c.Spell.Losses.Evictions.Count, 3)
-			equal(t, "their cause", c.Spell.Losses.Evictions.Class, diagnose.PollInterval)
-			equal(t, "the last of them", c.Spell.Losses.Last, loop.evicted)
+			equal(t, "evictions", c.Episode.Losses.Evictions.Count, 3)
+			equal(t, "their cause", c.Episode.Losses.Evictions.Class, diagnose.PollInterval)
+			equal(t, "the last of them", c.Episode.Losses.Last, loop.evicted)
 		})
 	}
 }

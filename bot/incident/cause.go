@@ -19,21 +19,21 @@ const maxVerdicts = 50
 // followCause decides which cause a case in trouble shows after a reading. It reports whether the reading names a new
 // cause that has to wait for a second check.
 func (c *Case) followCause(r *Reading, diagnosis *diagnose.Diagnosis, now time.Time) (awaitsRival bool) {
-	spell := &c.Spell
-	cause, finding := spell.Cause.Primary(), diagnosis.Primary()
-	rival := spell.Rival
-	spell.Rival = Cause{}
+	episode := &c.Episode
+	cause, finding := episode.Cause.Primary(), diagnosis.Primary()
+	rival := episode.Rival
+	episode.Rival = Cause{}
 
 	replaces := r.State == diagnose.Unhealthy && (!c.isConsequence(finding, r) || c.isOutlastedBy(finding, r))
 	isOtherCause := c.Subject.IsGroup() && namesCause(cause) && !causeOf(cause).includes(causeOf(finding))
-	beginsOutage := r.level() >= Outage && spell.Level < Outage // its mention must name the right cause
+	beginsOutage := r.level() >= Outage && episode.Level < Outage // its mention must name the right cause
 
 	switch {
 	case c.followsAnswer(finding, r), c.isSymptomOf(finding, r):
 		c.name(diagnosis, now)
 	case c.knowsLess(finding):
 	case replaces && isOtherCause && !beginsOutage && rival != causeOf(finding):
-		spell.Rival = causeOf(finding)
+		episode.Rival = causeOf(finding)
 		return rival == Cause{}
 	case replaces:
 		c.name(diagnosis, now)
@@ -50,12 +50,12 @@ func (c *Case) followCause(r *Reading, diagnosis *diagnose.Diagnosis, now time.T
 // name puts a diagnosis on the card. The past stays: a finding that knows less of the same trouble changes nothing
 // that the card has said.
 func (c *Case) name(diagnosis *diagnose.Diagnosis, now time.Time) {
-	spell := &c.Spell
+	episode := &c.Episode
 	finding := diagnosis.Primary()
 	isNews := c.IsWaiting()
 
 	if !isNews {
-		cause := spell.Cause.Primary()
+		cause := episode.Cause.Primary()
 		isSame := causeOf(cause) == causeOf(finding)
 		if isSame && tellSameLoss(cause, finding) {
 			if countLosses(finding) < countLosses(cause) {
@@ -65,14 +65,14 @@ func (c *Case) name(diagnosis *diagnose.Diagnosis, now time.Time) {
 		}
 
 		hasOtherRates := cause.EarlierRates() != nil && finding.EarlierRates() != nil && cause.Headline != finding.Headline
-		spell.DetailsVary = isSame && (spell.DetailsVary || hasOtherRates || !slices.Equal(cause.Scope.Partitions, finding.Scope.Partitions))
+		episode.DetailsVary = isSame && (episode.DetailsVary || hasOtherRates || !slices.Equal(cause.Scope.Partitions, finding.Scope.Partitions))
 		isNews = !isSame || cause.Confidence != finding.Confidence || cause.Urgency != finding.Urgency
 	}
 
-	spell.Cause, spell.Opened = new(*diagnosis), cmp.Or(spell.Opened, now)
-	spell.Rates = cmp.Or(finding.EarlierRates(), spell.Rates)
+	episode.Cause, episode.Opened = new(*diagnosis), cmp.Or(episode.Opened, now)
+	episode.Rates = cmp.Or(finding.EarlierRates(), episode.Rates)
 	if finding.Class == diagnose.HotPartition { // it explains the lag better than the rates do
-		spell.Rates = nil
+		episode.Rates = nil
 	}
 
 	if isNews {
@@ -116,9 +116,9 @@ func (c *Case) knowsLess(finding diagnose.Finding) bool {
 	return isSameLoss && (hasLostCause || hasLostProof)
 }
 
-// ListNamed returns the verdicts of the present spell.
+// ListNamed returns the verdicts of the present episode.
 func (c *Case) ListNamed() []Verdict {
-	return without(c.Verdicts, func(v Verdict) bool { return v.At.Before(c.Spell.Opened) })
+	return without(c.Verdicts, func(v Verdict) bool { return v.At.Before(c.Episode.Opened) })
 }
 
 func (c *Case) lastVerdict() Verdict {
@@ -178,7 +178,7 @@ func (c *Case) isSymptomOf(finding diagnose.Finding, r *Reading) bool {
 	case cause.Class.Is(diagnose.Lags): // a consumer may also die beside lag, or be restarted for it
 		return isHang(finding.Class) && lost.After(c.findNamedAt())
 	case cause.Class.Is(diagnose.Symptom | diagnose.Hangs):
-		return !lost.Before(c.Spell.Stopped.Add(-togetherWithin)) && !c.isOldLoss(finding)
+		return !lost.Before(c.Episode.Stopped.Add(-togetherWithin)) && !c.isOldLoss(finding)
 	}
 	return false
 }
@@ -194,12 +194,12 @@ func (c *Case) isOldLoss(finding diagnose.Finding) bool {
 		return false
 	}
 
-	hasReturned := cause.Class == diagnose.ProcessGone && c.Spell.Losses.Missing.At.IsZero()
+	hasReturned := cause.Class == diagnose.ProcessGone && c.Episode.Losses.Missing.At.IsZero()
 	isProven := (isConfirmed(finding) || hasReturned) && !isConfirmed(cause)
 	if isProven && tellSameLoss(cause, finding) {
 		return false
 	}
-	return cmp.Or(finding.Dropout().At, c.Spell.Losses.Last).Before(c.findNamedAt())
+	return cmp.Or(finding.Dropout().At, c.Episode.Losses.Last).Before(c.findNamedAt())
 }
 
 // isOwnEviction reports whether a finding about a healthy group tells the card's eviction anew, as with the news that
@@ -212,7 +212,7 @@ func (c *Case) isOwnEviction(finding diagnose.Finding, r *Reading) bool {
 		return false
 	}
 
-	hasOnlyEvictions := c.Spell.Stopped.IsZero() && !cause.Class.Is(diagnose.Lags)
+	hasOnlyEvictions := c.Episode.Stopped.IsZero() && !cause.Class.Is(diagnose.Lags)
 	return hasOnlyEvictions || cause.Class == finding.Class || correctsGuess(cause, finding)
 }
 
@@ -236,7 +236,7 @@ func (c *Case) isConsequence(finding diagnose.Finding, r *Reading) bool {
 	case finding.Class.Decides() && c.beganAfterImprovement(r), changesHang(cause, finding, r):
 		return false
 	case finding.Class.Is(diagnose.Symptom):
-		followsStop := !c.Spell.Stopped.IsZero() && !areBoth(cause.Class, finding.Class, diagnose.Lags)
+		followsStop := !c.Episode.Stopped.IsZero() && !areBoth(cause.Class, finding.Class, diagnose.Lags)
 		return cause.Class.Empties() || followsStop || !finding.Class.Decides()
 	}
 
@@ -257,7 +257,7 @@ func changesHang(cause, finding diagnose.Finding, r *Reading) bool {
 func (c *Case) isNextStall(finding diagnose.Finding) bool {
 	cause := c.Cause()
 	endedStall := cause.Family == diagnose.FamilyEvictionTrigger && isHang(cause.Class)
-	return endedStall && finding.Class == diagnose.SlowBatch && !c.Spell.Losses.Restarted.After(cause.Dropout().At)
+	return endedStall && finding.Class == diagnose.SlowBatch && !c.Episode.Losses.Restarted.After(cause.Dropout().At)
 }
 
 // beganAfterImprovement reports whether the card's cause last showed, then a check found the group healthy, and only
@@ -273,7 +273,7 @@ func (c *Case) beganAfterImprovement(r *Reading) bool {
 
 	cause := c.Cause()
 	lastShowed := slices.MaxFunc([]time.Time{cause.Dropout().At, cause.At, c.findNamedAt()}, time.Time.Compare)
-	return c.Spell.Improved.After(lastShowed) && began.After(c.Spell.Improved)
+	return c.Episode.Improved.After(lastShowed) && began.After(c.Episode.Improved)
 }
 
 func isGuessedCrashLoop(cause diagnose.Finding) bool {
@@ -289,7 +289,7 @@ func correctsGuess(cause, finding diagnose.Finding) bool {
 func (c *Case) refutesGuess(finding diagnose.Finding) bool {
 	cause := c.Cause()
 	repeats := finding.Class.Is(diagnose.Recurs) && (finding.Dropout().Period > 0 || countLosses(finding) > 1)
-	outlivesGuess := isGuessedCrashLoop(cause) && repeats && finding.Dropout().At.After(c.Spell.Cause.At)
+	outlivesGuess := isGuessedCrashLoop(cause) && repeats && finding.Dropout().At.After(c.Episode.Cause.At)
 	return outlivesGuess || correctsGuess(cause, finding)
 }
 
@@ -301,11 +301,11 @@ func (c *Case) isOutlastedBy(finding diagnose.Finding, r *Reading) bool {
 
 // needsOtherSteps reports whether the steps for the card's cause no longer help against a finding that followed it.
 func (c *Case) needsOtherSteps(finding diagnose.Finding, r *Reading) bool {
-	spell := &c.Spell
+	episode := &c.Episode
 	cause := c.Cause()
 
 	haveDied := cause.Class == diagnose.CrashLoop || cause.Class.Is(diagnose.ProcessDied)
-	aliveFor := r.At.Sub(timeline.Later(cause.At, spell.Losses.Last))
+	aliveFor := r.At.Sub(timeline.Later(cause.At, episode.Losses.Last))
 	stallsAlive := haveDied && r.Sign.Kind == diagnose.SignStalled && aliveFor >= calmAfterEviction+r.Traits.sessionTimeout()
 
 	switch isRemedy := c.isRemedy(r); {
@@ -319,9 +319,9 @@ func (c *Case) needsOtherSteps(finding diagnose.Finding, r *Reading) bool {
 		return false
 	}
 
-	isRestarting := r.Sign.Kind == diagnose.SignStalled && r.At.Sub(spell.Losses.Restarted) < calmAfterEviction
+	isRestarting := r.Sign.Kind == diagnose.SignStalled && r.At.Sub(episode.Losses.Restarted) < calmAfterEviction
 	areStepsOutdated := (c.WasRestarted() && !isRestarting) || !cause.Class.Empties() || stallsAlive
-	hadTimeToCatchUp := r.At.Sub(timeline.Later(spell.Losses.Last, spell.Stop.Seen)) >= catchUpWindow
+	hadTimeToCatchUp := r.At.Sub(timeline.Later(episode.Losses.Last, episode.Stop.Seen)) >= catchUpWindow
 	return (areStepsOutdated && r.HasStopped()) || (hadTimeToCatchUp && (areStepsOutdated || r.isBehind()))
 }
 
@@ -336,28 +336,28 @@ func (c *Case) wasEmptiedLater(finding diagnose.Finding, r *Reading) bool {
 
 	staysEmpty := finding.Class == diagnose.GroupWithoutMembers && finding.Confidence == diagnose.Confirmed
 	isEmpty := r.HasStopped() && r.Traits.Measured && r.Traits.Members == 0
-	return staysEmpty && isEmpty && timeline.Later(c.Spell.Losses.Last, r.Sign.Since).Sub(evicted) > restartAfter
+	return staysEmpty && isEmpty && timeline.Later(c.Episode.Losses.Last, r.Sign.Since).Sub(evicted) > restartAfter
 }
 
 // WasRestarted reports whether the group's consumers were restarted since its trouble was found.
-func (c *Case) WasRestarted() bool { return c.Spell.Losses.Restarted.After(c.Spell.Troubled) }
+func (c *Case) WasRestarted() bool { return c.Episode.Losses.Restarted.After(c.Episode.Troubled) }
 
 // Advised returns the diagnosis whose steps the card shows. That is the cause's, unless its steps no longer help, as
 // when a restart has left the group without consumers. It is nil before the first verdict.
 func (c *Case) Advised() *diagnose.Diagnosis {
 	if c.Latest == nil || !c.IsInTrouble() || !c.Subject.IsGroup() || c.Last.State == diagnose.Healthy {
-		return c.Spell.Cause
+		return c.Episode.Cause
 	}
 
 	finding := c.Latest.Primary()
-	missing := c.Spell.Losses.Missing
+	missing := c.Episode.Losses.Missing
 	isAboutMissing := !missing.At.IsZero() && finding.Dropout().At.Equal(missing.At)
 	staysAway := isAboutMissing && c.Last.At.Sub(missing.At) >= restartAfter && c.Last.Traits.Members > 0
 
 	if c.needsOtherSteps(finding, &c.Last) || (staysAway && !c.Cause().Class.Is(diagnose.TellsLosses)) {
 		return c.Latest
 	}
-	return c.Spell.Cause
+	return c.Episode.Cause
 }
 
 // HasEvidenceForChanges reports whether the card may advise a step that changes something. A step goes when its finding
@@ -366,21 +366,21 @@ func (c *Case) HasEvidenceForChanges() bool {
 	cause := c.Cause()
 	isPastEvent := cause.Class.Is(diagnose.TellsLosses) || cause.Class == diagnose.NearEviction || eviction.IsUnexplained(cause)
 	wasCurrentUntilBlind := c.Blind != "" && c.Latest == nil
-	return c.IsCurrent() || c.Advised() != c.Spell.Cause || wasCurrentUntilBlind || isPastEvent || !c.Subject.IsGroup()
+	return c.IsCurrent() || c.Advised() != c.Episode.Cause || wasCurrentUntilBlind || isPastEvent || !c.Subject.IsGroup()
 }
 
 // IsCatchingUp reports whether the group reads again after a stop, so that the steps to end that stop are needless. Those
 // against an eviction or repeated stalls are meant to prevent the next one.
 func (c *Case) IsCatchingUp() bool {
 	cause := c.Cause()
-	preventsNext := eviction.IsTold(cause) || cause.Class == diagnose.NearEviction || (cause.Class == diagnose.Anomaly && c.Spell.IsBetweenFlaps())
-	return !c.IsCurrent() && c.Advised() == c.Spell.Cause && !c.Spell.Stop.Resumed.IsZero() && !preventsNext
+	preventsNext := eviction.IsTold(cause) || cause.Class == diagnose.NearEviction || (cause.Class == diagnose.Anomaly && c.Episode.IsBetweenFlaps())
+	return !c.IsCurrent() && c.Advised() == c.Episode.Cause && !c.Episode.Stop.Resumed.IsZero() && !preventsNext
 }
 
 // CatchUpBy returns when it will be known whether a group that reads again after a stop catches up, and zero otherwise.
 func (c *Case) CatchUpBy() time.Time {
 	isOnlyBehind := c.Last.State == diagnose.Unhealthy && c.Last.isBehind() && !c.Last.isLooping()
-	if deadline := c.Spell.Stop.Seen.Add(catchUpWindow); isOnlyBehind && c.Last.At.Before(deadline) {
+	if deadline := c.Episode.Stop.Seen.Add(catchUpWindow); isOnlyBehind && c.Last.At.Before(deadline) {
 		return deadline
 	}
 	return time.Time{}
@@ -389,14 +389,14 @@ func (c *Case) CatchUpBy() time.Time {
 // IsUnconfirmed reports whether the subject had got better, and the last check can tell neither that nor the contrary.
 func (c *Case) IsUnconfirmed() bool {
 	isUndecided := c.Blind == "" && c.Last.State == diagnose.HealthUnknown && c.Last.Traits.Measured
-	return c.Spell.Level == Calm && isUndecided && c.Last.Sign.Kind == "" && !c.Last.Traits.Overdue
+	return c.Episode.Level == Calm && isUndecided && c.Last.Sign.Kind == "" && !c.Last.Traits.Overdue
 }
 
 // FindFurtherLoss returns the group's last eviction if that is recent, and news beyond the card's cause.
 func (c *Case) FindFurtherLoss() time.Time {
 	const recent = 10 * time.Minute
 
-	last := c.Spell.Losses.Last
+	last := c.Episode.Losses.Last
 	if isFurther := last.After(c.findNamedAt()) || c.Last.isLooping(); !isFurther || c.IsHeldUp() || c.Last.At.Sub(last) >= recent {
 		return time.Time{}
 	}
@@ -406,15 +406,15 @@ func (c *Case) FindFurtherLoss() time.Time {
 // StallsOnAndOff reports whether the group has committed and stopped again under the card's cause. The first
 // relapse after a healthy check doesn't count, since that is news.
 func (c *Case) StallsOnAndOff() bool {
-	spell := &c.Spell
-	isRepeated := spell.Stops > 2 || (spell.Stops == 2 && spell.Improved.IsZero())
-	return c.IsInTrouble() && !spell.IsWell() && isRepeated && spell.Stop.Since.After(c.findNamedAt())
+	episode := &c.Episode
+	isRepeated := episode.Stops > 2 || (episode.Stops == 2 && episode.Improved.IsZero())
+	return c.IsInTrouble() && !episode.IsWell() && isRepeated && episode.Stop.Since.After(c.findNamedAt())
 }
 
 // CountTimes returns how often the case's trouble has come. An eviction with a new cause is no repetition.
 func (c *Case) CountTimes() int {
 	cause := c.Cause().Class
-	earlier := without(c.Verdicts, func(v Verdict) bool { return !v.At.Before(c.Spell.Opened) || !v.Class.Decides() })
+	earlier := without(c.Verdicts, func(v Verdict) bool { return !v.At.Before(c.Episode.Opened) || !v.Class.Decides() })
 	isRepeated := slices.ContainsFunc(earlier, func(v Verdict) bool { return cause.IsSameCause(v.Class) })
 
 	if len(earlier) > 0 && cause.Is(diagnose.TellsLosses) && cause.Decides() && !isRepeated {

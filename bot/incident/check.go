@@ -85,7 +85,7 @@ func (m *move) findNextCheck() time.Time {
 		rested := timeline.Later(check.Last, check.PutOff)
 		isAhead := func(at time.Time) bool { return at.After(check.Last) }
 
-		due = append(due, m.policy.nextLook(state.Since, rested))
+		due = append(due, m.policy.nextCheck(state.Since, rested))
 		due = append(due, without([]time.Time{state.CheckBy(), state.Mentions.Next}, func(at time.Time) bool { return !isAhead(at) })...)
 
 		for c := range state.each() {
@@ -110,13 +110,13 @@ func (m *move) findNextCheck() time.Time {
 
 // findInterval returns how often a case's health has to be measured, and 0 if the incident's schedule is enough.
 func (c *Case) findInterval(hasEnded bool, last time.Time) time.Duration {
-	spell := &c.Spell
+	episode := &c.Episode
 	isUnsettled := c.Last.Pending || c.Blind != "" || (!c.IsWaiting() && slices.ContainsFunc(c.LatestDiagnosis().Findings, isBrieflyAway))
 
 	switch {
-	case c.IsInTrouble() && (spell.Stop.Moves > 0 || !spell.Rising.IsZero()):
+	case c.IsInTrouble() && (episode.Stop.Moves > 0 || !episode.Rising.IsZero()):
 		return confirmWithin
-	case spell.IsTroubled() && (!hasEnded || spell.awaitsFix(last)), c.IsOpen() && isUnsettled, hasEnded, c.IsWaiting() && c.Report != nil:
+	case episode.IsTroubled() && (!hasEnded || episode.awaitsFix(last)), c.IsOpen() && isUnsettled, hasEnded, c.IsWaiting() && c.Report != nil:
 		return time.Minute
 	}
 	return 0
@@ -133,9 +133,9 @@ func (m *move) needsFollowUp() bool {
 		return true
 	case state.Check.Last.Sub(state.Ended) >= m.policy.Confirm, lead.IsWaiting():
 		return false
-	case lead.Spell.IsTroubled():
-		return state.has(func(c *Case) bool { return c.Spell.awaitsFix(state.Check.Last) })
-	case lead.Spell.Ended.Before(state.Ended), lead.Latest != nil: // a check has found the cause gone
+	case lead.Episode.IsTroubled():
+		return state.has(func(c *Case) bool { return c.Episode.awaitsFix(state.Check.Last) })
+	case lead.Episode.Ended.Before(state.Ended), lead.Latest != nil: // a check has found the cause gone
 		return false
 	}
 	return !state.Check.Last.After(state.Ended) || lead.Cause().Confidence == diagnose.Provisional
@@ -148,20 +148,20 @@ func (m *move) mayPutOffCheck() bool {
 
 	state := &m.state
 	lead := state.Lead()
-	spell := &lead.Spell
+	episode := &lead.Episode
 	rested := m.now.Sub(state.Check.Last)
 
 	isDue := func(at time.Time) bool { return at.After(state.Check.Last) && !at.After(m.now) }
-	hasMoreToDo := !state.Check.Wanted.IsZero() || !state.CheckBy().IsZero() || spell.Fix.isPending() || isDue(state.Mentions.Next)
+	hasMoreToDo := !state.Check.Wanted.IsZero() || !state.CheckBy().IsZero() || episode.Fix.isPending() || isDue(state.Mentions.Next)
 	mayEndMute := lead.FindMute(MuteSilence, MutePlanned) != nil || isDue(lead.Hold.Until)
 
 	switch {
 	case len(state.Cases) > 1, !lead.IsInTrouble(), !lead.Subject.IsGroup(), lead.Blind != "", hasMoreToDo, mayEndMute:
 		return false
-	case spell.IsBetweenFlaps():
-		return rested < longestRest && m.now.Sub(spell.WellSince) < relapseWithin
+	case episode.IsBetweenFlaps():
+		return rested < longestRest && m.now.Sub(episode.WellSince) < relapseWithin
 	}
-	return lead.Last.HasStopped() && spell.Rising.IsZero() && rested < min(state.findSlack(m.now), longestRest)
+	return lead.Last.HasStopped() && episode.Rising.IsZero() && rested < min(state.findSlack(m.now), longestRest)
 }
 
 // Checked ends a check. It has the results for the cases that stay in their thread.
@@ -186,7 +186,7 @@ func (e Checked) apply(m *move) {
 		m.reply(Say{Line: LineTrouble, Trouble: e.Failure, Late: true})
 	}
 	if e.Failure != "" && e.Failure != state.Check.Failure {
-		m.log(Entry{What: LookMissed, Text: e.Failure})
+		m.log(Entry{What: CheckFailed, Text: e.Failure})
 	}
 
 	state.Check.IsRunning, state.Check.Last, state.Check.Failure = false, m.now, e.Failure
@@ -265,7 +265,7 @@ func (m *move) settleOnList(c *Case, result Result) *Case {
 // followCase does what follows for the thread from a case's new reading.
 func (m *move) followCase(c *Case, result Result, around Surroundings, wasOver bool) {
 	state := &m.state
-	if wasOver && c.Spell.Opened.Equal(m.now) {
+	if wasOver && c.Episode.Opened.Equal(m.now) {
 		m.beginOccurrence()
 	}
 
@@ -278,14 +278,14 @@ func (m *move) followCase(c *Case, result Result, around Surroundings, wasOver b
 	m.followFix(c, result)
 
 	// Until it has measured trouble, a case of brokers is about whatever its alert turns out to mean.
-	if !c.Spell.Troubled.Before(m.now) || !c.Spell.IsTroubled() {
+	if !c.Episode.Troubled.Before(m.now) || !c.Episode.IsTroubled() {
 		if key := (Key{c.Cluster, c.Subject, faultOf(c.Cause())}); c.Subject.IsOfBrokers() && state.Find(key) == nil {
 			c.Key = key
 		}
 	}
 
 	finder := *c
-	if !c.Spell.IsTroubled() && len(c.Alerts) == 0 && !c.IsHeldUp() { // the watcher's report wasn't borne out
+	if !c.Episode.IsTroubled() && len(c.Alerts) == 0 && !c.IsHeldUp() { // the watcher's report wasn't borne out
 		m.remove(c.Key)
 	}
 	if !state.IsList() || finder.Subject.IsOfBrokers() {
@@ -299,7 +299,7 @@ func (r Result) names(subject Subject) bool { return subjectOf(r.Diagnosis.Prima
 func (m *move) isBetweenOccurrences() bool {
 	lead := m.state.Lead()
 	goesOn := func(c *Case) bool {
-		return !c.IsWaiting() && c.Spell.Ended.IsZero() && c.Spell.IsTroubled() == lead.Spell.IsTroubled()
+		return !c.IsWaiting() && c.Episode.Ended.IsZero() && c.Episode.IsTroubled() == lead.Episode.IsTroubled()
 	}
 	return !lead.IsWaiting() && !m.state.has(goesOn)
 }
@@ -307,7 +307,7 @@ func (m *move) isBetweenOccurrences() bool {
 // findOutage returns the later of an outage of brokers and the one that the thread's own cases have seen.
 func (s State) findOutage(latest BrokerOutage) BrokerOutage {
 	for c := range s.each() {
-		if seen := c.Spell.Brokers.CutOff; seen.After(latest.Seen) {
+		if seen := c.Episode.Brokers.CutOff; seen.After(latest.Seen) {
 			latest = BrokerOutage{Seen: seen}
 
 			named := c.ListNamed()
@@ -333,8 +333,8 @@ func (e Observed) apply(m *move) {
 	level := levelOfUrgency[e.Urgency]
 
 	if !c.IsOpen() && !c.IsWaiting() {
-		c.beginSpell(m.now)
-		c.Spell.Flaps = Flaps{}
+		c.beginEpisode(m.now)
+		c.Episode.Flaps = Flaps{}
 		m.beginOccurrence()
 	}
 
@@ -342,9 +342,9 @@ func (e Observed) apply(m *move) {
 	c.name(&diagnose.Diagnosis{At: m.now, Findings: []diagnose.Finding{finding}}, m.now)
 	c.Last = Reading{Subject: c.Subject, At: m.now, State: diagnose.Unhealthy, Headline: e.Headline, Urgency: e.Urgency}
 
-	spell := &c.Spell
-	spell.Level, spell.Began, spell.Troubled = level, cmp.Or(spell.Began, m.now), cmp.Or(spell.Troubled, m.now)
+	episode := &c.Episode
+	episode.Level, episode.Began, episode.Troubled = level, cmp.Or(episode.Began, m.now), cmp.Or(episode.Troubled, m.now)
 	if level == Calm {
-		spell.Ended, c.Last.State = m.now, diagnose.Healthy
+		episode.Ended, c.Last.State = m.now, diagnose.Healthy
 	}
 }

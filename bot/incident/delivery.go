@@ -163,7 +163,7 @@ func (m *move) endAlert(c *Case, alert *Alert, at time.Time) {
 	case c.IsInTrouble():
 		m.checkWithin(0)
 	case m.state.IsList() && c.IsOpen(): // its next alert may get a thread
-		c.Spell.Ended = m.now
+		c.Episode.Ended = m.now
 	}
 }
 

@@ -8,7 +8,7 @@
 //
 // Say an alert fires for the group orders, whose consumers hang. [Index.Place] finds no [Case] of that group, so a new
 // one waits in a new [State] for its first check. With that verdict, [Index.ChooseThread] decides in which thread the
-// case stays. From then on each check gives it a [Reading], and its [Spell] adds those up to a cause and a [Level].
+// case stays. From then on each check gives it a [Reading], and its [Episode] adds those up to a cause and a [Level].
 // The level decides the card's colour and, unless a [Mute] covers it, the mention and the [Page].
 //
 // An event only records what it says, and [Policy.Step] derives the rest, each part in one place. Begin reading at
@@ -20,8 +20,8 @@
 //   - An incident is a thread in Slack with its cases. The card is the thread's first message, and shows the worst
 //     case, which is the lead.
 //   - A [Subject] is a group, broker, topic or connector, or the cluster. Brokers have a case for each [Fault].
-//   - A check is one run of the diagnoses for an incident's cases. The effect that asks for it is a [Look].
-//   - A spell lasts from the start of a case's trouble to its recovery. It is troubled once a check has measured
+//   - A check is one run of the diagnoses for an incident's cases. The effect that asks for it is a [RunCheck].
+//   - An episode lasts from the start of a case's trouble to its recovery. It is troubled once a check has measured
 //     something wrong, which an alert alone doesn't show.
 //   - An occurrence lasts until all cases of a thread have recovered. A relapse begins the next one.
 //   - The cause is the finding that a case shows. A later finding that only follows from it is a consequence, and a
@@ -64,8 +64,8 @@
 //
 // One case over time:
 //
-//	case.go      takes a reading, and begins or ends a spell
-//	spell.go     what the readings add up to, and when the subject has recovered
+//	case.go      takes a reading, and begins or ends an episode
+//	episode.go   what the readings add up to, and when the subject has recovered
 //	cause.go     which cause the card shows
 //	level.go     how bad the trouble is
 //	stop.go      a group's stop; losses.go has its evictions, and flaps.go its relapses

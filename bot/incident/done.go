@@ -127,11 +127,11 @@ func (s State) countsAsDone(step Done) bool {
 	if step.Loss.Times > 0 {
 		shown := eviction.Describe(advised)
 		isSameLoss := step.Subject == lead.Subject && eviction.IsSameLoss(step.Loss, shown)
-		isSeparateLoss := shown.First.After(step.At) && lead.Spell.Losses.Gap == 0
+		isSeparateLoss := shown.First.After(step.At) && lead.Episode.Losses.Gap == 0
 		isOfPlaybook = (isSameLoss || (isOfPlaybook && !isSeparateLoss)) && !eviction.HitsOthers(shown, step.Loss)
 	}
 
-	fellShort := step.HasFailed() && step.Class.Is(diagnose.FullCache) && lead.Spell.Fix.ChangesSetting()
+	fellShort := step.HasFailed() && step.Class.Is(diagnose.FullCache) && lead.Episode.Fix.ChangesSetting()
 	return isOfPlaybook && !fellShort && step.WithdrawnBy == ""
 }
 
@@ -145,7 +145,7 @@ func (c *Case) survivesNewClass(step Done, advised diagnose.Finding) bool {
 
 // describeMeasure returns the figure that a step should improve: a group's lag, or the strongest observation of a class.
 func (c *Case) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.Class) string {
-	if !c.Spell.Stopped.IsZero() || c.Last.isBehind() {
+	if !c.Episode.Stopped.IsZero() || c.Last.isBehind() {
 		return "lag " + say.Count(c.Last.lag())
 	}
 
@@ -197,11 +197,11 @@ func (c *Case) judgeStep(step *Done, e Checked, now time.Time) bool {
 	// A group commits within a session timeout, a rebalance and a commit interval of the restart that helps it.
 	const restartShowsWithin = time.Minute
 
-	spell := &c.Spell
+	episode := &c.Episode
 	diagnosis := e.Diagnosis
 	isWaitOver := !now.Before(step.At.Add(step.Wait))
-	hasRecovered := spell.IsTroubled() && spell.Ended.After(step.At)
-	isFixed := !spell.Fix.At.IsZero()
+	hasRecovered := episode.IsTroubled() && episode.Ended.After(step.At)
+	isFixed := !episode.Fix.At.IsZero()
 	passesOwnTest := slices.Contains(e.Worked, step.Step) && diagnosis.At.After(step.At)
 
 	// A fault that comes and goes has to stay away for the whole wait.
@@ -212,7 +212,7 @@ func (c *Case) judgeStep(step *Done, e Checked, now time.Time) bool {
 		return false
 	}
 
-	step.Judged, step.LastStopped = now, spell.Stop.Seen
+	step.Judged, step.LastStopped = now, episode.Stop.Seen
 	step.After = c.describeMeasure(diagnosis, step.Class)
 	step.Later = changelog.FindLastChange(diagnosis, step.At)
 
@@ -232,17 +232,17 @@ func (c *Case) judgeStep(step *Done, e Checked, now time.Time) bool {
 }
 
 func (c *Case) isBetterSince(at time.Time) bool {
-	spell := &c.Spell
-	readsAgain := spell.Stop.Resumed.After(at) && spell.Level < Outage
-	return !spell.IsTroubled() || (!spell.Stop.Holds() && (spell.IsWell() || readsAgain))
+	episode := &c.Episode
+	readsAgain := episode.Stop.Resumed.After(at) && episode.Level < Outage
+	return !episode.IsTroubled() || (!episode.Stop.Holds() && (episode.IsWell() || readsAgain))
 }
 
 // isUnsettledSince reports whether it is too early to call a step failed: health can't be measured, or a loop's next
 // eviction is still due.
 func (c *Case) isUnsettledSince(at time.Time) bool {
-	isUnmeasured := c.Spell.IsTroubled() && (c.Blind != "" || c.Last.State == diagnose.HealthUnknown)
-	awaitsEviction := c.Last.isLooping() && c.Spell.Losses.Last.Before(at)
-	awaitsRecovery := c.IsInTrouble() && c.Spell.IsWell()
+	isUnmeasured := c.Episode.IsTroubled() && (c.Blind != "" || c.Last.State == diagnose.HealthUnknown)
+	awaitsEviction := c.Last.isLooping() && c.Episode.Losses.Last.Before(at)
+	awaitsRecovery := c.IsInTrouble() && c.Episode.IsWell()
 	return isUnmeasured || awaitsEviction || awaitsRecovery
 }
 
@@ -252,7 +252,7 @@ const DoneWithin = 10 * time.Minute
 // isEvictedDespite reports whether evictions go on after a step. If the consumers were seen to restart for it, any
 // eviction of the new ones counts. Otherwise an early one may be of a batch that began before the step.
 func (c *Case) isEvictedDespite(step Done) bool {
-	losses := &c.Spell.Losses
+	losses := &c.Episode.Losses
 	if restart := losses.Evictions.Restart; step.StopsConsumers && restart.At.After(step.At.Add(-DoneWithin)) {
 		return restart.Relapses > 0 && losses.Evictions.Last.After(step.At)
 	}

@@ -14,12 +14,12 @@ import (
 
 // recall returns when the case's trouble began and which causes it has had, or else when it last recovered.
 func (c *Case) recall() *diagnose.Earlier {
-	spell := &c.Spell
-	if c.IsWaiting() || !spell.Ended.IsZero() { // trouble that is found now has a beginning of its own
-		return &diagnose.Earlier{Recovered: timeline.Later(spell.Ended, c.Recovered)}
+	episode := &c.Episode
+	if c.IsWaiting() || !episode.Ended.IsZero() { // trouble that is found now has a beginning of its own
+		return &diagnose.Earlier{Recovered: timeline.Later(episode.Ended, c.Recovered)}
 	}
 
-	earlier := &diagnose.Earlier{Recovered: c.Recovered, Began: spell.Began, Rates: spell.Rates}
+	earlier := &diagnose.Earlier{Recovered: c.Recovered, Began: episode.Began, Rates: episode.Rates}
 	for _, named := range c.ListNamed() {
 		if named.Subject == c.Cause().Subject && namesCause(diagnose.Finding{Class: named.Class}) {
 			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: named.Class, At: named.At})
@@ -40,7 +40,7 @@ func RecallGroups(states []State, target diagnose.Target) []diagnose.EarlierGrou
 	for _, state := range states {
 		for c := range state.each() {
 			isAsked := c.Cluster == target.Cluster && cmp.Or(target.Group, c.Subject.Name) == c.Subject.Name
-			if !isAsked || !c.Subject.IsGroup() || !c.Spell.IsTroubled() || c.Closure() != nil {
+			if !isAsked || !c.Subject.IsGroup() || !c.Episode.IsTroubled() || c.Closure() != nil {
 				continue
 			}
 
@@ -68,11 +68,11 @@ func compareByRecovery(a, b diagnose.EarlierGroup) int {
 }
 
 func (s State) recallGroup(c *Case) diagnose.EarlierGroup {
-	spell := &c.Spell
+	episode := &c.Episode
 	group := diagnose.EarlierGroup{
 		ID:         c.Subject.Name,
-		Fixed:      spell.Fix.ChangesSetting() || !spell.Fix.At.IsZero(),
-		Redeployed: spell.Fix.Mended,
+		Fixed:      episode.Fix.ChangesSetting() || !episode.Fix.At.IsZero(),
+		Redeployed: episode.Fix.Mended,
 	}
 
 	for _, step := range s.Done {
@@ -82,9 +82,9 @@ func (s State) recallGroup(c *Case) diagnose.EarlierGroup {
 	}
 
 	if c.IsOpen() {
-		group.Began, group.LooksHealthy = spell.Began, spell.IsWell()
+		group.Began, group.LooksHealthy = episode.Began, episode.IsWell()
 	} else {
-		group.Recovered = spell.Ended.Add(-sameEviction) // that check may have missed an eviction in its last seconds
+		group.Recovered = episode.Ended.Add(-sameEviction) // that check may have missed an eviction in its last seconds
 	}
 
 	cause := c.Advised().Primary()
@@ -94,7 +94,7 @@ func (s State) recallGroup(c *Case) diagnose.EarlierGroup {
 
 	group.Answers = s.listGivenAnswers()
 
-	missing := spell.Losses.Missing
+	missing := episode.Losses.Missing
 	isMissing := !missing.At.IsZero() && missing.At.Sub(cause.Dropout().At).Abs() < sameEviction
 	if isMissing {
 		group.MembersBefore = missing.MembersBefore

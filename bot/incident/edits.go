@@ -36,10 +36,10 @@ type turn struct {
 
 func (s State) readAppearance() appearance {
 	lead := s.Lead()
-	spell := &lead.Spell
+	episode := &lead.Episode
 	cause := lead.Cause()
 
-	look := appearance{
+	shown := appearance{
 		turn:       turn{cause: causeOf(cause), urgency: cause.Urgency, isEnded: !lead.IsOpen()},
 		lead:       lead.Key,
 		phase:      s.Phase,
@@ -47,34 +47,34 @@ func (s State) readAppearance() appearance {
 		advised:    cmp.Or(lead.Advised(), &diagnose.Diagnosis{}).Primary().Class,
 		blind:      lead.Blind,
 		failure:    s.Check.Failure,
-		isCalm:     spell.Losses.Evictions.Restart.IsCalm,
-		isFlapping: spell.Flaps.IsFlapping(),
-		hasRaised:  spell.Fix.ChangesSetting(),
-		evictions:  spell.Losses.Evictions.Count,
-		restarted:  len(spell.Brokers.Restarted),
+		isCalm:     episode.Losses.Evictions.Restart.IsCalm,
+		isFlapping: episode.Flaps.IsFlapping(),
+		hasRaised:  episode.Fix.ChangesSetting(),
+		evictions:  episode.Losses.Evictions.Count,
+		restarted:  len(episode.Brokers.Restarted),
 		details:    s.hashDetails(),
 	}
 
 	// A card that has recovered looks the same while a late alert fires, and after that has ended.
-	hasRecovered := spell.IsTroubled() && !s.IsInTrouble() && !s.IsList()
+	hasRecovered := episode.IsTroubled() && !s.IsInTrouble() && !s.IsList()
 	if hasRecovered && s.Phase != Closed {
-		look.phase, look.failure = Resolved, ""
+		shown.phase, shown.failure = Resolved, ""
 	}
 	if !hasRecovered {
-		look.alerts = s.hashAlerts()
+		shown.alerts = s.hashAlerts()
 	}
 
-	if lead.IsInTrouble() && !spell.IsBetweenFlaps() {
-		look.isWell, look.isCurrent = spell.IsWell() && !lead.IsCurrent(), lead.IsCurrent()
-		look.health, look.sign = lead.Last.State, lead.Last.Sign.Kind
+	if lead.IsInTrouble() && !episode.IsBetweenFlaps() {
+		shown.isWell, shown.isCurrent = episode.IsWell() && !lead.IsCurrent(), lead.IsCurrent()
+		shown.health, shown.sign = lead.Last.State, lead.Last.Sign.Kind
 	}
 
 	for c := range s.each() {
 		if c.IsInTrouble() || s.IsList() {
-			look.cases += hash(c.Key, c.Spell.Level.colour(), [2]bool{c.Spell.IsWell(), c.Spell.Stop.Holds()})
+			shown.cases += hash(c.Key, c.Episode.Level.colour(), [2]bool{c.Episode.IsWell(), c.Episode.Stop.Holds()})
 		}
 	}
-	return look
+	return shown
 }
 
 // hashDetails covers the mutes, the brokers' caches, an answer's cause and the alerts that nothing explains.
@@ -83,7 +83,7 @@ func (s State) hashDetails() (sum uint64) {
 	for _, mute := range lead.Mutes {
 		sum += hash(mute.Kind, mute.By, mute.Until.Unix())
 	}
-	for _, slots := range lead.Spell.Brokers.Slots {
+	for _, slots := range lead.Episode.Brokers.Slots {
 		sum += hash(slots.Broker, slots.Now, slots.NeedsMore())
 	}
 	if caches := lead.ListCaches(); len(caches) > 1 {
@@ -97,8 +97,8 @@ func (s State) hashDetails() (sum uint64) {
 		}
 	}
 
-	evictions := lead.Spell.Losses.Evictions
-	return sum + hash(evictions.Basis == diagnose.BasisAnswer, lead.Spell.Fix.At.IsZero(), s.CountTruncated())
+	evictions := lead.Episode.Losses.Evictions
+	return sum + hash(evictions.Basis == diagnose.BasisAnswer, lead.Episode.Fix.At.IsZero(), s.CountTruncated())
 }
 
 func (s State) hashAlerts() (sum uint64) {
@@ -144,7 +144,7 @@ func (m *move) refreshCard() {
 
 	state.Edited = m.now
 	if m.before.Phase != "" && !m.before.Hidden {
-		m.addEffect(EditRoot{})
+		m.addEffect(EditCard{})
 	}
 }
 
@@ -182,15 +182,15 @@ func (s *State) findSlack(now time.Time) time.Duration {
 func (s *State) areFiguresDue(now time.Time) bool {
 	const soonest, soonestInFlap, latest = time.Minute, 5 * time.Minute, 30 * time.Minute
 
-	spell := &s.Lead().Spell
+	episode := &s.Lead().Episode
 	wait := min(max(s.findSlack(now), soonest), latest)
 
 	switch {
 	case s.Edited.IsZero(): // somebody has asked
 		return true
-	case spell.IsTroubled() && !spell.Ended.IsZero(): // the card shows no figures of the present
+	case episode.IsTroubled() && !episode.Ended.IsZero(): // the card shows no figures of the present
 		return false
-	case spell.Flaps.IsFlapping():
+	case episode.Flaps.IsFlapping():
 		wait = max(wait, soonestInFlap)
 	}
 	return now.Sub(s.Edited) >= wait

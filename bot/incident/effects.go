@@ -10,17 +10,17 @@ import (
 // Effect is something that the caller of [Policy.Step] has to do.
 type Effect interface{ effect() }
 
-// OpenRoot posts the card. It comes once in an incident's life, as the first effect.
-type OpenRoot struct{}
+// PostCard posts the card. It comes once in an incident's life, as the first effect.
+type PostCard struct{}
 
-// EditRoot edits the card.
-type EditRoot struct{}
+// EditCard edits the card.
+type EditCard struct{}
 
 // ShowDetails posts the evidence in the thread, or edits it.
 type ShowDetails struct{}
 
-// Look asks for a check. First says that people wait for the card's first verdict.
-type Look struct {
+// RunCheck asks for a check. First says that people wait for the card's first verdict.
+type RunCheck struct {
 	Seq      int64
 	Requests []Request
 	First    bool
@@ -63,10 +63,10 @@ type Say struct {
 	Correction *Correction
 }
 
-func (OpenRoot) effect()       {}
-func (EditRoot) effect()       {}
+func (PostCard) effect()       {}
+func (EditCard) effect()       {}
 func (ShowDetails) effect()    {}
-func (Look) effect()           {}
+func (RunCheck) effect()       {}
 func (SetTimer) effect()       {}
 func (AskSender) effect()      {}
 func (ExpireSilences) effect() {}
@@ -77,7 +77,7 @@ func (Entry) effect()          {}
 // isShown reports whether an effect changes something in Slack.
 func isShown(effect Effect) bool {
 	switch effect.(type) {
-	case Say, EditRoot, ShowDetails:
+	case Say, EditCard, ShowDetails:
 		return true
 	}
 	return false

@@ -57,12 +57,12 @@ func isAboutSubjectOf(finding diagnose.Finding, alert Alert) bool {
 // answerAlerts marks each firing alert as explained or not. Trouble that has just ended still explains an alert.
 func (c *Case) answerAlerts(diagnosis *diagnose.Diagnosis, now time.Time) {
 	findings := diagnosis.Findings
-	if ended := c.Spell.Ended; !c.IsWaiting() && (ended.IsZero() || now.Sub(ended) < alertLingers) {
-		findings = append(slices.Clip(findings), c.Spell.Cause.Primary())
+	if ended := c.Episode.Ended; !c.IsWaiting() && (ended.IsZero() || now.Sub(ended) < alertLingers) {
+		findings = append(slices.Clip(findings), c.Episode.Cause.Primary())
 	}
 
 	// No check has a finding on a broker's cache while that broker restarts.
-	for _, slots := range c.Spell.Brokers.Slots {
+	for _, slots := range c.Episode.Brokers.Slots {
 		if slots.NeedsMore() {
 			findings = append(slices.Clip(findings), diagnose.Finding{Class: diagnose.CacheThrash, Subject: slots.Broker.String()})
 		}

@@ -39,32 +39,32 @@ func (f *Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero(
 
 // awaitsFix reports whether checks have to go on after the recovery, to confirm a fix or to find the redeploy that has
 // ended a loop. Looking for that any longer could pick up new trouble.
-func (s *Spell) awaitsFix(now time.Time) bool {
+func (s *Episode) awaitsFix(now time.Time) bool {
 	const redeployShowsWithin = 3 * time.Minute
 	return s.Fix.isPending() || (s.Losses.Gap > 0 && s.Fix.At.IsZero() && now.Sub(s.Ended) < redeployShowsWithin)
 }
 
 // followFix notices an advised change, and confirms it once the fault has stayed away.
 func (m *move) followFix(c *Case, result Result) {
-	spell := &c.Spell
-	if !spell.IsTroubled() || !spell.Fix.At.IsZero() {
+	episode := &c.Episode
+	if !episode.IsTroubled() || !episode.Fix.At.IsZero() {
 		return
 	}
 
 	c.noteChange(result.Traits)
 
 	isHealthy := c.Last.State == diagnose.Healthy && c.Last.At.Equal(m.now) && !c.IsOpen()
-	if !spell.Fix.isPending() || !isHealthy || !m.hasFaultStayedAway(c) || !m.showsChange(c, result.Diagnosis) {
+	if !episode.Fix.isPending() || !isHealthy || !m.hasFaultStayedAway(c) || !m.showsChange(c, result.Diagnosis) {
 		return
 	}
 
-	spell.Fix.At = m.now
-	spell.Fix.After = findRuledOut(result.Diagnosis, c.Cause().Class)
+	episode.Fix.At = m.now
+	episode.Fix.After = findRuledOut(result.Diagnosis, c.Cause().Class)
 }
 
 func (c *Case) noteChange(traits Traits) {
-	spell := &c.Spell
-	fix := &spell.Fix
+	episode := &c.Episode
+	fix := &episode.Fix
 	cause := c.Cause()
 
 	setting := cause.Class.Raise().Setting
@@ -75,7 +75,7 @@ func (c *Case) noteChange(traits Traits) {
 		*fix = Fix{Setting: setting, Of: cause.Subject, Was: traits.findSetting(cause.Subject, setting)}
 	}
 
-	if endedWithRedeploy := !fix.Mended.IsZero() && fix.Mended.Before(spell.Ended); !endedWithRedeploy {
+	if endedWithRedeploy := !fix.Mended.IsZero() && fix.Mended.Before(episode.Ended); !endedWithRedeploy {
 		fix.Mended = c.findEndOfLoop()
 	}
 
@@ -88,8 +88,8 @@ func (c *Case) noteChange(traits Traits) {
 // findEndOfLoop returns the time of the redeploy that ended a loop of evictions. It is zero if the loop goes on, or had
 // stopped by itself before.
 func (c *Case) findEndOfLoop() time.Time {
-	losses := &c.Spell.Losses
-	wasRedeployed := losses.Restarted.After(timeline.Later(losses.Last.Add(-losses.findGrace()), c.Spell.Opened))
+	losses := &c.Episode.Losses
+	wasRedeployed := losses.Restarted.After(timeline.Later(losses.Last.Add(-losses.findGrace()), c.Episode.Opened))
 	isTooLate := losses.Restarted.Sub(losses.Last) > losses.Gap*3/2
 
 	if losses.Gap == 0 || c.Last.isLooping() || !wasRedeployed || isTooLate {
@@ -101,28 +101,28 @@ func (c *Case) findEndOfLoop() time.Time {
 // hasFaultStayedAway reports whether the fault would have come back by now without a fix. A raised setting proves
 // nothing where several groups had stopped, because only one has it.
 func (m *move) hasFaultStayedAway(c *Case) bool {
-	spell := &c.Spell
-	loopReturnsWithin := spell.Losses.Gap * 5 / 4
+	episode := &c.Episode
+	loopReturnsWithin := episode.Losses.Gap * 5 / 4
 
 	switch {
 	case c.Last.Retired, c.Last.Sign.Kind == diagnose.SignBetweenRuns:
 		return false
-	case !spell.Fix.Mended.IsZero():
-		return m.now.Sub(spell.Fix.Mended) >= max(diagnose.EvictionPeriod, loopReturnsWithin)
+	case !episode.Fix.Mended.IsZero():
+		return m.now.Sub(episode.Fix.Mended) >= max(diagnose.EvictionPeriod, loopReturnsWithin)
 	}
 
-	calmSince := timeline.Later(spell.WellSince, spell.Losses.Last.Add(calmAfterEviction))
+	calmSince := timeline.Later(episode.WellSince, episode.Losses.Last.Add(calmAfterEviction))
 	return m.now.Sub(calmSince) >= max(c.Cause().Class.Raise().Period, loopReturnsWithin) && len(m.state.ListStopped()) < 2
 }
 
 // showsChange reports whether there is evidence of a change that no eviction followed. A consumer that merely left and
 // came back is none: it may have been evicted, or scaled away.
 func (m *move) showsChange(c *Case, diagnosis diagnose.Diagnosis) bool {
-	losses := &c.Spell.Losses
-	from := timeline.Later(c.Spell.Opened, losses.Last.Add(-losses.findGrace()))
+	losses := &c.Episode.Losses
+	from := timeline.Later(c.Episode.Opened, losses.Last.Add(-losses.findGrace()))
 
 	switch {
-	case c.Spell.Fix.ChangesSetting():
+	case c.Episode.Fix.ChangesSetting():
 		return losses.Restarted.IsZero() || !losses.Restarted.Before(from)
 	case diagnosis.Changes == nil: // without a change log, nothing speaks against the redeploy
 		return true

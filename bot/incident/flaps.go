@@ -19,7 +19,7 @@ const (
 	shortestFlapLimit, longestFlapLimit = 5 * time.Minute, 30 * time.Minute
 )
 
-// Flaps sums up the spells before this one that have followed each other closely.
+// Flaps sums up the episodes before this one that have followed each other closely.
 type Flaps struct {
 	Relapses int `json:"relapses,omitempty"`
 	// Causes has each cause as its [diagnose.Class.Timeout], so that a hang and the eviction that ends it are one.
@@ -33,19 +33,19 @@ type Flaps struct {
 // IsFlapping reports whether the trouble has come back so often that the card stays open in between.
 func (f *Flaps) IsFlapping() bool { return f.Relapses >= relapsesToFlap }
 
-// sumUpFlaps returns the flaps of the spell that follows the present one.
+// sumUpFlaps returns the flaps of the episode that follows the present one.
 func (c *Case) sumUpFlaps(now time.Time) Flaps {
-	spell := &c.Spell
-	if !spell.IsTroubled() || now.Sub(spell.Ended) >= relapseWithin {
+	episode := &c.Episode
+	if !episode.IsTroubled() || now.Sub(episode.Ended) >= relapseWithin {
 		return Flaps{}
 	}
 
-	flaps := spell.Flaps
+	flaps := episode.Flaps
 	flaps.Relapses++
-	flaps.Level = max(flaps.Level, spell.Worst.Level)
+	flaps.Level = max(flaps.Level, episode.Worst.Level)
 
-	lastBegan := timeline.Later(spell.Troubled, spell.Stop.Since)
-	flaps.Longest = max(flaps.Longest, spell.Improved.Sub(lastBegan))
+	lastBegan := timeline.Later(episode.Troubled, episode.Stop.Since)
+	flaps.Longest = max(flaps.Longest, episode.Improved.Sub(lastBegan))
 
 	for _, named := range c.ListNamed() {
 		flaps.Causes = appendNew(flaps.Causes, named.Class.Timeout())
@@ -54,40 +54,40 @@ func (c *Case) sumUpFlaps(now time.Time) Flaps {
 }
 
 // stallsRepeatedly reports whether a group with several outages behind it is between two stalls. A diagnosis calls such
-// a group unhealthy for their number, so its spell would never end.
-func (s *Spell) stallsRepeatedly(r *Reading) bool {
+// a group unhealthy for their number, so its episode would never end.
+func (s *Episode) stallsRepeatedly(r *Reading) bool {
 	hasHadOutages := s.Flaps.IsFlapping() || (s.Worst.Level >= Outage && s.Flaps.Relapses+s.Stops >= relapsesToFlap)
 	return hasHadOutages && r.Sign.Kind == diagnose.SignRepeatedStalls && r.Class == diagnose.Anomaly
 }
 
-// pauseBetweenStalls ends the spell of such a group, and makes it flap. Its next stall is then a relapse.
+// pauseBetweenStalls ends the episode of such a group, and makes it flap. Its next stall is then a relapse.
 func (c *Case) pauseBetweenStalls(diagnosis *diagnose.Diagnosis, now time.Time) {
-	spell := &c.Spell
-	c.Times += max(0, spell.Stops-1)
-	spell.Flaps.Relapses = max(spell.Flaps.Relapses, relapsesToFlap)
-	spell.Ended, spell.Level = now, Trouble
+	episode := &c.Episode
+	c.Times += max(0, episode.Stops-1)
+	episode.Flaps.Relapses = max(episode.Flaps.Relapses, relapsesToFlap)
+	episode.Ended, episode.Level = now, Trouble
 	c.name(diagnosis, now)
 }
 
 // reviewFlapping ends the flapping if the present trouble is unlike the flaps. People are then told as for any outage.
 func (c *Case) reviewFlapping(now time.Time) {
-	spell := &c.Spell
-	flaps := spell.Flaps
-	if !flaps.IsFlapping() || spell.IsWell() || flaps.Longest == 0 {
+	episode := &c.Episode
+	flaps := episode.Flaps
+	if !flaps.IsFlapping() || episode.IsWell() || flaps.Longest == 0 {
 		return
 	}
 
-	cause := spell.Cause.Primary().Class
-	lasted := now.Sub(timeline.Later(spell.Troubled, spell.Improved))
+	cause := episode.Cause.Primary().Class
+	lasted := now.Sub(timeline.Later(episode.Troubled, episode.Improved))
 	hasOtherCause := cause.Decides() && !slices.Contains(flaps.Causes, cause.Timeout())
 	isLonger := lasted >= max(2*flaps.Longest, shortestFlapLimit)
-	isOtherOutage := spell.Level >= Outage && (hasOtherCause || isLonger || spell.Level > flaps.Level)
+	isOtherOutage := episode.Level >= Outage && (hasOtherCause || isLonger || episode.Level > flaps.Level)
 
 	if isOtherOutage || lasted >= longestFlapLimit {
-		spell.Flaps = Flaps{Ended: now}
-		c.forgetTold(spell.Troubled)
+		episode.Flaps = Flaps{Ended: now}
+		c.forgetTold(episode.Troubled)
 	}
 }
 
 // IsBetweenFlaps reports whether the subject has recovered, and its card stays open only because it flaps.
-func (s *Spell) IsBetweenFlaps() bool { return s.Flaps.IsFlapping() && !s.Ended.IsZero() }
+func (s *Episode) IsBetweenFlaps() bool { return s.Flaps.IsFlapping() && !s.Ended.IsZero() }

@@ -43,11 +43,11 @@ func (c *Case) findBlindness(r *Reading, around Surroundings) Blindness {
 	outage := around.Outage
 	isRecent := r.At.Sub(outage.Seen) < reconnectWithin
 	blamesBrokers := r.Class.Is(diagnose.CutsOffClients) || (isRecent && r.Class == diagnose.CoordinatorTrouble)
-	staysUnsettled := c.IsHeldUp() && !c.Spell.IsTroubled()
+	staysUnsettled := c.IsHeldUp() && !c.Episode.IsTroubled()
 	beganInOutage := !r.BrokersDown && (staysUnsettled || (r.mayHaveOuterCause() && r.beganDuring(outage)))
 
 	// Perhaps only the bot is cut off. That is no reason to hold a group's page back, unless the brokers' team has one.
-	isUnreachable := r.Class == diagnose.KafkaUnreachable && !isRecent && (c.Spell.IsTroubled() || around.BrokersHaveOtherOwner)
+	isUnreachable := r.Class == diagnose.KafkaUnreachable && !isRecent && (c.Episode.IsTroubled() || around.BrokersHaveOtherOwner)
 
 	switch {
 	case !c.Subject.IsGroup(), isUnreachable, !blamesBrokers && !beganInOutage:

@@ -34,17 +34,17 @@ const (
 
 // findHold returns the first reason for no page that applies to a case. No other function decides this.
 func (m *move) findHold(c *Case) Hold {
-	if hadOwnOutage := c.IsOutage() && c.Spell.IsTroubled(); c.IsHeldUp() && !hadOwnOutage && !c.isUnseenUnderAlert() {
+	if hadOwnOutage := c.IsOutage() && c.Episode.IsTroubled(); c.IsHeldUp() && !hadOwnOutage && !c.isUnseenUnderAlert() {
 		return Hold{Reason: HoldBrokers}
 	}
 
 	// Trouble that somebody has acknowledged is no news, and so doesn't end a silence.
 	ack := c.FindMute(MuteAck)
-	isKnown := ack != nil && ack.covers(c.Spell.Level)
+	isKnown := ack != nil && ack.covers(c.Episode.Level)
 
 	for _, reason := range []HoldReason{HoldClosed, HoldPlanned, HoldSilenced} {
 		for _, mute := range c.Mutes {
-			if muteRules[mute.Kind].hold == reason && (mute.covers(c.Spell.Level) || (isKnown && reason == HoldSilenced && !mute.Outgrown)) {
+			if muteRules[mute.Kind].hold == reason && (mute.covers(c.Episode.Level) || (isKnown && reason == HoldSilenced && !mute.Outgrown)) {
 				return Hold{Reason: reason, By: mute.By, Until: mute.Until}
 			}
 		}
@@ -87,7 +87,7 @@ func (m *move) hasPagedFor(c *Case, alert Alert) bool {
 	}
 
 	graceEnds := alert.findEndOfGrace()
-	isImproving := c.Blind == "" && (c.Spell.Stop.commitsAgain(m.now) || c.Last.Sign.State == diagnose.Recovering)
+	isImproving := c.Blind == "" && (c.Episode.Stop.commitsAgain(m.now) || c.Last.Sign.State == diagnose.Recovering)
 	isOutlasted := !graceEnds.IsZero() && !m.state.Check.Last.Before(graceEnds) && !isImproving
 	return alert.mayHaveRung() && !isOutlasted
 }

@@ -116,9 +116,9 @@ func (x *Index) About(cluster string, subject Subject) (best State, found bool) 
 
 // HasReleased reports whether a group has recovered while its card stays open for others.
 func (s State) HasReleased(subject Subject) bool {
-	c := s.find(func(c *Case) bool { return c.Subject == subject && c.Spell.IsTroubled() && !c.IsOpen() })
+	c := s.find(func(c *Case) bool { return c.Subject == subject && c.Episode.IsTroubled() && !c.IsOpen() })
 	return c != nil && subject.IsGroup() && s.has(func(other *Case) bool {
-		return other.IsInTrouble() && (!other.Spell.IsWell() || other.Spell.WellSince.Sub(c.Spell.WellSince) > calmAfterEviction)
+		return other.IsInTrouble() && (!other.Episode.IsWell() || other.Episode.WellSince.Sub(c.Episode.WellSince) > calmAfterEviction)
 	})
 }
 
@@ -236,10 +236,10 @@ func (x *Index) FindReported(report Alert, seen time.Time) (_ Place, found bool)
 	covers := func(c *Case) bool {
 		isOfSubject := c.Subject == report.Subject
 		if report.Subject.Kind == SubjectCluster && c.Subject.IsOfBrokers() {
-			isOfSubject = (c.Report != nil && isOfSubject) || (c.Spell.IsTroubled() && c.Cause().Family == diagnose.FamilyBasics)
+			isOfSubject = (c.Report != nil && isOfSubject) || (c.Episode.IsTroubled() && c.Cause().Family == diagnose.FamilyBasics)
 		}
 
-		wasOngoing := c.IsWaiting() || c.IsOpen() || (c.Spell.IsTroubled() && seen.Before(c.Spell.Ended))
+		wasOngoing := c.IsWaiting() || c.IsOpen() || (c.Episode.IsTroubled() && seen.Before(c.Episode.Ended))
 		return c.Cluster == report.Cluster && isOfSubject && wasOngoing && c.Due.IsZero()
 	}
 
@@ -279,8 +279,8 @@ func (x *Index) Survey(of State) (around Surroundings) {
 // FindRecovery returns when a subject last recovered in any thread.
 func (x *Index) FindRecovery(cluster string, subject Subject) (last time.Time) {
 	for _, state := range x.ListAbout(cluster, subject) {
-		for _, c := range state.ListCases(func(c *Case) bool { return c.isOf(cluster, subject) && c.Spell.IsTroubled() }) {
-			last = timeline.Later(last, c.Spell.Ended)
+		for _, c := range state.ListCases(func(c *Case) bool { return c.isOf(cluster, subject) && c.Episode.IsTroubled() }) {
+			last = timeline.Later(last, c.Episode.Ended)
 		}
 	}
 	return last

@@ -46,14 +46,14 @@ func (s State) Propose(key Key, result Result, around Surroundings, recovered, n
 	switch {
 	case c.IsWaiting():
 		return fresh, true
-	case !c.Spell.IsTroubled():
-		isGuest := c.IsOpen() && c.Subject.IsGroup() && s.has(func(other *Case) bool { return other != c && other.Spell.IsTroubled() })
-		return fresh, (isGuest || fresh.Subject.IsGroup() != c.Subject.IsGroup()) && fresh.Spell.IsTroubled()
+	case !c.Episode.IsTroubled():
+		isGuest := c.IsOpen() && c.Subject.IsGroup() && s.has(func(other *Case) bool { return other != c && other.Episode.IsTroubled() })
+		return fresh, (isGuest || fresh.Subject.IsGroup() != c.Subject.IsGroup()) && fresh.Episode.IsTroubled()
 	}
 
 	// An alert must not fire for long on a card that says that all is over.
-	outlivesCause := now.Sub(c.Spell.Ended) >= alertLingers && c.hasFiring(Alert.isEvidence)
-	return fresh, (fresh.Spell.IsTroubled() || outlivesCause) && !c.isRelapse(&fresh, now)
+	outlivesCause := now.Sub(c.Episode.Ended) >= alertLingers && c.hasFiring(Alert.isEvidence)
+	return fresh, (fresh.Episode.IsTroubled() || outlivesCause) && !c.isRelapse(&fresh, now)
 }
 
 // settle gives a case that an alert has opened the key of what the alert turns out to be about. A coordinator's counters
@@ -104,7 +104,7 @@ type Left struct {
 
 func (e Left) apply(m *move) {
 	state := &m.state
-	if c := state.Find(e.Key); c != nil && !c.Spell.IsTroubled() {
+	if c := state.Find(e.Key); c != nil && !c.Episode.IsTroubled() {
 		m.remove(e.Key)
 	}
 	if len(state.Cases) == 0 {
@@ -164,20 +164,20 @@ func (e Joined) apply(m *move) {
 		m.addAlerts(c, e.Case.Alerts)
 
 		// A late alert on a group that the brokers' trouble had hit doesn't bring that trouble back.
-		m.followCase(c, e.Result, e.Around, wasOver && (c.Spell.IsTroubled() || !state.IsTroubled()))
+		m.followCase(c, e.Result, e.Around, wasOver && (c.Episode.IsTroubled() || !state.IsTroubled()))
 		return
 	}
 
-	isNextRestart := isRestart(c.Cause()) && m.now.Sub(c.Spell.Ended) < recentRestart && !e.Case.hasFiring(c.hasHad)
-	if state.HasEnded() && !c.Spell.IsTroubled() && !isNextRestart {
-		c.beginSpell(m.now)
+	isNextRestart := isRestart(c.Cause()) && m.now.Sub(c.Episode.Ended) < recentRestart && !e.Case.hasFiring(c.hasHad)
+	if state.HasEnded() && !c.Episode.IsTroubled() && !isNextRestart {
+		c.beginEpisode(m.now)
 	}
 
 	m.addAlerts(c, e.Case.Alerts)
 	c.Report, c.Truncated = cmp.Or(e.Case.Report, c.Report), max(e.Case.Truncated, c.Truncated)
 
 	// A diagnosis that was made for one alert may not have looked at all of an open case's trouble.
-	if c.IsInTrouble() && e.Result.Diagnosis.Target.Group != c.Subject.Name && !c.Spell.IsBetweenFlaps() {
+	if c.IsInTrouble() && e.Result.Diagnosis.Target.Group != c.Subject.Name && !c.Episode.IsBetweenFlaps() {
 		m.checkWithin(0)
 		return
 	}
@@ -222,11 +222,11 @@ func (e Adopted) apply(m *move) {
 	c.routeTo(state.Owner)
 
 	if e.Mentioned.IsZero() {
-		c.Spell.Told = Calm
+		c.Episode.Told = Calm
 	} else {
 		state.Mentions.Last, state.Mentions.Count = e.Mentioned, 1
 	}
 
-	state.Since = timeline.EarliestKnown(state.Since, c.Spell.Opened)
+	state.Since = timeline.EarliestKnown(state.Since, c.Episode.Opened)
 	m.checksNow = true
 }

@@ -57,9 +57,9 @@ const (
 	confirmWithin = 20 * time.Second
 )
 
-// followLevel moves a spell to the level of a reading. A level rises at once, unless the rise may be a restart or rests
+// followLevel moves an episode to the level of a reading. A level rises at once, unless the rise may be a restart or rests
 // on a forecast. It falls only on proof.
-func (s *Spell) followLevel(r, before *Reading) {
+func (s *Episode) followLevel(r, before *Reading) {
 	level := s.findLevel(r, before)
 	patience, mayRise := s.findPatience(level, r, before)
 
@@ -81,7 +81,7 @@ func (s *Spell) followLevel(r, before *Reading) {
 	s.Worst.Level = max(s.Worst.Level, level)
 }
 
-func (s *Spell) findLevel(r, before *Reading) Level {
+func (s *Episode) findLevel(r, before *Reading) Level {
 	cause := s.Cause.Primary().Class
 	isHealthy := r.State == diagnose.Healthy
 	hasJustResumed := s.Stop.Resumed.Equal(r.At) && !r.Traits.Partial
@@ -108,7 +108,7 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 		return cmp.Or(r.level(), Trouble)
 	case hasJustResumed:
 		return Trouble
-	case s.Changed.IsZero(): // the spell begins with an eviction, and it is too early to tell how the group is doing
+	case s.Changed.IsZero(): // the episode begins with an eviction, and it is too early to tell how the group is doing
 		return cmp.Or(r.level(), Trouble)
 	}
 	return s.Level
@@ -116,7 +116,7 @@ func (s *Spell) findLevel(r, before *Reading) Level {
 
 // staysOutage reports whether an outage goes on although a reading may look better: the group has shown no progress,
 // its records are overdue or wait ever longer, or it is between two evictions of a loop.
-func (s *Spell) staysOutage(r, before *Reading) bool {
+func (s *Episode) staysOutage(r, before *Reading) bool {
 	waitsEverLonger := r.State != diagnose.Healthy && r.lag() >= before.lag() && r.Traits.Wait >= max(before.Traits.Wait, timeline.OutageWait)
 	if s.Stop.Holds() || r.Traits.Overdue || waitsEverLonger {
 		return true
@@ -128,7 +128,7 @@ func (s *Spell) staysOutage(r, before *Reading) bool {
 
 // hasOutlastedOutage reports whether a group in a loop has kept up for long enough to be no outage. If its records
 // are still late, it must have read for as long as its last stop lasted.
-func (s *Spell) hasOutlastedOutage(r *Reading) bool {
+func (s *Episode) hasOutlastedOutage(r *Reading) bool {
 	if len(r.Traits.Offsets) == 0 || !r.keepsUp() || r.IsUrgent() {
 		return false
 	}
@@ -140,9 +140,9 @@ func (s *Spell) hasOutlastedOutage(r *Reading) bool {
 	return r.At.Sub(timeline.Later(s.Losses.Last, s.Stop.Resumed)) >= needed
 }
 
-// findPatience returns how long readings must show a higher level before the spell takes it, and whether it may take
+// findPatience returns how long readings must show a higher level before the episode takes it, and whether it may take
 // it at all.
-func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, mayRise bool) {
+func (s *Episode) findPatience(level Level, r, before *Reading) (_ time.Duration, mayRise bool) {
 	isPastOrUnknown := (r.Class.Is(diagnose.TellsLosses) || r.Class == diagnose.Undecided) && !r.isLooping()
 	hasNoOtherCause := r.Class.Is(diagnose.Lags) || isPastOrUnknown
 	isOnlyLag := r.isBehind() && hasNoOtherCause && s.Level < Outage && level >= Outage
@@ -162,7 +162,7 @@ func (s *Spell) findPatience(level Level, r, before *Reading) (_ time.Duration, 
 
 // findLevelShown returns the level that somebody who reads the card now has seen. The card tells of a full stop
 // before that has lasted long enough to count.
-func (s *Spell) findLevelShown(now time.Time) Level {
+func (s *Episode) findLevelShown(now time.Time) Level {
 	if s.Level == Outage && !s.Rising.IsZero() && now.Sub(s.Rising) >= time.Minute {
 		return Stopped
 	}

@@ -72,7 +72,7 @@ func (s State) linksTo(id string) bool {
 func (c *Case) relateTo(other *Case) LinkKind {
 	cause := c.Cause()
 	isHeldUpByOther := c.Blind == BlindBrokers && other.Subject.IsOfBrokers() && isOutageOfBrokers(other.Cause())
-	beganTogether := c.Subject.IsGroup() && other.Subject.IsGroup() && c.Spell.Began.Sub(other.Spell.Began).Abs() <= togetherWithin
+	beganTogether := c.Subject.IsGroup() && other.Subject.IsGroup() && c.Episode.Began.Sub(other.Episode.Began).Abs() <= togetherWithin
 
 	switch {
 	case !other.IsInTrouble():
@@ -83,7 +83,7 @@ func (c *Case) relateTo(other *Case) LinkKind {
 		return ""
 	case cause.Class.Decides() && cause.Class == other.Cause().Class && other.stoppedWith(c) && other.isTiedTo(c):
 		return LinkCause
-	case !c.Spell.Stopped.IsZero() && !other.Spell.Stopped.IsZero():
+	case !c.Episode.Stopped.IsZero() && !other.Episode.Stopped.IsZero():
 		return LinkStopped
 	case cause.Class.Is(diagnose.Lags) && other.Cause().Class.Is(diagnose.Lags):
 		return LinkSlowed

@@ -16,7 +16,7 @@ const (
 	AlertBegan   Happening = "alert_began"
 	AlertEnded   Happening = "alert_ended"
 	VerdictGiven Happening = "verdict"
-	LookMissed   Happening = "look_failed"
+	CheckFailed  Happening = "look_failed"
 	StepTaken    Happening = "step_done"
 	StepChecked  Happening = "step_checked"
 	Taken        Happening = "acknowledged"

@@ -126,7 +126,7 @@ func countMembersBefore(finding diagnose.Finding) int {
 	return int(min(before.Number, members.Number+lost.Number))
 }
 
-// Losses is what a spell remembers of a group's members. A diagnosis forgets a loss when that leaves its window.
+// Losses is what an episode remembers of a group's members. A diagnosis forgets a loss when that leaves its window.
 type Losses struct {
 	// Last is the last eviction, and Trigger the timer that ran out. Gap is the longest time between two evictions,
 	// and 0 unless they have repeated.

@@ -57,7 +57,7 @@ func (c *Case) findQuietReason() (MentionReason, time.Time) {
 
 	for _, mute := range c.Mutes {
 		switch {
-		case !mute.covers(c.Spell.Level):
+		case !mute.covers(c.Episode.Level):
 		case mute.Kind == MuteAck:
 			return QuietAcknowledged, time.Time{}
 		case mute.Kind == MuteWhileEmpty:
@@ -74,14 +74,14 @@ func (c *Case) mentions() bool {
 
 // isNews reports whether the case has an outage that people neither know of nor have muted.
 func (c *Case) isNews() bool {
-	return c.mentions() && (c.Spell.Told < c.Spell.Level || c.Overrun != nil)
+	return c.mentions() && (c.Episode.Told < c.Episode.Level || c.Overrun != nil)
 }
 
 // isEasing reports whether an outage does no harm at the moment, or is about to end. Nobody is reminded of it then.
 func (c *Case) isEasing(now time.Time) bool {
-	keepsUpInLoop := c.Last.isLooping() && c.Last.keepsUp() && !c.Spell.Stop.Holds()
-	fallsFurtherBehind := c.Last.Traits.Wait >= timeline.OutageWait && c.Last.lag() >= c.Spell.Worst.Lag
-	return keepsUpInLoop || (c.Spell.Stop.commitsAgain(now) && !fallsFurtherBehind)
+	keepsUpInLoop := c.Last.isLooping() && c.Last.keepsUp() && !c.Episode.Stop.Holds()
+	fallsFurtherBehind := c.Last.Traits.Wait >= timeline.OutageWait && c.Last.lag() >= c.Episode.Worst.Lag
+	return keepsUpInLoop || (c.Episode.Stop.commitsAgain(now) && !fallsFurtherBehind)
 }
 
 func (m *move) decideMention() (MentionReason, time.Time) {
@@ -128,7 +128,7 @@ func (m *move) mentionIfDue() {
 		m.addEffect(isBack[0]) // otherwise the mention that waits for the check says so
 	}
 
-	isFlapping := state.Lead().Spell.Flaps.IsFlapping()
+	isFlapping := state.Lead().Episode.Flaps.IsFlapping()
 	if !state.has((*Case).mentions) && !isFlapping {
 		state.Mentions.Count = 0
 	}
@@ -146,12 +146,12 @@ func (m *move) extendLastMention() {
 	}
 
 	for c := range state.each() {
-		spell := &c.Spell
-		hadStopped := spell.Stop.Holds() && spell.Stop.Since.Before(last) && spell.Troubled.After(last)
-		isNextPhase := (spell.Told >= Outage || c.Subject.IsOfBrokers()) && m.now.Sub(last) < time.Minute
+		episode := &c.Episode
+		hadStopped := episode.Stop.Holds() && episode.Stop.Since.Before(last) && episode.Troubled.After(last)
+		isNextPhase := (episode.Told >= Outage || c.Subject.IsOfBrokers()) && m.now.Sub(last) < time.Minute
 
 		if c.isNews() && ((hadStopped && m.now.Sub(last) <= 2*togetherWithin && len(state.Cases) > 1) || isNextPhase) {
-			spell.Told = spell.Level
+			episode.Told = episode.Level
 		}
 	}
 }
@@ -160,15 +160,15 @@ func (m *move) extendLastMention() {
 func (m *move) shareOutageOfBrokers() {
 	for c := range m.state.each() {
 		class := c.Cause().Class
-		if !c.isNews() || c.Spell.IsTroubled() || !class.Is(diagnose.CutsOffClients) {
+		if !c.isNews() || c.Episode.IsTroubled() || !class.Is(diagnose.CutsOffClients) {
 			continue
 		}
 
 		wasMentioned := func(other *Case) bool {
-			return other.IsOutage() && other.Spell.Told >= Outage && other.Cause().Class == class
+			return other.IsOutage() && other.Episode.Told >= Outage && other.Cause().Class == class
 		}
 		if m.state.has(wasMentioned) {
-			c.Spell.Told = c.Spell.Level
+			c.Episode.Told = c.Episode.Level
 		}
 	}
 }
@@ -193,12 +193,12 @@ func (m *move) mention(reason MentionReason) {
 			continue
 		}
 
-		c.Spell.Told, c.Overrun = max(c.Spell.Told, c.Spell.findLevelShown(m.now)), nil
+		c.Episode.Told, c.Overrun = max(c.Episode.Told, c.Episode.findLevelShown(m.now)), nil
 
 		// A silence that the bot can't end goes on, and now covers what people have been told.
 		if silence := c.FindMute(MuteSilence); silence != nil && !silence.Outgrown {
 			c.Mutes = slices.Clone(c.Mutes)
-			c.FindMute(MuteSilence).UpTo = c.Spell.Level
+			c.FindMute(MuteSilence).UpTo = c.Episode.Level
 			c.Hold = m.findHold(c)
 		}
 	}
@@ -219,6 +219,6 @@ type CalledAnew struct{}
 
 func (CalledAnew) apply(m *move) {
 	for c := range m.state.each() {
-		c.Spell.Told = Calm
+		c.Episode.Told = Calm
 	}
 }

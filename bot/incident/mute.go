@@ -61,16 +61,16 @@ var muteRules = map[MuteKind]struct {
 	// closes turns the card grey, and stops its replies.
 	closes bool
 	// coversWorse holds at any level.
-	coversWorse   bool
-	endsWithSpell bool
+	coversWorse     bool
+	endsWithEpisode bool
 }{
 	MuteAck:          {},
-	MuteWhileEmpty:   {endsWithSpell: true},
+	MuteWhileEmpty:   {endsWithEpisode: true},
 	MuteSilence:      {hold: HoldSilenced},
 	MutePlanned:      {hold: HoldPlanned, endsPage: true, coversWorse: true},
-	MuteResolved:     {hold: HoldClosed, endsPage: true, closes: true, endsWithSpell: true},
-	MuteNothingWrong: {hold: HoldClosed, endsPage: true, closes: true, endsWithSpell: true},
-	MuteJob:          {hold: HoldClosed, endsPage: true, closes: true, endsWithSpell: true},
+	MuteResolved:     {hold: HoldClosed, endsPage: true, closes: true, endsWithEpisode: true},
+	MuteNothingWrong: {hold: HoldClosed, endsPage: true, closes: true, endsWithEpisode: true},
+	MuteJob:          {hold: HoldClosed, endsPage: true, closes: true, endsWithEpisode: true},
 	MuteIgnored:      {hold: HoldClosed, endsPage: true, closes: true, coversWorse: true},
 }
 
@@ -114,17 +114,17 @@ func (c *Case) isGrey() bool {
 // mute adds a mute for the trouble that people see now, in place of the one of its kind.
 func (c *Case) mute(mute Mute, now time.Time) {
 	rule := muteRules[mute.Kind]
-	mute.At, mute.UpTo = now, c.Spell.findLevelShown(now)
-	answersLastMention := c.Spell.IsWell() && (now.Sub(c.Spell.WellSince) < calmAfterEviction || c.Spell.Flaps.IsFlapping())
+	mute.At, mute.UpTo = now, c.Episode.findLevelShown(now)
+	answersLastMention := c.Episode.IsWell() && (now.Sub(c.Episode.WellSince) < calmAfterEviction || c.Episode.Flaps.IsFlapping())
 
 	switch {
 	case rule.coversWorse:
 		mute.UpTo = Stopped
 	case answersLastMention && !rule.closes:
-		mute.UpTo = max(mute.UpTo, c.Spell.Told)
+		mute.UpTo = max(mute.UpTo, c.Episode.Told)
 	}
 
-	c.Spell.Told = min(c.Spell.Told, mute.UpTo) // whatever outgrows the mute is news
+	c.Episode.Told = min(c.Episode.Told, mute.UpTo) // whatever outgrows the mute is news
 
 	if rule.closes {
 		c.dropMutes(closingKinds...)
@@ -139,7 +139,7 @@ func (c *Case) dropMutes(kinds ...MuteKind) {
 
 // forgetTold makes the present trouble news, unless somebody has acknowledged it since the given time.
 func (c *Case) forgetTold(unlessSince time.Time) {
-	c.Spell.Told = Calm
+	c.Episode.Told = Calm
 	if ack := c.FindMute(MuteAck); ack != nil && ack.At.Before(unlessSince) {
 		c.dropMutes(MuteAck)
 	}
@@ -153,8 +153,8 @@ func (s State) Closure() *Mute { return s.Lead().Closure() }
 
 // AckedUntil returns until when a relapse mentions nobody, for a card that was acknowledged and has recovered.
 func (s State) AckedUntil() time.Time {
-	if lead := s.Lead(); lead.FindMute(MuteAck) != nil && !lead.Spell.Ended.IsZero() {
-		return lead.Spell.Ended.Add(ackOutlasts)
+	if lead := s.Lead(); lead.FindMute(MuteAck) != nil && !lead.Episode.Ended.IsZero() {
+		return lead.Episode.Ended.Add(ackOutlasts)
 	}
 	return time.Time{}
 }
@@ -197,7 +197,7 @@ func (e Muted) apply(m *move) {
 			c.mute(mute, m.now)
 		}
 		if e.isFor(c) && closes {
-			c.Spell.Flaps = Flaps{}
+			c.Episode.Flaps = Flaps{}
 		}
 	}
 
@@ -267,7 +267,7 @@ func (e Unmuted) apply(m *move) {
 		// A card that has ended under a command keeps it, or it would claim a recovery.
 		if closure := c.Closure(); closure != nil && (!m.state.HasEnded() || closure.Kind == MuteIgnored) {
 			c.dropMutes(closingKinds...)
-			c.Spell.Told = Calm
+			c.Episode.Told = Calm
 		}
 
 		c.dropMutes(MuteWhileEmpty)
@@ -295,8 +295,8 @@ func (m *move) expireMutes() {
 	var lifted *Mute
 
 	for c := range m.state.each() {
-		spell := &c.Spell
-		if !c.IsOpen() && !spell.Ended.IsZero() && m.now.Sub(spell.Ended) >= ackOutlasts {
+		episode := &c.Episode
+		if !c.IsOpen() && !episode.Ended.IsZero() && m.now.Sub(episode.Ended) >= ackOutlasts {
 			c.dropMutes(MuteAck)
 		}
 		if c.Last.Sign.Kind != diagnose.SignUnread && c.Last.State != diagnose.HealthUnknown {
@@ -308,7 +308,7 @@ func (m *move) expireMutes() {
 			continue
 		}
 
-		isWorse := spell.Level > max(closure.UpTo, Calm)
+		isWorse := episode.Level > max(closure.UpTo, Calm)
 		isOverdue := m.hasTried(c) && !m.now.Before(closure.Until) && c.IsOutage()
 		if isWorse || isOverdue {
 			lifted = new(*closure)

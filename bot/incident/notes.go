@@ -50,11 +50,11 @@ type LogGiven struct {
 // apply lets a log change the cause, but never the level: only a check measures health.
 func (e LogGiven) apply(m *move) {
 	lead := m.state.Lead()
-	previous := lead.Spell.Cause
+	previous := lead.Episode.Cause
 
 	if e.Diagnosis != nil && previous != nil && lead.Subject.IsGroup() && subjectOf(e.Diagnosis.Primary()) == lead.Subject {
 		e.Log.Decided = e.Diagnosis.Primary().Class
-		lead.Spell.Rival = Cause{}
+		lead.Episode.Rival = Cause{}
 		lead.name(e.Diagnosis, m.now)
 		lead.Latest, lead.Last.Class = nil, e.Log.Decided
 

@@ -121,7 +121,7 @@ func (m *move) followPages() {
 	mayPage := m.policy.Paging != PageNone && !state.Hidden && !state.HasEnded() && state.Phase != Unknown
 
 	for c := range state.each() {
-		isOnlyAlert := c.Cause().Class == diagnose.UnexplainedAlert && !c.Spell.IsTroubled()
+		isOnlyAlert := c.Cause().Class == diagnose.UnexplainedAlert && !c.Episode.IsTroubled()
 		goesOn := mayPage && c.IsOpen() && !c.isGrey() && !isOnlyAlert
 
 		c.Pages = without(c.Pages, func(page Page) bool { return !page.IsDue(m.now) })
@@ -137,7 +137,7 @@ func (m *move) followPages() {
 			}
 		}
 
-		if goesOn && c.Hold.Reason == "" && (c.Spell.IsTroubled() || c.Spell.Level >= Trouble) {
+		if goesOn && c.Hold.Reason == "" && (c.Episode.IsTroubled() || c.Episode.Level >= Trouble) {
 			m.beginPages(c)
 		}
 	}
@@ -169,7 +169,7 @@ func (m *move) beginPages(c *Case) {
 
 			switch {
 			case !page.fires() || !isOfSubject || !isAsSevere:
-			case severity == PageCritical && page.Began.Before(c.Spell.Flaps.Ended):
+			case severity == PageCritical && page.Began.Before(c.Episode.Flaps.Ended):
 				m.state.escalatePast(page)
 			default:
 				isPaged = true

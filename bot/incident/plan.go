@@ -14,7 +14,7 @@ func (m *move) followPlans() {
 	wasPlanned := m.state.FindMute(MutePlanned) != nil
 
 	for c := range m.state.each() {
-		spell := &c.Spell
+		episode := &c.Episode
 		mute := c.FindMute(MutePlanned)
 		plan := c.findPlan(m.plans, m.now)
 
@@ -23,26 +23,26 @@ func (m *move) followPlans() {
 			c.mute(Mute{Kind: MutePlanned, By: plan.By, Until: plan.Until, Plan: plan}, m.now)
 			announced = c.FindMute(MutePlanned)
 		case plan != nil:
-		case mute == nil && spell.Opened.Equal(m.now): // the alert may have come only after the work's end
-			c.Overrun = c.findPlan(m.plans, spell.Began)
+		case mute == nil && episode.Opened.Equal(m.now): // the alert may have come only after the work's end
+			c.Overrun = c.findPlan(m.plans, episode.Began)
 		case mute == nil:
 		case mute.Until.After(m.now): // the work was taken back, or the trouble goes beyond it
 			c.dropMutes(MutePlanned)
-			spell.Told = Calm
-		case m.hasTried(c) && !spell.Stop.commitsAgain(m.now), !c.IsOpen():
+			episode.Told = Calm
+		case m.hasTried(c) && !episode.Stop.commitsAgain(m.now), !c.IsOpen():
 			c.Overrun = mute.Plan
 			c.dropMutes(MutePlanned)
 			c.forgetTold(m.now)
 		}
 
-		isUnwell := c.IsOutage() || (c.IsInTrouble() && c.Last.State == diagnose.Unhealthy)
-		if plan != nil || !isUnwell {
+		isUnhealthy := c.IsOutage() || (c.IsInTrouble() && c.Last.State == diagnose.Unhealthy)
+		if plan != nil || !isUnhealthy {
 			c.Overrun = nil
 		}
 		if plan != nil && c.IsOpen() {
-			spell.Plan = plan
-		} else if isUnwell && c.FindMute(MutePlanned) == nil {
-			spell.Plan = nil
+			episode.Plan = plan
+		} else if isUnhealthy && c.FindMute(MutePlanned) == nil {
+			episode.Plan = nil
 		}
 	}
 

@@ -4,10 +4,10 @@ import "time"
 
 // Policy holds the times and choices that govern an incident's life.
 type Policy struct {
-	// Looks are the times of the checks, counted from the start of an occurrence. After the last of them, Every is the
+	// CheckTimes are the times of the checks, counted from the start of an occurrence. After the last of them, Every is the
 	// time between two checks while the incident fires.
-	Looks []time.Duration `yaml:"looks"`
-	Every time.Duration   `yaml:"every"`
+	CheckTimes []time.Duration `yaml:"looks"`
+	Every      time.Duration   `yaml:"every"`
 	// MinGap is the least time between two checks that no person asked for.
 	MinGap time.Duration `yaml:"min_gap"`
 	// Confirm is how long after an incident's end the checks go on, to confirm a provisional verdict. A restart burst,
@@ -42,21 +42,21 @@ type Policy struct {
 // within 12 hours reopens the same Slack thread.
 func DefaultPolicy() Policy {
 	return Policy{
-		Looks:   []time.Duration{time.Minute, 3 * time.Minute, 5 * time.Minute, 15 * time.Minute},
-		Every:   15 * time.Minute,
-		MinGap:  10 * time.Second,
-		Confirm: 20 * time.Minute,
-		Reopen:  12 * time.Hour,
-		News:    4*time.Hour + 30*time.Minute,
-		Join:    15 * time.Minute,
+		CheckTimes: []time.Duration{time.Minute, 3 * time.Minute, 5 * time.Minute, 15 * time.Minute},
+		Every:      15 * time.Minute,
+		MinGap:     10 * time.Second,
+		Confirm:    20 * time.Minute,
+		Reopen:     12 * time.Hour,
+		News:       4*time.Hour + 30*time.Minute,
+		Join:       15 * time.Minute,
 	}
 }
 
-// nextLook returns when the bot should next check Kafka for an incident whose present trouble began at since. By
+// nextCheck returns when the bot should next check Kafka for an incident whose present trouble began at since. By
 // default the checks come 1, 3, 5 and 15 min after that start, and then at a fixed interval. A check that would come
 // sooner than [Policy.MinGap] from now is skipped.
-func (p Policy) nextLook(since, now time.Time) time.Time {
-	for _, d := range p.Looks {
+func (p Policy) nextCheck(since, now time.Time) time.Time {
+	for _, d := range p.CheckTimes {
 		if at := since.Add(d); at.Sub(now) >= p.MinGap {
 			return at
 		}

@@ -259,11 +259,11 @@ func digestValue(v reflect.Value, withSpare bool) (sum uint64) {
 
 func (r *rig) holdToPromises(before State, th *thread, event Event) {
 	if before.Hidden != th.Hidden || before.Phase == "" || th.Phase == Closed {
-		roots, replies := len(listEffects[OpenRoot](th)), len(listEffects[Say](th))
-		isUnposted := th.Hidden && roots+replies == 0
-		r.expect(roots == 1 || isUnposted, postsOneCard, th, "%d cards, %d replies", roots, replies)
+		cards, replies := len(listEffects[PostCard](th)), len(listEffects[Say](th))
+		isUnposted := th.Hidden && cards+replies == 0
+		r.expect(cards == 1 || isUnposted, postsOneCard, th, "%d cards, %d replies", cards, replies)
 	}
-	r.expect(th.Phase == Closed || th.look != nil || !th.timer.IsZero(), staysAwake, th, "not after %T", event)
+	r.expect(th.Phase == Closed || th.check != nil || !th.timer.IsZero(), staysAwake, th, "not after %T", event)
 	r.holdPagesToPromises(before, th)
 
 	for i := range th.Cases {
@@ -278,9 +278,9 @@ func (r *rig) holdToPromises(before State, th *thread, event Event) {
 			continue
 		}
 		isWell := c.Last.State == diagnose.Healthy && c.Last.At.Equal(r.now) && c.Blind == ""
-		r.expect(c.IsInTrouble() || isWell || was.Spell.IsBetweenFlaps(), needsHealth, th, "%T ends %v", event, c.Key)
+		r.expect(c.IsInTrouble() || isWell || was.Episode.IsBetweenFlaps(), needsHealth, th, "%T ends %v", event, c.Key)
 
-		count, earlier := c.Spell.Losses.Evictions.Count, was.Spell.Losses.Evictions.Count
+		count, earlier := c.Episode.Losses.Evictions.Count, was.Episode.Losses.Evictions.Count
 		r.expect(count >= earlier || c.Times > was.Times, keepsEvictions, th, "from %d to %d", earlier, count)
 	}
 }
@@ -289,15 +289,15 @@ func (r *rig) holdOutageToPromises(th *thread, c *Case) {
 	_, isPaged := c.FindCriticalPage()
 	r.expect(isPaged || c.Hold.Reason != "" || th.Phase == Unknown, pagesOutage, th, "%v has neither", c.Key)
 
-	isMuted := slices.ContainsFunc(c.Mutes, func(m Mute) bool { return m.UpTo >= c.Spell.Level && !m.Outgrown })
-	if isMuted || c.areAllAlerts(SenderInhibits) || th.look != nil {
+	isMuted := slices.ContainsFunc(c.Mutes, func(m Mute) bool { return m.UpTo >= c.Episode.Level && !m.Outgrown })
+	if isMuted || c.areAllAlerts(SenderInhibits) || th.check != nil {
 		return
 	}
 	// One mention stands for a group's flaps, for the groups that had stopped by then, and for those that its outage of
 	// brokers holds up.
-	since := c.Spell.Opened.Add(-2 * togetherWithin)
-	isHeldUp := !c.Spell.IsTroubled() && c.Cause().Class.Is(diagnose.CutsOffClients) && !th.Mentions.Last.IsZero()
-	isMentioned := c.Spell.Told >= c.Spell.Level && (c.Spell.Flaps.IsFlapping() || isHeldUp || !th.Mentions.Last.Before(since))
+	since := c.Episode.Opened.Add(-2 * togetherWithin)
+	isHeldUp := !c.Episode.IsTroubled() && c.Cause().Class.Is(diagnose.CutsOffClients) && !th.Mentions.Last.IsZero()
+	isMentioned := c.Episode.Told >= c.Episode.Level && (c.Episode.Flaps.IsFlapping() || isHeldUp || !th.Mentions.Last.Before(since))
 	r.expect(isMentioned, mentionsOutage, th, "%v isn't, because of %q", c.Key, th.Mentions.Reason)
 }
 

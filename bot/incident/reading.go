@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/changelog"
 )
 
-// Reading is what one check says of one subject. It has no memory: what several checks show together is in a [Spell].
+// Reading is what one check says of one subject. It has no memory: what several checks show together is in an [Episode].
 type Reading struct {
 	Subject Subject   `json:"subject"`
 	At      time.Time `json:"at"`

@@ -39,8 +39,8 @@ func (m *move) tellChanges() {
 	switch {
 	case state.Phase == Closed, state.List == KindEarlier, state.List == KindHabit:
 	case state.Occurrence > before.Occurrence && before.Occurrence > 0:
-		isHarmlessSequel := was.Spell.IsTroubled() && lead.Cause().Urgency == diagnose.NothingToDo
-		if !was.Spell.Flaps.IsFlapping() && !isHarmlessSequel {
+		isHarmlessSequel := was.Episode.IsTroubled() && lead.Cause().Urgency == diagnose.NothingToDo
+		if !was.Episode.Flaps.IsFlapping() && !isHarmlessSequel {
 			m.reply(Say{Line: LineRefired, Broadcast: m.policy.BroadcastRefired})
 		}
 	case before.Diagnosis() == nil && state.Diagnosis() != nil:
@@ -49,7 +49,7 @@ func (m *move) tellChanges() {
 		m.reply(Say{Line: LineUnknown})
 	case before.Phase == Unknown && state.News.Last.Equal(m.now) && state.isAlerting():
 		m.reply(Say{Line: LineNewsAgain})
-	case m.hasJustEnded(), lead.Spell.Fix.At.Equal(m.now) && was.Spell.Fix.At.IsZero():
+	case m.hasJustEnded(), lead.Episode.Fix.At.Equal(m.now) && was.Episode.Fix.At.IsZero():
 		m.tellEnd()
 	case state.Diagnosis() != nil && lead.IsOpen() && !state.HasEnded():
 		m.tellNewCause(was, lead)
@@ -74,12 +74,12 @@ func (m *move) tellEnd() {
 		return slices.ContainsFunc(c.Mutes, func(mute Mute) bool { return mute.Kind != MutePlanned })
 	}
 
-	spell := &state.Lead().Spell
-	wasMentioned := !state.Mentions.Last.Before(state.Since) || spell.Told > Calm
+	episode := &state.Lead().Episode
+	wasMentioned := !state.Mentions.Last.Before(state.Since) || episode.Told > Calm
 	isInvolved := wasMentioned || m.before.has(hasReacted) || slices.ContainsFunc(state.Done, isOfOccurrence)
 
 	switch {
-	case spell.Fix.At.Equal(m.now) && (m.hasJustEnded() || !isInvolved):
+	case episode.Fix.At.Equal(m.now) && (m.hasJustEnded() || !isInvolved):
 		m.reply(Say{Line: LineFixed})
 	case m.hasJustEnded() && (isInvolved || state.IsList()):
 		m.reply(Say{Line: LineResolved})
@@ -89,13 +89,13 @@ func (m *move) tellEnd() {
 // tellNewCause replies if the card has become more urgent, or names a cause that it hasn't had.
 func (m *move) tellNewCause(was, lead *Case) {
 	cause, finding := was.Cause(), lead.Cause()
-	spell := &lead.Spell
+	episode := &lead.Episode
 
 	isOtherGroup := was.Key != lead.Key && was.Subject.IsGroup() && lead.Subject.IsGroup()
-	isNewToLead := lead.lastVerdict().At.Equal(m.now) && !lead.Spell.Opened.Equal(m.now) && cause.Class != finding.Class
-	isAnswered := was.Key == lead.Key && (was.Spell.Losses.Evictions.Basis == diagnose.BasisAnswer || spell.Losses.Evictions.Basis == diagnose.BasisAnswer)
-	isSameLoop := cause.Class == finding.Class && lead.Last.isLooping() && spell.Worst.Level >= Outage
-	looksBetter := spell.IsTroubled() && spell.Level == Calm
+	isNewToLead := lead.lastVerdict().At.Equal(m.now) && !lead.Episode.Opened.Equal(m.now) && cause.Class != finding.Class
+	isAnswered := was.Key == lead.Key && (was.Episode.Losses.Evictions.Basis == diagnose.BasisAnswer || episode.Losses.Evictions.Basis == diagnose.BasisAnswer)
+	isSameLoop := cause.Class == finding.Class && lead.Last.isLooping() && episode.Worst.Level >= Outage
+	looksBetter := episode.IsTroubled() && episode.Level == Calm
 	losesGreen := cause.Urgency == diagnose.NothingToDo && finding.Class == diagnose.UnexplainedAlert && cause.Class != finding.Class && was.IsOpen()
 	isLogDecided := slices.ContainsFunc(m.effects, func(effect Effect) bool {
 		say, isReply := effect.(Say)
@@ -104,11 +104,11 @@ func (m *move) tellNewCause(was, lead *Case) {
 
 	switch {
 	case isOtherGroup && !isNewToLead, isSameLoop, isLogDecided:
-	case (isMoreUrgent(cause, finding) && !spell.Flaps.IsFlapping() && !looksBetter) || losesGreen:
-		m.reply(Say{Line: LineWorse, Was: was.Spell.Cause, Broadcast: true})
+	case (isMoreUrgent(cause, finding) && !episode.Flaps.IsFlapping() && !looksBetter) || losesGreen:
+		m.reply(Say{Line: LineWorse, Was: was.Episode.Cause, Broadcast: true})
 	case isAnswered && finding.Class.Is(diagnose.TellsLosses): // whoever answered sees the card change
 	case m.isNewCause(cause, finding):
-		m.reply(Say{Line: LineChanged, Was: was.Spell.Cause})
+		m.reply(Say{Line: LineChanged, Was: was.Episode.Cause})
 	}
 }
 
@@ -128,7 +128,7 @@ func (m *move) tellOwnCauses() {
 		was, cause := m.before.Find(c.Key), c.Cause()
 		isOwn := namesCause(cause) && !cause.Class.IsSameCause(lead.Cause().Class) && c.IsInTrouble() && !c.isGrey()
 		if isOwn && was != nil && was.IsInTrouble() && !was.hasNamed(cause.Class) {
-			m.reply(Say{Line: LineChanged, Case: c.Key, Was: was.Spell.Cause})
+			m.reply(Say{Line: LineChanged, Case: c.Key, Was: was.Episode.Cause})
 		}
 	}
 }
@@ -151,20 +151,20 @@ func (m *move) isNewCause(cause, finding diagnose.Finding) bool {
 
 	// A loss after an improvement is news even if the card has had its cause before.
 	since := m.state.Since
-	if finding.Class.Is(diagnose.TellsLosses) && lead.Spell.Losses.Last.After(lead.Spell.Improved) && !cause.Class.IsSameCause(finding.Class) {
-		since = timeline.Later(since, lead.Spell.Improved)
+	if finding.Class.Is(diagnose.TellsLosses) && lead.Episode.Losses.Last.After(lead.Episode.Improved) && !cause.Class.IsSameCause(finding.Class) {
+		since = timeline.Later(since, lead.Episode.Improved)
 	}
 
 	wasNamed := m.before.has(func(c *Case) bool {
 		return slices.ContainsFunc(c.Verdicts, func(v Verdict) bool { return v.cause().includes(blamed) && !v.At.Before(since) })
 	})
 
-	replacesCause := lead.Spell.IsTroubled() && cause.Class.Decides()
+	replacesCause := lead.Episode.IsTroubled() && cause.Class.Decides()
 	isOnlySymptom := finding.Class.Is(diagnose.Symptom) && !finding.Urgency.Exceeds(cause.Urgency) && !replacesCause
 	wasAlternative := lead.Subject.IsGroup() && cause.Class.Decides() && cause.Class != finding.Class && mayBe(cause, finding.Class)
 	stillNeedsSlots := diagnose.NeedsMoreCacheSlots(cause) && diagnose.NeedsMoreCacheSlots(finding)
 	isRefilling := faultOf(cause) == FaultCache && cause.Subject == finding.Subject && finding.Class == diagnose.CacheNearLimit
-	isFlap := slices.Contains(lead.Spell.Flaps.Causes, finding.Class.Timeout())
+	isFlap := slices.Contains(lead.Episode.Flaps.Causes, finding.Class.Timeout())
 
 	switch {
 	case !finding.Class.Decides(), finding.Urgency == diagnose.NothingToDo, causeOf(cause).includes(blamed), wasNamed:

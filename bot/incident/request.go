@@ -17,20 +17,20 @@ type Request struct {
 
 // planCheck returns the diagnoses of the next check. The lead's comes first, and then the cases that have gone unread for
 // longest, since a check of many cases may not reach them all.
-func (s State) planCheck(personAsks bool, now time.Time) Look {
+func (s State) planCheck(personAsks bool, now time.Time) RunCheck {
 	lead := s.Lead()
 	cases := s.ListCases(func(c *Case) bool {
 		if c.IsWaiting() {
 			return !c.Due.After(now) && (s.needsFirstCheck(c) || (c == lead && c.isWorthChecking()))
 		}
-		return (c == lead && !s.IsList()) || c.IsOpen() || c.isAlerting() || c.Spell.awaitsFix(now)
+		return (c == lead && !s.IsList()) || c.IsOpen() || c.isAlerting() || c.Episode.awaitsFix(now)
 	})
 
 	slices.SortStableFunc(cases, func(a, b *Case) int {
 		return cmp.Or(compareBools(b == lead && !s.IsList(), a == lead && !s.IsList()), a.Last.At.Compare(b.Last.At))
 	})
 
-	look := Look{Seq: s.Check.Seq, First: lead.IsWaiting() && !s.IsList()}
+	run := RunCheck{Seq: s.Check.Seq, First: lead.IsWaiting() && !s.IsList()}
 	for _, together := range s.groupByRequest(cases) {
 		request := Request{Request: makeRequest(together), Earlier: together[0].recall()}
 		for _, c := range together {
@@ -40,10 +40,10 @@ func (s State) planCheck(personAsks bool, now time.Time) Look {
 		// Only the very last scrape may show what an alert or the watcher has just found on the brokers. Groups that
 		// fail together alert together, so it is enough that the first reads everything anew.
 		isFresh := together[0].IsWaiting() && (request.Request.Trigger != nil || request.Request.Target.Group == "")
-		request.Request.Routine = !personAsks && (!isFresh || (len(look.Requests) > 0 && together[0].Subject.IsGroup()))
-		look.Requests = append(look.Requests, request)
+		request.Request.Routine = !personAsks && (!isFresh || (len(run.Requests) > 0 && together[0].Subject.IsGroup()))
+		run.Requests = append(run.Requests, request)
 	}
-	return look
+	return run
 }
 
 // needsFirstCheck is false for a waiting case whose alerts have ended with the incident.
@@ -97,7 +97,7 @@ func makeRequest(cases []*Case) diagnose.Request {
 
 	// A coordinator's counters name no group. After this group's recovery they may be about another.
 	isOnCoordinator := func(alert Alert) bool { return !alert.IsOwn() && alert.Subject.IsOfBrokers() }
-	if c.Subject.IsGroup() && !c.IsWaiting() && !c.IsOpen() && !c.Spell.Fix.isPending() && c.hasFiring(isOnCoordinator) {
+	if c.Subject.IsGroup() && !c.IsWaiting() && !c.IsOpen() && !c.Episode.Fix.isPending() && c.hasFiring(isOnCoordinator) {
 		request.Target = diagnose.Target{Cluster: c.Cluster, Broker: trigger.Subject.brokerID()}
 	}
 
@@ -178,8 +178,8 @@ func (c *Case) Target() diagnose.Target {
 // one can be too small without any error that would fire an alert.
 func (c *Case) spansBrokers() bool {
 	_, _, isRolling := c.RollingRestart()
-	isOnOtherBroker := slices.ContainsFunc(c.Spell.Brokers.Affected, func(s Subject) bool { return s != c.Subject })
-	return isRolling || len(c.Spell.Brokers.Slots) > 0 || overflows(c.Cause().Class) || isOnOtherBroker
+	isOnOtherBroker := slices.ContainsFunc(c.Episode.Brokers.Affected, func(s Subject) bool { return s != c.Subject })
+	return isRolling || len(c.Episode.Brokers.Slots) > 0 || overflows(c.Cause().Class) || isOnOtherBroker
 }
 
 // findOnlyTopic returns the topic that a group's firing alerts name, if they name just one.

@@ -50,7 +50,7 @@ type thread struct {
 	effects []Effect
 	timer   time.Time
 	// look and ask are under way until jobsEnd.
-	look    *Look
+	check   *RunCheck
 	ask     *AskSender
 	jobsEnd time.Time
 	// hastyChecks counts the checks in a row after which the next was due within [Policy.MinGap].
@@ -266,9 +266,9 @@ func (r *rig) step(before State, event Event) {
 		switch effect := effect.(type) {
 		case SetTimer:
 			th.timer = effect.At
-		case Look:
-			r.expect(th.look == nil, oneCheckAtATime, th, "check %d has begun", effect.Seq)
-			th.look, th.jobsEnd = &effect, r.now.Add(time.Second)
+		case RunCheck:
+			r.expect(th.check == nil, oneCheckAtATime, th, "check %d has begun", effect.Seq)
+			th.check, th.jobsEnd = &effect, r.now.Add(time.Second)
 		case AskSender:
 			th.ask, th.jobsEnd = &effect, r.now.Add(time.Second)
 		}
@@ -284,7 +284,7 @@ func (r *rig) run(length time.Duration) {
 		at := end.Add(1)
 		for _, th := range r.threads {
 			due := th.timer
-			if th.look != nil || th.ask != nil {
+			if th.check != nil || th.ask != nil {
 				due = th.jobsEnd
 			}
 			if !due.IsZero() && due.Before(at) && th.Phase != Closed {
@@ -302,7 +302,7 @@ func (r *rig) run(length time.Duration) {
 		switch {
 		case next.ask != nil:
 			r.answer(next)
-		case next.look != nil:
+		case next.check != nil:
 			r.check(next)
 		default:
 			next.timer = time.Time{}
@@ -331,7 +331,7 @@ func (r *rig) answer(th *thread) {
 func (r *rig) check(th *thread) {
 	var checked Checked
 	var results []Result
-	for i, request := range th.look.Requests[:min(len(th.look.Requests), r.maxDiagnoses)] {
+	for i, request := range th.check.Requests[:min(len(th.check.Requests), r.maxDiagnoses)] {
 		if !r.unreadable[request.Keys[0].Subject] {
 			results = append(results, r.diagnose(request, r.now))
 			continue
@@ -347,7 +347,7 @@ func (r *rig) check(th *thread) {
 		checked.Results = append(checked.Results, result)
 	}
 
-	th.look, checked.Around = nil, r.survey(th.State)
+	th.check, checked.Around = nil, r.survey(th.State)
 	r.step(th.State, checked)
 	if links := r.index.ListNewLinks(th.State); len(links) > 0 {
 		r.step(th.State, links)
@@ -376,7 +376,7 @@ func (r *rig) beginCase(from State, key Key, result Result) bool {
 
 func (r *rig) chooseThread(from State, fresh *Case, key Key) (State, Key) {
 	owner := r.ownerOf(fresh.Subject)
-	isUnfounded := !fresh.Spell.IsTroubled() && len(fresh.Alerts) == 0
+	isUnfounded := !fresh.Episode.IsTroubled() && len(fresh.Alerts) == 0
 	if isUnfounded && !fresh.IsHeldUp() {
 		return from, Key{}
 	}
@@ -384,8 +384,8 @@ func (r *rig) chooseThread(from State, fresh *Case, key Key) (State, Key) {
 		return r.find(home.ID).State, home.Into
 	}
 
-	isOnlyCase := from.Lead().IsWaiting() || (len(from.Cases) == 1 && !from.Find(key).Spell.IsTroubled())
-	isGuest := fresh.Origin().Name == "" && (r.needsAlerts || fresh.Spell.Level < Trouble)
+	isOnlyCase := from.Lead().IsWaiting() || (len(from.Cases) == 1 && !from.Find(key).Episode.IsTroubled())
+	isGuest := fresh.Origin().Name == "" && (r.needsAlerts || fresh.Episode.Level < Trouble)
 	if isUnfounded || (owner == from.Owner && (isOnlyCase || isGuest)) {
 		return from, Key{}
 	}

@@ -149,21 +149,21 @@ func compareCases(a, b *Case) int {
 		if !counts(c) {
 			return Calm
 		}
-		return c.Spell.Level.colour()
+		return c.Episode.Level.colour()
 	}
 	closedAt := func(c *Case) time.Time { return cmp.Or(c.Closure(), &Mute{}).At }
-	isUnwell := func(c *Case) bool { return c.IsInTrouble() && !c.Spell.IsWell() }
+	isUnhealthy := func(c *Case) bool { return c.IsInTrouble() && !c.Episode.IsWell() }
 
 	return cmp.Or(
 		compareBools(!a.IsWaiting(), !b.IsWaiting()),
 		cmp.Compare(colour(a), colour(b)),
-		compareBools(counts(a) && a.Spell.IsTroubled(), counts(b) && b.Spell.IsTroubled()),
+		compareBools(counts(a) && a.Episode.IsTroubled(), counts(b) && b.Episode.IsTroubled()),
 		compareBools(a.Closure() == nil, b.Closure() == nil),
 		closedAt(a).Compare(closedAt(b)),
-		compareBools(isUnwell(a), isUnwell(b)),
-		compareBools(isUnwell(a) && a.Fault == FaultCache, isUnwell(b) && b.Fault == FaultCache), // it causes other errors
+		compareBools(isUnhealthy(a), isUnhealthy(b)),
+		compareBools(isUnhealthy(a) && a.Fault == FaultCache, isUnhealthy(b) && b.Fault == FaultCache), // it causes other errors
 		compareBools(a.IsInTrouble(), b.IsInTrouble()),
-		compareBools(a.Spell.IsTroubled(), b.Spell.IsTroubled()),
+		compareBools(a.Episode.IsTroubled(), b.Episode.IsTroubled()),
 		compareBools(a.IsOpen(), b.IsOpen()),
 	)
 }
@@ -184,14 +184,14 @@ func (s State) Diagnosis() *diagnose.Diagnosis {
 	if s.IsList() {
 		return nil
 	}
-	return s.Lead().Spell.Cause
+	return s.Lead().Episode.Cause
 }
 
 // IsInTrouble reports whether any case is.
 func (s State) IsInTrouble() bool { return s.has((*Case).IsInTrouble) }
 
 // IsTroubled reports whether checks have measured trouble in this occurrence, even if that is over.
-func (s State) IsTroubled() bool { return s.Lead().Spell.IsTroubled() }
+func (s State) IsTroubled() bool { return s.Lead().Episode.IsTroubled() }
 
 // About reports whether the incident has a case of a subject, an alert on it, or a fault that has affected it.
 func (s State) About(subject Subject) bool { return slices.Contains(s.ListSubjects(), subject) }
@@ -219,7 +219,7 @@ func (s State) ListSubjects() (subjects []Subject) {
 
 // ListStopped returns the groups that have stopped in this occurrence.
 func (s State) ListStopped() []*Case {
-	return s.ListCases(func(c *Case) bool { return !c.Spell.Stopped.IsZero() && !c.Spell.Troubled.Before(s.Since) })
+	return s.ListCases(func(c *Case) bool { return !c.Episode.Stopped.IsZero() && !c.Episode.Troubled.Before(s.Since) })
 }
 
 // FindTeam returns the team that owns a case.
@@ -283,20 +283,20 @@ func (s State) Span() (from, to time.Time) {
 	var recovered time.Time
 
 	for c := range s.each() {
-		spell := &c.Spell
+		episode := &c.Episode
 		switch {
 		case c.IsWaiting() && lead.IsWaiting():
 			from = timeline.Earlier(from, c.dateAlerts(s.Since))
-		case spell.Opened.Before(s.Since) && s.Occurrence > 1, c.IsWaiting(), !spell.IsTroubled() && lead.Spell.IsTroubled():
-		case spell.IsTroubled() && len(s.Cases) == 1:
-			from, recovered = spell.Began, spell.Ended
-		case isAlone && c.Subject.IsGroup() && spell.Began.After(from): // a stray alert has opened the card
-			from = spell.Began
-		case spell.IsTroubled():
-			recovered = timeline.Later(recovered, spell.Ended)
+		case episode.Opened.Before(s.Since) && s.Occurrence > 1, c.IsWaiting(), !episode.IsTroubled() && lead.Episode.IsTroubled():
+		case episode.IsTroubled() && len(s.Cases) == 1:
+			from, recovered = episode.Began, episode.Ended
+		case isAlone && c.Subject.IsGroup() && episode.Began.After(from): // a stray alert has opened the card
+			from = episode.Began
+		case episode.IsTroubled():
+			recovered = timeline.Later(recovered, episode.Ended)
 			fallthrough
 		default:
-			from = timeline.Earlier(from, spell.Began)
+			from = timeline.Earlier(from, episode.Began)
 		}
 	}
 
@@ -319,9 +319,9 @@ func (s State) Span() (from, to time.Time) {
 
 // PeakLag returns the highest lag that a check has found in any group of this occurrence.
 func (s State) PeakLag() int64 {
-	peak := s.Lead().Spell.Worst.Lag
+	peak := s.Lead().Episode.Worst.Lag
 	for _, c := range s.ListStopped() {
-		peak = max(peak, c.Spell.Worst.Lag)
+		peak = max(peak, c.Episode.Worst.Lag)
 	}
 	return peak
 }

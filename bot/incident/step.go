@@ -75,7 +75,7 @@ func (m *move) followClock() {
 	}
 
 	for c := range state.each() {
-		for _, past := range []*time.Time{&c.Spell.Changed, &c.Spell.Rising, &c.Spell.WellSince} {
+		for _, past := range []*time.Time{&c.Episode.Changed, &c.Episode.Rising, &c.Episode.WellSince} {
 			if past.Sub(m.now) > time.Minute {
 				*past = m.now
 			}
@@ -105,7 +105,7 @@ func (m *move) trimDiagnoses() {
 	lead := m.state.Lead()
 	for i := keptWhole; i < len(m.state.Cases); i++ {
 		if c := &m.state.Cases[i]; c != lead && c.Subject.IsGroup() && c.Last.At.Equal(m.now) {
-			c.Spell.Cause, c.Latest = trim(c.Spell.Cause), trim(c.Latest)
+			c.Episode.Cause, c.Latest = trim(c.Episode.Cause), trim(c.Latest)
 		}
 	}
 }
@@ -139,7 +139,7 @@ func (m *move) followPhase() {
 		return
 	case state.Hidden && (state.isAlerting() || state.IsInTrouble() || state.IsList()):
 		state.Hidden = false
-		m.effects = slices.Insert(m.effects, 0, Effect(OpenRoot{}))
+		m.effects = slices.Insert(m.effects, 0, Effect(PostCard{}))
 	case isOver && state.Ended.IsZero():
 		m.end()
 	case !isOver && !state.Ended.IsZero() && state.Lead().IsWaiting(): // no diagnosis can tell a relapse from a late alert
@@ -188,7 +188,7 @@ func (m *move) end() {
 	m.state.Ended = m.now
 	for c := range m.state.each() {
 		if c.IsOpen() {
-			c.Spell.Ended = m.now
+			c.Episode.Ended = m.now
 		}
 	}
 }

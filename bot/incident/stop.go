@@ -97,13 +97,13 @@ func (s *Stop) isEndedByHealth(r *Reading) bool {
 
 // HasOnlyWaited reports whether the case's trouble is a stop of the whole group that may be its habit.
 func (c *Case) HasOnlyWaited() bool {
-	return c.MayWaitOnPurpose() && c.Cause().Class.Is(diagnose.BareWait) && !eviction.IsLoss(c.Cause()) && c.Spell.Losses.Last.Before(c.Spell.Began)
+	return c.MayWaitOnPurpose() && c.Cause().Class.Is(diagnose.BareWait) && !eviction.IsLoss(c.Cause()) && c.Episode.Losses.Last.Before(c.Episode.Began)
 }
 
 // MayWaitOnPurpose reports whether people may call the case's trouble expected. That includes consumers that go without
 // leaving their group, as static members do, or those behind a link that drops.
 func (c *Case) MayWaitOnPurpose() bool {
-	stop, cause := &c.Spell.Stop, c.Cause()
+	stop, cause := &c.Episode.Stop, c.Cause()
 	hasGoneSilently := cause.Class.Trigger() == diagnose.SessionTimeout && !c.Last.isLooping()
 	isOwn := (cause.Class.Is(diagnose.BareWait) || hasGoneSilently) && cause.Subject == c.Subject.String()
 	return c.Subject.IsGroup() && !stop.Seen.IsZero() && !stop.IsPartial && isOwn

@@ -38,7 +38,7 @@ func (x *Index) ChooseThread(c *Case, owner Owner, from State, now time.Time) (H
 
 	for _, thread := range threads {
 		takesIt := func(other *Case) bool {
-			isItself := thread.ID == from.ID && other.Key == c.Key && !other.Spell.IsTroubled()
+			isItself := thread.ID == from.ID && other.Key == c.Key && !other.Episode.IsTroubled()
 			return other.IsOpen() && !isItself && other.takesIn(c, now)
 		}
 		if same := thread.find(takesIt); same != nil {
@@ -68,13 +68,13 @@ func (x *Index) ChooseThread(c *Case, owner Owner, from State, now time.Time) (H
 
 	// Alerts that came together, and in which no check finds trouble, need no card each.
 	lead := from.Lead()
-	isAsHarmless := !c.Spell.IsTroubled() && lead.IsOpen() && (!lead.Spell.IsTroubled() || len(c.Alerts) == 0 || from.explains(c.Origin()))
+	isAsHarmless := !c.Episode.IsTroubled() && lead.IsOpen() && (!lead.Episode.IsTroubled() || len(c.Alerts) == 0 || from.explains(c.Origin()))
 	return Home{ID: from.ID}, isAsHarmless && from.Owner == owner
 }
 
 // hasLongReleased reports whether a case recovered long ago in a thread that stays open for others.
 func (s State) hasLongReleased(c *Case, now time.Time) bool {
-	return s.IsInTrouble() && now.Sub(c.Spell.Ended) >= relapseWithin
+	return s.IsInTrouble() && now.Sub(c.Episode.Ended) >= relapseWithin
 }
 
 // takesIn reports whether a new case is the same as this open one: the same subject, the same fault of brokers, or a
@@ -88,7 +88,7 @@ func (c *Case) takesIn(fresh *Case, now time.Time) bool {
 	switch {
 	case isRestart(found):
 		return c.expectsRestart(now)
-	case isRestart(cause) && !c.Spell.IsTroubled():
+	case isRestart(cause) && !c.Episode.IsTroubled():
 		return fresh.Fault == FaultOutage
 	case !found.Class.Decides():
 		return isSameOpenQuestion(cause, found)
@@ -99,8 +99,8 @@ func (c *Case) takesIn(fresh *Case, now time.Time) bool {
 // expectsRestart reports whether a broker's restart belongs to the case: the next of a rolling restart, one that gives a
 // cache more slots, or the return from an outage.
 func (c *Case) expectsRestart(now time.Time) bool {
-	isRecent := c.IsOpen() || now.Sub(c.Spell.Ended) < recentRestart
-	return isRecent && (isRestart(c.Cause()) || (c.Spell.IsTroubled() && (c.Fault == FaultCache || c.Fault == FaultOutage)))
+	isRecent := c.IsOpen() || now.Sub(c.Episode.Ended) < recentRestart
+	return isRecent && (isRestart(c.Cause()) || (c.Episode.IsTroubled() && (c.Fault == FaultCache || c.Fault == FaultOutage)))
 }
 
 // isSameOpenQuestion reports whether two findings without a cause describe one symptom of one subject.
@@ -129,8 +129,8 @@ func (c *Case) isRelapse(fresh *Case, now time.Time) bool {
 			return true
 		}
 
-		wasAffected := func(subject Subject) bool { return slices.Contains(c.Spell.Brokers.Affected, subject) }
-		if fresh.Spell.IsTroubled() {
+		wasAffected := func(subject Subject) bool { return slices.Contains(c.Episode.Brokers.Affected, subject) }
+		if fresh.Episode.IsTroubled() {
 			return c.Fault == fresh.Fault && slices.ContainsFunc(listSubjects(found), wasAffected)
 		}
 		isSameSubject = isSameSubject || wasAffected(fresh.Subject)
@@ -143,17 +143,17 @@ func (c *Case) isRelapse(fresh *Case, now time.Time) bool {
 	isSilencedStop := c.hasLasting(MuteSilence, now) && areBoth(cause.Class, found.Class, diagnose.StopsGroup)
 
 	switch {
-	case !isSameSubject && !(fresh.hasFiring(c.hasHad) && !fresh.Spell.IsTroubled()):
+	case !isSameSubject && !(fresh.hasFiring(c.hasHad) && !fresh.Episode.IsTroubled()):
 		return false
 	case c.hasLasting(MuteIgnored, now) && !fresh.hasFiring(isUsersNewAlert), isSilencedStop:
 		return true
 	case c.hasLasting(MuteIgnored, now): // that doesn't hold against the user's own alert
 		return false
-	case !c.Spell.IsTroubled():
-		isSameForGroup := c.Subject.IsGroup() && (!fresh.Spell.IsTroubled() || (namesCause(cause) && mayBeSameKind(cause, found)))
+	case !c.Episode.IsTroubled():
+		isSameForGroup := c.Subject.IsGroup() && (!fresh.Episode.IsTroubled() || (namesCause(cause) && mayBeSameKind(cause, found)))
 		return found.Class == cause.Class || (!found.Class.Decides() && fresh.hasFiring(c.hasHad)) || isSameForGroup
-	case !fresh.Spell.IsTroubled():
-		return !fresh.hasFiring(needsOwnAnswer) && now.Sub(c.Spell.Ended) < alertLingers || !fresh.hasFiring(Alert.isEvidence)
+	case !fresh.Episode.IsTroubled():
+		return !fresh.hasFiring(needsOwnAnswer) && now.Sub(c.Episode.Ended) < alertLingers || !fresh.hasFiring(Alert.isEvidence)
 	}
 	return mayBeSameKind(cause, found)
 }
@@ -180,7 +180,7 @@ func mayBeSameKind(a, b diagnose.Finding) bool {
 func (c *Case) sharesCause(fresh *Case) bool {
 	cause, found := c.Cause(), fresh.Cause()
 	cutsOff := func(c *Case) bool { return c.Subject.IsOfBrokers() && c.Cause().Class.Is(diagnose.CutsOffClients) }
-	isOnlyHeldUp := func(c *Case) bool { return (c.IsHeldUp() || c.Last.BrokersDown) && !c.Spell.IsTroubled() }
+	isOnlyHeldUp := func(c *Case) bool { return (c.IsHeldUp() || c.Last.BrokersDown) && !c.Episode.IsTroubled() }
 
 	switch {
 	case cutsOff(c) && isOnlyHeldUp(fresh), cutsOff(fresh) && isOnlyHeldUp(c):
@@ -190,21 +190,21 @@ func (c *Case) sharesCause(fresh *Case) bool {
 	}
 
 	isCauseOrEffect := slices.Contains(found.Explains, cause.Class) || slices.Contains(cause.Explains, found.Class)
-	return cause.Class == found.Class || (c.Subject.IsOfBrokers() && isCauseOrEffect && c.Spell.IsTroubled())
+	return cause.Class == found.Class || (c.Subject.IsOfBrokers() && isCauseOrEffect && c.Episode.IsTroubled())
 }
 
 // stoppedWith reports whether two groups stopped so alike that one thing, such as a database, may have stopped both. If
 // either has a cause inside itself, the other must have the same on the same topic.
 func (c *Case) stoppedWith(fresh *Case) bool {
 	a, b := &c.Last, &fresh.Last
-	stopped := c.Spell.Stopped
+	stopped := c.Episode.Stopped
 	if !c.IsInTrouble() || stopped.IsZero() || !b.HasStopped() || stopped.Sub(b.Sign.Since).Abs() > togetherWithin {
 		return false
 	}
 
 	readerOfA, readerOfB := clients.ReaderProfileOf(a.Traits.Reader), clients.ReaderProfileOf(b.Traits.Reader)
 	isSameKindOfReader := readerOfA.NeverJoins == readerOfB.NeverJoins && readerOfA.Standby == readerOfB.Standby
-	if a.After != b.After || c.Spell.Stop.IsPartial != b.Sign.Partial || !isSameKindOfReader || c.losesMembersUnlike(b) {
+	if a.After != b.After || c.Episode.Stop.IsPartial != b.Sign.Partial || !isSameKindOfReader || c.losesMembersUnlike(b) {
 		return false
 	}
 
@@ -212,7 +212,7 @@ func (c *Case) stoppedWith(fresh *Case) bool {
 		return a.Class == b.Class && a.Sign.Partition.Topic == b.Sign.Partition.Topic
 	}
 
-	aWasEvicted := !c.Spell.Losses.Last.Before(stopped.Add(-togetherWithin))
+	aWasEvicted := !c.Episode.Losses.Last.Before(stopped.Add(-togetherWithin))
 	bWasEvicted := !b.Evicted.Before(b.Sign.Since.Add(-togetherWithin))
 	return a.Sign.Kind == b.Sign.Kind && aWasEvicted == bWasEvicted
 }
@@ -220,9 +220,9 @@ func (c *Case) stoppedWith(fresh *Case) bool {
 // losesMembersUnlike reports whether two groups lose members for different reasons, and so need different fixes.
 func (c *Case) losesMembersUnlike(other *Reading) bool {
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	onlyOtherReturns := c.Last.Class == diagnose.ProcessGone && c.Spell.Losses.Gap == 0 && other.isLooping()
+	onlyOtherReturns := c.Last.Class == diagnose.ProcessGone && c.Episode.Losses.Gap == 0 && other.isLooping()
 
-	return differ(string(c.Spell.Losses.Trigger), string(other.Class.Trigger())) ||
+	return differ(string(c.Episode.Losses.Trigger), string(other.Class.Trigger())) ||
 		differ(string(c.Last.Batches), string(other.Batches)) || onlyOtherReturns
 }
 
@@ -259,7 +259,7 @@ func (s State) explains(alert Alert) bool {
 		return false
 	}
 
-	for i, finding := range lead.Spell.Cause.Findings {
+	for i, finding := range lead.Episode.Cause.Findings {
 		// A fault of brokers that doesn't lead is only named in passing.
 		isOnSubject := (i == 0 || finding.Family != diagnose.FamilyBasics) && finding.Subject == alert.Subject.String()
 		isLinked := isOnSubject || affectsSubject(finding, alert) || lead.sharesCoordinator(finding, alert)
@@ -286,6 +286,6 @@ func affectsSubject(finding diagnose.Finding, alert Alert) bool {
 // name no group, so the link is the broker and the time. Prometheus needs a minute to scrape and evaluate.
 func (c *Case) sharesCoordinator(finding diagnose.Finding, alert Alert) bool {
 	isOnCounters := alert.Kind == KindMembership && finding.Coordinator == alert.Subject.String()
-	isInTime := !alert.StartsAt.After(c.Spell.Cause.At.Add(time.Minute))
+	isInTime := !alert.StartsAt.After(c.Episode.Cause.At.Add(time.Minute))
 	return isOnCounters && isInTime && finding.Family == diagnose.FamilyEvictionTrigger
 }

@@ -99,7 +99,7 @@ func (s *Sender) postAnswerInChannel(ctx context.Context, row store.Out, answer 
 			return err
 		}
 
-		root := store.Out{
+		parent := store.Out{
 			Lane:    PostLane(answer.Channel),
 			Thread:  threadID,
 			Kind:    store.KindCard,
@@ -107,7 +107,7 @@ func (s *Sender) postAnswerInChannel(ctx context.Context, row store.Out, answer 
 			Created: s.Now(),
 			Due:     s.Now(),
 		}
-		if _, err := tx.Enqueue(ctx, root); err != nil {
+		if _, err := tx.Enqueue(ctx, parent); err != nil {
 			return err
 		}
 

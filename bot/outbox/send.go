@@ -294,7 +294,7 @@ func (s *Sender) noteInThread(thread *store.Thread, row store.Out, body Outgoing
 			s.Metrics.Fallbacks.Inc()
 		}
 	case store.KindEdit:
-		if thread.Replaced.IsZero() { // else the root isn't the newest card
+		if thread.Replaced.IsZero() { // else the posted card isn't the newest version
 			thread.Gist = body.Gist.Encode()
 		}
 	case store.KindDetails:

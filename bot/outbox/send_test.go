@@ -45,7 +45,7 @@ func newSender(t *testing.T, poster Poster) *Sender {
 
 // One lane finds the card gone while another has picked a row for it: that row posts nothing
 // into the channel, and waits for the new card.
-func TestNothingIsPostedBesideAMissingRoot(t *testing.T) {
+func TestNothingIsPostedBesideAMissingCard(t *testing.T) {
 	poster := &postRecorder{}
 	s := newSender(t, poster)
 	cardless := store.Thread{ID: "inc1", Lane: "#kafka", Channel: "C1", Cards: 1}

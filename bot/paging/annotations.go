@@ -29,7 +29,7 @@ func (s *Service) wordPages(state incident.State) (alerts []Alert) {
 			"summary":       s.Cards.TagCluster(page.Cluster) + message.Headline().String(),
 			"description":   describeInPlainText(message),
 			annotationCause: string(class),
-			"next_step":     say.Upper(spellLinks(message.Next)),
+			"next_step":     say.Upper(expandLinks(message.Next)),
 		}
 		addRunbook(annotations, s.Config(), class)
 
@@ -63,7 +63,7 @@ func (s *Service) describePaged(
 		if state.Diagnosis() != nil {
 			class = state.Diagnosis().Primary().Class
 		}
-		return wording.Root(s.Cards.View(state)), class, s.Config().ListTeamLinks(state)
+		return wording.Card(s.Cards.View(state)), class, s.Config().ListTeamLinks(state)
 	}
 
 	health := incident.Reading{Headline: say.Upper(page.Subject.String()), Class: diagnose.Undecided}
@@ -86,8 +86,8 @@ func (s *Service) describePaged(
 	return message, health.Class, team.FillLinks(page.Cluster, page.Subject, "")
 }
 
-// spellLinks returns a rich text as plain text, with each link's URL behind its words.
-func spellLinks(rich richtext.Rich) string {
+// expandLinks returns a rich text as plain text, with each link's URL behind its words.
+func expandLinks(rich richtext.Rich) string {
 	var text strings.Builder
 	for _, span := range rich {
 		text.WriteString(span.Text)
@@ -110,7 +110,7 @@ func describeInPlainText(message richtext.Message) string {
 
 	add("", message.Summary.String())
 	add("", message.Before.String())
-	add("Next: ", spellLinks(message.Next))
+	add("Next: ", expandLinks(message.Next))
 	for _, snippet := range message.Snippets() {
 		add("", snippet.String())
 	}

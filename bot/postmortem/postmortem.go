@@ -163,12 +163,12 @@ func (d draft) listGroups() {
 	d.line("\n| group | stopped | seen reading again | first diagnosis | evicted by |\n|---|---|---|---|---|")
 	for _, c := range groups {
 		resumed := "not seen"
-		if !c.Spell.Stop.Resumed.IsZero() {
-			resumed = d.clock(c.Spell.Stop.Resumed)
+		if !c.Episode.Stop.Resumed.IsZero() {
+			resumed = d.clock(c.Episode.Stop.Resumed)
 		}
 
-		d.line("| %s | %s | %s | %s | %s |", d.md(c.Subject.Name), d.clock(c.Spell.Stopped), resumed,
-			nameCause(c.ListNamed()[0].Class, ""), timers[c.Spell.Losses.Trigger])
+		d.line("| %s | %s | %s | %s | %s |", d.md(c.Subject.Name), d.clock(c.Episode.Stopped), resumed,
+			nameCause(c.ListNamed()[0].Class, ""), timers[c.Episode.Losses.Trigger])
 	}
 }
 
@@ -241,7 +241,7 @@ func (d draft) steps(set *playbooks.Set) {
 
 	st := d.r.Incident
 	next := card.View(st, set, st.Check.Last).Step // a card that is green no longer shows it
-	if next != nil && next.Safety != richtext.Look && st.Lead().Spell.Plan == nil {
+	if next != nil && next.Safety != richtext.Look && st.Lead().Episode.Plan == nil {
 		d.line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
 	}
 }

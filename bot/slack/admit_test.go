@@ -33,7 +33,7 @@ func TestEnterpriseGrid(t *testing.T) {
 				}
 				b := &inbox{}
 				_, stop := r.listen(t, b)
-				posted := mustSend(t, r.sender(), root(1))
+				posted := mustSend(t, r.sender(), cardPost(1))
 				deliver := func(v *slackdouble.Delivery, err error) {
 					if err != nil {
 						t.Fatal(err)

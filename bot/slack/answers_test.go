@@ -39,13 +39,13 @@ func TestOddMessagesHideNoPost(t *testing.T) {
 	edit.UpdateTS = "2.2"
 	for name, odd := range oddFields {
 		page := `{"ok":true,"messages":[{"ts":"3.3",` + odd + `},null,"x",` + own + `]}`
-		for kind, p := range map[string]Post{"root": root(7), "reply": reply("1.1", 7), "edit": edit} {
+		for kind, p := range map[string]Post{"root": cardPost(7), "reply": reply("1.1", 7), "edit": edit} {
 			got, found, err := newCannedSender(t, page).Find(t.Context(), p, time.Now())
 			if want := (Posted{Channel: channel, TS: "2.2", Threaded: true}); err != nil || !found || got != want {
 				t.Errorf("%s, %s: Find = %+v, %v, %v", name, kind, got, found, err)
 			}
 		}
-		if copies, err := newCannedSender(t, page).Copies(t.Context(), root(8), time.Now()); err != nil || len(copies) > 0 {
+		if copies, err := newCannedSender(t, page).Copies(t.Context(), cardPost(8), time.Now()); err != nil || len(copies) > 0 {
 			t.Errorf("%s: Copies of another post = %+v, %v", name, copies, err)
 		}
 	}
@@ -53,11 +53,11 @@ func TestOddMessagesHideNoPost(t *testing.T) {
 
 // Slack echoes a message that it took, and may add a channel's newest one to what it says of that.
 func TestOddMessagesFailNoOtherCall(t *testing.T) {
-	edit := root(2)
+	edit := cardPost(2)
 	edit.UpdateTS = "1.1"
 	for name, odd := range oddFields {
 		message := `{"ts":"1.1",` + odd + `}`
-		for _, p := range []Post{root(1), edit} {
+		for _, p := range []Post{cardPost(1), edit} {
 			s := newCannedSender(t, `{"ok":true,"channel":"`+channel+`","ts":"1.1","message":`+message+`}`)
 			if got, err := s.Send(t.Context(), p); err != nil || got.TS != "1.1" {
 				t.Errorf("%s: Send = %+v, %v", name, got, err)
@@ -70,7 +70,7 @@ func TestOddMessagesFailNoOtherCall(t *testing.T) {
 }
 
 func TestAnAnswerThatCannotBeDecodedIsNoBrokenConnection(t *testing.T) {
-	_, _, err := newCannedSender(t, `{"ok":true,"messages":[],"has_more":"no"}`).Find(t.Context(), root(1), time.Now())
+	_, _, err := newCannedSender(t, `{"ok":true,"messages":[],"has_more":"no"}`).Find(t.Context(), cardPost(1), time.Now())
 	if _, retry := errors.AsType[*RetryError](err); !retry || !strings.Contains(err.Error(), "could not be decoded") || !strings.Contains(err.Error(), "has_more") {
 		t.Errorf("Find = %v", err)
 	}

@@ -90,12 +90,12 @@ func (s *Sender) search(ctx context.Context, p Post, since time.Time, most int, 
 
 // findEdit says whether the edit was made. It would do no harm to make it twice.
 func (s *Sender) findEdit(ctx context.Context, p Post) (Posted, bool, error) {
-	root := p
-	if root.ThreadTS == "" {
-		root.ThreadTS = p.UpdateTS
+	parent := p
+	if parent.ThreadTS == "" {
+		parent.ThreadTS = p.UpdateTS
 	}
 
-	messages, _, err := s.replies(ctx, root, p.UpdateTS, "", smallPageSize)
+	messages, _, err := s.replies(ctx, parent, p.UpdateTS, "", smallPageSize)
 	if err != nil {
 		return Posted{}, false, noHistory(err)
 	}

@@ -15,17 +15,17 @@ func TestFindInBusyChannel(t *testing.T) {
 			r := newRig(t, slackdouble.Options{SmallHistory: small})
 			s := r.sender()
 			since := time.Now()
-			posted := mustSend(t, s, root(7))
+			posted := mustSend(t, s, cardPost(7))
 			for range 14 {
 				if _, err := r.Write(anna, channel, "", "what is going on?"); err != nil {
 					t.Fatal(err)
 				}
 			}
-			got, found, err := s.Find(context.Background(), root(7), since)
+			got, found, err := s.Find(context.Background(), cardPost(7), since)
 			if err != nil || !found || got.TS != posted.TS {
 				t.Errorf("small %v: Find = %+v, %v, %v", small, got, found, err)
 			}
-			for _, p := range []Post{root(8), {Channel: channel, IncidentID: "inc-2", Seq: 7}} {
+			for _, p := range []Post{cardPost(8), {Channel: channel, IncidentID: "inc-2", Seq: 7}} {
 				if small {
 					time.Sleep(time.Minute)
 				}
@@ -43,13 +43,13 @@ func TestFindReadsAllPages(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
 		since := time.Now()
-		posted := mustSend(t, s, root(7))
+		posted := mustSend(t, s, cardPost(7))
 		for range 450 {
 			if _, err := r.Write(anna, channel, "", "noise"); err != nil {
 				t.Fatal(err)
 			}
 		}
-		got, found, err := s.Find(context.Background(), root(7), since)
+		got, found, err := s.Find(context.Background(), cardPost(7), since)
 		if err != nil || !found || got.TS != posted.TS {
 			t.Errorf("Find = %+v, %v, %v", got, found, err)
 		}
@@ -63,8 +63,8 @@ func TestFindEdit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		edit := root(2)
-		edit.UpdateTS = mustSend(t, s, root(1)).TS
+		edit := cardPost(2)
+		edit.UpdateTS = mustSend(t, s, cardPost(1)).TS
 		if _, found, err := s.Find(context.Background(), edit, time.Now()); err != nil || found {
 			t.Errorf("before the edit: %v, %v", found, err)
 		}

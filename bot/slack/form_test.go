@@ -29,7 +29,7 @@ func TestFormOpensAndComesBack(t *testing.T) {
 		b := &inbox{}
 		_, stop := r.listen(t, b)
 		s := r.sender()
-		posted := mustSend(t, s, root(1))
+		posted := mustSend(t, s, cardPost(1))
 		trigger := func() string {
 			click, err := r.Click(anna, channel, posted.TS, "Acknowledge")
 			if err != nil {

@@ -46,7 +46,7 @@ const (
 	maxCommand    = 800
 	maxAdvice     = 400
 	maxFooter     = 250
-	maxFooters    = 6 // a root's three lines, and three remarks on its delivery
+	maxFooters    = 6 // a card's three lines, and three remarks on its delivery
 	maxButtons    = MaxActionElements
 	maxButtonText = 3200
 	maxDetail     = 120

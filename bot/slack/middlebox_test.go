@@ -30,13 +30,13 @@ func TestMiddleboxAnswersAreRetried(t *testing.T) {
 				}))
 				defer proxy.Close()
 				cfg, log, ctx := Config{BotToken: "xoxb-1", APIURL: proxy.URL + "/api"}, slog.New(slog.DiscardHandler), t.Context()
-				s, edit := NewSender(cfg, log, nil), root(2)
+				s, edit := NewSender(cfg, log, nil), cardPost(2)
 				edit.UpdateTS = "1.1"
 				errs := map[string]error{"reach": s.Reach(ctx, channel)}
-				_, errs["post"] = s.Send(ctx, root(1))
+				_, errs["post"] = s.Send(ctx, cardPost(1))
 				_, errs["edit"] = s.Send(ctx, edit)
 				_, errs["check"] = s.Check(ctx)
-				_, _, errs["find"] = s.Find(ctx, root(1), time.Now())
+				_, _, errs["find"] = s.Find(ctx, cardPost(1), time.Now())
 				_, errs["socket"] = TrySocket(ctx, cfg)
 				if status != http.StatusOK || body != "" { // a response URL may answer so
 					errs["respond"] = NewResponder(cfg, log, nil).Respond(ctx, proxy.URL+"/response/1", card(), ResponseOptions{})

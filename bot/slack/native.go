@@ -107,7 +107,7 @@ func something(text string, most int) string {
 	return text
 }
 
-// chart draws the course, with the alert's threshold as a second line. A restart is left to the caption.
+// chart draws the series, with the alert's threshold as a second line. A restart is left to the caption.
 func chart(c *diagnose.Chart) slackapi.Block {
 	first := max(0, len(c.Values)-diagnose.MaxChart)
 	labels, axisTitle := labelSteps(c)

@@ -17,7 +17,7 @@ import (
 )
 
 // seen is a message whose table and chart say what its lines say.
-func course() richtext.Message {
+func history() richtext.Message {
 	two, limit := 2.0, 10.0
 	return richtext.Message{Text: "Why", Details: []richtext.Detail{
 		{
@@ -47,7 +47,7 @@ func TestTablesAndChartsFallBackToLines(t *testing.T) {
 		s := r.sender()
 		send := func(seq int64) string {
 			t.Helper()
-			mustSend(t, s, Post{Channel: channel, Message: course(), IncidentID: "i", Seq: seq})
+			mustSend(t, s, Post{Channel: channel, Message: history(), IncidentID: "i", Seq: seq})
 			time.Sleep(time.Second)
 			all := r.Messages(channel)
 			m := all[len(all)-1]
@@ -119,7 +119,7 @@ func respondUntilTaken(t *testing.T, responder *Responder, url string) (waited t
 	t.Helper()
 
 	for {
-		err := responder.Respond(t.Context(), url, course(), ResponseOptions{})
+		err := responder.Respond(t.Context(), url, history(), ResponseOptions{})
 		if err == nil {
 			return waited
 		}
@@ -140,9 +140,9 @@ func TestChartLabelsItsStepsAndLeavesARestartToTheCaption(t *testing.T) {
 		60: `"series":[{"name":"errors","data":[{"label":"2","value":0},{"label":"1","value":16},{"label":"0","value":3}]}]`,
 		0:  `"value":3}]},{"name":"change","data":[{"label":"2","value":0},{"label":"1","value":2},{"label":"0","value":0}]}]`,
 	} {
-		course := diagnose.Chart{Unit: "errors", Step: 1, StepSeconds: seconds, Values: []float64{0, 16, 3}, Restart: new(0), Change: new(1)}
+		history := diagnose.Chart{Unit: "errors", Step: 1, StepSeconds: seconds, Values: []float64{0, 16, 3}, Restart: new(0), Change: new(1)}
 
-		body, err := json.Marshal(chart(&course))
+		body, err := json.Marshal(chart(&history))
 		if err != nil || !strings.Contains(string(body), want) {
 			t.Errorf("steps of %d s: %s, %v", seconds, body, err)
 		}

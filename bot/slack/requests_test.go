@@ -45,7 +45,7 @@ func taking(t *testing.T) (*rig, *inbox, *Requests, func() error) {
 func TestRequestsDeliver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, b, _, stop := taking(t)
-		posted := mustSend(t, r.sender(), root(1))
+		posted := mustSend(t, r.sender(), cardPost(1))
 		command := r.command(t, "/kafka-diagnose group a<b & c")
 		acked(t, command)
 		acked(t, r.Redeliver(command))

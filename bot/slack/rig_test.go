@@ -59,8 +59,8 @@ func (r *rig) clean(t *testing.T) {
 
 func (r *rig) sender() *Sender { return NewSender(r.cfg, r.log, nil) }
 
-// root is a post of an incident's card, reply one into its thread.
-func root(seq int64) Post {
+// cardPost is a post of an incident's card, reply one into its thread.
+func cardPost(seq int64) Post {
 	return Post{Channel: channel, IncidentID: "inc-1", Seq: seq, Message: card()}
 }
 

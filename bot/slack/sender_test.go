@@ -18,15 +18,15 @@ func TestSendPostsRepliesAndEdits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		posted := mustSend(t, s, root(1))
+		posted := mustSend(t, s, cardPost(1))
 		if posted.Threaded || posted.Channel != channel {
-			t.Errorf("root: %+v", posted)
+			t.Errorf("card: %+v", posted)
 		}
 		answer := mustSend(t, s, reply(posted.TS, 2))
 		if !answer.Threaded {
 			t.Errorf("the reply is not threaded: %+v", answer)
 		}
-		edit := root(3)
+		edit := cardPost(3)
 		edit.UpdateTS = posted.TS
 		edit.Message.Title = richtext.T("Restart burst — over")
 		if got := mustSend(t, s, edit); got.TS != posted.TS {
@@ -47,7 +47,7 @@ func TestBroadcastShowsReplyInChannel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		posted := mustSend(t, s, root(1))
+		posted := mustSend(t, s, cardPost(1))
 		p := reply(posted.TS, 2)
 		p.Broadcast = true
 		if got := mustSend(t, s, p); !got.Threaded {
@@ -70,7 +70,7 @@ func TestPostsKeepTheRate(t *testing.T) {
 		var wg sync.WaitGroup
 		for i := range 20 {
 			wg.Go(func() {
-				p := root(int64(i))
+				p := cardPost(int64(i))
 				if i%2 == 1 {
 					p.Channel = "C0OTHER"
 				}
@@ -94,8 +94,8 @@ func TestEditsKeepTheRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		edit := root(1)
-		edit.UpdateTS = mustSend(t, s, root(1)).TS
+		edit := cardPost(1)
+		edit.UpdateTS = mustSend(t, s, cardPost(1)).TS
 		start := time.Now()
 		for range 100 {
 			mustSend(t, s, edit)
@@ -115,25 +115,25 @@ func TestRateLimitPausesOneChannel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{Channels: []slackdouble.Channel{{ID: channel, Name: "a"}, {ID: "C0OTHER", Name: "b"}}})
 		s := r.sender()
-		ts := mustSend(t, s, root(1)).TS
+		ts := mustSend(t, s, cardPost(1)).TS
 		r.Inject(slackdouble.Fault{Method: "chat.postMessage", RetryAfter: 30 * time.Second})
 		time.Sleep(time.Second)
 		var retry *RetryError
-		if _, err := s.Send(context.Background(), root(2)); !errors.As(err, &retry) || retry.Ambiguous || retry.After != 30*time.Second {
+		if _, err := s.Send(context.Background(), cardPost(2)); !errors.As(err, &retry) || retry.Ambiguous || retry.After != 30*time.Second {
 			t.Fatalf("first post: %v", err)
 		}
-		other := root(3)
+		other := cardPost(3)
 		other.Channel = "C0OTHER"
 		mustSend(t, s, other)
 		time.Sleep(10 * time.Second)
-		if _, err := s.Send(context.Background(), root(2)); !errors.As(err, &retry) || retry.After > 20*time.Second || retry.Ambiguous {
+		if _, err := s.Send(context.Background(), cardPost(2)); !errors.As(err, &retry) || retry.After > 20*time.Second || retry.Ambiguous {
 			t.Fatalf("another post into the same channel during the pause: %v", err)
 		}
-		edit := root(4)
+		edit := cardPost(4)
 		edit.UpdateTS = ts
 		mustSend(t, s, edit) // another method goes on
 		time.Sleep(20 * time.Second)
-		mustSend(t, s, root(2))
+		mustSend(t, s, cardPost(2))
 		if n := r.Calls("chat.postMessage", ""); n != 4 {
 			t.Errorf("%d calls, want 4: none into the channel during the pause", n)
 		}
@@ -176,9 +176,9 @@ func TestSendFaults(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					r := newRig(t, slackdouble.Options{})
 					s := r.sender()
-					p := root(2)
+					p := cardPost(2)
 					if thread {
-						p.ThreadTS = mustSend(t, s, root(1)).TS
+						p.ThreadTS = mustSend(t, s, cardPost(1)).TS
 					}
 					tc.fault.Method = "chat.postMessage"
 					since := time.Now()
@@ -218,7 +218,7 @@ func TestNobodyListensIsNotAmbiguous(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
 		r.Close()
-		_, err := s.Send(context.Background(), root(1))
+		_, err := s.Send(context.Background(), cardPost(1))
 		checkFault(t, err, nil, false)
 		if strings.Contains(err.Error(), "slack.double") {
 			t.Errorf("the error names a host: %v", err)
@@ -226,30 +226,30 @@ func TestNobodyListensIsNotAmbiguous(t *testing.T) {
 	})
 }
 
-func TestReplyToADeletedRootIsNoticed(t *testing.T) {
+func TestReplyToADeletedCardIsNoticed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		posted := mustSend(t, s, root(1))
+		posted := mustSend(t, s, cardPost(1))
 		if err := r.DeleteMessage(channel, posted.TS); err != nil {
 			t.Fatal(err)
 		}
 		stray := mustSend(t, s, reply(posted.TS, 2))
 		if stray.Threaded {
-			t.Errorf("a reply without a root counts as threaded: %+v", stray)
+			t.Errorf("a reply without a card counts as threaded: %+v", stray)
 		}
 		found, ok, err := s.Find(context.Background(), reply(posted.TS, 2), time.Now().Add(-time.Minute))
 		if err != nil || !ok || found.TS != stray.TS || found.Threaded {
 			t.Errorf("Find = %+v, %v, %v; want the stray", found, ok, err)
 		}
-		edit := root(3)
+		edit := cardPost(3)
 		edit.UpdateTS = posted.TS
 		if _, err := s.Send(context.Background(), edit); !errors.Is(err, ErrGone) {
-			t.Errorf("edit of a deleted root: %v, want ErrGone", err)
+			t.Errorf("edit of a deleted card: %v, want ErrGone", err)
 		}
 		never := reply("1000000000.000100", 4)
 		if _, err := s.Send(context.Background(), never); !errors.Is(err, ErrGone) {
-			t.Errorf("reply to a root that never was: %v, want ErrGone", err)
+			t.Errorf("reply to a card that never was: %v, want ErrGone", err)
 		}
 		r.clean(t)
 	})
@@ -264,23 +264,23 @@ func TestChannelTroubles(t *testing.T) {
 		r := newRig(t, slackdouble.Options{Channels: channels})
 		s := r.sender()
 		for _, id := range []string{"C0PRIVATE", "C0NOWHERE"} {
-			p := root(1)
+			p := cardPost(1)
 			p.Channel = id
 			if _, err := s.Send(context.Background(), p); !errors.Is(err, ErrChannel) {
 				t.Errorf("%s: %v, want ErrChannel", id, err)
 			}
 		}
-		public := root(2)
+		public := cardPost(2)
 		public.Channel = "C0PUBLIC"
 		mustSend(t, s, public) // joins
 		if n := r.Calls("conversations.join", "ok"); n != 1 {
 			t.Errorf("joined %d times", n)
 		}
-		ts := mustSend(t, s, root(3)).TS
+		ts := mustSend(t, s, cardPost(3)).TS
 		r.Archive(channel)
-		edit := root(4)
+		edit := cardPost(4)
 		edit.UpdateTS = ts
-		for _, p := range []Post{root(5), edit} {
+		for _, p := range []Post{cardPost(5), edit} {
 			if _, err := s.Send(context.Background(), p); !errors.Is(err, ErrChannel) {
 				t.Errorf("archived channel: %v, want ErrChannel", err)
 			}
@@ -298,22 +298,22 @@ func TestScopeTroubles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		posted := mustSend(t, s, root(1))
+		posted := mustSend(t, s, cardPost(1))
 		r.Revoke("channels:history")
-		for _, p := range []Post{root(1), reply(posted.TS, 2)} {
+		for _, p := range []Post{cardPost(1), reply(posted.TS, 2)} {
 			if _, _, err := s.Find(context.Background(), p, time.Now().Add(-time.Minute)); !errors.Is(err, ErrNoHistory) {
 				t.Errorf("Find without the scope: %v, want ErrNoHistory", err)
 			}
 		}
 		r.Revoke("chat:write")
 		time.Sleep(time.Second)
-		if _, err := s.Send(context.Background(), root(2)); !errors.Is(err, ErrAuth) || !strings.Contains(err.Error(), "chat:write") {
+		if _, err := s.Send(context.Background(), cardPost(2)); !errors.Is(err, ErrAuth) || !strings.Contains(err.Error(), "chat:write") {
 			t.Errorf("Send without the scope: %v, want ErrAuth that names chat:write", err)
 		}
 		time.Sleep(time.Second)
 		bad := r.cfg
 		bad.BotToken = "xoxb-wrong"
-		if _, err := NewSender(bad, r.log, nil).Send(context.Background(), root(3)); !errors.Is(err, ErrAuth) || strings.Contains(err.Error(), "xoxb") {
+		if _, err := NewSender(bad, r.log, nil).Send(context.Background(), cardPost(3)); !errors.Is(err, ErrAuth) || strings.Contains(err.Error(), "xoxb") {
 			t.Errorf("wrong token: %v, want ErrAuth without the token", err)
 		}
 		id, err := s.Check(context.Background())
@@ -331,7 +331,7 @@ func TestRefusedBlocksGoOutAsText(t *testing.T) {
 		s := r.sender()
 		for _, word := range []string{"invalid_blocks", "msg_blocks_too_long"} {
 			r.Inject(slackdouble.Fault{Method: "chat.postMessage", Word: word})
-			mustSend(t, s, root(1))
+			mustSend(t, s, cardPost(1))
 		}
 		for _, m := range r.Messages(channel) {
 			if m.Blocks != nil || !strings.Contains(m.Text, "Restart burst") || !strings.Contains(m.Text, "20 of 20") {
@@ -346,10 +346,10 @@ func TestSendGivesUpWithItsContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		s := r.sender()
-		mustSend(t, s, root(1))
+		mustSend(t, s, cardPost(1))
 		ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 		defer cancel()
-		_, err := s.Send(ctx, root(2))
+		_, err := s.Send(ctx, cardPost(2))
 		checkFault(t, err, nil, false) // it was still waiting for its turn
 		time.Sleep(time.Second)
 		if n := len(r.Messages(channel)); n != 1 {

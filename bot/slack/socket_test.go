@@ -120,7 +120,7 @@ func TestSocketDelivers(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		b := &inbox{}
 		_, stop := r.listen(t, b)
-		posted := mustSend(t, r.sender(), root(1))
+		posted := mustSend(t, r.sender(), cardPost(1))
 		acked(t, r.command(t, "/kafka-diagnose group a<b & c since 30m"))
 		synctest.Wait() // handlers run side by side after the acknowledgement
 		click, err := r.Click(anna, channel, posted.TS, "Acknowledge")
@@ -167,7 +167,7 @@ func TestPeopleOfOtherWorkspaces(t *testing.T) {
 				r.cfg.AllowTeams = allowed
 				b := &inbox{}
 				_, stop := r.listen(t, b)
-				posted := mustSend(t, r.sender(), root(1))
+				posted := mustSend(t, r.sender(), cardPost(1))
 				click, err := r.Click(guest, channel, posted.TS, "Acknowledge")
 				if err != nil {
 					t.Fatal(err)
@@ -274,7 +274,7 @@ func TestOneEffectPerDelivery(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
 		b := &inbox{}
 		_, stop := r.listen(t, b)
-		posted := mustSend(t, r.sender(), root(1))
+		posted := mustSend(t, r.sender(), cardPost(1))
 		v := r.command(t, "/kafka-diagnose list")
 		click, err := r.Click(anna, channel, posted.TS, "look_again")
 		if err != nil {

@@ -59,22 +59,22 @@ func drawCard(r *rand.Rand, groups int) titledCard {
 	d := diagnose.Diagnosis{At: now, Findings: []diagnose.Finding{f}, Health: []diagnose.Health{
 		{Subject: f.Subject, State: diagnose.HealthUnknown, Signs: []diagnose.Sign{{Due: now.Add(time.Minute << r.IntN(12))}}},
 	}}
-	v := wording.View{Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: now, Watched: true, Target: diagnose.Target{Cluster: "prod"}}
+	v := wording.View{Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: now, Watched: true, Target: diagnose.Target{Cluster: "prod"}}
 	names := []string{name}
 	for len(names) < groups {
 		names = append(names, drawName(r))
 	}
 	for _, name := range names[:groups] {
 		trigger := []diagnose.Class{"", diagnose.PollInterval, diagnose.SessionTimeout}[r.IntN(3)]
-		v.Course.Groups = append(v.Course.Groups, wording.StoppedGroup{Name: name, Since: then, Trigger: trigger})
+		v.History.Groups = append(v.History.Groups, wording.StoppedGroup{Name: name, Since: then, Trigger: trigger})
 	}
 	switch r.IntN(6) {
 	case 0:
-		v.Phase, v.Course.Stage, v.Course.Past = wording.PhaseResolved, wording.StageOver, wording.Past{Stopped: then, Recovered: now}
+		v.Phase, v.History.Stage, v.History.Past = wording.PhaseResolved, wording.StageOver, wording.Past{Stopped: then, Recovered: now}
 	case 1:
 		v.Inhibited = true
 	case 2:
-		v.Course.SilencedBy = "anna"
+		v.History.SilencedBy = "anna"
 	}
 	return titledCard{v, slices.Min(names)}
 }
@@ -84,7 +84,7 @@ func forEachTitle(t *testing.T, check func(c titledCard, m richtext.Message, urg
 	r := rand.New(rand.NewPCG(7, 7))
 	for range sample.Size(1000, 30) {
 		c := drawCard(r, []int{0, 0, 0, 2, 3, 4, 40}[r.IntN(7)])
-		card := wording.Root(c.view)
+		card := wording.Card(c.view)
 		_, urgency, _ := strings.Cut(card.Title.String(), " — ")
 		if urgency == "" {
 			t.Fatalf("no urgency in %q", card.Title)
@@ -135,11 +135,11 @@ func TestPhoneShowsUrgencyAndFirstSubject(t *testing.T) {
 func TestCommonCardLosesNoName(t *testing.T) {
 	names := []string{"prod.payments.ledger-projection.v2", "prod.payments.refund-dispatcher.v2", "prod.payments.settlement-service.v2"}
 	v := drawCard(rand.New(rand.NewPCG(1, 1)), 0).view
-	v.Phase, v.Course = wording.PhaseResolved, wording.Course{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastLook}}
+	v.Phase, v.History = wording.PhaseResolved, wording.History{Stage: wording.StageOver, Past: wording.Past{Recovered: v.LastCheck}}
 	for _, name := range names {
-		v.Course.Groups = append(v.Course.Groups, wording.StoppedGroup{Name: name, Since: v.LastLook.Add(-12 * time.Minute), Well: true})
+		v.History.Groups = append(v.History.Groups, wording.StoppedGroup{Name: name, Since: v.LastCheck.Add(-12 * time.Minute), Well: true})
 	}
-	card := render(wording.Root(v))
+	card := render(wording.Card(v))
 	if header := card.blocks[0].(*slackapi.HeaderBlock).Text.Text; !strings.HasSuffix(header, " more — Over") || !strings.Contains(header, names[0]) {
 		t.Errorf("header %q", header)
 	}

@@ -176,14 +176,14 @@ func (d *Double) postMessage(c *call) object {
 
 var tsForm = regexp.MustCompile(`^\d{10}\.\d{6}$`)
 
-// thread puts a reply into its thread. A thread whose root was deleted takes no
+// thread puts a reply into its thread. A thread whose parent was deleted takes no
 // replies: Slack says ok and posts at channel level.
 func (d *Double) thread(ch *channel, m *Message, c *call) object {
 	ts := c.args["thread_ts"]
 	if ts == "" {
 		return nil
 	}
-	root := ch.visible(ts, "")
+	parent := ch.visible(ts, "")
 	switch {
 	case !tsForm.MatchString(ts):
 		return fail("invalid_thread_ts")
@@ -193,9 +193,9 @@ func (d *Double) thread(ch *channel, m *Message, c *call) object {
 		return fail("restricted_action_thread_locked")
 	case ch.deleted[ts]:
 		return nil
-	case root == nil:
+	case parent == nil:
 		return fail("thread_not_found")
-	case root.ThreadTS != "":
+	case parent.ThreadTS != "":
 		d.violation("chat.postMessage: thread_ts names a reply, not the root")
 		return fail("cannot_reply_to_message")
 	}
@@ -270,7 +270,7 @@ func (d *Double) deleteMethod(c *call) object {
 	return object{"ok": true, "channel": ch.ID, "ts": m.TS}
 }
 
-// remove deletes a message; a root's replies go with it.
+// remove deletes a message; a parent's replies go with it.
 func (d *Double) remove(ch *channel, m *Message) {
 	kept := ch.messages[:0]
 	for _, other := range ch.messages {

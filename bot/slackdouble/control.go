@@ -83,7 +83,7 @@ func (d *Double) Click(user, channel, ts, button string) (*Delivery, error) {
 	return d.click(user, channel, ts, button, false)
 }
 
-// ClickInThread presses a button of a root so that the payload's container names the root's own
+// ClickInThread presses a button of a parent so that the payload's container names the parent's own
 // thread. Slack was seen to send that; whether only from the opened thread is unknown.
 func (d *Double) ClickInThread(user, channel, ts, button string) (*Delivery, error) {
 	return d.click(user, channel, ts, button, true)
@@ -151,7 +151,7 @@ func (d *Double) clickPayload(u User, ch *channel, m *Message, b Button, inThrea
 			}),
 		}
 		if m.OnlyFor == "" {
-			o["message"] = ch.rooted(m, m.wire(true))
+			o["message"] = ch.withThread(m, m.wire(true))
 		}
 		return o
 	}
@@ -306,9 +306,9 @@ func (d *Double) Messages(channel string) []*Message {
 	return d.collect(channel, func(m *Message) bool { return m.OnlyFor == "" && (m.ThreadTS == "" || m.Broadcast) })
 }
 
-// Thread is a root and its replies, oldest first; nil if the root is not there.
-func (d *Double) Thread(channel, rootTS string) []*Message {
-	return d.collect(channel, func(m *Message) bool { return m.OnlyFor == "" && (m.TS == rootTS || m.ThreadTS == rootTS) })
+// Thread is a parent and its replies, oldest first; nil if the parent is not there.
+func (d *Double) Thread(channel, parentTS string) []*Message {
+	return d.collect(channel, func(m *Message) bool { return m.OnlyFor == "" && (m.TS == parentTS || m.ThreadTS == parentTS) })
 }
 
 // PrivateTo are the ephemeral messages that one user sees in a channel.
@@ -337,7 +337,7 @@ func (d *Double) Write(user, channel, threadTS, text string) (string, error) {
 	return d.Attach(user, channel, threadTS, text)
 }
 
-// DeleteMessage removes a message, and with a root its thread.
+// DeleteMessage removes a message, and with a parent its thread.
 func (d *Double) DeleteMessage(channel, ts string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -369,12 +369,12 @@ func (d *Double) Welcome(channel string) {
 	d.change(channel, func(c *Channel) { c.Absent = nil })
 }
 
-// LockThread has a root take no more replies.
-func (d *Double) LockThread(channel, rootTS string) {
+// LockThread has a parent take no more replies.
+func (d *Double) LockThread(channel, parentTS string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if ch := d.channels[channel]; ch != nil {
-		ch.locked = append(ch.locked, rootTS)
+		ch.locked = append(ch.locked, parentTS)
 	}
 }
 

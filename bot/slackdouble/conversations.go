@@ -39,13 +39,13 @@ func (d *Double) replies(c *call) object {
 	if refused != nil {
 		return refused
 	}
-	root := ch.visible(c.args["ts"], "")
-	if root == nil {
+	parent := ch.visible(c.args["ts"], "")
+	if parent == nil {
 		return fail("thread_not_found")
 	}
-	found := []*Message{root}
+	found := []*Message{parent}
 	for _, m := range ch.messages {
-		if m.OnlyFor == "" && m.ThreadTS == root.TS && inRange(m.TS, c) {
+		if m.OnlyFor == "" && m.ThreadTS == parent.TS && inRange(m.TS, c) {
 			found = append(found, m)
 		}
 	}
@@ -88,7 +88,7 @@ func (d *Double) page(c *call, ch *channel, found []*Message) object {
 	out := object{"ok": true, "has_more": end < len(found)}
 	messages := []object{}
 	for _, m := range found[start:end] {
-		messages = append(messages, ch.rooted(m, m.wire(c.flag("include_all_metadata"))))
+		messages = append(messages, ch.withThread(m, m.wire(c.flag("include_all_metadata"))))
 	}
 	out["messages"] = messages
 	if end < len(found) {
@@ -110,8 +110,8 @@ func cursorAt(cursor string) (int, bool) {
 	return n, err == nil && n >= 0
 }
 
-// rooted adds what Slack says about a thread to its root.
-func (ch *channel) rooted(m *Message, o object) object {
+// withThread adds what Slack says about a thread to its parent.
+func (ch *channel) withThread(m *Message, o object) object {
 	replies, last := 0, ""
 	for _, other := range ch.messages {
 		if other.OnlyFor == "" && other.ThreadTS == m.TS {

@@ -272,9 +272,9 @@ func TestTimestampsNeverRepeat(t *testing.T) {
 func TestHistoryPagesAndMetadata(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPeer(t, Options{})
-		root, _ := p.post("text", "root", "metadata", `{"event_type":"m","event_payload":{"seq":7}}`)["ts"].(string)
-		p.post("text", "in thread", "thread_ts", root)
-		p.post("text", "shown", "thread_ts", root, "reply_broadcast", "true")
+		parent, _ := p.post("text", "root", "metadata", `{"event_type":"m","event_payload":{"seq":7}}`)["ts"].(string)
+		p.post("text", "in thread", "thread_ts", parent)
+		p.post("text", "shown", "thread_ts", parent, "reply_broadcast", "true")
 		first := p.call("conversations.history", "channel", DefaultChannel, "limit", "1", "include_all_metadata", "1")
 		messages := first["messages"].([]any)
 		if len(messages) != 1 || messages[0].(object)["subtype"] != "thread_broadcast" || first["has_more"] != true {
@@ -283,16 +283,16 @@ func TestHistoryPagesAndMetadata(t *testing.T) {
 		next := first["response_metadata"].(object)["next_cursor"].(string)
 		second := p.call("conversations.history", "channel", DefaultChannel, "limit", "1", "cursor", next, "include_all_metadata", "1")
 		m := second["messages"].([]any)[0].(object)
-		if m["ts"] != root || m["reply_count"] != 2.0 || m["metadata"] == nil || second["has_more"] != false {
+		if m["ts"] != parent || m["reply_count"] != 2.0 || m["metadata"] == nil || second["has_more"] != false {
 			t.Errorf("second page: %v", second)
 		}
-		plain := p.call("conversations.replies", "channel", DefaultChannel, "ts", root)
+		plain := p.call("conversations.replies", "channel", DefaultChannel, "ts", parent)
 		list := plain["messages"].([]any)
-		if len(list) != 3 || list[0].(object)["metadata"] != nil || list[0].(object)["ts"] != root {
+		if len(list) != 3 || list[0].(object)["metadata"] != nil || list[0].(object)["ts"] != parent {
 			t.Errorf("replies: %v", plain)
 		}
 		var link bytes.Buffer
-		_ = json.NewEncoder(&link).Encode(p.call("chat.getPermalink", "channel", DefaultChannel, "message_ts", root))
+		_ = json.NewEncoder(&link).Encode(p.call("chat.getPermalink", "channel", DefaultChannel, "message_ts", parent))
 		if !strings.Contains(link.String(), "/archives/"+DefaultChannel+"/p") {
 			t.Errorf("permalink: %s", link.String())
 		}

@@ -17,7 +17,7 @@ type (
 	pageView struct {
 		Channel, Name string
 		Messages      []pageMessage
-		// Thread is the one at the side, with its root.
+		// Thread is the one at the side, with its parent.
 		Thread []pageMessage
 	}
 	pageMessage struct {
@@ -34,7 +34,7 @@ type (
 	}
 )
 
-// pageView shows a channel as one person sees it, and the thread of a root beside it.
+// pageView shows a channel as one person sees it, and the thread of a parent beside it.
 func (d *Double) pageView(at seat, thread string) pageView {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -17,9 +17,9 @@ func TestAnswersFollowTheRecordedShapes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPeer(t, Options{Groups: []Group{{ID: "S0GROUP001", Handle: "g", Users: []string{DefaultUser}}}, Manifest: []byte("oauth_config:\n  scopes:\n    bot: [chat:write, channels:history, channels:join, channels:read, usergroups:read, users:read]\nsettings:\n  socket_mode_enabled: true\n")})
 		meta := `{"event_type":"m","event_payload":{"seq":1}}`
-		root := p.post("text", "a", "blocks", card, "metadata", meta)
-		ts, _ := root["ts"].(string)
-		answers := map[string]object{"chat.postMessage": root}
+		parent := p.post("text", "a", "blocks", card, "metadata", meta)
+		ts, _ := parent["ts"].(string)
+		answers := map[string]object{"chat.postMessage": parent}
 		reply := p.post("text", "b", "thread_ts", ts)
 		compare(t, "chat.postMessage", reply)
 		at := []string{"channel", DefaultChannel}

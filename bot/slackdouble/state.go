@@ -130,9 +130,9 @@ type Double struct {
 type channel struct {
 	Channel
 	messages []*Message
-	// deleted are roots that are gone; a reply to one lands in the channel.
+	// deleted are parents that are gone; a reply to one lands in the channel.
 	deleted map[string]bool
-	// locked are roots that take no more replies.
+	// locked are parents that take no more replies.
 	locked []string
 }
 

@@ -17,8 +17,8 @@ func (d *Double) trimAfter(e Entry) {
 	case Posted, Private, Edited:
 		ch := d.channels[e.Message.Channel]
 		d.markUsed(e.Message)
-		if root := ch.visible(e.Message.ThreadTS, ""); root != nil {
-			d.markUsed(root) // last, so that it outlives its replies
+		if parent := ch.visible(e.Message.ThreadTS, ""); parent != nil {
+			d.markUsed(parent) // last, so that it outlives its replies
 		}
 		ch.dropLeastUsed(d.opts.MaxMessages)
 	case Deleted:
@@ -42,14 +42,14 @@ func (d *Double) dropExpired() {
 
 // dropLeastUsed goes by use and not by age, so that the card of a long incident stays.
 func (ch *channel) dropLeastUsed(limit int) {
-	const newestWithRoot = 2
+	const newestWithParent = 2
 
 	total := 0
 	for _, m := range ch.messages {
 		total += m.weigh()
 	}
 
-	for total > limit && len(ch.messages) > newestWithRoot {
+	for total > limit && len(ch.messages) > newestWithParent {
 		idlest := slices.MinFunc(ch.messages, func(a, b *Message) int { return cmp.Compare(a.lastUse, b.lastUse) })
 		ch.messages = slices.DeleteFunc(ch.messages, func(m *Message) bool { return m == idlest })
 		total -= idlest.weigh()

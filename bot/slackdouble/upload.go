@@ -71,7 +71,7 @@ func (d *Double) completeUpload(c *call) object {
 		if ch.BotAbsent || ch.Archived {
 			return fail("posting_to_channel_denied")
 		}
-		if root := ch.visible(m.ThreadTS, ""); m.ThreadTS != "" && (root == nil || root.ThreadTS != "") {
+		if parent := ch.visible(m.ThreadTS, ""); m.ThreadTS != "" && (parent == nil || parent.ThreadTS != "") {
 			d.violation("%s: thread_ts is not a thread's first message", c.method)
 		}
 		m.Channel, m.Text = ch.ID, c.args["initial_comment"]

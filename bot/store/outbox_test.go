@@ -116,11 +116,11 @@ func TestMergeReplacesOnlyWhatIsSafe(t *testing.T) {
 
 	card := enqueue(t, s, "C", "a", KindCard, t0)
 	if !merge(KindCard, "with the verdict") {
-		t.Fatal("a waiting root was not merged")
+		t.Fatal("a waiting card was not merged")
 	}
 	update(t, s, func(tx *Tx) (err error) { _, _, err = tx.Intend(ctx, card, t0); return err })
 	if merge(KindCard, "too late") {
-		t.Fatal("a root under way was changed")
+		t.Fatal("a card under way was changed")
 	}
 }
 

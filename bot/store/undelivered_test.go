@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestThreadsWithoutRoot(t *testing.T) {
+func TestThreadsWithoutCard(t *testing.T) {
 	s, ctx := open(t, place(t)), t.Context()
 	for _, c := range []struct{ id, phase, card, waits string }{
 		{"dropped", "firing", "", KindReply},

@@ -175,7 +175,7 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 		}
 	}
 
-	// Roots go out in the order in which they are written.
+	// Cards go out in the order in which they are written.
 	slices.SortStableFunc(b.touchedOrder, func(x, y string) int {
 		return cardOrder(b.touched[x].state) - cardOrder(b.touched[y].state)
 	})

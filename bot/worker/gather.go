@@ -145,7 +145,7 @@ func (b *Batch) findList(channel string, kind incident.Kind) incident.State {
 // GiveThread takes a case off a list, and opens a thread for it whatever the limits. It returns that thread.
 func (b *Batch) GiveThread(list incident.State, c incident.Case) incident.State {
 	var mentioned time.Time
-	if c.Spell.Told > incident.Calm {
+	if c.Episode.Told > incident.Calm {
 		mentioned = list.Mentions.Last
 	}
 

@@ -68,7 +68,7 @@ func (b *Batch) noteAttended(previous, state incident.State) {
 	}
 
 	for _, c := range state.ListCases(isAttended) {
-		cluster, group, since := b.w.Config().NameCluster(c.Cluster), c.Subject.Name, c.Spell.Began
+		cluster, group, since := b.w.Config().NameCluster(c.Cluster), c.Subject.Name, c.Episode.Began
 		b.AfterCommit(func() { b.w.Sampler.NoteAttended(cluster, group, since) })
 	}
 }

@@ -91,8 +91,8 @@ func (b *Batch) describeForOthers(
 	}
 
 	if b.w.Config().IsSpokenOf(state, channel) {
-		root := wording.Root(b.w.Cards.View(state))
-		message.Subject = richtext.Rich{{Text: root.Headline().String(), URL: b.LinkTo(ctx, state.ID)}}
+		rendered := wording.Card(b.w.Cards.View(state))
+		message.Subject = richtext.Rich{{Text: rendered.Headline().String(), URL: b.LinkTo(ctx, state.ID)}}
 		if team := state.Owner.Team; team != "" {
 			message.Subject = append(message.Subject, richtext.Span{Text: " · team " + team})
 		}

@@ -277,12 +277,12 @@ func (b *Batch) refreshMessages(ctx context.Context, event outbox.RepostEvent) {
 			return err
 		}
 
-		root, err := outbox.Encode(b.w.Outbox.RenderCard(state))
+		rendered, err := outbox.Encode(b.w.Outbox.RenderCard(state))
 		if err != nil {
 			return err
 		}
 
-		if err := b.mergeOrEnqueue(ctx, tx, thread, store.KindEdit, root, outbox.RankLast); err != nil {
+		if err := b.mergeOrEnqueue(ctx, tx, thread, store.KindEdit, rendered, outbox.RankLast); err != nil {
 			return err
 		}
 

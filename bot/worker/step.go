@@ -52,7 +52,7 @@ type endedOccurrence struct {
 
 // endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
 func (b *Batch) endOccurrence(state incident.State) {
-	state.Ended = cmp.Or(state.Ended, state.Lead().Spell.Ended, b.Now)
+	state.Ended = cmp.Or(state.Ended, state.Lead().Episode.Ended, b.Now)
 	b.ended = append(b.ended, endedOccurrence{makeOccurrence(state), history.ListTroubledGroups(state)})
 }
 
@@ -84,15 +84,15 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 	state := touched.state
 
 	switch effect := effect.(type) {
-	case incident.OpenRoot:
+	case incident.PostCard:
 		touched.needsCard = true
-	case incident.EditRoot:
+	case incident.EditCard:
 		touched.needsEdit = true
 	case incident.ShowDetails:
 		touched.needsDetails = true
 	case incident.Say:
 		touched.replies = append(touched.replies, b.w.wordReply(state, effect))
-	case incident.Look:
+	case incident.RunCheck:
 		b.AddJob(b.makeCheckJob(state, effect))
 	case incident.Entry:
 		touched.happened = append(touched.happened, effect)
@@ -121,23 +121,23 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 }
 
 // makeCheckJob returns the job for an incident's next check.
-func (b *Batch) makeCheckJob(state incident.State, look incident.Look) check.Job {
+func (b *Batch) makeCheckJob(state incident.State, run incident.RunCheck) check.Job {
 	job := check.Job{
-		ID:          fmt.Sprintf("%s/%d", state.ID, look.Seq),
+		ID:          fmt.Sprintf("%s/%d", state.ID, run.Seq),
 		Incident:    state.ID,
-		Seq:         look.Seq,
-		Purpose:     check.Purpose(look.First),
-		Further:     look.Requests,
-		OnlyFurther: state.IsList() || len(look.Requests) == 0,
+		Seq:         run.Seq,
+		Purpose:     check.Purpose(run.First),
+		Further:     run.Requests,
+		OnlyFurther: state.IsList() || len(run.Requests) == 0,
 	}
 
-	for _, request := range look.Requests {
+	for _, request := range run.Requests {
 		b.addGroupsPast(request.Earlier, request.Request.Target, state)
 	}
 
 	if !job.OnlyFurther {
-		lead := look.Requests[0]
-		job.Keys, job.Request, job.Earlier, job.Further = lead.Keys, lead.Request, lead.Earlier, look.Requests[1:]
+		lead := run.Requests[0]
+		job.Keys, job.Request, job.Earlier, job.Further = lead.Keys, lead.Request, lead.Earlier, run.Requests[1:]
 		job.Lines, job.Turns, job.SilencedUntil = state.ListGivenLines(), state.Turns, findPostedSilenceEnd(state)
 	}
 	return job

@@ -74,7 +74,7 @@ func (b *Batch) chooseThread(
 	origin := fresh.Origin()
 	owner := cmp.Or(origin.Owner, b.w.Config().FindOwner(fresh.Cluster, fresh.Subject))
 
-	if !fresh.Spell.IsTroubled() && len(fresh.Alerts) == 0 && !fresh.IsHeldUp() { // the report wasn't borne out
+	if !fresh.Episode.IsTroubled() && len(fresh.Alerts) == 0 && !fresh.IsHeldUp() { // the report wasn't borne out
 		return from, incident.Key{}
 	}
 
@@ -86,11 +86,11 @@ func (b *Batch) chooseThread(
 	// A fault that a check came across stays as a guest, where only alerts may open threads.
 	isFound := origin.Name == ""
 	wouldSpoilGreen := fresh.Fault == incident.FaultCache && from.Cause().Urgency == diagnose.NothingToDo
-	mayOpenThread := !isFound || wouldSpoilGreen || owner != from.Owner || (around.OpensThreads && fresh.Spell.Level >= incident.Trouble)
-	isOnlyCase := from.Lead().IsWaiting() || (len(from.Cases) == 1 && !from.Find(key).Spell.IsTroubled())
+	mayOpenThread := !isFound || wouldSpoilGreen || owner != from.Owner || (around.OpensThreads && fresh.Episode.Level >= incident.Trouble)
+	isOnlyCase := from.Lead().IsWaiting() || (len(from.Cases) == 1 && !from.Find(key).Episode.IsTroubled())
 
 	switch {
-	case !mayOpenThread, isOnlyCase && owner == from.Owner, !fresh.Spell.IsTroubled() && len(fresh.Alerts) == 0:
+	case !mayOpenThread, isOnlyCase && owner == from.Owner, !fresh.Episode.IsTroubled() && len(fresh.Alerts) == 0:
 		return from, incident.Key{}
 	case b.makeRoomForThread(nil, fresh.IsOutage() || origin.Rank() == incident.WorstRank):
 		return incident.New(b.w.NewID(), fresh.Cluster, owner), incident.Key{}
@@ -149,7 +149,7 @@ func (b *Batch) linkThreads(ctx context.Context, state incident.State) {
 			continue
 		}
 
-		headline := wording.Root(b.w.Cards.View(other)).Headline().String()
+		headline := wording.Card(b.w.Cards.View(other)).Headline().String()
 		message := wording.Remark(b.w.Cards.View(state), "This may have the same cause as another thread:")
 		message.Summary = append(message.Summary, richtext.Span{Text: " "}, richtext.Span{Text: headline, URL: b.LinkTo(ctx, other.ID)})
 		b.SayInThread(state.ID, message)

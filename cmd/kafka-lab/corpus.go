@@ -72,7 +72,7 @@ func (f filing) file(out io.Writer, dir string) error {
 	seen := 0
 	for _, l := range t.Checks {
 		if l.Evidence == "" {
-			continue // a look that failed
+			continue // a check that failed
 		}
 		seen++
 		if len(f.moments) > 0 && !slices.Contains(f.moments, l.Moment) {
@@ -154,7 +154,7 @@ func (f filing) meta(run string, t lab.Truth, l lab.Check) score.Meta {
 		m.Telemetry = score.Partial // most causes in groups show nowhere else
 	}
 	if slices.Contains(t.Without, lab.WithoutWatcher) && (t.Scenario == "lag" || t.Class == string(diagnose.GroupMetadataLost) && t.Protocol == "consumer") {
-		m.Telemetry = score.Partial // one look sees no growth, and no group that was there before
+		m.Telemetry = score.Partial // one check sees no growth, and no group that was there before
 	}
 	m.Provisional = provisional(t)
 	return m

@@ -61,7 +61,7 @@ func goneTruth(checks ...lab.Check) lab.Truth {
 
 // A recording becomes one case a check, which the score can read; to file it
 // again changes nothing.
-func TestCorpusFilesEachLook(t *testing.T) {
+func TestCorpusFilesEachCheck(t *testing.T) {
 	dir := recording(t, goneTruth(
 		lab.Check{Moment: lab.CheckDuring, Evidence: "during/evidence.json.gz"},
 		lab.Check{Moment: lab.CheckAfter, Evidence: "after/evidence.json.gz"},
@@ -97,7 +97,7 @@ func TestCorpusFilesEachLook(t *testing.T) {
 }
 
 // Only the checks that were asked for are filed.
-func TestCorpusFilesChosenLooks(t *testing.T) {
+func TestCorpusFilesChosenChecks(t *testing.T) {
 	dir := recording(t, goneTruth(
 		lab.Check{Moment: lab.CheckDuring, Evidence: "during/evidence.json.gz"},
 		lab.Check{Moment: lab.CheckAfter, Evidence: "after/evidence.json.gz"},
@@ -113,7 +113,7 @@ func TestCorpusFilesChosenLooks(t *testing.T) {
 }
 
 // Without a check there is nothing to judge, which is said.
-func TestCorpusWantsLooks(t *testing.T) {
+func TestCorpusWantsChecks(t *testing.T) {
 	f := filing{into: t.TempDir(), set: score.Tuned}
 	err := f.file(&bytes.Buffer{}, recording(t, goneTruth()))
 	if err == nil || !strings.Contains(err.Error(), "--look") {

@@ -49,9 +49,9 @@ func TestUpgradeBesideRelease(t *testing.T) {
 	site.awaitMetric("kafka_oncall_leads 1")
 	noError(t, oldStandby.Process.Signal(syscall.SIGCONT))
 
-	root := site.thread()[0]
+	card := site.thread()[0]
 	site.await("the old card to name who acknowledged", func() bool {
-		_, _ = site.double.Click(slackdouble.DefaultUser, root.Channel, root.TS, "acknowledge") // until a socket is up
+		_, _ = site.double.Click(slackdouble.DefaultUser, card.Channel, card.TS, "acknowledge") // until a socket is up
 		blocks, err := json.Marshal(site.thread()[0].Blocks)
 		return err == nil && strings.Contains(string(blocks), slackdouble.DefaultUser)
 	})
@@ -67,8 +67,8 @@ func TestUpgradeBesideRelease(t *testing.T) {
 	site.addr = oldAddr
 	site.awaitMetric("kafka_oncall_leads 0")
 
-	for _, m := range site.double.Messages(root.Channel) {
-		if m.TS != root.TS && m.ThreadTS != root.TS {
+	for _, m := range site.double.Messages(card.Channel) {
+		if m.TS != card.TS && m.ThreadTS != card.TS {
 			t.Errorf("a second thread: %s", m.Text)
 		}
 	}

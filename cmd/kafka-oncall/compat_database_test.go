@@ -49,11 +49,11 @@ func restoreThread(t *testing.T, file string) *compatSite {
 func (s *compatSite) continueIncident() {
 	behind := time.Since(s.began.Add(2 * time.Minute))
 	now := func() time.Time { return time.Now().Add(-behind) }
-	root := s.thread()[0]
+	card := s.thread()[0]
 	s.serveToday(now)
 	s.awaitMetric("kafka_oncall_verdicts_total{")
 
-	_, err := s.double.Click(slackdouble.DefaultUser, root.Channel, root.TS, "acknowledge")
+	_, err := s.double.Click(slackdouble.DefaultUser, card.Channel, card.TS, "acknowledge")
 	noError(s.t, err)
 	s.await("the old root to name who acknowledged", func() bool {
 		blocks, err := json.Marshal(s.thread()[0].Blocks)
@@ -70,8 +70,8 @@ func (s *compatSite) continueIncident() {
 	s.awaitMetric(`kafka_oncall_incidents{phase="resolved"} 1`)
 	s.await("a reply in the old thread", func() bool { return len(s.thread()) > before })
 	s.awaitMetric("kafka_oncall_outbox_rows 0")
-	for _, m := range s.double.Messages(root.Channel) {
-		if m.TS != root.TS && m.ThreadTS != root.TS {
+	for _, m := range s.double.Messages(card.Channel) {
+		if m.TS != card.TS && m.ThreadTS != card.TS {
 			s.t.Errorf("a second thread: %s", m.Text)
 		}
 	}

@@ -155,13 +155,13 @@ func (s *compatSite) openIncident() {
 	s.await("a root and its first reply", func() bool { return len(s.thread()) > 1 })
 }
 
-// thread is the channel's first root with its replies.
+// thread is the channel's first card with its replies.
 func (s *compatSite) thread() []*slackdouble.Message {
-	roots := s.double.Messages(slackdouble.DefaultChannel)
-	if len(roots) == 0 {
+	cards := s.double.Messages(slackdouble.DefaultChannel)
+	if len(cards) == 0 {
 		return nil
 	}
-	return s.double.Thread(roots[0].Channel, roots[0].TS)
+	return s.double.Thread(cards[0].Channel, cards[0].TS)
 }
 
 // awaitMetric waits for a line of /metrics that begins so.

@@ -505,5 +505,5 @@ func cardOf(d diagnose.Diagnosis, set *playbooks.Set, everything bool) richtext.
 }
 
 func viewOf(d diagnose.Diagnosis, set *playbooks.Set) wording.View {
-	return set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+	return set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil)
 }

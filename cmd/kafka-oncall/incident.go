@@ -262,7 +262,7 @@ func (a *app) showIncident(r history.Record, set *playbooks.Set) error {
 		d = *r.Incident.Diagnosis()
 	}
 
-	if err := a.writeCard(d, wording.Root(card.View(r.Incident, set, a.now())), true); err != nil {
+	if err := a.writeCard(d, wording.Card(card.View(r.Incident, set, a.now())), true); err != nil {
 		return err
 	}
 

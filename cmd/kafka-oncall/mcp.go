@@ -349,7 +349,7 @@ func (s *assistant) runDiagnosis(ctx context.Context, q diagnose.Question) (oneC
 
 	d := rules.Classify(e, s.cfg.Limits)
 	check.report = s.playbooks().ReportAnswer(wording.View{
-		Target: d.Target, Diagnosis: &d, LastLook: check.at, OpenIncidents: listOpen(incidents, r.Target, &d),
+		Target: d.Target, Diagnosis: &d, LastCheck: check.at, OpenIncidents: listOpen(incidents, r.Target, &d),
 	})
 
 	s.mu.Lock()

@@ -121,7 +121,7 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 		failOn(t, write(&app{stdout: &out, now: func() time.Time { return now }}))
 		return out.String()
 	}
-	draft := postmortem.Draft(history.Record{Incident: incident.State{Cases: []incident.Case{{Spell: incident.Spell{Cause: &d}}}}}, set, time.UTC)
+	draft := postmortem.Draft(history.Record{Incident: incident.State{Cases: []incident.Case{{Episode: incident.Episode{Cause: &d}}}}}, set, time.UTC)
 	surfaces := map[string]string{
 		"Slack card": postToSlack(t, cardOf(d, set, false)),
 		"Slack More": postToSlack(t, richtext.Message{Text: "More", Details: card.Details}),

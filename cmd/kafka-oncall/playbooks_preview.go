@@ -44,7 +44,7 @@ func (a *app) previewCard(source playbookSource, words string) error {
 	out.Line("This preview has example values. An incident's evidence may lead to another first step.")
 
 	for i, view := range set.Preview(rule, a.now()) {
-		card := wording.Root(view)
+		card := wording.Card(view)
 		card.Footer = nil
 
 		if i > 0 {

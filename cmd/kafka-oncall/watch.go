@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Bounds of the pause between two looks of --watch.
+// Bounds of the pause between two checks of --watch.
 const (
 	shortestPause = 10 * time.Second
 	longestPause  = time.Minute
@@ -36,7 +36,7 @@ func keepChecking(ctx context.Context, length time.Duration, check func() (diagn
 
 		pause := min(max(time.Duration(d.NextCheckSeconds)*time.Second, shortestPause), longestPause)
 		if left-pause < shortestPause {
-			pause = left // the last look is at the end
+			pause = left // the last check is at the end
 		}
 
 		select {

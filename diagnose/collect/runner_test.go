@@ -161,7 +161,7 @@ func busy(t *testing.T) *fakeKafka {
 }
 
 // The brokers know how it was before: nobody waits for a second check.
-func TestOneLookAtAGroup(t *testing.T) {
+func TestOneSampleOfAGroup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3, kfake.SeedTopics(6, "t"))
 		f.CreateOffsetsLog(6)

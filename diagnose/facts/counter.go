@@ -34,7 +34,7 @@ type Counter struct {
 	// AtLeast says that the counts are lower bounds, because a step of 1 stands
 	// for a number of events that Prometheus doesn't show.
 	AtLeast bool
-	// Since is the moment from which the counter's course is known: the
+	// Since is the moment from which the counter's history is known: the
 	// process start where that is known and nothing happened unseen, else the
 	// first scrape.
 	Since time.Time
@@ -83,7 +83,7 @@ func (c Counter) Silent() time.Duration {
 	return max(0, c.Last.Sub(from))
 }
 
-// Covers reports whether the counter's course is known from that moment on, or
+// Covers reports whether the counter's history is known from that moment on, or
 // for the whole life of the process.
 func (c Counter) Covers(from time.Time) bool { return c.Known && (c.whole || !c.Since.After(from)) }
 

@@ -22,7 +22,7 @@ func repeated(line string, from time.Duration, n int, every time.Duration) strin
 
 func once(line string, at time.Duration) string { return repeated(line, at, 1, 0) }
 
-func TestCourseOfALogDecides(t *testing.T) {
+func TestSequenceOfALogDecides(t *testing.T) {
 	const (
 		second, minute = time.Second, time.Minute
 		mail           = "INFO [Consumer clientId=m-1, groupId=mail] "

@@ -163,7 +163,7 @@ func brokerPatterns() []pattern {
 		p(diagnose.LogGroupNotStored, broker, "appending metadata message for group", `for group (?P<group>\S+) generation`),
 		p(diagnose.LogOffsetsDeleted, broker, "is scheduled for deletion", `__consumer_offsets-\d+ is renamed`),
 
-		// The course of a rebalance.
+		// The steps of a rebalance.
 		p(diagnose.LogRebalanceBegan, broker, "preparing to rebalance group", `Preparing to rebalance group (?P<group>\S+) in state .*?\(reason: (?P<detail>.*?)\)\.? ?(?:\((?:kafka|org)\.|[^()]*$)`),
 		// Old brokers give neither state nor reason.
 		p(diagnose.LogRebalanceBegan, broker, "with old generation", `Preparing to re(?:balance|stabilize) group (?P<group>\S+) with old`),

@@ -190,7 +190,7 @@ func TestALogQueryWithoutLinesIsABlindSpot(t *testing.T) {
 	}
 }
 
-// TestNextLook: a provisional burst is looked at when time has told.
+// TestNextCheck: a provisional burst is looked at when time has told.
 func TestNextLook(t *testing.T) {
 	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Burst3(time.Minute, 20)).Evidence(), diagnose.DefaultLimits())
 	if n := d.NextCheckSeconds; n < 180 || n > 260 {

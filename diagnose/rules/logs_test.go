@@ -117,7 +117,7 @@ func logCases() []logCase {
 }
 
 // drops are the members that the group in question lost in the window, by its
-// records, else by the looks at it, else by the watcher.
+// records, else by its snapshots, else by the watcher.
 func drops(e diagnose.Evidence) []drop {
 	from := e.At.Add(-time.Duration(e.WindowSeconds) * time.Second)
 	var out []drop

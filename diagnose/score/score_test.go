@@ -357,10 +357,10 @@ func TestUndecidedThatNamesTheTruth(t *testing.T) {
 
 // A run that was looked at twice is two cases and one run.
 func TestLabRunsAreCountedOnce(t *testing.T) {
-	look := func(run, version string) Judgement {
+	check := func(run, version string) Judgement {
 		return Judgement{Truth: diagnose.Quiet, Found: diagnose.Quiet, Right: true, Recorded: true, Run: run, Version: version}
 	}
-	r := Tally([]Judgement{look("a", "3.9.2"), look("a", "3.9.2"), look("a", "4.4.0"), look("b", "4.4.0"), look("", "")})
+	r := Tally([]Judgement{check("a", "3.9.2"), check("a", "3.9.2"), check("a", "4.4.0"), check("b", "4.4.0"), check("", "")})
 	if r.RecordedRuns != 5 || r.LabRunsTotal != 3 || r.LabRuns[diagnose.Quiet]["4.4.0"] != 2 {
 		t.Errorf("%d looks, %d runs: %v", r.RecordedRuns, r.LabRunsTotal, r.LabRuns)
 	}

@@ -35,7 +35,7 @@ func buildAnswer(view View) richtext.Message {
 	}
 
 	addSurvey(&answer, view)
-	if !view.Course.Stage.isMeasured() { // an answer about an incident keeps its card's line
+	if !view.History.Stage.isMeasured() { // an answer about an incident keeps its card's line
 		answer.Before = ChangeLine(*view.Diagnosis)
 	}
 
@@ -55,7 +55,7 @@ func listAnswerDetails(view View) []richtext.Detail {
 	)
 
 	switch {
-	case view.Course.Stage == StageUnseen:
+	case view.History.Stage == StageUnseen:
 		return overview
 	case view.isCauseEarlier(): // the evidence for the cause is in the incident's thread
 		latest := *view.latest()
@@ -85,7 +85,7 @@ func buildAnswerFooter(view View, cardFooter []richtext.Rich) []richtext.Rich {
 	lacks, _ := finding.Fact("lacks")
 	waitingHelps := mayChange && lacks.Text != "watcher"
 
-	if waitingHelps && diagnosis.NextCheckSeconds > 0 && !view.Course.Stage.isMeasured() {
+	if waitingHelps && diagnosis.NextCheckSeconds > 0 && !view.History.Stage.isMeasured() {
 		wait := time.Duration(diagnosis.NextCheckSeconds) * time.Second
 		line.addTime("ask again at ", at.Add(wait))
 	}

@@ -22,9 +22,9 @@ func (v View) withPast() View {
 	}
 
 	if recovered := eviction.ReadTime(finding, eviction.FactRecoveredAt); !recovered.IsZero() {
-		v.Course.Stage, v.Course.Past.Recovered = StagePastLoss, recovered
+		v.History.Stage, v.History.Past.Recovered = StagePastLoss, recovered
 	}
-	v.Course.Fix.Mended = eviction.ReadTime(finding, eviction.FactRedeployedAt)
+	v.History.Fix.Mended = eviction.ReadTime(finding, eviction.FactRedeployedAt)
 
 	return v
 }

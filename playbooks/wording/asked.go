@@ -80,8 +80,8 @@ type answerer struct {
 	// finding names the incident's cause. Its class is empty without a diagnosis.
 	finding diagnose.Finding
 	// card has the headline and the urgency that people see.
-	card     OpenIncident
-	standing standing
+	card   OpenIncident
+	status status
 	// hasStep is false where the card asks for nothing.
 	hasStep bool
 
@@ -146,7 +146,7 @@ func Replies(v View, b Background, questions []question.Question, readFacts Fact
 	card := BuildCard(v)
 	asked := answerer{Background: b, view: v, finding: primary(v), card: NewOpenIncident(v), hasStep: len(card.Next) > 0}
 	asked.readFacts = readFacts
-	asked.standing = asked.findStanding()
+	asked.status = asked.findStatus()
 
 	var message richtext.Message
 	var leads details

@@ -14,7 +14,7 @@ import (
 
 // describeCause returns the finding's headline, in the past tense where the card no longer shows it.
 func (a answerer) describeCause() string {
-	if a.isOver() || a.view.Course.Past.Kept {
+	if a.isOver() || a.view.History.Past.Kept {
 		return richtext.AsSentence(cmp.Or(a.finding.Past, a.finding.Headline))
 	}
 	return richtext.AsSentence(a.finding.Headline)
@@ -202,7 +202,7 @@ func (a answerer) answerBrokers() reply {
 		return a.answerStatus()
 	}
 
-	var unwell []string
+	var unhealthy []string
 	var isAnyWell, isAnyUnknown bool
 
 	for _, health := range a.view.Diagnosis.Health {
@@ -212,7 +212,7 @@ func (a answerer) answerBrokers() reply {
 		case health.Healthy():
 			isAnyWell = true
 		case health.State == diagnose.Unhealthy:
-			unwell = append(unwell, health.Subject)
+			unhealthy = append(unhealthy, health.Subject)
 		default:
 			isAnyUnknown = true
 		}
@@ -220,8 +220,8 @@ func (a answerer) answerBrokers() reply {
 
 	at := say.Clock(a.view.Diagnosis.At)
 	switch {
-	case len(unwell) > 0:
-		return replyWith("I measured trouble in", richtext.ListNames(unwell, maxAnswered), "at", at+".")
+	case len(unhealthy) > 0:
+		return replyWith("I measured trouble in", richtext.ListNames(unhealthy, maxAnswered), "at", at+".")
 	case isAnyWell && !isAnyUnknown:
 		return replyWith("The brokers were healthy when I measured them at", at+".")
 	}

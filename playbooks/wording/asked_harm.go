@@ -70,7 +70,7 @@ func (a answerer) isOfFetchSessions() bool {
 // hasMeasuredGroup reports whether the subject is a group whose offsets were followed.
 func (a answerer) hasMeasuredGroup() bool {
 	health, found := a.findHealth(a.finding.Subject)
-	if !found || !isGroupSubject(health.Subject) || a.standing == standingUnseen {
+	if !found || !isGroupSubject(health.Subject) || a.status == statusUnseen {
 		return false
 	}
 
@@ -80,7 +80,7 @@ func (a answerer) hasMeasuredGroup() bool {
 
 // describeLeadOnly limits an answer on a card of several groups to the one whose diagnosis it shows.
 func (a answerer) describeLeadOnly() string {
-	if a.view.Course.isCommonOutage() {
+	if a.view.History.isCommonOutage() {
 		return "That is for " + a.subject() + "; ask about each of the others by name."
 	}
 	return ""
@@ -196,7 +196,7 @@ func (a answerer) answerImpact() reply {
 
 	switch {
 	case a.isOver():
-		harm := a.view.Course.harmOf(a.finding)
+		harm := a.view.History.harmOf(a.finding)
 		return replyWith("It is over.", harm.Lost, harm.Twice, harm.Late, unseenUsers)
 	case !a.finding.Class.Decides():
 		return replyWith("I don't know what it costs: I haven't found the cause.", a.describeLag(), a.describeSeverity())

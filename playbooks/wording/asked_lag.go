@@ -30,7 +30,7 @@ func (a answerer) findHealth(subject string) (diagnose.Health, bool) {
 // findLagSign returns the newest sign that the subject's records wait.
 func (a answerer) findLagSign() (diagnose.Sign, bool) {
 	signs := []diagnose.Sign{a.Latest}
-	if !a.view.Course.Past.Kept && !a.isOver() {
+	if !a.view.History.Past.Kept && !a.isOver() {
 		health, _ := a.findHealth(a.finding.Subject)
 		signs = append(signs, health.Signs...)
 	}
@@ -53,14 +53,14 @@ func (a answerer) describeLag() string {
 
 	// A current diagnosis of one group has the whole group's lag, which the card shows too.
 	lag := sign.Lag()
-	if a.view.Diagnosis != nil && !a.view.Course.Past.Kept {
+	if a.view.Diagnosis != nil && !a.view.History.Past.Kept {
 		if blast := a.view.Diagnosis.Blast; len(blast.Groups) == 1 && blast.LagRecords > 0 {
 			lag = blast.LagRecords
 		}
 	}
 
 	words := "Lag is " + say.Count(lag)
-	if a.view.Course.isCommonOutage() {
+	if a.view.History.isCommonOutage() {
 		words = "Lag of " + a.subject() + " is " + say.Count(lag)
 	}
 
@@ -85,9 +85,9 @@ func (a answerer) describeLag() string {
 
 func (a answerer) answerLag() reply {
 	switch {
-	case a.standing == standingUnseen:
+	case a.status == statusUnseen:
 		return replyWith("I don't know:", unseenNow)
-	case a.standing == standingRetired:
+	case a.status == statusRetired:
 		return a.asOpenQuestion().answerFixed()
 	}
 
@@ -103,14 +103,14 @@ func (a answerer) answerLag() reply {
 		reading := replyWith("Lag of", groups, "was", records, "at", say.Clock(latest.At)+".")
 
 		trend := richtext.T("I have no trend for it.")
-		if a.standing != standingOngoing {
+		if a.status != statusOngoing {
 			trend = a.asOpenQuestion().answerFixed().lead
 		}
 
 		return reply{lead: richtext.JoinSentences(reading.lead, trend)}
 	}
 
-	if a.standing != standingOngoing || a.view.Course.Past.Kept {
+	if a.status != statusOngoing || a.view.History.Past.Kept {
 		return a.asOpenQuestion().answerFixed()
 	}
 	return replyWith("I don't know: I have measured no lag and no trend for this incident.", a.headline())
@@ -122,9 +122,9 @@ func (a answerer) answerUntil() reply {
 	isCatchingUp := sign.Kind == diagnose.SignBehind && sign.PerMinute < 0 && !sign.Due.IsZero()
 
 	switch {
-	case isCatchingUp && a.standing != standingUnseen:
+	case isCatchingUp && a.status != statusUnseen:
 		return replyWith("At this pace it catches up by itself at about", say.Clock(sign.Due)+".", a.describeLag())
-	case a.standing != standingOngoing:
+	case a.status != statusOngoing:
 		return a.asOpenQuestion().answerFixed()
 	case a.isHarmless():
 		return replyWith("It needs nobody, and should end by itself; I can't say when.", a.headline())

@@ -14,7 +14,7 @@ import (
 // listReached returns the groups, brokers and topics beside its own subject that the incident has reached, sorted.
 func (a answerer) listReached() []string {
 	reached := slices.Clone(a.Explained)
-	for _, group := range a.view.Course.Groups {
+	for _, group := range a.view.History.Groups {
 		reached = append(reached, "group "+group.Name)
 	}
 	for _, touched := range a.finding.Touched {
@@ -84,7 +84,7 @@ func (a answerer) answerSubject() reply {
 	name := nameSubject(a.About)
 	who := say.Upper(name)
 
-	for _, group := range a.view.Course.Groups {
+	for _, group := range a.view.History.Groups {
 		if "group "+group.Name != name {
 			continue
 		}

@@ -12,50 +12,50 @@ import (
 
 // The answers on how an incident stands: urgency, recovery, and who is on it.
 
-// standing is what an answer says of the incident as a whole. It sums up the card's [Stage], its alerts and its urgency.
-// From standingEnded on, the incident is over.
-type standing int
+// status is what an answer says of the incident as a whole. It sums up the card's [Stage], its alerts and its urgency.
+// From statusEnded on, the incident is over.
+type status int
 
 const (
-	standingOngoing standing = iota
-	// standingUnseen: the latest check measured nothing, or the alert's sender has gone quiet.
-	standingUnseen
-	standingFlapping
-	// standingBetter: the latest check found it healthy, but the recovery isn't confirmed.
-	standingBetter
-	// standingEnded: the alert or its cause is gone, and no health was measured that could recover.
-	standingEnded
-	standingRecovered
-	// standingFixed: it has recovered, and stayed well after a fix.
-	standingFixed
-	// standingRetired: nothing was fixed, but the subject needs nobody; see [describeRetired].
-	standingRetired
+	statusOngoing status = iota
+	// statusUnseen: the latest check measured nothing, or the alert's sender has gone quiet.
+	statusUnseen
+	statusFlapping
+	// statusBetter: the latest check found it healthy, but the recovery isn't confirmed.
+	statusBetter
+	// statusEnded: the alert or its cause is gone, and no health was measured that could recover.
+	statusEnded
+	statusRecovered
+	// statusFixed: it has recovered, and stayed well after a fix.
+	statusFixed
+	// statusRetired: nothing was fixed, but the subject needs nobody; see [describeRetired].
+	statusRetired
 )
 
-func (a answerer) findStanding() standing {
-	course := a.view.Course
+func (a answerer) findStatus() status {
+	history := a.view.History
 
 	switch {
-	case course.isRetired():
-		return standingRetired
-	case course.Fix.Confirmed && course.Stage.hasRecovered():
-		return standingFixed
-	case course.Stage.hasRecovered():
-		return standingRecovered
-	case course.Stage == StageUnseen, a.view.Phase == PhaseUnknown:
-		return standingUnseen
-	case course.Past.Flapping:
-		return standingFlapping
-	case course.Stage.isWell() && !a.isUrgent():
-		return standingBetter
+	case history.isRetired():
+		return statusRetired
+	case history.Fix.Confirmed && history.Stage.hasRecovered():
+		return statusFixed
+	case history.Stage.hasRecovered():
+		return statusRecovered
+	case history.Stage == StageUnseen, a.view.Phase == PhaseUnknown:
+		return statusUnseen
+	case history.Past.Flapping:
+		return statusFlapping
+	case history.Stage.isWell() && !a.isUrgent():
+		return statusBetter
 	case a.view.isGone():
-		return standingEnded
+		return statusEnded
 	}
 
-	return standingOngoing
+	return statusOngoing
 }
 
-func (a answerer) isOver() bool { return a.standing >= standingEnded }
+func (a answerer) isOver() bool { return a.status >= statusEnded }
 
 // isUrgent reports whether the card says Act now, or would without planned work.
 func (a answerer) isUrgent() bool { return a.card.Urgency == diagnose.ActNow }
@@ -66,13 +66,13 @@ func (a answerer) isHarmless() bool { return !a.isOver() && a.card.Urgency == di
 // needsNoFix reports whether a cause was named that is harmless. Finding nothing is no such cause.
 func (a answerer) needsNoFix() bool {
 	namesCause := a.finding.Class.Decides() && a.finding.Class != diagnose.Quiet
-	return namesCause && Urgency(a.finding) == diagnose.NothingToDo && !a.view.Course.Stage.isMeasured()
+	return namesCause && Urgency(a.finding) == diagnose.NothingToDo && !a.view.History.Stage.isMeasured()
 }
 
 // mayMissMember reports whether the group is well, though its lost member was not seen to return.
 func (a answerer) mayMissMember() bool {
-	isWell := a.isOver() || a.standing == standingBetter
-	return isWell && wentOnWithoutMember(a.finding) && !a.view.Course.Fix.wasMade()
+	isWell := a.isOver() || a.status == statusBetter
+	return isWell && wentOnWithoutMember(a.finding) && !a.view.History.Fix.wasMade()
 }
 
 const (
@@ -82,29 +82,29 @@ const (
 
 // describeRetirement says why the group needs nobody although it doesn't read.
 func (a answerer) describeRetirement() string {
-	headline, _ := describeRetired(a.view.Course.Retirement, "the group")
+	headline, _ := describeRetired(a.view.History.Retirement, "the group")
 	return headline + ". Nothing was fixed."
 }
 
 // answerSleep answers "can it wait?". The first case that holds decides.
 func (a answerer) answerSleep() reply {
 	view := a.view
-	closure := view.Course.Closure
+	closure := view.History.Closure
 
 	switch {
-	case view.Course.isClosed():
+	case view.History.isClosed():
 		return replyWith(richtext.Clean(closure.By, richtext.MaxName), closure.Words()+".", describeReopening(view))
 	case !view.PlannedUntil.IsZero() && !a.isOver():
 		return replyWith("This is planned work until", say.Clock(view.PlannedUntil)+", so it wakes nobody.",
 			a.headline(), "If it isn't healthy by then, it counts as an outage.")
-	case a.isUrgent() && readsBetweenEvictions(view.Course, a.finding):
+	case a.isUrgent() && readsBetweenEvictions(view.History, a.finding):
 		return replyWith(a.confirm(false, "this needs somebody now, unless its cause is fixed."),
 			a.headline(), describeLoopEnd(a.finding.Dropout())).andNext()
 	case a.isUrgent():
 		return replyWith(a.confirm(false, "this needs somebody now."), a.headline()).andNext()
 	case !a.hasDiagnosis():
 		return reply{lead: richtext.JoinSentences(a.answerWithoutDiagnosis().lead, richtext.T(a.describeSeverity()))}
-	case a.standing == standingUnseen:
+	case a.status == statusUnseen:
 		return replyWith("I don't know:", unseenNow, a.describeSeverity())
 	case a.isOver():
 		return a.answerSleepWhenOver()
@@ -115,9 +115,9 @@ func (a answerer) answerSleep() reply {
 
 func (a answerer) answerSleepWhenOver() reply {
 	switch {
-	case a.standing == standingRetired:
+	case a.status == statusRetired:
 		return replyWith("It can wait if that was meant:", a.describeRetirement())
-	case a.standing == standingEnded && !a.finding.Class.Decides():
+	case a.status == statusEnded && !a.finding.Class.Decides():
 		return replyWith("I don't know: the alert has ended, but I never found its cause.")
 	case a.hasStep:
 		return replyWith(a.confirm(true, "it is over for now."),
@@ -129,7 +129,7 @@ func (a answerer) answerSleepWhenOver() reply {
 
 // answerSleepWhileOpen is for a diagnosed incident that goes on, and whose card isn't red.
 func (a answerer) answerSleepWhileOpen() reply {
-	course := a.view.Course
+	history := a.view.History
 	urgentOther := a.findUrgentOther()
 
 	// The card may be orange only because trouble that isn't known to be over is never green.
@@ -139,9 +139,9 @@ func (a answerer) answerSleepWhileOpen() reply {
 	switch {
 	case urgentOther != "":
 		return replyWith(a.confirm(false, "something else that I found needs somebody now:"), richtext.AsSentence(urgentOther))
-	case len(course.UnexplainedAlerts) > 0:
-		return replyWith("I don't know:", sayUnexplained(course.UnexplainedAlerts), a.headline())
-	case a.standing == standingBetter && course.Past.Kept:
+	case len(history.UnexplainedAlerts) > 0:
+		return replyWith("I don't know:", sayUnexplained(history.UnexplainedAlerts), a.headline())
+	case a.status == statusBetter && history.Past.Kept:
 		return replyWith("Too early to tell:", looksBetter, a.describeWatch())
 	case isHarmUnknown:
 		return replyWith("I don't know: I can't tell yet how much harm it does.", a.describeSeverity()).andNext()
@@ -151,10 +151,10 @@ func (a answerer) answerSleepWhileOpen() reply {
 		return replyWith(a.confirm(true, "there is nothing to do."), a.headline(), a.describeDoubt(), a.describeWatch())
 	case a.finding.Class == diagnose.OffsetRewound:
 		return replyWith("It can wait only if processing records twice does no harm.").andNext()
-	case course.Present.Empty && describeDeadline(a.view) == "":
+	case history.Present.Empty && describeDeadline(a.view) == "":
 		return replyWith("It can wait only if nobody needs this group now: it has no consumers.").andNext()
-	case !course.Present.CatchUpBy.IsZero():
-		return replyWith("Too early to tell: it reads again, and I'll know by", say.Clock(course.Present.CatchUpBy),
+	case !history.Present.CatchUpBy.IsZero():
+		return replyWith("Too early to tell: it reads again, and I'll know by", say.Clock(history.Present.CatchUpBy),
 			"whether it catches up.")
 	case describeDeadline(a.view) != "":
 		return replyWith("It can wait about", say.Ago(a.view.findTimeLeft()), "at most: then it becomes urgent.").andNext()
@@ -165,7 +165,7 @@ func (a answerer) answerSleepWhileOpen() reply {
 
 // findUrgentOther names another finding of a current diagnosis that is Act now. It is empty without one.
 func (a answerer) findUrgentOther() string {
-	if !a.hasDiagnosis() || a.view.Course.Past.Kept {
+	if !a.hasDiagnosis() || a.view.History.Past.Kept {
 		return ""
 	}
 
@@ -200,14 +200,14 @@ func (a answerer) describeWatch() string {
 	ackedBy := richtext.Clean(view.AckedBy, richtext.MaxName)
 
 	switch {
-	case a.Mentions && view.Course.AckedUntil.After(view.now()):
-		return "If it recurs before " + say.Clock(view.Course.AckedUntil) + " I mention nobody, because " +
+	case a.Mentions && view.History.AckedUntil.After(view.now()):
+		return "If it recurs before " + say.Clock(view.History.AckedUntil) + " I mention nobody, because " +
 			ackedBy + " acknowledged it. To be mentioned, press Unacknowledge on the card."
 	case !view.Watched:
 		return ""
 	case a.Mentions && view.AckedBy != "":
 		return ackedBy + " is on it, so I mention nobody again unless it gets worse. Press Unacknowledge to change that."
-	case a.Mentions && !view.Inhibited && view.Course.Closure.As != ClosedIgnored:
+	case a.Mentions && !view.Inhibited && view.History.Closure.As != ClosedIgnored:
 		return "If it becomes urgent, I'll mention who is on call."
 	}
 
@@ -229,20 +229,20 @@ func (a answerer) answerNotify() reply {
 
 // answerFixed answers "is it over?".
 func (a answerer) answerFixed() reply {
-	switch a.standing {
-	case standingFixed:
-		return reply{lead: richtext.JoinSentences(richtext.T(a.confirm(true, "it is fixed.")), describeFix(a.view.Course.Fix))}
-	case standingRetired:
+	switch a.status {
+	case statusFixed:
+		return reply{lead: richtext.JoinSentences(richtext.T(a.confirm(true, "it is fixed.")), describeFix(a.view.History.Fix))}
+	case statusRetired:
 		return replyWith("It has ended because", a.describeRetirement())
-	case standingRecovered:
+	case statusRecovered:
 		return a.answerFixedWhenRecovered()
-	case standingEnded:
+	case statusEnded:
 		return a.answerFixedWhenEnded()
-	case standingUnseen:
+	case statusUnseen:
 		return replyWith("I don't know:", unseenNow)
-	case standingFlapping:
+	case statusFlapping:
 		return replyWith(a.confirm(false, a.describeFlapping())).andNext()
-	case standingBetter:
+	case statusBetter:
 		return a.answerFixedWhenBetter()
 	default:
 		return a.answerFixedWhileOngoing()
@@ -250,8 +250,8 @@ func (a answerer) answerFixed() reply {
 }
 
 func (a answerer) answerFixedWhenRecovered() reply {
-	course := a.view.Course
-	since := say.Clock(course.Past.Recovered)
+	history := a.view.History
+	since := say.Clock(history.Past.Recovered)
 
 	if a.mayMissMember() {
 		keptUp := "Partly: the group has kept up since " + since
@@ -260,8 +260,8 @@ func (a answerer) answerFixedWhenRecovered() reply {
 
 	outlook := "I saw no fix, so it may come back."
 	switch {
-	case course.Fix.wasMade():
-		outlook = describeChange(course.Fix) + " I'm checking whether the problem stays away."
+	case history.Fix.wasMade():
+		outlook = describeChange(history.Fix) + " I'm checking whether the problem stays away."
 	case len(a.view.StepsDone) > 0:
 		outlook = "I can't see whether its cause is gone, so it may come back."
 	}
@@ -282,7 +282,7 @@ func (a answerer) answerFixedWhenEnded() reply {
 
 func (a answerer) answerFixedWhenBetter() reply {
 	switch {
-	case a.view.Course.Past.Kept:
+	case a.view.History.Past.Kept:
 		return replyWith("Too early to tell:", looksBetter)
 	case a.view.Occurrence > 1:
 		cameBack := "it came back at " + say.Clock(a.view.Since) + ", though I measure no harm now."
@@ -293,19 +293,19 @@ func (a answerer) answerFixedWhenBetter() reply {
 }
 
 func (a answerer) answerFixedWhileOngoing() reply {
-	course := a.view.Course
+	history := a.view.History
 
 	switch {
 	case !a.hasDiagnosis():
 		return a.answerWithoutDiagnosis()
 	case a.isHarmless():
 		return replyWith("I see nothing to fix, though the alert still fires.", a.headline())
-	case course.Fix.wasMade():
-		return replyWith("Too early to tell:", describeChange(course.Fix), "I'm checking whether the problem stays away.")
+	case history.Fix.wasMade():
+		return replyWith("Too early to tell:", describeChange(history.Fix), "I'm checking whether the problem stays away.")
 	case awaitsEviction(a.view, a.finding):
 		last := a.finding.Dropout()
 		return replyWith("Too early to tell: the last eviction was at", say.Clock(last.At)+".", describeLoopEnd(last))
-	case !a.finding.Class.Decides() && !course.Stage.isMeasured():
+	case !a.finding.Class.Decides() && !history.Stage.isMeasured():
 		return replyWith("I don't know: the alert still fires, and I haven't found its cause.")
 	}
 
@@ -326,19 +326,19 @@ func (a answerer) describeFlapping() string {
 }
 
 func (a answerer) describeLastCheck() string {
-	if a.view.LastLook.IsZero() {
+	if a.view.LastCheck.IsZero() {
 		return ""
 	}
-	return " as of " + say.Clock(a.view.LastLook)
+	return " as of " + say.Clock(a.view.LastCheck)
 }
 
 // answerRecurs answers "will it happen again?".
 func (a answerer) answerRecurs() reply {
 	switch {
-	case a.standing == standingFlapping:
+	case a.status == statusFlapping:
 		return replyWith(a.confirm(true, a.describeFlapping())).andNext()
-	case a.standing == standingFixed:
-		return reply{lead: richtext.JoinSentences(richtext.T("It has stayed away since the fix."), describeFix(a.view.Course.Fix))}
+	case a.status == statusFixed:
+		return reply{lead: richtext.JoinSentences(richtext.T("It has stayed away since the fix."), describeFix(a.view.History.Fix))}
 	case !a.finding.Class.Decides():
 		return replyWith("I don't know: I haven't found its cause.")
 	case Urgency(a.finding) == diagnose.NothingToDo:
@@ -393,9 +393,9 @@ func (a answerer) answerSilence() reply {
 		return replyWith("It is silenced already, until", say.Clock(a.view.SilencedUntil)+".")
 	case a.isUrgent():
 		return replyWith("Only if somebody is on it: this needs somebody now, and a silence fixes nothing.", how)
-	case a.card.Urgency == diagnose.UrgencyUnknown || a.standing == standingUnseen || !a.finding.Class.Decides():
+	case a.card.Urgency == diagnose.UrgencyUnknown || a.status == statusUnseen || !a.finding.Class.Decides():
 		return replyWith("I don't know whether that is safe: I can't tell how urgent it is.", how)
-	case a.standing == standingOngoing && describeDeadline(a.view) != "":
+	case a.status == statusOngoing && describeDeadline(a.view) != "":
 		return replyWith("Only briefly: it may not wait until morning.", how)
 	}
 

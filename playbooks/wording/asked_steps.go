@@ -39,7 +39,7 @@ func (a answerer) listRemaining() []richtext.Step {
 
 // awaitsConfirmation reports whether the trouble looks over or a fix was made, so that only time can tell more.
 func (a answerer) awaitsConfirmation() bool {
-	return a.standing == standingBetter || a.view.Course.Fix.wasMade() || a.view.isCheckingFix()
+	return a.status == statusBetter || a.view.History.Fix.wasMade() || a.view.isCheckingFix()
 }
 
 func (a answerer) answerNext() reply {

@@ -11,12 +11,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// Root builds the card of an incident for somebody who was just woken up: what is
+// Card builds the card of an incident for somebody who was just woken up: what is
 // true, whether to get up, what it means, and the one thing to do. The reasons are in the
 // thread. Without a diagnosis it says that the bot is looking, or why it can't.
-func Root(v View) richtext.Message { return richtext.WithTimes(BuildCard(v), v.now()) }
+func Card(v View) richtext.Message { return richtext.WithTimes(BuildCard(v), v.now()) }
 
-// BuildCard is [Root] with its times still inside the sentences, for the messages that are made from a card.
+// BuildCard is [Card] with its times still inside the sentences, for the messages that are made from a card.
 func BuildCard(view View) richtext.Message {
 	if !view.hasFindings() {
 		return buildLookingCard(view)
@@ -34,7 +34,7 @@ func BuildCard(view View) richtext.Message {
 	}
 
 	// The other findings of an earlier check may be over.
-	if !view.seemsOver() && !view.Course.Stage.hasRecovered() && !view.Course.Past.Kept {
+	if !view.seemsOver() && !view.History.Stage.hasRecovered() && !view.History.Past.Kept {
 		card.Also = buildAlsoLine(view, *view.Diagnosis)
 	}
 
@@ -48,21 +48,21 @@ func BuildCard(view View) richtext.Message {
 			card.Outcomes = view.shownOutcomes().Lines
 		}
 	}
-	if len(card.Next) == 0 && view.Course.Stage == StageBetweenFlaps && !view.isPlanned() {
+	if len(card.Next) == 0 && view.History.Stage == StageBetweenFlaps && !view.isPlanned() {
 		card.Next = richtext.T("read the logs from " + say.Clock(view.Since) + ", when it last began.")
 	}
 
 	card.Avoid = buildAvoidLine(view, finding)
 
-	tellCourse(&card, view, finding)
+	tellHistory(&card, view, finding)
 	tellOtherBrokers(&card, view, finding)
 	card.Also = richtext.JoinSentences(describeSecondTrouble(view, finding), card.Also)
-	card.Unexplained = describeUnexplainedAlerts(view.Course.UnexplainedAlerts)
+	card.Unexplained = describeUnexplainedAlerts(view.History.UnexplainedAlerts)
 
 	if timing := describeTiming(view); timing != "" && len(card.Next) > 0 {
 		card.Next = prefixStep(timing, card.Next)
 	}
-	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.Course.Stage.isWell() && eviction.IsTold(finding)
+	hasOnlyToWait := len(card.Next) == 0 && view.isCheckingFix() && !view.History.Stage.isWell() && eviction.IsTold(finding)
 	awaitsChange := view.withholdsStep() || hasOnlyToWait
 	if awaitsChange {
 		card.Next, card.Step = describeWait(view), nil
@@ -107,7 +107,7 @@ func buildLookingCard(view View) richtext.Message {
 		Buttons: listButtons(view),
 	}
 
-	if view.Course.isClosed() {
+	if view.History.isClosed() {
 		tellClosure(&card, view, what)
 	}
 
@@ -118,7 +118,7 @@ func buildLookingCard(view View) richtext.Message {
 // buildTitle joins a headline with the card's urgency. "Fixed" needs none.
 func buildTitle(view View, finding diagnose.Finding, top headline) richtext.Rich {
 	urgency := chooseMark(view, finding)
-	if view.Course.Fix.Confirmed {
+	if view.History.Fix.Confirmed {
 		urgency.words = ""
 	}
 
@@ -156,7 +156,7 @@ func buildContextLine(view View, finding diagnose.Finding) richtext.Rich {
 
 	if !view.Since.IsZero() {
 		if ended := view.findEnd(); ended.IsZero() {
-			line.addTime("since ", cmp.Or(view.Course.Past.OwnSince, view.Since))
+			line.addTime("since ", cmp.Or(view.History.Past.OwnSince, view.Since))
 		} else {
 			line.addTime("", view.Since)
 			line.spans = append(line.spans, richtext.Span{Text: " to "}, richtext.Span{Time: ended})
@@ -170,8 +170,8 @@ func buildContextLine(view View, finding diagnose.Finding) richtext.Rich {
 	return line.spans
 }
 
-// countTimes counts the spells of the incident's trouble.
-func (v View) countTimes() int { return cmp.Or(v.Course.Past.Times, v.Occurrence) }
+// countTimes counts the episodes of the incident's trouble.
+func (v View) countTimes() int { return cmp.Or(v.History.Past.Times, v.Occurrence) }
 
 // isInHeadline reports whether the finding's headline names the subject. A headline that a rule wrote for the finding
 // does; the general one of its class does only if it contains the name.
@@ -202,7 +202,7 @@ func describeAlert(view View) string {
 	}
 
 	alert := view.findNamedAlert()
-	if view.Course.Stage.isMeasured() { // a severity would seem to contradict the measured urgency
+	if view.History.Stage.isMeasured() { // a severity would seem to contradict the measured urgency
 		return richtext.Clean(cmp.Or(view.FirstAlert, alert.Name), richtext.MaxName)
 	}
 
@@ -237,11 +237,11 @@ func buildFooter(view View, finding diagnose.Finding) []richtext.Rich {
 	switch {
 	case view.AckedBy != "" && !view.hasEnded():
 		line.addRich(richtext.Rich{richtext.Somebody(view.AckedBy, view.AckedID), {Text: " is on it"}})
-	case !view.Course.AckedUntil.IsZero():
+	case !view.History.AckedUntil.IsZero():
 		line.addRich(richtext.Rich{
 			richtext.Somebody(view.AckedBy, view.AckedID),
 			{Text: " acknowledged it, so I mention nobody if it recurs before "},
-			{Time: view.Course.AckedUntil.UTC()},
+			{Time: view.History.AckedUntil.UTC()},
 		})
 	}
 

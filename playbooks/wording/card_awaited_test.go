@@ -27,7 +27,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 		Class: diagnose.PollInterval, Subject: "group a", Urgency: diagnose.ActNow,
 		Facts: []diagnose.Fact{diagnose.FactTime("dropped_at", evicted), {Name: "loop_seconds", Number: 600}},
 	}
-	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, Course: Course{Stage: StageUnwell}, StepsDone: []richtext.Rich{richtext.T("anna did it")}}
+	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, History: History{Stage: StageUnhealthy}, StepsDone: []richtext.Rich{richtext.T("anna did it")}}
 	if said := describeWatch(v, f); !strings.Contains(said, "until "+say.Clock(evicted.Add(16*time.Minute))) {
 		t.Errorf("it says %q", said)
 	}
@@ -37,7 +37,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 	if said := askAbout(v, "can I sleep?").Text; !strings.Contains(said, "I watch for another eviction until") {
 		t.Errorf("it gives no time to wait for: %q", said)
 	}
-	v.Course.Present.Halted = evicted
+	v.History.Present.Halted = evicted
 	if said := describeWatch(v, f); said != "" {
 		t.Errorf("while nothing is consumed it says %q", said)
 	}

@@ -37,19 +37,19 @@ func ChangeLine(d diagnose.Diagnosis) richtext.Rich {
 // buildBeforeLine is the card's line on changes. The card of a common outage has the diagnosis of one of its groups,
 // and says which.
 func buildBeforeLine(view View) richtext.Rich {
-	if view.Course.isClosed() {
+	if view.History.isClosed() {
 		return nil
 	}
 
 	label := "Just before:"
-	if view.Course.isCommonOutage() {
+	if view.History.isCommonOutage() {
 		label = "Just before " + nameLead(view) + " stopped:"
 	}
 
 	diagnosis := changelog.DropUndone(*view.Diagnosis, *view.latest())
 	line := tellJustBefore(label, diagnosis, view.Since)
 
-	alike := view.Course.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && !view.isLead(g) })
+	alike := view.History.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && !view.isLead(g) })
 	if len(line) > 0 && len(alike) > 0 {
 		line = append(line, richtext.Span{Text: " The same kind of change came for " + richtext.ListNames(alike, groupsInHeadline) + "."})
 	}

@@ -24,7 +24,7 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	const promise = "I'll say so if a broker stays offline or a partition goes offline."
 	const otherThread = "The full fetch session cache has a thread of its own."
 
-	findings := view.Course.Brokers.Caches
+	findings := view.History.Brokers.Caches
 	trouble := slices.IndexFunc(findings, func(f diagnose.Finding) bool { return Urgency(f) != diagnose.NothingToDo })
 	hasTrouble := trouble >= 0
 
@@ -35,7 +35,7 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	case view.Phase == PhaseResolved && hasTrouble:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. It doesn't explain this: " + richtext.AsSentence(nameFinding(findings[trouble]))
-	case view.Phase == PhaseResolved && view.Course.Brokers.CacheElsewhere:
+	case view.Phase == PhaseResolved && view.History.Brokers.CacheElsewhere:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. " + otherThread
 	case view.Phase == PhaseResolved:
@@ -44,13 +44,13 @@ func tellRollingRestart(card *richtext.Message, view View) {
 	case hasTrouble:
 		urgency = marks[Urgency(findings[trouble])]
 		summary = promise
-	case view.Course.Brokers.CacheElsewhere:
+	case view.History.Brokers.CacheElsewhere:
 		summary = "Its own errors are harmless. " + otherThread + " " + promise
 	default:
 		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + promise
 	}
 
-	card.Title = makeTitle(urgency, "Rolling restart: "+view.Course.Brokers.describeRoll())
+	card.Title = makeTitle(urgency, "Rolling restart: "+view.History.Brokers.describeRoll())
 	card.Summary = richtext.MarkTerms(summary)
 	card.Also = nil
 	card.Outcomes = nil
@@ -88,8 +88,8 @@ func nameBrokers(ids []string) string {
 
 // tellOtherBrokers makes the open card of a restart or a cache say how each of its other brokers is doing.
 func tellOtherBrokers(card *richtext.Message, view View, shown diagnose.Finding) {
-	brokers := view.Course.Brokers
-	isOpen := !view.isGone() && !view.Course.isClosed()
+	brokers := view.History.Brokers
+	isOpen := !view.isGone() && !view.History.isClosed()
 	isRollingRestart := brokers.Rolling > 0
 	hasCacheCause := shown.Class == diagnose.RestartBurst || shown.Class.Is(diagnose.FullCache)
 	isOfCaches := isRollingRestart || hasCacheCause || containsFinding(brokers.Caches, shown)
@@ -124,7 +124,7 @@ func tellOtherBrokers(card *richtext.Message, view View, shown diagnose.Finding)
 		isFixed := slices.Contains(brokers.Fixed, id) && Urgency(f) == diagnose.NothingToDo
 		isToFix := slices.Contains(brokers.ToFix, id) && shown.Class.Is(diagnose.FullCache)
 		isInRollout := len(rollout) > 0 && (isFixed || isToFix)
-		isPastBurst := f.Class == diagnose.RestartBurst && f.IsOver() && view.Course.Stage.isMeasured()
+		isPastBurst := f.Class == diagnose.RestartBurst && f.IsOver() && view.History.Stage.isMeasured()
 
 		return isInRollout || isPastBurst
 	})
@@ -136,8 +136,8 @@ func tellOtherBrokers(card *richtext.Message, view View, shown diagnose.Finding)
 // listBrokersToFix returns the ids of the brokers that need more cache slots. An incident knows them through their
 // restarts, and a single diagnosis has only its findings.
 func listBrokersToFix(view View) (ids []string) {
-	if view.Course.Stage.isMeasured() {
-		return view.Course.Brokers.ToFix
+	if view.History.Stage.isMeasured() {
+		return view.History.Brokers.ToFix
 	}
 
 	for _, finding := range view.Diagnosis.Findings {
@@ -172,7 +172,7 @@ func listToldByRollout(view View, shown diagnose.Finding) (told []diagnose.Findi
 	}
 
 	for _, finding := range view.Diagnosis.Findings[1:] {
-		isRestart := finding.Class == diagnose.RestartBurst && view.Course.Stage.isMeasured()
+		isRestart := finding.Class == diagnose.RestartBurst && view.History.Stage.isMeasured()
 		isOtherCache := diagnose.NeedsMoreCacheSlots(finding) && finding.Subject != shown.Subject
 		if isRestart || isOtherCache {
 			told = append(told, finding)

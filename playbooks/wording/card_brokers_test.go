@@ -29,7 +29,7 @@ func TestRollingRestartSaysWhatWasMeasured(t *testing.T) {
 		},
 	} {
 		d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
-		card := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: Course{Brokers: brokers}})
+		card := Card(View{Phase: PhaseFiring, Diagnosis: &d, History: History{Brokers: brokers}})
 		if got := card.Title.String(); got != want {
 			t.Errorf("got %s\nwant %s", got, want)
 		}
@@ -50,9 +50,9 @@ func TestEndedRollBlamesNoErrorsOnAFullCache(t *testing.T) {
 		Headline: "Broker 3's fetch session cache is full",
 	}
 	d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
-	course := Course{Brokers: Brokers{Rolling: 3, Back: 3, Caches: []diagnose.Finding{restart, full}}}
+	history := History{Brokers: Brokers{Rolling: 3, Back: 3, Caches: []diagnose.Finding{restart, full}}}
 
-	got := Root(View{Phase: PhaseResolved, Diagnosis: &d, Course: course}).Summary.String()
+	got := Card(View{Phase: PhaseResolved, Diagnosis: &d, History: history}).Summary.String()
 
 	if want := "Its own errors were harmless. It doesn't explain this: broker 3's fetch session cache is full."; got != want {
 		t.Errorf("got %s\nwant %s", got, want)
@@ -64,9 +64,9 @@ func TestCardOfAFullCacheSaysThatItsBrokerIsOffline(t *testing.T) {
 		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
 		Headline: "Broker 3's fetch session cache is thrashing",
 	}}}
-	course := Course{Stage: StageUnwell, Past: Past{Kept: true}, Brokers: Brokers{Offline: []int32{3}}}
+	history := History{Stage: StageUnhealthy, Past: Past{Kept: true}, Brokers: Brokers{Offline: []int32{3}}}
 
-	got := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course}).Summary.String()
+	got := Card(View{Phase: PhaseFiring, Diagnosis: &d, History: history}).Summary.String()
 
 	if !strings.HasPrefix(got, "Broker 3 is offline.") {
 		t.Error(got)
@@ -78,9 +78,9 @@ func TestACheckAmidARollChangesOnlyTheTenseOfThrashing(t *testing.T) {
 		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
 		Past: "Broker 3's fetch session cache was thrashing",
 	}}}
-	course := Course{Stage: StageUnwell, Past: Past{Kept: true}, Brokers: Brokers{Offline: []int32{2}, ToFix: []string{"1", "3"}}}
+	history := History{Stage: StageUnhealthy, Past: Past{Kept: true}, Brokers: Brokers{Offline: []int32{2}, ToFix: []string{"1", "3"}}}
 
-	got := Root(View{Phase: PhaseFiring, Diagnosis: &diagnosis, Course: course}).Title.String()
+	got := Card(View{Phase: PhaseFiring, Diagnosis: &diagnosis, History: history}).Title.String()
 
 	if !strings.Contains(got, "was thrashing, and 1 other broker needs more slots too —") {
 		t.Error(got)

@@ -45,10 +45,10 @@ func (v View) awaitsOwner() bool {
 
 // listOwnerButtons returns Acknowledge or Unacknowledge, or neither once an acknowledgement has no effect.
 func listOwnerButtons(view View) []richtext.Button {
-	isOver := view.hasEnded() && view.Course.AckedUntil.IsZero()
+	isOver := view.hasEnded() && view.History.AckedUntil.IsZero()
 
 	switch {
-	case isOver, view.Course.isClosed():
+	case isOver, view.History.isClosed():
 		return nil
 	case view.AckedBy == "":
 		return []richtext.Button{{

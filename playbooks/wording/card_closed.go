@@ -77,16 +77,16 @@ var closedStates = map[ClosedAs]string{
 
 // tellClosure writes the card that somebody has closed. It claims no recovery.
 func tellClosure(card *richtext.Message, view View, who string) {
-	course := view.Course
-	closure := course.Closure
+	history := view.History
+	closure := history.Closure
 
 	switch {
 	case closure.Group != "":
 		who = "Group " + richtext.Clean(closure.Group, richtext.MaxName)
 	case closure.Topic != "":
 		who = "Topic " + richtext.Clean(closure.Topic, richtext.MaxName)
-	case course.isCommonOutage():
-		who = richtext.Count(len(course.Groups), "group") + " (" + richtext.ListNames(course.listGroupNames(), groupsInHeadline) + ")"
+	case history.isCommonOutage():
+		who = richtext.Count(len(history.Groups), "group") + " (" + richtext.ListNames(history.listGroupNames(), groupsInHeadline) + ")"
 	}
 
 	state := closedStates[closure.As]
@@ -112,10 +112,10 @@ func tellClosure(card *richtext.Message, view View, who string) {
 
 // describeReopening says what is still measured under a closed card, and what would open it again.
 func describeReopening(view View) string {
-	course := view.Course
-	closure := course.Closure
+	history := view.History
+	closure := history.Closure
 	finding := primary(view)
-	isUnwell := course.Stage.isInTrouble() && !course.Stage.isWell()
+	isUnhealthy := history.Stage.isInTrouble() && !history.Stage.isWell()
 
 	switch {
 	case closure.Retired:
@@ -126,14 +126,14 @@ func describeReopening(view View) string {
 		return "Until then I report nothing about it, and still answer if you ask by name."
 	case closure.As == ClosedExpected:
 		return "This wait may last a day. Later ones are an outage again if they last clearly longer than this one."
-	case closure.As == ClosedJob && (!isUnwell || course.Present.Empty):
+	case closure.As == ClosedJob && (!isUnhealthy || history.Present.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
-	case isUnwell && Urgency(finding) == diagnose.ActNow:
-		return describeRemainingTrouble(course, finding) +
+	case isUnhealthy && Urgency(finding) == diagnose.ActNow:
+		return describeRemainingTrouble(history, finding) +
 			" I'll open this again if it gets worse, or is still Act now at " + say.Clock(closure.Until) + "."
-	case isUnwell:
-		return describeRemainingTrouble(course, finding) + " I'll open this again if it gets worse."
-	case course.Stage.isMeasured():
+	case isUnhealthy:
+		return describeRemainingTrouble(history, finding) + " I'll open this again if it gets worse."
+	case history.Stage.isMeasured():
 		return describePast(finding) + " I'll open this again if it comes back."
 	}
 
@@ -141,13 +141,13 @@ func describeReopening(view View) string {
 }
 
 // describeRemainingTrouble says what the latest check found under a card that was closed before its trouble ended.
-func describeRemainingTrouble(course Course, finding diagnose.Finding) string {
+func describeRemainingTrouble(history History, finding diagnose.Finding) string {
 	switch {
-	case course.Stage == StageUnseen:
+	case history.Stage == StageUnseen:
 		return unseenNow
-	case course.Past.Kept && course.Group != "": // the finding's headline has out-of-date figures
-		state := cmp.Or(describeSign(course.Present.Sign), "isn't confirmed healthy yet")
-		return "I still measure trouble: group " + richtext.Clean(course.Group, richtext.MaxName) + " " + state + "."
+	case history.Past.Kept && history.Group != "": // the finding's headline has out-of-date figures
+		state := cmp.Or(describeSign(history.Present.Sign), "isn't confirmed healthy yet")
+		return "I still measure trouble: group " + richtext.Clean(history.Group, richtext.MaxName) + " " + state + "."
 	}
 
 	return "I still measure trouble: " + richtext.AsSentence(headlineInSentence(finding))
@@ -160,7 +160,7 @@ func ClosedReply(v View, c Closure) richtext.Message {
 		words = say.Upper(words)
 	}
 
-	if !v.Course.isClosed() {
+	if !v.History.isClosed() {
 		return Remark(v, words+" It is off this card, which stays open for the rest.")
 	}
 	return Remark(v, words+" "+describeReopening(v))

@@ -24,36 +24,36 @@ const replyPrefixWidth = 14
 
 // tellCommonOutage writes the card of groups that stopped together.
 func tellCommonOutage(card *richtext.Message, view View, urgency mark) {
-	course := view.Course
+	history := view.History
 
 	var headlines []string // the longest wording first
 	switch {
-	case course.Stage.hasRecovered():
+	case history.Stage.hasRecovered():
 		headlines = []string{describeResumed(view)}
 		tellGroupsRecovered(card, view)
-	case !slices.ContainsFunc(course.Groups, StoppedGroup.isUnwell):
-		headlines = course.listStoppedHeadlines("had stopped")
+	case !slices.ContainsFunc(history.Groups, StoppedGroup.isUnhealthy):
+		headlines = history.listStoppedHeadlines("had stopped")
 		card.Summary = lines{now: richtext.T("They look healthy. I'm checking that they stay so, and will update this card.")}.label()
 	default:
-		headlines = course.listStoppedHeadlines("stopped")
+		headlines = history.listStoppedHeadlines("stopped")
 		tellGroupsStopped(card, view)
 
-		isUrgent := slices.ContainsFunc(course.Groups, func(g StoppedGroup) bool { return g.Urgent })
+		isUrgent := slices.ContainsFunc(history.Groups, func(g StoppedGroup) bool { return g.Urgent })
 		if isUrgent && !view.isPlanned() {
 			urgency = view.markMuted(marks[diagnose.ActNow])
 		}
 	}
 
-	if course.Stage.isHidden() {
+	if history.Stage.isHidden() {
 		card.Summary = lines{now: describeNow(view, primary(view), headline{})}.label()
 	}
 
-	text, named := fitGroups(headlines, course.listGroupNames(), urgency.measureRoom()-replyPrefixWidth)
+	text, named := fitGroups(headlines, history.listGroupNames(), urgency.measureRoom()-replyPrefixWidth)
 	card.Title = makeTitle(urgency, text)
 	card.Also = nil
 
-	if named < len(course.Groups) {
-		card.Details = describeGroupList(course)
+	if named < len(history.Groups) {
+		card.Details = describeGroupList(history)
 	}
 }
 
@@ -63,7 +63,7 @@ func tellGroupsRecovered(card *richtext.Message, view View) {
 	card.Summary = lines{
 		why:   markSentences("They had stopped together; for example, " + example),
 		now:   markSentences(describeAftermath(view, headline{})),
-		soFar: view.Course.harmOf(primary(view)).worst(),
+		soFar: view.History.harmOf(primary(view)).worst(),
 	}.label()
 
 	if needsFollowUp(view) {
@@ -71,36 +71,36 @@ func tellGroupsRecovered(card *richtext.Message, view View) {
 	}
 }
 
-// tellGroupsStopped writes the summary and the step for a common outage in which some group is still unwell.
+// tellGroupsStopped writes the summary and the step for a common outage in which some group is still unhealthy.
 func tellGroupsStopped(card *richtext.Message, view View) {
-	course := view.Course
+	history := view.History
 
 	// The card's step is the leading group's, and of no use once that group is well.
-	unwell := course.selectGroups(StoppedGroup.isUnwell)
-	if !slices.Contains(unwell, nameLead(view)) {
+	unhealthy := history.selectGroups(StoppedGroup.isUnhealthy)
+	if !slices.Contains(unhealthy, nameLead(view)) {
 		card.Next, card.Step = nil, nil
 		card.Diff = ""
 	}
 
 	var example string
-	if len(card.Next) > 0 && !course.Past.Kept {
+	if len(card.Next) > 0 && !history.Past.Kept {
 		example = "For example, " + richtext.AsSentence(headlineInSentence(primary(view)))
 	}
 
 	card.Summary = lines{
 		soFar: markSentences(describeWatch(view, primary(view))),
-		why:   markSentences(say.Join(describeShared(course, view.Diagnosis), example)),
-		now:   markSentences(say.Join(course.describeGroups())),
+		why:   markSentences(say.Join(describeShared(history, view.Diagnosis), example)),
+		now:   markSentences(say.Join(history.describeGroups())),
 	}.label()
 
 	if !view.isPlanned() {
-		extendStep(card, view, StoppedGroup.isUnwell)
+		extendStep(card, view, StoppedGroup.isUnhealthy)
 	}
 }
 
 // describeResumed is the headline of a common outage that is over, without the groups' names.
 func describeResumed(view View) string {
-	groups := say.Count(len(view.Course.Groups)) + " groups"
+	groups := say.Count(len(view.History.Groups)) + " groups"
 	if clients.ReaderProfileOf(primary(view).Reader.Kind).Standby {
 		return groups + " get offsets again"
 	}
@@ -109,7 +109,7 @@ func describeResumed(view View) string {
 
 // listStoppedHeadlines words "3 groups stopped committing" with the time and the trigger, with the trigger alone, and
 // with neither.
-func (c Course) listStoppedHeadlines(verb string) []string {
+func (c History) listStoppedHeadlines(verb string) []string {
 	earliest := slices.MinFunc(c.Groups, func(a, b StoppedGroup) int { return a.Since.Compare(b.Since) }).Since
 	stoppedLater := func(g StoppedGroup) bool { return g.Since.Sub(earliest) >= time.Minute }
 
@@ -131,7 +131,7 @@ var triggerWords = map[diagnose.Class]string{
 }
 
 // describeTrigger continues a common outage's headline with the timer that evicted most of its groups.
-func (c Course) describeTrigger() string {
+func (c History) describeTrigger() string {
 	var commonest diagnose.Class
 	counts := map[diagnose.Class]int{}
 
@@ -177,8 +177,8 @@ func fitGroups(wordings, names []string, room int) (headline string, named int) 
 }
 
 // describeShared says what the groups have in common, and where to look if that is nothing in Kafka.
-func describeShared(course Course, diagnosis *diagnose.Diagnosis) string {
-	shared := course.Shared
+func describeShared(history History, diagnosis *diagnose.Diagnosis) string {
+	shared := history.Shared
 
 	var traits []string
 	add := func(label, name string) {
@@ -198,13 +198,13 @@ func describeShared(course Course, diagnosis *diagnose.Diagnosis) string {
 		words = "They share " + say.List(traits) + "."
 	}
 
-	isKafkaUnwell := slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool {
+	isKafkaUnhealthy := slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool {
 		return !isGroupSubject(h.Subject) && !h.Healthy()
 	})
-	haveOwnChanges := slices.ContainsFunc(course.Groups, func(g StoppedGroup) bool { return g.AfterLikeChange })
+	haveOwnChanges := slices.ContainsFunc(history.Groups, func(g StoppedGroup) bool { return g.AfterLikeChange })
 	shareTopicOrHost := shared.Topic != "" || shared.Host != ""
 
-	if !isKafkaUnwell && !haveOwnChanges && !shareTopicOrHost {
+	if !isKafkaUnhealthy && !haveOwnChanges && !shareTopicOrHost {
 		words += " Kafka is healthy; they may share a dependency."
 	}
 
@@ -212,7 +212,7 @@ func describeShared(course Course, diagnosis *diagnose.Diagnosis) string {
 }
 
 // describeGroups says which groups are still stopped, once that isn't all of them, and which aren't confirmed healthy.
-func (c Course) describeGroups() string {
+func (c History) describeGroups() string {
 	stopped := c.selectGroups(func(g StoppedGroup) bool { return !g.Well && !g.Unsettled })
 	unsettled := c.selectGroups(func(g StoppedGroup) bool { return g.Unsettled })
 
@@ -229,9 +229,9 @@ func (c Course) describeGroups() string {
 
 // extendStep says which group the card's step is for, and what to do about the others that need one.
 func extendStep(card *richtext.Message, view View, needsStep func(StoppedGroup) bool) {
-	course := view.Course
+	history := view.History
 	if len(card.Next) == 0 {
-		if waiting := course.selectGroups(needsStep); len(waiting) > 0 {
+		if waiting := history.selectGroups(needsStep); len(waiting) > 0 {
 			card.Next, card.Step = referToCommand(waiting), nil
 		}
 		card.Command = ""
@@ -244,8 +244,8 @@ func extendStep(card *richtext.Message, view View, needsStep func(StoppedGroup) 
 	card.Next = append(richtext.T("for group "+nameLead(view)+", "), card.Next...)
 
 	isOther := func(g StoppedGroup) bool { return needsStep(g) && !view.isLead(g) }
-	alike := course.selectGroups(func(g StoppedGroup) bool { return isOther(g) && view.takesLeadsStep(g) })
-	unlike := course.selectGroups(func(g StoppedGroup) bool { return isOther(g) && !view.takesLeadsStep(g) })
+	alike := history.selectGroups(func(g StoppedGroup) bool { return isOther(g) && view.takesLeadsStep(g) })
+	unlike := history.selectGroups(func(g StoppedGroup) bool { return isOther(g) && !view.takesLeadsStep(g) })
 
 	if len(alike) > 0 {
 		card.Next = append(card.Next, richtext.Span{Text: " Do the same for " + richtext.ListNames(alike, groupsInHeadline) + "."})
@@ -262,7 +262,7 @@ func (v View) takesLeadsStep(group StoppedGroup) bool {
 	}
 
 	finding := primary(v)
-	leadHangsTogether := slices.ContainsFunc(v.Course.Groups, func(g StoppedGroup) bool { return g.Together && v.isLead(g) })
+	leadHangsTogether := slices.ContainsFunc(v.History.Groups, func(g StoppedGroup) bool { return g.Together && v.isLead(g) })
 	if group.Class != finding.Class || group.Together != leadHangsTogether {
 		return false
 	}
@@ -294,14 +294,14 @@ func (v View) isLead(group StoppedGroup) bool {
 // isOtherToFollowUp reports whether a group beside the leading one has a step left after its recovery.
 func (v View) isOtherToFollowUp(group StoppedGroup) bool { return group.FollowUp && !v.isLead(group) }
 
-func (g StoppedGroup) isUnwell() bool { return !g.Well }
+func (g StoppedGroup) isUnhealthy() bool { return !g.Well }
 
-func (c Course) listGroupNames() []string {
+func (c History) listGroupNames() []string {
 	return c.selectGroups(func(StoppedGroup) bool { return true })
 }
 
 // selectGroups returns the cleaned names of the groups that keep selects, sorted.
-func (c Course) selectGroups(keep func(StoppedGroup) bool) []string {
+func (c History) selectGroups(keep func(StoppedGroup) bool) []string {
 	var names []string
 	for _, group := range c.Groups {
 		if keep(group) {
@@ -314,23 +314,23 @@ func (c Course) selectGroups(keep func(StoppedGroup) bool) []string {
 }
 
 // listGroups adds the groups of a common outage as a detail, where the headline has no room for them.
-func listGroups(card *richtext.Message, course Course) {
-	names := course.listGroupNames()
+func listGroups(card *richtext.Message, history History) {
+	names := history.listGroupNames()
 	areTooMany := len(names) > groupsInHeadline+1
 	areTooWide := len(names) > 0 && measureWidth(say.List(names)) > maxHeader/2
 
 	if areTooMany || areTooWide {
-		card.Details = describeGroupList(course)
+		card.Details = describeGroupList(history)
 	}
 }
 
-func describeGroupList(course Course) []richtext.Detail {
-	names := richtext.ListNames(course.listGroupNames(), groupsOnCard)
+func describeGroupList(history History) []richtext.Detail {
+	names := richtext.ListNames(history.listGroupNames(), groupsOnCard)
 	return []richtext.Detail{{Title: "Groups:", Text: richtext.T(names)}}
 }
 
-// Company is what else happened at the time of a card's trouble.
-type Company struct {
+// ConcurrentEvents is what else happened at the time of a card's trouble.
+type ConcurrentEvents struct {
 	// Rebalances counts those of the card's group, where its diagnosis doesn't.
 	Rebalances int
 	// Slowed and Stopped are groups with cards of their own. Recovered were on this card.
@@ -338,7 +338,7 @@ type Company struct {
 }
 
 // describeGroups says in a sentence each which other groups slowed down, stopped and recovered; nil without any.
-func (c Company) describeGroups() richtext.Rich {
+func (c ConcurrentEvents) describeGroups() richtext.Rich {
 	var sentences []string
 	add := func(groups []string, singular, plural string) {
 		if len(groups) == 0 {

@@ -11,13 +11,13 @@ import (
 
 // findEvictions returns the evictions of the group that the card is about. They are zero for any other subject.
 func (v View) findEvictions() diagnose.Evictions {
-	if v.Diagnosis == nil || v.Course.isCommonOutage() {
+	if v.Diagnosis == nil || v.History.isCommonOutage() {
 		return diagnose.Evictions{}
 	}
 
 	group, _ := diagnose.ParseGroupSubject(v.Diagnosis.Primary().Subject)
-	if v.Course.Losses.Evictions.Group == group {
-		return v.Course.Losses.Evictions
+	if v.History.Losses.Evictions.Group == group {
+		return v.History.Losses.Evictions
 	}
 
 	return v.Diagnosis.EvictionsOf(group)
@@ -37,14 +37,14 @@ func countEvictions(view View) string {
 		evictions = diagnose.Evictions{Group: evictions.Group, Restart: evictions.Restart}
 	}
 
-	if view.Course.Stage == StageUnseen {
+	if view.History.Stage == StageUnseen {
 		evictions.Restart.IsCalm = false
 	}
 
 	if eviction.IsLoss(finding) { // "crashes" under a headline about a session timeout would be a second cause
 		evictions.Class = finding.Class
 	}
-	if view.Course.Fix.Confirmed { // the line Now says since when there has been none
+	if view.History.Fix.Confirmed { // the line Now says since when there has been none
 		evictions.Restart = diagnose.GroupRestart{}
 	}
 

@@ -31,29 +31,29 @@ var withoutPartitions = map[diagnose.Class]string{
 
 // chooseHeadline returns the headline for how far an incident has come.
 func chooseHeadline(view View, finding diagnose.Finding) headline {
-	course := view.Course
+	history := view.History
 	who := nameWho(view, finding)
-	if course.Past.DetailsVary {
+	if history.Past.DetailsVary {
 		finding.Headline = leaveOutDetails(view, finding)
 	}
 
 	past := headline{text: cmp.Or(finding.Past, finding.Headline), isFindings: true}
-	hadStopped := !course.Past.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
+	hadStopped := !history.Past.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
 
 	switch {
-	case course.Fix.Confirmed:
-		return headline{text: "Fixed: " + describeFixed(course, finding)}
+	case history.Fix.Confirmed:
+		return headline{text: "Fixed: " + describeFixed(history, finding)}
 	case view.tellsRecoveredLoss():
 		return headline{text: finding.Headline}
-	case course.Stage.hasRecovered() && hadStopped && (isGroupSubject(finding.Subject) || finding.Subject == ""):
+	case history.Stage.hasRecovered() && hadStopped && (isGroupSubject(finding.Subject) || finding.Subject == ""):
 		return headline{text: who + " " + cmp.Or(clients.ReaderProfileOf(finding.Reader.Kind).Resumed, "is reading again")}
-	case course.Stage.hasRecovered() && (finding.Past == "" || isGroupSubject(finding.Subject)):
+	case history.Stage.hasRecovered() && (finding.Past == "" || isGroupSubject(finding.Subject)):
 		return headline{text: who + " has recovered"}
-	case course.Stage == StageBetweenFlaps && !view.continuesLoop(), lagsOnAndOff(course, finding):
+	case history.Stage == StageBetweenFlaps && !view.continuesLoop(), lagsOnAndOff(history, finding):
 		return past
-	case course.Past.StallsOnAndOff && finding.Class.Is(diagnose.Hangs) && isStillStalling(course, finding):
-		return headline{text: who + " stalls on and off", isFindings: !course.Past.Kept}
-	case course.Past.Kept:
+	case history.Past.StallsOnAndOff && finding.Class.Is(diagnose.Hangs) && isStillStalling(history, finding):
+		return headline{text: who + " stalls on and off", isFindings: !history.Past.Kept}
+	case history.Past.Kept:
 		return chooseKeptHeadline(view, finding)
 	case usesPastTense(view, finding):
 		return past
@@ -66,7 +66,7 @@ func chooseHeadline(view View, finding diagnose.Finding) headline {
 func leaveOutDetails(view View, finding diagnose.Finding) string {
 	who := nameWho(view, finding)
 	sign, _ := finding.Fact("sign")
-	isUnexplainedStall := sign.Text == string(diagnose.SignStalled) && !view.Course.Present.Halted.IsZero()
+	isUnexplainedStall := sign.Text == string(diagnose.SignStalled) && !view.History.Present.Halted.IsZero()
 	stallsOnSeveral := func(health diagnose.Health) bool {
 		stall, _ := health.Sign(diagnose.SignStalled)
 		return health.Subject == finding.Subject && stall.Count > 1
@@ -93,14 +93,14 @@ func leaveOutDetails(view View, finding diagnose.Finding) string {
 
 // lagsOnAndOff reports whether a flapping group is behind once more. Its card is orange between the flaps too, so the tense
 // alone would change.
-func lagsOnAndOff(course Course, finding diagnose.Finding) bool {
-	return course.Past.Flapping && finding.Class.Is(diagnose.Lags) && finding.Urgency != diagnose.ActNow
+func lagsOnAndOff(history History, finding diagnose.Finding) bool {
+	return history.Past.Flapping && finding.Class.Is(diagnose.Lags) && finding.Urgency != diagnose.ActNow
 }
 
 // isStillStalling reports whether the stalls of a finding are all that the card has to tell of its group.
-func isStillStalling(course Course, finding diagnose.Finding) bool {
-	hasOtherTrouble := course.Past.Outlasted || course.Present.Empty || eviction.IsLoss(finding)
-	return course.Stage == StageUnwell && course.isAboutLead(finding) && !hasOtherTrouble
+func isStillStalling(history History, finding diagnose.Finding) bool {
+	hasOtherTrouble := history.Past.Outlasted || history.Present.Empty || eviction.IsLoss(finding)
+	return history.Stage == StageUnhealthy && history.isAboutLead(finding) && !hasOtherTrouble
 }
 
 // usesPastTense reports whether the card speaks of something that is over, so that the finding's present tense
@@ -112,7 +112,7 @@ func usesPastTense(view View, finding diagnose.Finding) bool {
 // continuesLoop reports whether the card's evictions go on, so that "keeps losing consumers" holds between two of them.
 func (v View) continuesLoop() bool {
 	evictions := v.findEvictions()
-	present := v.Course.Present
+	present := v.History.Present
 	isStillStopped := (present.isStopped() || !present.Halted.IsZero()) && !evictions.Restart.IsCalm
 
 	return eviction.IsTold(primary(v)) && (evictions.LoopUntil.After(v.now()) || isStillStopped)
@@ -121,19 +121,19 @@ func (v View) continuesLoop() bool {
 // chooseKeptHeadline is for a cause that an earlier check found, while later checks tell how its subject is doing. A
 // group's headline then describes the present, unless the cause is an eviction whose steps still apply.
 func chooseKeptHeadline(view View, finding diagnose.Finding) headline {
-	course := view.Course
+	history := view.History
 	who := nameWho(view, finding)
 
 	// An eviction that nobody has acted on may be the first of a loop, so it keeps the headline.
 	mayStartLoop := eviction.IsTold(finding) && len(view.StepsDone) == 0
-	looksHealthy := course.Stage.isWell() && !course.Past.Flapping && course.isAboutLead(finding) && !mayStartLoop
+	looksHealthy := history.Stage.isWell() && !history.Past.Flapping && history.isAboutLead(finding) && !mayStartLoop
 
 	// A check that sees nothing only puts the headline into the past tense. That of topics names the unseen ones.
-	isUnseen := course.Stage.isHidden() && finding.Past != "" && finding.Class != diagnose.TopicSilent
-	isOtherTrouble := course.Past.Outlasted || (!course.Stage.isWell() && finding.Family != diagnose.FamilyEvictionTrigger)
+	isUnseen := history.Stage.isHidden() && finding.Past != "" && finding.Class != diagnose.TopicSilent
+	isOtherTrouble := history.Past.Outlasted || (!history.Stage.isWell() && finding.Family != diagnose.FamilyEvictionTrigger)
 
 	switch {
-	case looksHealthy && course.Present.Sign.Kind == diagnose.SignBehind:
+	case looksHealthy && history.Present.Sign.Kind == diagnose.SignBehind:
 		return headline{text: who + " is catching up"}
 	case looksHealthy:
 		return headline{text: who + " looks healthy again"}
@@ -148,31 +148,31 @@ func chooseKeptHeadline(view View, finding diagnose.Finding) headline {
 
 // chooseLastingHeadline is for trouble that goes on under a kept cause.
 func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
-	course := view.Course
+	history := view.History
 	who := nameWho(view, finding)
-	state := course.describeSign()
-	hasNoSign := state == "" || course.isFixHolding()
+	state := history.describeSign()
+	hasNoSign := state == "" || history.isFixHolding()
 
 	switch {
 	case hasNoSign && finding.Class.Is(diagnose.FullCache):
 		text := cmp.Or(finding.Past, finding.Headline) + countOtherBrokersToFix(view, finding)
 		return headline{text: text, isFindings: true}
-	case hasNoSign && !course.isAboutLead(finding):
+	case hasNoSign && !history.isAboutLead(finding):
 		return headline{text: finding.Headline, isFindings: true}
 	case hasNoSign: // a group can't keep the finding's headline, which is out of date
-		return headline{text: who + " " + describeUnconfirmed(course)}
+		return headline{text: who + " " + describeUnconfirmed(history)}
 	case finding.Class == diagnose.CrashLoop && view.latest().Primary().Class == diagnose.CrashLoop:
 		return headline{text: finding.Headline, isFindings: true} // its sign changes with each crash
-	case isStillLagging(course, finding), isSameStall(view):
+	case isStillLagging(history, finding), isSameStall(view):
 		return headline{text: finding.Headline, isFindings: true, tellsSign: true}
-	case course.Present.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
+	case history.Present.Sign.Kind == diagnose.SignBehind && finding.Class == diagnose.LagStableGroup:
 		state = "is still behind"
 	case hasJustGotConsumers(view):
 		state = "has consumers again, but no commit yet"
 	}
 
-	if course.Group != "" && !course.isAboutLead(finding) {
-		who = "Group " + richtext.Clean(course.Group, richtext.MaxName)
+	if history.Group != "" && !history.isAboutLead(finding) {
+		who = "Group " + richtext.Clean(history.Group, richtext.MaxName)
 	}
 
 	return headline{text: who + " " + state, tellsSign: true}
@@ -180,36 +180,36 @@ func chooseLastingHeadline(view View, finding diagnose.Finding) headline {
 
 // hasJustGotConsumers reports whether a group that had none has some now, and has committed nothing since it had none.
 func hasJustGotConsumers(view View) bool {
-	present := view.Course.Present
+	present := view.History.Present
 	isSameStop := present.Sign.Kind == diagnose.SignStalled && !present.Sign.Partial && present.Sign.Since.Before(view.Diagnosis.At)
 	return primary(view).Class == diagnose.GroupWithoutMembers && isSameStop && !present.Empty
 }
 
 // isStillLagging reports whether the headline of a finding about lag still holds. Rates swing with each burst, so a
 // lag that stays near its peak counts as well as one that grows.
-func isStillLagging(course Course, finding diagnose.Finding) bool {
-	sign := course.Present.Sign
-	isBetweenCommits := sign.Kind == diagnose.SignStalled && course.Past.StallsOnAndOff
-	if (sign.Kind != diagnose.SignBehind && !isBetweenCommits) || !finding.Class.Is(diagnose.Lags) || course.Past.Outlasted {
+func isStillLagging(history History, finding diagnose.Finding) bool {
+	sign := history.Present.Sign
+	isBetweenCommits := sign.Kind == diagnose.SignStalled && history.Past.StallsOnAndOff
+	if (sign.Kind != diagnose.SignBehind && !isBetweenCommits) || !finding.Class.Is(diagnose.Lags) || history.Past.Outlasted {
 		return false
 	}
 
-	isNearPeak := sign.Urgency != diagnose.CanWait && course.Present.Lag >= course.Past.PeakLag*4/5
+	isNearPeak := sign.Urgency != diagnose.CanWait && history.Present.Lag >= history.Past.PeakLag*4/5
 	return sign.PerMinute > 0 || isNearPeak
 }
 
 // isSameStall reports whether the headline of a hang or a stuck partition still holds: its consumer is there, and has committed nothing
 // since. A check that falls into a rebalance sees the stall, but not whose it is.
 func isSameStall(view View) bool {
-	course := view.Course
+	history := view.History
 	finding := primary(view)
 	isStall := finding.Class.Is(diagnose.Hangs) || finding.Class == diagnose.StuckPartition
-	if !isStall || !course.isAboutLead(finding) {
+	if !isStall || !history.isAboutLead(finding) {
 		return false
 	}
 
-	past, sign := course.Past, course.Present.Sign
-	hasNotMoved := sign.Kind == diagnose.SignBehind && !course.Present.Halted.IsZero() && !course.Present.Moving
+	past, sign := history.Past, history.Present.Sign
+	hasNotMoved := sign.Kind == diagnose.SignBehind && !history.Present.Halted.IsZero() && !history.Present.Moving
 	goesOn := hasNotMoved || (sign.Kind == diagnose.SignStalled && sign.Since.Before(view.Diagnosis.At))
 	hasChanged := past.Restarted || past.Relapsed || past.Outlasted
 
@@ -217,7 +217,7 @@ func isSameStall(view View) bool {
 }
 
 // describeSign is [describeSign] for the card's group, which may have stopped before.
-func (c Course) describeSign() string {
+func (c History) describeSign() string {
 	commitsAgain := !c.Past.Stopped.IsZero() && (c.Present.Halted.IsZero() || c.Present.Moving)
 	if c.Present.Sign.Kind == diagnose.SignBehind && commitsAgain {
 		return "commits again, but is still behind"
@@ -248,18 +248,18 @@ func describeSign(sign diagnose.Sign) string {
 
 // describeUnconfirmed continues the name of a group that shows no sign of trouble, but isn't measured to be healthy
 // either.
-func describeUnconfirmed(course Course) string {
-	if course.Stage == StageUnconfirmed {
+func describeUnconfirmed(history History) string {
+	if history.Stage == StageUnconfirmed {
 		return "looked healthy at my last full check"
 	}
 	return "isn't confirmed healthy yet"
 }
 
 // describeFixed says what a confirmed fix has ended, to follow "Fixed: ".
-func describeFixed(course Course, finding diagnose.Finding) string {
+func describeFixed(history History, finding diagnose.Finding) string {
 	switch {
-	case course.isCommonOutage():
-		return richtext.ListNames(course.listGroupNames(), groupsInHeadline) + " no longer lose consumers"
+	case history.isCommonOutage():
+		return richtext.ListNames(history.listGroupNames(), groupsInHeadline) + " no longer lose consumers"
 	case isGroupSubject(finding.Subject):
 		return richtext.Clean(finding.Subject, richtext.MaxLine) + " no longer loses consumers"
 	case finding.Class == diagnose.CacheThrash:

@@ -11,7 +11,7 @@ import (
 // needsLastResort reports whether an incident's card is red, and its playbook has no step left that fits.
 func needsLastResort(view View, card richtext.Message) bool {
 	_, urgency := splitTitle(card.Title)
-	isIncident := view.IncidentID != "" || view.Course.Stage.isMeasured()
+	isIncident := view.IncidentID != "" || view.History.Stage.isMeasured()
 
 	return isIncident && urgency.urgency() == diagnose.ActNow && len(card.Next) == 0
 }
@@ -20,17 +20,17 @@ func needsLastResort(view View, card richtext.Message) bool {
 // in the owner, with the facts to pass on.
 func describeLastResort(view View, finding diagnose.Finding) (_ richtext.Rich, awaitsChange bool) {
 	owner := nameOwner(view, finding)
-	if catchUpBy := view.Course.Present.CatchUpBy; catchUpBy.After(view.now()) {
+	if catchUpBy := view.History.Present.CatchUpBy; catchUpBy.After(view.now()) {
 		return richtext.T("let it catch up. If lag isn't falling at " + say.Clock(catchUpBy) + ", bring in " + owner + "."), false
 	}
 
-	switch course := view.Course; {
-	case course.Stage == StageUnseen: // waiting would show nothing
+	switch history := view.History; {
+	case history.Stage == StageUnseen: // waiting would show nothing
 	case view.isCheckingFix():
 		return describeWait(view), true
-	case course.Past.Kept && course.isFixHolding(), endsWithWaitForFix(view, finding):
+	case history.Past.Kept && history.isFixHolding(), endsWithWaitForFix(view, finding):
 		// No deadline ends this wait, so a group that hasn't read since it stopped keeps its "Act now".
-		return richtext.T("wait. If the trouble comes back, bring in " + owner + "."), !course.Present.restsSinceHalt()
+		return richtext.T("wait. If the trouble comes back, bring in " + owner + "."), !history.Present.restsSinceHalt()
 	case view.commitsAfterHang():
 		return richtext.T("let it catch up. If it stops again, bring in " + owner + "."), false
 	}

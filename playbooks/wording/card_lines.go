@@ -46,22 +46,22 @@ func isProse(finding diagnose.Finding) bool {
 
 // isCurrent reports whether all that the card's finding says still holds.
 func (v View) isCurrent(finding diagnose.Finding) bool {
-	course := v.Course
-	hasEnded := course.Stage.hasRecovered() || course.Fix.Confirmed || v.seemsOver() || usesPastTense(v, finding)
+	history := v.History
+	hasEnded := history.Stage.hasRecovered() || history.Fix.Confirmed || v.seemsOver() || usesPastTense(v, finding)
 
 	switch {
-	case hasEnded, course.Stage.isHidden():
+	case hasEnded, history.Stage.isHidden():
 		return false
-	case course.Stage == StageBetweenFlaps:
+	case history.Stage == StageBetweenFlaps:
 		return finding.Class == diagnose.Anomaly // an anomaly says when the stalls come
 	}
 
-	return !course.Past.Kept
+	return !history.Past.Kept
 }
 
 // describeWhy says what is behind the headline, and who says so.
 func describeWhy(view View, finding diagnose.Finding, top headline) richtext.Rich {
-	course := view.Course
+	history := view.History
 
 	var reason string
 	switch {
@@ -73,7 +73,7 @@ func describeWhy(view View, finding diagnose.Finding, top headline) richtext.Ric
 		reason = finding.Why
 	}
 
-	if course.Past.Relapsed && course.Present.isStopped() && !eviction.IsLoss(finding) {
+	if history.Past.Relapsed && history.Present.isStopped() && !eviction.IsLoss(finding) {
 		reason = say.Join(reason, "It was reading in between, so the cause may be another one now.")
 	}
 
@@ -132,7 +132,7 @@ func describeLookAlike(view View, finding diagnose.Finding) string {
 	other, exists := finding.Fact("look_alike")
 
 	switch {
-	case view.hasEnded() || view.Course.Stage.isWell():
+	case view.hasEnded() || view.History.Stage.isWell():
 		return ""
 	case exists:
 		return "It could also have been " + other.Text + "."
@@ -162,20 +162,20 @@ func namePast(finding diagnose.Finding) string {
 // describeSoFar says how often the trouble has come, to whom and at what cost, and for how long the card watches for
 // more.
 func describeSoFar(view View, finding diagnose.Finding) richtext.Rich {
-	course := view.Course
-	hasEnded := course.Stage.hasRecovered() || usesPastTense(view, finding)
+	history := view.History
+	hasEnded := history.Stage.hasRecovered() || usesPastTense(view, finding)
 
 	var cost string
 	switch {
 	case hasEnded:
-		cost = course.harmOf(finding).worst().String()
+		cost = history.harmOf(finding).worst().String()
 	case view.isCurrent(finding), eviction.IsLoss(finding) && view.findEvictions().Count < 2:
 		cost = finding.SoFar
 	}
 
 	var rebalances string
-	if course.Company.Rebalances > 0 && !hasEnded && !course.Stage.isWell() {
-		rebalances = say.Count(course.Company.Rebalances) + " rebalances lately."
+	if history.ConcurrentEvents.Rebalances > 0 && !hasEnded && !history.Stage.isWell() {
+		rebalances = say.Count(history.ConcurrentEvents.Rebalances) + " rebalances lately."
 	}
 
 	return markSentences(say.Join(countEvictions(view), rebalances, cost, describeWatch(view, finding)))
@@ -183,14 +183,14 @@ func describeSoFar(view View, finding diagnose.Finding) richtext.Rich {
 
 // describeWatch says why a card stays open although its group reads.
 func describeWatch(view View, finding diagnose.Finding) string {
-	course := view.Course
+	history := view.History
 
 	switch {
-	case course.Stage.isHidden():
+	case history.Stage.isHidden():
 		return ""
-	case awaitsEviction(view, finding) && findLoopEnd(finding.Dropout()).After(view.LastLook):
+	case awaitsEviction(view, finding) && findLoopEnd(finding.Dropout()).After(view.LastCheck):
 		return describeLoopEnd(finding.Dropout())
-	case course.Past.Flapping:
+	case history.Past.Flapping:
 		return "It is flapping, so this stays open until it has been healthy for an hour."
 	}
 

@@ -15,24 +15,24 @@ import (
 // shownStep returns the step to put under the verdict, nil where there is nothing to do. A card that has ended shows
 // a step only if the cause is still there, as that of an eviction is until somebody fixes it.
 func shownStep(view View) *richtext.StepView {
-	course := view.Course
+	history := view.History
 	finding := primary(view)
 
-	isDismissed := course.isClosed() || course.isRetired() || view.isPlanned()
-	if view.Step == nil || isDismissed || (course.Stage.hasRecovered() && slices.Contains(stepsAwaitingRecovery, view.Step.ID)) {
+	isDismissed := history.isClosed() || history.isRetired() || view.isPlanned()
+	if view.Step == nil || isDismissed || (history.Stage.hasRecovered() && slices.Contains(stepsAwaitingRecovery, view.Step.ID)) {
 		return nil
 	}
 
-	mayBeUnfixed := !course.Fix.wasMade() || view.wasOnlyRestarted()
+	mayBeUnfixed := !history.Fix.wasMade() || view.wasOnlyRestarted()
 	preventsEviction := finding.Class == diagnose.NearEviction && view.Step.Safety != richtext.Look
 	isUnfixedEviction := (eviction.IsTold(finding) || preventsEviction) && mayBeUnfixed
-	awaitsNextStall := course.Stage == StageBetweenFlaps && finding.Class == diagnose.Anomaly
-	if course.needsNobodyNow() && (isUnfixedEviction || awaitsNextStall) && Urgency(finding) != diagnose.ActNow {
+	awaitsNextStall := history.Stage == StageBetweenFlaps && finding.Class == diagnose.Anomaly
+	if history.needsNobodyNow() && (isUnfixedEviction || awaitsNextStall) && Urgency(finding) != diagnose.ActNow {
 		return &view.Step.View
 	}
 
-	isGettingBetter := course.Past.Kept && (course.Stage.isWell() || course.isFixHolding())
-	if isGettingBetter || view.commitsAfterHang() || course.SilencedBy != "" || view.isGone() {
+	isGettingBetter := history.Past.Kept && (history.Stage.isWell() || history.isFixHolding())
+	if isGettingBetter || view.commitsAfterHang() || history.SilencedBy != "" || view.isGone() {
 		return nil
 	}
 	if finding.Class == "" || Urgency(finding) == diagnose.NothingToDo {
@@ -47,14 +47,14 @@ func shownStep(view View) *richtext.StepView {
 // is only behind. A restart or a rollback would then throw work away, although it is too early to call the outage over.
 func (v View) commitsAfterHang() bool {
 	class := primary(v).Class
-	isOnlyBehind := v.Course.Past.Kept && !v.Course.Past.Outlasted && v.Course.Present.Sign.Kind == diagnose.SignBehind
+	isOnlyBehind := v.History.Past.Kept && !v.History.Past.Outlasted && v.History.Present.Sign.Kind == diagnose.SignBehind
 
 	return isOnlyBehind && class.Decides() && class.Is(diagnose.Hangs)
 }
 
 // wasOnlyRestarted reports whether evictions have ended with a restart, and nothing says yet that it brought a fix.
 func (v View) wasOnlyRestarted() bool {
-	fix := v.Course.Fix
+	fix := v.History.Fix
 	showsFix := fix.Confirmed || fix.Setting != "" || v.Checking
 
 	return fix.wasMade() && !showsFix
@@ -132,10 +132,10 @@ func isBrief(text richtext.Rich) bool {
 // describeTiming returns the words before a step that isn't for now, because the trouble is over or the step before
 // it may still work. It is empty for any other step.
 func describeTiming(view View) string {
-	if (view.Course.Stage.hasRecovered() && view.wasOnlyRestarted()) || view.mayHaveAppliedStep() {
+	if (view.History.Stage.hasRecovered() && view.wasOnlyRestarted()) || view.mayHaveAppliedStep() {
 		return "if its last restart brought no fix, "
 	}
-	if view.Course.Stage.hasRecovered() || (view.Course.needsNobodyNow() && !view.isCheckingFix()) {
+	if view.History.Stage.hasRecovered() || (view.History.needsNobodyNow() && !view.isCheckingFix()) {
 		return "in working hours, "
 	}
 
@@ -155,18 +155,18 @@ func (v View) mayHaveAppliedStep() bool {
 	restart := v.findEvictions().Restart
 	offersChange := shownStep(v) != nil && v.Step.Safety != richtext.Look
 
-	return v.Course.Past.Kept && !v.Course.Present.Empty && offersChange && restart.IsCalm && !restart.IsAnnounced
+	return v.History.Past.Kept && !v.History.Present.Empty && offersChange && restart.IsCalm && !restart.IsAnnounced
 }
 
 // describeTurnover says what has become of the consumer that a kept step names.
 func describeTurnover(view View, finding diagnose.Finding) richtext.Rich {
-	course := view.Course
-	namesFormerConsumer := course.Past.Restarted && len(finding.Scope.Members) > 0
+	history := view.History
+	namesFormerConsumer := history.Past.Restarted && len(finding.Scope.Members) > 0
 	isForAllConsumers := view.Step.View.Diff != ""
-	if !namesFormerConsumer || isForAllConsumers || view.mayHaveAppliedStep() || course.isCommonOutage() {
+	if !namesFormerConsumer || isForAllConsumers || view.mayHaveAppliedStep() || history.isCommonOutage() {
 		return nil
 	}
-	if course.Present.Empty {
+	if history.Present.Empty {
 		return richtext.T("The group has no members any more.")
 	}
 
@@ -189,7 +189,7 @@ func describeTurnover(view View, finding diagnose.Finding) richtext.Rich {
 // isCheckingFix reports whether somebody has made a change whose result is still open. On a card of several groups, it
 // may have been for another group than the next step is.
 func (v View) isCheckingFix() bool {
-	return v.Checking && !v.Course.Stage.hasRecovered() && !v.Course.isCommonOutage()
+	return v.Checking && !v.History.Stage.hasRecovered() && !v.History.isCommonOutage()
 }
 
 // withholdsStep reports whether the next step is a second change, which would hide what the first one did.
@@ -253,8 +253,8 @@ func buildAvoidLine(view View, finding diagnose.Finding) richtext.Rich {
 
 // showsAvoidLine reports whether the next step warns of a wrong fix that somebody may still try.
 func showsAvoidLine(view View, finding diagnose.Finding) bool {
-	hasMoreSlots := finding.Class.Is(diagnose.FullCache) && view.Course.isFixHolding()
-	looksBetter := view.Course.Past.Kept && (view.Course.Stage.isWell() || hasMoreSlots)
+	hasMoreSlots := finding.Class.Is(diagnose.FullCache) && view.History.isFixHolding()
+	looksBetter := view.History.Past.Kept && (view.History.Stage.isWell() || hasMoreSlots)
 
 	switch {
 	case view.Step == nil || len(view.Step.View.Avoid) == 0:

@@ -10,27 +10,27 @@ import (
 
 // describeNow says how the card's subject is doing by the latest check.
 func describeNow(view View, finding diagnose.Finding, top headline) richtext.Rich {
-	course := view.Course
+	history := view.History
 
 	var state string
 	switch {
-	case course.Stage == StageUnseen:
+	case history.Stage == StageUnseen:
 		return markSentences(describeBlind(view))
-	case course.Stage == StageReconnecting:
+	case history.Stage == StageReconnecting:
 		return richtext.T("The brokers are back from an outage. I give it a few minutes to reconnect before I check it again.")
-	case course.Stage == StageHeldUp:
+	case history.Stage == StageHeldUp:
 		return richtext.T("Trouble with the brokers, or with my way to them, hides how it is doing. That has a thread of its own.")
-	case course.Fix.Confirmed:
-		return describeFix(course.Fix)
+	case history.Fix.Confirmed:
+		return describeFix(history.Fix)
 	case view.tellsRecoveredLoss():
 		state = finding.Now
-	case course.Stage.hasRecovered():
+	case history.Stage.hasRecovered():
 		state = describeAftermath(view, top)
 	case view.isCurrent(finding):
 		state = finding.Now
-	case course.Stage == StageBetweenFlaps: // this has no figures, which would go out of date
+	case history.Stage == StageBetweenFlaps: // this has no figures, which would go out of date
 		state = "It is over for now."
-	case course.Past.Kept:
+	case history.Past.Kept:
 		state = describeKeptPresent(view, finding, top)
 	case view.seemsOver():
 		state = "I don't see the problem any more. The alert still fires, and usually clears within minutes."
@@ -41,7 +41,7 @@ func describeNow(view View, finding diagnose.Finding, top headline) richtext.Ric
 
 // describeBlind says that the latest check measured nothing, and gives the last figures with their time.
 func describeBlind(view View) string {
-	last := view.Course.Present
+	last := view.History.Present
 	if !last.isMeasured() {
 		return "I can't see how it is doing now, so this is what I saw at " + say.Clock(view.latest().At) + "."
 	}
@@ -56,7 +56,7 @@ func describeBlind(view View) string {
 
 // describeAftermath says what has ended the trouble, what is left of it, and whether anything is left to do.
 func describeAftermath(view View, top headline) string {
-	course := view.Course
+	history := view.History
 
 	var sentences []string
 	add := func(holds bool, sentence string) {
@@ -65,16 +65,16 @@ func describeAftermath(view View, top headline) string {
 		}
 	}
 
-	backlog := say.Plural(course.Present.Backlog, "record", "records")
-	needsNothing := !needsFollowUp(view) && course.harmOf(primary(view)).Lost == ""
+	backlog := say.Plural(history.Present.Backlog, "record", "records")
+	needsNothing := !needsFollowUp(view) && history.harmOf(primary(view)).Lost == ""
 
 	add(top.isFindings, "It has recovered.")
-	add(course.Fix.Setting != "", describeChange(course.Fix))
-	add(hasUnexplainedEnd(view), describeUnexplainedEnd(course.Fix))
-	add(course.Present.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
-	add(course.Losses.HungAtEnd > 0,
-		"It has "+richtext.Count(course.Losses.HungAtEnd, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
-	add(course.Losses.AwayAtEnd > 0, "It recovered with "+richtext.Count(course.Losses.AwayAtEnd, "consumer")+" fewer than before.")
+	add(history.Fix.Setting != "", describeChange(history.Fix))
+	add(hasUnexplainedEnd(view), describeUnexplainedEnd(history.Fix))
+	add(history.Present.Backlog > 0, "At my last check it was still catching up on "+backlog+".")
+	add(history.Losses.HungAtEnd > 0,
+		"It has "+richtext.Count(history.Losses.HungAtEnd, "consumer")+" fewer than before: in working hours, restart any that still hangs.")
+	add(history.Losses.AwayAtEnd > 0, "It recovered with "+richtext.Count(history.Losses.AwayAtEnd, "consumer")+" fewer than before.")
 	add(needsNothing, "Nothing to do now.")
 
 	return say.Join(sentences...)
@@ -83,9 +83,9 @@ func describeAftermath(view View, top headline) string {
 // hasUnexplainedEnd reports whether a group's trouble ended without a changed setting or a restart for the card to name.
 func hasUnexplainedEnd(view View) bool {
 	wasRestarted := !view.findEvictions().Restart.At.IsZero()
-	isGroupTrouble := view.Course.Stage.isMeasured() && isGroupSubject(primary(view).Subject)
+	isGroupTrouble := view.History.Stage.isMeasured() && isGroupSubject(primary(view).Subject)
 
-	return isGroupTrouble && !wasRestarted && !view.Course.Fix.wasMade()
+	return isGroupTrouble && !wasRestarted && !view.History.Fix.wasMade()
 }
 
 // describeUnexplainedEnd says only what came first, because Kafka doesn't show what a step such as "end the pause" did.
@@ -98,38 +98,38 @@ func describeUnexplainedEnd(fix Fix) string {
 
 // describeKeptPresent tells the present under a cause that an earlier check found.
 func describeKeptPresent(view View, finding diagnose.Finding, top headline) string {
-	course := view.Course
-	present := course.Present
-	state := course.describeSign()
+	history := view.History
+	present := history.Present
+	state := history.describeSign()
 	figures := present.findStatus().String()
-	isFixMade := course.Fix.wasMade() && !present.isStopped()
+	isFixMade := history.Fix.wasMade() && !present.isStopped()
 	evictions := view.findEvictions()
-	isToldSoFar := evictions.Restart.IsCalm || evictions.Last.After(course.Fix.Mended)
+	isToldSoFar := evictions.Restart.IsCalm || evictions.Last.After(history.Fix.Mended)
 
 	switch {
 	case top.tellsSign:
 		return figures
 	case present.restsSinceHalt() && state == "":
 		return say.Join("I haven't seen it resume reading since it stopped at "+say.Clock(present.Halted)+".", present.describeMeasured())
-	case course.Stage == StageStillHangs && course.missesSeveral():
+	case history.Stage == StageStillHangs && history.missesSeveral():
 		return "The others read on, but the lost consumers aren't back, so they may still hang. " +
 			"This card stays open until they are back or replaced."
-	case course.Stage == StageStillHangs:
+	case history.Stage == StageStillHangs:
 		return "The others read on, but the evicted consumer isn't back, so it may still hang. " +
 			"This card stays open until it is back or replaced."
-	case isFixMade && course.Fix.Setting == "" && isToldSoFar: // the line So far has the restart, or an eviction after it
+	case isFixMade && history.Fix.Setting == "" && isToldSoFar: // the line So far has the restart, or an eviction after it
 		return say.Join(figures, "I'm checking whether the problem stays away.")
 	case isFixMade:
-		return say.Join(figures, describeChange(course.Fix), "I'm checking whether the problem stays away.")
-	case course.Stage.isWell():
-		return describeWell(course, finding)
+		return say.Join(figures, describeChange(history.Fix), "I'm checking whether the problem stays away.")
+	case history.Stage.isWell():
+		return describeWell(history, finding)
 	case present.Sign.Kind == diagnose.SignStalled:
 		return figures
 	case state != "":
 		return say.Join("The group "+state+".", figures)
-	case finding.Class.Is(diagnose.FullCache) && len(course.Brokers.Offline) > 0:
-		return say.Upper(course.Brokers.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again."
-	case finding.Class.Is(diagnose.FullCache) && len(course.Brokers.ToFix) > 0:
+	case finding.Class.Is(diagnose.FullCache) && len(history.Brokers.Offline) > 0:
+		return say.Upper(history.Brokers.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again."
+	case finding.Class.Is(diagnose.FullCache) && len(history.Brokers.ToFix) > 0:
 		return "I can't judge the cache until all brokers lead their partitions again."
 	case !top.isFindings: // the headline says that it isn't confirmed healthy
 		return present.describeMeasured()
@@ -139,11 +139,11 @@ func describeKeptPresent(view View, finding diagnose.Finding, top headline) stri
 }
 
 // describeWell says what has improved at the latest check, and what the card is waiting for.
-func describeWell(course Course, finding diagnose.Finding) string {
-	isBehind := course.Present.Sign.Kind == diagnose.SignBehind
+func describeWell(history History, finding diagnose.Finding) string {
+	isBehind := history.Present.Sign.Kind == diagnose.SignBehind
 	if !isBehind && wentOnWithoutMember(finding) {
 		lost := "consumer"
-		if course.missesSeveral() {
+		if history.missesSeveral() {
 			lost = "consumers"
 		}
 
@@ -151,26 +151,26 @@ func describeWell(course Course, finding diagnose.Finding) string {
 			"I'm checking that the group stays healthy."
 	}
 
-	hasOldRecords := isBehind && course.Present.Wait >= timeline.OutageWait
+	hasOldRecords := isBehind && history.Present.Wait >= timeline.OutageWait
 	condition := "if it stays healthy."
 	switch {
-	case hasOldRecords && course.Losses.Looped:
+	case hasOldRecords && history.Losses.Looped:
 		condition = "if it goes on catching up."
 	case hasOldRecords:
 		condition = "once no unread record is 5 minutes old."
 	}
 
-	return describeImprovement(course) + " This card turns green " + condition
+	return describeImprovement(history) + " This card turns green " + condition
 }
 
-func describeImprovement(course Course) string {
+func describeImprovement(history History) string {
 	// The peak includes a sign's records, which may be of a topic that the group's lag leaves out.
-	now := course.Present.findStatus()
+	now := history.Present.findStatus()
 
 	switch {
-	case course.Present.Lag > 0 && now.Lag.Records < course.Past.PeakLag && !course.Present.Partial:
-		return "Lag is down from " + say.Count(course.Past.PeakLag) + " to " + say.Count(now.Lag.Records) + "."
-	case course.Present.Sign.Kind == diagnose.SignBehind:
+	case history.Present.Lag > 0 && now.Lag.Records < history.Past.PeakLag && !history.Present.Partial:
+		return "Lag is down from " + say.Count(history.Past.PeakLag) + " to " + say.Count(now.Lag.Records) + "."
+	case history.Present.Sign.Kind == diagnose.SignBehind:
 		return now.String()
 	}
 

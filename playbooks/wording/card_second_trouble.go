@@ -35,31 +35,31 @@ type AwayConsumer struct {
 // describeSecondTrouble tells of lost consumers that the card's cause doesn't cover. It names no cause for them,
 // because a responder may have restarted them.
 func describeSecondTrouble(view View, finding diagnose.Finding) richtext.Rich {
-	course := view.Course
-	if !course.Stage.isInTrouble() || course.isClosed() || course.isRetired() {
+	history := view.History
+	if !history.Stage.isInTrouble() || history.isClosed() || history.isRetired() {
 		return nil
 	}
-	if course.Stage == StageUnseen || course.Present.Empty || course.isCommonOutage() {
+	if history.Stage == StageUnseen || history.Present.Empty || history.isCommonOutage() {
 		return nil
 	}
 
 	listsMembers := len(finding.Members) > 0 && !finding.Class.Decides()
 	cardTellsLosses := finding.Class.Is(diagnose.TellsLosses) || finding.Class.Empties() || listsMembers
-	cardTellsWhoIsAway := cardTellsLosses && (!course.Past.Kept || course.Stage == StageStillHangs)
+	cardTellsWhoIsAway := cardTellsLosses && (!history.Past.Kept || history.Stage == StageStillHangs)
 
 	// Until a second check confirms what ended a hang, its card still says that the consumer heartbeats.
-	losses := course.Losses
-	showsHang := finding.Class.Is(diagnose.Hangs) && !course.Past.Kept
+	losses := history.Losses
+	showsHang := finding.Class.Is(diagnose.Hangs) && !history.Past.Kept
 
 	switch {
 	case showsHang && timeline.Later(losses.Last, losses.Away.Since).After(view.Diagnosis.At):
 		return nil
 	case !losses.Away.Since.IsZero() && !cardTellsWhoIsAway:
 		if cardTellsLosses && losses.Away.Since.Equal(finding.Dropout().At) { // the card's own loss is no second trouble
-			return richtext.T(course.describeGroupSize())
+			return richtext.T(history.describeGroupSize())
 		}
 
-		return describeAway(course)
+		return describeAway(history)
 	case !losses.Last.IsZero() && !cardTellsLosses && view.findEvictions().Count < 2: // else the line So far counts it
 		return richtext.T("Also: a consumer left the group at " + say.Clock(losses.Last) + ".")
 	}
@@ -67,8 +67,8 @@ func describeSecondTrouble(view View, finding diagnose.Finding) richtext.Rich {
 	return nil
 }
 
-func describeAway(course Course) richtext.Rich {
-	away := course.Losses.Away
+func describeAway(history History) richtext.Rich {
+	away := history.Losses.Away
 	line := richtext.T("Also: it lost a consumer")
 	if away.Name != "" {
 		line = richtext.Rich{{Text: "Also: it lost consumer "}, {Text: richtext.Clean(away.Name, richtext.MaxName), Style: richtext.Code}}
@@ -79,14 +79,14 @@ func describeAway(course Course) richtext.Rich {
 		words = " on " + richtext.Clean(away.Host, richtext.MaxName)
 	}
 
-	words += " at " + say.Clock(away.Since) + ", which isn't back. " + course.describeGroupSize()
+	words += " at " + say.Clock(away.Since) + ", which isn't back. " + history.describeGroupSize()
 
 	return append(line, richtext.Span{Text: words})
 }
 
-func (c Course) describeGroupSize() string {
+func (c History) describeGroupSize() string {
 	return "It has " + richtext.Count(c.Present.Members, "consumer") + " now, and had " + say.Count(c.Losses.Away.MembersBefore) + "."
 }
 
 // missesSeveral reports whether more than one lost consumer is away.
-func (c Course) missesSeveral() bool { return c.Losses.Away.MembersBefore-c.Present.Members > 1 }
+func (c History) missesSeveral() bool { return c.Losses.Away.MembersBefore-c.Present.Members > 1 }

@@ -22,7 +22,7 @@ var stepsAwaitingRecovery = []string{"see-whether-it-helped", "let-it-catch-up"}
 // showsStepAwaitingChange reports whether the card has one of those steps. On a card of several groups, the others may
 // still need somebody.
 func (v View) showsStepAwaitingChange() bool {
-	return shownStep(v) != nil && slices.Contains(StepsAwaitingChange, v.Step.ID) && !v.Course.isCommonOutage()
+	return shownStep(v) != nil && slices.Contains(StepsAwaitingChange, v.Step.ID) && !v.History.isCommonOutage()
 }
 
 // markWaiting puts the wait in place of a title's "Act now". Any other title stays, and so does that of a mention.
@@ -35,7 +35,7 @@ func (v View) markWaiting(title richtext.Rich) richtext.Rich {
 		return title
 	case shown == actNow:
 		shown.words = waitingForChange
-	case shown == v.markMuted(actNow) && v.Course.Stage.isMeasured():
+	case shown == v.markMuted(actNow) && v.History.Stage.isMeasured():
 		shown.words = v.describeMute() + " (" + waitingForChange + ")"
 	default:
 		return title

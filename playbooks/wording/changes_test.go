@@ -15,14 +15,14 @@ func TestASharedCardTellsThatEachGroupHadALikeChange(t *testing.T) {
 	d := afterChanges(diagnose.Diagnosis{At: stopped.Add(3 * time.Minute), Findings: []diagnose.Finding{f}},
 		diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2},
 		diagnose.Change{Aspect: diagnose.AspectTopicSettings, Of: changelog.Topic("t"), Kind: diagnose.ChangeSetting, Key: "retention.ms", After: "1"})
-	v := View{Phase: PhaseFiring, LastLook: d.At, Diagnosis: &d, Course: Course{Stage: StageUnwell, Groups: []StoppedGroup{
+	v := View{Phase: PhaseFiring, LastCheck: d.At, Diagnosis: &d, History: History{Stage: StageUnhealthy, Groups: []StoppedGroup{
 		{Name: "a", Since: stopped, AfterLikeChange: true}, {Name: "b", Since: stopped, AfterLikeChange: true},
 	}}}
 	const want = "Just before a stopped: at about 2026-03-04T01:58:00Z group a had all its consumers restart or rejoin. The same kind of change came for b."
 	if got := buildBeforeLine(v).String(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if summary := Root(v).Summary.String(); strings.Contains(summary, "depend on") {
+	if summary := Card(v).Summary.String(); strings.Contains(summary, "depend on") {
 		t.Errorf("each has a change of its own, and the card says: %s", summary)
 	}
 }

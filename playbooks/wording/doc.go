@@ -4,7 +4,7 @@
 //
 // # The files
 //
-//   - view.go, course.go, stage.go, situation.go: what is known of an incident.
+//   - view.go, history.go, stage.go, situation.go: what is known of an incident.
 //   - card.go: the card. Start at [BuildCard]. Each card_*.go words one of its lines, or one kind of card.
 //   - title.go, urgency.go, notification.go, outcomes.go, layout_parts.go: the card's other parts.
 //   - thread.go, more.go: the first reply, and what is behind More.

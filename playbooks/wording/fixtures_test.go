@@ -30,7 +30,7 @@ func sentences(c diagnose.Class, subject, headline, summary string, step richtex
 	step.Number, step.Of, step.Title = 1, 2, step.Do.String()
 	since := time.Date(2026, 11, 30, 2, 1, 0, 0, time.UTC)
 	return View{
-		IncidentID: "i1", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: since, LastLook: at, Watched: true, Firing: 1,
+		IncidentID: "i1", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: since, LastCheck: at, Watched: true, Firing: 1,
 		Step: &richtext.Step{View: step, Title: step.Title, Safety: richtext.Restart}, Alerts: []AlertLine{{Name: "KafkaUnderReplicatedPartitions", Severity: "critical", Firing: true}},
 	}
 }

@@ -32,7 +32,7 @@ func HarmOf(f diagnose.Finding) Harm {
 }
 
 // harmOf is a finding's harm over the whole incident: lag may have grown after the check that named the cause.
-func (c Course) harmOf(f diagnose.Finding) Harm {
+func (c History) harmOf(f diagnose.Finding) Harm {
 	if f.Impact != nil && f.Impact.Lag > 0 {
 		whole := *f.Impact
 		whole.Lag, f.Impact = max(whole.Lag, c.Past.PeakLag), &whole

@@ -12,8 +12,8 @@ func TestGreenCardHasTheHighestLagOfAnyCheck(t *testing.T) {
 	d := diag(diagnose.SlowBatch, diagnose.Likely, "group orders")
 	d.Findings[0].Impact = &diagnose.Impact{Lag: 500}
 	for peak, want := range map[int64]string{620: "Lag reached 620.", 0: "Lag reached 500."} {
-		v := View{Phase: PhaseResolved, Diagnosis: &d, Course: Course{Stage: StageOver, Past: Past{Recovered: d.At.Add(time.Minute), PeakLag: peak}}}
-		if got := Root(v).Summary.String(); !strings.Contains(got, want) || d.Findings[0].Impact.Lag != 500 {
+		v := View{Phase: PhaseResolved, Diagnosis: &d, History: History{Stage: StageOver, Past: Past{Recovered: d.At.Add(time.Minute), PeakLag: peak}}}
+		if got := Card(v).Summary.String(); !strings.Contains(got, want) || d.Findings[0].Impact.Lag != 500 {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}

@@ -56,15 +56,15 @@ func TestACardCountsItsLostConsumers(t *testing.T) {
 	}}
 
 	away := AwayConsumer{Name: "a-9", Since: lostAt, MembersBefore: 15}
-	view.Course = Course{Stage: StageWell, Past: Past{Kept: true}, Present: Reading{Members: 11}, Losses: Losses{Away: away}}
+	view.History = History{Stage: StageWell, Past: Past{Kept: true}, Present: Reading{Members: 11}, Losses: Losses{Away: away}}
 	if got := describeSecondTrouble(view, finding).String(); got != "It has 11 consumers now, and had 15." {
 		t.Errorf("of the headline's own loss: %q", got)
 	}
-	if got := describeWell(view.Course, finding); !strings.Contains(got, "the lost consumers may") {
+	if got := describeWell(view.History, finding); !strings.Contains(got, "the lost consumers may") {
 		t.Errorf("while the others keep up: %q", got)
 	}
 
-	view.Course.Losses.Away.Since = lostAt.Add(time.Minute)
+	view.History.Losses.Away.Since = lostAt.Add(time.Minute)
 	if got := describeSecondTrouble(view, finding).String(); !strings.HasPrefix(got, "Also: it lost consumer") {
 		t.Errorf("of a later loss: %q", got)
 	}
@@ -85,7 +85,7 @@ func TestACardDoesNotCallAConsumerBothHungAndLost(t *testing.T) {
 		losses := Losses{Last: lostAt, Away: AwayConsumer{Name: "a-1", Since: lostAt, MembersBefore: 4}}
 
 		view := View{IncidentID: "i", Phase: PhaseFiring, Diagnosis: &hang}
-		view.Course = Course{Stage: StageUnwell, Past: Past{Kept: c.isKept}, Present: Reading{Members: 3}, Losses: losses}
+		view.History = History{Stage: StageUnhealthy, Past: Past{Kept: c.isKept}, Present: Reading{Members: 3}, Losses: losses}
 
 		if got := describeSecondTrouble(view, hang.Primary()).String(); (got != "") != c.isTold {
 			t.Errorf("%s: %q", name, got)

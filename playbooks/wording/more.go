@@ -33,7 +33,7 @@ func More(v View) richtext.Message {
 		sections.addList("Also found", richtext.First(maxOthers, otherFindingLines(diagnosis)))
 	}
 
-	sections.addLine("Other groups:", v.Course.Company.describeGroups())
+	sections.addLine("Other groups:", v.History.ConcurrentEvents.describeGroups())
 	if v.Firing > 1 {
 		sections.addLine("Firing:", nameFiringAlerts(v))
 	}
@@ -99,7 +99,7 @@ func listAllDetails(view View) []richtext.Detail {
 	}
 
 	sections.addList(TitleWhy, sourcedCitationLines(finding.Citations))
-	sections.addList(titleBearing, sourcedCitationLines(diagnosis.RelatedEvidence))
+	sections.addList(titleRelated, sourcedCitationLines(diagnosis.RelatedEvidence))
 	sections.addList(TitleWhyNot, ruledOutLines(listExcluded(diagnosis)))
 	sections.addList(titleUnseen, append(sentenceLines(finding.Missing), blindSpotLines(diagnosis)...))
 	sections.addList("What it means", meaningLines(view, finding))

@@ -94,8 +94,8 @@ func openNotification(view View, title richtext.Rich, usual string) string {
 
 // findFirstSubject returns the subject that a card names first.
 func findFirstSubject(view View) diagnose.Subject {
-	if view.Course.isCommonOutage() {
-		return diagnose.Subject{Kind: diagnose.SubjectGroup, Name: slices.Min(view.Course.listGroupNames())}
+	if view.History.isCommonOutage() {
+		return diagnose.Subject{Kind: diagnose.SubjectGroup, Name: slices.Min(view.History.listGroupNames())}
 	}
 	return diagnose.ParseSubject(findSubject(view, primary(view)))
 }

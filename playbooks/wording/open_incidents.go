@@ -37,14 +37,14 @@ type openCard struct {
 func NewOpenIncident(v View) OpenIncident {
 	v.lacksButtons = true
 	finding := primary(v)
-	card := openCard{Message: Root(v), subject: finding.Subject, class: finding.Class}
+	card := openCard{Message: Card(v), subject: finding.Subject, class: finding.Class}
 
 	headline, shown := splitTitle(card.Title)
 	urgency := shown.urgency()
 
 	if v.isPlanned() { // a plan changes how the card looks, and not what was measured
 		v.PlannedUntil = time.Time{}
-		urgency = ReadUrgency(Root(v))
+		urgency = ReadUrgency(Card(v))
 	}
 
 	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: urgency, mark: shown, card: &card}

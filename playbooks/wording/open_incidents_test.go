@@ -37,19 +37,19 @@ func TestAnAnswerGivesTheStepOfItsSubjectsCard(t *testing.T) {
 func TestACardPromisesNoTimeWhileItChecksAStep(t *testing.T) {
 	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", richtext.StepView{Do: richtext.T("Read its log")})
 	v.Checking, v.CheckBy, v.Step.Safety = true, v.now().Add(2*time.Minute), richtext.Look
-	if m := Root(v); m.Next.String() != "meanwhile, read its log." || strings.Contains(show(m), v.CheckBy.Format("15:04")) {
+	if m := Card(v); m.Next.String() != "meanwhile, read its log." || strings.Contains(show(m), v.CheckBy.Format("15:04")) {
 		t.Error(show(m))
 	}
 	v.Step.Safety = richtext.Restart
-	if got := Root(v).Next.String(); !strings.HasPrefix(got, "wait for your last step") {
+	if got := Card(v).Next.String(); !strings.HasPrefix(got, "wait for your last step") {
 		t.Errorf("a second change is asked for at once: %q", got)
 	}
 }
 
 func TestARecoveryNamesTheSettingThatWasRaised(t *testing.T) {
 	v := sentences(diagnose.SessionTimeout, "group a", "Group a lost a consumer", "", richtext.StepView{Do: richtext.T("Read its log")})
-	v.Phase, v.Course = PhaseResolved, Course{Stage: StageOver, Past: Past{Recovered: v.now()}, Fix: Fix{Setting: "session.timeout.ms", Was: "6000", Now: "45000"}}
-	for _, m := range []richtext.Message{Root(v), askAbout(v, "is it fixed?")} {
+	v.Phase, v.History = PhaseResolved, History{Stage: StageOver, Past: Past{Recovered: v.now()}, Fix: Fix{Setting: "session.timeout.ms", Was: "6000", Now: "45000"}}
+	for _, m := range []richtext.Message{Card(v), askAbout(v, "is it fixed?")} {
 		if !strings.Contains(m.Text, "is now 45000 (was 6000)") || strings.Contains(m.Text, "no fix") {
 			t.Error(show(m))
 		}

@@ -140,8 +140,8 @@ func BackReply(v View) richtext.Message { return finishReply(repeatCard(v, "It i
 // FixedReply says that the advised change was made, and that the trouble has stayed away since.
 func FixedReply(v View) richtext.Message {
 	message := richtext.Message{
-		Title:   richtext.InBold("Fixed: " + describeFixed(v.Course, primary(v))),
-		Summary: describeFix(v.Course.Fix),
+		Title:   richtext.InBold("Fixed: " + describeFixed(v.History, primary(v))),
+		Summary: describeFix(v.History.Fix),
 	}
 	return finishReply(message, v)
 }
@@ -154,7 +154,7 @@ func EndReply(v View) richtext.Message {
 			"Alertmanager hasn't said anything about this alert for longer than usual. I can't tell whether it is over.")
 	}
 
-	if v.Course.Stage.isMeasured() {
+	if v.History.Stage.isMeasured() {
 		message := repeatCard(v, "Over")
 		message.Title = message.Title[:1] // without the urgency's words
 		return finishReply(message, v)

@@ -16,8 +16,8 @@ const (
 
 // The stages of measured trouble.
 const (
-	// StageUnwell: the latest check found trouble, or no proof of health.
-	StageUnwell Stage = iota + StagePastLoss + 1
+	// StageUnhealthy: the latest check found trouble, or no proof of health.
+	StageUnhealthy Stage = iota + StagePastLoss + 1
 	// StageUnseen: the latest check could measure nothing.
 	StageUnseen
 	// StageHeldUp: an outage of brokers, which has its own thread, hides how the group is doing.
@@ -37,7 +37,7 @@ const (
 )
 
 // isMeasured reports whether checks have measured trouble, even if that is over.
-func (s Stage) isMeasured() bool { return s >= StageUnwell }
+func (s Stage) isMeasured() bool { return s >= StageUnhealthy }
 
 // isInTrouble reports whether trouble was measured, and isn't known to be over.
 func (s Stage) isInTrouble() bool { return s.isMeasured() && s != StageOver }

@@ -30,7 +30,7 @@ func (r StepResult) isBetter() bool { return r.Worked || r.Uncredited }
 func StepReply(v View, r StepResult) richtext.Message {
 	message := richtext.Message{Subject: describeReplySubject(v), Summary: richtext.T(describeStepResult(r))}
 
-	sign := v.Course.Present.Sign
+	sign := v.History.Present.Sign
 	fallsBehind := sign.Kind == diagnose.SignBehind && sign.PerMinute > 0
 	if r.isBetter() && !fallsBehind {
 		message.Title = richtext.InBold("It is better now")

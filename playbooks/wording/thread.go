@@ -31,7 +31,7 @@ const (
 const (
 	TitleWhy       = "Why I think so"
 	titleAlsoFound = "Also found:"
-	titleBearing   = "May matter"
+	titleRelated   = "May matter"
 	TitleWhyNot    = "Ruled out"
 	titleUnseen    = "Couldn't see"
 )
@@ -90,7 +90,7 @@ func buildThreadNotification(finding diagnose.Finding) string {
 // nameExample says whose evidence the reply shows, under a card of several groups.
 func nameExample(view View, finding diagnose.Finding) richtext.Rich {
 	subject := findSubject(view, finding)
-	groups := len(view.Course.Groups)
+	groups := len(view.History.Groups)
 	if groups < 2 || subject == "" {
 		return nil
 	}
@@ -143,7 +143,7 @@ func explainVerdict(view View) []richtext.Detail {
 	}
 
 	sections.addList(TitleWhy, reasons)
-	sections.addList(titleBearing, citationLines(diagnosis.RelatedEvidence))
+	sections.addList(titleRelated, citationLines(diagnosis.RelatedEvidence))
 
 	for _, excluded := range exclusions {
 		sections.addLine("Not", richtext.T(excluded.name+": "+excluded.because))
@@ -168,7 +168,7 @@ func describeOthers(view View) []richtext.Detail {
 
 	var sections details
 	sections.addLine(titleAlsoFound, nameRemaining(notOnCard, 0))
-	sections.addLine("Other groups:", view.Course.Company.describeGroups())
+	sections.addLine("Other groups:", view.History.ConcurrentEvents.describeGroups())
 	return sections
 }
 

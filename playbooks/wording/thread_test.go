@@ -42,7 +42,7 @@ func TestLessLikelyCausesStandOnlyInTheThread(t *testing.T) {
 		Alternatives: []diagnose.Alternative{{Class: diagnose.ClientUnreachable}},
 	}, nil)
 
-	card, reply := Root(View{Diagnosis: &d}).Summary.String(), replyLines(d)
+	card, reply := Card(View{Diagnosis: &d}).Summary.String(), replyLines(d)
 	if strings.Contains(card, "network") || !slices.Contains(reply, "Less likely: network failure") {
 		t.Errorf("card %q, reply %q", card, reply)
 	}
@@ -83,7 +83,7 @@ func TestFirstReplyNamesTheGapsThatMatter(t *testing.T) {
 func TestReplyUnderACommonCardSaysWhoseEvidenceItIs(t *testing.T) {
 	d := diag(diagnose.StuckPartition, diagnose.Confirmed, "group mail")
 	d.Findings[0].Citations = []diagnose.Citation{{Value: "offset 7 has stood for 5 min"}}
-	if got := Thread(View{Diagnosis: &d, Course: Course{Groups: make([]StoppedGroup, 3)}}).Subject.String(); got != "group mail, one of 3 groups" {
+	if got := Thread(View{Diagnosis: &d, History: History{Groups: make([]StoppedGroup, 3)}}).Subject.String(); got != "group mail, one of 3 groups" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -50,26 +50,26 @@ func Urgency(f diagnose.Finding) diagnose.Urgency {
 
 // chooseMark returns the mark of a card's title. The first case that holds decides.
 func chooseMark(view View, finding diagnose.Finding) mark {
-	course := view.Course
+	history := view.History
 
 	// Trouble that isn't known to be over is never green.
 	urgency := Urgency(finding)
-	wouldLookCalm := course.Stage.isInTrouble() && !urgency.Exceeds(diagnose.UrgencyUnknown)
-	isCalmFlap := course.Past.Flapping && (course.Stage.isWell() || urgency == diagnose.CanWait)
+	wouldLookCalm := history.Stage.isInTrouble() && !urgency.Exceeds(diagnose.UrgencyUnknown)
+	isCalmFlap := history.Past.Flapping && (history.Stage.isWell() || urgency == diagnose.CanWait)
 	if wouldLookCalm || isCalmFlap {
 		urgency = diagnose.Today
 	}
 
 	switch {
-	case course.isRetired():
+	case history.isRetired():
 		return mark{greySymbol, "Closed"}
 	case view.isPlanned():
 		return mark{greySymbol, "Planned work until " + say.Clock(view.PlannedUntil)}
-	case course.Stage == StageUnconfirmed && !course.Past.Flapping:
+	case history.Stage == StageUnconfirmed && !history.Past.Flapping:
 		return mark{marks[diagnose.CanWait].symbol, "Too early to tell"}
-	case course.looksBetter() && !course.Past.Flapping:
+	case history.looksBetter() && !history.Past.Flapping:
 		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
-	case course.SilencedBy != "":
+	case history.SilencedBy != "":
 		return mark{greySymbol, "Silenced until it has members again"}
 	case view.hasEnded():
 		return markEnded(view, "Over")
@@ -92,8 +92,8 @@ func describeUrgency(view View, finding diagnose.Finding, urgency diagnose.Urgen
 		return describeUnknownUrgency(view, finding)
 	case isUnknown && view.Trouble != "" && len(view.Alerts) > 0:
 		return urgencyUnknown
-	case urgency == diagnose.Today && !view.Course.Present.CatchUpBy.IsZero():
-		return "Wait until " + say.Clock(view.Course.Present.CatchUpBy) + ": it may catch up"
+	case urgency == diagnose.Today && !view.History.Present.CatchUpBy.IsZero():
+		return "Wait until " + say.Clock(view.History.Present.CatchUpBy) + ": it may catch up"
 	case urgency == diagnose.Today:
 		return cmp.Or(explainDeadline(view, finding), usual)
 	}
@@ -154,7 +154,7 @@ func (v View) markMuted(urgency mark) mark {
 	switch {
 	case mute == "":
 		return urgency
-	case urgency == marks[diagnose.ActNow] && v.Course.Stage.isMeasured():
+	case urgency == marks[diagnose.ActNow] && v.History.Stage.isMeasured():
 		return mark{urgency.symbol, mute + " (" + urgency.words + ")"}
 	}
 
@@ -166,7 +166,7 @@ func describeDeadline(view View) string {
 	if primary(view).Class == diagnose.OffsetRewound {
 		return "Urgent if duplicates do harm"
 	}
-	if deadline := view.Course.Present.Deadline; !deadline.IsZero() {
+	if deadline := view.History.Present.Deadline; !deadline.IsZero() {
 		return "Act before " + say.Clock(deadline)
 	}
 
@@ -182,7 +182,7 @@ func (v View) findTimeLeft() time.Duration {
 	if v.Diagnosis == nil {
 		return 0
 	}
-	if deadline := v.Course.Present.Deadline; !deadline.IsZero() {
+	if deadline := v.History.Present.Deadline; !deadline.IsZero() {
 		return max(time.Minute, deadline.Sub(v.now()))
 	}
 
@@ -208,7 +208,7 @@ func explainDeadline(view View, finding diagnose.Finding) string {
 		return hasSign && health.Subject == finding.Subject
 	}
 
-	if view.Course.Present.Sign.Kind == diagnose.SignExpiring || slices.ContainsFunc(view.latest().Health, isExpiring) {
+	if view.History.Present.Sign.Kind == diagnose.SignExpiring || slices.ContainsFunc(view.latest().Health, isExpiring) {
 		return words + ", before unread records expire"
 	}
 	return words + ", or it will be an hour behind"

@@ -13,7 +13,7 @@ func TestTheLabelSaysWhenMorningIsTooLate(t *testing.T) {
 		v := sentences(diagnose.LagStableGroup, "group g", "Group g is falling behind", "", richtext.StepView{Do: richtext.T("Scale it up")})
 		f := &v.Diagnosis.Findings[0]
 		f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: seconds}
-		if got := Root(v).Title.String(); !strings.HasSuffix(got, want) {
+		if got := Card(v).Title.String(); !strings.HasSuffix(got, want) {
 			t.Errorf("urgent in %d s: %q, want %q", seconds, got, want)
 		}
 	}
@@ -24,7 +24,7 @@ func TestTheLabelSaysThatRecordsExpire(t *testing.T) {
 	f := &v.Diagnosis.Findings[0]
 	f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2 * 3600}
 	v.Diagnosis.Health = []diagnose.Health{{Subject: f.Subject, Signs: []diagnose.Sign{{Kind: diagnose.SignExpiring}}}}
-	if got, want := Root(v).Title.String(), "Act within 2 hours, before unread records expire"; !strings.HasSuffix(got, want) {
+	if got, want := Card(v).Title.String(), "Act within 2 hours, before unread records expire"; !strings.HasSuffix(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -25,7 +25,7 @@ func ReadCard(view View) Verdict {
 	return Verdict{
 		Urgency:  incident.Urgency,
 		Headline: incident.Headline,
-		Next:     spellNext(incident.card.Message),
+		Next:     formatNext(incident.card.Message),
 		Step:     incident.card.Step,
 	}
 }
@@ -37,7 +37,7 @@ func ReadAnswer(view View) Verdict {
 	verdict := Verdict{
 		Urgency:  ReadUrgency(answer),
 		Headline: answer.Headline().String(),
-		Next:     spellNext(answer),
+		Next:     formatNext(answer),
 		Step:     answer.Step,
 	}
 	if len(view.OpenIncidents) == 0 {
@@ -57,6 +57,6 @@ func ReadUrgency(message richtext.Message) diagnose.Urgency {
 	return mark{symbol: strings.TrimSpace(message.Title[0].Text)}.urgency()
 }
 
-func spellNext(message richtext.Message) string {
+func formatNext(message richtext.Message) string {
 	return say.Upper(richtext.WithAddresses(message.Next))
 }

@@ -44,15 +44,15 @@ type View struct {
 	IncidentID string
 	Target     diagnose.Target
 	Phase      Phase
-	// Course is what an incident has been through; zero for an answer.
-	Course Course
+	// History is what an incident has been through; zero for an answer.
+	History History
 	// Situation is what playbooks.Set.Fill goes by besides the diagnosis.
 	Situation Situation
 
 	// Diagnosis is nil while looking, or when looking failed (see Trouble).
 	Diagnosis *diagnose.Diagnosis
 	// Latest is the last check that measured something, where that is later than Diagnosis. All that a card says in
-	// the present tense comes from it, and from Course.
+	// the present tense comes from it, and from History.
 	Latest *diagnose.Diagnosis
 	// Urgency is the incident's own. Where it is empty, that of Diagnosis holds.
 	Urgency diagnose.Urgency
@@ -69,9 +69,9 @@ type View struct {
 	// Steps and Impact.
 	Steps []richtext.Step
 	// Impact is the playbook's sentence on what the class costs.
-	Impact   string
-	Since    time.Time
-	LastLook time.Time
+	Impact    string
+	Since     time.Time
+	LastCheck time.Time
 	// Watched says that the bot will check the incident again.
 	Watched bool
 	EndedAt time.Time
@@ -143,7 +143,7 @@ func primary(view View) diagnose.Finding {
 	finding := view.Diagnosis.Primary()
 	finding.Urgency = cmp.Or(view.Urgency, finding.Urgency)
 
-	return followLateAnswer(finding, view.Course.Losses.Evictions)
+	return followLateAnswer(finding, view.History.Losses.Evictions)
 }
 
 // findSubject returns what a card is about, such as "group orders": the finding's subject, or else the view's target.
@@ -193,14 +193,14 @@ func (v View) latest() *diagnose.Diagnosis { return cmp.Or(v.Latest, v.Diagnosis
 
 // isCauseEarlier reports whether the evidence for the cause describes an earlier time than the present.
 func (v View) isCauseEarlier() bool {
-	return v.Latest != nil || v.Course.Past.Kept || v.Course.Stage.hasRecovered()
+	return v.Latest != nil || v.History.Past.Kept || v.History.Stage.hasRecovered()
 }
 
 // now returns when the view was made, as far as its fields tell. The package reads no clock.
 func (v View) now() time.Time {
 	switch {
-	case !v.LastLook.IsZero():
-		return v.LastLook
+	case !v.LastCheck.IsZero():
+		return v.LastCheck
 	case v.Diagnosis != nil && !v.Diagnosis.At.IsZero():
 		return v.Diagnosis.At
 	}
@@ -211,9 +211,9 @@ func (v View) now() time.Time {
 // findEnd returns when the incident was over, zero while it isn't. Its alert may fire for longer.
 func (v View) findEnd() time.Time {
 	if v.Phase == PhaseResolved {
-		return cmp.Or(v.EndedAt, v.Course.Past.Recovered)
+		return cmp.Or(v.EndedAt, v.History.Past.Recovered)
 	}
-	return v.Course.Past.Recovered
+	return v.History.Past.Recovered
 }
 
 // isPlanned reports whether planned work covers trouble that goes on.
@@ -223,20 +223,20 @@ func (v View) isPlanned() bool {
 
 // awaitsLastStep reports whether the trouble goes on, and the step that was done last still has time to work.
 func (v View) awaitsLastStep() bool {
-	return v.Checking && !v.Course.Stage.hasRecovered() && v.CheckBy.After(v.now())
+	return v.Checking && !v.History.Stage.hasRecovered() && v.CheckBy.After(v.now())
 }
 
 // hasEnded reports whether the incident is resolved, or its trouble was measured to be over. The card looks the same
 // in both cases, so that the end of a late alert doesn't edit it.
-func (v View) hasEnded() bool { return v.Phase == PhaseResolved || v.Course.Stage.hasRecovered() }
+func (v View) hasEnded() bool { return v.Phase == PhaseResolved || v.History.Stage.hasRecovered() }
 
 // isGone reports whether the incident is resolved, or its checks no longer see its problem.
 func (v View) isGone() bool {
-	return v.Phase == PhaseResolved || v.Course.Stage == StageOver || v.Course.Stage == StageCleared
+	return v.Phase == PhaseResolved || v.History.Stage == StageOver || v.History.Stage == StageCleared
 }
 
 // seemsOver reports whether an alert still fires for a problem that the bot no longer sees.
-func (v View) seemsOver() bool { return v.Course.Stage == StageCleared && v.Phase != PhaseResolved }
+func (v View) seemsOver() bool { return v.History.Stage == StageCleared && v.Phase != PhaseResolved }
 
 // findNamedAlert returns the alert that a card names, of at least one. That stays the first while others come and go,
 // unless the card has measured no trouble, and another alert is worse or outlasts it.
@@ -245,7 +245,7 @@ func (v View) findNamedAlert() AlertLine {
 
 	for _, alert := range v.Alerts {
 		isAsBad := alert.Severity == worst.Severity && alert.Firing == worst.Firing
-		if alert.Name == v.FirstAlert && (v.Course.Stage.isMeasured() || isAsBad) {
+		if alert.Name == v.FirstAlert && (v.History.Stage.isMeasured() || isAsBad) {
 			return alert
 		}
 	}

@@ -114,9 +114,9 @@ func compare(b *testing.B, t *table, bootstrap string, groups int, where string)
 	}
 	defer cl.Close()
 	adm := kadm.NewClient(cl)
-	var sweep, look, bare, lag cost
+	var sweep, sample, bare, lag cost
 	for round := range pickSize(8, 2) {
-		swept, looked, asked := w.look(b)
+		swept, looked, asked := w.sample(b)
 		count.take()
 		start := time.Now()
 		raw(b, cl, groups)
@@ -127,7 +127,7 @@ func compare(b *testing.B, t *table, bootstrap string, groups int, where string)
 		}
 		if round > 0 { // the first one connects
 			sweep.add(swept, asked)
-			look.add(looked, asked)
+			sample.add(looked, asked)
 			bare.add(rawTook, rawAsked)
 			lag.add(time.Since(start), count.take())
 		}
@@ -140,7 +140,7 @@ func compare(b *testing.B, t *table, bootstrap string, groups int, where string)
 	b.ReportMetric(ms(quantile(sweep.took, 50)), fmt.Sprintf("sweep-ms-%d", groups))
 	t.add(what, sweep.text(), "kadm.Lag "+lag.text(), ratio(quantile(sweep.took, 50), quantile(lag.took, 50)), target)
 	t.add("", "", "the bare requests "+bare.text(), ratio(quantile(sweep.took, 50), quantile(bare.took, 50)), "")
-	t.add("  with disks, controllers and the memory", look.text(), "–", "–", "")
+	t.add("  with disks, controllers and the memory", sample.text(), "–", "–", "")
 }
 
 // cost is what looking at all groups took.
@@ -186,7 +186,7 @@ func client(b *testing.B, bootstrap string, count *calls) *collect.Kafka {
 }
 
 // look returns the time for groups and lag, that for the whole look, and its requests.
-func (w *watching) look(b *testing.B) (sweep, whole time.Duration, requests int) {
+func (w *watching) sample(b *testing.B) (sweep, whole time.Duration, requests int) {
 	w.skew += time.Minute
 	before := swept(b, w.registry)
 	w.count.take()
@@ -252,8 +252,8 @@ func tool(b *testing.B, t *table, c *lab.Cluster, groups int) {
 	}
 	defer way.Close()
 	w := newWatch(b, way.Bootstrap())
-	w.look(b)
-	_, took, ours := w.look(b)
+	w.sample(b)
+	_, took, ours := w.sample(b)
 	before, start := way.Requests(), time.Now()
 	if err := c.ConsumerGroups(b.Context(), way.Bootstrap(), "--describe", "--all-groups", "--timeout", "120000"); err != nil {
 		b.Fatal(err)
@@ -270,12 +270,12 @@ func measureServer(b *testing.B, bin, bootstrap string, groups int, smallest tim
 	defer srv.Close()
 	p := serve(b, bin, "c", strings.Split(bootstrap, ","), srv.URL)
 	defer stop(p.cmd)
-	looks := pickSize(3.0, 1)
+	samples := pickSize(3.0, 1)
 	if groups > 2000 {
-		looks = 32 // more than a minute: the lag is read twice
+		samples = 32 // more than a minute: the lag is read twice
 	}
 	await(b, "looks at all groups", func() bool {
-		return p.metric(b, `kafka_oncall_watcher_groups\{[^}]*\}`) == float64(groups) && p.metric(b, `kafka_oncall_watcher_sweep_duration_seconds_count\{[^}]*\}`) >= looks
+		return p.metric(b, `kafka_oncall_watcher_groups\{[^}]*\}`) == float64(groups) && p.metric(b, `kafka_oncall_watcher_sweep_duration_seconds_count\{[^}]*\}`) >= samples
 	})
 	var one, all []time.Duration
 	for i := range pickSize(101, 1) {

@@ -214,8 +214,8 @@ func measureCards(b *testing.B, bin string, cluster lab.Info, t *table) {
 			b.Fatal(err)
 		}
 		await(b, "a root with the verdict", func() bool {
-			roots := p.slack.Messages(slackdouble.DefaultChannel)
-			return len(roots) > 0 && namesClass(roots[0], diagnose.RestartBurst)
+			cards := p.slack.Messages(slackdouble.DefaultChannel)
+			return len(cards) > 0 && namesClass(cards[0], diagnose.RestartBurst)
 		})
 		ours = append(ours, time.Since(start))
 		stop(p.cmd)
@@ -227,8 +227,8 @@ func measureCards(b *testing.B, bin string, cluster lab.Info, t *table) {
 
 // namesClass looks for the class's code in the card's footer. Headlines get reworded;
 // codes don't.
-func namesClass(root *slackdouble.Message, c diagnose.Class) bool {
-	return strings.Contains(root.Terminal(), "playbook: "+say.Cause(c))
+func namesClass(card *slackdouble.Message, c diagnose.Class) bool {
+	return strings.Contains(card.Terminal(), "playbook: "+say.Cause(c))
 }
 
 // middle is the median and the worst as text, for a handful of values.

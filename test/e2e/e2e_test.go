@@ -282,34 +282,34 @@ func (w *world) verdict(ctx context.Context, s scenario, truth lab.Truth) bool {
 	if s.cut {
 		w.cut(ctx, truth)
 	}
-	var root *slackdouble.Message
+	var card *slackdouble.Message
 	err := w.slack.Wait(ctx, "the verdict of "+s.title(), func() bool {
-		roots := w.roots(truth)
-		if len(roots) != 1 {
+		cards := w.cards(truth)
+		if len(cards) != 1 {
 			return false
 		}
-		root = roots[0]
-		return len(w.slack.Thread(root.Channel, root.TS)) > 1 && names(root, s.class)
+		card = cards[0]
+		return len(w.slack.Thread(card.Channel, card.TS)) > 1 && names(card, s.class)
 	})
 	if err != nil {
-		w.t.Errorf("%s: %v\nroots: %s\nlog: %s", s.title(), err, texts(w.roots(truth)), w.bot.tail())
+		w.t.Errorf("%s: %v\nroots: %s\nlog: %s", s.title(), err, texts(w.cards(truth)), w.bot.tail())
 		return false
 	}
 	return w.commandAgrees(ctx, s, truth)
 }
 
-// names reports whether a root has the class in its last line.
-func names(root *slackdouble.Message, c diagnose.Class) bool {
+// names reports whether a card has the class in its last line.
+func names(card *slackdouble.Message, c diagnose.Class) bool {
 	footer := regexp.MustCompile(`(?m)playbook: ` + regexp.QuoteMeta(say.Cause(c)) + `( · |$)`)
 
-	return footer.MatchString(root.Terminal())
+	return footer.MatchString(card.Terminal())
 }
 
-// cut kills the bot without warning as soon as the incident has a root, and
+// cut kills the bot without warning as soon as the incident has a card, and
 // starts it again.
 func (w *world) cut(ctx context.Context, truth lab.Truth) {
 	err := w.slack.Wait(ctx, "a root to cut under", func() bool {
-		return len(w.roots(truth)) > 0
+		return len(w.cards(truth)) > 0
 	})
 	if err != nil {
 		w.t.Errorf("cut: %v\n%s", err, w.bot.tail())
@@ -388,20 +388,20 @@ func (w *world) ends(ctx context.Context, s scenario, truth lab.Truth) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	var roots []*slackdouble.Message
+	var cards []*slackdouble.Message
 	err := w.slack.Wait(ctx, "the end of "+s.title(), func() bool {
-		roots = w.roots(truth)
-		return len(roots) == 1 && hasEnded(roots[0])
+		cards = w.cards(truth)
+		return len(cards) == 1 && hasEnded(cards[0])
 	})
 	if err != nil {
-		w.t.Errorf("%s: %v\nroots: %s", s.title(), err, texts(roots))
-	} else if n := countEndReplies(w.slack, roots[0]); n > 0 {
+		w.t.Errorf("%s: %v\nroots: %s", s.title(), err, texts(cards))
+	} else if n := countEndReplies(w.slack, cards[0]); n > 0 {
 		w.t.Errorf("%s: %d replies about its end", s.title(), n)
 	}
 }
 
-// roots are the channel's messages about the truth's subject.
-func (w *world) roots(truth lab.Truth) []*slackdouble.Message {
+// cards are the channel's messages about the truth's subject.
+func (w *world) cards(truth lab.Truth) []*slackdouble.Message {
 	// The headline names the broker, or the line under it does.
 	subject := regexp.MustCompile(fmt.Sprintf(`(?i)^[^.]*\bbroker %d\b|%s, broker %d[.,]`, truth.Subject.Broker, regexp.QuoteMeta(truth.Cluster), truth.Subject.Broker))
 	if g := truth.Subject.Group; g != "" {
@@ -424,12 +424,12 @@ func texts(ms []*slackdouble.Message) string {
 	return "\n  " + strings.Join(out, "\n  ")
 }
 
-// sane looks at the whole run: nothing impolite to Slack, no stray roots, no
+// sane looks at the whole run: nothing impolite to Slack, no stray cards, no
 // secret in the log.
 func (w *world) sane() {
 	for _, truth := range w.unposted {
-		if roots := w.roots(truth); len(roots) > 0 {
-			w.t.Errorf("healthy group %s has messages: %s", truth.Subject.Group, texts(roots))
+		if cards := w.cards(truth); len(cards) > 0 {
+			w.t.Errorf("healthy group %s has messages: %s", truth.Subject.Group, texts(cards))
 		}
 	}
 	for _, wrong := range w.slack.Audit() {

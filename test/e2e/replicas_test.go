@@ -201,14 +201,14 @@ func (p *pair) ask(ctx context.Context) {
 func (p *pair) acknowledge(ctx context.Context, i int) {
 	shows := func(label string) func() bool {
 		return func() bool {
-			roots := p.threads(i)
-			return len(roots) == 1 && slices.ContainsFunc(roots[0].Buttons(), func(b slackdouble.Button) bool { return b.Label == label })
+			cards := p.threads(i)
+			return len(cards) == 1 && slices.ContainsFunc(cards[0].Buttons(), func(b slackdouble.Button) bool { return b.Label == label })
 		}
 	}
 	err := p.slack.Wait(ctx, "the card of "+groupName(i), shows("Acknowledge"))
 	if err == nil {
-		root := p.threads(i)[0]
-		_, err = p.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, "Acknowledge")
+		card := p.threads(i)[0]
+		_, err = p.slack.Click(slackdouble.DefaultUser, card.Channel, card.TS, "Acknowledge")
 	}
 	if err == nil {
 		err = p.slack.Wait(ctx, "the acknowledgement of "+groupName(i), shows("Unacknowledge"))
@@ -237,8 +237,8 @@ func (p *pair) check(ctx context.Context, each int) {
 			replies = 1
 		}
 		err := p.slack.Wait(ctx, "the end of "+groupName(i), func() bool {
-			roots := p.threads(i)
-			return len(roots) == 1 && hasEnded(roots[0]) && countEndReplies(p.slack, roots[0]) == replies
+			cards := p.threads(i)
+			return len(cards) == 1 && hasEnded(cards[0]) && countEndReplies(p.slack, cards[0]) == replies
 		})
 		if err != nil {
 			p.t.Errorf("lost, or there twice: %v, %d threads", err, len(p.threads(i)))

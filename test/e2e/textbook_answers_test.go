@@ -153,7 +153,7 @@ func (d *desk) listCards() []card {
 	cards, _ := d.read()
 
 	return slices.DeleteFunc(cards, func(c card) bool {
-		return !slices.ContainsFunc(public, func(root *slackdouble.Message) bool { return root.TS == c.thread })
+		return !slices.ContainsFunc(public, func(card *slackdouble.Message) bool { return card.TS == c.thread })
 	})
 }
 

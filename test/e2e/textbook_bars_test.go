@@ -159,13 +159,13 @@ func (b *textbook) wantAlertOnCard(t *testing.T, alert, group string) {
 	ctx, cancel := context.WithTimeout(t.Context(), alertsWay-lastQuestion)
 	defer cancel()
 
-	var roots []*slackdouble.Message
+	var cards []*slackdouble.Message
 	namesAlert := func(m *slackdouble.Message) bool { return strings.Contains(m.Terminal(), alert) }
 	err := desk.slack.Wait(ctx, "a thread with "+alert, func() bool {
-		roots = slices.DeleteFunc(desk.slack.Messages(slackdouble.DefaultChannel), func(root *slackdouble.Message) bool {
-			return root.ThreadTS != "" || !slices.ContainsFunc(desk.slack.Thread(root.Channel, root.TS), namesAlert)
+		cards = slices.DeleteFunc(desk.slack.Messages(slackdouble.DefaultChannel), func(card *slackdouble.Message) bool {
+			return card.ThreadTS != "" || !slices.ContainsFunc(desk.slack.Thread(card.Channel, card.TS), namesAlert)
 		})
-		return len(roots) > 0
+		return len(cards) > 0
 	})
 
 	switch {
@@ -177,14 +177,14 @@ func (b *textbook) wantAlertOnCard(t *testing.T, alert, group string) {
 		b.addRow(t, desk.name, alert, "MISSED", "", "nothing", "")
 	}
 
-	for _, root := range roots {
+	for _, card := range cards {
 		result := "ok"
-		if !namesSubject(cutHeading(root.Terminal()), group) {
+		if !namesSubject(cutHeading(card.Terminal()), group) {
 			result = "WRONG"
-			t.Errorf("%s is not on the card of %s:\n%s", alert, cmp.Or(group, "the broker"), root.Terminal())
+			t.Errorf("%s is not on the card of %s:\n%s", alert, cmp.Or(group, "the broker"), card.Terminal())
 		}
 
-		said := parseMessage(time.Now(), root.Terminal(), group)
+		said := parseMessage(time.Now(), card.Terminal(), group)
 		b.addRow(t, desk.name, alert, result, "", string(said.class), said.title)
 	}
 }

@@ -64,8 +64,8 @@ func TestTwoAlertmanagersGiveOneThread(t *testing.T) {
 	if err := slack.Wait(ctx, "the thread", func() bool { return len(slack.Messages(slackdouble.DefaultChannel)) > 0 }); err != nil {
 		t.Fatalf("%v\n%s", err, b.tail())
 	}
-	if all, opened, roots := decided(""), decided("opened"), len(slack.Messages(slackdouble.DefaultChannel)); all < 2 || opened != 1 || roots != 1 {
-		t.Errorf("%d deliveries opened %d incidents with %d messages in the channel", all, opened, roots)
+	if all, opened, cards := decided(""), decided("opened"), len(slack.Messages(slackdouble.DefaultChannel)); all < 2 || opened != 1 || cards != 1 {
+		t.Errorf("%d deliveries opened %d incidents with %d messages in the channel", all, opened, cards)
 	}
 }
 
@@ -140,9 +140,9 @@ func TestKilledWhilePosting(t *testing.T) {
 			t.Errorf("lost: %v", err)
 			continue
 		}
-		if roots := threads(i); len(roots) != 1 {
-			t.Errorf("%s has %d threads", groupName(i), len(roots))
-		} else if n := countEndReplies(slack, roots[0]); n > 0 {
+		if cards := threads(i); len(cards) != 1 {
+			t.Errorf("%s has %d threads", groupName(i), len(cards))
+		} else if n := countEndReplies(slack, cards[0]); n > 0 {
 			t.Errorf("%s has %d replies about its end, though nobody was mentioned or has acted", groupName(i), n)
 		}
 	}
@@ -164,12 +164,12 @@ func TestKilledWhilePosting(t *testing.T) {
 }
 
 // hasEnded reports whether a card says that it is over. These cards get no first reply, which would only repeat them.
-func hasEnded(root *slackdouble.Message) bool {
-	return strings.Contains(root.Text, " Over. ")
+func hasEnded(card *slackdouble.Message) bool {
+	return strings.Contains(card.Text, " Over. ")
 }
 
-func countEndReplies(slack *slackdouble.Server, root *slackdouble.Message) (n int) {
-	for _, m := range slack.Thread(root.Channel, root.TS)[1:] {
+func countEndReplies(slack *slackdouble.Server, card *slackdouble.Message) (n int) {
+	for _, m := range slack.Thread(card.Channel, card.TS)[1:] {
 		if strings.HasPrefix(m.Text, "Over") {
 			n++
 		}

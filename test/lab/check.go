@@ -138,7 +138,7 @@ func (r *run) diagnose(ctx context.Context, moment string, t Truth) Check {
 	return l
 }
 
-// Target is whom a look asks about: a group, a broker, a topic, or (zero) the cluster.
+// Target is whom a check asks about: a group, a broker, a topic, or (zero) the cluster.
 type Target struct {
 	Group  string
 	Broker int

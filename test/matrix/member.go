@@ -20,7 +20,7 @@ import (
 //	STYLE REPORTS BOOTSTRAP GROUP TOPIC [NAME=VALUE]...
 //
 // with the settings in its library's own spelling. It reads orders as "VERB MILLISECONDS MILLISECONDS" from standard
-// input. To the file REPORTS it appends "record PARTITION OFFSET" after each record, and "fault VERB" when an order
+// input. To the file REPORTS it appends "record PARTITION OFFSET" after each record, and "fault VERB" when a command
 // takes effect. So its log has nothing that a user's wouldn't.
 
 // command is a fault inside a member. All but commandSlow act once, and a time of 0 takes them back.

@@ -57,12 +57,12 @@ func describeCase(evidence diagnose.Evidence, words *playbooks.Set) string {
 		Target:     diagnosis.Target,
 		Phase:      wording.PhaseFiring,
 		Diagnosis:  &diagnosis,
-		LastLook:   diagnosis.At,
+		LastCheck:  diagnosis.At,
 	}, nil)
 
 	return formatJSON(map[string]any{
 		"diagnosis":  diagnosis,
-		"card":       wording.Root(view),
+		"card":       wording.Card(view),
 		"thread":     wording.Thread(view),
 		"answer":     wording.Answer(view),
 		"more":       wording.More(view),

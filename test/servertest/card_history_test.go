@@ -22,7 +22,7 @@ func TestGreenCardSaysHowLongItsAcknowledgementHolds(t *testing.T) {
 			bottest.Pass(5 * time.Minute)
 			d.WantText(d.Slash(bottest.DeskAnna, "status"), "open incidents: 0")
 			card := strings.Join(strings.Fields(d.Card().Terminal()), " ")
-			until := "I mention nobody if it recurs before " + d.State().Lead().Spell.Ended.Add(10*time.Minute).UTC().Format("15:04")
+			until := "I mention nobody if it recurs before " + d.State().Lead().Episode.Ended.Add(10*time.Minute).UTC().Format("15:04")
 			if !strings.Contains(card, "Over") || strings.Contains(card, until) != acknowledged {
 				t.Errorf("acknowledged: %v; the card is\n%s", acknowledged, card)
 			}

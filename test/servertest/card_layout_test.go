@@ -32,13 +32,13 @@ func TestOwnLayout(t *testing.T) {
 				defer r.Close()
 				r.Post(bottest.Webhook(bottest.Burst("3")))
 				bottest.Pass(20 * time.Second)
-				roots := r.Double.Messages(slackdouble.DefaultChannel)
-				if len(roots) != 1 {
-					t.Fatalf("%d roots\n%s", len(roots), r.Log)
+				cards := r.Double.Messages(slackdouble.DefaultChannel)
+				if len(cards) != 1 {
+					t.Fatalf("%d cards\n%s", len(cards), r.Log)
 				}
-				header := roots[0].Blocks[0]["type"] == "header"
-				if header == x.own || len(roots[0].Buttons()) == 0 {
-					t.Errorf("the card is %v", roots[0].Blocks)
+				header := cards[0].Blocks[0]["type"] == "header"
+				if header == x.own || len(cards[0].Buttons()) == 0 {
+					t.Errorf("the card is %v", cards[0].Blocks)
 				}
 				if told := strings.Contains(r.Log.String(), "layout"); told == x.own {
 					t.Errorf("the log says:\n%s", r.Log)

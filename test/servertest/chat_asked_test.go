@@ -38,7 +38,7 @@ func TestAPastSpanTellsItsIncidents(t *testing.T) {
 		bottest.Pass(7 * time.Hour)
 		sufferFor(r, "orders", 10*time.Minute)
 		bottest.Pass(4 * time.Hour)
-		looks := len(r.Oracle.Requests())
+		checks := len(r.Oracle.Requests())
 		for _, c := range []struct{ typed, begins, holds, not string }{
 			{"what happened last night?", "The cluster: 1 incident", "from Fri 31 Dec 18:00 to Sat 1 Jan 09:00 UTC", "09:39"},
 			{"this morning", "The cluster: 2 incidents", "2000-01-01 09:39 UTC", "wasn't running"},
@@ -56,7 +56,7 @@ func TestAPastSpanTellsItsIncidents(t *testing.T) {
 		if got := r.Ask("m1", r.Slack.Cards()[1].TS, "what happened last night?"); !strings.HasPrefix(got, "[kafka-prod] The cluster: 1 incident") {
 			t.Errorf("in a thread:\n%s", got)
 		}
-		if asked := slices.DeleteFunc(r.Oracle.Requests()[looks:], func(q diagnose.Request) bool { return q.Trigger != nil }); len(asked) > 0 {
+		if asked := slices.DeleteFunc(r.Oracle.Requests()[checks:], func(q diagnose.Request) bool { return q.Trigger != nil }); len(asked) > 0 {
 			t.Errorf("looked into %+v", asked)
 		}
 	})
@@ -93,7 +93,7 @@ func TestPostmortemInSlack(t *testing.T) {
 		bottest.Pass(10 * time.Second)
 		thread := caseThread{r, r.Double.Messages(slackdouble.DefaultChannel)[0]}
 		listFiles := func() (files []slackdouble.File) {
-			for _, m := range r.Double.Thread(thread.root.Channel, thread.root.TS) {
+			for _, m := range r.Double.Thread(thread.card.Channel, thread.card.TS) {
 				files = append(files, m.Files...)
 			}
 			return files
@@ -104,7 +104,7 @@ func TestPostmortemInSlack(t *testing.T) {
 			"in its thread": func() { thread.ask("postmortem") },
 			"chosen":        func() { m := slash(r, "postmortem"); r.Press(slackdouble.DefaultUser, m, bottest.ButtonsOf(m)[0]) },
 			"behind More": func() {
-				r.Press(slackdouble.DefaultUser, thread.root, "More")
+				r.Press(slackdouble.DefaultUser, thread.card, "More")
 				r.Press(slackdouble.DefaultUser, r.Private(slackdouble.DefaultUser), "Postmortem")
 			},
 		} {
@@ -166,7 +166,7 @@ func TestADoubtedQuestionBecomesButtons(t *testing.T) {
 		thread.Down() // the buttons outlive a restart
 		thread.Up()
 		bottest.Pass(time.Second)
-		all := thread.Double.Thread(thread.root.Channel, thread.root.TS)
+		all := thread.Double.Thread(thread.card.Channel, thread.card.TS)
 		thread.Press(slackdouble.DefaultUser, all[len(all)-1], "How urgent is it?")
 		if got := thread.LastReply(); !strings.HasPrefix(got, "This needs somebody now.") {
 			t.Errorf("pressed: %s", got)

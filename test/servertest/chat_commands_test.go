@@ -95,7 +95,7 @@ func TestCommandJoinsOpenIncident(t *testing.T) {
 			t.Errorf("no link to the thread: %s", got)
 		}
 		if n := len(r.Slack.Cards()); n != 1 {
-			t.Errorf("%d roots", n)
+			t.Errorf("%d cards", n)
 		}
 	})
 }
@@ -181,12 +181,12 @@ func TestButtons(t *testing.T) {
 		r.Start()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Cards()[0]
-		if got := bottest.ButtonNames(root); got != "acknowledge step_done step_skipped look_again more" {
+		card := r.Slack.Cards()[0]
+		if got := bottest.ButtonNames(card); got != "acknowledge step_done step_skipped look_again more" {
 			t.Fatalf("buttons %q", got)
 		}
-		done := bottest.FindButton(root.Post.Message, richtext.ActionDone).Value
-		first := root.Post.Message.Next.String()
+		done := bottest.FindButton(card.Post.Message, richtext.ActionDone).Value
+		first := card.Post.Message.Next.String()
 		r.Stop()
 		r.Start()
 		defer r.Stop()
@@ -198,22 +198,22 @@ func TestButtons(t *testing.T) {
 		r.Click("k3", richtext.ActionAcknowledge, done)
 		r.Click("k4", richtext.ActionAcknowledge, done)
 		bottest.Pass(2 * time.Second)
-		if next := root.Post.Message.Next.String(); next == "" || next == first {
+		if next := card.Post.Message.Next.String(); next == "" || next == first {
 			t.Errorf("the next step is not shown: %q", next)
 		}
-		if got := smallPrint(root.Post.Message); !strings.Contains(got, "ana is on it") || len(r.ListOpen()[0].Done) != 1 {
+		if got := smallPrint(card.Post.Message); !strings.Contains(got, "ana is on it") || len(r.ListOpen()[0].Done) != 1 {
 			t.Error(got)
 		}
 		r.WantAnswers(`
 			url-k2: That step was marked already; the card shows the next one.
 			url-k4: Already acknowledged by ana.
 		`)
-		looks := len(r.Oracle.Requests())
+		checks := len(r.Oracle.Requests())
 		r.Click("k5", richtext.ActionCheckAgain, "inc1.1")
 		r.Click("k6", richtext.ActionCheckAgain, "nothing.0")
 		bottest.Pass(time.Second)
-		if n := len(r.Oracle.Requests()); n != looks+1 {
-			t.Errorf("%d looks, want one more than %d", n, looks)
+		if n := len(r.Oracle.Requests()); n != checks+1 {
+			t.Errorf("%d looks, want one more than %d", n, checks)
 		}
 		if got := r.Answers(); !strings.Contains(got, "url-k6: I don't know this incident.") {
 			t.Error(got)
@@ -355,14 +355,14 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
 
-		root := r.Slack.Cards()[0]
-		r.Click("k1", richtext.ActionDone, bottest.FindButton(root.Post.Message, richtext.ActionDone).Value)
+		card := r.Slack.Cards()[0]
+		r.Click("k1", richtext.ActionDone, bottest.FindButton(card.Post.Message, richtext.ActionDone).Value)
 		bottest.Pass(time.Second)
-		if got := root.Post.Message.Next.String(); !strings.Contains(got, "your last step") {
+		if got := card.Post.Message.Next.String(); !strings.Contains(got, "your last step") {
 			t.Errorf("the card doesn't wait for the step: %s", got)
 		}
 
-		r.Click("k2", richtext.ActionCheckAgain, bottest.FindButton(root.Post.Message, richtext.ActionCheckAgain).Value)
+		r.Click("k2", richtext.ActionCheckAgain, bottest.FindButton(card.Post.Message, richtext.ActionCheckAgain).Value)
 		bottest.Pass(2 * time.Second)
 		if got := r.Answers(); !strings.HasPrefix(got, "url-k2: I'm checking") {
 			t.Errorf("told %q", got)

@@ -92,7 +92,7 @@ func TestARedCardWithNoStepLeftBringsInTheOwner(t *testing.T) {
 		d.Press(bottest.DeskAnna, d.Card(), "Done → next")
 
 		d.WantText(d.Card(), "🔴", "Next", "bring in the team that owns group orders", "slow consumers")
-		if text := wording.Root(viewCard(d)).Next.String(); strings.Contains(text, "ended it") {
+		if text := wording.Card(viewCard(d)).Next.String(); strings.Contains(text, "ended it") {
 			t.Errorf("a question or a check counts as a try: %s", text)
 		}
 	})

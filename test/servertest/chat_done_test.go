@@ -19,9 +19,9 @@ func TestDoneMarksTheStepThatItsCardShowed(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Cards()[0]
+		posted := r.Slack.Cards()[0]
 		steps := r.Server.Playbooks().Steps(*r.ListOpen()[0].Diagnosis())
-		card, named := strings.CutSuffix(bottest.FindButton(root.Post.Message, richtext.ActionDone).Value, "."+steps[0].ID)
+		card, named := strings.CutSuffix(bottest.FindButton(posted.Post.Message, richtext.ActionDone).Value, "."+steps[0].ID)
 		if !named {
 			t.Fatalf("the button %q names no step", card)
 		}

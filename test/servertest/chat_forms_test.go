@@ -60,8 +60,8 @@ func TestSilence(t *testing.T) {
 				if got := r.LastReply(); !strings.HasPrefix(got, "anna silenced this until <!date^") {
 					t.Errorf("the thread says %q", got)
 				}
-				if root := r.Double.Messages(slackdouble.DefaultChannel)[0]; !strings.Contains(bottest.BlocksText(root), "silenced until") {
-					t.Errorf("the card does not say so: %s", bottest.BlocksText(root))
+				if card := r.Double.Messages(slackdouble.DefaultChannel)[0]; !strings.Contains(bottest.BlocksText(card), "silenced until") {
+					t.Errorf("the card does not say so: %s", bottest.BlocksText(card))
 				}
 				bottest.Pass(time.Hour)
 				if got := r.LastReply(); !strings.HasPrefix(got, c.end) {
@@ -133,8 +133,8 @@ func TestWrongVerdict(t *testing.T) {
 		defer r.Close()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(4 * time.Second)
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-		r.Press(slackdouble.DefaultUser, root, "More")
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		r.Press(slackdouble.DefaultUser, card, "More")
 		if labels := bottest.ButtonsOf(r.Private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Show everything", "Check again", "Full lists", "Postmortem", "Wrong diagnosis…", "Expected…", "Resolve…", "Nothing is wrong…"}) {
 			t.Errorf("without an Alertmanager More offers %q", labels)
 		}
@@ -203,13 +203,13 @@ func TestRights(t *testing.T) {
 				}
 				r.Post(bottest.Webhook(bottest.Lagging("orders")))
 				bottest.Pass(4 * time.Second)
-				root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-				r.Press(c.user, root, "More")
+				card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+				r.Press(c.user, card, "More")
 				more := r.Private(c.user)
 				if got := bottest.ButtonsOf(more); !slices.Equal(got, c.more) {
 					t.Errorf("More offers %q, want %q", got, c.more)
 				}
-				r.Press(c.user, root, "Done → next")
+				r.Press(c.user, card, "Done → next")
 				if done := len(r.ListOpen()[0].Done) > 0; done != (c.done == "") {
 					t.Errorf("done: %v", done)
 				}

@@ -39,7 +39,7 @@ func diagnoseCase(t *testing.T, name string) diagnose.Diagnosis {
 // caseThread is an incident in the Slack double whose every check gives one diagnosis.
 type caseThread struct {
 	*bottest.Real
-	root *slackdouble.Message
+	card *slackdouble.Message
 }
 
 func openCaseThread(t *testing.T, d diagnose.Diagnosis) caseThread {
@@ -68,13 +68,13 @@ func openCaseThread(t *testing.T, d diagnose.Diagnosis) caseThread {
 // ask mentions the bot and returns its replies as Slack shows them.
 func (c caseThread) ask(text string) string {
 	c.T.Helper()
-	before := len(c.Double.Thread(c.root.Channel, c.root.TS))
-	if _, err := c.Double.Mention(slackdouble.DefaultUser, c.root.Channel, c.root.TS, text); err != nil {
+	before := len(c.Double.Thread(c.card.Channel, c.card.TS))
+	if _, err := c.Double.Mention(slackdouble.DefaultUser, c.card.Channel, c.card.TS, text); err != nil {
 		c.T.Fatal(err)
 	}
 	bottest.Pass(3 * time.Second)
 	var replies []string
-	for _, m := range c.Double.Thread(c.root.Channel, c.root.TS)[before:] {
+	for _, m := range c.Double.Thread(c.card.Channel, c.card.TS)[before:] {
 		if m.Bot {
 			replies = append(replies, m.Terminal())
 		}

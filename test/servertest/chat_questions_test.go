@@ -20,9 +20,9 @@ func TestQuestionsInAThread(t *testing.T) {
 		a := bottest.Burst("3")
 		r.Post(bottest.Webhook(a))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Cards()[0]
-		looks := len(r.Oracle.Requests())
-		step := root.Post.Message.Next.String()
+		card := r.Slack.Cards()[0]
+		checks := len(r.Oracle.Requests())
+		step := card.Post.Message.Next.String()
 		for _, c := range []struct{ text, want string }{
 			{"why?", "an observation"},
 			{"What changed?", "I don't know what changed"},
@@ -39,12 +39,12 @@ func TestQuestionsInAThread(t *testing.T) {
 			{"NOT_LEADER_OR_FOLLOWER", "Clients refresh their metadata"},
 			{"playbook cache-thrash", "Fetch session cache thrashing"},
 		} {
-			if got := r.Ask(c.text, root.TS, c.text); c.want == "" || !strings.Contains(got, c.want) || strings.Contains(got, "<!channel>") {
+			if got := r.Ask(c.text, card.TS, c.text); c.want == "" || !strings.Contains(got, c.want) || strings.Contains(got, "<!channel>") {
 				t.Errorf("%q is answered with %q, want %q", c.text, got, c.want)
 			}
 		}
-		if n := len(r.Oracle.Requests()); n != looks {
-			t.Errorf("%d looks for questions", n-looks)
+		if n := len(r.Oracle.Requests()); n != checks {
+			t.Errorf("%d looks for questions", n-checks)
 		}
 		// The morning after, in a thread that is closed.
 		r.Post(bottest.Webhook(a.Over()))
@@ -52,7 +52,7 @@ func TestQuestionsInAThread(t *testing.T) {
 		if len(r.ListOpen()) > 0 {
 			t.Fatal("it isn't closed")
 		}
-		if got := r.Ask("later", root.TS, "what happened?"); !strings.Contains(got, "Over.") {
+		if got := r.Ask("later", card.TS, "what happened?"); !strings.Contains(got, "Over.") {
 			t.Errorf("later: %q", got)
 		}
 	})

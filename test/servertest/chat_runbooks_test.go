@@ -140,14 +140,14 @@ func TestInAThreadThePlaybookIsTheIncidents(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		root := r.Slack.Cards()[0].TS
+		card := r.Slack.Cards()[0].TS
 		for _, text := range []string{"playbook", "is there a runbook?", "playbook disk-full", "playbook KafkaDiskFull"} {
-			got := r.Ask(text, root, text)
+			got := r.Ask(text, card, text)
 			if !strings.Contains(got, "If the disk is still filling up\n\n1. Next: Enlarge the disk of broker 3") || strings.Contains(got, "I/O errors") {
 				t.Errorf("%q is answered with\n%s", text, got)
 			}
 		}
-		if got := r.Ask("other", root, "playbook restart burst"); !strings.Contains(got, "A. If ") {
+		if got := r.Ask("other", card, "playbook restart burst"); !strings.Contains(got, "A. If ") {
 			t.Errorf("another cause's playbook:\n%s", got)
 		}
 	})

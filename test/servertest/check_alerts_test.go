@@ -77,8 +77,8 @@ func evictionAlert(broker string) bottest.Alert {
 
 // cards returns the channel's cards with all that they say.
 func cards(r *bottest.Rig) (all []string) {
-	for _, root := range r.Slack.Cards() {
-		all = append(all, describeCard(r.T, root.Shown()))
+	for _, card := range r.Slack.Cards() {
+		all = append(all, describeCard(r.T, card.Shown()))
 	}
 	return all
 }

@@ -18,7 +18,7 @@ func TestIncidentsAreCheckedOneAtATimeWhileThatIsSlow(t *testing.T) {
 		const incidents = 8
 		var took, running, overlaps atomic.Int64
 		r := bottest.NewRig(t)
-		r.Config.Incident.Looks, r.Config.Incident.Every = nil, 30*time.Second
+		r.Config.Incident.CheckTimes, r.Config.Incident.Every = nil, 30*time.Second
 		r.Oracle.Say = func(ctx context.Context, _ diagnose.Request) (diagnose.Diagnosis, error) {
 			overlaps.Add(running.Add(1) - 1)
 			defer running.Add(-1)

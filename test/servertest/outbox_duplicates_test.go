@@ -15,7 +15,7 @@ func TestASecondCopyIsTakenAway(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		slow  time.Duration
-		roots int // posted in all
+		cards int // posted in all
 	}{{"three seconds", 3 * time.Second, 1}, {"twenty seconds", 20 * time.Second, 2}} {
 		t.Run(c.name, func(t *testing.T) {
 			bottest.InFakeTime(t, func(t *testing.T) {
@@ -44,19 +44,19 @@ func TestASecondCopyIsTakenAway(t *testing.T) {
 							n++
 						}
 					}
-					if n != c.roots {
-						t.Errorf("%d roots were posted, want %d", n, c.roots)
+					if n != c.cards {
+						t.Errorf("%d cards were posted, want %d", n, c.cards)
 					}
 				})
 				bottest.Pass(2 * time.Minute)
-				roots := r.Slack.Cards()
-				if len(roots) != 1 {
-					t.Fatalf("%d roots are left:\n%s", len(roots), r.Slack.Thread())
+				cards := r.Slack.Cards()
+				if len(cards) != 1 {
+					t.Fatalf("%d cards are left:\n%s", len(cards), r.Slack.Thread())
 				}
 				r.Slack.Set(func(s *bottest.TinySlack) {
 					for _, m := range s.Messages {
-						if m.Thread != "" && m.Thread != roots[0].TS {
-							t.Error("the root that has the replies was taken away")
+						if m.Thread != "" && m.Thread != cards[0].TS {
+							t.Error("the card that has the replies was taken away")
 						}
 					}
 				})

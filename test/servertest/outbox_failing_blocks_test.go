@@ -51,8 +51,8 @@ func failOnBlocks(r *bottest.Real, fault slackdouble.Fault) {
 
 // listEvidenceReplies returns the replies that tell what the table shows.
 func listEvidenceReplies(r *bottest.Real) (replies []*slackdouble.Message) {
-	root := onlyCard(r)
-	for _, reply := range r.Double.Thread(root.Channel, root.TS)[1:] {
+	card := onlyCard(r)
+	for _, reply := range r.Double.Thread(card.Channel, card.TS)[1:] {
 		if strings.Contains(bottest.BlocksText(reply), "stalled-0") {
 			replies = append(replies, reply)
 		}
@@ -62,8 +62,8 @@ func listEvidenceReplies(r *bottest.Real) (replies []*slackdouble.Message) {
 }
 
 func countMentions(r *bottest.Real) int {
-	root := onlyCard(r)
-	return len(bottest.KeepMentions(r.Double.Thread(root.Channel, root.TS)))
+	card := onlyCard(r)
+	return len(bottest.KeepMentions(r.Double.Thread(card.Channel, card.TS)))
 }
 
 func TestEvidenceWhoseTableMakesSlackFailArrivesWithoutIt(t *testing.T) {
@@ -128,9 +128,9 @@ func TestAMentionArrivesAsTextIfAllBlocksMakeSlackFail(t *testing.T) {
 
 		bottest.Pass(75 * time.Second)
 
-		root := onlyCard(r)
+		card := onlyCard(r)
 		mentions := 0
-		for _, message := range r.Double.Thread(root.Channel, root.TS) {
+		for _, message := range r.Double.Thread(card.Channel, card.TS) {
 			mentions += strings.Count(message.Text, "<@"+slackdouble.DefaultUser+">")
 		}
 
@@ -149,8 +149,8 @@ func TestACardIsWholeAfterSlackHasFailedForEveryMessage(t *testing.T) {
 
 		bottest.Pass(55 * time.Second)
 
-		if root := onlyCard(r); len(root.Buttons()) == 0 {
-			t.Errorf("the card has no buttons: %s", bottest.BlocksText(root))
+		if card := onlyCard(r); len(card.Buttons()) == 0 {
+			t.Errorf("the card has no buttons: %s", bottest.BlocksText(card))
 		}
 		if replies := listEvidenceReplies(r); len(replies) != 1 || !strings.Contains(bottest.BlocksText(replies[0]), tableBlock) {
 			t.Errorf("want the evidence once, with its table:\n%s", r.Shown())

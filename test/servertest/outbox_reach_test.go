@@ -29,7 +29,7 @@ func TestAnswersShowWhereThePersonIs(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		const anna = slackdouble.DefaultUser
 		r := bottest.NewReal(t)
-		root := r.OpenCard(diagnose.Today)
+		posted := r.OpenCard(diagnose.Today)
 		defer r.Close()
 		var want []string
 		expect := func(after string, threads ...string) {
@@ -38,25 +38,25 @@ func TestAnswersShowWhereThePersonIs(t *testing.T) {
 				t.Fatalf("after %s the answers are in %q, want %q", after, listPrivateThreads(r), want)
 			}
 		}
-		r.Press(anna, root, "More")
+		r.Press(anna, posted, "More")
 		expect("a press in the channel", "")
 
-		if _, err := r.Double.ClickInThread(anna, root.Channel, root.TS, "More"); err != nil {
+		if _, err := r.Double.ClickInThread(anna, posted.Channel, posted.TS, "More"); err != nil {
 			t.Fatal(err)
 		}
 		bottest.Pass(3 * time.Second)
-		expect("a press that may be in either", "", root.TS)
+		expect("a press that may be in either", "", posted.TS)
 
 		more := r.Private(anna)
 		r.Press(anna, more, "Show everything")
-		expect("a press in the thread", root.TS)
+		expect("a press in the thread", posted.TS)
 
 		r.Press(anna, more, "Wrong diagnosis…")
 		r.Down()
 		r.Up()
 		bottest.Pass(time.Minute)
 		r.Submit(anna, nil)
-		expect("a form, sent after a restart", root.TS)
+		expect("a form, sent after a restart", posted.TS)
 
 		r.Double.Inject(slackdouble.Fault{Method: "response_url", Word: "restricted_action_thread_locked"})
 		r.Press(anna, more, "Show everything")
@@ -67,22 +67,22 @@ func TestAnswersShowWhereThePersonIs(t *testing.T) {
 func TestMentionsGoIntoTheChannelWhereThreadsAreOff(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRealWith(t, slackdouble.Options{Channels: []slackdouble.Channel{{ID: slackdouble.DefaultChannel, Name: "kafka-alerts", NoThreads: true}}})
-		root := r.OpenCard(diagnose.ActNow)
+		posted := r.OpenCard(diagnose.ActNow)
 		defer r.Close()
 		bottest.Pass(20 * time.Minute)
-		all := r.Double.Messages(root.Channel)
-		if total, mentions := len(all), bottest.KeepMentions(all); total != 3 || len(mentions) != 2 || !strings.Contains(bottest.BlocksText(mentions[0]), strings.ReplaceAll(root.TS, ".", "")) {
+		all := r.Double.Messages(posted.Channel)
+		if total, mentions := len(all), bottest.KeepMentions(all); total != 3 || len(mentions) != 2 || !strings.Contains(bottest.BlocksText(mentions[0]), strings.ReplaceAll(posted.TS, ".", "")) {
 			t.Fatalf("want the card and two mentions that link to it:\n%s\n%s", r.Shown(), r.Log)
 		}
-		r.Press(slackdouble.DefaultUser, root, "Acknowledge")
-		if card := bottest.BlocksText(r.Double.Messages(root.Channel)[0]); !strings.Contains(card, "is on it") {
+		r.Press(slackdouble.DefaultUser, posted, "Acknowledge")
+		if card := bottest.BlocksText(r.Double.Messages(posted.Channel)[0]); !strings.Contains(card, "is on it") {
 			t.Errorf("the card isn't edited any more: %s", card)
 		}
-		if _, err := r.Double.Mention(slackdouble.DefaultUser, root.Channel, "", "help"); err != nil {
+		if _, err := r.Double.Mention(slackdouble.DefaultUser, posted.Channel, "", "help"); err != nil {
 			t.Fatal(err)
 		}
 		bottest.Pass(5 * time.Second)
-		if all := r.Double.Messages(root.Channel); len(all) != 5 || !all[4].Bot {
+		if all := r.Double.Messages(posted.Channel); len(all) != 5 || !all[4].Bot {
 			t.Errorf("a question is not answered in the channel:\n%s", r.Shown())
 		}
 		if _, text := r.Get("/-/ready"); text != "ready\n" {
@@ -96,27 +96,27 @@ func TestMentionLeavesALockedThreadOnce(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewReal(t)
-		root := r.OpenCard(diagnose.ActNow)
+		posted := r.OpenCard(diagnose.ActNow)
 		defer r.Close()
-		r.Double.LockThread(root.Channel, root.TS)
+		r.Double.LockThread(posted.Channel, posted.TS)
 		r.Double.Inject(slackdouble.Fault{Method: "chat.postMessage", Word: "restricted_action_thread_locked"})
 		r.Double.Inject(slackdouble.Fault{Method: "chat.postMessage", Accept: true, Status: http.StatusBadGateway})
 		bottest.Pass(35 * time.Minute)
-		if all := r.Double.Messages(root.Channel); len(all) != 3 || len(bottest.KeepMentions(all)) != 2 {
+		if all := r.Double.Messages(posted.Channel); len(all) != 3 || len(bottest.KeepMentions(all)) != 2 {
 			t.Errorf("want the card and two repeated mentions:\n%s\n%s", r.Shown(), r.Log)
 		}
 	})
 }
 
 // listReplacements returns the cards that stand in a thread for its first message.
-func listReplacements(r *bottest.Real, root *slackdouble.Message, want int, after string) []*slackdouble.Message {
+func listReplacements(r *bottest.Real, posted *slackdouble.Message, want int, after string) []*slackdouble.Message {
 	r.T.Helper()
-	cards := slices.DeleteFunc(r.Double.Thread(root.Channel, root.TS), func(m *slackdouble.Message) bool {
+	cards := slices.DeleteFunc(r.Double.Thread(posted.Channel, posted.TS), func(m *slackdouble.Message) bool {
 		return !strings.Contains(bottest.BlocksText(m), "This one replaces it")
 	})
-	roots := slices.DeleteFunc(r.Double.Messages(root.Channel), func(m *slackdouble.Message) bool { return m.ThreadTS != "" })
-	if len(cards) != want || len(roots) != 1 {
-		r.T.Fatalf("after %s: %d cards in the thread, want %d, under one root:\n%s\n%s", after, len(cards), want, r.Shown(), r.Log)
+	posts := slices.DeleteFunc(r.Double.Messages(posted.Channel), func(m *slackdouble.Message) bool { return m.ThreadTS != "" })
+	if len(cards) != want || len(posts) != 1 {
+		r.T.Fatalf("after %s: %d cards in the thread, want %d, under one card:\n%s\n%s", after, len(cards), want, r.Shown(), r.Log)
 	}
 	return cards
 }
@@ -125,7 +125,7 @@ func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRealWith(t, slackdouble.Options{EditWindow: 2 * time.Minute})
-		root := r.OpenCard(diagnose.Today)
+		posted := r.OpenCard(diagnose.Today)
 		defer r.Close()
 		bottest.Pass(30 * time.Minute)
 		if _, text := r.Get("/metrics"); !strings.Contains(text, `kind="edit",result="edit_closed"`) {
@@ -134,37 +134,37 @@ func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
 		r.Down()
 		r.Up()
 		bottest.Pass(30 * time.Minute)
-		listReplacements(r, root, 0, "new figures and a restart")
+		listReplacements(r, posted, 0, "new figures and a restart")
 
 		r.SayUrgency(diagnose.ActNow)
-		r.Press(slackdouble.DefaultUser, root, "More")
+		r.Press(slackdouble.DefaultUser, posted, "More")
 		r.Press(slackdouble.DefaultUser, r.Private(slackdouble.DefaultUser), "Check again")
 		bottest.Pass(10 * time.Second)
-		card := listReplacements(r, root, 1, "a new urgency")[0]
+		card := listReplacements(r, posted, 1, "a new urgency")[0]
 		if !card.Broadcast || !strings.Contains(card.Text, "Act now") {
 			t.Errorf("the channel doesn't show the new urgency: %+v", card)
 		}
 
 		r.Press(slackdouble.DefaultUser, card, "Acknowledge")
 		bottest.Pass(5 * time.Second)
-		card = listReplacements(r, root, 2, "Acknowledge")[1]
+		card = listReplacements(r, posted, 2, "Acknowledge")[1]
 		if card.Broadcast {
 			t.Error("an acknowledgement shows in the channel")
 		}
 		r.Press(slackdouble.DefaultUser, card, "Unacknowledge")
 		bottest.Pass(5 * time.Second)
-		listReplacements(r, root, 3, "Unacknowledge")
+		listReplacements(r, posted, 3, "Unacknowledge")
 
 		r.SayUrgency(diagnose.NothingToDo)
 		r.Post(bottest.Webhook(bottest.Lagging("orders").Over()))
 		bottest.Pass(time.Minute)
-		listReplacements(r, root, 3, "a change that follows too soon")
+		listReplacements(r, posted, 3, "a change that follows too soon")
 		bottest.Pass(outbox.CardEvery)
-		if card = listReplacements(r, root, 4, "the wait")[3]; !strings.Contains(card.Text, "Over") || !card.Broadcast {
+		if card = listReplacements(r, posted, 4, "the wait")[3]; !strings.Contains(card.Text, "Over") || !card.Broadcast {
 			t.Errorf("the channel doesn't show the end: %q", card.Text)
 		}
 		bottest.Pass(3 * time.Hour)
-		listReplacements(r, root, 4, "closing")
+		listReplacements(r, posted, 4, "closing")
 		if _, text := r.Get("/-/ready"); text != "ready\n" {
 			t.Errorf("/-/ready says %q", text)
 		}
@@ -174,14 +174,14 @@ func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
 func TestRestartBeforeTheFirstRefusedEditRepeatsNoCard(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRealWith(t, slackdouble.Options{EditWindow: 2 * time.Minute})
-		root := r.OpenCard(diagnose.Today)
+		posted := r.OpenCard(diagnose.Today)
 		defer r.Close()
-		r.Press(slackdouble.DefaultUser, root, "Acknowledge")
+		r.Press(slackdouble.DefaultUser, posted, "Acknowledge")
 		r.Down()
 		bottest.Pass(5 * time.Minute)
 		r.Up()
 		bottest.Pass(10 * time.Minute)
-		listReplacements(r, root, 0, "new figures")
+		listReplacements(r, posted, 0, "new figures")
 		th, _, err := r.Reader().Thread(t.Context(), "inc1")
 		want := card.Gist{Colour: "🟠 ", Phase: wording.PhaseFiring, Class: diagnose.ProcessGone, Subject: "group orders", AckedBy: "anna"}
 		if got := outbox.ReadGist(th); err != nil || got != want || r.Double.Calls("chat.update", "edit_window_closed") == 0 {

@@ -33,19 +33,19 @@ func wantUndelivered(r *bottest.Rig, n int, words ...string) {
 
 func onlyCard(r *bottest.Real) *slackdouble.Message {
 	r.T.Helper()
-	var roots []*slackdouble.Message
+	var cards []*slackdouble.Message
 	for _, m := range r.Double.Messages(slackdouble.DefaultChannel) {
 		if m.ThreadTS == "" {
-			roots = append(roots, m)
+			cards = append(cards, m)
 		}
 	}
-	if len(roots) != 1 {
-		r.T.Fatalf("%d roots, want 1:\n%s", len(roots), r.Log)
+	if len(cards) != 1 {
+		r.T.Fatalf("%d cards, want 1:\n%s", len(cards), r.Log)
 	}
-	return roots[0]
+	return cards[0]
 }
 
-func TestRootArrivesWhenSlackIsBack(t *testing.T) {
+func TestCardArrivesWhenSlackIsBack(t *testing.T) {
 	sample.SkipLong(t)
 	for said, fault := range map[string]slackdouble.Fault{
 		"HTTP 403": {Status: 403}, "HTTP 302": {Status: 302}, "HTTP 200": {Status: 200}, "a_new_word": {Word: "a_new_word"},
@@ -63,22 +63,22 @@ func TestRootArrivesWhenSlackIsBack(t *testing.T) {
 				wantUndelivered(r.Rig, 1, slackdouble.DefaultChannel, said)
 				bottest.Pass(2 * time.Minute)
 				wantUndelivered(r.Rig, 0)
-				if root := bottest.BlocksText(onlyCard(r)); !strings.Contains(root, `"header"`) || !strings.Contains(root, "s late") {
-					t.Errorf("the root is not whole, or doesn't say that it is late: %s", root)
+				if card := bottest.BlocksText(onlyCard(r)); !strings.Contains(card, `"header"`) || !strings.Contains(card, "s late") {
+					t.Errorf("the card is not whole, or doesn't say that it is late: %s", card)
 				}
 				r.Down()
 				r.Up()
 				r.Post(bottest.Webhook(a.Over()))
 				bottest.Pass(10 * time.Second)
-				if root := bottest.BlocksText(onlyCard(r)); !strings.Contains(root, "Over") || !strings.Contains(root, "s late") {
-					t.Errorf("after a restart and an edit: %s", root)
+				if card := bottest.BlocksText(onlyCard(r)); !strings.Contains(card, "Over") || !strings.Contains(card, "s late") {
+					t.Errorf("after a restart and an edit: %s", card)
 				}
 			})
 		})
 	}
 }
 
-func TestReplacedAnswerDoublesNoRoot(t *testing.T) {
+func TestReplacedAnswerDoublesNoCard(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewReal(t)
 		r.Double.Inject(slackdouble.Fault{Method: "chat.postMessage", Status: 403, Accept: true})
@@ -104,7 +104,7 @@ func TestFilteredCardArrivesAsOneLine(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(time.Minute)
-		if roots := r.Slack.Cards(); len(roots) != 1 || !strings.Contains(roots[0].Post.Message.Summary.String(), "broker 3") {
+		if cards := r.Slack.Cards(); len(cards) != 1 || !strings.Contains(cards[0].Post.Message.Summary.String(), "broker 3") {
 			t.Errorf("the channel shows %q", r.Slack.Thread())
 		}
 	})
@@ -135,9 +135,9 @@ func TestThreadWithoutChannelArrivesAfterAnyFix(t *testing.T) {
 				defer r.Stop()
 				bottest.Pass(outbox.ChannelPause)
 				wantUndelivered(r, 0)
-				roots := r.Slack.Cards()
-				if len(roots) != 1 || roots[0].Channel != open || strings.Contains(bottest.TextOf(roots[0]), "belongs in") != (fixed == "#fallback") {
-					t.Errorf("roots: %+v", roots)
+				cards := r.Slack.Cards()
+				if len(cards) != 1 || cards[0].Channel != open || strings.Contains(bottest.TextOf(cards[0]), "belongs in") != (fixed == "#fallback") {
+					t.Errorf("cards: %+v", cards)
 				}
 			})
 		})

@@ -99,7 +99,7 @@ func TestAlertThatIsRoutedElsewhereReachesItsChannel(t *testing.T) {
 		bottest.Pass(time.Minute)
 		r.Post(bottest.Webhook(bottest.Lagging("orders")))
 		bottest.Pass(5 * time.Minute)
-		if roots := r.Slack.Cards(); len(roots) != 2 || roots[0].Channel != "C-kafka" || roots[1].Channel != "C-team" {
+		if cards := r.Slack.Cards(); len(cards) != 2 || cards[0].Channel != "C-kafka" || cards[1].Channel != "C-team" {
 			t.Errorf("want a thread in each channel:\n%s", r.Slack.Thread())
 		}
 	})
@@ -114,7 +114,7 @@ func TestReportedTroubleFollowsRoutes(t *testing.T) {
 		defer r.Stop()
 		w.Stop("pay", diagnose.StuckPartition, 0)
 		bottest.Pass(time.Minute)
-		if roots := r.Slack.Cards(); len(roots) != 1 || roots[0].Channel != "C-pay" || !slices.Equal(r.Mentioned(), []string{"S0PAYMENTS"}) {
+		if cards := r.Slack.Cards(); len(cards) != 1 || cards[0].Channel != "C-pay" || !slices.Equal(r.Mentioned(), []string{"S0PAYMENTS"}) {
 			t.Errorf("mentioned %v in\n%s", r.Mentioned(), r.Slack.Thread())
 		}
 	})
@@ -174,9 +174,9 @@ func TestUrgentTroubleBeyondTheBoundIsNamedAndMentioned(t *testing.T) {
 				t.Fatalf("%d mentions after %s stopped:\n%s", n, group, r.Slack.Thread())
 			}
 		}
-		roots := r.Slack.Cards()
-		if got := bottest.ReadMessage(roots[len(roots)-1].Post.Message); len(roots) != 2 || !strings.Contains(got, "Group pay has stopped") || !strings.Contains(got, "Group mail has stopped") {
-			t.Errorf("%d roots, the last is\n%s", len(roots), got)
+		cards := r.Slack.Cards()
+		if got := bottest.ReadMessage(cards[len(cards)-1].Post.Message); len(cards) != 2 || !strings.Contains(got, "Group pay has stopped") || !strings.Contains(got, "Group mail has stopped") {
+			t.Errorf("%d cards, the last is\n%s", len(cards), got)
 		}
 	})
 }
@@ -215,8 +215,8 @@ func silenceOutage(t *testing.T, period string) (r *bottest.Real, w *bottest.War
 	r.Open(slackdouble.DefaultUser, "Silence…")
 	r.Submit(slackdouble.DefaultUser, map[string]string{"For how long?": period})
 	return r, w, func() (n int) {
-		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-		for _, m := range r.Double.Thread(root.Channel, root.TS)[1:] {
+		card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+		for _, m := range r.Double.Thread(card.Channel, card.TS)[1:] {
 			if strings.Contains(bottest.BlocksText(m), "@U0ONCALL01") {
 				n++
 			}
@@ -264,8 +264,8 @@ func TestAlertAboutTheBotIsExplainedWithoutADiagnosis(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Alert{Name: "KafkaOncallChannelClosed", Starts: time.Now()}))
 		bottest.Pass(time.Minute)
-		roots := r.Slack.Cards()
-		if len(roots) != 1 || !strings.Contains(bottest.ReadMessage(roots[0].Post.Message), "/-/ready") || len(r.Oracle.Requests()) > 0 {
+		cards := r.Slack.Cards()
+		if len(cards) != 1 || !strings.Contains(bottest.ReadMessage(cards[0].Post.Message), "/-/ready") || len(r.Oracle.Requests()) > 0 {
 			t.Errorf("%d diagnoses, and\n%s", len(r.Oracle.Requests()), r.Slack.Thread())
 		}
 	})

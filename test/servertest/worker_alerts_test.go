@@ -88,12 +88,12 @@ func TestEachClusterHasItsName(t *testing.T) {
 				bottest.Pass(time.Second)
 			}
 		}
-		roots := r.Slack.Cards()
-		if len(roots) != 2 {
-			t.Fatalf("%d roots:\n%s", len(roots), r.Slack.Thread())
+		cards := r.Slack.Cards()
+		if len(cards) != 2 {
+			t.Fatalf("%d cards:\n%s", len(cards), r.Slack.Thread())
 		}
 		for i, names := range [][2]string{{"east", "west"}, {"west", "east"}} {
-			if got := bottest.TextOf(roots[i]); !strings.Contains(got, names[0]) || strings.Contains(got, names[1]) {
+			if got := bottest.TextOf(cards[i]); !strings.Contains(got, names[0]) || strings.Contains(got, names[1]) {
 				t.Errorf("thread %d is not about %s alone: %s", i+1, names[0], got)
 			}
 		}

@@ -45,8 +45,8 @@ func TestUnknownClustersShareAThread(t *testing.T) {
 		}
 		r.Post(bottest.Webhook(append(members, bottest.Burst("3"))...))
 		bottest.Pass(20 * time.Second)
-		roots := r.Slack.Cards()
-		if len(roots) != 2 || !strings.HasPrefix(bottest.Title(roots[0].Post.Message), "🟢 A broker's restart") {
+		cards := r.Slack.Cards()
+		if len(cards) != 2 || !strings.HasPrefix(bottest.Title(cards[0].Post.Message), "🟢 A broker's restart") {
 			t.Fatalf("the thread is\n%s", r.Slack.Thread())
 		}
 		want := `200 alerts from 200 clusters I don't know
@@ -55,7 +55,7 @@ KafkaDown (critical) · job-1
 KafkaLag (warning) · job-199
 KafkaLag (warning) · job-198
 `
-		if got := bottest.ReadMessage(roots[1].Post.Message); !strings.HasPrefix(got, want) || !strings.HasSuffix(got, "+190 more\n") {
+		if got := bottest.ReadMessage(cards[1].Post.Message); !strings.HasPrefix(got, want) || !strings.HasSuffix(got, "+190 more\n") {
 			t.Errorf("the card is\n%s\nwant\n%s", got, want)
 		}
 		if n := len(r.Oracle.Requests()); n != 1 {
@@ -118,11 +118,11 @@ func TestTooManyThreads(t *testing.T) {
 			r.Post(bottest.Webhook(alerts[i]))
 		}
 		bottest.Pass(10 * time.Second)
-		roots := r.Slack.Cards()
-		if len(roots) != 4 {
+		cards := r.Slack.Cards()
+		if len(cards) != 4 {
 			t.Fatalf("the thread is\n%s", r.Slack.Thread())
 		}
-		if got := bottest.ReadMessage(roots[3].Post.Message); !strings.HasPrefix(got, "7 more alerts from 7 clusters\nI open 3 threads in ten minutes at most") {
+		if got := bottest.ReadMessage(cards[3].Post.Message); !strings.HasPrefix(got, "7 more alerts from 7 clusters\nI open 3 threads in ten minutes at most") {
 			t.Errorf("the card is\n%s", got)
 		}
 		if n := strings.Count(r.Log.String(), `msg="alert decided"`); n != 10 {
@@ -136,7 +136,7 @@ func TestTooManyThreads(t *testing.T) {
 		r.Post(bottest.Webhook(alerts[9].Again()))
 		bottest.Pass(10 * time.Second)
 		if n := len(r.Slack.Cards()); n != 5 {
-			t.Errorf("%d roots: an alert that comes back gets no thread of its own", n)
+			t.Errorf("%d cards: an alert that comes back gets no thread of its own", n)
 		}
 	})
 }
@@ -153,9 +153,9 @@ func TestTheWorstGetsAThread(t *testing.T) {
 		}
 		r.Post(bottest.Webhook(on("c6", "KafkaDown", "critical")))
 		bottest.Pass(10 * time.Second)
-		roots := r.Slack.Cards()
-		own := slices.ContainsFunc(roots[:len(roots)-1], func(m *bottest.Message) bool { return strings.Contains(bottest.TextOf(m), "KafkaDown") })
-		if rest := bottest.TextOf(roots[len(roots)-1]); len(roots) != 5 || !own || !strings.Contains(rest, "3 more alerts") {
+		cards := r.Slack.Cards()
+		own := slices.ContainsFunc(cards[:len(cards)-1], func(m *bottest.Message) bool { return strings.Contains(bottest.TextOf(m), "KafkaDown") })
+		if rest := bottest.TextOf(cards[len(cards)-1]); len(cards) != 5 || !own || !strings.Contains(rest, "3 more alerts") {
 			t.Errorf("the thread is\n%s", r.Slack.Thread())
 		}
 	})

@@ -97,8 +97,8 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 				}
 				bottest.Pass(3 * time.Minute)
 			}
-			roots := r.Slack.Cards()
-			if len(roots) != c.wantCards || !strings.Contains(bottest.TextOf(roots[0]), "Group orders") || !strings.Contains(bottest.TextOf(roots[len(roots)-1]), "Group "+c.second) ||
+			cards := r.Slack.Cards()
+			if len(cards) != c.wantCards || !strings.Contains(bottest.TextOf(cards[0]), "Group orders") || !strings.Contains(bottest.TextOf(cards[len(cards)-1]), "Group "+c.second) ||
 				strings.Count(r.Slack.Thread(), "— Over") != c.wantCards || strings.Count(r.Slack.Thread(), "It is back") != 2-c.wantCards {
 				t.Errorf("%s: want %d threads, and both losses ended:\n%s", c.name, c.wantCards, r.Slack.Thread())
 			}

@@ -172,12 +172,12 @@ const maxReasons = 4
 
 func (p *page) fillExample() wording.View {
 	d := p.example.Diagnosis
-	return p.set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+	return p.set.Fill(wording.View{Target: d.Target, Phase: wording.PhaseFiring, Diagnosis: &d, LastCheck: d.At}, nil)
 }
 
 // writeCard quotes the card of the example.
 func (p *page) writeCard(v wording.View) {
-	card := wording.Root(v)
+	card := wording.Card(v)
 
 	parts := []string{inline(card.Title)}
 	for _, line := range append(card.Summary.Lines(), card.Also, card.Before) {

@@ -71,8 +71,8 @@ func run(listen, page, manifest string, company bool) error {
 	return err
 }
 
-// order is what the control face takes; each kind uses some of it.
-type order struct {
+// command is what the control face takes; each kind uses some of it.
+type command struct {
 	User, Channel, TS, Text, Button, Reason string
 	Millis                                  int
 	Event                                   map[string]any
@@ -81,7 +81,7 @@ type order struct {
 
 func control(s *slackdouble.Server) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		var o order
+		var o command
 		if err := json.NewDecoder(io.LimitReader(r.Body, 1<<20)).Decode(&o); err != nil && !errors.Is(err, io.EOF) {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
@@ -96,7 +96,7 @@ func control(s *slackdouble.Server) http.HandlerFunc {
 	}
 }
 
-func obey(s *slackdouble.Server, what string, o order) (any, error) {
+func obey(s *slackdouble.Server, what string, o command) (any, error) {
 	switch what {
 	case "command":
 		return outcome(s.Command(o.User, o.Channel, o.Text))

@@ -8,12 +8,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// draft is a case in the making, with the standing that it comes from. A case that waits for its verdict has neither a
+// draft is a case in the making, with the health that it comes from. A case that waits for its verdict has neither a
 // standing nor a cause.
 type draft struct {
 	incident.Case
-	standing standing
-	cause    *diagnose.Diagnosis
+	subjectHealth subjectHealth
+	cause         *diagnose.Diagnosis
 	// isLead says that cause is the diagnosis that the card showed.
 	isLead bool
 }
@@ -47,13 +47,13 @@ func (s *state) makeCases() (cases []incident.Case) {
 		s.draftFaults(&all)
 	}
 
-	s.draftStandings(&all)
+	s.draftFromHealth(&all)
 	s.placeAlerts(&all)
 	s.placePages(&all)
 
 	for _, d := range all {
 		if d.cause != nil {
-			s.fillSpell(d)
+			s.fillEpisode(d)
 		}
 
 		s.fillMutes(d)
@@ -65,13 +65,13 @@ func (s *state) makeCases() (cases []incident.Case) {
 // draftLead returns the case of the card's diagnosis. Unless that is about a group, the case has the subject of the
 // alert that opened the card.
 func (s *state) draftLead() *draft {
-	lead := &draft{standing: s.findLeadStanding(), cause: s.Diagnosis, isLead: true}
+	lead := &draft{subjectHealth: s.findLeadHealth(), cause: s.Diagnosis, isLead: true}
 	blamed := incident.ListKeys(s.Cluster, s.Diagnosis.Primary())[0]
 	opener := s.findOpener()
 	isAlerted := slices.ContainsFunc(s.Alerts, func(a alert) bool { return a.Subject == blamed.Subject && !a.Joined })
 
 	// An alert on a group or a topic may turn out to be about the brokers, and the watcher names no broker.
-	isMisnamed := !opener.Subject.IsOfBrokers() && blamed.Subject.IsOfBrokers() && lead.standing.Course.Ailed
+	isMisnamed := !opener.Subject.IsOfBrokers() && blamed.Subject.IsOfBrokers() && lead.subjectHealth.History.WasUnhealthy
 
 	lead.Key = incident.Key{Cluster: s.Cluster, Subject: opener.Subject}
 	switch {
@@ -110,9 +110,9 @@ func (s *state) draftTopics(all *drafts) {
 
 		isOnSubject := func(finding diagnose.Finding) bool { return finding.Subject == a.Subject.String() }
 		all.add(&draft{
-			Case:     incident.Case{Key: incident.Key{Cluster: s.Cluster, Subject: a.Subject}},
-			standing: lead.standing,
-			cause:    cmp.Or(s.findDiagnosis(isOnSubject), s.Diagnosis),
+			Case:          incident.Case{Key: incident.Key{Cluster: s.Cluster, Subject: a.Subject}},
+			subjectHealth: lead.subjectHealth,
+			cause:         cmp.Or(s.findDiagnosis(isOnSubject), s.Diagnosis),
 		})
 	}
 }
@@ -134,9 +134,9 @@ func (s *state) draftFaults(all *drafts) {
 			continue
 		}
 
-		found := standing{Reading: incident.Read(*cause, wholeCluster, incident.Traits{})}
-		found.Course = course{Ailed: true, Urgent: held.Urgent}
-		all.add(&draft{Case: incident.Case{Key: key}, standing: found, cause: cause})
+		found := subjectHealth{Reading: incident.Read(*cause, wholeCluster, incident.Traits{})}
+		found.History = healthHistory{WasUnhealthy: true, Urgent: held.Urgent}
+		all.add(&draft{Case: incident.Case{Key: key}, subjectHealth: found, cause: cause})
 	}
 }
 
@@ -158,12 +158,12 @@ func (s *state) findDiagnosis(fits func(diagnose.Finding) bool) *diagnose.Diagno
 	return nil
 }
 
-// draftStandings adds the subjects that were measured beside the lead: the further groups of a card, and all of a list.
-func (s *state) draftStandings(all *drafts) {
-	for _, x := range s.Standings {
+// draftFromHealth adds the subjects that were measured beside the lead: the further groups of a card, and all of a list.
+func (s *state) draftFromHealth(all *drafts) {
+	for _, x := range s.SubjectHealth {
 		hasAlert := slices.ContainsFunc(s.Alerts, func(a alert) bool { return a.Subject == x.Subject })
 		isLeads := s.Diagnosis != nil && !s.isList() && x.Subject == s.findLeadSubject()
-		if isLeads || (!x.Course.Ailed && !x.ByBroker && !hasAlert) {
+		if isLeads || (!x.History.WasUnhealthy && !x.ByBroker && !hasAlert) {
 			continue
 		}
 
@@ -173,13 +173,13 @@ func (s *state) draftStandings(all *drafts) {
 			key.Fault = incident.ListKeys(key.Cluster, cause.Primary())[0].Fault
 		}
 
-		all.add(&draft{Case: incident.Case{Key: key}, standing: x, cause: cause})
+		all.add(&draft{Case: incident.Case{Key: key}, subjectHealth: x, cause: cause})
 	}
 }
 
-// restoreDiagnosis returns a diagnosis with the little that a standing has kept of its finding. The case's next check
+// restoreDiagnosis returns a diagnosis with the little that its stored health has kept of its finding. The case's next check
 // replaces it.
-func (s *state) restoreDiagnosis(x standing) *diagnose.Diagnosis {
+func (s *state) restoreDiagnosis(x subjectHealth) *diagnose.Diagnosis {
 	finding := diagnose.Finding{
 		Class:      cmp.Or(x.Class, diagnose.Undecided),
 		Confidence: diagnose.Provisional,
@@ -272,20 +272,20 @@ func (s *state) placePages(all *drafts) {
 // restoreFromPage gives a case the trouble that its page stands for. A subject that has just come from another card has
 // nothing else to show for it.
 func (s *state) restoreFromPage(d *draft, page incident.Page) {
-	d.standing = standing{
+	d.subjectHealth = subjectHealth{
 		Reading: incident.Reading{Subject: d.Subject, At: page.Began, State: diagnose.Unhealthy},
 		Settled: !page.Ended.IsZero(),
-		Course:  course{Ailed: true},
+		History: healthHistory{WasUnhealthy: true},
 	}
 
 	if s.isList() {
-		d.standing.Cluster = d.Cluster
+		d.subjectHealth.Cluster = d.Cluster
 	}
 
-	d.standing.Urgency = diagnose.Today
+	d.subjectHealth.Urgency = diagnose.Today
 	if page.Severity == incident.PageCritical {
-		d.standing.Urgency, d.standing.Course.Urgent = diagnose.ActNow, true
+		d.subjectHealth.Urgency, d.subjectHealth.History.Urgent = diagnose.ActNow, true
 	}
 
-	d.Fault, d.cause = "", s.restoreDiagnosis(d.standing)
+	d.Fault, d.cause = "", s.restoreDiagnosis(d.subjectHealth)
 }

@@ -8,7 +8,7 @@
 //	older.go    what releases before the last one didn't store, or shouldn't have
 //	state.go    the thread
 //	cases.go    which cases it gets, and which of them takes each alert and page
-//	spell.go    a case's trouble
+//	episode.go  a case's trouble
 //	mutes.go    what people know of it, and how they have muted it
 package legacy
 

@@ -136,7 +136,7 @@ func TestIncidentsOfTheLastReleaseGoOn(t *testing.T) {
 			u.step(incident.Tick{})
 			u.wantNobodyWoken(t)
 
-			lead := old.findLeadStanding()
+			lead := old.findLeadHealth()
 			if old.Diagnosis != nil && old.Latest == nil && lead.State == diagnose.Unhealthy && !old.hasRecovered() {
 				u.check(*u.Diagnosis())
 				u.wantNobodyWoken(t)
@@ -189,7 +189,7 @@ func TestFlappingIncidentGoesOnWithItsPage(t *testing.T) {
 	for _, name := range []string{"amid-a-flap", "between-flaps"} {
 		t.Run(name, func(t *testing.T) {
 			old, next := convertFile(t, "be218cddf-"+name+".json")
-			u := upgraded{State: next, old: old, policy: incident.DefaultPolicy(), now: old.LastLook}
+			u := upgraded{State: next, old: old, policy: incident.DefaultPolicy(), now: old.LastCheck}
 			u.policy.Paging, u.policy.Call = incident.PageAll, true
 
 			pass := func(minutes int, health diagnose.Health, finding diagnose.Finding) {
@@ -210,7 +210,7 @@ func TestFlappingIncidentGoesOnWithItsPage(t *testing.T) {
 			for range 2 {
 				pass(15, well, quiet)
 
-				stall := old.findLeadStanding().Sign
+				stall := old.findLeadHealth().Sign
 				stall.Kind, stall.State, stall.Since = diagnose.SignStalled, diagnose.Unhealthy, u.now
 				stalled := diagnose.Health{Subject: "group a", State: diagnose.Unhealthy, Signs: []diagnose.Sign{stall}}
 				pass(2, stalled, old.Diagnosis.Primary())

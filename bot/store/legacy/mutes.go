@@ -15,7 +15,7 @@ const mayBeJob = "may_be_a_job"
 func (s *state) fillMutes(d *draft) {
 	knownLevel := s.findKnownLevel(d)
 	if !s.Called.IsZero() && knownLevel >= incident.Outage {
-		d.Spell.Told = knownLevel
+		d.Episode.Told = knownLevel
 	}
 
 	add := func(kind incident.MuteKind, mute incident.Mute, upTo incident.Level) {
@@ -39,7 +39,7 @@ func (s *state) fillMutes(d *draft) {
 	case closure.Kind == incident.MuteIgnored:
 		add(closure.Kind, *closure, incident.Stopped)
 	default:
-		add(closure.Kind, *closure, max(knownLevel, d.Spell.Level, levelOfUrgency[s.Known.Urgency]))
+		add(closure.Kind, *closure, max(knownLevel, d.Episode.Level, levelOfUrgency[s.Known.Urgency]))
 	}
 
 	d.Hold = s.findHold(d)
@@ -57,20 +57,20 @@ func (s *state) findKnownLevel(d *draft) incident.Level {
 		return incident.Calm
 	}
 
-	names := []string{d.standing.nameOutage()}
+	names := []string{d.subjectHealth.nameOutage()}
 	switch {
-	case !d.standing.Course.Ailed:
+	case !d.subjectHealth.History.WasUnhealthy:
 		names = append(names, d.cause.Primary().Subject)
 	case !d.Subject.IsGroup() && !s.isList():
-		names = append(names, s.findLeadStanding().nameOutage())
+		names = append(names, s.findLeadHealth().nameOutage())
 	}
 
 	for _, name := range names {
 		if slices.Contains(s.Known.Outages, name) {
-			return max(d.Spell.Level, cmp.Or(s.Known.Extents[name], d.standing.Course.Extent).level())
+			return max(d.Episode.Level, cmp.Or(s.Known.Extents[name], d.subjectHealth.History.Extent).level())
 		}
 	}
-	return min(d.Spell.Level, incident.Trouble)
+	return min(d.Episode.Level, incident.Trouble)
 }
 
 // findHold returns why a case's outage paged nobody. It only counts until the incident's next event.

@@ -20,7 +20,7 @@ func (s *state) complete(channel string) {
 
 	// Later releases decided on the next mention with each event.
 	if s.Mention.Reason == "" {
-		s.estimateStandings()
+		s.estimateHealth()
 		s.assignSteps()
 		s.estimateKnown()
 	}
@@ -30,31 +30,31 @@ func (s *state) complete(channel string) {
 	}
 }
 
-// estimateStandings reads the lead's health from the card's diagnosis, and notes which groups stand still.
-func (s *state) estimateStandings() {
-	if s.Diagnosis != nil && len(s.Standings) == 0 {
+// estimateHealth reads the lead's health from the card's diagnosis, and notes which groups stand still.
+func (s *state) estimateHealth() {
+	if s.Diagnosis != nil && len(s.SubjectHealth) == 0 {
 		if group := s.Diagnosis.Target.Group; group != "" {
 			s.Lead = incident.Subject{Kind: incident.SubjectGroup, Name: group}
 		}
 
 		if !s.hasRecovered() {
-			s.Standings = []standing{s.readLead()}
+			s.SubjectHealth = []subjectHealth{s.readLead()}
 		}
 	}
 
-	for i := range s.Standings {
-		if x := &s.Standings[i]; x.HasStopped() {
-			x.Course.Halt = halt{At: x.At}
-			x.Course.Stopped = cmp.Or(x.Course.Stopped, x.Sign.Since)
+	for i := range s.SubjectHealth {
+		if x := &s.SubjectHealth[i]; x.HasStopped() {
+			x.History.Halt = halt{At: x.At}
+			x.History.Stopped = cmp.Or(x.History.Stopped, x.Sign.Since)
 		}
 	}
 }
 
-func (s *state) readLead() standing {
-	lead := standing{Reading: incident.Read(*s.Diagnosis, s.findLeadSubject(), incident.Traits{})}
-	lead.At = s.LastLook
-	lead.Course.Ailed = lead.State == diagnose.Unhealthy || !lead.Evicted.IsZero()
-	lead.Course.Urgent = lead.IsUrgent()
+func (s *state) readLead() subjectHealth {
+	lead := subjectHealth{Reading: incident.Read(*s.Diagnosis, s.findLeadSubject(), incident.Traits{})}
+	lead.At = s.LastCheck
+	lead.History.WasUnhealthy = lead.State == diagnose.Unhealthy || !lead.Evicted.IsZero()
+	lead.History.Urgent = lead.IsUrgent()
 	return lead
 }
 
@@ -76,8 +76,8 @@ func (s *state) estimateKnown() {
 		return
 	}
 
-	s.Known = known{At: s.LastLook}
-	for _, x := range s.Standings {
+	s.Known = known{At: s.LastCheck}
+	for _, x := range s.SubjectHealth {
 		if x.IsUrgent() {
 			s.Known.Outages = append(s.Known.Outages, x.nameOutage())
 		}
@@ -99,8 +99,8 @@ func (s *state) estimateFlaps() {
 		}
 	}
 
-	lead := s.findLeadStanding()
-	s.Flaps.Extent = max(lead.Course.Extent, s.Known.Extents[lead.nameOutage()])
+	lead := s.findLeadHealth()
+	s.Flaps.Extent = max(lead.History.Extent, s.Known.Extents[lead.nameOutage()])
 	s.Flaps.Longest = longestFlap
 }
 
@@ -125,9 +125,9 @@ func (s *state) dropSensitiveText() {
 	for _, log := range s.Logs {
 		logs.Upgrade(log.Lines)
 	}
-	for i, x := range s.Standings {
+	for i, x := range s.SubjectHealth {
 		if x.FromLogs {
-			s.Standings[i].Headline = diagnose.RewordStoredHeadline(x.Headline, x.Class, x.Cause)
+			s.SubjectHealth[i].Headline = diagnose.RewordStoredHeadline(x.Headline, x.Class, x.Cause)
 		}
 	}
 

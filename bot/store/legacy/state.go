@@ -45,7 +45,7 @@ func (s *state) convert() incident.State {
 		next.Cases[0].Truncated = s.Truncated
 	}
 	if s.Phase == incident.Unknown {
-		next.News.Missed = timeline.Later(s.LastNews, s.LastLook)
+		next.News.Missed = timeline.Later(s.LastNews, s.LastCheck)
 	}
 	if s.Mention.Reason == mayBeJob {
 		next.Mentions.Reason = ""
@@ -70,11 +70,11 @@ func (s *state) findOwner() incident.Owner {
 // makeCheck asks at once for a check that was running or wanted. So it does for an open card with several cases,
 // because only the lead's diagnosis was stored.
 func (s *state) makeCheck(cases int) incident.Check {
-	check := incident.Check{Seq: s.LookSeq, Last: s.LastLook, Failure: s.Failure, PutOff: s.PutOff, Wanted: s.NextLook}
+	check := incident.Check{Seq: s.CheckSeq, Last: s.LastCheck, Failure: s.Failure, PutOff: s.PutOff, Wanted: s.NextCheck}
 
 	lacksDiagnoses := cases > 1 && !s.hasEnded()
 	if s.Looking || s.Again || lacksDiagnoses {
-		check.Wanted = cmp.Or(s.LastLook, s.Opened)
+		check.Wanted = cmp.Or(s.LastCheck, s.Opened)
 	}
 
 	check.Next = check.Wanted

@@ -36,13 +36,13 @@ type state struct {
 	LastNews  time.Time          `json:"last_news"`
 
 	// Looking says that a check runs, and Again that another is wanted. Failure is why the last one failed.
-	Looking  bool      `json:"looking"`
-	Again    bool      `json:"again"`
-	LookSeq  int64     `json:"look_seq"`
-	LastLook time.Time `json:"last_look"`
-	NextLook time.Time `json:"next_look"`
-	PutOff   time.Time `json:"put_off"`
-	Failure  string    `json:"trouble"`
+	Looking   bool      `json:"looking"`
+	Again     bool      `json:"again"`
+	CheckSeq  int64     `json:"look_seq"`
+	LastCheck time.Time `json:"last_look"`
+	NextCheck time.Time `json:"next_look"`
+	PutOff    time.Time `json:"put_off"`
+	Failure   string    `json:"trouble"`
 
 	// Lead is the group that Diagnosis is about, if any. Urgency is the card's, where that isn't the diagnosis's.
 	Lead      incident.Subject    `json:"lead"`
@@ -59,12 +59,12 @@ type state struct {
 		Rates *diagnose.EarlierRates `json:"rates"`
 	} `json:"origin"`
 
-	Standings []standing            `json:"standings"`
-	Carried   []carried             `json:"carried"`
-	Troubles  []trouble             `json:"troubles"`
-	Slots     []incident.CacheSlots `json:"slots"`
-	Restarted []int32               `json:"restarted"`
-	Fix       incident.Fix          `json:"fix"`
+	SubjectHealth []subjectHealth       `json:"standings"`
+	Carried       []carried             `json:"carried"`
+	Troubles      []trouble             `json:"troubles"`
+	Slots         []incident.CacheSlots `json:"slots"`
+	Restarted     []int32               `json:"restarted"`
+	Fix           incident.Fix          `json:"fix"`
 
 	// Lull is when the last flap ended, while the subjects are healthy between two.
 	Relapses int       `json:"relapses"`
@@ -115,8 +115,8 @@ type alert struct {
 	Joined  bool `json:"joined"`
 }
 
-// standing is how a group was doing at its last check. All other subjects of a card shared one, of the cluster.
-type standing struct {
+// subjectHealth is how a group was doing at its last check. All other subjects of a card shared one, of the cluster.
+type subjectHealth struct {
 	incident.Reading
 	// Cluster is set only on a list.
 	Cluster string `json:"cluster"`
@@ -129,16 +129,16 @@ type standing struct {
 	// MembersBeforeHang is 0 unless a consumer that was evicted at max.poll.interval.ms is still away.
 	MembersBeforeHang int `json:"members_before_hang"`
 	// Mended is when the consumers were last redeployed.
-	Mended time.Time `json:"mended"`
-	Course course    `json:"course"`
+	Mended  time.Time     `json:"mended"`
+	History healthHistory `json:"course"`
 }
 
-// course is what all checks of an occurrence have seen of a subject.
-type course struct {
-	// Ailed says that a check has measured trouble, and Urgent that this was Act now.
-	Ailed  bool `json:"ailed"`
-	Urgent bool `json:"urgent"`
-	Eased  bool `json:"eased"`
+// healthHistory is what all checks of an occurrence have seen of a subject.
+type healthHistory struct {
+	// WasUnhealthy says that a check has measured trouble, and Urgent that this was Act now.
+	WasUnhealthy bool `json:"ailed"`
+	Urgent       bool `json:"urgent"`
+	Eased        bool `json:"eased"`
 
 	// WellBefore is the last healthy check before the trouble, and OutageAt the last that found brokers offline.
 	Onset      time.Time `json:"onset"`
@@ -240,7 +240,7 @@ func (s *state) hasEnded() bool { return s.Phase == incident.Resolved || s.Phase
 
 func (s *state) hasRecovered() bool { return s.hasEnded() || !s.Gone.IsZero() }
 
-// findLeadSubject returns the subject of the standing that goes with the card's diagnosis.
+// findLeadSubject returns the subject whose health goes with the card's diagnosis.
 func (s *state) findLeadSubject() incident.Subject {
 	if s.Lead.IsGroup() {
 		return s.Lead
@@ -248,19 +248,19 @@ func (s *state) findLeadSubject() incident.Subject {
 	return wholeCluster
 }
 
-// findLeadStanding returns a standing without a time if the lead has none.
-func (s *state) findLeadStanding() standing {
+// findLeadHealth returns a subjectHealth without a time if the lead has none.
+func (s *state) findLeadHealth() subjectHealth {
 	subject := s.findLeadSubject()
-	if i := slices.IndexFunc(s.Standings, func(x standing) bool { return x.Subject == subject }); i >= 0 {
-		return s.Standings[i]
+	if i := slices.IndexFunc(s.SubjectHealth, func(x subjectHealth) bool { return x.Subject == subject }); i >= 0 {
+		return s.SubjectHealth[i]
 	}
-	return standing{Reading: incident.Reading{Subject: subject}}
+	return subjectHealth{Reading: incident.Reading{Subject: subject}}
 }
 
-func (x standing) hasRecovered() bool { return x.Course.Wells >= 2 || x.Settled }
+func (x subjectHealth) hasRecovered() bool { return x.History.Wells >= 2 || x.Settled }
 
 // nameOutage returns the name that [known] has for the subject's outage, such as "group orders" or "broker 3".
-func (x standing) nameOutage() string {
+func (x subjectHealth) nameOutage() string {
 	if x.Subject == wholeCluster && diagnose.ParseSubject(x.Cause).Kind != diagnose.SubjectGroup {
 		return x.Cluster + x.Cause
 	}

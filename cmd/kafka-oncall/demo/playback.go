@@ -104,7 +104,7 @@ func (p *Player) enqueue(checks []diagnose.Evidence) {
 	p.left = checks
 }
 
-// showDue goes on by one look at most, so that a bot that is late misses none.
+// showDue goes on by one check at most, so that a bot that is late misses none.
 func (p *Player) showDue() {
 	if len(p.left) > 0 && !p.left[0].At.After(p.now()) {
 		p.shown = p.left[0]

@@ -248,12 +248,12 @@ func (p Scenario) isLastCard(card *slackdouble.Message) bool {
 }
 
 // askInThread mentions the bot under a card, and waits for its answer.
-func (t *stack) askInThread(ctx context.Context, root *slackdouble.Message, question string) error {
-	if _, err := t.slack.Mention(slackdouble.DefaultUser, root.Channel, root.TS, question); err != nil {
+func (t *stack) askInThread(ctx context.Context, card *slackdouble.Message, question string) error {
+	if _, err := t.slack.Mention(slackdouble.DefaultUser, card.Channel, card.TS, question); err != nil {
 		return fmt.Errorf("ask in the thread: %w", err)
 	}
 	return t.slack.Wait(ctx, "an answer in the thread", func() bool {
-		thread := t.slack.Thread(root.Channel, root.TS)
+		thread := t.slack.Thread(card.Channel, card.TS)
 		return slices.IndexFunc(thread, func(m *slackdouble.Message) bool { return !m.Bot }) < len(thread)-1
 	})
 }
@@ -273,7 +273,7 @@ func (t *stack) verifyThread(ctx context.Context) error {
 		return fmt.Errorf("the expected cause was %q; the thread ends with: %s", t.label(), last)
 	}
 
-	root := t.slack.Messages(slackdouble.DefaultChannel)[0]
+	card := t.slack.Messages(slackdouble.DefaultChannel)[0]
 
 	// A person reads why before doing anything, too.
 	if err := t.awaitWords(ctx, wording.TitleWhy); err != nil {
@@ -281,16 +281,16 @@ func (t *stack) verifyThread(ctx context.Context) error {
 	}
 
 	if !t.scenario.passes {
-		if err := t.askInThread(ctx, root, sleepQuestion); err != nil {
+		if err := t.askInThread(ctx, card, sleepQuestion); err != nil {
 			return err
 		}
-		if _, err := t.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, string(richtext.ActionDone)); err != nil {
+		if _, err := t.slack.Click(slackdouble.DefaultUser, card.Channel, card.TS, string(richtext.ActionDone)); err != nil {
 			return fmt.Errorf("press Done: %w", err)
 		}
 	}
 
 	err = t.slack.Wait(ctx, "the end", func() bool {
-		thread := t.slack.Thread(root.Channel, root.TS)
+		thread := t.slack.Thread(card.Channel, card.TS)
 		told := t.scenario.passes || slices.ContainsFunc(thread[1:], saysEnd) // only who has acted gets a reply
 		return told && t.scenario.isLastCard(thread[0])
 	})

@@ -218,7 +218,7 @@ func TestChecks(t *testing.T) {
 }
 
 // A broker's file beside a client's adds findings and takes none away.
-func TestCompanyTakesNothingAway(t *testing.T) {
+func TestOtherFilesTakeNothingAway(t *testing.T) {
 	for lines, want := range map[string]string{
 		"session.timeout.ms=45000\nheartbeat.interval.ms=20000": "heartbeat.interval.ms=10000 or less",
 		"session.timeout.ms=45000\nheartbeat.interval.ms=45000": "refuses to start",

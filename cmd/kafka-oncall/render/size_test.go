@@ -58,7 +58,7 @@ func printAnswer(b *testing.B, evidence diagnose.Evidence) {
 	diagnosis.Chart = rules.Chart(evidence, diagnosis, diagnose.DefaultLimits())
 	view := set.Fill(wording.View{Diagnosis: &diagnosis}, nil)
 
-	for _, message := range []richtext.Message{wording.Root(view), wording.Full(view)} {
+	for _, message := range []richtext.Message{wording.Card(view), wording.Full(view)} {
 		if err := Card(io.Discard, nil, time.UTC, diagnosis, message, true); err != nil {
 			b.Fatal(err)
 		}

@@ -179,8 +179,8 @@ func (c *company) wantNoMarkerShown() string {
 		record, _, err := history.Read(c.t.Context(), db, incident.ID, time.Now())
 		check(c.t, err)
 
-		for _, look := range record.Checks {
-			c.wantNoMarkerIn("exported evidence", c.exportEvidence(look))
+		for _, recorded := range record.Checks {
+			c.wantNoMarkerIn("exported evidence", c.exportEvidence(recorded))
 		}
 
 		c.wantNoMarkerIn("the timeline", fmt.Sprint(record.Told()))
@@ -189,13 +189,13 @@ func (c *company) wantNoMarkerShown() string {
 	return shown.String()
 }
 
-func (c *company) exportEvidence(look history.Check) string {
+func (c *company) exportEvidence(recorded history.Check) string {
 	c.t.Helper()
 
-	evidence, err := evidencefile.Decode(look.Evidence)
+	evidence, err := evidencefile.Decode(recorded.Evidence)
 	check(c.t, err)
 
-	exported, err := json.Marshal([]any{evidence, look.Diagnosis})
+	exported, err := json.Marshal([]any{evidence, recorded.Diagnosis})
 	check(c.t, err)
 
 	return string(exported)

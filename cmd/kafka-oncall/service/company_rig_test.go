@@ -124,8 +124,8 @@ func (c *company) logChannels() {
 		return
 	}
 	for _, channel := range slackdouble.NewCompany().Channels {
-		for _, root := range c.slack.Messages(channel.ID) {
-			for _, m := range c.slack.Thread(channel.ID, root.TS) {
+		for _, card := range c.slack.Messages(channel.ID) {
+			for _, m := range c.slack.Thread(channel.ID, card.TS) {
 				c.t.Logf("#%s %s\n%s", channel.Name, m.TS, m.Terminal())
 			}
 		}
@@ -145,9 +145,9 @@ func (c *company) lastIn(channel string, want int) *slackdouble.Message {
 	return append([]*slackdouble.Message{nil}, all...)[want]
 }
 
-func (c *company) wantReplies(root *slackdouble.Message, text string, want int) {
+func (c *company) wantReplies(card *slackdouble.Message, text string, want int) {
 	c.t.Helper()
-	got := slices.DeleteFunc(c.slack.Thread(root.Channel, root.TS), func(m *slackdouble.Message) bool { return m.TS == root.TS || !strings.Contains(m.Text, text) })
+	got := slices.DeleteFunc(c.slack.Thread(card.Channel, card.TS), func(m *slackdouble.Message) bool { return m.TS == card.TS || !strings.Contains(m.Text, text) })
 	if len(got) != want {
 		c.t.Errorf("%d replies have %q, want %d", len(got), text, want)
 	}

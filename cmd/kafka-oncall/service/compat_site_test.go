@@ -231,8 +231,8 @@ func (s *outageSite) typeCommand(text string) {
 func (s *outageSite) listAnswers() []*slackdouble.Message {
 	public := s.slack.Messages(slackdouble.DefaultChannel)
 	if len(public) > 0 {
-		root := public[0].TS
-		public = slices.DeleteFunc(public, func(m *slackdouble.Message) bool { return m.TS == root || m.ThreadTS == root })
+		card := public[0].TS
+		public = slices.DeleteFunc(public, func(m *slackdouble.Message) bool { return m.TS == card || m.ThreadTS == card })
 	}
 	return append(public, s.slack.PrivateTo(slackdouble.DefaultUser, slackdouble.DefaultChannel)...)
 }
@@ -264,9 +264,9 @@ func (s *outageSite) listMessages() []*slackdouble.Message {
 func (s *outageSite) listWorkspace() []*slackdouble.Message {
 	var all []*slackdouble.Message
 	for _, channel := range []string{slackdouble.DefaultChannel, shopChannel} {
-		for _, root := range s.slack.Messages(channel) {
-			if root.ThreadTS == "" {
-				all = append(all, s.slack.Thread(channel, root.TS)...)
+		for _, card := range s.slack.Messages(channel) {
+			if card.ThreadTS == "" {
+				all = append(all, s.slack.Thread(channel, card.TS)...)
 			}
 		}
 	}

@@ -270,9 +270,9 @@ func (u *upgrade) cardShows(symbol string) bool {
 
 func (u *upgrade) expectOneThread() {
 	u.t.Helper()
-	root := u.listMessages()[0]
-	for _, m := range u.slack.Messages(root.Channel) {
-		u.expect(m.TS == root.TS || m.ThreadTS == root.TS, "no second thread, as is: "+m.Text)
+	card := u.listMessages()[0]
+	for _, m := range u.slack.Messages(card.Channel) {
+		u.expect(m.TS == card.TS || m.ThreadTS == card.TS, "no second thread, as is: "+m.Text)
 	}
 }
 

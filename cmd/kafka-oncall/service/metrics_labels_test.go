@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/test/testkit/sample"
 )
 
-func TestMetricsAnswerWhileUnwellGroupsShareALabel(t *testing.T) {
+func TestMetricsAnswerWhileUnhealthyGroupsShareALabel(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()

@@ -20,9 +20,9 @@ func (c *company) flapOrders(times int) {
 
 // countWakings counts how often the team of orders was mentioned, and how often its pager rang.
 func (c *company) countWakings() (mentions, rings int) {
-	for _, root := range c.slack.Messages(ordersChannel) {
-		for _, message := range c.slack.Thread(ordersChannel, root.TS) {
-			if root.ThreadTS == "" && strings.Contains(message.Text, "S0ORDERS01") {
+	for _, card := range c.slack.Messages(ordersChannel) {
+		for _, message := range c.slack.Thread(ordersChannel, card.TS) {
+			if card.ThreadTS == "" && strings.Contains(message.Text, "S0ORDERS01") {
 				mentions++
 			}
 		}

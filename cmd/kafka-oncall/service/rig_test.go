@@ -196,8 +196,8 @@ func (c *channel) Send(_ context.Context, p slack.Post) (slack.Posted, error) {
 		ts = strconv.Itoa(len(c.threads))
 		c.threads = append(c.threads, thread{opened: now, first: text, named: map[string]time.Time{}})
 	}
-	root, _, isReply := strings.Cut(ts, ".")
-	n, err := strconv.Atoi(root)
+	parent, _, isReply := strings.Cut(ts, ".")
+	n, err := strconv.Atoi(parent)
 	if err != nil {
 		return slack.Posted{}, err
 	}

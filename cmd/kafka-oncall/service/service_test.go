@@ -27,7 +27,7 @@ func TestLogLinesAreUsable(t *testing.T) {
 	defer cluster.kafka.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := cluster.watcher.Run(ctx); err != nil { // one look, which fails
+	if err := cluster.watcher.Run(ctx); err != nil { // one check, which fails
 		t.Fatal(err)
 	}
 	log.Info("stopped", "error", error(nil))

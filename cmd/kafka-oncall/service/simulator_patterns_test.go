@@ -54,7 +54,7 @@ func writeCorpusCards(t *testing.T) (cards []judge.Message) {
 
 		diagnosis := rules.Classify(evidence, diagnose.DefaultLimits())
 		view := wording.View{IncidentID: "i", Target: diagnosis.Target, Phase: wording.PhaseFiring, Diagnosis: &diagnosis}
-		card := wording.Root(set.Fill(view, nil))
+		card := wording.Card(set.Fill(view, nil))
 
 		lines := []string{card.Command}
 		for _, line := range []richtext.Rich{card.Title, card.Summary, card.Also, card.Next, card.Avoid} {

@@ -162,11 +162,11 @@ func (p *Client) broker(r raw, l queryScope, info BrokerInfo) (diagnose.Broker, 
 
 	b := diagnose.Broker{ID: info.ID, Host: info.Host, Rack: info.Rack, Identity: identity, Signals: map[diagnose.Signal]diagnose.Metric{}}
 	for i, batch := range r.batches {
-		for _, look := range batch.lookups {
-			if !slices.Contains(diagnose.BrokerSignals(), look.signal) || look.rank > 0 {
+		for _, entry := range batch.lookups {
+			if !slices.Contains(diagnose.BrokerSignals(), entry.signal) || entry.rank > 0 {
 				continue
 			}
-			b.Signals[look.signal] = p.metric(r, l, ts, look, r.answers[i].reading)
+			b.Signals[entry.signal] = p.metric(r, l, ts, entry, r.answers[i].reading)
 		}
 	}
 

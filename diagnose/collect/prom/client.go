@@ -130,8 +130,8 @@ func (p *Client) Stats() Stats {
 func (p *Client) Brokers(ctx context.Context, at time.Time, rng time.Duration, known []BrokerInfo) Result {
 	began := time.Now()
 	rng = max(rng.Round(time.Second), time.Minute)
-	look := queryScope{at: at, rng: rng, known: known}
-	res := p.brokers(ctx, look)
+	scope := queryScope{at: at, rng: rng, known: known}
+	res := p.brokers(ctx, scope)
 	res.Source.Selector = p.set.cluster.String()
 	res.Source.RangeSeconds = int(rng.Seconds())
 	res.Source.DurationMS = time.Since(began).Milliseconds()

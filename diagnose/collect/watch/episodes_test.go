@@ -48,8 +48,8 @@ func TestEpisodesOfAWatcher(t *testing.T) {
 	})
 }
 
-func TestRebalancesBetweenTwoLooks(t *testing.T) {
-	look := func(state string, epoch int32, ms ...diagnose.Member) diagnose.GroupSnapshot {
+func TestRebalancesBetweenTwoSamples(t *testing.T) {
+	sample := func(state string, epoch int32, ms ...diagnose.Member) diagnose.GroupSnapshot {
 		return diagnose.GroupSnapshot{State: state, Epoch: epoch, Members: ms}
 	}
 	m := func(id, instance string, parts ...int32) diagnose.Member {
@@ -64,15 +64,15 @@ func TestRebalancesBetweenTwoLooks(t *testing.T) {
 		was, now diagnose.GroupSnapshot
 		want     int
 	}{
-		{"seen in the middle", look("Stable", -1, m("a", "", 1)), look("PreparingRebalance", -1, m("a", "")), 1},
-		{"the same one goes on", look("PreparingRebalance", -1, m("a", "")), look("CompletingRebalance", -1, m("a", "")), 0},
-		{"and ends", look("CompletingRebalance", -1, m("a", "")), look("Stable", -1, m("a", "", 1)), 0},
-		{"over before anybody looked", look("Stable", -1, m("a", "", 1, 2)), look("Stable", -1, m("a", "", 1), m("b", "", 2)), 1},
-		{"a static member restarts", look("Stable", -1, m("a", "i", 1)), look("Stable", -1, m("b", "i", 1)), 0},
-		{"the first comes", look("Empty", -1), look("Stable", -1, m("a", "", 1)), 1},
-		{"the last goes", look("Stable", -1, m("a", "", 1)), look("Empty", -1), 0},
-		{"the group counts", look("Stable", 4, m("a", "", 1)), look("Stable", 7, m("a", "", 1)), 3},
-		{"and is gone", look("Stable", 4, m("a", "", 1)), look("Dead", -1), 0},
+		{"seen in the middle", sample("Stable", -1, m("a", "", 1)), sample("PreparingRebalance", -1, m("a", "")), 1},
+		{"the same one goes on", sample("PreparingRebalance", -1, m("a", "")), sample("CompletingRebalance", -1, m("a", "")), 0},
+		{"and ends", sample("CompletingRebalance", -1, m("a", "")), sample("Stable", -1, m("a", "", 1)), 0},
+		{"over before anybody looked", sample("Stable", -1, m("a", "", 1, 2)), sample("Stable", -1, m("a", "", 1), m("b", "", 2)), 1},
+		{"a static member restarts", sample("Stable", -1, m("a", "i", 1)), sample("Stable", -1, m("b", "i", 1)), 0},
+		{"the first comes", sample("Empty", -1), sample("Stable", -1, m("a", "", 1)), 1},
+		{"the last goes", sample("Stable", -1, m("a", "", 1)), sample("Empty", -1), 0},
+		{"the group counts", sample("Stable", 4, m("a", "", 1)), sample("Stable", 7, m("a", "", 1)), 3},
+		{"and is gone", sample("Stable", 4, m("a", "", 1)), sample("Dead", -1), 0},
 	} {
 		if got := countRebalances(tc.was, tc.now); got != tc.want {
 			t.Errorf("%s: %d, want %d", tc.name, got, tc.want)

@@ -54,7 +54,7 @@ func TestRingSnapshotsOfASpan(t *testing.T) {
 
 func TestWatcherTellsRestartsOfStaticMembersFromLosses(t *testing.T) {
 	m := func(id, instance string) diagnose.Member { return diagnose.Member{ID: id, InstanceID: instance} }
-	look := func(at int, ms ...diagnose.Member) diagnose.GroupSnapshot {
+	sample := func(at int, ms ...diagnose.Member) diagnose.GroupSnapshot {
 		when := time.Unix(int64(at), 0).UTC()
 		return diagnose.GroupSnapshot{At: when, Until: when, State: "Stable", Members: ms}
 	}
@@ -64,13 +64,13 @@ func TestWatcherTellsRestartsOfStaticMembersFromLosses(t *testing.T) {
 		second diagnose.GroupSnapshot
 		lost   []string
 	}{
-		{"nothing happened", look(1, m("a", "")), look(2, m("a", "")), nil},
-		{"left", look(1, m("a", ""), m("b", "")), look(2, m("b", "")), []string{"a"}},
-		{"evicted and back under a new id", look(1, m("a", "")), look(2, m("a2", "")), []string{"a"}},
-		{"joined", look(1, m("a", "")), look(2, m("a", ""), m("b", "")), nil},
-		{"static restart", look(1, m("a", "i")), look(2, m("a2", "i")), nil},
-		{"static lost", look(1, m("a", "i"), m("b", "j")), look(2, m("b", "j")), []string{"a"}},
-		{"all gone", look(1, m("a", ""), m("b", "")), look(2), []string{"a", "b"}},
+		{"nothing happened", sample(1, m("a", "")), sample(2, m("a", "")), nil},
+		{"left", sample(1, m("a", ""), m("b", "")), sample(2, m("b", "")), []string{"a"}},
+		{"evicted and back under a new id", sample(1, m("a", "")), sample(2, m("a2", "")), []string{"a"}},
+		{"joined", sample(1, m("a", "")), sample(2, m("a", ""), m("b", "")), nil},
+		{"static restart", sample(1, m("a", "i")), sample(2, m("a2", "i")), nil},
+		{"static lost", sample(1, m("a", "i"), m("b", "j")), sample(2, m("b", "j")), []string{"a"}},
+		{"all gone", sample(1, m("a", ""), m("b", "")), sample(2), []string{"a", "b"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			r := &watchedGroup{id: "g", coordinator: 3}

@@ -61,7 +61,7 @@ func TestWatcherMemoryInAStorm(t *testing.T) {
 // A cluster of 20,000 groups, each with one member and 12 partitions that move all the time.
 func TestWatcherRemembers20000Groups(t *testing.T) {
 	sample.NeedsAll(t)
-	const groups, partitions, looks = 20_000, 12, 30
+	const groups, partitions, samples = 20_000, 12, 30
 	reg := prometheus.NewRegistry()
 	w, err := New(Config{Interval: 2 * time.Minute, Registerer: reg}, Readers{}, kafkatest.Quiet())
 	if err != nil {
@@ -77,20 +77,20 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 		all[p] = kafkatest.TP("topic", int32(p))
 	}
 	before := heapMB()
-	for look := range int64(looks) {
+	for sample := range int64(samples) {
 		s := &sweep.Sweep{At: now, Topology: &cluster.Topology{At: now}, Brokers: []sweep.Coordinator{{ID: 1, List: readkafka.ReadingOK("x", now)}}, Groups: make(map[string]*sweep.Group, groups)}
 		commits := make([]sweep.Commit, partitions)
 		for p := range commits {
-			commits[p] = sweep.Commit{TopicPartition: all[p], Offset: 1000 * look, End: 1000*look + 6}
+			commits[p] = sweep.Commit{TopicPartition: all[p], Offset: 1000 * sample, End: 1000*sample + 6}
 		}
 		for _, id := range ids {
 			s.Groups[id] = &sweep.Group{
 				Listing: sweep.Listing{ID: id, Coordinator: 1}, Reading: readkafka.ReadingOK("x", now), LagReading: readkafka.ReadingOK("x", now), Commits: commits,
-				Lag:      diagnose.LagPoint{At: now, EndTotal: 12*1000*look + 72, CommittedTotal: 12 * 1000 * look, Total: 72},
+				Lag:      diagnose.LagPoint{At: now, EndTotal: 12*1000*sample + 72, CommittedTotal: 12 * 1000 * sample, Total: 72},
 				Snapshot: diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: id, Partitions: all}}},
 			}
 		}
-		if look == looks-1 {
+		if sample == samples-1 {
 			s.Groups[ids[groups-1]].Snapshot.Members = nil
 		}
 		w.applySweep(s)
@@ -102,7 +102,7 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 	if m := w.Memory(time.Hour, now); !m.OK() || len(m.Losses) != 1 {
 		t.Errorf("%+v, %d losses", m.Reading, len(m.Losses))
 	}
-	if g, _ := w.RecallGroup(ids[6], time.Time{}, now); len(g.Lag) != looks || g.Lag[looks-1].Total != 72 || g.Lag[looks-1].EndTotal != 12*29_006 || g.Lag[0].At != now.Add(-time.Hour) {
+	if g, _ := w.RecallGroup(ids[6], time.Time{}, now); len(g.Lag) != samples || g.Lag[samples-1].Total != 72 || g.Lag[samples-1].EndTotal != 12*29_006 || g.Lag[0].At != now.Add(-time.Hour) {
 		t.Errorf("lag %+v", g.Lag)
 	}
 	if n, err := testutil.GatherAndCount(reg, lostMetric); err != nil || n != maxZeroSeries+1 {

@@ -18,7 +18,7 @@ import (
 
 // What a round costs is counted, since time differs from machine to machine: the requests
 // to a broker, and the allocations for a group with one member and 12 partitions.
-func TestALookAt20000Groups(t *testing.T) {
+func TestASweepOf20000Groups(t *testing.T) {
 	sample.NeedsAll(t)
 	const groups, partitions = 20_000, 12
 	synctest.Test(t, func(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-func TestUnwellGroupsThatShareALabelFailNoScrape(t *testing.T) {
+func TestUnhealthyGroupsThatShareALabelFailNoScrape(t *testing.T) {
 	watcher := newIdleWatcher(t, Config{})
 	watcher.brokers.basics = watchedBasics{asked: true, reachable: true}
 

@@ -143,7 +143,7 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 	w := newIdleWatcher(t, Config{})
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
-	look := func(listed bool) {
+	sample := func(listed bool) {
 		s := &sweep.Sweep{At: now, Topology: &cluster.Topology{At: now}, Brokers: []sweep.Coordinator{{ID: 1, List: readkafka.ReadingOK("x", now)}}, Groups: map[string]*sweep.Group{}}
 		if listed {
 			g := &sweep.Group{Listing: sweep.Listing{ID: "g", Coordinator: 1}, Reading: readkafka.ReadingOK("x", now)}
@@ -153,29 +153,29 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 		w.applySweep(s)
 		now = now.Add(10 * time.Second)
 	}
-	look(true)
-	look(false)
+	sample(true)
+	sample(false)
 	if !w.poller.staleTopo {
 		t.Error("the next list would leave out a broker that has come back")
 	}
-	look(true) // only moving
+	sample(true) // only moving
 	if len(w.groups.losses) != 0 {
 		t.Fatalf("lost %v", w.groups.losses)
 	}
-	look(false)
+	sample(false)
 	if len(w.groups.losses) != 0 {
 		t.Fatalf("lost on the first list without it: %v", w.groups.losses)
 	}
-	look(false)
+	sample(false)
 	if len(w.groups.losses) != 1 || w.groups.losses[0].MemberID != "m" || w.groups.losses[0].By != time.Unix(1030, 0).UTC() {
 		t.Fatalf("losses %+v", w.groups.losses)
 	}
-	look(false)
+	sample(false)
 	if len(w.groups.losses) != 1 {
 		t.Errorf("counted again: %+v", w.groups.losses)
 	}
 	now = now.Add(2 * time.Hour)
-	look(false)
+	sample(false)
 	if len(w.groups.byID) != 0 || len(w.groups.losses) != 0 {
 		t.Errorf("still remembered after two hours: %v %v", w.groups.byID, w.groups.losses)
 	}
@@ -293,11 +293,11 @@ func TestWatcherCountsPartitions(t *testing.T) {
 	now := time.Unix(100000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
-	for look := range int32(60) {
+	for sample := range int32(60) {
 		g := &sweep.Group{Listing: sweep.Listing{ID: "g", Coordinator: 1}, Reading: readkafka.ReadingOK("x", now), LagReading: readkafka.ReadingSkipped("")}
 		ps := make([]diagnose.TopicPartition, 50_000)
 		for i := range ps {
-			ps[i] = kafkatest.TP("t", int32(i)+look)
+			ps[i] = kafkatest.TP("t", int32(i)+sample)
 		}
 		g.Snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m", Partitions: ps}}}
 		w.applySweep(&sweep.Sweep{At: now, Brokers: []sweep.Coordinator{{ID: 1, List: readkafka.ReadingOK("x", now)}}, Groups: map[string]*sweep.Group{"g": g}, Topology: &cluster.Topology{}})

@@ -68,7 +68,7 @@ func (g group) stillHasAll(listing timeline.Listing) bool {
 	return len(timeline.Step{Before: listing, After: g.Present()}.ListStayed()) == len(listing.IDs)
 }
 
-// markRecovered keeps the evictions of an incident that is over from making a group unwell. For a firing alert, or a
+// markRecovered keeps the evictions of an incident that is over from making a group unhealthy. For a firing alert, or a
 // question about the past, they may be the answer.
 func (f *Membership) markRecovered() {
 	if f.Evidence.Trigger.Fires() || f.Evidence.Basics.Past {

@@ -21,7 +21,7 @@ func (g *Group) DescribeUndecided() (_ facts.Symptom, found bool) {
 
 	// A member that may just have closed would hide the possible causes of an eviction.
 	weight := func(l *Loss) int {
-		return 4*count(l.makesUnwell()) + 2*count(!l.mayHaveLeftNormally()) + count(l.isBackOnItsHost())
+		return 4*count(l.makesUnhealthy()) + 2*count(!l.mayHaveLeftNormally()) + count(l.isBackOnItsHost())
 	}
 	oldest := losses[0]
 	slices.Reverse(losses)
@@ -46,7 +46,7 @@ func (g *Group) DescribeUndecided() (_ facts.Symptom, found bool) {
 
 	// Nothing shows that these did harm, or that they were evicted.
 	if losses.All(func(l *Loss) bool {
-		return !l.makesUnwell() && l.mayHaveLeftNormally() && l.previous == nil && l.Sampled && l.Waited == no
+		return !l.makesUnhealthy() && l.mayHaveLeftNormally() && l.previous == nil && l.Sampled && l.Waited == no
 	}) && g.CountMembers() != 0 {
 		symptom.Urgency = diagnose.CanWait
 	}
@@ -58,7 +58,7 @@ func (g *Group) DescribeUndecided() (_ facts.Symptom, found bool) {
 	}
 
 	// A finding that the group is empty would take this symptom's place, and doesn't explain the eviction.
-	if evicted, wasEvicted := g.FindSign(diagnose.SignMembersLost); wasEvicted && g.CountMembers() == 0 && l.makesUnwell() {
+	if evicted, wasEvicted := g.FindSign(diagnose.SignMembersLost); wasEvicted && g.CountMembers() == 0 && l.makesUnhealthy() {
 		symptom.Headline = symptom.Odd
 
 		// The same consumers have just gone again. Until a new host shows a restart, that is the next round of this loop.
@@ -169,7 +169,7 @@ func (losses Losses) followRecovery() bool {
 
 	return !recovered.IsZero() && losses.Any(func(l *Loss) bool {
 		isNew := l.Out.To.After(recovered) && l.previous == nil
-		return isNew && (l.isMissing() || (l.makesUnwell() && l.Out.To.Sub(recovered) > responseTime))
+		return isNew && (l.isMissing() || (l.makesUnhealthy() && l.Out.To.Sub(recovered) > responseTime))
 	})
 }
 

@@ -284,7 +284,7 @@ func (g *Group) MayHaveLostMemberBy(at time.Time) bool {
 // Health is what package health has measured of the group. That comes after the causes, so only cards may ask.
 func (g *Group) Health() diagnose.Health { return g.cluster.HealthOf(facts.OfGroup(g.ID)) }
 
-// FindSign returns a sign that makes the group unwell.
+// FindSign returns a sign that makes the group unhealthy.
 func (g *Group) FindSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	sign, found := g.Health().Sign(kind)
 	return sign, found && sign.State == diagnose.Unhealthy

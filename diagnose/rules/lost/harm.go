@@ -93,8 +93,8 @@ func (l *Loss) endedWithRun() bool {
 	return slices.ContainsFunc(g.runs, func(run timeline.Run) bool { return run.To.Sub(l.Out.To).Abs() <= l.Session.Duration })
 }
 
-// makesUnwell reports whether the member looks evicted in a way that makes its group unwell.
-func (l *Loss) makesUnwell() bool {
+// makesUnhealthy reports whether the member looks evicted in a way that makes its group unhealthy.
+func (l *Loss) makesUnhealthy() bool {
 	wentWithBroker := l.Coordinator.Trouble == Away || (l.Coordinator.Trouble == Started && l.Coordinator.IsSure && l.IsBack())
 	if l.Is(diagnose.RollingDeploy) || l.InSilentDeploy || wentWithBroker || l.IsHarmless() {
 		return false
@@ -111,7 +111,7 @@ func (l *Loss) makesUnwell() bool {
 // isEviction reports whether a timeout or a crash put the member out, and that did harm.
 func (l *Loss) isEviction() bool {
 	isSure := l.namesTimer() && (l.Row.Support >= Measured || !l.mayHaveLeftNormally())
-	return (isSure && !l.InSilentDeploy && !l.IsHarmless()) || l.makesUnwell()
+	return (isSure && !l.InSilentDeploy && !l.IsHarmless()) || l.makesUnhealthy()
 }
 
 // ListEvictions returns the losses of one class for a card. It leaves out the harmless ones if any did harm.
@@ -133,7 +133,7 @@ func (g *Group) Summarize() facts.GroupPast {
 		how := cmp.Or(when(l.SentLeave == yes, "left by itself"), when(l.SentLeave == no, "was evicted"), "left")
 		past.Last = &facts.LastMember{Host: l.Member.Host, Client: l.Member.ClientID, How: how, At: l.Out.To}
 
-		if l.makesUnwell() {
+		if l.makesUnhealthy() {
 			past.Silent++
 			past.SilentAt = l.Out.To
 		}

@@ -144,7 +144,7 @@ func findPeakSessions(broker *facts.Broker, from, to time.Time) float64 {
 // describeSpan says for how long errors and evictions were counted.
 func (c cacheState) describeSpan() string { return say.Span(c.sampled) }
 
-// describeWatchedSpan words the part of the span for which a counter's course is known.
+// describeWatchedSpan words the part of the span for which a counter's history is known.
 func (c cacheState) describeWatchedSpan(broker *facts.Broker, signal diagnose.Signal) string {
 	if c.from.After(timeline.Later(broker.Facts.CacheFrom(), broker.Start)) {
 		return "the " + c.describeSpan() + " since " + say.Clock(c.to.Add(-c.sampled))

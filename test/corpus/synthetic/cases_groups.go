@@ -176,7 +176,7 @@ func Frozen() Tale {
 	}
 }
 
-// swept dates the others' losses badly: between two looks 20 s apart.
+// swept dates the others' losses badly: between two samples 20 s apart.
 func swept(stable int) func(x *Tale) {
 	return func(x *Tale) {
 		x.Stable = stable

@@ -119,7 +119,7 @@ func (h *hearing) findCalmCard(e *episode, o *outage) (_ card, at time.Duration,
 		peak := noCard
 		isBrokerDown := slices.ContainsFunc(e.faults, func(f draw.Event) bool { return f.Kind.LosesBroker() && at < f.End() })
 		for _, c := range cards {
-			if c.isAboutBrokers() && !isBrokerDown { // its card is right to end, whatever else ails the group
+			if c.isAboutBrokers() && !isBrokerDown { // its card is right to end, whatever else is wrong with the group
 				continue
 			}
 			if c.At <= at && c.until > since {

@@ -96,8 +96,8 @@ func (r *Real) Submit(user string, values map[string]string) {
 
 // LastReply is the newest line of the first thread.
 func (r *Real) LastReply() string {
-	root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-	all := r.Double.Thread(root.Channel, root.TS)
+	card := r.Double.Messages(slackdouble.DefaultChannel)[0]
+	all := r.Double.Thread(card.Channel, card.TS)
 	return all[len(all)-1].Text
 }
 

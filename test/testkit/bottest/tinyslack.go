@@ -83,7 +83,7 @@ func (s *TinySlack) Apply(p slack.Post) (slack.Posted, error) {
 	}
 	s.n++
 	m := &Message{in: s, Channel: ChannelID(p.Channel), TS: fmt.Sprintf("%d.%06d", time.Now().Unix(), s.n), broadcast: p.Broadcast, Post: p}
-	if root := s.find(p.ThreadTS); root != nil && !root.Deleted {
+	if card := s.find(p.ThreadTS); card != nil && !card.Deleted {
 		m.Thread = p.ThreadTS
 	}
 	s.Messages = append(s.Messages, m)

@@ -11,13 +11,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-// describeCourse returns what a card shows of an incident beyond its diagnosis. The spell tells the past, and the last
+// describeHistory returns what a card shows of an incident beyond its diagnosis. The episode tells the past, and the last
 // reading the present.
-func describeCourse(state incident.State) wording.Course {
+func describeHistory(state incident.State) wording.History {
 	lead := state.Lead()
 	stage := findStage(state)
 
-	course := wording.Course{
+	shown := wording.History{
 		Stage:             stage,
 		Past:              describePast(state, stage),
 		Present:           describePresent(lead, stage),
@@ -28,41 +28,41 @@ func describeCourse(state incident.State) wording.Course {
 	}
 
 	if lead.Subject.IsGroup() {
-		course.Group = lead.Subject.Name
+		shown.Group = lead.Subject.Name
 	}
-	if len(course.Brokers.ToFix) == 0 { // until then, no change waits to be confirmed
-		course.Fix = describeFix(state)
+	if len(shown.Brokers.ToFix) == 0 { // until then, no change waits to be confirmed
+		shown.Fix = describeFix(state)
 	}
-	if course.Past.Kept && !hasSeveralStopped(state) { // the diagnosis that tells of them isn't shown
-		course.Company.Rebalances = lead.Last.Rebalances
+	if shown.Past.Kept && !hasSeveralStopped(state) { // the diagnosis that tells of them isn't shown
+		shown.ConcurrentEvents.Rebalances = lead.Last.Rebalances
 	}
 
 	if closure := state.Closure(); closure != nil {
-		course.Closure = history.DescribeClosure(*closure)
+		shown.Closure = history.DescribeClosure(*closure)
 	}
 	if mute := lead.FindMute(incident.MuteWhileEmpty); mute != nil {
-		course.SilencedBy = mute.By
+		shown.SilencedBy = mute.By
 	}
 	if stage == wording.StageOver {
-		course.AckedUntil = state.AckedUntil()
+		shown.AckedUntil = state.AckedUntil()
 	}
 
-	fillGroups(&course, state)
-	return course
+	fillGroups(&shown, state)
+	return shown
 }
 
 // findStage decides how far the trouble of an incident's lead has come. The first case that holds decides.
 func findStage(state incident.State) wording.Stage {
 	lead := state.Lead()
-	spell := &lead.Spell
+	episode := &lead.Episode
 
 	// An alert's end alone doesn't show that the problem has gone.
-	isCleared := !lead.IsWaiting() && !lead.IsOpen() && !spell.Ended.Equal(state.Ended)
+	isCleared := !lead.IsWaiting() && !lead.IsOpen() && !episode.Ended.Equal(state.Ended)
 
 	switch {
-	case !spell.IsTroubled() && isCleared:
+	case !episode.IsTroubled() && isCleared:
 		return wording.StageCleared
-	case !spell.IsTroubled():
+	case !episode.IsTroubled():
 		return wording.StageReported
 	case !lead.IsOpen():
 		return wording.StageOver
@@ -72,17 +72,17 @@ func findStage(state incident.State) wording.Stage {
 		return wording.StageHeldUp
 	case lead.Blind == incident.BlindReconnecting:
 		return wording.StageReconnecting
-	case spell.IsBetweenFlaps():
+	case episode.IsBetweenFlaps():
 		return wording.StageBetweenFlaps
-	case spell.IsWell() && spell.Losses.Missing.MayHang:
+	case episode.IsWell() && episode.Losses.Missing.MayHang:
 		return wording.StageStillHangs
-	case spell.IsWell() && !lead.IsRefillingCache():
+	case episode.IsWell() && !lead.IsRefillingCache():
 		return wording.StageWell
 	case isKept(lead) && lead.IsUnconfirmed() && !hasSeveralStopped(state):
 		return wording.StageUnconfirmed
 	}
 
-	return wording.StageUnwell
+	return wording.StageUnhealthy
 }
 
 // isKept reports whether a case's trouble goes on under the cause of an earlier diagnosis.
@@ -93,7 +93,7 @@ func hasSeveralStopped(state incident.State) bool { return len(state.ListStopped
 
 // findRetirement says why none of an incident's subjects needs anybody, if that is so without a fix.
 func findRetirement(state incident.State) wording.Retirement {
-	isNotRetired := func(c *incident.Case) bool { return c.Spell.IsTroubled() && !c.Last.Retired }
+	isNotRetired := func(c *incident.Case) bool { return c.Episode.IsTroubled() && !c.Last.Retired }
 	sign := state.Lead().Last.Sign
 
 	switch {
@@ -110,24 +110,24 @@ func findRetirement(state incident.State) wording.Retirement {
 
 func describePast(state incident.State, stage wording.Stage) wording.Past {
 	lead := state.Lead()
-	spell := &lead.Spell
+	episode := &lead.Episode
 
 	past := wording.Past{
-		Stopped:        spell.Stopped,
+		Stopped:        episode.Stopped,
 		PeakLag:        state.PeakLag(),
 		Times:          lead.CountTimes(),
-		Flapping:       spell.Flaps.IsFlapping(),
+		Flapping:       episode.Flaps.IsFlapping(),
 		StallsOnAndOff: lead.StallsOnAndOff(),
-		DetailsVary:    spell.DetailsVary && lead.IsInTrouble(),
+		DetailsVary:    episode.DetailsVary && lead.IsInTrouble(),
 		Kept:           isKept(lead),
 	}
 
 	if stage == wording.StageOver {
-		past.Recovered = spell.Ended
+		past.Recovered = episode.Ended
 	}
 	if past.Kept {
-		past.Outlasted = lead.Advised() != spell.Cause
-		past.Relapsed = spell.Improved.After(spell.Cause.At) && !spell.IsWell() && lead.Last.Sign.Since.After(spell.Cause.At)
+		past.Outlasted = lead.Advised() != episode.Cause
+		past.Relapsed = episode.Improved.After(episode.Cause.At) && !episode.IsWell() && lead.Last.Sign.Since.After(episode.Cause.At)
 		past.Restarted = (lead.WasRestarted() && !past.Outlasted) || hasLeftSince(lead.Advised(), lead.Last.Traits.Left)
 	}
 
@@ -135,7 +135,7 @@ func describePast(state incident.State, stage wording.Stage) wording.Past {
 }
 
 func describePresent(lead *incident.Case, stage wording.Stage) wording.Reading {
-	last, stop := &lead.Last, &lead.Spell.Stop
+	last, stop := &lead.Last, &lead.Episode.Stop
 
 	present := wording.Reading{
 		Members:    last.Traits.Members,
@@ -156,7 +156,7 @@ func describePresent(lead *incident.Case, stage wording.Stage) wording.Reading {
 		return present
 	}
 
-	present.Deadline = lead.Spell.Deadline
+	present.Deadline = lead.Episode.Deadline
 	if stop.Holds() {
 		present.Halted, present.Moving, present.ReadsOthers = stop.Since, stop.Moves > 0, stop.IsPartial
 	}
@@ -170,7 +170,7 @@ func describePresent(lead *incident.Case, stage wording.Stage) wording.Reading {
 // describeLosses returns which consumers the leading group has lost, and which of them are still away.
 func describeLosses(state incident.State, stage wording.Stage) wording.Losses {
 	lead := state.Lead()
-	known, traits := &lead.Spell.Losses, &lead.Last.Traits
+	known, traits := &lead.Episode.Losses, &lead.Last.Traits
 	losses := wording.Losses{Evictions: known.Evictions, Looped: known.Gap > 0}
 
 	switch {
@@ -196,7 +196,7 @@ func describeBrokers(state incident.State) wording.Brokers {
 	brokers := wording.Brokers{
 		Offline:         lead.Last.Traits.Offline,
 		Caches:          lead.ListCaches(),
-		OutageElsewhere: !lead.Spell.IsTroubled() && lead.IsHeldUp() && lead.Cause().Class == diagnose.BrokerDown,
+		OutageElsewhere: !lead.Episode.IsTroubled() && lead.IsHeldUp() && lead.Cause().Class == diagnose.BrokerDown,
 	}
 	if back, all, ok := lead.RollingRestart(); ok {
 		brokers.Back, brokers.Rolling = back, all
@@ -214,7 +214,7 @@ func describeBrokers(state incident.State) wording.Brokers {
 		return brokers
 	}
 
-	all := caches[0].Spell.Brokers.Slots
+	all := caches[0].Episode.Brokers.Slots
 	for _, slots := range all {
 		switch {
 		case slots.NeedsMore():
@@ -230,17 +230,17 @@ func describeBrokers(state incident.State) wording.Brokers {
 // describeFix returns what has fixed an incident's trouble, and since when. A shared card names no setting.
 func describeFix(state incident.State) wording.Fix {
 	lead := state.Lead()
-	spell := &lead.Spell
-	fix := wording.Fix{Mended: spell.Fix.Mended, Confirmed: !spell.Fix.At.IsZero(), Step: findStepBeforeEnd(state)}
+	episode := &lead.Episode
+	fix := wording.Fix{Mended: episode.Fix.Mended, Confirmed: !episode.Fix.At.IsZero(), Step: findStepBeforeEnd(state)}
 
 	// A deploy after the end may be any deploy, so the card stays as it is until that has proved to be a fix.
-	if !fix.Confirmed && !spell.Ended.IsZero() && fix.Mended.After(spell.Ended) {
+	if !fix.Confirmed && !episode.Ended.IsZero() && fix.Mended.After(episode.Ended) {
 		fix.Mended = time.Time{}
 	}
 
-	if spell.Fix.ChangesSetting() && !hasSeveralStopped(state) {
-		fix.Setting, fix.Was, fix.Now = spell.Fix.Setting, spell.Fix.Was, spell.Fix.Now
-		fix.After = spell.Fix.After
+	if episode.Fix.ChangesSetting() && !hasSeveralStopped(state) {
+		fix.Setting, fix.Was, fix.Now = episode.Fix.Setting, episode.Fix.Was, episode.Fix.Now
+		fix.After = episode.Fix.After
 
 		// Under KIP-848 the session timeout is a setting of the group, and has another name.
 		if protocol, _ := lead.Cause().Fact("protocol"); fix.Setting == diagnose.SettingSessionTimeout && protocol.Text == "consumer" {
@@ -251,13 +251,13 @@ func describeFix(state incident.State) wording.Fix {
 	if fix.Mended.IsZero() {
 		return fix
 	}
-	if restart := spell.Losses.Evictions.Restart; restart.IsCalm { // the card has one time for the restart
+	if restart := episode.Losses.Evictions.Restart; restart.IsCalm { // the card has one time for the restart
 		fix.Mended = restart.At
 	}
 
 	// The loss of a member that never committed has no date, so members may have been lost until the group was well.
 	if lead.Cause().Class.Is(diagnose.KillsMembers) {
-		fix.Mended = timeline.Later(fix.Mended, spell.WellSince)
+		fix.Mended = timeline.Later(fix.Mended, episode.WellSince)
 	}
 	return fix
 }
@@ -267,13 +267,13 @@ func findStepBeforeEnd(state incident.State) string {
 	lead := state.Lead()
 
 	for _, done := range slices.Backward(state.Done) {
-		isOfTrouble := done.Occurrence == state.Occurrence && done.Subject == lead.Subject && done.At.Before(lead.Spell.Ended)
+		isOfTrouble := done.Occurrence == state.Occurrence && done.Subject == lead.Subject && done.At.Before(lead.Episode.Ended)
 		if !isOfTrouble || done.Question != "" {
 			continue
 		}
 
 		// A step may be judged long after the end, but a card that has ended stays as it is.
-		if done.HasFailed() && done.Judged.Before(lead.Spell.Ended) {
+		if done.HasFailed() && done.Judged.Before(lead.Episode.Ended) {
 			return ""
 		}
 
@@ -286,7 +286,7 @@ func findStepBeforeEnd(state incident.State) string {
 // findPresentSign returns what a card tells of a group whose diagnosis it doesn't show. An outage stands until progress
 // is measured, also while that diagnosis has no sign of it.
 func findPresentSign(c *incident.Case) diagnose.Sign {
-	sign, stop, traits := c.Last.Sign, &c.Spell.Stop, &c.Last.Traits
+	sign, stop, traits := c.Last.Sign, &c.Episode.Stop, &c.Last.Traits
 
 	if isOutageWithoutSign := sign.Kind == "" && stop.Holds() && traits.Lag > traits.Markers; isOutageWithoutSign {
 		switch {

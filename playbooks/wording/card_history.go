@@ -7,26 +7,26 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
 
-// tellCourse writes the cards that aren't about one finding: those that were closed, and those of several groups or
+// tellHistory writes the cards that aren't about one finding: those that were closed, and those of several groups or
 // brokers. It leaves any other card alone.
-func tellCourse(card *richtext.Message, view View, finding diagnose.Finding) {
-	course := view.Course
+func tellHistory(card *richtext.Message, view View, finding diagnose.Finding) {
+	history := view.History
 	urgency := chooseMark(view, finding)
 
 	switch {
-	case course.isClosed():
+	case history.isClosed():
 		tellClosure(card, view, nameWho(view, finding))
-	case course.Fix.Confirmed:
-		listGroups(card, course)
-	case course.isRetired():
-		headline, summary := describeRetired(course.Retirement, nameWho(view, finding))
+	case history.Fix.Confirmed:
+		listGroups(card, history)
+	case history.isRetired():
+		headline, summary := describeRetired(history.Retirement, nameWho(view, finding))
 		card.Title = makeTitle(urgency, headline)
 		card.Summary = richtext.T(summary)
-	case course.isCommonOutage():
+	case history.isCommonOutage():
 		tellCommonOutage(card, view, urgency)
-	case course.Brokers.Rolling > 0 && Urgency(finding) != diagnose.ActNow:
+	case history.Brokers.Rolling > 0 && Urgency(finding) != diagnose.ActNow:
 		tellRollingRestart(card, view)
-	case course.Brokers.OutageElsewhere && !view.hasEnded():
+	case history.Brokers.OutageElsewhere && !view.hasEnded():
 		tellBrokerElsewhere(card, view, urgency)
 	}
 }
@@ -36,11 +36,11 @@ func tellBrokerElsewhere(card *richtext.Message, view View, urgency mark) {
 	finding := view.Diagnosis.Primary()
 
 	effect := " is affected by an outage of the brokers"
-	if !view.Course.Present.Partial || finding.Urgency != diagnose.ActNow {
+	if !view.History.Present.Partial || finding.Urgency != diagnose.ActNow {
 		effect = " runs on a cluster with broker trouble"
 	}
 
-	card.Title = makeTitle(urgency, "Group "+view.Course.Group+effect)
+	card.Title = makeTitle(urgency, "Group "+view.History.Group+effect)
 	card.Summary = richtext.JoinSentences(richtext.T(richtext.AsSentence(richtext.Clean(finding.Headline, richtext.MaxLine))), card.Summary)
 
 	if !view.isPlanned() {
@@ -66,7 +66,7 @@ func describeRetired(retirement Retirement, who string) (headline, summary strin
 
 // WantsFollowUp reports whether a card is over, and leaves a step for working hours.
 func WantsFollowUp(view View) bool {
-	return view.hasEnded() && !view.Course.isClosed() && needsFollowUp(view)
+	return view.hasEnded() && !view.History.isClosed() && needsFollowUp(view)
 }
 
 // needsFollowUp reports whether a card that has ended leaves a step, for any of its groups.
@@ -75,11 +75,11 @@ func needsFollowUp(view View) bool {
 		return true
 	}
 
-	course := view.Course
-	isDealtWith := course.isClosed() || course.isRetired() || course.Fix.wasMade()
-	if !course.Stage.hasRecovered() || isDealtWith {
+	history := view.History
+	isDealtWith := history.isClosed() || history.isRetired() || history.Fix.wasMade()
+	if !history.Stage.hasRecovered() || isDealtWith {
 		return false
 	}
 
-	return course.Losses.HungAtEnd > 0 || slices.ContainsFunc(course.Groups, view.isOtherToFollowUp)
+	return history.Losses.HungAtEnd > 0 || slices.ContainsFunc(history.Groups, view.isOtherToFollowUp)
 }

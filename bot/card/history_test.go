@@ -9,28 +9,28 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
-func TestAStageFollowsTheLeadsSpell(t *testing.T) {
+func TestAStageFollowsTheLeadsEpisode(t *testing.T) {
 	began := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
 	later := began.Add(10 * time.Minute)
 	hang := diagnose.Diagnosis{At: began, Findings: []diagnose.Finding{{Class: diagnose.SlowBatch, Subject: "group a"}}}
 
 	for want, change := range map[wording.Stage]func(*incident.Case){
-		wording.StageReported:     func(c *incident.Case) { c.Spell.Troubled = time.Time{} },
-		wording.StageCleared:      func(c *incident.Case) { c.Spell.Troubled, c.Spell.Ended = time.Time{}, later },
-		wording.StageUnwell:       func(*incident.Case) {},
+		wording.StageReported:     func(c *incident.Case) { c.Episode.Troubled = time.Time{} },
+		wording.StageCleared:      func(c *incident.Case) { c.Episode.Troubled, c.Episode.Ended = time.Time{}, later },
+		wording.StageUnhealthy:    func(*incident.Case) {},
 		wording.StageUnseen:       func(c *incident.Case) { c.Blind = incident.BlindSources },
 		wording.StageHeldUp:       func(c *incident.Case) { c.Blind = incident.BlindBrokers },
 		wording.StageReconnecting: func(c *incident.Case) { c.Blind = incident.BlindReconnecting },
 		wording.StageUnconfirmed: func(c *incident.Case) {
-			c.Spell.Level, c.Latest = incident.Calm, &hang
+			c.Episode.Level, c.Latest = incident.Calm, &hang
 			c.Last = incident.Reading{State: diagnose.HealthUnknown, Traits: incident.Traits{Measured: true}}
 		},
-		wording.StageStillHangs:   func(c *incident.Case) { c.Spell.WellSince, c.Spell.Losses.Missing.MayHang = later, true },
-		wording.StageWell:         func(c *incident.Case) { c.Spell.WellSince = later },
-		wording.StageBetweenFlaps: func(c *incident.Case) { c.Spell.Ended, c.Spell.Flaps.Relapses = later, 3 },
-		wording.StageOver:         func(c *incident.Case) { c.Spell.Ended = later },
+		wording.StageStillHangs:   func(c *incident.Case) { c.Episode.WellSince, c.Episode.Losses.Missing.MayHang = later, true },
+		wording.StageWell:         func(c *incident.Case) { c.Episode.WellSince = later },
+		wording.StageBetweenFlaps: func(c *incident.Case) { c.Episode.Ended, c.Episode.Flaps.Relapses = later, 3 },
+		wording.StageOver:         func(c *incident.Case) { c.Episode.Ended = later },
 	} {
-		lead := incident.Case{Spell: incident.Spell{Cause: &hang, Troubled: began, Level: incident.Outage}}
+		lead := incident.Case{Episode: incident.Episode{Cause: &hang, Troubled: began, Level: incident.Outage}}
 		lead.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: "a"}
 		change(&lead)
 
@@ -55,7 +55,7 @@ func TestOnlyAStepThatMayHaveHelpedIsNamedAtTheEnd(t *testing.T) {
 		"judged to have failed":   {func(d *incident.Done) { d.Judged = ended.Add(-time.Minute) }, ""},
 		"judged after the end":    {func(d *incident.Done) { d.Judged = ended.Add(time.Hour) }, "End the pause"},
 	} {
-		lead := incident.Case{Spell: incident.Spell{Troubled: began, Ended: ended}}
+		lead := incident.Case{Episode: incident.Episode{Troubled: began, Ended: ended}}
 		lead.Subject = incident.Subject{Kind: incident.SubjectGroup, Name: "a"}
 
 		done := incident.Done{Title: "End the pause", Subject: lead.Subject, At: began.Add(time.Minute)}

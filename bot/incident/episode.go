@@ -12,10 +12,10 @@ import (
 // shortestRecovery is how far apart two healthy checks must be to count as two.
 const shortestRecovery = 55 * time.Second
 
-// Spell lasts from the start of a subject's trouble to its recovery. An alert gets a spell even if checks measure
-// nothing wrong. Such a spell shows each new diagnosis, and ends with its alert.
-type Spell struct {
-	// Began dates the trouble, and Opened is the spell's first verdict. Troubled is the first check that measured
+// Episode lasts from the start of a subject's trouble to its recovery. An alert gets an episode even if checks measure
+// nothing wrong. Such an episode shows each new diagnosis, and ends with its alert.
+type Episode struct {
+	// Began dates the trouble, and Opened is the episode's first verdict. Troubled is the first check that measured
 	// trouble, if any has.
 	Began    time.Time `json:"began,omitzero"`
 	Opened   time.Time `json:"opened,omitzero"`
@@ -73,13 +73,13 @@ type Worst struct {
 
 // IsTroubled reports whether a check has found the subject unhealthy, or a member evicted. It stays true after the
 // recovery.
-func (s *Spell) IsTroubled() bool { return !s.Troubled.IsZero() }
+func (s *Episode) IsTroubled() bool { return !s.Troubled.IsZero() }
 
 // IsWell reports whether the latest check found the subject healthy.
-func (s *Spell) IsWell() bool { return !s.WellSince.IsZero() }
+func (s *Episode) IsWell() bool { return !s.WellSince.IsZero() }
 
 // followStop follows the group's stop, and corrects a reading that looks better than the offsets bear out.
-func (s *Spell) followStop(r *Reading) {
+func (s *Episode) followStop(r *Reading) {
 	if r.HasStopped() {
 		if !s.Stop.Holds() || s.Stop.Moves > 0 {
 			s.Stops++
@@ -113,7 +113,7 @@ func (s *Spell) followStop(r *Reading) {
 
 // followBacklog corrects a reading by how the lag has changed since the check before. A diagnosis averages rates over
 // minutes, so it lags behind both a relapse and a catch-up.
-func (s *Spell) followBacklog(r, before *Reading) {
+func (s *Episode) followBacklog(r, before *Reading) {
 	wasCatchingUp := s.IsWell() && before.Sign.State == diagnose.Recovering
 
 	// Lag rises between two commits, so it takes two checks to see that a catch-up has ended.
@@ -138,7 +138,7 @@ func (s *Spell) followBacklog(r, before *Reading) {
 }
 
 // followHealth notes since when the subject is healthy, and the worst figures until then.
-func (s *Spell) followHealth(r, before *Reading) {
+func (s *Episode) followHealth(r, before *Reading) {
 	s.Worst.Lag = max(s.Worst.Lag, r.lag())
 	s.Worst.Wait = max(s.Worst.Wait, r.Traits.Wait)
 	s.followDeadline(r)
@@ -155,7 +155,7 @@ func (s *Spell) followHealth(r, before *Reading) {
 }
 
 // followDeadline takes a forecast only if it is far from the one that people have read. Rates swing from check to check.
-func (s *Spell) followDeadline(r *Reading) {
+func (s *Episode) followDeadline(r *Reading) {
 	left := max(0, s.Deadline.Sub(r.At))
 	hasForecast := r.UrgentIn > 0 && r.UrgentIn < diagnose.Night
 	isImproving := r.State != diagnose.Unhealthy || r.lag() < s.Worst.Lag*4/5
@@ -170,7 +170,7 @@ func (s *Spell) followDeadline(r *Reading) {
 
 // hasRecovered reports whether the subject has been healthy for long enough. That takes two checks, and more where
 // the trouble is likely to return.
-func (s *Spell) hasRecovered(r, before *Reading) bool {
+func (s *Episode) hasRecovered(r, before *Reading) bool {
 	isCalm := r.At.Sub(s.Losses.Last) >= s.Losses.findCalmNeeded() || r.Retired
 	if !s.IsWell() || !isCalm || before.findsLag() || r.AwaitsSync || s.Losses.Missing.MayHang || s.isLate(r, before) {
 		return false
@@ -194,7 +194,7 @@ func (s *Spell) hasRecovered(r, before *Reading) bool {
 
 // isLate reports whether a group is catching up on records that have waited too long. After a loop of evictions it is
 // enough that the lag shrinks, unless that may hide a stuck partition.
-func (s *Spell) isLate(r, before *Reading) bool {
+func (s *Episode) isLate(r, before *Reading) bool {
 	if r.Sign.State != diagnose.Recovering || r.Traits.Wait < timeline.OutageWait {
 		return false
 	}
@@ -207,7 +207,7 @@ func (s *Spell) isLate(r, before *Reading) bool {
 
 // findColourWait returns how long a reading has to wait so that the card doesn't change its colour twice within
 // seconds. A rise never waits.
-func (s *Spell) findColourWait(r, before *Reading) time.Duration {
+func (s *Episode) findColourWait(r, before *Reading) time.Duration {
 	if s.findLevel(r, before).colour() < s.Level.colour() {
 		return s.Changed.Add(shortestColour).Sub(r.At)
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Course is what a card knows of an incident over time, which no single diagnosis tells.
-type Course struct {
+// History is what a card knows of an incident over time, which no single diagnosis tells.
+type History struct {
 	Stage   Stage
 	Past    Past
 	Present Reading
@@ -21,8 +21,8 @@ type Course struct {
 	// Groups are those of a common outage: they stopped together, and have Shared in common.
 	Groups []StoppedGroup
 	Shared Shared
-	// Company is what else happened at the time of the trouble.
-	Company Company
+	// ConcurrentEvents is what else happened at the time of the trouble.
+	ConcurrentEvents ConcurrentEvents
 	// UnexplainedAlerts names each firing alert that nothing explains, but for those that the headline is about.
 	UnexplainedAlerts []string
 
@@ -144,30 +144,30 @@ type Fix struct {
 func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }
 
 // looksBetter reports whether the subject is healthy, while the card still shows the cause of its trouble.
-func (c Course) looksBetter() bool { return c.Past.Kept && c.Stage.isWell() }
+func (c History) looksBetter() bool { return c.Past.Kept && c.Stage.isWell() }
 
 // needsNobodyNow reports whether trouble is over, or looks so without any change that the card waits for.
-func (c Course) needsNobodyNow() bool {
+func (c History) needsNobodyNow() bool {
 	looksWellWithoutFix := c.looksBetter() && !c.Fix.wasMade()
 	return c.Stage.hasRecovered() || c.Stage == StageBetweenFlaps || looksWellWithoutFix
 }
 
 // isRetired reports whether the subject needs nobody, although nothing was fixed.
-func (c Course) isRetired() bool { return c.Retirement != "" }
+func (c History) isRetired() bool { return c.Retirement != "" }
 
 // isClosed reports whether somebody has closed the card.
-func (c Course) isClosed() bool { return c.Closure.As != "" }
+func (c History) isClosed() bool { return c.Closure.As != "" }
 
 // isCommonOutage reports whether the card is about groups that stopped together.
-func (c Course) isCommonOutage() bool { return len(c.Groups) > 0 }
+func (c History) isCommonOutage() bool { return len(c.Groups) > 0 }
 
 // isAboutLead reports whether a finding is about the leading group, and not about a broker that stopped it.
-func (c Course) isAboutLead(finding diagnose.Finding) bool {
+func (c History) isAboutLead(finding diagnose.Finding) bool {
 	return finding.Subject == "group "+c.Group
 }
 
 // isFixHolding reports whether a fix was made, and neither a stop nor other trouble speaks against it.
-func (c Course) isFixHolding() bool {
+func (c History) isFixHolding() bool {
 	return c.Fix.wasMade() && !c.Present.isStopped() && !c.Past.Outlasted
 }
 
@@ -182,14 +182,14 @@ func (r Reading) isStopped() bool {
 func (r Reading) restsSinceHalt() bool { return !r.Halted.IsZero() && !r.Moving && !r.ReadsOthers }
 
 // readsBetweenEvictions reports whether a group in a loop of evictions is reading now.
-func readsBetweenEvictions(course Course, finding diagnose.Finding) bool {
-	isInLoop := finding.Dropout().Period > 0 && course.Stage.isInTrouble() && !course.Past.Kept
-	return isInLoop && course.Present.Halted.IsZero() && !course.isCommonOutage()
+func readsBetweenEvictions(history History, finding diagnose.Finding) bool {
+	isInLoop := finding.Dropout().Period > 0 && history.Stage.isInTrouble() && !history.Past.Kept
+	return isInLoop && history.Present.Halted.IsZero() && !history.isCommonOutage()
 }
 
 // awaitsEviction reports whether somebody has done a step against a loop, and only time can show that it helped.
 func awaitsEviction(view View, finding diagnose.Finding) bool {
-	return len(view.StepsDone) > 0 && readsBetweenEvictions(view.Course, finding)
+	return len(view.StepsDone) > 0 && readsBetweenEvictions(view.History, finding)
 }
 
 // findLoopEnd returns when a loop of evictions counts as ended if no other follows: after one and a half periods, and

@@ -25,70 +25,70 @@ func (e extent) level() incident.Level {
 	return incident.Stopped
 }
 
-// fillSpell gives a case that has had a verdict its trouble.
-func (s *state) fillSpell(d *draft) {
-	x := d.standing
+// fillEpisode gives a case that has had a verdict its trouble.
+func (s *state) fillEpisode(d *draft) {
+	x := d.subjectHealth
 	d.Times, d.Recovered = s.Occurrence+s.Flaps.Further, s.EndedBefore
 	d.Verdicts = s.listVerdicts(d)
 
 	d.Last = x.Reading
-	d.Last.Subject, d.Last.At = d.Subject, cmp.Or(x.At, s.LastLook)
+	d.Last.Subject, d.Last.At = d.Subject, cmp.Or(x.At, s.LastCheck)
 	d.Last.AtRest, d.Last.Restarted = x.Resting > 0, x.Mended
 	d.Last.Missing.MayHang = x.MembersBeforeHang > 0
 
-	spell := &d.Spell
-	spell.Cause, spell.Opened, spell.Began = d.cause, s.dateFirstVerdict(), s.dateTrouble(d)
-	spell.Ended, spell.WellSince, spell.Plan = s.dateRecovery(d), x.Course.WellSince, s.Planned
-	spell.Level = s.findLevel(d)
+	episode := &d.Episode
+	episode.Cause, episode.Opened, episode.Began = d.cause, s.dateFirstVerdict(), s.dateTrouble(d)
+	episode.Ended, episode.WellSince, episode.Plan = s.dateRecovery(d), x.History.WellSince, s.Planned
+	episode.Level = s.findLevel(d)
 
 	if d.isLead {
 		d.Latest = cmp.Or(s.Latest, s.Present)
-		spell.Rates = cmp.Or(d.cause.Primary().EarlierRates(), s.Origin.Rates)
+		episode.Rates = cmp.Or(d.cause.Primary().EarlierRates(), s.Origin.Rates)
 	}
 	if !d.Subject.IsGroup() {
-		spell.Brokers = s.recallBrokers(d)
+		episode.Brokers = s.recallBrokers(d)
 	}
 	if s.holdsFix(d) {
-		spell.Fix = s.Fix
+		episode.Fix = s.Fix
 	}
 
 	switch {
-	case !spell.Ended.IsZero():
+	case !episode.Ended.IsZero():
 	case x.ByBroker && x.State != diagnose.Healthy:
 		d.Blind = incident.BlindBrokers
 	case s.Failure != "":
 		d.Blind = incident.BlindSources
 	}
 
-	if x.Course.Ailed {
+	if x.History.WasUnhealthy {
 		s.fillTrouble(d)
 	}
 }
 
 // fillTrouble adds what checks have measured.
 func (s *state) fillTrouble(d *draft) {
-	spell, x, past := &d.Spell, d.standing, s.findCarried(d.Subject)
-	spell.Troubled, spell.Changed = spell.Opened, cmp.Or(x.Course.ColouredAt, spell.Opened)
-	spell.Improved, spell.HasEased = x.Course.Improved, x.Course.Eased
+	episode, x, past := &d.Episode, d.subjectHealth, s.findCarried(d.Subject)
+	episode.Troubled, episode.Changed = episode.Opened, cmp.Or(x.History.ColouredAt, episode.Opened)
+	episode.Improved, episode.HasEased = x.History.Improved, x.History.Eased
 
-	spell.Stopped, spell.Stops = timeline.EarliestKnown(x.Course.Stopped, past.Stopped), x.Course.Stops
-	spell.Stop, spell.Losses, spell.Flaps = x.makeStop(), x.makeLosses(), s.makeFlaps()
+	episode.Stopped, episode.Stops = timeline.EarliestKnown(x.History.Stopped, past.Stopped), x.History.Stops
+	episode.Stop, episode.Losses, episode.Flaps = x.makeStop(), x.makeLosses(), s.makeFlaps()
 
-	if spell.IsBetweenFlaps() {
-		spell.WellSince = cmp.Or(spell.WellSince, spell.Ended)
+	if episode.IsBetweenFlaps() {
+		episode.WellSince = cmp.Or(episode.WellSince, episode.Ended)
 	}
-	if spell.Level == incident.Outage && x.HasStopped() && !x.Sign.Partial {
-		spell.Rising = x.Course.ExtentChanging
+	if episode.Level == incident.Outage && x.HasStopped() && !x.Sign.Partial {
+		episode.Rising = x.History.ExtentChanging
 	}
 
-	spell.Worst = incident.Worst{
-		Level:  max(spell.Level, levelOfUrgency[d.cause.Primary().Urgency]),
-		Lag:    max(x.Course.PeakLag, past.PeakLag),
-		Wait:   x.Course.PeakWait,
-		HasGap: x.Course.HasGap,
+	episode.Worst = incident.Worst{
+		Level:  max(episode.Level, levelOfUrgency[d.cause.Primary().Urgency]),
+		Lag:    max(x.History.PeakLag, past.PeakLag),
+		Wait:   x.History.PeakWait,
+		HasGap: x.History.HasGap,
 	}
-	if x.Course.Urgent {
-		spell.Worst.Level = max(spell.Worst.Level, x.findOutageLevel())
+	if x.History.Urgent {
+		episode.Worst.Level = max(episode.Worst.Level, x.findOutageLevel())
 	}
 }
 
@@ -136,14 +136,14 @@ func (s *state) dateTrouble(d *draft) time.Time {
 	// An alert that fired this long before a check found its subject healthy had another reason.
 	const alertLeadsBy = 2 * time.Minute
 
-	began, seen := s.Since, d.standing.Course
+	began, seen := s.Since, d.subjectHealth.History
 	verdicts := s.listPresentVerdicts()
 	if i := slices.IndexFunc(verdicts, func(v incident.Verdict) bool { return !v.Left.IsZero() }); i >= 0 && d.isLead {
 		began = timeline.EarliestKnown(began, verdicts[i].Left)
 	}
 
 	// The alerts of a rolling restart's later brokers have joined its card.
-	isRolling := !seen.Ailed && len(s.Restarted)+len(d.standing.Traits.Offline) > 1
+	isRolling := !seen.WasUnhealthy && len(s.Restarted)+len(d.subjectHealth.Traits.Offline) > 1
 
 	for _, a := range s.Alerts {
 		isOfCase := (a.Subject == d.Subject || d.isLead) && (!a.Joined || isRolling)
@@ -153,7 +153,7 @@ func (s *state) dateTrouble(d *draft) time.Time {
 		}
 	}
 
-	if seen.Ailed && len(s.Standings) == 1 && seen.WellBefore.Sub(began) >= alertLeadsBy {
+	if seen.WasUnhealthy && len(s.SubjectHealth) == 1 && seen.WellBefore.Sub(began) >= alertLeadsBy {
 		began = seen.WellBefore
 	}
 	return timeline.EarliestKnown(began, seen.Stopped, seen.Onset, s.findCarried(d.Subject).Stopped)
@@ -161,33 +161,33 @@ func (s *state) dateTrouble(d *draft) time.Time {
 
 // dateRecovery returns when a case's trouble ended, and zero while it goes on.
 func (s *state) dateRecovery(d *draft) time.Time {
-	x := d.standing
-	isUnwell := func(other standing) bool { return other.Course.Ailed && !other.hasRecovered() }
-	isLeftBehind := s.isList() || x.Settled || slices.ContainsFunc(s.Standings, isUnwell)
+	x := d.subjectHealth
+	isUnhealthy := func(other subjectHealth) bool { return other.History.WasUnhealthy && !other.hasRecovered() }
+	isLeftBehind := s.isList() || x.Settled || slices.ContainsFunc(s.SubjectHealth, isUnhealthy)
 
 	switch {
-	case s.hasRecovered(), !x.Course.Ailed:
+	case s.hasRecovered(), !x.History.WasUnhealthy:
 		return cmp.Or(s.Gone, s.Ended)
 	case s.Flapping:
 		return s.Lull
 	case x.hasRecovered() && isLeftBehind:
-		return cmp.Or(x.Course.WellSince, x.At)
+		return cmp.Or(x.History.WellSince, x.At)
 	}
 	return time.Time{}
 }
 
 // findLevel returns a level at which the case pages and mentions as it has done.
 func (s *state) findLevel(d *draft) incident.Level {
-	x := d.standing
+	x := d.subjectHealth
 
 	switch {
-	case !x.Course.Ailed && (!d.isLead || x.ByBroker):
+	case !x.History.WasUnhealthy && (!d.isLead || x.ByBroker):
 		return incident.Calm
-	case !x.Course.Ailed:
+	case !x.History.WasUnhealthy:
 		return levelOfUrgency[cmp.Or(s.Urgency, d.cause.Primary().Urgency)]
 	case s.Flapping && !s.hasRecovered() && !x.IsUrgent():
 		return incident.Trouble
-	case !d.Spell.Ended.IsZero():
+	case !d.Episode.Ended.IsZero():
 		return incident.Calm
 	case x.IsUrgent():
 		return x.findOutageLevel()
@@ -200,16 +200,16 @@ func (s *state) findLevel(d *draft) incident.Level {
 }
 
 // findOutageLevel tells a group that reads nothing from any other outage.
-func (x standing) findOutageLevel() incident.Level {
-	isUnmeasuredStop := x.Course.Extent == 0 && x.HasStopped() && !x.Sign.Partial
-	if x.Course.Extent > extentPart || isUnmeasuredStop {
+func (x subjectHealth) findOutageLevel() incident.Level {
+	isUnmeasuredStop := x.History.Extent == 0 && x.HasStopped() && !x.Sign.Partial
+	if x.History.Extent > extentPart || isUnmeasuredStop {
 		return incident.Stopped
 	}
 	return incident.Outage
 }
 
-func (x standing) makeStop() incident.Stop {
-	seen, halted := x.Course, x.Course.Halt
+func (x subjectHealth) makeStop() incident.Stop {
+	seen, halted := x.History, x.History.Halt
 	stop := incident.Stop{
 		Since:     cmp.Or(seen.Rested, seen.Stopped),
 		Seen:      cmp.Or(halted.At, seen.LastStopped),
@@ -231,16 +231,16 @@ func (x standing) makeStop() incident.Stop {
 	return stop
 }
 
-func (x standing) makeLosses() incident.Losses {
+func (x subjectHealth) makeLosses() incident.Losses {
 	losses := incident.Losses{
 		Last:      x.Evicted,
-		Trigger:   x.Course.Trigger,
-		Gap:       x.Course.Period,
+		Trigger:   x.History.Trigger,
+		Gap:       x.History.Period,
 		Evictions: x.Evictions,
 		Restarted: x.Mended,
 		Missing:   x.Missing,
-		HungWith:  x.Course.HungWith,
-		Fewer:     x.Course.MissingAtEnd,
+		HungWith:  x.History.HungWith,
+		Fewer:     x.History.MissingAtEnd,
 	}
 
 	if x.MembersBeforeHang > 0 {
@@ -276,11 +276,11 @@ func (s *state) makeFlaps() incident.Flaps {
 }
 
 func (s *state) recallBrokers(d *draft) incident.Brokers {
-	brokers := incident.Brokers{Restarted: s.Restarted, CutOff: d.standing.Course.OutageAt}
+	brokers := incident.Brokers{Restarted: s.Restarted, CutOff: d.subjectHealth.History.OutageAt}
 	if d.Fault == incident.FaultCache {
 		brokers.Slots = s.Slots
 	}
-	if !d.standing.Course.Ailed {
+	if !d.subjectHealth.History.WasUnhealthy {
 		return brokers
 	}
 
