@@ -11,11 +11,14 @@ import (
 
 // What the words ask, by the table of phrases, and which verb answers that.
 
+// withoutApostrophes keeps "we're" from reading as the start of a question.
+var withoutApostrophes = strings.NewReplacer("we're", "we are", "we’re", "we are", "'", "", "’", "")
+
 // listWords returns the words for the table of phrases. Each name becomes one word, without "the" or "group" around it.
 func (r *reader) listWords(named []mention) (words []question.Word) {
 	for i := 0; i < len(r.words); i++ {
 		w := r.words[i]
-		next := question.Word{Text: strings.NewReplacer("'", "", "’", "").Replace(w.low), IsPlaced: w.role != free || isPartOfAny(w, named)}
+		next := question.Word{Text: withoutApostrophes.Replace(w.low), IsPlaced: w.role != free || isPartOfAny(w, named)}
 
 		if k := slices.IndexFunc(named, func(m mention) bool { return m.at == i }); k >= 0 {
 			kind := named[k].guessKind()
@@ -264,8 +267,10 @@ func (in Intent) Split() (parts []Intent) {
 		parts[i].Sure = append(parts[i].Sure, q)
 	}
 
-	// The cluster's diagnosis would add other trouble to "why are the disks full?".
-	if slices.ContainsFunc(parts, func(part Intent) bool { return part.Verb == Lookup }) && !in.Named() {
+	// The cluster's diagnosis would add other trouble to "why are the disks full?". And a broker's green card would read
+	// as a yes to its restart.
+	asksOfRestart := slices.ContainsFunc(in.Sure, func(q question.Question) bool { return q.Kind == question.SafeRestart })
+	if slices.ContainsFunc(parts, func(part Intent) bool { return part.Verb == Lookup }) && (!in.Named() || asksOfRestart) {
 		parts = slices.DeleteFunc(parts, func(part Intent) bool { return part.Verb == Diagnose })
 	}
 

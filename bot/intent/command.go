@@ -71,7 +71,7 @@ const (
 	namePattern = `(?P<name>"[^"]+"|broker \d+|[^\s"]+)`
 	// subjectPattern prefers a pronoun to a name.
 	subjectPattern = `(?:(?:this|that|the|these)(?: (?:one|(?:consumer )?group|consumer|(?P<topic>topic)|alerts?|incident|card))?|it|` +
-		`(?:the )?(?:(?:consumer )?group |(?P<topic>topic) )?` + namePattern + `(?: (?:consumer )?group)?(?: alerts?| incident| card)?)(?: (?:in|on) (?:cluster )?(?P<cluster>\S+)| cluster (?P<cluster>\S+))?`
+		`(?:the )?(?:alerts? (?:for|of|on) )?(?:(?:consumer )?group |(?P<topic>topic) )?` + namePattern + `(?: (?:consumer )?group)?(?: alerts?| incident| card)?)(?: (?:in|on) (?:cluster )?(?P<cluster>\S+)| cluster (?P<cluster>\S+))?`
 	object = `(?: ` + subjectPattern + `)?`
 	// timed prefers a time to a name: "silence 1h".
 	timed = `(?:(?: ` + subjectPattern + `)?? ` + length + ` in (?:cluster )?(?P<cluster>\S+)|` +

@@ -32,6 +32,7 @@ func TestCommands(t *testing.T) {
 		"ignore orders and ack":                                {{Kind: Ignore, Name: "orders"}, {Kind: Acknowledge, Name: "orders"}},
 		"a is a job that runs every 10 minutes":                {{Kind: Job, Name: "a", Period: 10 * time.Minute}},
 		"silence the orders alerts for 2 hours":                {{Kind: Silence, Name: "orders", For: 2 * time.Hour}},
+		"silence alerts for broker 3 for 2h":                   {{Kind: Silence, Name: "broker 3", For: 2 * time.Hour}},
 		"silence 1h orders":                                    {{Kind: Silence, Name: "orders", For: time.Hour}},
 		"release":                                              {{Kind: Release}},
 		"silence email-dispatcher 1h":                          {{Kind: Silence, Name: "email-dispatcher", For: time.Hour}},

@@ -85,7 +85,7 @@ func (r *reader) readErrorWords() {
 	switch {
 	case r.AsksMeaning || r.asksForErrorPage():
 		r.Reading = question.Reading{Sure: []question.Question{{Kind: question.Meaning}}, IsAsked: true}
-	case len(r.Sure) == 0 && !r.IsOfThread && (namesError || r.ImpliesError):
+	case !r.IsOfThread && ((len(r.Sure) == 0 && (namesError || r.ImpliesError)) || (r.ErrorName != "" && needsCaches)):
 		r.Reading = question.Reading{Sure: []question.Question{{Kind: question.Status}}}
 	}
 }

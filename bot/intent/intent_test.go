@@ -140,6 +140,7 @@ func TestAPastSpan(t *testing.T) {
 		"billing since Friday":                           "from Fri 27 Feb 00:00 CET until now",
 		"what happened last Wednesday":                   "from Wed 25 Feb 00:00 to Thu 26 Feb 00:00 CET",
 		"what happened on 2026-02-20":                    "from Fri 20 Feb 00:00 to Sat 21 Feb 00:00 CET",
+		"summary of tonight":                             "from Tue 3 Mar 18:00 CET until now",
 		"incidents this week":                            "from Mon 2 Mar 00:00 CET until now",
 		"between 2 and 4am":                              "from Wed 4 Mar 02:00 to Wed 4 Mar 04:00 CET",
 		"billing between 11pm and 1:30am UTC":            "from Wed 4 Mar 00:00 to Wed 4 Mar 02:30 CET",

@@ -271,7 +271,7 @@ func (r *reader) takeName(i int) {
 	switch {
 	case isEveryday && r.couldBeName(i), !common && len(r.words) == 1 && isEveryday && r.Incident == nil:
 		worst = partial
-	case isEveryday:
+	case isEveryday, !w.isDistinctive() && r.at(i-1).low == "what": // "in what order?"
 		worst = whole
 	case !w.isDistinctive() && !r.expectsName(i, 1) && len(w.flat) < 6: // short words are near too many others
 		worst = partial

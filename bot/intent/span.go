@@ -122,6 +122,10 @@ func (r *reader) parseTime(lead, said string) (since, length time.Duration) {
 	if since, length = r.parseDay(lead, said); since > 0 {
 		return (since + time.Minute - 1).Truncate(time.Minute), length
 	}
+	if said == "tonight" { // whenever it is said, it isn't over
+		return r.parseMoment(lead, said), day
+	}
+
 	return cmp.Or(parseAmount(lead, said), r.parseMoment(lead, said)), time.Duration(daytimes[said].to-daytimes[said].from) * time.Hour
 }
 

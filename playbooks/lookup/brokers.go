@@ -46,8 +46,9 @@ func (r reader) describeMissingBrokers() string {
 
 // listBrokers tells of the brokers, the controller and the version, and begins with the part that was asked for.
 func (r reader) listBrokers() reply {
-	var lines []string
+	var lines, leading []string
 	for _, broker := range r.listLiveBrokers() {
+		leading = append(leading, say.Count(*broker.Leading))
 		lines = append(lines, fmt.Sprint("broker ", broker.ID, ": ")+dotted(
 			clean(broker.Host),
 			when(broker.Rack != "", "rack "+clean(broker.Rack)),
@@ -68,6 +69,8 @@ func (r reader) listBrokers() reply {
 		sentences = []string{controller, brokers, version}
 	case question.Version:
 		sentences = []string{version, brokers, controller}
+	case question.Leaders:
+		sentences = []string{"The brokers lead " + say.List(leading) + " partitions", brokers}
 	default:
 	}
 

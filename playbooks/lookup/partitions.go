@@ -3,6 +3,7 @@ package lookup
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -191,11 +192,17 @@ func (r reader) sumLag(measured []diagnose.PartitionLine, rest diagnose.Progress
 		answer.title += " in " + cmp.Or(when(r.Partition != nil, r.nameAsked()), "topic "+clean(r.Topic))
 	}
 
+	// Lag goes up and down with each commit, by about as much as a group that keeps up has.
+	noise := 1.0
+	if behind < 15 {
+		noise = max(1, float64(lag))
+	}
+
 	answer.sentences = []string{
 		when(lag > 0 && behind > 0, "The oldest unread record is "+say.Span(time.Duration(behind)*time.Second)+" old."),
-		when(hasTrend && gains >= 1, "The lag grows by "+say.Count(gains)+" a minute."),
-		when(hasTrend && gains <= -1, "The lag shrinks by "+say.Count(-gains)+" a minute."),
-		when(hasTrend && gains == 0, "The lag is steady."),
+		when(hasTrend && gains >= noise, "The lag grows by "+say.Count(gains)+" a minute."),
+		when(hasTrend && gains <= -noise, "The lag shrinks by "+say.Count(-gains)+" a minute."),
+		when(hasTrend && math.Abs(gains) < noise, "The lag is about steady."),
 		when(!hasTrend, "I have no trend for it."),
 		when(stuck > 0, say.Plural(stuck, "partition is", "partitions are")+" stuck."),
 	}

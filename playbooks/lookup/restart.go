@@ -203,7 +203,7 @@ func (r reader) qualify(answer reply, costs ...outage) reply {
 	answer.sentences = append(answer.sentences,
 		r.describeMissingBrokers(),
 		when(lacking > 0, say.Plural(lacking, "partition lacks", "partitions lack")+" a replica already."),
-		when(answer.outcome != Harmful, "Stop one broker at a time, cleanly, and go on only when no partition is under-replicated."),
+		when(answer.outcome != Harmful, "Ask again just before you do it. Stop one broker at a time, and go on only when no partition is under-replicated."),
 	)
 	answer.lists = append(answer.lists, list{"I checked", seen}, list{"I couldn't see", unseen})
 

@@ -48,7 +48,7 @@ var lookupPhrases = []phrase{
 	{Controller, Open, compile("(active )?controllers?( leader)?|quorum( leader)?|kraft|zookeeper|voters")},
 	{Replication, Open, compile(`under.?replicated|urps?|(offline|leaderless|unavailable) partitions?|partitions? ~ (offline|leaderless|unavailable|(without|no|missing|lack|lacking) (a )?leader)`,
 		`(replica|replicas|partitions?|followers?|everything) ~ (in|out of).sync|out.of.sync|(below|under) min\S*( isr)?|replication (HEALTHY|status|health)`)},
-	{Leaders, Open, compile("leaders?|leads|leading|led by|leadership|(which|what) brokers? ~ (has|have|hosts?|holds?) ~ partitions?|(the|its|are|show) (isrs?|replicas) (of|for)|where ~ replicas|in.sync replicas")},
+	{Leaders, Open, compile("leaders ~ (spread|balanced|distributed)( evenly)?|leaders?|leads|leading|led by|leadership|(which|what) brokers? ~ (has|have|hosts?|holds?) ~ partitions?|(the|its|are|show) (isrs?|replicas) (of|for)|where ~ replicas|in.sync replicas")},
 	{Coordinator, Open, compile("(which|who|whos|what|whats|where) ~ (coordinator|coordinates|coordinating|coordinate)|coordinator (of|for)")},
 	{LastCommit, Open, compile("last (commit|committed)( an| its| any)?( offsets?)?|when did ~ commit")},
 	{Offsets, Open, compile("(lag|offsets?|behind|backlog) ~ (per|by|each|every) partition|per.partition|partition lags?|(committed|current|latest|last) offsets?|offsets (of|for)",
@@ -221,7 +221,7 @@ var remedies = []struct {
 	{diagnose.RemedyDumpThreads, compile("(thread|stack).?dump|jstack")},
 	{diagnose.RemedyResetToLatest, compile("(to|to.the).(latest|end|head|newest)|(reset|resetting|seek) ~ latest|(skip|skipping|drop|dump|discard|clear|flush) ~ (backlog|lag|everything|ahead|all)|fast.forward")},
 	{diagnose.RemedyResetToEarliest, compile("earliest|(to|from) the (beginning|start)|rewind|rewinding|replay|reprocess")},
-	{diagnose.RemedySkipRecord, compile("skip|skipping|(jump|move|seek|get) ~ (past|over)|dlq|dead.letter|(DELETE|discard) ~ (message|record|pill)|(bump|advance|commit) ~ offset|offset ~ (forward|ahead|by one)")},
+	{diagnose.RemedySkipRecord, compile("(skip|skipping) ~ poison( pill)?|skip|skipping|(jump|move|seek|get) ~ (past|over)|dlq|dead.letter|(DELETE|discard) ~ (message|record|pill)|(bump|advance|commit) ~ offset|offset ~ (forward|ahead|by one)")},
 	{diagnose.RemedyResetOffsets, compile("reset|resetting|(move|change) ~ offsets?|seek")},
 	{diagnose.RemedyAbortTransaction, compile("abort|aborting|kill ~ (transaction|txn)")},
 	{diagnose.RemedyRestartConsumer, compile("(DELETE|evict) ~ pod")},
@@ -242,7 +242,7 @@ var remedies = []struct {
 	{diagnose.RemedyRestartOtherBrokers, compile("RESTART ~ (brokers|cluster|kafka|(other|another) broker)|rolling restart$")},
 	{diagnose.RemedyRestartBroker, compile("RESTART ~ (broker|named_broker)|broker (restart|reboot|bounce)|bring ~ (broker|named_broker)",
 		"(stop|stopping|shut down|shutting down|take down|taking down|patch|patching|drain|lose|losing) (a broker|named_broker)|(take|taking|shut) named_broker (down|offline|out)",
-		"named_broker ~ (be (restarted|rebooted|bounced|stopped|taken down)|to (restart|reboot|bounce|stop))|if named_broker (goes|went|is|were|dies|died|fails|restarts)( down| offline| restarted)?")},
+		"named_broker ~ (be (restarted|rebooted|bounced|stopped|taken down)|to (restart|reboot|bounce|stop))|(if|when|while|once|without) named_broker( (goes|went|is|was|were|dies|died|fails|failed|stops|stopped|restarts|restarted|down|offline|away))*")},
 	{diagnose.RemedyRestartController, compile("RESTART ~ (controllers?|zookeeper|zk)")},
 	{diagnose.RemedyRestartProducer, compile("RESTART ~ producers?")},
 	{diagnose.RemedyRestartTask, compile("RESTART ~ (tasks?|connectors?)")},
@@ -287,7 +287,7 @@ var (
 	// asksOfPast begins a clause whose verbs are no proposals: "did somebody restart it?".
 	asksOfPast = compile("^(did|was|were|has|had|(why|when|who) (did|was|has|is|does|are)|who|(is|could) (it|this|that) (be )?(because|from|due|caused|related|the|a|an|just)|because|any recent)")
 	proposes   = compile("safe|safely|ok|okay|good idea|bad idea|worth|should|need|fix|solution|option")
-	supposes   = compile("(if|when|after) WE|by \\S+ing|^(would|will|does)")
+	supposes   = compile("(if|when|after) WE|(if|when|while|once|without) named_broker|by \\S+ing|^(would|will|does)")
 	asks       = compile("^(how|hows|what|whats|when|why|which|who|whos|where|is|are|was|were|do|does|did|can|could|should|will|would|any|has|have|" +
 		"show|list|give|tell|check|diagnose|describe|explain)")
 	// asksForFact begins a clause that proposes nothing, whatever verbs it has.
@@ -295,6 +295,8 @@ var (
 	// asksForAmount begins a clause that suspects no cause, though it names one: "how much memory does it use?".
 	asksForAmount = compile("^(how (much|many|big|high)|whats the|what is the|when|where|show|list)")
 	denies        = compile("no|not|cant|cannot|wont|isnt|arent|doesnt|dont|never")
+	// imagines turns a lookup into a question about what isn't so yet.
+	imagines = compile("if|would|will|going to")
 	// adverbs may stand anywhere in a lookup.
 	adverbs = compile("right now|now|currently|at the moment|at present|please|exactly|actually|still|today|in total")
 	names   = compile("named_group|named_topic|named_broker")

@@ -96,7 +96,7 @@ var labels = map[Kind]string{
 	Before: "Has it happened before?", Why: "What is the cause?", Sure: "How sure are you?", Unseen: "What can't you see?",
 	Side: "Is it Kafka or us?", Suspect: `Is "CAUSE" the cause?`, Where: "Where is it?", Meaning: "What does it mean?",
 	Status: "What is wrong?", Next: "What now?", Steps: "What are the steps?", Avoid: "What should I avoid?",
-	Verify: "How do I know it worked?", Rights: "Do I need admin rights?", Risk: "Is the step safe?", DoIt: "Can you do it?",
+	Verify: "How do I know it worked?", Rights: "Do I need admin rights?", Risk: "Is the step safe?", DoIt: "Can you do it for me?",
 	Should: "What about REMEDY?", Silence: "Should I silence it?", Owner: "Who owns it?", Notify: "Will you tell me?",
 	Writes: "What is the write rate?", Did: "I did something: check", CheckAgain: "Check again",
 

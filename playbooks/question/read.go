@@ -185,10 +185,12 @@ func (c clause) read(before []Question) (_ Reading, isVague bool) {
 	// Whoever reports a symptom wants a diagnosis, in whatever words.
 	reportsSymptom := !c.InThread && !c.isAsked() && isVague && (c.hasSymptom() || denies.matches(c.text) || c.addClasses(Question{}).Cause != "")
 
+	isImagined := len(found) > 0 && found[len(found)-1].Kind.IsLookup() && imagines.matches(c.text)
+
 	switch {
 	case reportsSymptom:
 		return Reading{Sure: []Question{c.addClasses(Question{Kind: Status})}}, true
-	case len(found) == 0, found[0].Kind == Unknown, unread != "" && !(c.InThread && found[0].admitsIgnorance()):
+	case len(found) == 0, isImagined, found[0].Kind == Unknown, unread != "" && !(c.InThread && found[0].admitsIgnorance()):
 		return Reading{Nearest: append(found, c.listAkin()...), Unread: unread}, isVague
 	case supposes.matches(c.text) && found[len(found)-1].Kind == Should: // "do I lose data if I skip it?" is about the remedy
 		return Reading{Sure: found[len(found)-1:]}, false

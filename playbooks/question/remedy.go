@@ -71,6 +71,8 @@ func (c clause) readSetting(rest string, before []Question) (Question, bool) {
 		case last.Remedy.Setting != "": // "raise this or that?"
 			q.Kind = last.Kind
 			q.Remedy.Action = last.Remedy.Action
+		case last.Kind.IsLookup() && s.name != diagnose.AnyTimeout: // "what is its replication factor and min ISR?"
+			q.Kind = Value
 		case len(strings.Fields(others)) > 2, !c.InThread:
 			return Question{}, false
 		}

@@ -262,7 +262,10 @@ func addGroupCount(answer *richtext.Message, view View) {
 
 	// The whole can wait no longer than any of its groups.
 	urgency := chooseMark(view, finding)
-	if soonest, found := findSoonestUrgent(diagnosis); found && urgency.urgency() == diagnose.Today && soonest.Subject != finding.Subject {
+	soonest, isTimed := findSoonestUrgent(diagnosis)
+
+	isOtherSooner := isTimed && urgency.urgency() == diagnose.Today && soonest.Subject != finding.Subject
+	if isOtherSooner {
 		urgency.words = markFinding(soonest).words + " for " + richtext.Clean(soonest.Subject, richtext.MaxName)
 	}
 
@@ -274,6 +277,12 @@ func addGroupCount(answer *richtext.Message, view View) {
 
 	// The other groups have a list of their own.
 	answer.Also = buildAlsoLine(view, dropOtherFindings(diagnosis, isAboutNamedGroup))
+	if isOtherSooner {
+		advice := richtext.T("The step below isn't for " + richtext.Clean(soonest.Subject, richtext.MaxName) + ", so ")
+		advice = append(advice, referToCommand([]string{diagnose.ParseSubject(soonest.Subject).Name})...)
+		answer.Also = richtext.AddParagraph(answer.Also, advice)
+	}
+
 	answer.Text = buildNotification(view, *answer)
 }
 

@@ -55,8 +55,9 @@ func AnswerNotFound(v View, questions []question.Question) richtext.Message {
 	sections.addList(TitleWhyNot, richtext.First(maxRuledOut, excluded))
 	sections.addList(titleUnseen, unseen)
 
-	// A fault of the brokers concerns everybody, and may hide what was asked for.
-	if finding := diagnosis.Primary(); finding.Class != diagnose.Quiet && !isGroupSubject(finding.Subject) {
+	// A fault of the brokers concerns everybody, and a reader's concerns its topic. Either may be what was meant.
+	finding := diagnosis.Primary()
+	if finding.Class != diagnose.Quiet && (!isGroupSubject(finding.Subject) || v.Target.Group+v.Target.Topic != "") {
 		sections.addLine("Diagnosis:", BuildCard(v).Title)
 	}
 
