@@ -32,7 +32,7 @@ func (b *batch) answerTyped(ctx context.Context, cmd typed) (result string) {
 		result = cmp.Or(result, answered)
 	}
 
-	if len(reading.Nearest) > 0 || (reading.TellsMore && reading.IsOfThread) {
+	if len(reading.Nearest) > 0 || (reading.TellsMore && reading.Thread != nil) {
 		b.admitUnread(ctx, cmd)
 	}
 

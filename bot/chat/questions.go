@@ -25,7 +25,15 @@ func (b *batch) answerFollowUp(ctx context.Context, cmd typed) string {
 		return "unknown"
 	}
 
-	b.answerInThread(ctx, cmd.Command, state, cmd.Intent.Sure)
+	// What a named broker's restart would break is looked up. The incident adds to that only if a step speaks of it.
+	asked := richtext.Without(cmd.Intent.Sure, func(q question.Question) bool {
+		isLookedUp := q.RestartsKafka() && (cmd.Intent.Named() || q.Remedy.Action == diagnose.RemedyRestartController)
+		return isLookedUp && !wording.HasAdviceOn(b.chat.Cards.View(state), q.Remedy)
+	})
+	if len(asked) > 0 {
+		b.answerInThread(ctx, cmd.Command, state, asked)
+	}
+
 	return string(cmd.Intent.Sure[0].Kind)
 }
 

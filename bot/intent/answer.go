@@ -39,10 +39,12 @@ func (in Intent) Window() time.Duration {
 
 // Understood says how the words were read.
 func (in Intent) Understood() string {
-	what := "log lines"
-	if len(in.Fits) == 1 {
-		what = richtext.Clean(Label(in.Fits[0]), maxShown)
+	var labels []string
+	for _, fit := range in.Fits {
+		labels = append(labels, richtext.Clean(Label(fit), maxShown))
 	}
+
+	what := cmp.Or(strings.Join(richtext.First(3, labels), " or "), "log lines")
 
 	switch {
 	case in.ErrorName != "" && len(in.Fits) == 1 && in.Unknown == "":
@@ -50,9 +52,10 @@ func (in Intent) Understood() string {
 	case in.Pasted && in.Named():
 		what = "log lines, and " + what + " as it is now"
 	case in.Pasted:
+		what = "log lines"
 	case !in.Named():
 		what = "the whole " + what
-	case in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
+	case len(in.Fits) == 1 && in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
 		what += " (you typed " + quote(in.Typed) + ")"
 	}
 

@@ -116,18 +116,18 @@ func (r *reader) adaptQuestions() {
 
 	for _, q := range r.Sure {
 		isUnnamed := !r.Named() && r.Unknown == ""
-		restartsBroker := q.Remedy.Action == diagnose.RemedyRestartBroker || q.Remedy.Action == diagnose.RemedyRestartOtherBrokers
 
 		switch {
-		case restartsBroker && r.Thread != nil: // the incident's playbook may warn of it, whatever it would break
-			if r.namesBroker() {
-				adapted = append(adapted, question.Question{Kind: question.SafeRestart})
+		case q.RestartsKafka() && r.Thread != nil: // the incident's playbook may warn of it, whatever it would break
+			if r.namesBrokers() || q.Remedy.Action == diagnose.RemedyRestartController {
+				adapted = append(adapted, r.askWhatBreaks(q))
+				r.TellsMore = r.TellsMore || !r.IsAsked
 			}
-			if r.namesBroker() && r.Thread.Broker != nil && !r.Incident.has(r.Fits[0]) {
+			if r.namesBrokers() && r.Thread.Broker != nil && !r.Incident.has(r.Fits[0]) {
 				q.Remedy.Action = diagnose.RemedyRestartOtherBrokers
 			}
-		case restartsBroker:
-			q = question.Question{Kind: question.SafeRestart}
+		case q.RestartsKafka():
+			q = r.askWhatBreaks(q)
 		case r.IsOfThread:
 		case q.Kind == question.Lag:
 			q.Kind = question.Offsets
@@ -161,7 +161,27 @@ func (r *reader) adaptQuestions() {
 	r.Sure = adapted
 }
 
-func (in Intent) namesBroker() bool { return len(in.Fits) == 1 && in.Fits[0].Broker != nil }
+// namesBrokers reports whether the words name brokers, and of one cluster.
+func (in Intent) namesBrokers() bool {
+	return in.Named() && !slices.ContainsFunc(in.Fits, func(t diagnose.Target) bool { return t.Broker == nil || t.Cluster != in.Fits[0].Cluster })
+}
+
+// askWhatBreaks turns the proposal of a restart into its lookup. Several brokers are judged together, which is the
+// worse case.
+func (r *reader) askWhatBreaks(proposal question.Question) question.Question {
+	q := question.Question{Kind: question.SafeRestart, Remedy: proposal.Remedy, AllAtOnce: proposal.AllAtOnce && !r.Named()}
+	if r.namesBrokers() && len(r.Fits) > 1 {
+		for _, fit := range r.Fits {
+			q.Together = append(q.Together, *fit.Broker)
+		}
+	}
+
+	// A time beside a restart is when it is planned.
+	r.Since = 0
+	r.Notes = nil
+
+	return q
+}
 
 // withdrawUnanswerable offers the questions that were read, but whose answer would be to another question: a lookup
 // tells only of the present, and only of some kinds of subject. And outside a thread, only terms have a meaning.
@@ -171,7 +191,7 @@ func (r *reader) withdrawUnanswerable() {
 			return q.Kind != question.Meaning || r.IsOfThread || r.Term != ""
 		}
 
-		isOfOtherKind := r.Named() && !r.namesBroker() && !slices.Contains(q.Kind.Subjects(), r.Fits[0].Kind())
+		isOfOtherKind := r.Named() && r.Fits[0].Broker == nil && !slices.Contains(q.Kind.Subjects(), r.Fits[0].Kind())
 		return !isOfOtherKind && (r.Past == nil || q.Kind == question.Started)
 	}
 
@@ -184,7 +204,6 @@ func (r *reader) withdrawUnanswerable() {
 
 // findVerb returns who answers a question.
 func (in Intent) findVerb(q question.Question) Verb {
-	restartsBroker := q.Remedy.Action == diagnose.RemedyRestartBroker || q.Remedy.Action == diagnose.RemedyRestartOtherBrokers
 	asksOfPeriod := in.Past != nil && slices.Contains(answeredByHistory, q.Kind)
 	asksForWindow := in.Past == nil && in.Since > 0 && q.Kind == question.Status
 
@@ -203,7 +222,7 @@ func (in Intent) findVerb(q question.Question) Verb {
 		return Changes
 	case q.Kind == question.Writes && in.Named():
 		return Diagnose
-	case in.IsOfThread && !asksOfPeriod && !asksForWindow, in.Thread != nil && restartsBroker:
+	case in.IsOfThread && !asksOfPeriod && !asksForWindow, in.Thread != nil && q.RestartsKafka():
 		return FollowUp
 	case q.Kind == question.Help:
 		return Help
@@ -257,6 +276,9 @@ func (in Intent) Split() (parts []Intent) {
 		if part.Verb == Lookup {
 			part.Fits = in.findLookupTargets(q.Kind)
 		}
+		if len(q.Together) > 0 {
+			part.Fits = []diagnose.Target{{Cluster: in.Fits[0].Cluster}}
+		}
 
 		i := slices.IndexFunc(parts, func(other Intent) bool { return other.Verb == part.Verb && other.Named() == part.Named() })
 		if i < 0 {
@@ -284,7 +306,7 @@ func (in Intent) Split() (parts []Intent) {
 func (in Intent) findLookupTargets(kind question.Kind) []diagnose.Target {
 	canBeAbout := func(target diagnose.Target) bool { return slices.Contains(kind.Subjects(), target.Kind()) }
 
-	asksOfAll := kind == question.Groups || kind == question.Replication
+	asksOfAll := kind == question.Groups || kind == question.Replication || kind == question.SafeRestart
 
 	switch {
 	case in.Named() && canBeAbout(in.Fits[0]):

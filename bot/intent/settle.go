@@ -102,6 +102,12 @@ func (r *reader) narrowQuestions() {
 		topic = r.Others[i].Topic
 	}
 
+	// "What is the retention?" in a group's thread is about the topic that it reads.
+	asksOfTopic := len(r.Sure) == 1 && r.Sure[0].Kind == question.Value && !isConsumerSetting(r.Sure[0].Remedy.Setting)
+	if asksOfTopic && r.IsOfThread && !r.Named() && r.Thread.Group != "" {
+		r.Fits = prefer(r.Incident.Subjects, func(t diagnose.Target) bool { return t.Topic != "" })
+	}
+
 	for i, q := range r.Sure {
 		if q.Kind.IsLookup() || q.Kind == question.Lag {
 			r.Sure[i].Partition = partition
@@ -218,7 +224,7 @@ func (r *reader) preferCued(m mention, fits []diagnose.Target) []diagnose.Target
 		return prefer(fits, func(t diagnose.Target) bool { return t.Kind() == likeliest })
 	}
 
-	asksOfTrouble := len(r.Sure) > 0 && r.Sure[0].Kind != question.Status && r.Sure[0].Kind != question.Fixed
+	asksOfTrouble := r.has(summaryWord) || (len(r.Sure) > 0 && r.Sure[0].Kind != question.Status && r.Sure[0].Kind != question.Fixed)
 
 	switch {
 	case len(r.Sure) > 0 && r.Sure[0].Kind == question.Writes, says(topicCues) || partitionNumber.MatchString(r.said()) || readersOf.MatchString(r.at(m.at-2).low+" "+r.at(m.at-1).low):

@@ -162,17 +162,18 @@ func TestAQuestionInAThreadGoesToTheSubjectThatItNames(t *testing.T) {
 	for want, texts := range map[string]string{
 		"diagnose group payments": "is payments affected too? | what about payments | is payments ok | payments too? | does this affect payments | " +
 			"is the payments group also lagging | and payments? | should I restart payments?",
-		"diagnose group restart-job":   "is restart-job affected | restart-job?",
-		"diagnose group status":        "is group status affected",
-		"diagnose broker 2":            "is broker 2 affected | what about broker 2",
-		"diagnose group orders":        "group orders | orders since 2h",
-		"unknown checkout":             "does this touch checkout | should I restart the checkout service | should i restart checkout",
-		"lookup group orders":          "who has partition 2? | how many members are there? | what is max.poll.interval.ms set to | which library is it?",
-		"lookup topic sales":           "who has sales-1? | who is the leader of sales partition 1",
-		"lookup cluster prod":          "how full are the disks? | which groups are there? | any under-replicated partitions?",
-		"question cluster prod":        "can I sleep? | I restarted payments as well | is it just us?",
-		"question group orders":        "is orders ok now? | why is orders lagging?",
-		"not understood, cluster prod": "ben is rolling it back | payments was deployed by ben at the same time | what is the schema registry doing?",
+		"diagnose group restart-job": "is restart-job affected | restart-job?",
+		"diagnose group status":      "is group status affected",
+		"diagnose broker 2":          "is broker 2 affected | what about broker 2",
+		"diagnose group orders":      "group orders | orders since 2h",
+		"unknown checkout":           "does this touch checkout | should I restart the checkout service | should i restart checkout | members of checkout",
+		"lookup group orders":        "who has partition 2? | how many members are there? | what is max.poll.interval.ms set to | which library is it?",
+		"lookup topic sales":         "what is the retention? | who has sales-1? | who is the leader of sales partition 1",
+		"lookup cluster prod":        "how full are the disks? | which groups are there? | any under-replicated partitions?",
+		"question cluster prod":      "can I sleep? | I restarted payments as well | is it just us?",
+		"question group orders":      "is orders ok now? | why is orders lagging?",
+		"not understood, cluster prod": "disks look fine | moved it to the classic protocol | checked the members, all fine | " +
+			"broker 3 is down for maintenance | ben is rolling it back | payments was deployed by ben at the same time | what is the schema registry doing?",
 	} {
 		for text := range strings.SplitSeq(texts, " | ") {
 			in := readInThread(text, orders)
@@ -189,6 +190,14 @@ func TestAQuestionInAThreadGoesToTheSubjectThatItNames(t *testing.T) {
 			if got != want {
 				t.Errorf("%q: %s (%s), want %s", text, got, describe(in.Sure), want)
 			}
+		}
+	}
+}
+
+func TestAPlannedRestartMayBeANote(t *testing.T) {
+	for _, text := range []string{"restarting broker 2 now", "we will restart broker 2 at 4am"} {
+		if in := readInThread(text, orders); !in.TellsMore || in.IsAsked || in.Since != 0 {
+			t.Errorf("%q: %+v", text, in)
 		}
 	}
 }

@@ -33,7 +33,7 @@ var (
 
 	// leadIns stand before the name that a question is about, verbsOfState after or before it.
 	leadIns = strings.Fields(`with about for of on at from in into check diagnose investigate debug inspect describe show why whys hows whats history reads reading consumes consuming and or vs
-		affect touch restart`)
+		affect touch restart owns`)
 	verbsOfState = strings.Fields(`is are was were isnt arent has have hasnt does did doesnt didnt keeps seems looks stopped wont cant`)
 	articles     = strings.Fields(`the my our a an this that id name named called`)
 	questions    = strings.Fields(`why how what where when so and but or`)

@@ -50,7 +50,7 @@ func (a *app) lookUp(ctx context.Context, f diagnoseFlags, in intent.Intent) err
 		return &exitError{code: exitFailed}
 	case outcome == lookup.Harmful:
 		return &exitError{code: exitFound}
-	case outcome == lookup.Unseen && evidence.Mistyped():
+	case outcome == lookup.Unnamed:
 		return &exitError{code: exitUsage}
 	case outcome == lookup.Unseen:
 		return &exitError{code: exitUndecided}

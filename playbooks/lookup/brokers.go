@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -215,7 +216,7 @@ func (r reader) describeSetting() reply {
 	name := r.Remedy.Setting
 	values := r.findBrokerValues(name)
 	if setting, isKnown := r.Overview.Settings[name]; isKnown {
-		values = []string{clean(setting.Value) + " for " + r.subject()}
+		values = []string{describeValue(name, setting.Value) + " for " + r.subject()}
 	}
 
 	if len(values) > 0 {
@@ -228,6 +229,14 @@ func (r reader) describeSetting() reply {
 	}
 
 	return reply{title: "I can't see " + clean(name) + " of " + r.subject(), sentences: []string{why, kafkaconfig.Meaning(name)}, outcome: Unseen}
+}
+
+// describeValue adds to many milliseconds how long that is.
+func describeValue(name, value string) string {
+	if span, err := time.ParseDuration(value + "ms"); err == nil && strings.HasSuffix(name, ".ms") && span >= time.Minute {
+		return value + " (" + say.WholeSpan(span) + ")"
+	}
+	return clean(value)
 }
 
 // findBrokerValues lists a setting's values, each with the brokers that have it.

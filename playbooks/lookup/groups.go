@@ -99,7 +99,8 @@ func (r reader) listClassicGroups() reply {
 	})
 	moved := richtext.Without(all, func(g diagnose.ListedGroup) bool { return g.Protocol != "consumer" || g.ClassicMembers > 0 })
 
-	title := fmt.Sprintf("Of %s of consumers, %s the classic protocol", r.countGroups(all), say.Plural(len(classic), "still uses", "still use"))
+	title := fmt.Sprintf("Of %s of consumers, %s the classic protocol, and %s the new consumer protocol",
+		r.countGroups(all), say.Plural(len(classic), "still uses", "still use"), say.Plural(len(moved), "uses", "use"))
 
 	answer := r.answerWithGroups(title, nil, when(len(classic) > 0, migrationHint))
 	answer.lists = []list{{"On the classic protocol", describeGroups(classic)}, {"On the consumer protocol", describeGroups(moved)}}

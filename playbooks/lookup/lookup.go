@@ -23,6 +23,8 @@ const (
 	Answered Outcome = iota
 	// Unseen says that what was asked couldn't be read.
 	Unseen
+	// Unnamed says that the question lacks a name, or has one that Kafka doesn't know.
+	Unnamed
 	// Harmful says that a restart would break something.
 	Harmful
 )
@@ -135,7 +137,9 @@ func (r reader) answer() reply {
 	case r.Overview == nil:
 		return cantRead("Kafka", r.Cluster.Reading)
 	case r.Mistyped() && !isController:
-		return reply{title: say.Upper(r.TargetReading.Error), outcome: Unseen}
+		return reply{title: say.Upper(r.TargetReading.Error), outcome: Unnamed}
+	case r.Partition != nil && !r.hasPartition():
+		return reply{title: say.Upper(r.subject()) + fmt.Sprint(" has no partition ", *r.Partition), outcome: Unnamed}
 	case r.Target.Group == "" || how.ofGroup == nil:
 		return how.answer(r)
 	}
@@ -158,7 +162,7 @@ func (r reader) withGroup(answer func(reader, *diagnose.Group) reply) reply {
 }
 
 func (reader) askForGroup() reply {
-	return reply{title: "Of which group?", sentences: []string{"Add its name to the question."}, outcome: Unseen}
+	return reply{title: "Of which group?", sentences: []string{"Add its name to the question."}, outcome: Unnamed}
 }
 
 // join appends another answer, without what this one has said already.

@@ -77,7 +77,7 @@ func TestWhatARestartWouldBreak(t *testing.T) {
 		outcome Outcome
 		want    []string
 	}{
-		"healthy": {func(*diagnose.Evidence) {}, Answered, []string{clear, "3 replicas", "3 of 3 voters keep up", "2 would be left", "I couldn't see"}},
+		"healthy": {func(*diagnose.Evidence) {}, Answered, []string{clear, "3 partitions", "3 of 3 voters keep up", "2 would be left", "I couldn't see"}},
 		"a single replica": {func(e *diagnose.Evidence) {
 			e.Overview.Replicas[1].Replicas, e.Overview.Replicas[1].InSync = []int32{2}, []int32{2}
 		}, Harmful, []string{harm + "1 partition goes offline", "orders: partition 1 · replication factor 1"}},
@@ -99,7 +99,7 @@ func TestWhatARestartWouldBreak(t *testing.T) {
 		"no right to read settings": {func(e *diagnose.Evidence) {
 			e.Overview.Replicas[0].MinInSync = 0
 			e.Overview.SettingsReading = diagnose.Reading{Status: diagnose.StatusForbidden, Hint: "it needs DescribeConfigs"}
-		}, Unseen, []string{unsure, "min.insync.replicas for 1 of those replicas", "DescribeConfigs"}},
+		}, Unseen, []string{unsure, "min.insync.replicas of 1 partition", "DescribeConfigs"}},
 		"no controller answers": {func(e *diagnose.Evidence) {
 			e.Basics.Controllers = diagnose.Controllers{Reading: diagnose.Reading{Status: diagnose.StatusTimeout}, Quorum: true, Leader: -1}
 		}, Unseen, []string{unsure, "an active controller"}},
@@ -128,6 +128,23 @@ func TestWhatARestartWouldBreak(t *testing.T) {
 	}
 }
 
+func TestARestartOfSeveralNodes(t *testing.T) {
+	controller := diagnose.Remedy{Action: diagnose.RemedyRestartController}
+
+	for want, q := range map[string]question.Question{
+		"I see nothing that restarting the brokers one at a time would break":                            {},
+		"Not without harm: if brokers 2 and 3 stop together, 3 partitions are below min.insync.replicas": {Together: []int32{2, 3}},
+		"Not without harm: if brokers 1, 2 and 3 stop together, 3 partitions go offline":                 {AllAtOnce: true},
+		"There is no broker 7": {Together: []int32{2, 7}},
+		"I see nothing that a restart of controller 1 would break": {Remedy: controller},
+	} {
+		q.Kind = question.SafeRestart
+
+		got, _ := ask(newCluster(diagnose.Target{}), q)
+		wantAnswer(t, got, want)
+	}
+}
+
 func newGroup(id string, members ...diagnose.Member) diagnose.Group {
 	return diagnose.Group{
 		Reading: read, ID: id, Protocol: "classic", ProtocolType: "consumer", Coordinator: 1,
@@ -150,6 +167,10 @@ func TestWhoHasAPartition(t *testing.T) {
 
 	got, _ := ask(e, question.Question{Kind: question.Holder, Partition: new(int32(1))})
 	wantAnswer(t, got, "billing-b on 10.0.0.2, pod billing-7f8b9c6d5-x2x9z (group billing) has orders-1", "Private teams' groups are left out")
+
+	e.Overview.Topics = []diagnose.ListedTopic{{Name: "orders", Partitions: 3}}
+	got, _ = ask(e, question.Question{Kind: question.Holder, Partition: new(int32(3))})
+	wantAnswer(t, got, "Topic orders has no partition 3")
 
 	e.Groups[0].Snapshots[0] = diagnose.GroupSnapshot{At: now, State: "PreparingRebalance", Members: []diagnose.Member{{ID: "a"}}}
 	got, _ = ask(e, question.Question{Kind: question.Holder, Partition: new(int32(1))})

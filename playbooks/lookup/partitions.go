@@ -23,6 +23,19 @@ func (r reader) isAsked(partition diagnose.TopicPartition) bool {
 	return (topic == "" || partition.Topic == topic) && (r.Partition == nil || partition.Partition == *r.Partition)
 }
 
+// hasPartition reports whether the partition that is asked about may exist.
+func (r reader) hasPartition() bool {
+	topics := []string{cmp.Or(r.Target.Topic, r.Topic)}
+	if topics[0] == "" && len(r.Overview.Groups) == 1 {
+		topics = r.Overview.Groups[0].Topics
+	}
+
+	listed := richtext.Without(r.Overview.Topics, func(t diagnose.ListedTopic) bool { return !slices.Contains(topics, t.Name) })
+	hasIt := func(t diagnose.ListedTopic) bool { return int(*r.Partition) < t.Partitions }
+
+	return *r.Partition >= 0 && (len(listed) == 0 || slices.ContainsFunc(listed, hasIt))
+}
+
 // nameAsked names the partitions that the question is about.
 func (r reader) nameAsked() string {
 	topic := clean(cmp.Or(r.Target.Topic, r.Topic))
@@ -40,7 +53,7 @@ func (r reader) nameAsked() string {
 // listHolders names the consumer of each partition, in the target group or in all that read the target topic.
 func (r reader) listHolders() reply {
 	if r.Target.Group == "" && r.Target.Topic == "" {
-		return reply{title: "Of which topic or group?", sentences: []string{"Add its name to the question."}, outcome: Unseen}
+		return reply{title: "Of which topic or group?", sentences: []string{"Add its name to the question."}, outcome: Unnamed}
 	}
 
 	var lines, holders, caveats []string
@@ -71,7 +84,7 @@ func (r reader) listHolders() reply {
 
 	switch len(holders) {
 	case 0:
-		answer.title = "I see no consumer that has " + r.nameAsked()
+		answer.title = "I see no consumer " + when(r.Target.Group != "", "of "+r.subject()+" ") + "that has " + r.nameAsked()
 	case 1:
 		answer.title = holders[0] + " has " + r.nameAsked()
 		if r.Partition != nil {

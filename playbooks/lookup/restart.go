@@ -13,9 +13,9 @@ import (
 // The answer to "can I restart broker 2?". It names what would break, what was checked and what couldn't be seen, and
 // is never a bare yes.
 
-// outage is what it would cost if one broker stopped now.
+// outage is what it would cost if some brokers stopped now.
 type outage struct {
-	broker int32
+	brokers []int32
 	// offline would lose their last in-sync replica, and belowMin would refuse writes with acks=all.
 	offline, belowMin []diagnose.FaultyPartition
 	// checked counts the partitions with a replica there, and minUnknown those of them whose min.insync.replicas wasn't read.
@@ -27,23 +27,59 @@ type outage struct {
 	losesQuorum bool
 }
 
+// listStopped returns the nodes that the question would stop at the same time. It is empty for a rolling restart.
+func (r reader) listStopped() (ids []int32) {
+	switch {
+	case r.Target.Broker != nil:
+		return []int32{*r.Target.Broker}
+	case r.Remedy.Action == diagnose.RemedyRestartController && !r.AllAtOnce:
+		return []int32{r.Basics.Controllers.Leader}
+	case r.Remedy.Action == diagnose.RemedyRestartController:
+		for _, voter := range r.Basics.Controllers.Voters {
+			ids = append(ids, voter.ID)
+		}
+	case r.AllAtOnce:
+		for _, broker := range r.listLiveBrokers() {
+			ids = append(ids, broker.ID)
+		}
+	}
+
+	return append(ids, r.Together...)
+}
+
 func (r reader) judgeRestart() reply {
 	down, _ := r.listMissingBrokers()
+	stopped := r.listStopped()
 
-	switch id := r.Target.Broker; {
-	case id == nil:
+	isUnknown := func(id int32) bool {
+		return !r.isVoter(id) && !slices.Contains(down, id) && !slices.ContainsFunc(r.Brokers, func(b diagnose.Broker) bool { return b.ID == id })
+	}
+
+	noun := "broker"
+	if r.Remedy.Action == diagnose.RemedyRestartController {
+		noun = "controller"
+	}
+
+	subject := nameIDs(noun, stopped)
+
+	switch {
+	case noun == "controller" && (!r.Basics.Controllers.OK() || r.Basics.Controllers.Leader < 0):
+		return reply{title: "I can't tell: I see no active controller", sentences: []string{explainReading(r.Basics.Controllers.Reading)}, outcome: Unseen}
+	case len(stopped) == 0:
 		return r.judgeRollingRestart()
-	case slices.Contains(down, *id):
+	case slices.ContainsFunc(stopped, isUnknown):
+		return reply{title: fmt.Sprint("There is no broker ", stopped[slices.IndexFunc(stopped, isUnknown)]), outcome: Unnamed}
+	case len(stopped) == 1 && slices.Contains(down, stopped[0]):
 		return reply{
-			title:     say.Upper(r.subject()) + " is down already",
+			title:     say.Upper(subject) + " is down already",
 			sentences: []string{"The cluster doesn't list it, so it leads no partition. Keep its data: it may hold the only copy of some records."},
 		}
 	}
 
-	cost := r.predictOutage(*r.Target.Broker)
+	cost := r.predictOutage(stopped...)
 	answer := r.qualify(reply{
 		sentences: []string{
-			when(len(cost.offline) > 0, "Offline partitions can be neither read nor written until it is back."),
+			when(len(cost.offline) > 0, "Offline partitions can be neither read nor written meanwhile."),
 			when(len(cost.belowMin) > 0, "Below min.insync.replicas, writes with acks=all fail, and so do commits if __consumer_offsets is among them."),
 			when(cost.unguarded > 0, say.Plural(cost.unguarded, "partition", "partitions")+" would go on with a single in-sync replica."),
 			when(cost.losesQuorum, "Without a quorum, no partition gets a new leader."),
@@ -56,11 +92,11 @@ func (r reader) judgeRestart() reply {
 
 	switch answer.outcome {
 	case Harmful:
-		answer.title = "Not without harm: if " + r.subject() + " stops now, " + cost.describe()
+		answer.title = "Not without harm: if " + subject + say.Fitting(len(stopped), " stops now, ", " stop together, ") + cost.describe()
 	case Unseen:
-		answer.title = "I can't tell whether it is safe to restart " + r.subject()
+		answer.title = "I can't tell whether it is safe to restart " + subject
 	case Answered:
-		answer.title = "I see nothing that a restart of " + r.subject() + " would break"
+		answer.title = "I see nothing that a restart of " + subject + " would break"
 	}
 
 	return answer
@@ -82,7 +118,7 @@ func (r reader) judgeRollingRestart() reply {
 
 	answer := r.qualify(reply{lists: []list{{"If it stops now", lines}}}, costs...)
 	answer.title = map[Outcome]string{
-		Harmful:  "Not without harm: a restart of " + say.Plural(len(lines), "broker", "brokers") + " would break something",
+		Harmful:  "Not without harm: even one at a time, a restart of " + say.Plural(len(lines), "broker", "brokers") + " would break something",
 		Unseen:   "I can't tell whether it is safe to restart the brokers one at a time",
 		Answered: "I see nothing that restarting the brokers one at a time would break",
 	}[answer.outcome]
@@ -91,13 +127,14 @@ func (r reader) judgeRollingRestart() reply {
 }
 
 // predictOutage doesn't count on a broker that is silent, although it is still in sync for some seconds after it has died.
-func (r reader) predictOutage(broker int32) outage {
+func (r reader) predictOutage(brokers ...int32) outage {
 	_, silent := r.listMissingBrokers()
-	isGone := func(id int32) bool { return id == broker || slices.Contains(silent, id) }
+	isStopped := func(id int32) bool { return slices.Contains(brokers, id) }
+	isGone := func(id int32) bool { return isStopped(id) || slices.Contains(silent, id) }
 
-	cost := outage{broker: broker}
+	cost := outage{brokers: brokers}
 	for _, p := range r.Overview.Replicas {
-		if !slices.Contains(p.Replicas, broker) {
+		if !slices.ContainsFunc(p.Replicas, isStopped) {
 			continue
 		}
 
@@ -105,7 +142,7 @@ func (r reader) predictOutage(broker int32) outage {
 		left := len(richtext.Without(p.InSync, isGone))
 
 		switch {
-		case p.Leader < 0 || !slices.Contains(p.InSync, broker): // it does nothing for the partition now
+		case p.Leader < 0 || !slices.ContainsFunc(p.InSync, isStopped): // it does nothing for the partition now
 		case left == 0:
 			cost.offline = append(cost.offline, p)
 		case p.MinInSync == 0:
@@ -118,7 +155,7 @@ func (r reader) predictOutage(broker int32) outage {
 	}
 
 	cost.votersLeft = len(richtext.Without(r.listCurrentVoters(), isGone))
-	cost.losesQuorum = r.isVoter(broker) && cost.votersLeft <= len(r.Basics.Controllers.Voters)/2
+	cost.losesQuorum = slices.ContainsFunc(brokers, r.isVoter) && cost.votersLeft <= len(r.Basics.Controllers.Voters)/2
 
 	return cost
 }
@@ -171,19 +208,23 @@ func (r reader) describeHarmed(partitions []diagnose.FaultyPartition) (lines []s
 func (r reader) qualify(answer reply, costs ...outage) reply {
 	var checked, minUnknown int
 	for _, cost := range costs {
-		checked += cost.checked
-		minUnknown += cost.minUnknown
+		checked = max(checked, cost.checked)
+		minUnknown = max(minUnknown, cost.minUnknown)
 
 		if cost.describe() != "" {
 			answer.outcome = Harmful
 		}
 	}
 
-	seen := []string{"for each of " + say.Plural(checked, "replica", "replicas") + ", whether enough others are in sync"}
+	if len(costs) > 1 {
+		checked = len(r.Overview.Replicas)
+	}
+
+	seen := []string{"for each of " + say.Plural(checked, "partition", "partitions") + ", whether enough other replicas are in sync"}
 	unseen := []string{"topics that I may not describe, clients that know only one broker's address, and whether the others can take its load"}
 
 	if minUnknown > 0 {
-		unseen = append(unseen, say.Join("min.insync.replicas for "+say.Count(minUnknown)+" of those replicas.", explainReading(r.Overview.SettingsReading)))
+		unseen = append(unseen, say.Join("min.insync.replicas of "+when(len(costs) > 1, "at least ")+say.Plural(minUnknown, "partition", "partitions")+".", explainReading(r.Overview.SettingsReading)))
 		answer.outcome = max(answer.outcome, Unseen)
 	}
 
@@ -217,11 +258,11 @@ func (r reader) describeVoters(costs []outage) string {
 	switch {
 	case len(costs) != 1:
 		return words
-	case r.isVoter(costs[0].broker):
-		return fmt.Sprintf("%s; this one is a voter, and %d would be left", words, costs[0].votersLeft)
+	case slices.ContainsFunc(costs[0].brokers, r.isVoter):
+		return fmt.Sprintf("%s; %d would be left", words, costs[0].votersLeft)
 	}
 
-	return words + "; this broker is no voter"
+	return words + "; no voter would stop"
 }
 
 func (r reader) isVoter(id int32) bool {

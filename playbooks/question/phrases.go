@@ -1,6 +1,7 @@
 package question
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -33,7 +34,7 @@ var leadingPhrases = []phrase{
 		"(do you|does the bot) have ~ (access|read|rights|permissions?|describe|describeconfigs|acls?|prometheus|metrics)|you (missing|lacking|lack)",
 		"(cant|couldnt|can) you (not )?(see|read|reach|access)( named_topic| prometheus| the (offsets topic|metrics|broker metrics))?$|(connected|talking) to prometheus")},
 	{Why, Open, compile("(which|what) (eviction )?(trigger|timeout|timer) ~ (fired|expired|out|hit|evicted|caused|it|exceeded)|eviction (trigger|reason|cause)")},
-	{Unknown, Open, compile("group leader|leader of the group|((lose|losing|lost) )?(money|revenue)|costing|cost us|(which|what|who) ~ (producers?|produces|producing|writes|writing) to")},
+	{Unknown, Open, compile("group leader|leader of the group|((lose|losing|lost) )?(money|revenue)|costing|cost us|(most|least) (disk|space|storage|memory|cpu)|(biggest|largest) topics?|(which|what|who) ~ (producers?|produces|producing|writes|writing) to")},
 	{Writes, Open, compile("(per|a) (second|sec|minute)|(write|produce|producer|message|incoming|ingest) rates?|throughput|(producers?|ANYONE|anything) ~ (writing|producing|publishing|sending)( to)?",
 		"(named_topic|topic) ~ (getting|receiving) ~ (RECORDS|traffic)|(new )?RECORDS ~ (arriving|coming in|being (written|produced))|(traffic|writes) ~ named_topic|named_topic ~ traffic")},
 	{Meaning, Open, compile("difference between|differ from")},
@@ -47,8 +48,8 @@ var lookupPhrases = []phrase{
 		"(out of|low on|free|enough|any|failed|full|fullest|which) (disks?|space|room|storage)|log.?(dirs?|directory|directories)|^disks?$|(how|hows|check|show) ~ disks?|(nearly|almost|close to) full")},
 	{Controller, Open, compile("(active )?controllers?( leader)?|quorum( leader)?|kraft|zookeeper|voters")},
 	{Replication, Open, compile(`under.?replicated|urps?|(offline|leaderless|unavailable) partitions?|partitions? ~ (offline|leaderless|unavailable|(without|no|missing|lack|lacking) (a )?leader)`,
-		`(replica|replicas|partitions?|followers?|everything) ~ (in|out of).sync|out.of.sync|(below|under) min\S*( isr)?|replication (HEALTHY|status|health)`)},
-	{Leaders, Open, compile("leaders ~ (spread|balanced|distributed)( evenly)?|leaders?|leads|leading|led by|leadership|(which|what) brokers? ~ (has|have|hosts?|holds?) ~ partitions?|(the|its|are|show) (isrs?|replicas) (of|for)|where ~ replicas|in.sync replicas")},
+		`(replica|replicas|partitions?|followers?|everything) ~ (in|out of).sync|out.of.sync|leaders? ~ (down|missing|offline|gone)|(below|under) min\S*( isr)?|replication (HEALTHY|status|health)`)},
+	{Leaders, Open, compile("leaders ~ (spread|balanced|distributed)( evenly)?|leaders?|leads?|leading|led by|leadership|(which|what) brokers? ~ (has|have|hosts?|holds?) ~ partitions?|(the|its|are|show) (isrs?|replicas) (of|for)|where ~ replicas|in.sync replicas")},
 	{Coordinator, Open, compile("(which|who|whos|what|whats|where) ~ (coordinator|coordinates|coordinating|coordinate)|coordinator (of|for)")},
 	{LastCommit, Open, compile("last (commit|committed)( an| its| any)?( offsets?)?|when did ~ commit")},
 	{Offsets, Open, compile("(lag|offsets?|behind|backlog) ~ (per|by|each|every) partition|per.partition|partition lags?|(committed|current|latest|last) offsets?|offsets (of|for)",
@@ -295,6 +296,9 @@ var (
 	// asksForAmount begins a clause that suspects no cause, though it names one: "how much memory does it use?".
 	asksForAmount = compile("^(how (much|many|big|high)|whats the|what is the|when|where|show|list)")
 	denies        = compile("no|not|cant|cannot|wont|isnt|arent|doesnt|dont|never")
+	// states has a subject or a verb, so that the words are more than a request such as "members of orders".
+	states = regexp.MustCompile(`\b(i|we|im|ive|is|are|was|were|has|have|had|will|looks?|seems?|[a-z]+ed|^[a-z]+ing)\b`)
+	atOnce = compile("at once|same time|together|simultaneously|in parallel")
 	// imagines turns a lookup into a question about what isn't so yet.
 	imagines = compile("if|would|will|going to")
 	// adverbs may stand anywhere in a lookup.

@@ -5,6 +5,7 @@
 package question
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -136,11 +137,20 @@ type Question struct {
 	Topic     string    `json:",omitempty"`
 	Partition *int32    `json:",omitempty"`
 	From      time.Time `json:",omitzero"`
+	// Together are the brokers that a restart would stop at the same time, and AllAtOnce says that all are meant.
+	Together  []int32 `json:",omitempty"`
+	AllAtOnce bool    `json:",omitempty"`
 }
 
 // Label puts the question in a few words.
 func (q Question) Label() string {
 	return strings.NewReplacer("CAUSE", q.Cause, "SETTING", q.Remedy.Setting, "REMEDY", q.Remedy.Words()).Replace(labels[q.Kind])
+}
+
+// RestartsKafka reports whether the question proposes to restart a broker or a controller.
+func (q Question) RestartsKafka() bool {
+	restarts := []diagnose.RemedyAction{diagnose.RemedyRestartBroker, diagnose.RemedyRestartOtherBrokers, diagnose.RemedyRestartController}
+	return q.Kind == Should && slices.Contains(restarts, q.Remedy.Action)
 }
 
 // IsLookup reports whether a question of this kind is answered from what Kafka shows, without a diagnosis.

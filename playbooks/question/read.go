@@ -30,6 +30,9 @@ type clause struct {
 
 func (c clause) isAsked() bool { return c.hasMark || asks.matches(c.text) }
 
+// isRemark reports whether a clause in a thread tells something. It may be a note, and looks nothing up.
+func (c clause) isRemark() bool { return c.InThread && !c.isAsked() && states.MatchString(c.text) }
+
 // Read finds the questions in a message.
 func Read(words []Word, place Place) Reading {
 	clauses := splitClauses(words, place)
@@ -52,15 +55,15 @@ func Read(words []Word, place Place) Reading {
 		isSure := len(found.Sure) > 0
 
 		// "Is it growing or shrinking?" is one question.
-		continues := c.followsOr && len(asked.Sure) > 0 && c.findUnread(asked.Sure[len(asked.Sure)-1:]) == ""
-		if continues && (!isSure || (isVague && found.Sure[0].Kind == Status)) {
+		continues := len(asked.Sure) > 0 && !asks.matches(c.text) && c.findUnread(asked.Sure[len(asked.Sure)-1:]) == ""
+		if continues && ((!isSure && c.hasMark) || (isSure && c.followsOr && isVague && found.Sure[0].Kind == Status)) {
 			asked.Sure[len(asked.Sure)-1].Form = Open
 			continue
 		}
 
 		isAnyUnread = isAnyUnread || !isSure
 		isQuestionUnread = isQuestionUnread || (!isSure && c.isAsked())
-		asked.IsAsked = asked.IsAsked || c.isAsked()
+		asked.IsAsked = asked.IsAsked || c.isAsked() || (isSure && found.Sure[0].Kind.IsLookup())
 
 		to := &asked
 		if (isVague || !isSure) && !c.isAsked() {
@@ -74,17 +77,17 @@ func Read(words []Word, place Place) Reading {
 
 	reading := asked
 	isAllRead := !isAnyUnread && len(remarked.Sure) == 0
+	isLongRemark := len(remarked.Sure) > 0 && (len(words) >= shortestRemark || slices.ContainsFunc(clauses, clause.isRemark))
 
 	switch {
 	case len(asked.Sure) > 0:
-		reading.TellsMore = isAnyUnread
-	case isQuestionUnread || (isAnyUnread && (place.InThread || len(remarked.Sure) == 0)):
+		reading.TellsMore = isAnyUnread || (!asked.IsAsked && len(words) >= shortestRemark && slices.ContainsFunc(clauses, clause.isRemark))
+	case isQuestionUnread, isAnyUnread && len(remarked.Sure) == 0, place.InThread && (isAnyUnread || isLongRemark):
 		reading.TellsMore = true
 		reading.Nearest = slices.Concat(asked.Nearest, remarked.Sure, remarked.Nearest)
 		reading.Unread = cmp.Or(asked.Unread, remarked.Unread)
 	default:
 		reading.Sure = remarked.Sure
-		reading.TellsMore = len(remarked.Sure) > 0 && len(words) >= shortestRemark
 	}
 
 	if isQuestionUnread || (isAnyUnread && len(reading.Sure) == 0) {
@@ -185,12 +188,13 @@ func (c clause) read(before []Question) (_ Reading, isVague bool) {
 	// Whoever reports a symptom wants a diagnosis, in whatever words.
 	reportsSymptom := !c.InThread && !c.isAsked() && isVague && (c.hasSymptom() || denies.matches(c.text) || c.addClasses(Question{}).Cause != "")
 
+	isUnanswerable := slices.ContainsFunc(found, func(q Question) bool { return q.Kind == Unknown })
 	isImagined := len(found) > 0 && found[len(found)-1].Kind.IsLookup() && imagines.matches(c.text)
 
 	switch {
 	case reportsSymptom:
 		return Reading{Sure: []Question{c.addClasses(Question{Kind: Status})}}, true
-	case len(found) == 0, isImagined, found[0].Kind == Unknown, unread != "" && !(c.InThread && found[0].admitsIgnorance()):
+	case len(found) == 0, isImagined, isUnanswerable, unread != "" && !(c.InThread && found[0].admitsIgnorance()):
 		return Reading{Nearest: append(found, c.listAkin()...), Unread: unread}, isVague
 	case supposes.matches(c.text) && found[len(found)-1].Kind == Should: // "do I lose data if I skip it?" is about the remedy
 		return Reading{Sure: found[len(found)-1:]}, false
@@ -217,7 +221,7 @@ func (c clause) match(before []Question) (found []Question, isVague bool) {
 	take(leadingPhrases)
 	leading := len(found)
 
-	if _, proposesRemedy := c.readRemedy(rest, before); !proposesRemedy || asksForFact.matches(c.text) {
+	if _, proposesRemedy := c.readRemedy(rest, before); !c.isRemark() && (!proposesRemedy || asksForFact.matches(c.text)) {
 		whole := rest
 		rest = adverbs.remove(rest)
 

@@ -27,6 +27,7 @@ func (c clause) readRemedy(rest string, before []Question) (Question, bool) {
 		}
 	}
 
+	q.AllAtOnce = atOnce.matches(c.text)
 	if isFound && c.isWhole(c.listProposing()) {
 		q.Form = Direct
 	}

@@ -50,7 +50,7 @@ func (q Question) listPatterns(text string) []*pattern {
 			possible = append(possible, s.pattern)
 		}
 
-		possible = append(possible, raises, lowers, changes, proposes, asksWhat)
+		possible = append(possible, raises, lowers, changes, proposes, asksWhat, atOnce)
 	}
 
 	return append(own, slices.DeleteFunc(possible, func(p *pattern) bool { return !p.matches(text) })...)

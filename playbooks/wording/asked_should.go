@@ -51,6 +51,12 @@ func (a answerer) matchRemedy() remedyMatch {
 	return match
 }
 
+// HasAdviceOn reports whether one of a card's remaining steps advises a remedy, or warns of it.
+func HasAdviceOn(v View, remedy diagnose.Remedy) bool {
+	match := answerer{Question: question.Question{Remedy: remedy}, view: v}.matchRemedy()
+	return match.isAdvised || match.isWarnedOf
+}
+
 // findAdvisingStep returns the first step that has people do a remedy which fits.
 func findAdvisingStep(steps []richtext.Step, fits func(diagnose.Remedy) bool) (richtext.Step, bool) {
 	for _, step := range steps {
