@@ -201,13 +201,14 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 			nearest = append(nearest, offer.Caption())
 		}
 		return usage("%s I can answer these:\n  %s", in.NotUnderstood(), strings.Join(nearest, "\n  "))
-	case len(in.Fits) > 1:
-		return usage("several fit; ask with %s", asFlags(in.Fits, len(known.Clusters) > 1))
 	}
 
 	for _, part := range in.Split() {
-		if len(part.Fits) == 0 || !slices.Contains(terminalVerbs, part.Verb) {
+		switch {
+		case len(part.Fits) == 0 || !slices.Contains(terminalVerbs, part.Verb):
 			return usage("that is no question for diagnose; 'kafka-oncall --help' lists the commands")
+		case len(part.Fits) > 1:
+			return usage("several fit; ask with %s", asFlags(part.Fits, len(known.Clusters) > 1))
 		}
 	}
 
