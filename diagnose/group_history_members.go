@@ -125,17 +125,6 @@ func HasLed(group *Group, id string) bool {
 	return slices.ContainsFunc(group.History.Records, func(record GroupRecord) bool { return record.Leader == id })
 }
 
-// FindLeader returns the leader in the last record up to a moment that names one. It leaves out the record at an
-// index, unless that is -1.
-func FindLeader(group *Group, at time.Time, except int) (id string, found bool) {
-	for i, record := range slices.Backward(group.History.Records) {
-		if i != except && !record.At.After(at) && record.Leader != "" {
-			return record.Leader, group.History.Usable()
-		}
-	}
-	return "", false
-}
-
 // FindLossOfPartitions returns the rebalance since which no member has had a partition, if it left members, and the
 // path that cites it.
 func FindLossOfPartitions(group *Group) (at time.Time, path string, found bool) {

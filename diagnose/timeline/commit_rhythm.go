@@ -107,16 +107,6 @@ func addPause(pauses []diagnose.CommitGap, pause diagnose.CommitGap) []diagnose.
 
 func measure(pause diagnose.CommitGap) time.Duration { return pause.To.Sub(pause.From) }
 
-// FindLongestPause returns the longest interval between two requests of a survivor that began after a moment.
-func FindLongestPause(sum diagnose.SurvivorCommits, after time.Time) time.Duration {
-	for _, pause := range sum.Pauses {
-		if pause.From.After(after) {
-			return measure(pause)
-		}
-	}
-	return 0
-}
-
 // FindLongestInterval returns the longest time between a member's last requests, 0 with too few.
 func FindLongestInterval(requests []time.Time) (longest time.Duration) {
 	if len(requests) < MinRequests {

@@ -112,12 +112,6 @@ func (c *Commits) listRequests(member string, from, to time.Time) (requests []in
 	return requests
 }
 
-// HasAnyBetween reports whether anybody committed in [from, to).
-func (c *Commits) HasAnyBetween(from, to time.Time) bool {
-	next := c.countUntil(from.Add(-time.Nanosecond))
-	return next < len(c.all) && c.TimeOf(next).Before(to)
-}
-
 // FindOffset returns the offset of a partition's last listed commit before a moment.
 func (c *Commits) FindOffset(partition diagnose.TopicPartition, before time.Time) (offset int64, found bool) {
 	for _, i := range slices.Backward(c.byPartition[partition]) {

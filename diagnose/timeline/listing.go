@@ -141,8 +141,3 @@ func (l Listing) Member(id string) diagnose.RecordMember {
 	member, _ := l.Find(id)
 	return member
 }
-
-// HasAssignment reports whether it shows the partitions of any member.
-func (l Listing) HasAssignment() bool {
-	return slices.ContainsFunc(l.Members, func(m diagnose.RecordMember) bool { return len(m.Partitions) > 0 })
-}

@@ -140,28 +140,6 @@ func (c *Commits) MeasureLastWork(member string, left time.Time) LastWork {
 	return work
 }
 
-// SumUpSurvivors sums up the requests of the members that stayed through the rebalance which a classic record ended.
-// Those without partitions commit nothing, and don't count.
-func (c *Commits) SumUpSurvivors(record Listing, stayed []diagnose.RecordMember) (sum diagnose.SurvivorCommits) {
-	if c.IsSelection() {
-		for _, survivors := range c.summary.Survivors {
-			if survivors.Generation == record.Generation && survivors.At.Equal(record.At()) {
-				return survivors
-			}
-		}
-
-		return diagnose.SurvivorCommits{Members: len(stayed)}
-	}
-
-	for _, member := range stayed {
-		if len(member.Partitions) > 0 {
-			AddSurvivor(&sum, c.listTimes(member.ID, time.Time{}, record.From), record.From)
-		}
-	}
-
-	return sum
-}
-
 // FindSteadyCommit returns another member's last commit up to a moment, if it committed all through a member's silence
 // with every pause shorter than a limit. A selection shows the pauses of the group only, so there the others count as one.
 func (c *Commits) FindSteadyCommit(silent string, members []string, silence Span, until time.Time, limit time.Duration) (commit int, found bool) {
