@@ -64,8 +64,14 @@ func (s *Set) Answer(v wording.View, questions []question.Question) richtext.Mes
 
 	// Only the cluster's card weighs all its groups and its open incidents.
 	asksUrgency := first.Kind == question.Sleep && (v.Target.Group == "" || isWell)
+
+	// "Why are records processed twice?" doesn't ask for the cause of whatever else is wrong.
+	hasOwnCause := slices.ContainsFunc(questions, func(q question.Question) bool {
+		return slices.Contains([]question.Kind{question.Lost, question.Twice, question.Writes}, q.Kind)
+	})
+
 	asked := richtext.Without(questions, func(q question.Question) bool {
-		return slices.Contains(needIncident, q.Kind) || (isWell && !slices.Contains(needNoTrouble, q.Kind))
+		return (q.Kind == question.Why && hasOwnCause) || slices.Contains(needIncident, q.Kind) || (isWell && !slices.Contains(needNoTrouble, q.Kind))
 	})
 
 	switch {
@@ -78,7 +84,7 @@ func (s *Set) Answer(v wording.View, questions []question.Question) richtext.Mes
 		return wording.AnswerWithLead(v, "That takes an open incident, and there is none here")
 	}
 
-	return wording.AddHeadline(Replies(v, wording.Background{}, asked), v, first)
+	return wording.AddHeadline(Replies(v, wording.Background{}, asked), v, asked[0])
 }
 
 // pickFinding returns the diagnosis with only the findings that a question asks about. A fault of the brokers stays,

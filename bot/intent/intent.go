@@ -225,6 +225,9 @@ func (r *reader) read() {
 		r.Reading = question.Reading{}
 	case r.onlyNames() && r.Term == "":
 		r.Reading = question.Reading{}
+	case r.isTermAlone():
+		r.Verb = Explanation
+		r.Reading = question.Reading{Sure: []question.Question{{Kind: question.Meaning}}}
 	case len(r.Sure)+len(r.Nearest) == 0:
 		r.Verb = Thanks
 	case len(r.Sure) > 0:
@@ -248,6 +251,12 @@ func (r *reader) onlyNames() bool {
 	return !r.has(summaryWord) && !slices.ContainsFunc(r.words, func(w word) bool {
 		return w.role == free && !r.isTypedName(w) && keywordKinds[w.flat] == "" && !slices.Contains([]string{"broker", "diagnose"}, w.low)
 	})
+}
+
+// isTermAlone reports whether the text is only a term, such as records-lead-min, whose parts ask nothing. An error
+// that a diagnosis can trace to its cause is more than that.
+func (r *reader) isTermAlone() bool {
+	return len(r.words) == 1 && r.Term != "" && r.ErrorName == "" && !r.IsOfThread
 }
 
 // isTypedName reports whether a word that is still free is part of the name: an everyday word, or a guess.

@@ -224,7 +224,9 @@ func (r *reader) preferCued(m mention, fits []diagnose.Target) []diagnose.Target
 		return prefer(fits, func(t diagnose.Target) bool { return t.Kind() == likeliest })
 	}
 
-	asksOfTrouble := r.has(summaryWord) || (len(r.Sure) > 0 && r.Sure[0].Kind != question.Status && r.Sure[0].Kind != question.Fixed)
+	asksOfTrouble := r.has(summaryWord) || slices.ContainsFunc(r.Sure, func(q question.Question) bool {
+		return q.Kind != question.Status && q.Kind != question.Fixed
+	})
 
 	switch {
 	case len(r.Sure) > 0 && r.Sure[0].Kind == question.Writes, says(topicCues) || partitionNumber.MatchString(r.said()) || readersOf.MatchString(r.at(m.at-2).low+" "+r.at(m.at-1).low):

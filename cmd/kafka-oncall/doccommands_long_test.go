@@ -77,6 +77,10 @@ func newDocSite(t *testing.T) *docSite {
 	w.writeNamedFiles()
 	recording, err := json.Marshal(s.evidence)
 	noError(t, err)
+
+	// A lookup reads an overview, which no recording holds.
+	s.evidence.Overview = &diagnose.Overview{}
+
 	for text, names := range map[string][]string{
 		"group.id=orders\n":                {"consumer.properties", "config/consumer.properties"},
 		"node.id=1\nlog.dirs=/data\n":      {"server.properties"},

@@ -138,7 +138,7 @@ func (r reader) listOffsets(group *diagnose.Group) reply {
 	var lastCommit time.Time
 	for i, line := range wording.PartitionLines(measured) {
 		partition := asked[measured[i].Partition]
-		lines = append(lines, dotted(line.String(), describeOffsets(partition)))
+		lines = append(lines, dotted(spellTimes(line), describeOffsets(partition)))
 
 		if partition.CommitAt.After(lastCommit) {
 			lastCommit = partition.CommitAt
@@ -159,6 +159,14 @@ func (r reader) listOffsets(group *diagnose.Group) reply {
 
 	answer.sentences = append(answer.sentences, say.Sentence(committed))
 	return answer
+}
+
+// spellTimes writes a line as text, from which its moments can be read again.
+func spellTimes(line richtext.Rich) (text string) {
+	for _, span := range line {
+		text += cmp.Or(when(!span.Time.IsZero(), say.Clock(span.Time)), span.Text)
+	}
+	return text
 }
 
 func describeOffsets(partition diagnose.PartitionProgress) string {
@@ -208,7 +216,7 @@ func (r reader) sumLag(measured []diagnose.PartitionLine, rest diagnose.Progress
 	// Lag goes up and down with each commit, by about as much as a group that keeps up has.
 	noise := 1.0
 	if behind < 15 {
-		noise = max(1, float64(lag))
+		noise = max(60, 2*float64(lag))
 	}
 
 	answer.sentences = []string{

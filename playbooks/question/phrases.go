@@ -15,6 +15,9 @@ type phrase struct {
 	pattern *pattern
 }
 
+// takesMore asks about a hot partition, in words that other phrases would take.
+const takesMore = "(one|a) partition ~ (getting|gets|receiving|taking) ~ more( (data|traffic|load))?( than( the)? others)?"
+
 // openers decide what a clause asks by its first word, whatever follows.
 var openers = []phrase{
 	{Why, Open, compile("^whys?")},
@@ -35,8 +38,9 @@ var leadingPhrases = []phrase{
 		"(cant|couldnt|can) you (not )?(see|read|reach|access)( named_topic| prometheus| the (offsets topic|metrics|broker metrics))?$|(connected|talking) to prometheus")},
 	{Why, Open, compile("(which|what) (eviction )?(trigger|timeout|timer) ~ (fired|expired|out|hit|evicted|caused|it|exceeded)|eviction (trigger|reason|cause)")},
 	{Unknown, Open, compile("group leader|leader of the group|((lose|losing|lost) )?(money|revenue)|costing|cost us|(most|least) (disk|space|storage|memory|cpu)|(biggest|largest) topics?|(which|what|who) ~ (producers?|produces|producing|writes|writing) to")},
+	{Suspect, Open, compile(takesMore)},
 	{Writes, Open, compile("(per|a) (second|sec|minute)|(write|produce|producer|message|incoming|ingest) rates?|throughput|(producers?|ANYONE|anything) ~ (writing|producing|publishing|sending)( to)?",
-		"(named_topic|topic) ~ (getting|receiving) ~ (RECORDS|traffic)|(new )?RECORDS ~ (arriving|coming in|being (written|produced))|(traffic|writes) ~ named_topic|named_topic ~ traffic")},
+		"(named_topic|topic) ~ (getting|receiving) ~ (RECORDS|traffic)|(new )?RECORDS ~ (arriving|coming in|coming into|being (written|produced))|(traffic|writes) ~ named_topic|traffic ~ (higher|lower)|named_topic ~ traffic")},
 	{Meaning, Open, compile("difference between|differ from")},
 	{Suspect, Open, compile("isrs? ~ (flapping|shrinking)|unclean (leader )?elections? ~ (happen|happened|lately|recently)|(there an|any) unclean (leader )?elections?$")},
 }
@@ -161,7 +165,7 @@ var suspects = []struct {
 	{compile("oom|oomkilled|memory|crash|crashed|crashing|crashloop|crashlooping|died|die|dead|killed|restart|restarted"), []diagnose.Class{diagnose.ProcessGone, diagnose.CrashLoop, diagnose.ProcessReplaced}},
 	{compile("poison( pill)?|(bad|corrupt|malformed|broken) (message|record|event)"), []diagnose.Class{diagnose.CrashLoop, diagnose.ApplicationError, diagnose.StuckPartition}},
 	{compile("db|database|postgres|mysql|redis|downstream|dependency|slow (processing|consumer|batch)|deadlock"), []diagnose.Class{diagnose.SlowBatch, diagnose.PollInterval, diagnose.PollIntervalStatic}},
-	{compile("hot (partition|key)|skew|skewed"), []diagnose.Class{diagnose.HotPartition}},
+	{compile(takesMore, "hot (partition|key)|skew|skewed"), []diagnose.Class{diagnose.HotPartition}},
 	{compile("KAFKA ~ (overloaded|busy|under ~ load)|overloaded brokers?"), []diagnose.Class{diagnose.BrokerOverloaded}},
 	{compile("traffic|spike|load|overloaded|volume|capacity"), []diagnose.Class{diagnose.LagStableGroup, diagnose.HotPartition, diagnose.BrokerOverloaded}},
 	{compile("rebalance|rebalances|rebalancing"), append([]diagnose.Class{diagnose.RebalanceStorm}, evictions...)},

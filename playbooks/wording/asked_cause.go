@@ -278,7 +278,7 @@ func (a answerer) answerWhere() reply {
 
 	namesOnlySubject := len(places) == 1 && len(answer.details) == 0
 	if namesOnlySubject {
-		return replyWith(a.describeCause()).andList(TitleWhy, a.listEvidence(MaxReasons))
+		return replyWith("What I found names no single consumer or partition:", a.describeCause()).andList(TitleWhy, a.listEvidence(MaxReasons))
 	}
 
 	return answer

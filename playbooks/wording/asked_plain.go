@@ -82,7 +82,7 @@ func (a answerer) answerWrites() reply {
 	}
 
 	if writes := describeWrites(*topic); writes != "" {
-		return replyWith("Writes:", richtext.AsSentence(writes))
+		return replyWith("Its rate of writes is", richtext.AsSentence(writes), "I don't see the producers' own errors or timeouts.")
 	}
 	return replyWith("I can't tell: I couldn't measure its writes.")
 }
