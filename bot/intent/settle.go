@@ -72,8 +72,12 @@ func (r *reader) staysInThread(named []mention) bool {
 	isCertain := func(m mention) bool { return (m.grade == whole && !m.common) || r.keywordBefore(m.at) != "" }
 	isDone := slices.ContainsFunc(r.Sure, func(q question.Question) bool { return q.Kind == question.Did })
 
+	// "Check billing since 13:30" is one clause, and "we deployed billing at 13:30, might be related" is two.
+	isOneClause := !r.TellsMore && !slices.ContainsFunc(r.words[:len(r.words)-1], func(w word) bool { return w.ends })
+	asksForDiagnosis := isOneClause && (r.has(spanWord) || r.has(termWord))
+
 	switch {
-	case isDone, !r.IsAsked && len(r.words) >= shortestRemark && !r.has(spanWord) && !r.has(termWord):
+	case isDone, !r.IsAsked && len(r.words) >= shortestRemark && !asksForDiagnosis:
 		return true
 	case slices.ContainsFunc(named, isCertain), len(r.words) == 1 && !named[0].common:
 		return false

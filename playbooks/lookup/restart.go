@@ -97,6 +97,7 @@ func (r reader) judgeRestart() reply {
 		answer.title = "I can't tell whether it is safe to restart " + subject
 	case Answered:
 		answer.title = "I see nothing that a restart of " + subject + " would break"
+	case Unnamed: // answered above
 	}
 
 	return answer

@@ -148,7 +148,11 @@ func TestARemarkWithATimeIsANote(t *testing.T) {
 	inOffice(t, func(_ *testing.T, o *office) {
 		o.orders.Hang(2)
 		time.Sleep(4 * time.Minute)
-		for _, text := range []string{"handing over to bob: migration is done at 13:30, don't restart orders before", "we saw this last week too, it was the index rebuild"} {
+		for _, text := range []string{
+			"handing over to bob: migration is done at 13:30, don't restart orders before",
+			"we saw this last week too, it was the index rebuild",
+			"we deployed billing at 13:30, might be related",
+		} {
 			o.press(o.say(o.card("orders"), text), "Keep as a note")
 			o.wantText(o.command("list"), text)
 		}
