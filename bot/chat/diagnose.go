@@ -192,8 +192,10 @@ func isBareQuestion(ask worker.Ask) bool {
 func wordsShapeAnswer(ask worker.Ask) bool {
 	reading := ask.Intent
 	namesCause := slices.ContainsFunc(reading.Sure, func(q question.Question) bool { return len(q.Classes) > 0 })
+	picksFinding := namesCause && ask.Target.Group == ""
+	quotesKafka := reading.Pasted || reading.Term != ""
 
-	return reading.Pasted || reading.Term != "" || playbooks.NeedsReplies(reading.Sure) || (namesCause && ask.Target.Group == "")
+	return quotesKafka || picksFinding || playbooks.NeedsReplies(reading.Sure)
 }
 
 // asksOfIncident reports whether a subject's open incident answers questions better than a new diagnosis. Its checks

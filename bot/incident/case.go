@@ -369,7 +369,10 @@ func (c *Case) followAlert(r *Reading, diagnosis *diagnose.Diagnosis, blind Blin
 
 	// An alert on a group that brokers hold up mentions its team, unless that team hears of the brokers anyway.
 	isNewsToTeam := len(c.Alerts) > 0 && (around.BrokersHaveOtherOwner || finding.Class == diagnose.KafkaUnreachable)
-	if episode.Ended.IsZero() && (blind == "" || blind == BlindSources || (finding.Class.Is(diagnose.CutsOffClients) && isNewsToTeam)) {
+	tellsOfBrokers := finding.Class.Is(diagnose.CutsOffClients) && isNewsToTeam
+	takesCausesLevel := blind == "" || blind == BlindSources || tellsOfBrokers
+
+	if episode.Ended.IsZero() && takesCausesLevel {
 		episode.Level = levelOfUrgency[c.Cause().Urgency]
 	}
 	if r.State == diagnose.Healthy && r.Traits.Measured {

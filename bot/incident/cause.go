@@ -366,7 +366,9 @@ func (c *Case) HasEvidenceForChanges() bool {
 	cause := c.Cause()
 	isPastEvent := cause.Class.Is(diagnose.TellsLosses) || cause.Class == diagnose.NearEviction || eviction.IsUnexplained(cause)
 	wasCurrentUntilBlind := c.Blind != "" && c.Latest == nil
-	return c.IsCurrent() || c.Advised() != c.Episode.Cause || wasCurrentUntilBlind || isPastEvent || !c.Subject.IsGroup()
+	isAdviceCurrent := c.IsCurrent() || c.Advised() != c.Episode.Cause || wasCurrentUntilBlind
+
+	return isAdviceCurrent || isPastEvent || !c.Subject.IsGroup()
 }
 
 // IsCatchingUp reports whether the group reads again after a stop, so that the steps to end that stop are needless. Those

@@ -112,11 +112,13 @@ func (m *move) findNextCheck() time.Time {
 func (c *Case) findInterval(hasEnded bool, last time.Time) time.Duration {
 	episode := &c.Episode
 	isUnsettled := c.Last.Pending || c.Blind != "" || (!c.IsWaiting() && slices.ContainsFunc(c.LatestDiagnosis().Findings, isBrieflyAway))
+	followsTrouble := episode.IsTroubled() && (!hasEnded || episode.awaitsFix(last))
+	hasUnjudgedReport := c.IsWaiting() && c.Report != nil
 
 	switch {
 	case c.IsInTrouble() && (episode.Stop.Moves > 0 || !episode.Rising.IsZero()):
 		return confirmWithin
-	case episode.IsTroubled() && (!hasEnded || episode.awaitsFix(last)), c.IsOpen() && isUnsettled, hasEnded, c.IsWaiting() && c.Report != nil:
+	case followsTrouble, c.IsOpen() && isUnsettled, hasEnded, hasUnjudgedReport:
 		return time.Minute
 	}
 	return 0

@@ -44,7 +44,8 @@ func (m *move) findHold(c *Case) Hold {
 
 	for _, reason := range []HoldReason{HoldClosed, HoldPlanned, HoldSilenced} {
 		for _, mute := range c.Mutes {
-			if muteRules[mute.Kind].hold == reason && (mute.covers(c.Episode.Level) || (isKnown && reason == HoldSilenced && !mute.Outgrown)) {
+			staysSilenced := isKnown && reason == HoldSilenced && !mute.Outgrown
+			if muteRules[mute.Kind].hold == reason && (mute.covers(c.Episode.Level) || staysSilenced) {
 				return Hold{Reason: reason, By: mute.By, Until: mute.Until}
 			}
 		}

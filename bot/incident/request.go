@@ -19,15 +19,17 @@ type Request struct {
 // longest, since a check of many cases may not reach them all.
 func (s State) planCheck(personAsks bool, now time.Time) RunCheck {
 	lead := s.Lead()
+	leadsCard := func(c *Case) bool { return c == lead && !s.IsList() }
+
 	cases := s.ListCases(func(c *Case) bool {
 		if c.IsWaiting() {
 			return !c.Due.After(now) && (s.needsFirstCheck(c) || (c == lead && c.isWorthChecking()))
 		}
-		return (c == lead && !s.IsList()) || c.IsOpen() || c.isAlerting() || c.Episode.awaitsFix(now)
+		return leadsCard(c) || c.IsOpen() || c.isAlerting() || c.Episode.awaitsFix(now)
 	})
 
 	slices.SortStableFunc(cases, func(a, b *Case) int {
-		return cmp.Or(compareBools(b == lead && !s.IsList(), a == lead && !s.IsList()), a.Last.At.Compare(b.Last.At))
+		return cmp.Or(compareBools(leadsCard(b), leadsCard(a)), a.Last.At.Compare(b.Last.At))
 	})
 
 	run := RunCheck{Seq: s.Check.Seq, First: lead.IsWaiting() && !s.IsList()}
@@ -97,7 +99,9 @@ func makeRequest(cases []*Case) diagnose.Request {
 
 	// A coordinator's counters name no group. After this group's recovery they may be about another.
 	isOnCoordinator := func(alert Alert) bool { return !alert.IsOwn() && alert.Subject.IsOfBrokers() }
-	if c.Subject.IsGroup() && !c.IsWaiting() && !c.IsOpen() && !c.Episode.Fix.isPending() && c.hasFiring(isOnCoordinator) {
+	hasRecovered := !c.IsWaiting() && !c.IsOpen() && !c.Episode.Fix.isPending()
+
+	if c.Subject.IsGroup() && hasRecovered && c.hasFiring(isOnCoordinator) {
 		request.Target = diagnose.Target{Cluster: c.Cluster, Broker: trigger.Subject.brokerID()}
 	}
 

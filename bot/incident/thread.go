@@ -68,7 +68,9 @@ func (x *Index) ChooseThread(c *Case, owner Owner, from State, now time.Time) (H
 
 	// Alerts that came together, and in which no check finds trouble, need no card each.
 	lead := from.Lead()
-	isAsHarmless := !c.Episode.IsTroubled() && lead.IsOpen() && (!lead.Episode.IsTroubled() || len(c.Alerts) == 0 || from.explains(c.Origin()))
+	fitsBesideLead := !lead.Episode.IsTroubled() || len(c.Alerts) == 0 || from.explains(c.Origin())
+	isAsHarmless := !c.Episode.IsTroubled() && lead.IsOpen() && fitsBesideLead
+
 	return Home{ID: from.ID}, isAsHarmless && from.Owner == owner
 }
 
@@ -100,7 +102,9 @@ func (c *Case) takesIn(fresh *Case, now time.Time) bool {
 // cache more slots, or the return from an outage.
 func (c *Case) expectsRestart(now time.Time) bool {
 	isRecent := c.IsOpen() || now.Sub(c.Episode.Ended) < recentRestart
-	return isRecent && (isRestart(c.Cause()) || (c.Episode.IsTroubled() && (c.Fault == FaultCache || c.Fault == FaultOutage)))
+	endsWithRestart := c.Episode.IsTroubled() && (c.Fault == FaultCache || c.Fault == FaultOutage)
+
+	return isRecent && (isRestart(c.Cause()) || endsWithRestart)
 }
 
 // isSameOpenQuestion reports whether two findings without a cause describe one symptom of one subject.

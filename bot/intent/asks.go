@@ -68,8 +68,10 @@ func trimLeadIn(words []question.Word, kind diagnose.SubjectKind) []question.Wor
 	for dropped := ""; len(words) > 0; words = words[:len(words)-1] {
 		last := words[len(words)-1]
 		saysKind := keywordKinds[last.Text] != "" || (kind == diagnose.SubjectBroker && brokerKeyword.MatchString(last.Text))
+		beginsConsumerGroup := last.Text == "consumer" && dropped == "group"
+		isLeadIn := saysKind || beginsConsumerGroup || slices.Contains(articles, last.Text)
 
-		if last.Ends || !(saysKind || slices.Contains(articles, last.Text) || (last.Text == "consumer" && dropped == "group")) {
+		if last.Ends || !isLeadIn {
 			break
 		}
 		dropped = last.Text
