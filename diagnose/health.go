@@ -119,10 +119,16 @@ func (h Health) Sign(kind SignKind) (Sign, bool) {
 	return h.Signs[i], true
 }
 
-// LacksOffsets reports whether a subject is a group that was measured to lack committed offsets.
-func (d Diagnosis) LacksOffsets(subject string) bool {
-	return slices.ContainsFunc(d.Health, func(h Health) bool { return h.Subject == subject && h.LacksOffsets })
+// HealthOf returns what was measured of a subject. It is zero for one that wasn't looked at.
+func (d Diagnosis) HealthOf(subject string) Health {
+	if i := slices.IndexFunc(d.Health, func(h Health) bool { return h.Subject == subject }); i >= 0 {
+		return d.Health[i]
+	}
+	return Health{}
 }
+
+// LacksOffsets reports whether a subject is a group that was measured to lack committed offsets.
+func (d Diagnosis) LacksOffsets(subject string) bool { return d.HealthOf(subject).LacksOffsets }
 
 // Healthy says that the subject was measured and needs nobody.
 func (h Health) Healthy() bool { return h.State == Healthy || h.State == Recovering }

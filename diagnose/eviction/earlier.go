@@ -11,6 +11,7 @@ import (
 const (
 	FactOver         = "over"
 	FactRecoveredAt  = "recovered_at"
+	FactCatchingUp   = "catching_up"
 	FactRedeployedAt = "redeployed_at"
 	FactFixed        = "fixed"
 	FactTimes        = "times"

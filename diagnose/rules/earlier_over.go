@@ -9,6 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -60,6 +62,12 @@ func tellAsOver(f *facts.Facts, loss diagnose.Finding, earlier diagnose.EarlierG
 		diagnose.FactYes(eviction.FactOver, true),
 		diagnose.FactTime(eviction.FactRecoveredAt, earlier.Recovered))
 
+	// "Recovered" would seem to contradict the age of the unread records.
+	if isCatchingUp(f, loss.Subject) {
+		loss.Headline = say.Upper(loss.Subject) + " no longer loses consumers, and is catching up"
+		loss.Facts = append(loss.Facts, diagnose.FactYes(eviction.FactCatchingUp, true))
+	}
+
 	switch {
 	case earlier.Fixed:
 		loss.Facts = append(loss.Facts, diagnose.FactYes(eviction.FactFixed, true))
@@ -68,6 +76,14 @@ func tellAsOver(f *facts.Facts, loss diagnose.Finding, earlier diagnose.EarlierG
 	}
 
 	return loss
+}
+
+// isCatchingUp reports whether a group works off records that have waited for long.
+func isCatchingUp(f *facts.Facts, subject string) bool {
+	behind, _ := f.HealthOf(subject).Sign(diagnose.SignBehind)
+	group := f.SubjectGroup(subject)
+
+	return behind.State == diagnose.Recovering && group != nil && health.MeasurePresent(f, group).Lag.Behind >= timeline.OutageWait
 }
 
 // placeRecoveredLosses puts a loss that is over behind all that needs somebody, and before its group's deploy.

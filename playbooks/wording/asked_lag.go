@@ -18,13 +18,8 @@ func (a answerer) findHealth(subject string) (diagnose.Health, bool) {
 		return diagnose.Health{}, false
 	}
 
-	for _, health := range latest.Health {
-		if health.Subject == subject {
-			return health, true
-		}
-	}
-
-	return diagnose.Health{}, false
+	health := latest.HealthOf(subject)
+	return health, health.Subject != ""
 }
 
 // findLagSign returns the newest sign that the subject's records wait.

@@ -202,13 +202,8 @@ func findQueue(view View, finding diagnose.Finding) diagnose.Sign {
 		return diagnose.Sign{}
 	}
 
-	for _, health := range view.latest().Health {
-		if behind, _ := health.Sign(diagnose.SignBehind); health.Subject == finding.Subject {
-			return behind
-		}
-	}
-
-	return diagnose.Sign{}
+	behind, _ := view.latest().HealthOf(finding.Subject).Sign(diagnose.SignBehind)
+	return behind
 }
 
 func describeQueue(behind diagnose.Sign) string {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks/richtext"
 )
@@ -71,6 +72,8 @@ func chooseMark(view View, finding diagnose.Finding) mark {
 		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
 	case history.SilencedBy != "":
 		return mark{greySymbol, "Silenced until it has members again"}
+	case onlyCatchesUp(view, finding):
+		return marks[diagnose.NothingToDo]
 	case view.hasEnded():
 		return markEnded(view, "Over")
 	case view.seemsOver():
@@ -80,6 +83,12 @@ func chooseMark(view View, finding diagnose.Finding) mark {
 	}
 
 	return mark{marks[urgency].symbol, describeUrgency(view, finding, urgency)}
+}
+
+// onlyCatchesUp reports whether a loss is over, and leaves nothing but old records to work off.
+func onlyCatchesUp(view View, finding diagnose.Finding) bool {
+	_, isCatchingUp := finding.Fact(eviction.FactCatchingUp)
+	return isCatchingUp && view.tellsRecoveredLoss() && !needsFollowUp(view)
 }
 
 // describeUrgency returns the words for an urgency: its usual ones, unless the card knows better.
@@ -103,24 +112,18 @@ func describeUrgency(view View, finding diagnose.Finding, urgency diagnose.Urgen
 
 // describeUnknownUrgency words an unknown urgency, and says so where a later check will tell.
 func describeUnknownUrgency(view View, finding diagnose.Finding) string {
-	for _, health := range view.latest().Health {
-		isUnknown := health.Subject == finding.Subject && health.State == diagnose.HealthUnknown
-		if !isUnknown || len(health.Signs) == 0 {
-			continue
-		}
-
-		due := health.Signs[0].Due
-		if due.IsZero() {
-			continue
-		}
-
-		if view.Watched && due.After(view.now()) {
-			return "Too early to tell; I'll know by " + say.Clock(due)
-		}
-		return "Too early to tell"
+	health := view.latest().HealthOf(finding.Subject)
+	if health.State != diagnose.HealthUnknown || len(health.Signs) == 0 {
+		return urgencyUnknown
 	}
 
-	return urgencyUnknown
+	switch due := health.Signs[0].Due; {
+	case due.IsZero():
+		return urgencyUnknown
+	case view.Watched && due.After(view.now()):
+		return "Too early to tell; I'll know by " + say.Clock(due)
+	}
+	return "Too early to tell"
 }
 
 // markEnded returns a green mark, which says when to do the step that is left, if any is.

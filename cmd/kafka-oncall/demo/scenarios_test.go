@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/playbooks/wording"
 )
 
 func TestEachScenarioHasItsRecording(t *testing.T) {
@@ -36,6 +37,25 @@ func TestThrashingEndsAfterItsRepair(t *testing.T) {
 	up, ok := rules.Classify(fixed, diagnose.DefaultLimits()).Primary().Fact("up_seconds")
 	if !ok || up.Number > p.repairTakes.Seconds() {
 		t.Errorf("the repaired broker has been up for %.0f s, but only %s pass after Done", up.Number, p.repairTakes)
+	}
+}
+
+func TestAGroupThatIsFarBehindAfterItsFixHasNotRecovered(t *testing.T) {
+	recording, err := LoadRecording("poll-interval")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	evidence := recording.Fixed[len(recording.Fixed)-1]
+	past := diagnose.EarlierGroup{ID: "orders", Recovered: evidence.At.Add(-time.Minute), Fixed: true}
+	evidence.Earlier = &diagnose.Earlier{Groups: []diagnose.EarlierGroup{past}}
+
+	diagnosis := rules.Classify(evidence, diagnose.DefaultLimits())
+	answer := wording.Answer(wording.View{Target: evidence.Target, Diagnosis: &diagnosis})
+
+	const title = "🟢 Group orders no longer loses consumers, and is catching up — Nothing to do"
+	if answer.Title.String() != title || !strings.Contains(answer.Summary.String(), "Lag is 328 (15 min behind) and shrinking") {
+		t.Errorf("the answer is %s\n%s", answer.Title, answer.Summary)
 	}
 }
 
