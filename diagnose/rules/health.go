@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/eviction"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -51,6 +52,9 @@ func canProduce(f *facts.Facts, rules []facts.Rule, finding diagnose.Finding, su
 			return false
 		case isHarmless(finding) && sign.Kind != diagnose.SignChurn:
 			return false
+		case isOnSubject && eviction.IsUnexplained(finding) && finding.Dropout().Period > 0 && sign.Kind == diagnose.SignStalled:
+			// Whatever its trigger, a loop of evictions stalls the group between two of them.
+			return true
 		}
 	}
 

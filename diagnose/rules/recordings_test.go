@@ -147,3 +147,21 @@ func TestAFullCacheIsNotSaidToHaveRoomInARoll(t *testing.T) {
 		t.Errorf("%q, want %q", cache.Headline, want)
 	}
 }
+
+// One record takes longer than both timers, and ends the process each time. The check falls into its sixth try.
+func TestAnUnexplainedLoopStandsForItsStall(t *testing.T) {
+	lead := classifyRecording(t, "loop-between-evictions", func(*diagnose.Evidence) {}).Primary()
+
+	if want := "Group replacers keeps losing consumers; I can't tell why"; lead.Headline != want || lead.Urgency != diagnose.ActNow {
+		t.Errorf("%q is %s, want %q", lead.Headline, lead.Urgency, want)
+	}
+}
+
+// Two consumers block a rebalance. A third gives up its JoinGroup as they are evicted, and joins under another id.
+func TestAnAbandonedJoinIsNoEvictionInSnapshots(t *testing.T) {
+	diagnosis := classifyRecording(t, "abandoned-join-describe-only", func(*diagnose.Evidence) {})
+
+	if got := diagnosis.EvictionsOf("oplog").Count; got != 2 {
+		t.Errorf("%d evictions, want 2", got)
+	}
+}

@@ -3,6 +3,7 @@
 package service
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -106,6 +107,59 @@ func TestAHungConsumerThatIsKilledIsNoEviction(t *testing.T) {
 		thread.wantNever(0, "lost a consumer", "evictions", "session timeout (", "session.timeout.ms=")
 		thread.wantCard(15*minute, 20*minute, "🟢")
 	})
+}
+
+// killAll is a restart that leaves no time for a LeaveGroup.
+func killAll(at time.Duration) draw.Event {
+	return draw.Event{Kind: draw.AllDead, At: at, Lasts: 6 * time.Second}
+}
+
+func TestARestartRightAfterAnEvictionKeepsItsCause(t *testing.T) {
+	const killedAt = 5*minute + 20*time.Second
+
+	forEachRight(t, func(t *testing.T, by opener, isDescribeOnly bool) {
+		scenario := newSlowReaders(500, isDescribeOnly, writeAtOnce(520), lowerBatches(killedAt), killAll(killedAt))
+		group := &scenario.Groups[0]
+		group.Shares, group.Traffic.Rate = []float64{0.97, 0.01, 0.01, 0.01}, 0.5
+
+		thread, _ := playOnlyThread(t, scenario, by)
+
+		thread.wantCard(7*minute, 12*minute, "max.poll.interval.ms", "1 eviction at 01:05", "No eviction since")
+		thread.wantNever(0, "a session timeout", "evictions since", "came after")
+	})
+}
+
+func TestARestartTurnsNoEarlierEvictionIntoADeploy(t *testing.T) {
+	const killedAt = 6*minute + 10*time.Second
+
+	// Both consumers are evicted, and are back on their hosts, in the minute before the new hosts come.
+	scenario := evictions["a slow batch commits after each record"].newScenario("")
+	scenario.HidesOffsetsTopic = true
+	group := &scenario.Groups[0]
+	group.Events[0].Lasts = killedAt
+	group.Events = append(group.Events, killAll(troubleAt+killedAt))
+
+	thread, _ := playOnlyThread(t, scenario, byWatcher)
+
+	thread.wantCard(8*minute, 12*minute, "2 evictions at 01:05", "No eviction since the restart")
+	thread.wantNever(0, "came after")
+}
+
+func TestACountDoesNotRiseAsOldEvictionsLeaveTheWindow(t *testing.T) {
+	const killedAt = 7*minute + 50*time.Second
+
+	scenario := evictions["every member is late for a rebalance"].newScenario("")
+	group := &scenario.Groups[0]
+	group.Events[0].Lasts = killedAt
+	group.Events = append(group.Events, killAll(troubleAt+killedAt))
+
+	thread, _ := playOnlyThread(t, scenario, byWatcher)
+
+	count := regexp.MustCompile(`\d+ evictions since`).FindString(thread.readCard(9 * minute))
+	if count == "" {
+		t.Fatal("the card has no count after the restart")
+	}
+	thread.wantCard(9*minute, 20*minute, count)
 }
 
 func TestASlowRollingDeployIsOneRestart(t *testing.T) {

@@ -304,10 +304,12 @@ func (g *Group) addUnlisted(member diagnose.RecordMember, out timeline.Span) *Lo
 // forgetLeftOvers drops the member ids that were no working consumer. A client gives up a JoinGroup that takes long, and
 // sends another under a new id. The first id then goes with the member that held the rebalance up, or a session later.
 func (g *Group) forgetLeftOvers() {
-	droppedOwner := map[int]bool{}
+	// These say whether a member with partitions went, by the record that shows it and by its last listing.
+	droppedOwner, listedOwner := map[int]bool{}, map[int]bool{}
 	var timedOut []time.Time
-	for _, l := range g.Losses {
+	for _, l := range g.all { // a left-over stays one when the eviction that showed it leaves the window
 		droppedOwner[l.record] = droppedOwner[l.record] || len(l.Member.Partitions) > 0
+		listedOwner[l.last] = listedOwner[l.last] || len(l.Member.Partitions) > 0
 		if l.Is(diagnose.RebalanceTimeout) {
 			timedOut = append(timedOut, l.Out.To)
 		}
@@ -332,7 +334,7 @@ func (g *Group) forgetLeftOvers() {
 		joinedInWait := hasStoredEviction && g.Listings[l.first].State == diagnose.GroupPreparingRebalance
 
 		wasNeverAssigned := len(l.Member.Partitions) == 0 && l.Assigned.IsZero()
-		gaveUpJoin := hasStoredEviction && wasNeverAssigned && l.wasSwapped() && l.AtRebalance == Due
+		gaveUpJoin := (hasStoredEviction || listedOwner[l.last]) && wasNeverAssigned && l.wasSwapped() && l.AtRebalance == Due
 		gaveUpJoin = gaveUpJoin || (joinedAtTimeout && l.MayBeAbandoned)
 
 		return (wentWithOwner && wasNeverAssigned) || gaveUpJoin || ((joinedAtTimeout || joinedInWait) && l.first > 0 && g.hasTwin(l.Departure))

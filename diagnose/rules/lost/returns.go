@@ -176,7 +176,12 @@ const (
 
 // readHosts measures whether the member's place was taken from a new host, or given up in a scale-in.
 func (g *Group) readHosts(f *Features) {
-	f.NewHost = g.hasNewHost(f.Departure, widen(exactly(f.Out.To), startUp, startUp))
+	vacant := widen(exactly(f.Out.To), startUp, startUp)
+	if f.isBackOnItsHost() { // a host that comes later takes the place of its next member
+		vacant.To = timeline.Earlier(vacant.To, f.Back.At)
+	}
+
+	f.NewHost = g.hasNewHost(f.Departure, vacant)
 	f.HostGoesOn = f.isBackOnItsHost() || slices.Max(append(g.hosts[f.Member.Host].joins, 0)) > f.last
 	if f.isBackOnItsHost() {
 		return

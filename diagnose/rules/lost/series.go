@@ -65,8 +65,8 @@ func (l *Loss) repeats(earlier *Loss) bool {
 		return false
 	}
 
-	// A process that a rollout replaced was stopped, so its session says nothing of its successor's trouble.
-	if earlier.RolledOut && !earlier.lived() && (earlier.Row.Cause == diagnose.SessionTimeout || earlier.Row.Support == Open) {
+	// A process that a rollout replaced was stopped, so its session says nothing of the trouble before or after it.
+	if earlier.expiredInRollout() || l.expiredInRollout() || (earlier.RolledOut && !earlier.lived() && earlier.Row.Support == Open) {
 		return false
 	}
 
@@ -84,6 +84,10 @@ func (l *Loss) repeats(earlier *Loss) bool {
 
 	wasBack := earlier.IsBack() && earlier.Back.At.Before(l.Out.To)
 	return l.previous == earlier || wasBack || l.Out.To.Add(-l.Stall.Max).Sub(earlier.Out.To) <= firstCommitDelay
+}
+
+func (l *Loss) expiredInRollout() bool {
+	return l.RolledOut && !l.lived() && l.Row.Cause == diagnose.SessionTimeout
 }
 
 // shareTrigger gives a series the trigger with the best support, and among equals the commonest and then the newest.
