@@ -20,7 +20,7 @@ steps:
   - id: look-at-the-leader
     was: [look-at-the-leader-on-host]
     title: Read the log of `{who}`{on_host} for a gap or a restart after JoinGroup
-    tells: A gap points to a blocked assignor.
+    tells: A gap points to a long batch or a blocked assignor.
     safety: look
     asks:
       name: restarted
@@ -30,7 +30,8 @@ steps:
       when: fate_decides
     text: >-
       The usual causes are a custom assignor, metadata of very many partitions, or a poll thread stuck between JoinGroup and
-      SyncGroup. If it still hangs, take {stack_dump}.
+      SyncGroup. With cooperative rebalancing or Kafka Streams, the leader may only be working through a long batch, and
+      then fewer records per poll help. If it still hangs, take {stack_dump}.
     avoid: &notfollowers
       remedy: restart-group
       text: Don't restart the other consumers.
